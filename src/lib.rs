@@ -29,6 +29,8 @@ mod actors;
 #[doc(hidden)]
 pub mod adr0071;
 #[doc(hidden)]
+pub mod agents;
+#[doc(hidden)]
 pub mod client;
 #[doc(hidden)]
 pub mod clock;
@@ -37,6 +39,8 @@ pub mod config;
 #[doc(hidden)]
 pub mod domain;
 mod entry;
+#[doc(hidden)]
+pub mod environment;
 #[doc(hidden)]
 pub mod error;
 mod execution;
@@ -64,12 +68,13 @@ pub use client::{EventReader, NewSchedule, NewTask, Queue, Submitter};
 pub use config::{Config, RuntimeConfig, Supervision, host_name};
 pub use diesel;
 pub use domain::contract::Contract;
-pub use domain::ending::{ExecuteError, Execution};
+pub use domain::ending::{Cost, ExecuteError, Execution};
 pub use domain::retry::RetryPolicy;
 pub use entry::guardian_entry;
 pub use error::Error;
 pub use launch::{Adapter, AdapterTask};
 pub use runtime::{Handle, Runtime};
+pub use store::ops::AgentResult;
 pub use store::{Event, Run};
 
 /// The examples of the guide are tests.

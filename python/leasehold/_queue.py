@@ -6,7 +6,7 @@ import json
 import os
 import time
 import uuid
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from pathlib import Path
 from typing import Any, TypedDict, cast
@@ -18,7 +18,21 @@ WAIT = 30
 SILENCE = 60
 
 
-class Task(TypedDict):
+class _Details(TypedDict, total=False):
+    """``get`` and ``wait`` add the result of a coding agent. A new task may have warnings."""
+
+    needs_attention: bool
+    answer: str | None
+    session_id: str | None
+    denied_tools: list[str]
+    input_tokens: int | None
+    output_tokens: int | None
+    cost_usd: float | None
+    is_cost_partial: bool
+    warnings: list[str]
+
+
+class Task(_Details):
     """A task. Times are texts such as ``2026-12-17T14:05:07.123Z``."""
 
     id: str
@@ -89,6 +103,19 @@ class Queue:
             task["command"] = command
         key = None if "idempotency_key" in task else str(uuid.uuid4())
         return cast(Task, self._ask("POST", "/tasks", task, key))
+
+    def agent(self, agent: str, prompt: str, **task: Any) -> Task:
+        """Queues a prompt for a coding agent, such as ``claude`` or ``codex``.
+
+        ``task`` has ``access``, ``model``, ``budget``, ``flags`` and the fields of :meth:`submit`, such as ``cwd``. The operator
+        must allow the agent, the access level and the flags.
+        """
+        return self.submit(agent=agent, prompt=prompt, **task)
+
+    def reply(self, task: str, text: str, *, env: Mapping[str, str] | None = None) -> Task:
+        """Queues a follow-up in the session of an agent's task, and returns the new task."""
+        body = {"text": text, "env": dict(env or {})}
+        return cast(Task, self._ask("POST", f"/tasks/{quote(task, '')}/reply", body, str(uuid.uuid4())))
 
     def get(self, task: str) -> Task:
         """Returns a task by its id or name."""

@@ -10,16 +10,18 @@ use tracing::{info, warn};
 use super::outcome::unkillable;
 use super::services::Services;
 use super::state::State;
+use crate::domain::capability::SNAPSHOTS;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
+use crate::environment::cleanup;
 use crate::guardian::{
     AttemptDir, ConnectError, ExitRecord, Guardian, LeftoversError, TaskDir, disk_bytes,
     kill_leftovers,
 };
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
-use crate::store::ops::{Loss, Outcome, find_task};
+use crate::store::ops::{LastUser, Loss, Outcome, find_task};
 
 /// How often old logs are looked for, unless they expire sooner.
 const REMOVE_EVERY: Duration = Duration::from_secs(600);
@@ -114,6 +116,7 @@ pub(super) async fn remove_old_logs(state: Rc<State>) {
     let pause = state.services.retention.age.clamp(Duration::from_secs(1), REMOVE_EVERY);
     loop {
         remove_old(&state).await;
+        remove_snapshots(&state.services).await;
         tokio::time::sleep(pause).await;
     }
 }
@@ -146,6 +149,31 @@ async fn remove_task_dirs(services: &Arc<Services>) {
             let _ = off_thread(move || dir.remove()).await;
         }
     }
+}
+
+/// Removes the environment snapshots of tasks whose output is gone, and secrets that a crash has left.
+async fn remove_snapshots(services: &Services) {
+    if !services.offer.capabilities.contains(SNAPSHOTS) {
+        return;
+    }
+    let slot = services.slots.first().map(Slot::path);
+    let oldest = services.clock.now() - services.retention.age.as_secs_f64();
+    let has_output = |last: &LastUser| {
+        let is_kept = |slot| {
+            AttemptDir::before(slot, &last.id, i64::from(last.lease_attempts) + 1).next().is_some()
+        };
+        last.updated_at.is_some_and(|at| at > oldest)
+            && (last.lease_attempts == 0 || slot.is_none_or(is_kept))
+    };
+    let state_dir = slot.and_then(|slot| slot.ancestors().nth(2)).map(Path::to_owned);
+    cleanup::sweep(
+        &services.reader,
+        &services.config.store,
+        state_dir,
+        services.time(),
+        has_output,
+    )
+    .await;
 }
 
 async fn remove_old(state: &State) {

@@ -15,7 +15,8 @@ use tracing::{Instrument, debug, error, info, warn};
 
 use super::abandoned::{Found, attempt_of, clean, find_attempts, look};
 use super::executor::{finish_without_executor, start_adopted};
-use super::outcome::{exception, finish_of, outcome_of_end, until_answered, wait};
+use super::outcome::{exception, finish_of, outcome_of_end};
+use super::patience::{until_answered, wait};
 use super::services::Services;
 use super::state::{Activity, State};
 use crate::domain::adoption::{SeenGuardian, Step, next_step};

@@ -14,11 +14,13 @@ use metrics::{counter, histogram};
 use tracing::{Instrument, Span, info, warn};
 
 use super::abandoned::retain_logs;
+use super::agent::brief;
 use super::outcome::{finish, outcome_of, parts_of, read_idle_timeout};
 use super::services::task_span;
 use super::state::{Activity, Running, State};
 use super::studio::begin_invocation;
 use super::{Child, DeathWatch};
+use crate::agents::Briefing;
 use crate::domain::ending::EndedBy;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, QueuedTask};
@@ -215,11 +217,11 @@ impl Task {
         pending().await
     }
 
-    /// Stops the task when it has written nothing for `idle` seconds. This worker counts them, so that neither a jump of the
-    /// clock nor the sleep of the machine ends a task.
+    /// Stops the task when it has written nothing but heartbeats for `idle` seconds. This worker counts them, so that neither
+    /// a jump of the clock nor the sleep of the machine ends a task.
     async fn stop_when_silent(&self, idle: Option<f64>) -> Infallible {
         let Some(idle) = idle.map(Duration::from_secs_f64) else { return pending().await };
-        let (mut written, mut since) = (None, Instant::now());
+        let (mut written, mut since) = ([0; 2], Instant::now());
         loop {
             tokio::time::sleep((idle / 10).clamp(SHORTEST_LOOK, LONGEST_LOOK)).await;
             let (state, attempt) = (Arc::clone(&self.state.services), self.attempt.clone());
@@ -227,11 +229,14 @@ impl Task {
                 let number = attempt.attempt.into();
                 let find =
                     |slot: &Slot| AttemptDir::find(slot.path(), &attempt.task_id, number).ok()?;
-                state.slots.iter().find_map(find)?.logs(None).ok()
+                let has_progressed =
+                    state.slots.iter().find_map(find)?.has_progressed(&mut written).ok()?;
+                Some((has_progressed, written))
             };
             let last = off_thread(look).await.ok().flatten();
-            if last != written {
-                (written, since) = (last, Instant::now());
+            written = last.map_or(written, |(_, written)| written);
+            if last.is_some_and(|(has_progressed, _)| has_progressed) {
+                since = Instant::now();
             } else if since.elapsed() >= idle {
                 info!("the task has written nothing for too long");
                 self.controls.stop(EndedBy::Silence, None);
@@ -266,9 +271,17 @@ impl Task {
             let why = format!("this worker does not allow the check {program:?}");
             return Err(LaunchFailure::NotHere(why));
         }
+        let briefing = match services.config.launch.adapters.is_agent(&task.action_kind) {
+            true => brief(services, &task, &mut settings).await?,
+            false if settings.agent.is_some() => {
+                let why = format!("the kind {} has no format on this worker", task.action_kind);
+                return Err(LaunchFailure::Final(why));
+            }
+            false => Briefing::default(),
+        };
         let invocation = begin_invocation(&self.state, &task).await;
         let grace = self.controls.grace.get();
-        Ok(TaskStart { task, settings, stdin, grace, locks, invocation })
+        Ok(TaskStart { task, settings, stdin, grace, locks, invocation, briefing })
     }
 
     /// Stores the outcome, however long that takes.

@@ -15,6 +15,7 @@
 
 mod abandoned;
 mod adopt;
+mod agent;
 mod awaited;
 pub(crate) mod claim;
 pub(crate) mod db;
@@ -25,6 +26,7 @@ pub(crate) mod li;
 pub(crate) mod outbox;
 mod outcome;
 mod output;
+mod patience;
 mod postponed;
 pub(crate) mod reaper;
 pub(crate) mod scheduler;

@@ -1,9 +1,10 @@
 //! Reads a task's settings before the start, and stores its outcome after the end.
 
 use std::sync::Arc;
-use std::time::Duration;
 
+use super::patience::{PAUSES, wait};
 use crate::domain::json::Map;
+use crate::environment::cleanup;
 use metrics::counter;
 use tracing::{debug, info, warn};
 
@@ -21,13 +22,11 @@ use crate::launch::LI_NOT_FOUND;
 use crate::launch::command::failure;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    AttemptEnd, Finish, Loss, Outcome, StoredSettings, StoredTask, find_settings, find_task,
-    is_stored,
+    AttemptEnd, Finish, FinishWith, Loss, Outcome, StoredSettings, StoredTask, find_settings,
+    find_task, is_stored,
 };
-use crate::store::{Evidence, Lane, Query, StoreError};
+use crate::store::{Evidence, Lane, StoreError};
 
-/// The first and the longest pause between two tries.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));
 /// After so many refusals the outcome is stored without the task's own words.
 const MOST_REFUSALS: u32 = 12;
 
@@ -60,30 +59,7 @@ pub(super) fn parts_of(
 
 /// Reads how long a task may be silent, in seconds. Asks the store until it answers.
 pub(super) async fn read_idle_timeout(services: &Services, task_id: &str) -> Option<f64> {
-    let query = find_settings(task_id.to_owned());
-    let read = async || services.reader.read(query.clone()).await;
-    until_answered(query.name(), read).await?.settings.ok()?.idle_timeout
-}
-
-/// Waits for `pause`, and doubles it up to `longest`.
-pub(super) async fn wait(pause: &mut Duration, longest: Duration) {
-    tokio::time::sleep(*pause).await;
-    *pause = (*pause * 2).min(longest);
-}
-
-/// Asks the store until it answers.
-pub(super) async fn until_answered<T>(
-    what: &str,
-    ask: impl AsyncFn() -> Result<T, StoreError>,
-) -> T {
-    let mut pause = PAUSES.0;
-    loop {
-        match ask().await {
-            Ok(answer) => return answer,
-            Err(error) => warn!(%error, "cannot {what} yet"),
-        }
-        wait(&mut pause, PAUSES.1).await;
-    }
+    services.read(|| find_settings(task_id.to_owned())).await?.settings.ok()?.idle_timeout
 }
 
 /// Stores the outcome of an attempt of this worker. Returns the end of the task, if it has ended for good.
@@ -127,7 +103,7 @@ pub(super) async fn finish_of(
     outcome: Outcome,
     mut end: Option<AttemptEnd>,
 ) -> Option<Status> {
-    let outcome = output::look(services, attempt, outcome, &mut end).await;
+    let (outcome, mut report) = output::look(services, attempt, outcome, &mut end).await;
     let mut finish = Finish {
         attempt: attempt.clone(),
         owner,
@@ -137,16 +113,16 @@ pub(super) async fn finish_of(
         transition_id: services.ids.transition_id(),
     };
     let (mut pause, mut tries, mut refusals) = (PAUSES.0, 0, 0);
-    loop {
-        match services.writer.write(finish.clone(), Lane::First).await {
+    let status = loop {
+        match services.writer.write(FinishWith(finish.clone(), report.clone()), Lane::First).await {
             Ok(Some(status)) => {
                 info!(%status, "ended");
                 counter!("leasehold_attempts_ended_total", "status" => status.as_str())
                     .increment(1);
-                return Some(status);
+                break status;
             }
             Ok(None) => match stored_before(services, &finish).await {
-                Ok(Some(status)) => return Some(status),
+                Ok(Some(status)) => break status,
                 Ok(None) => {
                     warn!("conflict: the lease was lost, the result is dropped");
                     return None;
@@ -162,6 +138,7 @@ pub(super) async fn finish_of(
                     warn!("storing the outcome without the task's own words");
                     ending.reason.summary = "the store refused this task's own words".into();
                     ending.error_detail = None;
+                    report = None;
                 }
                 if tries == 0 {
                     let (launcher, waits) = (Arc::clone(&services.launcher), attempt.clone());
@@ -171,7 +148,11 @@ pub(super) async fn finish_of(
             }
         }
         wait(&mut pause, PAUSES.1).await;
+    };
+    if status.is_terminal() {
+        cleanup::release_task(&services.reader, &services.config.store, &attempt.task_id).await;
     }
+    Some(status)
 }
 
 /// Returns the status that an earlier try gave the task, if its answer was lost.
@@ -203,6 +184,7 @@ pub(super) fn outcome_of(services: &Services, result: &Result<TaskEnd, LaunchFai
             outcome_of_end(&TaskEnd::new(Execution::OK, *ended_by), max)
         }
         Err(LaunchFailure::NoResources(what) | LaunchFailure::NotHere(what)) => start_failed(what),
+        Err(LaunchFailure::Final(why)) => failed(ReasonCode::NOT_RETRYABLE, why),
         Err(LaunchFailure::GuardianLost) => Outcome::Lost { loss: Loss::Guardian, max },
         Err(LaunchFailure::Unkillable(pids)) => unkillable(pids),
         Err(LaunchFailure::Exception(words)) => exception(words),

@@ -1,4 +1,4 @@
-//! Reads the output of an ended attempt: its cost, and whether it reached a usage limit.
+//! Reads the output of an ended attempt: what an agent has reported, and whether it reached a usage limit.
 
 use std::path::PathBuf;
 use std::time::UNIX_EPOCH;
@@ -6,22 +6,23 @@ use std::time::UNIX_EPOCH;
 use jiff::tz::TimeZone;
 use tracing::{info, warn};
 
-use super::outcome::until_answered;
+use super::agent::Ended;
 use super::services::Services;
+use crate::agents::{Agent, Summary, UsageLimit, end_of_limit};
 use crate::config::host_name;
-use crate::domain::agent::{self, Cost, UsageLimit};
-use crate::domain::ending::Ending;
 use crate::domain::json;
-use crate::domain::limit::{LONGEST_PAUSE, used};
+use crate::domain::limit::LONGEST_PAUSE;
 use crate::domain::notation;
 use crate::domain::reason::ReasonCode;
 use crate::domain::run::Attempt;
+use crate::domain::settings::TaskSettings;
+use crate::environment::Environment;
 use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    AttemptEnd, KeepHome, Outcome, StoredSettings, find_settings, find_task, task_history,
+    AgentReport, AttemptEnd, KeepHome, Outcome, find_settings, find_task, task_history,
 };
-use crate::store::{HistoryEntry, Lane, Run, StoreUrl, StoredOutput};
+use crate::store::{HistoryEntry, Lane, StoreUrl, StoredOutput};
 
 /// How much of the end of each output is read. The last events of an agent fit into it.
 const END: u64 = 256 << 10;
@@ -34,69 +35,95 @@ const MOST_PARKED: usize = 20;
 /// How long a task stays reserved for the machine that has its session, in seconds.
 const HOME: f64 = 3600.0;
 
-/// Reads the output of an ended attempt and adds its cost to `end`. Returns `outcome`, or `Outcome::Parked` if the task must
-/// wait.
+/// Reads the output of an ended attempt and adds its cost to `end`. Returns the outcome as the output corrects it, and what an
+/// agent has reported.
 pub(super) async fn look(
     services: &Services,
     attempt: &Attempt,
-    outcome: Outcome,
+    mut outcome: Outcome,
     end: &mut Option<AttemptEnd>,
-) -> Outcome {
-    let Some(end) = end else { return outcome };
+) -> (Outcome, Option<AgentReport>) {
+    if end.is_none() && !matches!(outcome, Outcome::Lost { .. }) {
+        return (outcome, None);
+    }
     let (slots, of) =
         (services.slots.iter().map(|slot| slot.path().to_owned()).collect(), attempt.clone());
     let mut seen = off_thread(move || Seen::of(slots, &of)).await.unwrap_or_default();
-    end.usage.cost = seen.cost;
-    // All workers of an SQLite store are on this machine, which has the whole output.
-    if matches!(services.config.store, StoreUrl::Postgres(_)) {
-        end.output = seen.last.take();
+    if let Some(end) = end {
+        end.usage.cost = seen.summary.cost(None);
+        // All workers of an SQLite store are on this machine, which has the whole output.
+        if matches!(services.config.store, StoreUrl::Postgres(_)) {
+            end.output = seen.last.take();
+        }
+        if let (Some(count), Outcome::Ended(ending)) = (seen.leftovers, &mut outcome) {
+            end.usage.leftovers = Some(count.saturating_add(end.usage.leftovers.unwrap_or(0)));
+            *ending = ending.clone().after(&end.usage);
+        }
     }
     let has_failed = match &outcome {
         // Codex exits with 0 also after a turn that has failed.
-        Outcome::Ended(ending) => ending.exit_code != 0 || seen.has_failed,
+        Outcome::Ended(ending) => ending.exit_code != 0 || seen.summary.has_failed(),
         Outcome::TimedOut | Outcome::Silent { .. } | Outcome::Requeued(_) => true,
-        _ => return outcome,
+        Outcome::Lost { .. } => seen.session.is_some(),
+        _ => false,
     };
-    if !has_failed && seen.wish.is_none() {
-        return outcome;
+    let may_run_again = has_failed || seen.wish.is_some();
+    if !may_run_again && !seen.is_of_agent() {
+        return (outcome, None);
     }
-    let read = async || services.reader.read(find_task(attempt.task_id.clone())).await;
-    let Some(task) = until_answered("find a task", read).await else { return outcome };
+    let Some(task) = services.read(|| find_task(attempt.task_id.clone())).await else {
+        return (outcome, None);
+    };
+    let stored = services.read(|| find_settings(task.id.clone())).await;
+    let settings = stored.and_then(|stored| stored.settings.ok()).unwrap_or_default();
+    // Workers of earlier releases, and those without guardians, record no format.
+    let adapters = &services.config.launch.adapters;
+    seen.agent = seen
+        .agent
+        .or_else(|| adapters.agent_of(&task.action_kind, task.action_args.value().as_object()?));
+    if let (true, Outcome::Ended(ending)) = (seen.output.is_empty(), &outcome) {
+        // Without a guardian there are only the last bytes of the output.
+        seen.output = ending.error_detail.clone().unwrap_or_default();
+        seen.summary = Summary::of(seen.agent, &seen.output, "");
+    }
+    let can_resume = adapters.can_go_on(&task.action_kind) || settings.retry_command.is_some();
+    let ended = Ended {
+        attempt,
+        task: &task,
+        settings: &settings,
+        agent: seen.agent,
+        summary: &seen.summary,
+        has_resumed: can_resume && seen.has_resumed,
+    };
     let now = services.clock.now();
-    let session = seen.session.take();
-    let parked = match &outcome {
-        Outcome::Ended(ending) => parked(services, &task, ending, seen, now).await,
-        _ => None,
+    if may_run_again && matches!(outcome, Outcome::Ended(_)) {
+        outcome = parked(services, &ended, &seen, now).await.unwrap_or(outcome);
+    }
+    let report = match seen.is_of_agent() {
+        true => Some(ended.report(services, &mut outcome, end.as_mut()).await),
+        false => None,
     };
-    let next = match &parked {
-        Some(Outcome::Parked { until, .. }) => *until,
-        _ => now,
-    };
-    keep_home(services, &task, session, next + HOME).await;
-    parked.unwrap_or(outcome)
+    if may_run_again && can_resume {
+        let next = match &outcome {
+            Outcome::Parked { until, .. } => *until,
+            // Nobody knows when the account will work again.
+            Outcome::Requeued(reason) if reason.code == ReasonCode::ACCOUNT => now + LONGEST_PAUSE,
+            _ => now,
+        };
+        keep_home(services, &task.id, seen.session, next + HOME).await;
+    }
+    (outcome, report)
 }
 
 /// Decides whether the task waits for the end of a usage limit.
-async fn parked(
-    services: &Services,
-    task: &Run,
-    ending: &Ending,
-    seen: Seen,
-    now: f64,
-) -> Option<Outcome> {
+async fn parked(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -> Option<Outcome> {
     let has_asked = seen.wish.is_some();
     // A time such as `in 2 hours` counts from the moment when the agent wrote it. That moment may be long ago.
     let written_at = seen.written_at.map_or(now, |at| at.min(now));
-    let limit = seen.wish.or_else(|| {
-        // Without a guardian there are only the last bytes of the output.
-        let detail = ending.error_detail.clone().unwrap_or_default();
-        let output = if seen.output.is_empty() { detail } else { seen.output };
-        reached(services, task, &output, written_at)
-    });
-    let UsageLimit { until, what } = limit?;
+    let UsageLimit { until, what } =
+        seen.wish.clone().or_else(|| reached(services, ended, &seen.output, written_at))?;
     if !has_asked {
-        let read = async || services.reader.read(task_history(task.id.clone())).await;
-        let history = until_answered("read the history of a task", read).await;
+        let history = services.read(|| task_history(ended.task.id.clone())).await;
         let is_parked = |entry: &&HistoryEntry| entry.reason_code == ReasonCode::PARKED.as_str();
         if history.iter().filter(is_parked).count() >= MOST_PARKED {
             return None;
@@ -105,7 +132,7 @@ async fn parked(
     let shortest = if has_asked { 0.0 } else { SHORTEST_PAUSE };
     let until = until.unwrap_or(now + UNKNOWN_PAUSE).clamp(now + shortest, now + LONGEST_PAUSE);
     info!(until, what, "parked");
-    Some(Outcome::Parked { until, why: what, closes: closes(task) })
+    Some(Outcome::Parked { until, why: what, closes: ended.limits() })
 }
 
 /// What an ended attempt has left in its directory and in that of its task.
@@ -115,9 +142,12 @@ struct Seen {
     output: String,
     /// The same for other hosts, if anything was written.
     last: Option<StoredOutput>,
-    cost: Option<Cost>,
-    /// Whether an agent says that it has failed.
-    has_failed: bool,
+    agent: Option<&'static Agent>,
+    summary: Summary,
+    /// Whether an earlier attempt had left it a session.
+    has_resumed: bool,
+    /// The leftover processes that a runner has killed.
+    leftovers: Option<i32>,
     /// When it last wrote something, in Unix seconds.
     written_at: Option<f64>,
     /// The task itself has asked for a pause.
@@ -127,34 +157,38 @@ struct Seen {
 }
 
 impl Seen {
+    fn is_of_agent(&self) -> bool {
+        self.agent.is_some() || self.summary.session().is_some() || self.has_resumed
+    }
+
     fn of(slots: Vec<PathBuf>, attempt: &Attempt) -> Seen {
         let number = attempt.attempt.into();
         let find = |slot: &PathBuf| AttemptDir::find(slot, &attempt.task_id, number).ok().flatten();
         let Some((slot, dir)) = slots.iter().find_map(|slot| Some((slot, find(slot)?))) else {
             return Seen::default();
         };
-        let wish = TaskDir::of(slot, &attempt.task_id).and_then(|dir| dir.wish());
+        let task_dir = TaskDir::of(slot, &attempt.task_id);
+        let (wish, leftovers) =
+            task_dir.map(|dir| (dir.wish(), dir.leftovers())).unwrap_or_default();
+        let resumed = (number > 1)
+            .then(|| AttemptDir::session_before(slot, &attempt.task_id, number)?)
+            .flatten();
         let Ok(Some(written_at)) = dir.written_at() else {
-            return Seen { wish, ..Seen::default() };
+            return Seen { wish, leftovers, session: resumed, ..Seen::default() };
         };
         let stdout = dir.end_of(LogStream::Stdout, END).unwrap_or_default();
-        let mut cost = agent::cost(&stdout);
-        // A long output names its session only at its beginning.
-        let is_of_agent = stdout.contains("{\"type\":");
-        let session = agent::session(&stdout).or_else(|| is_of_agent.then(|| dir.session())?);
-        if let Some(cost) = cost.as_mut().filter(|cost| cost.is_of_session)
-            && let Some(before) = AttemptDir::before(slot, &attempt.task_id, number)
-                .filter(|before| before.session() == session)
-                .find_map(|before| agent::cost(&before.end_of(LogStream::Stdout, END).ok()?))
-        {
-            cost.input_tokens -= before.input_tokens;
-            cost.output_tokens -= before.output_tokens;
-        }
         let stderr = dir.end_of(LogStream::Stderr, END).unwrap_or_default();
+        let agent = dir.agent();
+        // A long output names its session only at its beginning.
+        let session = (agent.is_some() || stdout.contains("{\"")).then(|| dir.session()).flatten();
+        let whole =
+            (agent.is_some() || session.is_some()).then(|| dir.summary(agent).ok()).flatten();
+        let summary = whole.unwrap_or_else(|| Summary::of(agent, &stdout, &stderr));
         let written_at = written_at.duration_since(UNIX_EPOCH).ok();
         let written_at = written_at.map(|since| since.as_secs_f64());
-        let has_failed = agent::has_failed(&stdout);
-        let session = session.filter(|_| !dir.has_lost_session());
+        // Starting over is free only if the next attempt will see the loss too. Otherwise it would never end.
+        let has_resumed = resumed.is_some() && summary.has_lost_session() == dir.has_lost_session();
+        let session = session.or(resumed).filter(|_| !summary.has_lost_session());
         let last = |output: &str| {
             output.as_bytes()[output.len().saturating_sub(StoredOutput::BYTES)..].to_vec()
         };
@@ -162,8 +196,10 @@ impl Seen {
         Seen {
             output: format!("{stdout}\n{stderr}"),
             last: Some(last),
-            cost,
-            has_failed,
+            agent,
+            summary,
+            has_resumed,
+            leftovers,
             written_at,
             wish,
             session,
@@ -172,58 +208,52 @@ impl Seen {
 }
 
 /// Finds a usage limit in the output of a failed task.
-fn reached(services: &Services, task: &Run, output: &str, now: f64) -> Option<UsageLimit> {
-    let (kind, zone) = (task.action_kind.as_str(), TimeZone::system());
+fn reached(services: &Services, ended: &Ended<'_>, output: &str, now: f64) -> Option<UsageLimit> {
+    let Ended { task, settings, summary, .. } = ended;
+    let (kind, zone) = (task.action_kind.as_str(), zone_of(services, settings));
     if let Some(pattern) = services.config.launch.adapters.usage_limit_of(kind)
         && let Some(found) = pattern.captures_iter(output).last()
     {
         let words = found.get(1).map_or("", |words| words.as_str());
-        let until = agent::end_of_limit(words, now, &zone);
+        let until = end_of_limit(words, now, &zone);
         let until = until.or_else(|| notation::moment(words.trim(), now, &zone).ok());
         return Some(UsageLimit { until, what: found[0].trim().chars().take(200).collect() });
     }
     // The agent may also be called by a script in the command.
     let command = json::dumps(&task.action_args.value());
-    let is_word = |name: &&str| *name == "claude" || *name == "codex";
-    let is_agent = is_word(&kind)
-        || command.split(|c: char| !c.is_ascii_alphanumeric()).any(|word| is_word(&word));
-    agent::usage_limit(output, is_agent, now, &zone)
+    let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
+    let is_agent = ended.agent.is_some() || words.any(|word| Agent::named(word).is_some());
+    summary.usage_limit(is_agent, now, &zone)
 }
 
-/// Returns the limits to close while the task is parked. If one of them has the name of the program, only that limit closes.
-/// Otherwise all limits of the task close.
-fn closes(task: &Run) -> Vec<String> {
-    let needs = task.required_capabilities.as_ref().map_or("", |needs| needs.0.as_str());
-    let uses: Vec<String> = used(needs).map(str::to_owned).collect();
-    let args = json::dumps(&task.action_args.value());
-    let is_named = |name: &&String| {
-        **name == task.action_kind
-            || args.split(|c: char| !c.is_ascii_alphanumeric()).any(|word| word == name.as_str())
+/// The time zone in which a task prints times.
+fn zone_of(services: &Services, settings: &TaskSettings) -> TimeZone {
+    let is_inherited = services.config.launch.inherit.admits("TZ".as_ref());
+    let saved = || {
+        Some(Environment::load(settings.snapshot.as_ref()?).ok()?.get("TZ")?.to_str()?.to_owned())
     };
-    match uses.iter().find(is_named) {
-        Some(name) => vec![name.clone()],
-        None => uses,
-    }
+    let name = match settings.env.get("TZ") {
+        Some(name) => Some(name.clone()),
+        None if is_inherited => saved(),
+        None => Some("/etc/localtime".into()),
+    };
+    let Some(name) = name else { return TimeZone::system() };
+    let name = name.trim_start_matches(':');
+    let file = std::fs::read_link(name).unwrap_or_else(|_| name.into());
+    let named = file.to_str().and_then(|file| file.rsplit("zoneinfo/").next()).unwrap_or(name);
+    // The C library also falls back to UTC.
+    TimeZone::get(named).or_else(|_| TimeZone::posix(name)).unwrap_or(TimeZone::UTC)
 }
 
-/// Reserves the task for this machine until `until`, if the task has a retry command. Other machines lack its session and its
-/// directory.
-async fn keep_home(services: &Services, task: &Run, session: Option<String>, until: f64) {
+/// Reserves the task for this machine until `until`. Other machines lack its session and its directory.
+async fn keep_home(services: &Services, task_id: &str, session: Option<String>, until: f64) {
     let Some(machine) = services.machine.clone() else { return };
-    let can_go_on = services.config.launch.adapters.can_go_on(&task.action_kind)
-        || {
-            let read = async || services.reader.read(find_settings(task.id.clone())).await;
-            let stored = until_answered("read the settings of a task", read).await;
-            matches!(stored, Some(StoredSettings { settings: Ok(settings), .. }) if settings.retry_command.is_some())
-        };
-    if can_go_on {
-        let dir = services.slots.first().and_then(|slot| TaskDir::of(slot.path(), &task.id));
-        let remember = move || dir.map(|dir| dir.remember(session.as_deref()));
-        if let Ok(Some(Err(error))) = off_thread(remember).await {
-            warn!(%error, "cannot remember the session of the task");
-        }
-        let keep = KeepHome { task_id: task.id.clone(), machine, until };
-        // If this fails, another machine may take the task and start over.
-        let _ = services.writer.write(keep, Lane::Second).await;
+    let dir = services.slots.first().and_then(|slot| TaskDir::of(slot.path(), task_id));
+    let remember = move || dir.map(|dir| dir.remember(session.as_deref()));
+    if let Ok(Some(Err(error))) = off_thread(remember).await {
+        warn!(%error, "cannot remember the session of the task");
     }
+    let keep = KeepHome { task_id: task_id.to_owned(), machine, until };
+    // If this fails, another machine may take the task and start over.
+    let _ = services.writer.write(keep, Lane::Second).await;
 }

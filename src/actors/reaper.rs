@@ -17,6 +17,7 @@ use crate::clock::Clock;
 use crate::domain::clocks::{RENEWAL_WAIT, SeenLease};
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
+use crate::environment::cleanup;
 use crate::store::ops::{
     Counted, Due, ExpiredLease, Reap as ReapOne, START, WakeTask, WorkerReport, due_tasks,
     expired_leases, glance, list_reports, next_due, untrue_leases,
@@ -221,7 +222,7 @@ impl Pass {
         if let Some(status) = status {
             let attempt = lease.lease_attempts;
             info!(task_id = %lease.task_id, attempt, %status, "took back an expired lease");
-            self.announce_end(&lease.task_id, status);
+            self.announce_end(&lease.task_id, status).await;
         }
         Ok(status)
     }
@@ -255,13 +256,15 @@ impl Pass {
         let status = services.writer.write(wake, Lane::Second).await?;
         if let Some(status) = status {
             info!(%task_id, %status, "the task was due");
-            self.announce_end(&task_id, status);
+            self.announce_end(&task_id, status).await;
         }
         Ok(status)
     }
 
-    fn announce_end(&self, task_id: &str, status: Status) {
+    async fn announce_end(&self, task_id: &str, status: Status) {
         if status.is_terminal() {
+            let services = &self.state.services;
+            cleanup::release_task(&services.reader, &services.config.store, task_id).await;
             self.state.announce(TaskEnded { task_id: task_id.into(), status, exit_code: None });
         }
     }

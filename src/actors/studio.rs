@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use tracing::warn;
 
-use super::outcome::until_answered;
+use super::patience::until_answered;
 use super::state::State;
 use crate::domain::run::ClaimedTask;
 use crate::launch::Invocation;

@@ -198,8 +198,8 @@ impl Actor for SupervisorActor {
         let state = &self.state;
         if !state.services.slots.is_empty() {
             actix::spawn(adopt_all(Rc::clone(state)).instrument(state.span.clone()));
-            actix::spawn(remove_old_logs(Rc::clone(state)).instrument(state.span.clone()));
         }
+        actix::spawn(remove_old_logs(Rc::clone(state)).instrument(state.span.clone()));
     }
 }
 

@@ -6,7 +6,9 @@ use std::ffi::OsStr;
 use std::path::Path;
 use std::process::ExitCode;
 
+use leasehold::agents::Agent;
 use leasehold::domain::capability::OURS;
+use leasehold::domain::describe::describe;
 use leasehold::domain::nearest::nearest;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
@@ -21,7 +23,7 @@ use super::locks::LockOption;
 use super::order::OrderOptions;
 use super::settings::SettingsOptions;
 use super::store::{StateOption, StoreOption};
-use super::{limit, out, usage, wait};
+use super::{environment, limit, out, usage, wait};
 
 /// The variables of the shell that a command needs to run as it would there.
 const SHELL: [&str; 10] = [
@@ -45,24 +47,31 @@ Examples:
 
 /// Queue a command, and print the id of its task
 ///
-/// The command runs in this directory, with the PATH, VIRTUAL_ENV, CONDA_PREFIX and the locale of this shell. --env NAME
-/// copies another variable.
+/// The command runs in this directory, with the environment of this shell. In a store that others can write to it gets only
+/// PATH, VIRTUAL_ENV, CONDA_PREFIX and the locale, and --env NAME copies another variable.
 ///
 /// In a store that only you can write to, such as the default one, every command is allowed. In any other store
 /// LEASEHOLD_ALLOW_COMMANDS must name the program, here and at the workers.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Add {
+    #[command(flatten)]
+    queueing: QueueOptions,
+    #[command(flatten)]
+    command: CommandOptions,
+}
+
+/// How a task of this shell enters the queue.
+#[derive(Debug, clap::Args)]
+pub(crate) struct QueueOptions {
     /// An idempotency key: a repeated call prints the id of the existing task
     #[arg(long, value_name = "K")]
     key: Option<String>,
     /// Wait for the end, and exit as the task did
     #[arg(long, short)]
-    wait: bool,
+    pub(crate) wait: bool,
     #[command(flatten)]
     order: OrderOptions,
-    #[command(flatten)]
-    command: CommandOptions,
     #[command(flatten)]
     state: StateOption,
     #[command(flatten)]
@@ -92,14 +101,45 @@ pub(crate) struct CommandOptions {
 impl Add {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let (url, config, task) = self.command.read(store, &["add"])?;
-        let mut task = limit::of_kind(self.order.uses.limited(task));
-        task.app.idempotency_key.clone_from(&self.key);
-        task = traced(task);
-        let queue = Queue::connect(&url, Mode::Write, config, self.locks.if_usable(&self.state))?;
-        let id = queue.submit(self.order.ordered(task, &queue).await?).await?;
+        let agent = agent_in(&task);
+        let (queue, id) = self.queueing.submit(&url, config, task).await?;
         print_id(&queue, &id).await?;
+        if let Some(Agent { name, .. }) = agent {
+            failure::say(&format!(
+                "hint: `leasehold agent {name} PROMPT` lets it edit files, resume after a crash and take replies"
+            ));
+        }
         say_why_it_waits(&queue, &id).await;
-        if self.wait { wait::for_end(store, queue, &id).await } else { Ok(ExitCode::SUCCESS) }
+        if self.queueing.wait {
+            wait::for_end(store, queue, &id).await
+        } else {
+            Ok(ExitCode::SUCCESS)
+        }
+    }
+}
+
+/// The coding agent that a command or a shell line begins with.
+fn agent_in(task: &NewTask) -> Option<&'static Agent> {
+    let line = describe(&task.app.action_kind, &task.app.args);
+    Agent::named(line.split_whitespace().next()?.rsplit('/').next()?)
+}
+
+impl QueueOptions {
+    /// Stores a task with the environment of this shell, and returns its id.
+    pub(crate) async fn submit(
+        &self,
+        url: &StoreUrl,
+        config: Config,
+        task: NewTask,
+    ) -> Result<(Queue, String), Failure> {
+        let mut task = traced(limit::of_kind(self.order.uses.limited(task)));
+        task.app.idempotency_key.clone_from(&self.key);
+        let queue = Queue::connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
+        let mut task = self.order.ordered(task, &queue).await?;
+        let snapshot = environment::save(&queue, &self.state, &mut task.settings)?;
+        let id = queue.submit(task).await;
+        queue.release(snapshot).await;
+        Ok((queue, id?))
     }
 }
 
@@ -117,7 +157,7 @@ impl CommandOptions {
         let (url, _) = store.address()?;
         let (mut settings, stdin) = self.settings.read_in(this_directory)?;
         settings.shell = shell();
-        let words = command_line(&self.words);
+        let words = self.settings.shell.command_line(&self.words)?;
         let mut task = NewTask::command(&words[0]).args(&words[1..]);
         let config = Config { allow_commands: self.allow.list()?, ..Config::default() };
         // The first task makes the directory of the store, which is then private.
@@ -198,15 +238,10 @@ pub(crate) fn this_directory() -> Result<Option<String>, Failure> {
     Ok(Some(here.to_string_lossy().into_owned()))
 }
 
-/// A single text that only a shell understands is a command line for `sh -c`.
-pub(crate) fn command_line(words: &[String]) -> Vec<String> {
-    let is_of_shell = |c: char| c.is_whitespace() || "|&;<>$`~*?'\"".contains(c);
-    match words {
-        [line] if line.contains(is_of_shell) && !Path::new(line).exists() => {
-            vec!["sh".into(), "-c".into(), line.clone()]
-        }
-        words => words.to_vec(),
-    }
+/// Lets the program of a kind run with the `PATH` of this shell, unless only the worker can find it.
+pub(crate) fn with_shell(program: &str, settings: TaskSettings) -> TaskSettings {
+    let here = TaskSettings { shell: shell(), ..settings.clone() };
+    if check(program, &here).is_ok() { here } else { settings }
 }
 
 /// Refuses a command that could not start, while its author is still there.

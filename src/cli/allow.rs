@@ -16,7 +16,7 @@ const VARIABLE: &str = "LEASEHOLD_ACCEPT_KINDS";
 const ALLOW_VARIABLES: [&str; 2] =
     ["LEASEHOLD_ALLOW_COMMANDS", "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST"];
 
-#[derive(Debug, clap::Args)]
+#[derive(Debug, Default, clap::Args)]
 pub(crate) struct AllowOption {
     /// Allow a command by its name. Can be repeated
     ///
@@ -61,6 +61,9 @@ impl AdapterOption {
             let name = &kind.name;
             let refused = |error| Failure::Refused(format!("[kind.{name}]: {error}"));
             adapters.template(name, kind.command.clone()).map_err(refused)?;
+            if let Some(agent) = kind.format {
+                adapters.format(name, agent.name).map_err(refused)?;
+            }
             if let Some(retry) = kind.retry.clone() {
                 adapters.retry(name, retry).map_err(refused)?;
             }
@@ -104,8 +107,7 @@ pub(crate) struct KindOption {
 
 impl KindOption {
     pub(crate) fn read(&self) -> Result<BTreeSet<String>, Failure> {
-        let mut kinds: BTreeSet<String> =
-            config::kinds().iter().map(|kind| kind.name.clone()).collect();
+        let mut kinds = config::kind_names();
         let from_environment = names_in(VARIABLE)?;
         let lists = self.accept_kind.iter().map(|list| ("--accept-kind", list));
         let lists = lists.chain(from_environment.iter().map(|list| (VARIABLE, list)));

@@ -3,12 +3,14 @@
 //! A setting comes from the command line, else from the environment, else from the file. The settings of `[worker]` are the
 //! options of `leasehold worker`, so each has one name, one check and one explanation.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use clap::{Arg, ArgAction, Command};
+use leasehold::agents::{AGENTS, Agent};
 use leasehold::domain::kinds::name_problem;
 use leasehold::domain::limit;
 use leasehold::domain::nearest::hint;
@@ -22,7 +24,7 @@ use crate::view::harmless::harmless;
 
 pub(crate) const VARIABLE: &str = "LEASEHOLD_CONFIG";
 /// The settings that are also environment variables: section, name, variable and meaning.
-const VARIABLES: [(&str, &str, &str, &str); 4] = [
+const VARIABLES: [(&str, &str, &str, &str); 6] = [
     (
         "",
         "store",
@@ -36,6 +38,13 @@ const VARIABLES: [(&str, &str, &str, &str); 4] = [
         "The directory for running tasks of this machine and their output",
     ),
     ("", "lock_dir", "LEASEHOLD_LOCK_DIR", "The directory for the locks of this machine"),
+    ("", "shell", "LEASEHOLD_SHELL", "The shell for command lines. The default is sh"),
+    (
+        "",
+        "save_env",
+        "LEASEHOLD_SAVE_ENV",
+        "Whether tasks get the environment of the shell that queued them. The default is true",
+    ),
     (
         "worker",
         "allow",
@@ -126,12 +135,14 @@ pub(crate) struct Kind {
     pub uses: Vec<String>,
     /// What a program writes that has used up its quota.
     pub usage_limit: Option<String>,
+    /// The coding agent whose output it writes.
+    pub format: Option<&'static Agent>,
     /// Whether it comes with the program.
     pub is_shipped: bool,
 }
 
 fn kind_of(name: &str, settings: &Value) -> Result<Kind, String> {
-    const KEYS: [&str; 4] = ["command", "retry", "uses", "usage_limit"];
+    const KEYS: [&str; 5] = ["command", "format", "retry", "uses", "usage_limit"];
     if let Some(problem) = name_problem(name) {
         return Err(format!("the kind {name}: {problem}"));
     }
@@ -145,7 +156,16 @@ fn kind_of(name: &str, settings: &Value) -> Result<Kind, String> {
         Some(_) => Err(format!("[kind.{name}]: write {key} = {example}")),
     };
     let program = "[\"PROGRAM\", \"WORD\"]";
-    let uses = list("uses", "[\"LIMIT\"]")?.unwrap_or_default();
+    let format = |value: &Value| {
+        let given = value.as_str().unwrap_or_default();
+        let hint = hint(given, AGENTS.iter().map(|agent| agent.name));
+        Agent::named(given)
+            .ok_or_else(|| format!("[kind.{name}]: there is no format {given:?}: {hint}"))
+    };
+    let format = settings.get("format").map(format).transpose()?;
+    // Without a limit, nothing could close when the account of the agent is rejected.
+    let uses =
+        list("uses", "[\"LIMIT\"]")?.or(format.map(|_| vec![name.to_owned()])).unwrap_or_default();
     if let Some((limit, problem)) =
         uses.iter().find_map(|limit| Some((limit, limit::name_problem(limit)?)))
     {
@@ -167,6 +187,7 @@ fn kind_of(name: &str, settings: &Value) -> Result<Kind, String> {
         retry: list("retry", program)?,
         uses,
         usage_limit,
+        format: format.or_else(|| Agent::named(name)),
         is_shipped: false,
     })
 }
@@ -183,6 +204,7 @@ fn words_of(name: &str, value: &Value) -> Result<Vec<String>, String> {
     let word = |value: &Value| match value {
         Value::String(text) => Ok(text.clone()),
         Value::Integer(number) => Ok(number.to_string()),
+        Value::Boolean(flag) if name == "save_env" => Ok(flag.to_string()),
         Value::Float(number) => Ok(number.to_string()),
         _ => Err(format!("{name}: give a text, a number or a list of texts")),
     };
@@ -226,13 +248,23 @@ pub(crate) fn kinds() -> &'static [Kind] {
     KINDS.get_or_init(read_kinds)
 }
 
+pub(crate) fn kind_names() -> BTreeSet<String> {
+    kinds().iter().map(|kind| kind.name.clone()).collect()
+}
+
 fn read_kinds() -> Vec<Kind> {
     let in_file = FILE.get().map_or_else(Vec::new, |file| kinds_in(&file.settings));
     let is_new = |kind: &Kind| in_file.iter().all(|other| other.name != kind.name);
-    let shipped =
-        include_str!("kinds.toml").parse().map_or_else(|_| Vec::new(), |toml| kinds_in(&toml));
-    let shipped = shipped.into_iter().filter(is_new);
-    let shipped: Vec<Kind> = shipped.map(|kind| Kind { is_shipped: true, ..kind }).collect();
+    let built_in = |agent: &&'static Agent| Kind {
+        name: agent.name.into(),
+        command: agent.command(),
+        retry: Some(agent.resuming(&agent.command())),
+        uses: vec![agent.name.into()],
+        usage_limit: None,
+        format: Some(agent),
+        is_shipped: true,
+    };
+    let shipped: Vec<Kind> = AGENTS.iter().map(built_in).filter(is_new).collect();
     in_file.into_iter().chain(shipped).collect()
 }
 
@@ -263,7 +295,10 @@ pub(crate) fn apply(mut command: Command) -> Result<Command, Failure> {
             let parsed = worker.clone().no_binary_name(true).try_get_matches_from([option]);
             parsed.map_err(|error| refused(super::usage::sentence(&error)))?;
         }
-        for verb in ["worker", "start", "restart", "serve"] {
+        let is_of_mcp = ["client_agents", "client_access", "client_flags"].contains(&name.as_str());
+        for verb in
+            ["worker", "start", "restart", "serve"].into_iter().chain(is_of_mcp.then_some("mcp"))
+        {
             command = command.mut_subcommand(verb, |verb| {
                 verb.mut_arg(arg.get_id(), |arg| arg.default_values(words.clone()))
             });
@@ -296,8 +331,8 @@ Example of a file:
   [worker]
   concurrency = 4
   allow = [\"claude\", \"make\"]
-  [kind.claude]                      # leasehold submit claude --arg prompt='say hi'
-  command = [\"claude\", \"-p\", \"{prompt}\"]";
+  [kind.fetch]                       # leasehold submit fetch --arg remote=origin
+  command = [\"git\", \"fetch\", \"{remote}\"]";
 
 /// Name, value, origin and meaning.
 type Setting = (String, String, String, String);
@@ -346,12 +381,17 @@ impl Config {
                 "How many tasks may use it at once. `leasehold limit` changes it later".into();
             settings.push((format!("limit.{name}"), slots.to_string(), "file".into(), meaning));
         }
-        for Kind { name, command, retry, uses, usage_limit, is_shipped } in kinds() {
+        for Kind { name, command, retry, uses, usage_limit, format, is_shipped } in kinds() {
             let from = if *is_shipped { "default" } else { "file" };
             let uses = (!uses.is_empty()).then(|| uses.clone());
             for (key, value, meaning) in [
                 ("command", Some(command.clone()), format!("How tasks of the kind {name} run")),
                 ("retry", retry.clone(), "How they go on after a failed attempt".into()),
+                (
+                    "format",
+                    format.map(|agent| vec![agent.name.into()]),
+                    "The coding agent whose output they write".into(),
+                ),
                 ("uses", uses, "The limits that they use".into()),
                 (
                     "usage_limit",

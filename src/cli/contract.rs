@@ -5,6 +5,7 @@ use leasehold::domain::notation::seconds;
 use serde_json::Value;
 
 use super::failure::Failure;
+use super::shell::ShellOption;
 use super::task_args;
 
 #[derive(Debug, clap::Args)]
@@ -34,11 +35,12 @@ pub(crate) struct ContractOptions {
     /// schema, and patterns cannot use look-around.
     #[arg(long, value_name = "JSON|@FILE", requires = "document")]
     schema: Option<String>,
-    /// A command that must exit with 0 after the task, as a JSON array of strings: program, arguments
+    /// A command that must succeed after the task
     ///
+    /// Give a command line, or a JSON array of the program and its arguments. With `submit` or a shared store,
     /// --allow-command must allow the program. It runs in the task's directory and environment, without input.
     /// Processes that it leaves behind are killed.
-    #[arg(long, value_name = "JSON")]
+    #[arg(long, value_name = "CMD")]
     check: Option<String>,
     /// How long the check may take [default: 60s]
     #[arg(long, value_name = "LENGTH", value_parser = seconds, requires = "check")]
@@ -52,13 +54,13 @@ pub(crate) struct ContractOptions {
 }
 
 impl ContractOptions {
-    pub(crate) fn read(&self) -> Result<Option<Contract>, Failure> {
+    pub(crate) fn read(&self, shell: &ShellOption) -> Result<Option<Contract>, Failure> {
         let file = |not_empty| move |path: &String| ExpectedFile { path: path.clone(), not_empty };
         let files = self.files.iter().map(file(false)).chain(self.filled.iter().map(file(true)));
         let contract = Contract {
             files: files.collect(),
             json: self.json()?,
-            check: self.check()?,
+            check: self.check(shell)?,
             no_leftovers: self.no_leftovers,
             old_files: self.old_files,
         };
@@ -82,13 +84,20 @@ impl ContractOptions {
         Ok(Some(ExpectedJson { path, schema }))
     }
 
-    fn check(&self) -> Result<Option<Check>, Failure> {
+    fn check(&self, shell: &ShellOption) -> Result<Option<Check>, Failure> {
         let Some(text) = &self.check else { return Ok(None) };
-        let argv = serde_json::from_str(text).map_err(|error| {
-            Failure::Refused(format!(
-                "--check is no JSON array of strings ({error}): write --check '[\"test\", \"-s\", \"out\"]'"
-            ))
-        })?;
+        let argv = match serde_json::from_str(text) {
+            Ok(argv) => argv,
+            // `[ -s out ]` and `[[ -s out ]]` are command lines.
+            Err(error)
+                if text.starts_with('[') && !text.trim_start_matches('[').starts_with(' ') =>
+            {
+                return Err(Failure::Refused(format!(
+                    "--check is no JSON array of strings ({error}): write --check '[\"test\", \"-s\", \"out\"]'"
+                )));
+            }
+            Err(_) => shell.command_line(std::slice::from_ref(text))?,
+        };
         Ok(Some(Check { argv, timeout: self.check_timeout.unwrap_or(CHECK_SECONDS) }))
     }
 }

@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 
 use leasehold::Queue;
+use leasehold::domain::ending::rounded_usd;
 use leasehold::domain::task::COMMAND;
-use leasehold::store::ops::{AttemptCost, list_costs};
+use leasehold::store::ops::{AttemptCost, list_costs, list_partial_costs};
 use serde::Serialize;
 
 use super::failure::Failure;
 use super::out;
 use super::text::{self, Column};
+use crate::view::results::{at_least, dollars, grouped, tokens};
 
 /// The sum of one day for the tasks of one name. Agents without a name are summed up by their kind.
 #[derive(Debug, Default, Serialize)]
@@ -21,31 +23,42 @@ struct Row {
     output_tokens: i64,
     /// Only of attempts whose agent knows the price.
     cost_usd: Option<f64>,
+    /// Whether an attempt was killed before it reported its cost.
+    is_cost_partial: bool,
 }
 
 const COLUMNS: &[Column<Row>] = &[
     ("DAY", |row| row.day.clone()),
     ("NAME", |row| text::or_none(row.name.as_ref())),
     ("ATTEMPTS", |row| row.attempts.to_string()),
-    ("TOKENS IN", |row| grouped(row.input_tokens)),
+    ("TOKENS IN", |row| {
+        at_least(row.is_cost_partial && row.cost_usd.is_none(), grouped(row.input_tokens))
+    }),
     ("TOKENS OUT", |row| grouped(row.output_tokens)),
-    ("COST", |row| text::or_none(row.cost_usd.map(dollars))),
+    ("COST", |row| {
+        text::or_none(row.cost_usd.map(|usd| at_least(row.is_cost_partial, dollars(usd))))
+    }),
 ];
 
 impl Row {
     fn add(&mut self, cost: &AttemptCost) {
-        self.attempts += 1;
+        self.attempts += usize::from(cost.output_tokens.is_some());
+        self.is_cost_partial |= cost.output_tokens.is_none();
         self.input_tokens += cost.input_tokens.unwrap_or(0);
         self.output_tokens += cost.output_tokens.unwrap_or(0);
         if let Some(usd) = cost.usd {
-            *self.cost_usd.get_or_insert(0.0) += usd;
+            self.cost_usd = Some(rounded_usd(self.cost_usd.unwrap_or(0.0) + usd));
         }
     }
 }
 
 /// Prints the newest sums, the newest last.
 pub(crate) async fn list(queue: &Queue, limit: usize, as_json: bool) -> Result<(), Failure> {
-    let costs = if queue.is_complete() { queue.read(list_costs()).await? } else { Vec::new() };
+    let costs = if queue.is_complete() {
+        [queue.read(list_costs()).await?, queue.read(list_partial_costs()).await?].concat()
+    } else {
+        Vec::new()
+    };
     let mut sums: BTreeMap<(String, Option<String>), Row> = BTreeMap::new();
     for cost in costs {
         let kind = || cost.kind.clone().filter(|kind| kind != COMMAND);
@@ -66,22 +79,5 @@ pub(crate) async fn list(queue: &Queue, limit: usize, as_json: bool) -> Result<(
 /// The cost of one attempt.
 pub(crate) fn words(input_tokens: i64, output_tokens: i64, usd: Option<f64>) -> String {
     let price = usd.map_or(String::new(), |usd| format!(", {}", dollars(usd)));
-    format!("{} tokens in, {} out{price}", grouped(input_tokens), grouped(output_tokens))
-}
-
-fn dollars(usd: f64) -> String {
-    format!("${usd:.2}")
-}
-
-/// Groups the digits of a large number: `12 345`.
-fn grouped(number: i64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(' ');
-        }
-        text.push(digit);
-    }
-    text
+    tokens(input_tokens, output_tokens) + &price
 }

@@ -1,4 +1,4 @@
-//! `leasehold doctor`: ten checks, each with what to do.
+//! `leasehold doctor`: checks, each with what to do.
 
 use std::fs;
 use std::io;
@@ -7,13 +7,14 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{Duration, UNIX_EPOCH};
 
+use leasehold::agents::{AGENTS, Agent};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::kill_deadline::LeaseTimes;
 use leasehold::domain::lease::is_live;
 use leasehold::guardian::{AttemptDir, Facility};
 use leasehold::launch::find_li;
 use leasehold::process::slot::Slot;
-use leasehold::process::{BootTime, LockTable, cgroup};
+use leasehold::process::{BootTime, LockTable, cgroup, check_program};
 use leasehold::store::StoreUrl;
 use leasehold::store::ops::{
     self, EngineFacts, HeldBack, check_engine, check_feed, check_integrity, check_schema, store_id,
@@ -163,6 +164,8 @@ impl Doctor {
         findings.push(finding("kernel", kernel(&worker)));
         findings.push(finding("service", service(&worker).await));
         findings.push(finding("li", li()));
+        findings
+            .extend(AGENTS.iter().filter_map(|agent| Some(finding(agent.name, sandbox(agent)?))));
         findings
     }
 }
@@ -432,10 +435,20 @@ fn unit_of(groups: &str) -> Option<&str> {
     path.rsplit('/').find(|part| part.ends_with(".service") && !part.starts_with("user@"))
 }
 
+/// Checks the sandbox of a coding agent, if the agent is installed.
+fn sandbox(agent: &Agent) -> Option<Result<String, Trouble>> {
+    let path = std::env::var_os("PATH");
+    check_program(agent.name.as_ref(), path.as_deref(), Path::new("/")).ok()?;
+    Some(match agent.sandbox_problem(path.as_deref()) {
+        Some((what, advice)) => Err(warning(what, advice)),
+        None => Ok(format!("{} is installed, and its sandbox is available", agent.title)),
+    })
+}
+
 fn li() -> Result<String, Trouble> {
     let words = find_li(&launch_settings().li).map_err(|_| {
         warning(
-            "li is not found, so only commands can run",
+            "li is not found, so lionagi's kinds cannot run",
             "install lionagi so that li is in PATH, or set VIRTUAL_ENV",
         )
     })?;

@@ -13,12 +13,13 @@ use leasehold::domain::task::COMMAND;
 use leasehold::store::ops::Edited;
 use leasehold::{Config, NewTask};
 
-use super::add::{check, command_line};
+use super::add::{check, shell};
 use super::allow::{AllowOption, KindOption};
 use super::failure::Failure;
 use super::settings::SettingsOptions;
-use super::store::{StoreOption, variable};
-use super::{out, tasks};
+use super::shell::ShellOption;
+use super::store::{StateOption, StoreOption, variable};
+use super::{environment, out, tasks};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -34,6 +35,9 @@ Examples:
 pub(crate) struct Edit {
     /// The task: its id, the beginning of its id, or its name
     task: String,
+    /// Replace the saved environment by that of this shell
+    #[arg(long)]
+    refresh_env: bool,
     #[command(flatten)]
     settings: SettingsOptions,
     #[command(flatten)]
@@ -70,15 +74,15 @@ impl Edit {
         let old = started_by(&new);
         let priority = self.settings.priority();
         let is_changed = given != TaskSettings::default() || stdin.is_some() || priority.is_some();
-        if !is_changed && self.words.is_empty() {
-            if !open_in_editor(&mut new)? {
+        if !is_changed && !self.refresh_env && self.words.is_empty() {
+            if !open_in_editor(&mut new, &self.settings.shell)? {
                 return out::print("nothing has changed\n");
             }
         } else {
             new.settings = new.settings.changed_by(given);
             new.stdin = stdin.or(new.stdin);
             if !self.words.is_empty() {
-                set_command(&mut new, &self.words)?;
+                set_command(&mut new, &self.words, &self.settings.shell)?;
             }
         }
         let program = new.app.args.get("action_command").and_then(Value::as_str);
@@ -86,7 +90,14 @@ impl Edit {
         if let (Some(program), true) = (program, new.settings.permitted && is_new) {
             check(program, &new.settings)?;
         }
-        match queue.edit(&task.id, new, priority).await? {
+        let mut snapshot = None;
+        if self.refresh_env {
+            (new.settings.shell, new.settings.snapshot) = (shell(), None);
+            snapshot = environment::save(&queue, &StateOption::default(), &mut new.settings)?;
+        }
+        let edited = queue.edit(&task.id, new, priority).await;
+        queue.release(snapshot).await;
+        match edited? {
             Edited::Yes => out::print("changed\n"),
             Edited::TooLate(status) => Err(self.too_late(status)),
             Edited::WaitsForNoTime => Err(Failure::Refused(format!(
@@ -113,8 +124,8 @@ fn is_waiting(status: Status) -> bool {
     status != Status::Running && !status.is_terminal()
 }
 
-fn set_command(task: &mut NewTask, words: &[String]) -> Result<(), Failure> {
-    let words = command_line(words);
+fn set_command(task: &mut NewTask, words: &[String], shell: &ShellOption) -> Result<(), Failure> {
+    let words = shell.command_line(words)?;
     if words.is_empty() {
         return Err(Failure::Refused("the command is empty: give a program to run".into()));
     }
@@ -128,7 +139,7 @@ fn set_command(task: &mut NewTask, words: &[String]) -> Result<(), Failure> {
 }
 
 /// Lets the user change the command, the directory and the name. Returns whether anything has changed.
-fn open_in_editor(task: &mut NewTask) -> Result<bool, Failure> {
+fn open_in_editor(task: &mut NewTask, shell: &ShellOption) -> Result<bool, Failure> {
     let args = &task.app.args;
     let program = args.get("action_command").and_then(Value::as_str).unwrap_or_default();
     let words = args.get("action_command_args").and_then(Value::as_array).into_iter().flatten();
@@ -161,6 +172,7 @@ fn open_in_editor(task: &mut NewTask) -> Result<bool, Failure> {
                 set_command(
                     task,
                     &words.ok_or_else(|| wrong("command is a list of texts".into()))?,
+                    shell,
                 )?;
             }
             "cwd" => task.settings.cwd = text(),

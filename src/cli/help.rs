@@ -7,6 +7,7 @@ use clap::{Arg, ArgAction, Command};
 const FIRST: &str = "\
 leasehold runs coding agents and other long jobs, and loses none of them.
 
+  leasehold agent claude 'Fix the tests'   queue a prompt for a coding agent
   leasehold add -- ./train.sh --epochs 3   queue a command with this directory
   leasehold start                          run tasks in the background
   leasehold                                what runs, what waits and why
@@ -15,6 +16,7 @@ leasehold runs coding agents and other long jobs, and loses none of them.
 
 Tasks     add  list  show  log  wait  why  cancel  retry  edit  history  steps
           submit  remove  prune
+Agents    agent  reply
 Workers   start  stop  restart  parallel  worker  workers  runs  service
 Web       serve  mcp
 Queue     limit  schedule  pause  resume  park  events  notifications
@@ -43,6 +45,8 @@ fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "priority",
             "wait",
         ],
+        "agent" => &["access", "model", "budget", "name", "check", "timeout", "wait"],
+        "reply" => &["access", "model", "budget", "name", "wait"],
         "submit" => &[
             "pairs",
             "from",

@@ -12,10 +12,12 @@ use leasehold::domain::task::COMMAND;
 use leasehold::{Config, NewTask, Queue};
 use serde::Serialize;
 
+use super::allow::AllowOption;
+use super::config::{self, Kind};
 use super::failure::Failure;
 use super::store::StoreOption;
 use super::text::{self, Column};
-use super::{config, out};
+use super::{agent_kinds, environment, out, tasks};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -67,6 +69,11 @@ enum Verb {
     Open {
         /// Its name
         name: String,
+        /// First give its waiting tasks the provider keys and URLs of this shell
+        ///
+        /// Otherwise they keep those of the shell that queued them.
+        #[arg(long)]
+        refresh_keys: bool,
     },
     /// Remove it. Tasks that use it no longer wait for it
     #[command(name = "rm", visible_alias = "remove")]
@@ -101,11 +108,26 @@ pub(crate) fn of_kind(task: NewTask) -> NewTask {
         Some(program) => program.rsplit('/').next().unwrap_or_default(),
         None => &task.app.action_kind,
     };
-    let kind = config::kinds().iter().find(|kind| kind.name == name);
-    let is_given =
-        |limit: &&String| task.app.required_capabilities.iter().any(|t| of_token(t) == Some(limit));
-    let limits: Vec<String> =
-        kind.iter().flat_map(|kind| &kind.uses).filter(|limit| !is_given(limit)).cloned().collect();
+    // Shipping one more kind must not change how a command is stored: its idempotency key would no longer match.
+    let is_counted = |kind: &&Kind| {
+        !kind.is_shipped || task.app.action_kind != COMMAND || matches!(name, "claude" | "codex")
+    };
+    let Some(kind) = config::kinds().iter().find(|kind| kind.name == name).filter(is_counted)
+    else {
+        return task;
+    };
+    let mut limits = kind.uses.clone();
+    if task.settings.account.is_some() {
+        let is_account = |limit: &String| {
+            *limit == kind.name || kind.format.is_some_and(|agent| agent.name == limit)
+        };
+        limits.retain(|limit| kind.uses.iter().any(is_account) && !is_account(limit));
+    } else if limits.is_empty() && task.settings.agent.is_some() {
+        limits.push(kind.name.clone());
+    }
+    limits.retain(|limit| {
+        task.app.required_capabilities.iter().all(|token| of_token(token) != Some(limit))
+    });
     limits.iter().fold(task, |task, name| task.uses(name))
 }
 
@@ -117,14 +139,17 @@ pub(crate) async fn make_those_of_the_file(queue: &Queue) -> Result<(), Failure>
     Ok(())
 }
 
-/// Makes the limits of these tasks that the store lacks, if the configuration file or a kind names them.
+/// Makes the limits of these tasks that the store lacks, if the configuration file or a kind names them, or they are accounts.
 pub(crate) async fn make_missing(queue: &Queue, tasks: &[NewTask]) -> Result<(), Failure> {
     let tokens = tasks.iter().flat_map(|task| &task.app.required_capabilities);
     let used: BTreeSet<&str> = tokens.filter_map(|token| of_token(token)).collect();
     if used.is_empty() {
         return Ok(());
     }
-    for (name, slots) in known().into_iter().filter(|(name, _)| used.contains(name.as_str())) {
+    let accounts: BTreeSet<_> =
+        tasks.iter().filter_map(|task| task.settings.account.clone()).collect();
+    let known = known().into_iter().chain(accounts.into_iter().map(|name| (name, None)));
+    for (name, slots) in known.filter(|(name, _)| used.contains(name.as_str())) {
         queue.make_limit(&name, slots).await?;
     }
     Ok(())
@@ -132,8 +157,10 @@ pub(crate) async fn make_missing(queue: &Queue, tasks: &[NewTask]) -> Result<(),
 
 /// The limits that the configuration file and the kinds name, with their slots.
 pub(crate) fn known() -> Vec<(String, Option<u32>)> {
-    let of_kinds =
-        config::kinds().iter().flat_map(|kind| &kind.uses).map(|name| (name.clone(), None));
+    let agents = agent_kinds::all().map(|(kind, _)| &kind.name);
+    let of_kinds: BTreeSet<&String> =
+        config::kinds().iter().flat_map(|kind| &kind.uses).chain(agents).collect();
+    let of_kinds = of_kinds.into_iter().map(|name| (name.clone(), None));
     let in_file = config::limits().into_iter().map(|(name, slots)| (name, Some(slots)));
     in_file.chain(of_kinds).collect()
 }
@@ -152,7 +179,11 @@ impl Limit {
             });
             return out::print(&format!("{answer} may use {name} at once now\n"));
         }
-        let queue = store.write_existing(Config::default())?;
+        let queue = store.write_existing(Config {
+            own_kinds: config::kind_names(),
+            allow_commands: AllowOption::default().list()?,
+            ..Config::default()
+        })?;
         let answer = match &self.verb {
             Verb::Close { name, until, reason } => {
                 if until.is_some_and(|until| until <= SystemClock.now()) {
@@ -166,9 +197,14 @@ impl Limit {
                     None => format!("{name} is closed until `leasehold limit open {name}`"),
                 }
             }
-            Verb::Open { name } => {
+            Verb::Open { name, refresh_keys } => {
+                let mut answer = format!("{name} is open");
+                if *refresh_keys {
+                    let count = queue.refresh_keys(name, &environment::caller()).await?;
+                    answer += &format!("; {} got the keys of this shell", tasks::counted(count));
+                }
                 queue.open_limit(name).await?;
-                format!("{name} is open")
+                answer
             }
             Verb::Remove { name } => {
                 queue.remove_limit(name).await?;

@@ -13,7 +13,7 @@ use super::store::{StateOption, StoreOption};
 use super::text::{self, Column};
 use super::{cost, out};
 use crate::view::reasons::reasons;
-use crate::view::tasks::{Labels, command_of, outcome_of};
+use crate::view::tasks::{Labels, attention_of, command_of, outcome_of};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -147,6 +147,7 @@ fn as_json(row: &Row) -> Result<Value, Failure> {
         let text = |text: &Option<String>| text.clone().map_or(Value::Null, Value::String);
         columns.insert("name".into(), text(&row.name));
         columns.insert("why".into(), text(&row.why));
+        columns.insert("needs_attention".into(), Value::Bool(attention_of(&row.task).is_some()));
     }
     Ok(value)
 }

@@ -5,9 +5,10 @@ use std::path::Path;
 use std::time::Duration;
 
 use leasehold::Queue;
+use leasehold::agents::Transcript;
 use leasehold::domain::status::Status;
 use leasehold::guardian::{AttemptDir, BothLogs, LogPiece, LogReader, LogStream};
-use leasehold::store::ops::{store_id, stored_output};
+use leasehold::store::ops::store_id;
 use leasehold::store::{Run, StoredOutput};
 
 use super::add::say_why_it_waits;
@@ -17,7 +18,7 @@ use super::store::{StateOption, StoreOption};
 use super::wait::say_end;
 use super::{out, tasks};
 use crate::view::harmless::{Terminal, harmless};
-use crate::view::outputs::{attempt_dir, where_the_rest_is};
+use crate::view::outputs::{attempt_dir, named_agent, stored_end, where_the_rest_is};
 use crate::view::tasks::{command_of, outcome_of};
 
 /// How often to look for more output.
@@ -58,6 +59,12 @@ pub(crate) struct Log {
     /// Print only standard error
     #[arg(long)]
     stderr: bool,
+    /// Print an agent's events, also on a terminal
+    #[arg(long)]
+    raw: bool,
+    /// Print an agent's transcript, also into a pipe
+    #[arg(long, conflicts_with = "raw")]
+    transcript: bool,
     /// The attempt, counted from 1 [default: the latest]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(i64).range(1..))]
     attempt: Option<i64>,
@@ -89,7 +96,7 @@ impl Log {
                 let outputs = outputs(attempt);
                 match self.find(&outputs).await? {
                     Some(dir) => {
-                        if self.copy(&dir, &outputs, lines.take()).await? {
+                        if self.copy(&task, &dir, &outputs, lines.take()).await? {
                             return Ok(());
                         }
                     }
@@ -97,7 +104,7 @@ impl Log {
                         task = queue.task(&id).await?;
                         let is_newest = i64::from(task.lease_attempts) == attempt;
                         let is_last = is_newest && is_over(&task);
-                        let is_read = self.copy_stored(&queue, &id, attempt).await?;
+                        let is_read = self.copy_stored(&queue, &task, attempt).await?;
                         if !self.follow || self.attempt.is_some() || is_last {
                             let missing = || Failure::Refused(outputs.missing(&task));
                             return is_read.then_some(()).ok_or_else(missing);
@@ -143,6 +150,10 @@ impl Log {
         }
     }
 
+    fn shows_transcript(&self) -> bool {
+        self.transcript || !self.raw && out::is_terminal()
+    }
+
     /// The task as it was named.
     fn word<'a>(&'a self, task: &'a Run) -> &'a str {
         self.task.as_deref().unwrap_or(&task.id)
@@ -173,12 +184,9 @@ impl Log {
     }
 
     /// Prints what the store has of an attempt on another host. Returns whether there is anything.
-    async fn copy_stored(&self, queue: &Queue, id: &str, attempt: i64) -> Result<bool, Failure> {
+    async fn copy_stored(&self, queue: &Queue, task: &Run, attempt: i64) -> Result<bool, Failure> {
         let Ok(number) = i32::try_from(attempt) else { return Ok(false) };
-        if !queue.is_complete() {
-            return Ok(false);
-        }
-        let stored = queue.read(stored_output(id.to_owned(), number)).await?;
+        let stored = stored_end(queue, task, number, self.shows_transcript()).await?;
         let Some(StoredOutput { host, stdout, stderr }) = stored else { return Ok(false) };
         let outputs = [(self.stderr, stdout), (self.stdout, stderr)];
         let mut bytes: Vec<u8> = outputs
@@ -200,6 +208,7 @@ impl Log {
     /// Prints the output of an attempt, from its last `lines` on. Returns whether nobody reads it any more.
     async fn copy(
         &self,
+        task: &Run,
         dir: &AttemptDir,
         outputs: &Outputs<'_>,
         lines: Option<usize>,
@@ -217,8 +226,16 @@ impl Log {
         let mut buffer = vec![0; 1 << 16];
         // With --lines, the output so far is read to its end before anything is printed.
         let mut last = lines.map(|lines| (lines, Vec::new()));
+        let agent = dir.agent().or_else(|| named_agent(task)).filter(|_| self.shows_transcript());
+        let (mut transcript, mut text) = (agent.map(Transcript::new), String::new());
         loop {
-            match (log.read(&mut buffer), &mut last) {
+            let mut piece = log.read(&mut buffer);
+            let mut buffer = &buffer[..];
+            if let (Some(transcript), Ok((stream, piece))) = (&mut transcript, &mut piece) {
+                *piece = transcribe(transcript, *stream, *piece, buffer, &mut text);
+                buffer = text.as_bytes();
+            }
+            match (piece.map(|(_, piece)| piece), &mut last) {
                 (Ok(LogPiece::Bytes(length)), Some((lines, kept))) => {
                     kept.extend_from_slice(&buffer[..length]);
                     keep_last(kept, *lines);
@@ -250,6 +267,29 @@ impl Log {
                 (Err(error), _) => return Err(error.into()),
             }
         }
+    }
+}
+
+/// Turns a piece of output into a piece of the transcript, whose bytes are in `text`.
+fn transcribe(
+    transcript: &mut Transcript,
+    stream: LogStream,
+    piece: LogPiece,
+    buffer: &[u8],
+    text: &mut String,
+) -> LogPiece {
+    let is_stderr = stream == LogStream::Stderr;
+    text.clear();
+    match piece {
+        LogPiece::Bytes(length) => *text = transcript.push(is_stderr, &buffer[..length]),
+        LogPiece::End => *text = transcript.finish(),
+        LogPiece::Cut(_) => transcript.gap(is_stderr),
+        LogPiece::Nothing => {}
+    }
+    if matches!(piece, LogPiece::Bytes(_)) || !text.is_empty() {
+        LogPiece::Bytes(text.len())
+    } else {
+        piece
     }
 }
 
@@ -287,10 +327,11 @@ enum Output {
 }
 
 impl Output {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<LogPiece> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<(LogStream, LogPiece)> {
         match self {
-            Output::One(log) => log.read(buffer),
-            Output::Both(logs) => logs.read(buffer).map(|(_, piece)| piece),
+            // Nothing has to tell one output from another here.
+            Output::One(log) => Ok((LogStream::Stdout, log.read(buffer)?)),
+            Output::Both(logs) => logs.read(buffer),
         }
     }
 

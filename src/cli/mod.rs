@@ -1,6 +1,8 @@
 //! The `leasehold` program: one file for each verb. Only this folder reads the environment.
 
 mod add;
+mod agent;
+mod agent_kinds;
 mod allow;
 mod archive;
 mod background;
@@ -11,6 +13,7 @@ mod cost;
 mod demo;
 mod doctor;
 mod edit;
+mod environment;
 mod events;
 mod failure;
 mod help;
@@ -30,6 +33,7 @@ mod overview;
 mod parallel;
 mod park;
 mod pause;
+mod prompt;
 mod prune;
 mod retry;
 mod runs;
@@ -37,6 +41,7 @@ mod schedule;
 mod serve;
 mod service;
 mod settings;
+mod shell;
 mod show;
 mod steps;
 mod store;
@@ -79,6 +84,8 @@ struct Cli {
 #[derive(Debug, Subcommand)]
 enum Verb {
     Add(Box<add::Add>),
+    Agent(Box<agent::Agent>),
+    Reply(Box<agent::Reply>),
     #[command(visible_alias = "ls")]
     List(list::List),
     Show(show::Show),
@@ -197,6 +204,8 @@ async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
     };
     match verb {
         Verb::Add(verb) => return verb.run(store).await,
+        Verb::Agent(verb) => return verb.run(store).await,
+        Verb::Reply(verb) => return verb.run(store).await,
         Verb::Submit(verb) => return verb.run(store).await,
         Verb::Wait(verb) => return verb.run(store).await,
         Verb::Worker(verb) => return verb.run(store).await,

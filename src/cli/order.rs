@@ -24,6 +24,11 @@ pub(crate) struct UsesOption {
     /// Use a limit, such as claude. Can be repeated; `leasehold limit` makes one
     #[arg(long, value_name = "LIMIT")]
     uses: Vec<String>,
+    /// Use this limit for the agent's account, instead of the kind's. It is created if it is missing
+    ///
+    /// It closes when the account reaches a usage limit or is rejected. Tasks of other accounts keep running.
+    #[arg(long, value_name = "LIMIT")]
+    account: Option<String>,
 }
 
 impl OrderOptions {
@@ -45,7 +50,8 @@ impl OrderOptions {
 
 impl UsesOption {
     /// Adds the limits to a task.
-    pub(crate) fn limited(&self, task: NewTask) -> NewTask {
-        self.uses.iter().fold(task, |task, name| task.uses(name))
+    pub(crate) fn limited(&self, mut task: NewTask) -> NewTask {
+        task.settings.account.clone_from(&self.account);
+        self.uses.iter().chain(&self.account).fold(task, |task, name| task.uses(name))
     }
 }

@@ -16,7 +16,7 @@ use super::text::{self, Colour, paint};
 use crate::view::harmless::harmless;
 use crate::view::outputs::last_line;
 use crate::view::reasons::reasons;
-use crate::view::tasks::{Labels, command_of, outcome_of};
+use crate::view::tasks::{Labels, attention_of, command_of, outcome_of};
 
 /// How many running and ended tasks are shown.
 const MOST_RUNNING: usize = 20;
@@ -84,6 +84,16 @@ impl Overview {
         if seen.workers.is_empty() && seen.waiting_count + seen.running.len() > 0 {
             text += "\nNo worker runs: start one with `leasehold start`\n";
         }
+        for (limit, _) in queue.limits().await? {
+            // Nothing else ends this wait, and the column of reasons is too narrow for the advice.
+            if let Some(reason) = limit
+                .reason
+                .as_ref()
+                .filter(|_| limit.is_closed_for_good() && seen.waiting_count > 0)
+            {
+                text += &format!("\nThe limit {} is closed: {}\n", limit.name, harmless(reason));
+            }
+        }
         out::print(&text)
     }
 
@@ -145,6 +155,7 @@ fn ended(seen: &Seen, labels: &Labels) -> Section {
         let ago = format!("{} ago", text::length(now - task.updated_at.unwrap_or(now)));
         Line {
             mark: match task.status.as_str() {
+                _ if attention_of(task).is_some() => ("!", Colour::Yellow),
                 "completed" => ("✓", Colour::Green),
                 "cancelled" | "skipped" => ("–", Colour::Dim),
                 _ => ("✗", Colour::Red),

@@ -2,12 +2,14 @@
 
 use std::process::ExitCode;
 
+use leasehold::client::Queued;
 use leasehold::domain::notation::seconds;
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::status::Status;
 use leasehold::{Config, Error, Queue};
 
 use super::allow::{AllowOption, KindOption};
+use super::environment::caller;
 use super::failure::{self, Failure};
 use super::settings::{WhenOptions, variables};
 use super::store::StoreOption;
@@ -43,8 +45,7 @@ pub(crate) struct Retry {
     key: Option<String>,
     /// Set a variable for the new tasks. Can be repeated
     ///
-    /// The store forgets variables when a task ends, so they must be given again. NAME alone takes the value from this
-    /// program's environment.
+    /// Values that were erased when the task ended are taken from this shell. NAME alone takes the value from there, too.
     #[arg(long = "env", value_name = "NAME=VALUE|NAME")]
     variables: Vec<String>,
     #[command(flatten)]
@@ -91,8 +92,8 @@ impl Retry {
             if queue.has_been_retried(&id).await? {
                 continue;
             }
-            match queue.retry(&id, new).await {
-                Ok(new_id) => say(&id, &new_id)?,
+            match queue.retry_from(&id, new, Some(&caller())).await {
+                Ok(queued) => say(&id, &queued)?,
                 Err(error @ (Error::Store(_) | Error::Settings(_))) => return Err(error.into()),
                 Err(error) => {
                     left += 1;
@@ -107,7 +108,7 @@ impl Retry {
 async fn each(queue: &Queue, ids: &[String], new: &NewTry) -> Result<ExitCode, Failure> {
     let mut tasks = Vec::new();
     for id in ids {
-        queue.check_retry(id, new).await?;
+        queue.check_retry_from(id, new, Some(&caller())).await?;
         tasks.push((queue.task(id).await?.created_at, queue.has_been_retried(id).await?, id));
     }
     // A task that waited for another one is submitted again with that one.
@@ -116,13 +117,14 @@ async fn each(queue: &Queue, ids: &[String], new: &NewTry) -> Result<ExitCode, F
         if !was_retried && queue.has_been_retried(id).await? {
             continue;
         }
-        let new_id = queue.retry(id, new).await?;
-        say(id, &new_id)?;
+        say(id, &queue.retry_from(id, new, Some(&caller())).await?)?;
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn say(id: &str, new_id: &str) -> Result<(), Failure> {
+fn say(id: &str, queued: &Queued) -> Result<(), Failure> {
+    queued.warnings.iter().for_each(|warning| failure::say(warning));
+    let new_id = &queued.id;
     out::write(&format!("{new_id}\n")).map_err(|error| {
         Failure::Refused(format!(
             "the task {new_id}, made from {id}, is stored, but its id cannot be written: {error}"

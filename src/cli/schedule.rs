@@ -13,9 +13,9 @@ use super::add::{CommandOptions, print_id};
 use super::failure::{self, Failure};
 use super::limit::{make_missing, of_kind};
 use super::order::UsesOption;
-use super::out;
-use super::store::StoreOption;
+use super::store::{StateOption, StoreOption};
 use super::text::{self, Column};
+use super::{environment, out};
 use crate::view::tasks::command_of_schedule;
 use crate::view::times::time_of_schedule;
 
@@ -112,6 +112,9 @@ struct Add {
     /// Delay each task by a random time, at most this long
     #[arg(long, value_name = "LENGTH", default_value = "0", value_parser = notation::length)]
     jitter: Duration,
+    /// Also save the values of variables that look secret, for as long as the schedule exists
+    #[arg(long)]
+    save_secrets: bool,
     #[command(flatten)]
     uses: UsesOption,
     #[command(flatten)]
@@ -168,9 +171,30 @@ impl Add {
         let queue = Queue::connect(&url, Mode::Write, config, None)?;
         let (catch_up, overlap, jitter) = (self.catch_up, self.overlap, self.jitter);
         let schedule = NewSchedule { catch_up, overlap, jitter, ..schedule };
-        let task = of_kind(self.uses.limited(task));
+        let mut task = of_kind(self.uses.limited(task));
         make_missing(&queue, std::slice::from_ref(&task)).await?;
-        queue.add_schedule(schedule, task).await?;
+        let (mut snapshot, mut left_out) = (None, Vec::new());
+        if let Some(mut saved) = environment::capture(&queue, &task.settings)? {
+            if !self.save_secrets {
+                saved.take_secrets();
+            }
+            left_out = saved.erased();
+            snapshot = Some(environment::attach(
+                &queue,
+                &StateOption::default(),
+                saved,
+                &mut task.settings,
+            )?);
+        }
+        let added = queue.add_schedule(schedule, task).await;
+        queue.release(snapshot).await;
+        added?;
+        if !left_out.is_empty() {
+            let names = left_out.join(", ");
+            failure::say(&format!(
+                "secret-looking values are not saved with a schedule: {names}; save them with --env NAME or --save-secrets"
+            ));
+        }
         let name = &self.schedule;
         let next = queue.schedule(name).await?.next_at;
         let left = length_in_words(next - SystemClock.now());

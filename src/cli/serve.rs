@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
+use leasehold::domain::agent_options;
 use leasehold::process::machine_lock::LockDir;
 use leasehold::{Config, host_name};
 use metrics_exporter_prometheus::PrometheusHandle;
@@ -17,8 +18,8 @@ use super::failure::{self, Failure};
 use super::locks::LockOption;
 use super::store::{StateOption, StoreOption};
 use super::worker::Worker;
-use super::{config, limit, out};
-use crate::server::{Access, Server, Settings, Web, on_stdio, record};
+use super::{agent_kinds, config, limit, out};
+use crate::server::{Access, AgentRules, Server, Settings, Web, on_stdio, record};
 
 /// Where the server listens unless told otherwise.
 pub(crate) const ADDRESS: SocketAddr =
@@ -67,6 +68,40 @@ pub(crate) struct WebOptions {
     /// With PATH, LD_PRELOAD and many others, an allowed command could run anything.
     #[arg(long, value_name = "NAME")]
     client_env: Vec<String>,
+    #[command(flatten)]
+    pub(crate) agents: ClientAgentOptions,
+}
+
+/// What clients of the API, the pages and MCP may ask of coding agents.
+#[derive(Debug, Clone, Default, clap::Args)]
+pub(crate) struct ClientAgentOptions {
+    /// Let clients queue this coding agent. Can be repeated
+    ///
+    /// --allow-command does so too, but also lets clients run the program with any flags.
+    #[arg(long, value_name = "AGENT", value_delimiter = ',')]
+    client_agents: Vec<String>,
+    /// The highest access level for clients: read, edit or full
+    #[arg(long, value_name = "LEVEL", value_delimiter = ',', value_parser = agent_kinds::access)]
+    client_access: Vec<agent_options::Access>,
+    /// Let clients pass this flag to an agent. Can be repeated
+    #[arg(long, value_name = "FLAG", value_delimiter = ',', allow_hyphen_values = true)]
+    client_flags: Vec<String>,
+}
+
+impl ClientAgentOptions {
+    pub(crate) fn allows(&self, agent: &str) -> bool {
+        self.client_agents.iter().any(|allowed| allowed == agent)
+    }
+
+    fn rules(&self) -> AgentRules {
+        AgentRules {
+            kinds: agent_kinds::all().map(|(kind, _)| kind.name.clone()).collect(),
+            access: self.client_access.iter().copied().max(),
+            flags: self.client_flags.clone(),
+            check: agent_kinds::check,
+            sandbox_warning: agent_kinds::sandbox_warning,
+        }
+    }
 }
 
 /// Reads an address such as `localhost:7420`.
@@ -126,7 +161,8 @@ impl WebOptions {
                 "other machines can reach {address}, and everybody on the way can read tokens and output: put a proxy with TLS in front"
             ));
         }
-        let mut settings = settings(store, state, locks, allow, self.host_name.clone(), record())?;
+        let mut settings =
+            settings(store, state, locks, allow, &self.agents, self.host_name.clone(), record())?;
         settings.variables.clone_from(&self.client_env);
         Ok(Some(Opened { listener, place: state.directory()?.join(PLACE), settings }))
     }
@@ -137,13 +173,16 @@ fn settings(
     state: &StateOption,
     locks: Option<LockDir>,
     allow: &AllowOption,
+    agents: &ClientAgentOptions,
     hosts: Vec<String>,
     metrics: Option<PrometheusHandle>,
 ) -> Result<Settings, Failure> {
     let allow_commands = allow.list()?;
     // Kinds that come with the program run programs that the operator has not named.
     let kinds = config::kinds().iter();
-    let kinds = kinds.filter(|kind| !kind.is_shipped || allow_commands.allows(&kind.command[0]));
+    let kinds = kinds.filter(|kind| {
+        !kind.is_shipped || agents.allows(&kind.name) || allow_commands.allows(&kind.command[0])
+    });
     let own_kinds = kinds.map(|kind| kind.name.clone()).collect();
     let state_dir = state.directory()?;
     let access = tokens(&state_dir, hosts)?;
@@ -154,6 +193,7 @@ fn settings(
         locks,
         access,
         variables: Vec::new(),
+        agents: agents.rules(),
         prepare: Box::new(limit::of_kind),
         limits: limit::known(),
         metrics,
@@ -237,6 +277,8 @@ pub(crate) struct Mcp {
     #[command(flatten)]
     allow: AllowOption,
     #[command(flatten)]
+    agents: ClientAgentOptions,
+    #[command(flatten)]
     state: StateOption,
     #[command(flatten)]
     locks: LockOption,
@@ -245,8 +287,15 @@ pub(crate) struct Mcp {
 impl Mcp {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let locks = self.locks.if_usable(&self.state);
-        let settings =
-            settings(&store.url_for_writing()?, &self.state, locks, &self.allow, Vec::new(), None)?;
+        let settings = settings(
+            &store.url_for_writing()?,
+            &self.state,
+            locks,
+            &self.allow,
+            &self.agents,
+            Vec::new(),
+            None,
+        )?;
         on_stdio(Web::open(settings).await?, this_directory()?).await.map_err(Failure::Refused)
     }
 }

@@ -10,10 +10,10 @@ use leasehold::domain::notation::{self, seconds};
 use leasehold::domain::retry::RetryPolicy;
 use leasehold::domain::settings::{TaskLimits, TaskSettings, When};
 
-use super::add::command_line;
 use super::contract::ContractOptions;
 use super::failure::{self, Failure};
 use super::notify::NotifyOptions;
+use super::shell::ShellOption;
 use super::task_args::read_input;
 
 const LIMITS: &str = "Limits of each process";
@@ -52,6 +52,8 @@ pub(crate) struct SettingsOptions {
     /// The standard input of the task: a file, or - for this program's own [default: nothing]
     #[arg(long, value_name = "FILE|-")]
     stdin: Option<String>,
+    #[command(flatten)]
+    pub(crate) shell: ShellOption,
     /// How many descriptors each process of the task may have open
     #[arg(long = "nofile", help_heading = LIMITS, value_name = "N")]
     open_files: Option<u64>,
@@ -89,12 +91,12 @@ impl SettingsOptions {
             env: variables(&self.variables)?,
             timeout: self.timeout,
             idle_timeout: self.idle_timeout,
-            retry_command: self.retry.command(),
+            retry_command: self.retry.command(&self.shell)?,
             grace: self.grace,
             limits: self.limits(),
             retry: self.retry.read(),
             when: self.when.read(),
-            contract: self.contract.read()?,
+            contract: self.contract.read(&self.shell)?,
             notify: self.notify.read(),
             name: self.name.clone(),
             ..TaskSettings::default()
@@ -187,7 +189,8 @@ pub(crate) struct RetryOptions {
     ///
     /// In both commands {id} is the id of the task, {attempt} the number of the attempt, and {session} the session that an
     /// earlier attempt of Claude Code (with --output-format stream-json) or Codex (with --json) has named. Where no attempt
-    /// has begun on the machine, or no session is known, the first command runs again.
+    /// has begun on the machine, or no session is known, the first command runs again. ${id} is left to the shell, and
+    /// {{id}} is the text {id}.
     #[arg(long, value_name = "CMD", requires = "max_failures")]
     retry_command: Option<String>,
     /// The longest pause after the first failure. It doubles with each failure [default: 1s]
@@ -213,9 +216,8 @@ impl WhenOptions {
 }
 
 impl RetryOptions {
-    fn command(&self) -> Option<Vec<String>> {
-        let line = self.retry_command.as_ref()?;
-        Some(command_line(std::slice::from_ref(line)))
+    fn command(&self, shell: &ShellOption) -> Result<Option<Vec<String>>, Failure> {
+        self.retry_command.clone().map(|line| shell.command_line(&[line])).transpose()
     }
 
     pub(crate) fn read(&self) -> Option<RetryPolicy> {

@@ -5,6 +5,7 @@ use std::fmt::Write;
 use leasehold::Queue;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::ending::Usage;
+use leasehold::domain::json::Value;
 use leasehold::store::ops::{
     find_settings, list_attempts, list_children, names_of, notification_of, task_history,
 };
@@ -14,10 +15,11 @@ use super::failure::Failure;
 use super::notifications::shown;
 use super::store::StoreOption;
 use super::{cost, out, tasks, text};
-use crate::view::harmless::harmless;
-use crate::view::tasks::command_of;
+use crate::view::harmless::{Terminal, harmless};
+use crate::view::results::Reported;
+use crate::view::tasks::{attention_of, command_of, outcome_of};
 
-/// Show one task: its columns, its latest changes, and its attempts
+/// Show one task: its result, its columns, its latest changes, and its attempts
 ///
 /// Columns that hold nothing are left out. `chain_parent_id` names the task that this one is a retry of, `children` the retries
 /// of this one.
@@ -28,7 +30,8 @@ pub(crate) struct Show {
     id: String,
     /// Print a JSON object with the column names of the table schedule_runs
     ///
-    /// Times are in Unix seconds there. The history is left to `leasehold history ID --json`.
+    /// Times are in Unix seconds there. The result of an agent is in answer, session_id, cost_usd and denied_tools.
+    /// The history is left to `leasehold history ID --json`.
     #[arg(long)]
     json: bool,
 }
@@ -40,8 +43,16 @@ impl Show {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let queue = store.read()?;
         let run = tasks::find(&queue, &self.id).await?;
+        let reported = Reported::from(queue.agent_result(&run.id).await?);
         if self.json {
-            return out::print(&text::json_object(&run)?);
+            let mut fields = Value::of(&run)?;
+            if let (Value::Object(fields), Value::Object(result)) =
+                (&mut fields, Value::of(&reported)?)
+            {
+                fields.extend(result);
+                fields.insert("needs_attention".into(), Value::Bool(attention_of(&run).is_some()));
+            }
+            return out::print(&text::json_object(&fields)?);
         }
         let history = queue.read(task_history(run.id.clone())).await?;
         let mut lines = format!("command: {}\n", harmless(&command_of(&run)));
@@ -61,8 +72,40 @@ impl Show {
                 writeln!(lines, "steps: {}", harmless(&progress.words(SystemClock.now())))?;
             }
         }
-        out::print(&lines)
+        out::print(&(result(&run, &reported) + &lines))
     }
+}
+
+/// The paragraphs that come first: the answer of an agent, and what else it has reported.
+fn result(run: &Run, reported: &Reported) -> String {
+    let attention = attention_of(run).map(str::to_owned);
+    let has_failed =
+        reported.session_id.is_some() && ["failed", "timed_out"].contains(&run.status.as_str());
+    let denied = Some(reported.denied_tools.join(", "))
+        .filter(|tools| !tools.is_empty() && attention.is_none());
+    let facts = [
+        ("failed", outcome_of(run).filter(|_| has_failed)),
+        ("needs attention", attention),
+        ("denied", denied),
+        ("cost", reported.cost()),
+        ("session", reported.session_id.clone()),
+    ];
+    let line =
+        |(name, value): (&str, Option<String>)| Some(format!("{name}: {}\n", harmless(&value?)));
+    let facts: String = facts.into_iter().filter_map(line).collect();
+    // Indented, so that no line of the answer passes for a column.
+    let answer =
+        Terminal::default().plain(reported.answer.as_deref().unwrap_or_default().as_bytes());
+    let answer: String = answer
+        .split_terminator(['\n', '\r'])
+        .map(|line| format!("  {line}").trim_end().to_owned() + "\n")
+        .collect();
+    let answer = if answer.is_empty() { answer } else { format!("answer:\n{answer}") };
+    [answer, facts]
+        .into_iter()
+        .filter(|paragraph| !paragraph.is_empty())
+        .map(|paragraph| paragraph + "\n")
+        .collect()
 }
 
 async fn settings_and_attempts(queue: &Queue, task_id: &str) -> Result<String, Failure> {

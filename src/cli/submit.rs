@@ -13,7 +13,6 @@ use leasehold::domain::allow::AllowList;
 use leasehold::domain::json::{Map, Value};
 use leasehold::domain::kinds::ACTION_KINDS;
 use leasehold::domain::nearest::{hint, nearest};
-use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::task::{
     COMMAND, SubmitRefusal, SubmitRules, TaskApplication, TaskSpec, WORKFLOW,
 };
@@ -23,13 +22,13 @@ use leasehold::launch::{
 };
 use leasehold::{Config, NewTask};
 
-use super::add::{check, is_own, say_why_it_waits, shell, this_directory, traced};
+use super::add::{is_own, say_why_it_waits, this_directory, traced, with_shell};
 use super::allow::{AllowOption, KindOption};
 use super::failure::{self, Failure};
 use super::order::OrderOptions;
 use super::settings::SettingsOptions;
-use super::store::StoreOption;
-use super::{config, limit, out, task_args, wait};
+use super::store::{StateOption, StoreOption};
+use super::{agent_kinds, config, environment, limit, out, task_args, wait};
 use many::FromOptions;
 
 const EXAMPLES: &str = "\
@@ -82,7 +81,7 @@ fn of_submit(arg: Arg) -> Arg {
 /// The options for one task.
 #[derive(Debug, clap::Args)]
 pub(crate) struct TaskOptions {
-    /// claude, codex, agent, engine, fanout, flow, flow_yaml, play, workflow or command
+    /// claude, codex, gemini, agent, engine, fanout, flow, flow_yaml, play, workflow or command
     ///
     /// `playbook` is another word for play. A command runs one program, which --allow-command must allow. A kind of your own
     /// needs --accept-kind.
@@ -148,8 +147,14 @@ impl Submit {
         }
         let (config, task) = self.task.draft(store)?;
         let queue = store.write(config)?;
-        let task = self.task.order.ordered(traced(task), &queue).await?;
-        let id = queue.submit(task).await?;
+        let mut task = self.task.order.ordered(traced(task), &queue).await?;
+        let snapshot = match agent_kinds::find(self.task.kind()) {
+            Some(_) => environment::save(&queue, &StateOption::default(), &mut task.settings)?,
+            None => None,
+        };
+        let id = queue.submit(task).await;
+        queue.release(snapshot).await;
+        let id = id?;
         out::write(&format!("{id}\n")).map_err(|error| {
             Failure::Refused(format!(
                 "the task {id} is stored, but its id cannot be written: {error}"
@@ -201,9 +206,7 @@ impl TaskOptions {
             // A program of this user, which runs as it would here.
             Some(kind) if is_own(&store.address()?.0) => {
                 let (settings, stdin) = self.settings.read_in(this_directory)?;
-                let here = TaskSettings { shell: shell(), ..settings.clone() };
-                let is_here = check(&kind.command[0], &here).is_ok();
-                (if is_here { here } else { settings }, stdin)
+                (with_shell(&kind.command[0], settings), stdin)
             }
             _ => self.settings.read()?,
         };

@@ -7,6 +7,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use leasehold::Queue;
+use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::status::Status;
 use leasehold::process::signals::is_ignored;
 use leasehold::store::Run;
@@ -19,7 +20,7 @@ use super::locks::LockOption;
 use super::store::{StateOption, StoreOption};
 use super::tasks;
 use super::watch::Watch;
-use crate::view::tasks::outcome_of;
+use crate::view::tasks::{attention_of, outcome_of};
 
 /// How often the store is asked.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
@@ -95,10 +96,18 @@ pub(crate) async fn for_end(
 
 async fn ended(store: &StoreOption, queue: Queue, id: &str) -> Result<ExitCode, Failure> {
     let mut watch = Watch::new(store, queue)?;
+    let mut reported_attempt = 0;
     loop {
         let task = watch.read(async |queue| queue.task(id).await).await.map_err(|error| {
             Failure::Unknown(format!("the outcome of the task {id} is unknown: {error}"))
         })?;
+        // This wait ends only if the user does something.
+        if task.status_reason_code.as_deref() == Some(ReasonCode::ACCOUNT.as_str())
+            && task.lease_attempts > reported_attempt
+        {
+            reported_attempt = task.lease_attempts;
+            failure::say(task.status_reason_summary.as_deref().unwrap_or_default());
+        }
         match Status::parse(&task.status) {
             Some(status) if status.is_terminal() => {
                 say_end(status, &task);
@@ -112,7 +121,15 @@ async fn ended(store: &StoreOption, queue: Queue, id: &str) -> Result<ExitCode, 
 /// Says how a task has ended, if not well.
 pub(crate) fn say_end(status: Status, task: &Run) {
     let end = match status {
-        Status::Completed => return,
+        Status::Completed => {
+            if let Some(why) = attention_of(task) {
+                failure::say(&format!(
+                    "the task {} completed, but needs attention: {why}",
+                    task.id
+                ));
+            }
+            return;
+        }
         Status::Failed => "has failed",
         Status::TimedOut => "has timed out",
         Status::Cancelled => "was cancelled",

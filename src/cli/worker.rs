@@ -125,7 +125,7 @@ pub(crate) struct Worker {
     /// How much disk the output of all ended tasks may take, in MiB. The oldest is removed first
     #[arg(long, value_name = "N", default_value_t = 1024)]
     keep_mib: u64,
-    /// Let tasks inherit only this variable of the worker, or with NAME* all that begin with NAME. Can be repeated
+    /// Let tasks inherit only this variable of the worker and the submitter, or with NAME* all that begin with NAME. Can be repeated
     ///
     /// By default tasks inherit all variables except the worker's own secrets. Most programs need at least PATH and
     /// HOME. Variables from `submit --env` are always set.
@@ -318,7 +318,9 @@ impl Worker {
         config.launch = launch_settings();
         let is_own = config.store.check_private().is_ok();
         let allowed = &config.queue.allow_commands;
-        config.launch.adapters = self.adapters.read(|program| is_own || allowed.allows(program))?;
+        config.launch.adapters = self
+            .adapters
+            .read(|program| is_own || allowed.allows(program) || self.web.agents.allows(program))?;
         let own: Vec<&str> = config.launch.adapters.kinds().collect();
         config.defaults = kinds::defaults(&self.timeout, &self.grace, &own)?;
         if !self.env_allow.is_empty() {

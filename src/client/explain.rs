@@ -1,11 +1,12 @@
 //! Why a task is not running, and what a new task would wait for.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use crate::domain::json::{Map, Value};
+use crate::environment::Environment;
 
 use super::{NewTask, Queue};
-use crate::domain::capability::are_permitted;
+use crate::domain::capability::{SNAPSHOTS, are_permitted};
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::limit::{Limit, used};
 use crate::domain::payload;
@@ -18,7 +19,8 @@ use crate::domain::workflow::{self, BegunStep, Progress};
 use crate::error::Error;
 use crate::process::machine_lock::LockState;
 use crate::store::ops::{
-    Circumstances, SeeCircumstances, WorkerReport, count_ahead, find_key, list_steps,
+    Circumstances, SeeCircumstances, WorkerReport, count_ahead, find_key, find_task, list_steps,
+    snapshots_of,
 };
 use crate::store::{Run, Worker};
 
@@ -62,7 +64,28 @@ impl Queue {
         };
         let circumstances = self.read(query).await?;
         let around = self.surroundings(&circumstances);
-        Ok(tasks.iter().map(|task| explain(&view(task, &circumstances), &around)).collect())
+        let has_snapshot = |task: &&Run| {
+            task.required_capabilities.iter().any(|needs| needs.0.contains(SNAPSHOTS))
+        };
+        let snapshots = self
+            .read(snapshots_of(queued().filter(has_snapshot).map(|task| task.id.clone()).collect()))
+            .await?;
+        let mut lost: HashMap<String, Finding> = snapshots
+            .iter()
+            .filter_map(|(id, path)| Some((id.clone(), lost_snapshot(id, path)?)))
+            .collect();
+        // A task that has ended meanwhile has rightly lost its secrets.
+        for id in lost.keys().cloned().collect::<Vec<_>>() {
+            let current = self.read(find_task(id.clone())).await?;
+            if current.is_none_or(|task| status(&task) != Status::Queued) {
+                lost.remove(&id);
+            }
+        }
+        let findings = |task: &Run| {
+            let lost = lost.remove(&task.id);
+            lost.into_iter().chain(explain(&view(task, &circumstances), &around)).collect()
+        };
+        Ok(tasks.iter().map(findings).collect())
     }
 
     /// Tells how far a workflow has come. Other tasks have no progress.
@@ -139,6 +162,17 @@ impl Queue {
 /// An unknown status comes from a later version, so nothing can be said about it.
 fn status(run: &Run) -> Status {
     Status::parse(&run.status).unwrap_or(Status::Skipped)
+}
+
+fn lost_snapshot(task_id: &str, path: &str) -> Option<Finding> {
+    let why = Environment::load_for_launch(path).err()?;
+    let what = format!("{why}; save a new one with `leasehold edit {task_id} --refresh-env`");
+    Some(Finding {
+        check: "environment",
+        blocks: true,
+        what,
+        short: "its environment snapshot is missing".into(),
+    })
 }
 
 fn progress(run: &Run, begun: Vec<BegunStep>) -> Option<Progress> {

@@ -1,5 +1,6 @@
 //! The queue as its users see it: the command line, host programs and a worker's own process all use this one client.
 
+mod environment;
 mod events;
 mod explain;
 mod find;
@@ -9,6 +10,7 @@ mod new_task;
 mod overview;
 mod pause;
 mod prune;
+mod reply;
 mod retry;
 mod schedules;
 mod submit;
@@ -17,6 +19,7 @@ mod tasks;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use environment::Queued;
 pub use events::EventReader;
 pub use explain::WhatIf;
 pub use new_task::{NewTask, NewTaskRefusal};

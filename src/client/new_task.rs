@@ -3,7 +3,8 @@
 //! The members of the JSON object are those of [`TaskApplication`], and the options of `leasehold submit` with `_` for `-`:
 //! `name`, `timeout`, `grace`, `cwd`, `env`, `stdin`, `after`, `expires`, `priority`, `max_failures`, `backoff`, `backoff_cap`,
 //! `retry_on`, `final`, `nofile`, `as`, `cpu`, `contract`, `notify`, `notify_attempts`, `notify_within`, `after_task`, `after_end`,
-//! `uses`, `idle_timeout`, `retry_command`. `command` is short for a task that
+//! `uses`, `idle_timeout`, `retry_command`, `access`, `model`, `budget`, `flags`, `account`. `agent` with `prompt` is
+//! `leasehold agent`. `command` is short for a task that
 //! runs a program: a list of words, or a text for `sh`. A length of time is a text such as `"90s"` or a number of seconds. The default target is `host`.
 
 mod fields;
@@ -369,6 +370,7 @@ impl NewTask {
         now: f64,
     ) -> Result<NewTask, NewTaskRefusal> {
         let mut fields = Fields::new(members)?;
+        fields.expand_agent()?;
         let (settings, stdin) = (fields.settings(now)?, fields.text("stdin")?);
         let (after, uses) = (fields.after()?, fields.texts("uses")?);
         let command = fields.command()?;
@@ -383,7 +385,8 @@ impl NewTask {
             .or_insert_with(|| Value::String(DEFAULT_TARGET.into()));
         task.entry("args".into()).or_insert_with(|| Value::Object(Map::new()));
         let mut app = TaskApplication::from_members(task, rules)?;
-        app.required_capabilities.extend(uses.iter().map(|name| limit::token(name)));
+        app.required_capabilities
+            .extend(uses.iter().chain(&settings.account).map(|name| limit::token(name)));
         settings.check()?;
         let mut task = NewTask { app, settings, stdin: stdin.map(String::into_bytes), after };
         task.replace_command(&command.unwrap_or_default());

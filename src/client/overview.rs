@@ -6,7 +6,8 @@ use crate::domain::why::{Finding, SeenWorker};
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
-    Group, SeeCircumstances, count_ready, count_tasks, newest_tasks, ready_classes, ready_tasks,
+    Group, SeeCircumstances, count_ready, count_tasks, find_task, needing_attention, newest_tasks,
+    ready_classes, ready_tasks,
 };
 
 /// A queue of so many tasks is listed task by task. A longer one is grouped by what the tasks need.
@@ -30,7 +31,7 @@ pub struct Overview {
     pub waiting: Vec<Waiting>,
     /// How many tasks wait.
     pub waiting_count: usize,
-    /// The newest ended tasks, and the newest failures of the last 24 hours. The newest first.
+    /// The newest ended tasks, and the newest of the last 24 hours that failed or need attention. The newest first.
     pub ended: Vec<Run>,
     /// How many tasks have ended in the last 24 hours.
     pub ended_count: usize,
@@ -74,13 +75,21 @@ impl Queue {
         for status in ENDS {
             ends.extend(self.read(newest_tasks(Some(status), ended)).await?);
         }
-        ends.sort_by(|a, b| b.updated_at.unwrap_or(0.0).total_cmp(&a.updated_at.unwrap_or(0.0)));
+        let newest_first =
+            |a: &Run, b: &Run| b.updated_at.unwrap_or(0.0).total_cmp(&a.updated_at.unwrap_or(0.0));
+        ends.sort_by(newest_first);
         let most = ended as usize;
         let older = ends.split_off(most.min(ends.len()));
         let has_failed = |task: &Run| {
             matches!(task.status.as_str(), "failed" | "timed_out") && task.updated_at >= Some(since)
         };
         ends.extend(older.into_iter().filter(has_failed).take(most));
+        for id in self.read(needing_attention(since, ended)).await? {
+            if ends.iter().all(|task| task.id != id) {
+                ends.extend(self.read(find_task(id)).await?);
+            }
+        }
+        ends.sort_by(newest_first);
         // One may have ended since the first look.
         running.retain(|task| ends.iter().all(|ended| ended.id != task.id));
         Ok(Overview {

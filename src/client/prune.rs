@@ -62,7 +62,7 @@ impl Queue {
                 }
             };
             let began = Instant::now();
-            let step = self.write(Prune { task_ids, notification_ids, with_history }).await?;
+            let step = self.remove_rows(Prune { task_ids, notification_ids, with_history }).await?;
             removed.tasks += step.tasks;
             removed.history += step.history;
             if next.is_some() {
@@ -80,7 +80,14 @@ impl Queue {
     #[doc(hidden)]
     pub async fn remove(&self, task_ids: Vec<String>) -> Result<Pruned, Error> {
         let notification_ids = self.read(settled_notifications(task_ids.clone())).await?;
-        Ok(self.write(Prune { task_ids, notification_ids, with_history: false }).await?)
+        self.remove_rows(Prune { task_ids, notification_ids, with_history: false }).await
+    }
+
+    async fn remove_rows(&self, prune: Prune) -> Result<Pruned, Error> {
+        let snapshots = self.snapshots(prune.task_ids.clone()).await?;
+        let pruned = self.write(prune).await?;
+        self.release_paths(snapshots).await;
+        Ok(pruned)
     }
 
     /// Counts the tasks that [`Queue::prune`] would remove now.

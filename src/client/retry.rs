@@ -1,7 +1,9 @@
 //! Submitting ended tasks again.
 
 use std::collections::{HashMap, HashSet};
+use std::ffi::OsStr;
 
+use super::environment::{Queued, Renewed};
 use super::{NewTask, Queue};
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::pruning::Pruning;
@@ -10,6 +12,7 @@ use crate::domain::run::read_args;
 use crate::domain::settings::{TaskSettings, When};
 use crate::domain::status::Status;
 use crate::domain::task::TaskApplication;
+use crate::environment::Variables;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
@@ -26,15 +29,36 @@ impl Queue {
     /// [`Error::Retry`] if the task has not ended, belongs to a schedule or lacks variables. Otherwise as
     /// [`Queue::submit`].
     pub async fn retry(&self, id: &str, new: &NewTry) -> Result<String, Error> {
-        let mut submit = self.retry_of(id, new).await?;
+        Ok(self.retry_from(id, new, None).await?.id)
+    }
+
+    /// As [`Queue::retry`]. Erased values that `new` does not set come from the environment of the `caller`.
+    ///
+    /// # Errors
+    /// As [`Queue::retry`].
+    #[doc(hidden)]
+    pub async fn retry_from(
+        &self,
+        id: &str,
+        new: &NewTry,
+        caller: Option<&Variables>,
+    ) -> Result<Queued, Error> {
+        let mut submit = self.retry_of(id, new, caller).await?;
         submit.after = self.still_awaited(id).await?;
         let mut retry = Retry { ended_id: id.to_owned(), submit, followers: Vec::new() };
-        retry.followers = self.followers(&retry, new).await?;
-        let ids = [retry.submit.id.as_str()];
-        match self.insert(retry.clone(), &ids).await? {
-            Some(retried) => Error::or_new_id(retried, &retry),
-            None => Ok(retry.submit.id),
+        retry.followers = self.followers(&retry, new, caller).await?;
+        let mut renewed = Renewed::default();
+        let followers = retry.followers.iter_mut().map(|follower| &mut follower.submit);
+        for submit in followers.chain([&mut retry.submit]) {
+            self.renew(&mut submit.settings, caller, &mut renewed)?;
         }
+        let ids = [retry.submit.id.as_str()];
+        let id = match self.insert(retry.clone(), &ids).await {
+            Ok(Some(retried)) => Error::or_new_id(retried, &retry),
+            Ok(None) => Ok(retry.submit.id),
+            Err(error) => Err(error.into()),
+        };
+        self.queued(id, renewed).await
     }
 
     /// Checks whether [`Queue::retry`] would accept the task now. Nothing is written.
@@ -42,7 +66,21 @@ impl Queue {
     /// # Errors
     /// As [`Queue::retry`], except for a key that belongs to another task.
     pub async fn check_retry(&self, id: &str, new: &NewTry) -> Result<(), Error> {
-        self.retry_of(id, new).await.map(drop)
+        self.check_retry_from(id, new, None).await
+    }
+
+    /// As [`Queue::check_retry`], for [`Queue::retry_from`].
+    ///
+    /// # Errors
+    /// As [`Queue::check_retry`].
+    #[doc(hidden)]
+    pub async fn check_retry_from(
+        &self,
+        id: &str,
+        new: &NewTry,
+        caller: Option<&Variables>,
+    ) -> Result<(), Error> {
+        self.retry_of(id, new, caller).await.map(drop)
     }
 
     /// Returns the tasks that a retried task must wait for. If such a task was retried, its newest retry counts.
@@ -78,7 +116,12 @@ impl Queue {
 
     /// Builds new tasks for those that were cancelled because the retried task did not complete. The new tasks depend on each
     /// other as the old ones did. A task that also needs another failed task is left out until that task is retried.
-    async fn followers(&self, first: &Retry, new: &NewTry) -> Result<Vec<Retry>, Error> {
+    async fn followers(
+        &self,
+        first: &Retry,
+        new: &NewTry,
+        caller: Option<&Variables>,
+    ) -> Result<Vec<Retry>, Error> {
         if !self.is_complete() {
             return Ok(Vec::new());
         }
@@ -90,7 +133,7 @@ impl Queue {
                 if new_ids.contains_key(&id) || self.has_been_retried(&id).await? {
                     continue;
                 }
-                let mut submit = match self.retry_of(&id, &new).await {
+                let mut submit = match self.retry_of(&id, &new, caller).await {
                     // When the user retries this task by itself, the error names the missing values.
                     Err(Error::Retry(RedriveRefusal::VariablesRemoved { .. })) => continue,
                     submit => submit?,
@@ -139,10 +182,15 @@ impl Queue {
         Ok(!self.read(list_children(id.to_owned())).await?.is_empty())
     }
 
-    async fn retry_of(&self, id: &str, new: &NewTry) -> Result<Submit, Error> {
+    async fn retry_of(
+        &self,
+        id: &str,
+        new: &NewTry,
+        caller: Option<&Variables>,
+    ) -> Result<Submit, Error> {
         let task = self.task(id).await?;
         let stored = self.settings_of(&task).await?;
-        self.shared.checked(again(task, stored, new)?)
+        self.shared.checked(again(task, stored, new, caller)?)
     }
 
     /// Returns a task as it would be submitted.
@@ -154,7 +202,7 @@ impl Queue {
         Ok(as_submitted(task.clone(), self.settings_of(task).await?)?.0)
     }
 
-    async fn settings_of(&self, task: &Run) -> Result<Option<StoredSettings>, Error> {
+    pub(super) async fn settings_of(&self, task: &Run) -> Result<Option<StoredSettings>, Error> {
         match self.is_complete() {
             true => Ok(self.read(find_settings(task.id.clone())).await?),
             false => Ok(None),
@@ -175,7 +223,10 @@ impl Queue {
         let Submit { spec, settings, stdin, .. } = self.shared.checked(task)?;
         let (task_id, args, needs) = (id.to_owned(), spec.args, spec.required_capabilities);
         let edit = Edit { task_id, args, needs, settings, stdin, priority };
-        Ok(self.write(edit).await?)
+        let snapshots = self.snapshots(vec![id.to_owned()]).await?;
+        let edited = self.write(edit).await?;
+        self.release_paths(snapshots).await;
+        Ok(edited)
     }
 
     /// Lists tasks that ended with one of these statuses in the last `within` seconds and were not retried, oldest first.
@@ -229,6 +280,7 @@ fn again(
     task: Run,
     stored: Option<StoredSettings>,
     new: &NewTry,
+    caller: Option<&Variables>,
 ) -> Result<NewTask, RedriveRefusal> {
     let (id, status) = (task.id.clone(), task.status.clone());
     if !Status::parse(&status).is_some_and(Status::is_terminal) {
@@ -237,7 +289,23 @@ fn again(
     if task.schedule_id.is_some() {
         return Err(RedriveRefusal::Scheduled(id));
     }
+    copy_of(task, stored, new, caller)
+}
+
+/// Builds a new task from a stored one. Erased values of its variables come from `new`, or else from `caller`.
+pub(super) fn copy_of(
+    task: Run,
+    stored: Option<StoredSettings>,
+    new: &NewTry,
+    caller: Option<&Variables>,
+) -> Result<NewTask, RedriveRefusal> {
+    let id = task.id.clone();
     let (mut task, mut names) = as_submitted(task, stored)?;
+    names.retain(|name| {
+        let value = caller.and_then(|caller| caller.get(OsStr::new(name))?.to_str());
+        task.settings.env.extend(value.map(|value| (name.clone(), value.to_owned())));
+        value.is_none()
+    });
     task.settings.env.extend(new.env.clone());
     task.settings.when = new.when;
     names.retain(|name| !new.env.contains_key(name));
@@ -319,7 +387,7 @@ mod tests {
         let when = When { expires: Some(9.0), priority: 3, ..When::default() };
         let new = NewTry { key: Some("k".into()), when, ..NewTry::default() };
         let settings = TaskSettings { timeout: Some(5.0), ..TaskSettings::default() };
-        let task = again(ended(), stored(Ok(settings.clone())), &new).unwrap();
+        let task = again(ended(), stored(Ok(settings.clone())), &new, None).unwrap();
         let app = task.app;
         assert_eq!(json::dumps(&app.args), ended().action_args.0);
         assert_eq!(app.required_capabilities, ["t", "t"], "duplicates too");
@@ -335,10 +403,10 @@ mod tests {
     fn running_scheduled_and_unreadable_tasks_are_refused() {
         for status in Status::ALL {
             let task = Run { status: status.as_str().into(), ..ended() };
-            let done = again(task, None, &NewTry::default());
+            let done = again(task, None, &NewTry::default(), None);
             assert_eq!(done.is_ok(), status.is_terminal(), "{status}");
         }
-        let code = |task, stored| match again(task, stored, &NewTry::default()) {
+        let code = |task, stored| match again(task, stored, &NewTry::default(), None) {
             Ok(_) => "ok",
             Err(refusal) => Error::from(refusal).code(),
         };

@@ -174,8 +174,9 @@ impl Queue {
     }
 
     async fn change_schedule(&self, name: &str, to: ScheduleChange) -> Result<(), Error> {
-        self.schedule(name).await?;
+        let schedule = self.schedule(name).await?;
         self.write(ChangeSchedule { name: name.to_owned(), to }).await?;
+        self.release_paths(Vec::from_iter(ScheduledTask::snapshot_in(&schedule.task.0))).await;
         Ok(())
     }
 

@@ -10,7 +10,7 @@ use super::{NewTask, Queue, Shared, graph, sleep};
 use crate::clock::Clock;
 use crate::config::Config;
 use crate::domain::allow::AllowList;
-use crate::domain::capability::{OURS, PERMITTED, are_ours};
+use crate::domain::capability::{AGENTS, OURS, PERMITTED, SNAPSHOTS, are_ours, is_derived};
 use crate::domain::contract::Check;
 use crate::domain::json::Value;
 use crate::domain::limit;
@@ -333,7 +333,9 @@ pub(crate) fn checked(
     let mut limits = HashSet::new();
     // A limit that is named twice is used once.
     needs.retain(|token| {
-        token != PERMITTED && (limit::of_token(token).is_none() || limits.insert(token.clone()))
+        token != PERMITTED
+            && !is_derived(token)
+            && (limit::of_token(token).is_none() || limits.insert(token.clone()))
     });
     // The limits come first, because the indexes store only the beginning of this list.
     needs.sort_by_key(|token| limit::of_token(token).is_none());
@@ -346,6 +348,12 @@ pub(crate) fn checked(
         && (settings.need_leasehold() || stdin.is_some() || is_unknown(&app.action_kind))
     {
         needs.insert(0, OURS.into());
+    }
+    if settings.agent.is_some() || settings.account.is_some() {
+        needs.push(AGENTS.into());
+    }
+    if settings.snapshot.is_some() {
+        needs.push(SNAPSHOTS.into());
     }
     if settings.permitted {
         needs.insert(0, PERMITTED.into());
@@ -361,6 +369,11 @@ pub(crate) fn checked(
         let given = format!("set for the kind {}", spec.action_kind);
         let rule = "set `retry` of the kind in the configuration file";
         return Err(SettingsRefusal { setting: "retry_command", given, rule }.into());
+    }
+    if settings.agent.is_some() && !rules.own_kinds.contains(&spec.action_kind) {
+        let given = format!("set for the kind {}", spec.action_kind);
+        let rule = "access, model, budget and flags need a coding agent, such as claude";
+        return Err(SettingsRefusal { setting: "agent", given, rule }.into());
     }
     settings.check()?;
     settings.permit(&rules.allow_commands)?;

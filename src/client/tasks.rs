@@ -3,6 +3,7 @@
 use super::{Queue, sleep};
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, TransitionRefusal};
+use crate::environment::cleanup;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{Cancel, Cancelled, Resent, RetryNotification, find_task};
@@ -43,7 +44,11 @@ impl Queue {
     /// [`Error::Transition`] for an id that no store can hold, [`Error::Store`] when the store cannot be written.
     pub async fn cancel(&self, id: &str, by: &Principal) -> Result<Cancelled, Error> {
         let (at, transition_id) = (self.shared.clock.now(), self.shared.ids.transition_id());
-        Ok(self.write(Cancel::new(id, by.clone(), at, transition_id)?).await?)
+        let cancelled = self.write(Cancel::new(id, by.clone(), at, transition_id)?).await?;
+        if matches!(cancelled, Cancelled::Yes { .. }) {
+            cleanup::release_task(&self.reader, self.url(), id).await;
+        }
+        Ok(cancelled)
     }
 
     /// Sends a notification again that was given up.

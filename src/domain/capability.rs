@@ -28,6 +28,28 @@ pub const OURS: &str = "leasehold";
 /// The token alone permits nothing: see [`TaskSettings::permitted`](super::settings::TaskSettings::permitted).
 pub const PERMITTED: &str = "leasehold:permitted";
 
+/// The token of tasks with the options of a coding agent. Older workers lack it, and so do those without guardians, which keep
+/// no output.
+pub const AGENTS: &str = "leasehold:agents";
+
+/// The token of tasks with an environment snapshot. Older workers lack it, and so do those of a shared store.
+pub const SNAPSHOTS: &str = "leasehold:env";
+
+/// The token of replies whose session is on this host.
+pub(crate) fn host_token(host: &str) -> String {
+    format!("leasehold:host:{host}")
+}
+
+/// The id of a worker's host. It belongs to the state directory, and survives a reboot.
+pub(crate) fn host_of_worker(worker_id: &str) -> &str {
+    worker_id.split(':').next().unwrap_or_default()
+}
+
+/// Whether a token follows from the settings of its task, and is added again whenever the task is stored.
+pub(crate) fn is_derived(token: &str) -> bool {
+    [AGENTS, SNAPSHOTS].contains(&token) || token.starts_with(&host_token(""))
+}
+
 /// Whether these stored tokens include [`PERMITTED`].
 pub fn are_permitted(needs: Option<&str>) -> bool {
     needs.is_some_and(|needs| needs.contains(PERMITTED))

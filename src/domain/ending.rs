@@ -2,8 +2,8 @@
 
 use serde::Deserialize;
 
-use super::agent::Cost;
 use super::contract::leftovers_in_words;
+use super::json::Value;
 use super::reason::{Reason, ReasonCode};
 use super::status::Status;
 use super::stored_names::stored_names;
@@ -11,6 +11,8 @@ use super::workflow::Place;
 
 /// The longest reason summary, in characters.
 const SUMMARY_CHARS: usize = 500;
+/// Marks a reason whose summary is the error of a coding agent.
+const AGENT_ERROR: &str = "agent_error";
 
 /// The result of an execution, as the executor reports it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,6 +64,47 @@ stored_names! {
     }
 }
 
+/// What an attempt has cost.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Cost {
+    /// Tokens that were read, cached ones too.
+    pub input_tokens: i64,
+    /// Tokens that were written.
+    pub output_tokens: i64,
+    /// The price in dollars, if the agent knows it.
+    pub usd: Option<f64>,
+    /// Whether these are the sums of the whole session, and not only of this attempt.
+    pub is_of_session: bool,
+}
+
+impl Cost {
+    /// The sum of both.
+    #[must_use]
+    pub fn plus(self, other: Cost) -> Cost {
+        Cost {
+            input_tokens: self.input_tokens.saturating_add(other.input_tokens),
+            output_tokens: self.output_tokens.saturating_add(other.output_tokens),
+            usd: self.usd.into_iter().chain(other.usd).reduce(|a, b| a + b).map(rounded_usd),
+            is_of_session: self.is_of_session || other.is_of_session,
+        }
+    }
+
+    /// What a running total has grown by. `None` if it has shrunk, and so was reset in between.
+    pub(crate) fn since(self, earlier: Cost) -> Option<Cost> {
+        let input_tokens = self.input_tokens - earlier.input_tokens;
+        let output_tokens = self.output_tokens - earlier.output_tokens;
+        let usd = self.usd.map(|usd| rounded_usd(usd - earlier.usd.unwrap_or(0.0)));
+        let has_grown = input_tokens >= 0 && output_tokens >= 0 && usd.is_none_or(|usd| usd >= 0.0);
+        has_grown.then_some(Cost { input_tokens, output_tokens, usd, ..self })
+    }
+}
+
+/// Removes the noise of floating point arithmetic from an amount of dollars.
+pub fn rounded_usd(usd: f64) -> f64 {
+    // Adding zero turns -0 into 0.
+    (usd * 1e9).round() / 1e9 + 0.0
+}
+
 /// What a task used and left behind.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct Usage {
@@ -104,6 +147,9 @@ impl From<Execution> for Ending {
     }
 }
 
+/// The beginning of the reason of a completed task that needs attention. An index has this text.
+pub const ATTENTION: &str = "exit code 0, but ";
+
 /// The beginning of the reason when a task exited with code 0 but did not meet its completion contract.
 pub const UNMET: &str = "exit code 0, but the contract is not met: ";
 
@@ -144,11 +190,29 @@ impl Ending {
 
     /// Mentions the processes that a successful task left running.
     #[must_use]
-    pub fn after(mut self, usage: &Usage) -> Ending {
-        if let (Status::Completed, Some(words)) = (self.status, usage.leftovers_in_words()) {
-            self.reason.summary = format!("exit code 0, but {words}");
+    pub fn after(self, usage: &Usage) -> Ending {
+        self.needing_attention(usage.leftovers_in_words())
+    }
+
+    /// Marks a successful task as needing attention, if there are reasons.
+    #[must_use]
+    pub(crate) fn needing_attention(mut self, reasons: impl IntoIterator<Item = String>) -> Ending {
+        let reasons: Vec<String> = reasons.into_iter().collect();
+        if self.status == Status::Completed && !reasons.is_empty() {
+            self.reason.summary = storable(&format!("{ATTENTION}{}", reasons.join("; ")));
         }
         self
+    }
+
+    /// A failure that a coding agent has reported. The history keeps the message, also if the task is retried.
+    pub(crate) fn of_agent(code: ReasonCode, exit_code: i32, message: &str) -> Ending {
+        let mut ending = Ending::failed(code, exit_code, storable(message).replace('\n', " "));
+        ending.reason.metadata.insert(AGENT_ERROR.into(), Value::Bool(true));
+        ending
+    }
+
+    pub(crate) fn is_of_agent(&self) -> bool {
+        self.reason.metadata.contains_key(AGENT_ERROR)
     }
 
     /// The end of a task that was stopped, since it wrote nothing for too long.

@@ -4,7 +4,9 @@
 
 pub mod adoption;
 pub mod agent;
+pub mod agent_options;
 pub mod allow;
+pub mod bashism;
 pub mod capability;
 pub mod claim_plan;
 pub mod clocks;

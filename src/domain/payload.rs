@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use super::capability::OURS;
+use super::capability::{OURS, is_derived};
 use super::json::{Map, Value};
 use super::settings::TaskSettings;
 use super::task::TaskSpec;
@@ -31,9 +31,20 @@ pub fn hash(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> S
         stdin: Option<String>,
     }
     // A repeated submit may come from another shell.
-    let settings = &TaskSettings { shell: BTreeMap::new(), traceparent: None, ..settings.clone() };
-    // This one follows from the rest.
-    let needs: Vec<_> = spec.required_capabilities.iter().filter(|token| *token != OURS).collect();
+    let cwd = settings.cwd.clone().filter(|_| !settings.is_cwd_implied);
+    let settings = &TaskSettings {
+        shell: BTreeMap::new(),
+        snapshot: None,
+        cwd,
+        traceparent: None,
+        ..settings.clone()
+    };
+    // These follow from the rest.
+    let needs: Vec<_> = spec
+        .required_capabilities
+        .iter()
+        .filter(|token| *token != OURS && !is_derived(token))
+        .collect();
     canonical_hash(&Hashed {
         version: VERSION,
         kind: &spec.action_kind,

@@ -122,6 +122,12 @@ reason_codes! {
     AFTER_FAILED = "run.cancelled.dependency",
     /// A usage limit of a provider ended the attempt, or the task asked for a pause.
     PARKED = "run.retry_wait.parked",
+    /// The account of a coding agent cannot be used. The task waits for its limit to be opened.
+    ACCOUNT = "run.queued.account",
+    /// A coding agent could not resume its session, and starts over.
+    SESSION_LOST = "run.queued.session_lost",
+    /// A coding agent has failed, and another attempt would not help.
+    NOT_RETRYABLE = "run.failed.provider_nonretryable",
     /// The task was not started before it expired.
     EXPIRED = "run.skipped.expired",
     /// The lease expired, and the task is queued again.
@@ -163,7 +169,6 @@ const OTHERS: &[&str] = &[
     "run.failed.missing_artifact",
     "run.failed.missing_cwd",
     "run.failed.never_dispatched",
-    "run.failed.provider_nonretryable",
     "run.failed.provider_retryable",
     "run.paused.operator",
     "run.skipped.duration_exceeds_lease",
@@ -220,7 +225,7 @@ mod tests {
     #[test]
     fn codes_are_complete_and_unique() {
         let all: BTreeSet<_> = USED.iter().chain(OTHERS).collect();
-        assert_eq!((USED.len(), OTHERS.len(), all.len()), (29, 63, 92));
+        assert_eq!((USED.len(), OTHERS.len(), all.len()), (32, 62, 94));
     }
 
     #[test]

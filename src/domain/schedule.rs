@@ -161,6 +161,14 @@ fn seconds(at: Timestamp) -> f64 {
     at.as_duration().as_secs_f64()
 }
 
+impl ScheduledTask {
+    /// The environment snapshot in a stored task, also if a later version has written the rest.
+    pub(crate) fn snapshot_in(text: &str) -> Option<String> {
+        let task: serde_json::Value = serde_json::from_str(text).ok()?;
+        task["settings"]["snapshot"].as_str().map(str::to_owned)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -6,6 +6,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+use super::agent_options::AgentOptions;
 use super::allow::AllowList;
 use super::contract::Contract;
 use super::json;
@@ -78,6 +79,19 @@ pub struct TaskSettings {
     /// The name of the task. It has its own column, and does not count when an idempotency key is compared.
     #[serde(skip)]
     pub name: Option<String>,
+    /// The options of a coding agent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub agent: Option<AgentOptions>,
+    /// The limit that stands for the task's account at a provider. It closes when the account cannot be used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub account: Option<String>,
+    /// The file with the submitter's environment. It does not count when an idempotency key is compared.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub snapshot: Option<String>,
+    /// Whether `cwd` is left out when an idempotency key is compared, since the submitter has not asked for it.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_cwd_implied: bool,
 }
 
 /// The default times for tasks of one kind.
@@ -169,6 +183,11 @@ impl TaskSettings {
         *self != TaskSettings { name, traceparent, when: harmless, ..TaskSettings::default() }
     }
 
+    /// For a reply, the id of the first task of its conversation.
+    pub fn reply_to(&self) -> Option<&str> {
+        self.agent.as_ref()?.reply_to.as_deref()
+    }
+
     /// Whether nothing is set.
     pub fn is_empty(&self) -> bool {
         *self == TaskSettings::default()
@@ -217,7 +236,8 @@ impl TaskSettings {
         }
         let retry = self.retry.as_ref().and_then(RetryPolicy::problem);
         let notify = || self.notify.as_ref().and_then(Notify::problem);
-        if let Some((setting, given, rule)) = retry.or_else(notify) {
+        let agent = || self.agent.as_ref().and_then(AgentOptions::problem);
+        if let Some((setting, given, rule)) = retry.or_else(notify).or_else(agent) {
             return refused(setting, given, rule);
         }
         let When { not_before, expires, priority } = self.when;
@@ -352,6 +372,10 @@ mod tests {
             permitted: true,
             traceparent: Some("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01".into()),
             name: None,
+            agent: Some(AgentOptions { budget: Some(1.5), ..AgentOptions::default() }),
+            account: Some("work".into()),
+            snapshot: Some("/state/environments/1/2".into()),
+            is_cwd_implied: false,
         };
         assert_eq!(TaskSettings::parse(&settings.text()).unwrap(), settings);
         assert_eq!(TaskSettings::default().text(), "{}");

@@ -6,7 +6,10 @@ pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};
 
 use serde::Serialize;
 
-use super::capability::{CapabilityClass, OURS, PERMITTED, is_elsewhere};
+use super::capability::{
+    AGENTS, CapabilityClass, OURS, PERMITTED, SNAPSHOTS, host_of_worker, host_token, is_derived,
+    is_elsewhere,
+};
 use super::ending::start_failure;
 use super::kinds::need_li;
 use super::limit::{self, UNTIL_OPENED};
@@ -217,6 +220,12 @@ impl Findings {
             if count > 0 && [OURS, PERMITTED].contains(&token.as_str()) {
                 continue;
             }
+            if is_derived(token) {
+                if count == 0 {
+                    self.lacking(token, around);
+                }
+                continue;
+            }
             if token == PERMITTED {
                 let what = "its command is not allowed by name, and others can write to the store: make the store private, or allow the command and submit it again";
                 self.block("command", what.into(), "others can write to the store");
@@ -259,6 +268,20 @@ impl Findings {
         Some(able)
     }
 
+    /// Explains a token that the user has not asked for, and that no live worker advertises.
+    fn lacking(&mut self, token: &str, around: &Surroundings) {
+        let (what, short) = match token {
+AGENTS => ("the running workers are too old for its options, or have no guardians: run `leasehold restart`".into(), "needs a newer worker, with guardians"),
+SNAPSHOTS => ("the running workers are too old for its environment snapshot, or others can write to the store: run `leasehold restart`".into(), "needs a newer worker"),
+_ => {
+let there = around.workers.iter().find(|worker| host_token(host_of_worker(&worker.id)) == token);
+let host = there.and_then(|worker| worker.host.as_deref()).unwrap_or("another host");
+(format!("its session is on {host}, where no worker is running"), "no worker on the host of its session")
+}
+};
+        self.block("capability", what, short);
+    }
+
     fn limit(&mut self, name: &str, around: &Surroundings) {
         let Some(SeenLimit { limit, used_by }) =
             around.limits.iter().find(|l| l.limit.name == name)
@@ -271,6 +294,16 @@ impl Findings {
             let until = limit.closed_until.filter(|until| *until < UNTIL_OPENED);
             let opens =
                 until.map_or(String::new(), |at| format!("it opens {}; ", moment(at, around.now)));
+            // The reason of an account problem has its own advice.
+            if let Some(why) =
+                limit.reason.as_ref().filter(|why| why.contains("`leasehold limit open"))
+            {
+                let short = format!(
+                    "limit {name} is closed: {}",
+                    why.split("; ").next().unwrap_or_default()
+                );
+                return self.block("limit", format!("the limit {name} is closed: {why}"), short);
+            }
             let what = format!(
                 "the limit {name} is closed{reason}: {opens}`leasehold limit open {name}` opens it now"
             );

@@ -90,6 +90,10 @@ impl Launcher for GuardianLauncher {
             if start.locks.len() > GuardianSpec::MOST_LOCKS {
                 return Err(too_many(start.locks.len()));
             }
+            let agent = commands
+                .settings
+                .adapters
+                .agent_of(&start.task.action_kind, &start.task.action_args);
             let (start, command) = prepare(start, commands, &orders).await?;
             let TaskStart { task, settings, grace, locks, .. } = start;
             let mut command = command;
@@ -113,6 +117,10 @@ impl Launcher for GuardianLauncher {
                     .map_err(|error| no_directory(&error))?;
                 let dir = AttemptDir::create(&slot, &task.id, task.lease_attempts.into(), log_cap)
                     .map_err(|error| no_directory(&error))?;
+                if let Some(Err(error)) = agent.map(|agent| dir.set_agent(agent)) {
+                    discard(dir);
+                    return Err(no_directory(&error));
+                }
                 let begun = Begun::new(&server, &dir, &spec);
                 // The guardian holds the locks now. A copy here would still hold them after the task if this worker is
                 // frozen.

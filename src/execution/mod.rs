@@ -70,6 +70,8 @@ impl TaskEnd {
 pub enum LaunchFailure {
     /// It cannot run. The task fails with this error.
     Failed(ExecuteError),
+    /// It cannot run, and must not be retried. The task fails with this message.
+    Final(String),
     /// This machine has no descriptors, processes or memory left. The task goes back to the queue.
     NoResources(String),
     /// It cannot start on this machine now. The task goes back to the queue, and this worker leaves it alone for a

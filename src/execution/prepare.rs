@@ -9,13 +9,15 @@ use crate::domain::ending::{EndedBy, ExecuteError};
 use crate::domain::json::{Map, Value};
 use crate::domain::kinds::need_li;
 use crate::domain::run::ClaimedTask;
+use crate::domain::settings::TaskSettings;
 use crate::domain::task::WORKFLOW;
 use crate::domain::workflow;
-use crate::guardian::{AttemptDir, TaskDir};
+use crate::environment::{Environment, Variables};
+use crate::guardian::AttemptDir;
 use crate::launch::command::failure;
 use crate::launch::{AttemptWords, LaunchSettings, command_for, is_state_url};
 use crate::off_thread::off_thread;
-use crate::process::{ProbeError, Probes, TaskCommand};
+use crate::process::{Inherit, ProbeError, Probes, TaskCommand};
 use crate::runner::script::{needs_runner, runner_command, two_inputs};
 use crate::store::StoreUrl;
 
@@ -28,6 +30,8 @@ pub(crate) struct Commands {
     pub probes: Arc<Probes>,
     /// The slot of the worker. Absent without guardians.
     pub slot: Option<PathBuf>,
+    /// Whether only this user can write to the store. Otherwise a task could name the snapshot of another store.
+    pub is_private: bool,
 }
 
 /// Makes the command of a task. A file system that hangs delays only this task.
@@ -45,7 +49,9 @@ pub(super) async fn prepare(
             probes.search(commands.settings.li.places()).await?;
         }
         let make = move || {
-            let command = commands.command_for(&mut start);
+            let command = commands.command_for(&mut start).map_err(LaunchFailure::from);
+            let command =
+                command.and_then(|command| commands.with_environment(command, &start.settings));
             (start, command)
         };
         let (start, command) = off_thread(make).await.map_err(ProbeError::System)?;
@@ -91,21 +97,38 @@ impl Commands {
         let mut words = AttemptWords {
             id: task.id.clone(),
             number: task.lease_attempts,
+            briefing: start.briefing.clone(),
             ..AttemptWords::default()
         };
         let can_go_on =
             settings.retry_command.is_some() || self.settings.adapters.can_go_on(&task.action_kind);
         if let Some(slot) = self.slot.as_ref().filter(|_| can_go_on) {
-            let mut earlier =
-                AttemptDir::before(slot, &task.id, task.lease_attempts.into()).peekable();
-            let remembered = TaskDir::of(slot, &task.id).and_then(|dir| dir.remembered());
-            words.has_begun = earlier.peek().is_some() || remembered.is_some();
-            words.session = earlier
-                .take_while(|dir| !dir.has_lost_session())
-                .find_map(|dir| dir.session())
-                .or(remembered.flatten());
+            let earlier = AttemptDir::session_before(slot, &task.id, task.lease_attempts.into());
+            (words.has_begun, words.session) = (earlier.is_some(), earlier.flatten());
+        }
+        if let Some(session) = &start.briefing.session {
+            (words.has_begun, words.session) = (true, Some(session.clone()));
         }
         words
+    }
+
+    /// Puts the submitter's environment and `PWD` below the variables that the command already has.
+    fn with_environment(
+        &self,
+        mut command: TaskCommand,
+        settings: &TaskSettings,
+    ) -> Result<TaskCommand, LaunchFailure> {
+        let mut variables = Variables::new();
+        if let Some(path) = settings.snapshot.as_ref().filter(|_| self.is_private) {
+            let saved = Environment::load_for_launch(path).map_err(LaunchFailure::NotHere)?;
+            variables = saved.over(Inherit::All.variables().collect(), &settings.env);
+            command.inherit = Inherit::Only(Vec::new());
+        }
+        let directory = command.cwd.clone().or_else(|| std::env::current_dir().ok());
+        variables.extend(directory.map(|directory| ("PWD".into(), directory.into())));
+        variables.retain(|name, _| self.settings.inherit.admits(name));
+        command.env.splice(..0, variables);
+        Ok(command)
     }
 
     /// Makes the command and takes the standard input out of `start`. A runner applies the limits to its steps, so they

@@ -1,56 +1,25 @@
 //! Custom kinds: kinds of tasks that the host program adds to those of ADR-0071.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fmt;
 use std::future::Future;
 use std::pin::Pin;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
-use regex_lite::{Captures, Regex};
+use regex_lite::Regex;
 use tokio_util::sync::CancellationToken;
 
+use super::agent::agent_command;
 use super::command::{AttemptWords, failure};
-use super::text::python_str;
+use super::placeholders::{filled, placeholders};
+use crate::agents::Agent;
 use crate::domain::ending::{ExecuteError, Execution};
 use crate::domain::json::{self, Map};
 use crate::domain::kinds::name_problem;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::error::InvalidArgument;
-
-/// The names in the placeholders of a command, such as `prompt` in `-p {prompt}`.
-pub fn placeholders(words: &[String]) -> BTreeSet<String> {
-    let names = words.iter().flat_map(|word| PLACEHOLDER.captures_iter(word));
-    names.map(|name| name[1].to_owned()).collect()
-}
-
-static PLACEHOLDER: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"\{([a-z][a-z0-9_]*)\}").unwrap_or_else(|_| unreachable!()));
-
-/// Fills the placeholders of a command with the arguments of a task. Placeholders inside of arguments stay.
-///
-/// # Errors
-/// An argument is missing, or the program would take it for an option.
-pub fn filled(words: &[String], args: &Map) -> Result<Vec<String>, String> {
-    if let Some(name) = placeholders(words).iter().find(|name| !args.contains_key(*name)) {
-        return Err(format!("the argument {name} is missing: add --arg {name}=VALUE"));
-    }
-    let value = |name: &Captures<'_>| args.get(&name[1]).map(python_str).unwrap_or_default();
-    let mut only_values_follow = false;
-    let mut fill = |word: &String| {
-        let filled = PLACEHOLDER.replace_all(word, value).into_owned();
-        if filled.starts_with('-') && !word.starts_with('-') && !only_values_follow {
-            return Err(format!(
-                "{word} may not begin with '-', since the program would take it for an option: put \"--\" before \
-                 \"{word}\" in the command of the kind"
-            ));
-        }
-        only_values_follow |= word == "--";
-        Ok(filled)
-    };
-    words.iter().map(&mut fill).collect()
-}
 
 /// Runs tasks of one kind inside the worker's process.
 ///
@@ -118,6 +87,7 @@ pub struct Adapters {
     /// The commands of further attempts.
     retries: BTreeMap<String, Vec<String>>,
     usage_limits: BTreeMap<String, Regex>,
+    formats: BTreeMap<String, &'static Agent>,
 }
 
 #[derive(Clone)]
@@ -208,8 +178,34 @@ impl Adapters {
         Ok(())
     }
 
+    /// Reads the output of `kind` as that of a coding agent: `claude`, `codex` or `gemini`. A kind with one of these names has
+    /// that format by default.
+    ///
+    /// # Errors
+    /// There is no such format.
+    pub fn format(&mut self, kind: &str, format: &str) -> Result<(), InvalidArgument> {
+        let agent = Agent::named(format).ok_or_else(|| InvalidArgument {
+            what: "the format of a kind",
+            given: format!("{format:?}"),
+            rule: "give the name of a supported agent, such as claude",
+        })?;
+        self.formats.insert(kind.to_owned(), agent);
+        Ok(())
+    }
+
+    /// The agent whose output a task writes.
+    pub(crate) fn agent_of(&self, kind: &str, args: &Map) -> Option<&'static Agent> {
+        self.formats.get(kind).copied().or_else(|| Agent::of_task(kind, args))
+    }
+
+    /// Whether `kind` runs an agent with a command that options can be added to.
+    pub(crate) fn is_agent(&self, kind: &str) -> bool {
+        matches!(self.methods.get(kind), Some(RunMethod::Template(_)))
+            && self.agent_of(kind, &Map::new()).is_some()
+    }
+
     pub(crate) fn can_go_on(&self, kind: &str) -> bool {
-        self.retries.contains_key(kind)
+        self.retries.contains_key(kind) || self.is_agent(kind)
     }
 
     pub(crate) fn usage_limit_of(&self, kind: &str) -> Option<&Regex> {
@@ -252,16 +248,20 @@ impl Adapters {
                 // A command without placeholders for arguments gets them on standard input. The first command decides this for
                 // all attempts.
                 let takes_arguments = placeholders(words).iter().any(is_argument);
-                let retry = self.retries.get(kind).filter(|retry| attempt.can_go_on(retry));
-                let words = retry.unwrap_or(words);
+                let retry = self.retries.get(kind).map(Vec::as_slice);
                 let mut values = attempt.values();
                 values.extend(args.clone());
-                filled(words, &values).map_err(|why| failure("ArgumentInvalid", &why)).map(
-                    |filled| {
-                        let stdin = if takes_arguments { None } else { as_json() };
-                        (filled.into_iter().map(Into::into).collect(), stdin)
-                    },
-                )
+                let launch = match self.agent_of(kind, args) {
+                    Some(agent) => agent_command(agent, words, retry, values, attempt),
+                    None => {
+                        let words = retry.filter(|retry| attempt.can_go_on(retry)).unwrap_or(words);
+                        filled(words, &values).map(|filled| (filled, None))
+                    }
+                };
+                launch.map_err(|why| failure("ArgumentInvalid", &why)).map(|(filled, stdin)| {
+                    let stdin = if takes_arguments { stdin } else { as_json() };
+                    (filled.into_iter().map(Into::into).collect(), stdin)
+                })
             }
             RunMethod::InProcess(_) => {
                 let why = format!(

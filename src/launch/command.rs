@@ -4,9 +4,11 @@ use std::ffi::{OsStr, OsString};
 use std::os::fd::OwnedFd;
 use std::time::Duration;
 
+use super::placeholders::{placeholders, substituted};
 use super::{
     Adapters, Invocation, LaunchContext, LaunchError, LiSearch, build_command, check_exec, find_li,
 };
+use crate::agents::Briefing;
 use crate::domain::allow::AllowList;
 use crate::domain::ending::ExecuteError;
 use crate::domain::json::{Map, Value};
@@ -37,6 +39,9 @@ pub struct TaskStart {
     pub locks: Vec<OwnedFd>,
     /// Its row in lionagi's Studio, if Studio shares the store.
     pub invocation: Option<Invocation>,
+    /// What a coding agent is told besides its prompt.
+    #[doc(hidden)]
+    pub briefing: Briefing,
 }
 
 /// How tasks are launched.
@@ -69,6 +74,7 @@ pub struct AttemptWords {
     pub has_begun: bool,
     /// The session of an earlier attempt, if its output names one.
     pub session: Option<String>,
+    pub briefing: Briefing,
 }
 
 impl AttemptWords {
@@ -87,15 +93,12 @@ impl AttemptWords {
 
     /// Whether a command for further attempts can go on where the earlier one has ended.
     pub fn can_go_on(&self, retry: &[String]) -> bool {
-        self.has_begun
-            && (self.session.is_some() || !retry.iter().any(|word| word.contains("{session}")))
+        self.has_begun && (self.session.is_some() || !placeholders(retry).contains("session"))
     }
 
     /// Replaces the names in a word.
     pub fn fill(&self, word: &str) -> String {
-        self.values().iter().fold(word.to_owned(), |word, (name, value)| {
-            word.replace(&format!("{{{name}}}"), value.as_str().unwrap_or_default())
-        })
+        substituted(word, &self.values(), AttemptWords::is_name)
     }
 }
 

@@ -9,12 +9,14 @@
 
 pub mod action;
 mod adapter;
+mod agent;
 mod check;
 pub(crate) mod command;
 pub mod error;
 mod fields;
 mod flow_yaml;
 pub mod li;
+mod placeholders;
 mod studio;
 pub mod template;
 pub mod text;
@@ -22,9 +24,10 @@ pub mod text;
 pub use crate::domain::allow::AllowList;
 pub use action::{LaunchContext, build_command, check_exec};
 pub(crate) use adapter::AnyAdapter;
-pub use adapter::{Adapter, AdapterTask, Adapters, filled, placeholders};
+pub use adapter::{Adapter, AdapterTask, Adapters};
 pub use command::{AttemptWords, LaunchSettings, TaskStart, command_for, spawn_failure};
 pub(crate) use command::{LI_NOT_FOUND, is_state_url};
 pub use error::LaunchError;
 pub use li::{LiNotFound, LiSearch, find_li};
+pub use placeholders::{filled, placeholders};
 pub use studio::Invocation;

@@ -127,7 +127,7 @@ fn is_of_libpq(name: &OsStr) -> bool {
     name.as_bytes().starts_with(b"PG")
 }
 
-fn is_removed(variable: &OsStr) -> bool {
+pub(crate) fn is_removed(variable: &OsStr) -> bool {
     let name = variable.to_string_lossy();
     name == "LEASEHOLD_STORE"
         || name.starts_with("LEASEHOLD_") && (name.contains("TOKEN") || name.contains("SECRET"))

@@ -20,6 +20,7 @@ use crate::domain::contract::{CHECK, Contract, ExpectedFile, leftovers_in_words}
 use crate::domain::json_schema::LONGEST_JSON;
 use crate::domain::run::Attempt;
 use crate::domain::workflow::{self, BegunStep};
+use crate::guardian::{TASK_DIR, TaskDir};
 use crate::process::{End, TaskCommand, sys};
 use crate::store::ops::{StepRecord, StoreSteps, list_steps};
 use crate::store::{Store, StoreError};
@@ -138,6 +139,10 @@ impl Runner {
             record.ended_at = Some(SystemClock.now());
             record.exit_code = Some(end.code());
             outcome.leftovers += result.leftovers;
+            if let Some(directory) = std::env::var_os(TASK_DIR).filter(|_| result.leftovers > 0) {
+                // Without the note, the task only lacks its mark.
+                let _ = TaskDir::of_this_task(directory.into()).note_leftovers(outcome.leftovers);
+            }
             outcome.stdout = result.stdout;
             if end != End::Exited(0) || record.problem.is_some() {
                 // The exit code is enough for a task that is not a workflow.

@@ -32,7 +32,7 @@ use crate::actors::supervisor::SupervisorActor;
 use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::RuntimeConfig;
-use crate::domain::capability::{OURS, PERMITTED};
+use crate::domain::capability::{AGENTS, OURS, PERMITTED, SNAPSHOTS, host_of_worker, host_token};
 use crate::domain::claim_plan::Offer;
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::kinds::Kinds;
@@ -45,7 +45,7 @@ use crate::notify::Sender;
 use crate::process::Probes;
 use crate::process::machine_lock::LockDir;
 use crate::store::ops::Leave;
-use crate::store::{Mode, Reader, Store, TestHook, Writer};
+use crate::store::{Mode, Reader, Store, StoreUrl, TestHook, Writer};
 
 /// How long a worker that stops waits until the store knows it.
 const LEAVE_WITHIN: Duration = Duration::from_secs(2);
@@ -135,6 +135,15 @@ impl Runtime {
         config.advertise.push(OURS.into());
         if config.launch.run_permitted {
             config.advertise.push(PERMITTED.into());
+        }
+        if config.store.check_private().is_ok() && outside.launcher.is_none() {
+            config.advertise.push(SNAPSHOTS.into());
+        }
+        if !supervised.slots.is_empty() {
+            config.advertise.push(AGENTS.into());
+            if matches!(config.store, StoreUrl::Postgres(_)) {
+                config.advertise.push(host_token(host_of_worker(&supervised.worker_id)));
+            }
         }
         config.queue.own_kinds.extend(adapters.kinds().map(str::to_owned));
         let mut offer =

@@ -59,13 +59,14 @@ pub(crate) fn supervise(
     ids: &Arc<dyn IdSource>,
     probes: &Arc<Probes>,
 ) -> Result<Supervised, Error> {
+    let is_private = config.store.check_private().is_ok();
     let (settings, probes) = (config.launch_settings(), Arc::clone(probes));
     let Supervision::Guardians { state_dir, program, log_cap, retention } = &config.supervision
     else {
         // A workflow is run by this program, executed again.
         let runner_store = GuardianProgram::this().map(|_| config.store.clone());
         let workflow = runner_store.as_ref().map(|_| WORKFLOW);
-        let commands = Commands { settings, runner_store, probes, slot: None };
+        let commands = Commands { settings, runner_store, probes, slot: None, is_private };
         return Ok(Supervised {
             launcher: Arc::new(ChildLauncher { commands: Arc::new(commands) }),
             worker_id: format!("host:{}", ids.incarnation()),
@@ -95,8 +96,13 @@ pub(crate) fn supervise(
     slots.insert(0, slot);
     let paths = slots.iter().map(|slot| slot.path().to_owned()).collect();
     let own_slot = slots.first().map(|slot| slot.path().to_owned());
-    let commands =
-        Commands { settings, runner_store: Some(config.store.clone()), probes, slot: own_slot };
+    let commands = Commands {
+        settings,
+        runner_store: Some(config.store.clone()),
+        probes,
+        slot: own_slot,
+        is_private,
+    };
     let cgroup = cgroup::delegated();
     if cgroup.is_none() {
         info!("no cgroup can be made here: a task may fork faster than it is killed");

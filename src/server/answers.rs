@@ -14,7 +14,8 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Serialize, Serializer};
 
 use super::problem::without_advice;
-use crate::view::tasks::{Labels, command_of, outcome_of};
+use crate::view::results::Reported;
+use crate::view::tasks::{Labels, attention_of, command_of, outcome_of};
 
 /// A time as text, such as `2026-12-17T14:05:07.123Z`.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -84,6 +85,11 @@ pub(crate) struct Task {
     pub seconds: Option<f64>,
     /// The task that this one is a retry of.
     pub retry_of: Option<String>,
+    /// Whether it has completed, but tools were denied or leftover processes were killed. `reason` says which.
+    pub needs_attention: bool,
+    /// What may keep a new task from doing its work. Only the response that creates the task has them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 impl Task {
@@ -118,6 +124,8 @@ impl Task {
             changed_at: task.updated_at.and_then(Time::of),
             seconds,
             retry_of: task.chain_parent_id.clone(),
+            needs_attention: attention_of(task).is_some(),
+            warnings: Vec::new(),
         }
     }
 }
@@ -127,6 +135,8 @@ impl Task {
 pub(crate) struct WholeTask {
     #[serde(flatten)]
     pub task: Task,
+    #[serde(flatten)]
+    pub reported: Reported,
     /// The arguments of its kind. Values that look secret are hidden.
     #[schemars(with = "serde_json::Value")]
     pub args: Value,

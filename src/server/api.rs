@@ -5,7 +5,7 @@ use std::sync::Arc;
 use actix_web::HttpResponse;
 use actix_web::http::Method;
 use leasehold::NewTask;
-use leasehold::client::NewSchedule;
+use leasehold::client::{NewSchedule, Queued};
 use leasehold::domain::event::EventId;
 use leasehold::domain::json::{Map, Value};
 use leasehold::domain::kinds::{need_li, without_alias};
@@ -18,6 +18,7 @@ use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::transition::Principal;
 use leasehold::domain::why::Finding as Found;
+use leasehold::environment::Environment;
 use leasehold::store::Run;
 use leasehold::store::ops::{
     Cancelled, Edited, dependencies_of, find_settings, list_attempts, list_children, task_history,
@@ -67,6 +68,14 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
         Endpoint::new(post("/tasks/{task}/retry"), Operate, "Submit an ended task again", retry)
             .keyed()
             .creates(),
+        Endpoint::new(
+            post("/tasks/{task}/reply"),
+            Operate,
+            "Queue a follow-up in the session of a coding agent",
+            reply,
+        )
+        .keyed()
+        .creates(),
         Endpoint::new(get("/tasks/{task}/why"), Read, "Explain why a task is where it is", why),
         Endpoint::new(
             get("/tasks/{task}/history"),
@@ -173,6 +182,10 @@ impl Web {
         self.shown(&[task]).await?.pop().ok_or_else(gone)
     }
 
+    pub(crate) async fn shown_queued(&self, queued: Queued) -> Answer<Task> {
+        Ok(Task { warnings: queued.warnings, ..self.shown_one(&queued.id).await? })
+    }
+
     pub(crate) async fn why(&self, task: &Run) -> Answer<Vec<Found>> {
         let mut found = self.queue.why(&task.id).await?;
         found.extend(LockLooks::new(self.locks.clone()).of(&needs_of(task)));
@@ -180,7 +193,10 @@ impl Web {
     }
 
     /// Refuses variables that the operator has not named. With `PATH` or `LD_PRELOAD`, an allowed program runs anything.
-    fn allow_variables<'a>(&self, names: impl IntoIterator<Item = &'a String>) -> Answer<()> {
+    pub(super) fn allow_variables<'a>(
+        &self,
+        names: impl IntoIterator<Item = &'a String>,
+    ) -> Answer<()> {
         match names.into_iter().find(|name| !self.variables.contains(name)) {
             Some(name) => Err(Problem::new(
                 403,
@@ -196,6 +212,7 @@ impl Web {
     /// Checks that the operator allows the variables and kinds of a task. Its commands are checked when it is submitted.
     fn allow(&self, task: &NewTask) -> Answer<()> {
         self.allow_variables(task.settings.env.keys())?;
+        self.allow_agent(task)?;
         let programs = Programs::of(&task.app.action_kind, &task.app.args);
         let uses_li = programs.kinds.iter().any(|kind| need_li(without_alias(kind)));
         if uses_li && !self.allow.allows("li") {
@@ -281,7 +298,7 @@ async fn submit(input: Input<Nothing, TaskForm>) -> Answer<Task> {
             );
             Err(Problem::new(410, "removed", detail))
         }
-        task => task,
+        task => Ok(Task { warnings: input.web.warnings(&input.body.0).await, ..task? }),
     }
 }
 
@@ -371,6 +388,7 @@ impl Web {
         let needs = needs.as_ref().and_then(Value::as_array).into_iter().flatten();
         Ok(WholeTask {
             task,
+            reported: self.queue.agent_result(&run.id).await?.into(),
             args,
             settings,
             needs: needs.filter_map(Value::as_str).map(str::to_owned).collect(),
@@ -410,6 +428,9 @@ async fn edit(input: Input<Nothing, EditForm>) -> Answer<Task> {
     }
     let mut new = input.web.queue.stored_task(&run).await?;
     input.body.apply(&mut new)?;
+    if input.body.runs_other() {
+        input.web.allow_agent(&new)?;
+    }
     match input.web.queue.edit(&run.id, new, input.body.priority.map(Within::get)).await? {
         Edited::Yes => input.web.shown_one(&run.id).await,
         Edited::TooLate(status) => Err(too_late(status.as_str())),
@@ -434,15 +455,24 @@ async fn retry(input: Input<Nothing, RetryForm>) -> Answer<Task> {
     let run = input.web.find(&input.name).await?;
     let old = input.web.queue.stored_task(&run).await?;
     input.web.allow_variables(input.body.env.keys())?;
-    if let Some(name) = input.body.env.keys().find(|name| !old.settings.env.contains_key(*name)) {
+    let saved = old.settings.snapshot.as_deref().and_then(|path| Environment::load(path).ok());
+    let erased = saved.unwrap_or_default().erased();
+    let is_unknown =
+        |name: &&String| !old.settings.env.contains_key(*name) && !erased.contains(name);
+    if let Some(name) = input.body.env.keys().find(is_unknown) {
         return Err(Problem::invalid(format!(
             "the task has no variable {name:?}: submit a new task instead"
         )));
     }
     let id = run.id;
     let new = NewTry { key: key(&input)?, env: input.body.env, ..NewTry::default() };
-    let id = input.web.queue.retry(&id, &new).await?;
-    input.web.shown_one(&id).await
+    input.web.shown_queued(input.web.queue.retry_from(&id, &new, None).await?).await
+}
+
+async fn reply(input: Input<Nothing, ReplyForm>) -> Answer<Task> {
+    let to = input.web.find(&input.name).await?;
+    let new = NewTry { key: key(&input)?, env: input.body.env, ..NewTry::default() };
+    input.web.reply(&to, &input.body.text, &new).await
 }
 
 async fn why(input: Input<Nothing, Nothing>) -> Answer<Vec<Finding>> {
@@ -489,11 +519,22 @@ async fn raw_log(input: Input<AttemptQuery, Nothing>) -> Answer<HttpResponse> {
     Ok(response.streaming(Box::pin(output)))
 }
 
-async fn live_log(input: Input<AfterQuery, Nothing>) -> Answer<HttpResponse> {
+/// Where to begin, and in which form.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct LiveLogQuery {
+    /// The id of the last event that was seen. The header Last-Event-ID comes first.
+    after: Option<String>,
+    /// Send the output of a coding agent as a transcript.
+    #[serde(default)]
+    transcript: bool,
+}
+
+async fn live_log(input: Input<LiveLogQuery, Nothing>) -> Answer<HttpResponse> {
     let task = input.web.find(&input.name).await?;
     let after = live::last_event_id(&input.headers).or(input.query.after.as_deref());
     let after = after.filter(|place| !place.is_empty()).map(str::parse).transpose()?;
-    live::log(Arc::clone(&input.web), &task, after)
+    live::log(Arc::clone(&input.web), &task, after, input.query.transcript)
 }
 
 async fn workers(input: Input<Nothing, Nothing>) -> Answer<Vec<Worker>> {

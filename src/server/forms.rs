@@ -85,13 +85,28 @@ pub(crate) enum Words {
     Many(#[schemars(length(min = 1))] Vec<String>),
 }
 
-/// A new task. It needs `command`, or `action_kind` with `args`.
+/// A new task. It needs `command`, `agent` with `prompt`, or `action_kind` with `args`.
 #[derive(JsonSchema)]
 #[schemars(deny_unknown_fields, extend("examples" = [{ "command": ["make", "report"], "timeout": "2h", "max_failures": 3 }]))]
 #[expect(dead_code, reason = "only the schema is used: the library reads the members itself")]
 struct Members {
     /// The program and its arguments, or one line for sh. The operator must allow the program.
     command: Option<Words>,
+    /// A coding agent: claude, codex or gemini. By default it has the access level edit, and is retried.
+    agent: Option<String>,
+    /// What the agent shall do.
+    prompt: Option<String>,
+    /// What the agent may do: read, edit or full. The operator must allow the level.
+    #[schemars(regex(pattern = "^(read|edit|full)$"))]
+    access: Option<String>,
+    /// The model of the agent.
+    model: Option<String>,
+    /// What all attempts of the agent may cost, in US dollars.
+    budget: Option<f64>,
+    /// More flags for the agent. The operator must allow each.
+    flags: Option<Words>,
+    /// The limit of the agent's account, instead of that of its kind.
+    account: Option<String>,
     /// claude, codex, agent, workflow or another kind.
     action_kind: Option<String>,
     /// The arguments of the kind, such as {"prompt": "review the diff"}.
@@ -208,6 +223,11 @@ pub(crate) struct EditForm {
 }
 
 impl EditForm {
+    /// Whether other code runs after the change.
+    pub(crate) fn runs_other(&self) -> bool {
+        self.command.is_some() || self.cwd.is_some()
+    }
+
     /// Applies the changes. The new command needs the operator's permission, like that of a new task.
     pub(crate) fn apply(&self, task: &mut NewTask) -> Result<(), Problem> {
         let mut members = json!(self);
@@ -215,7 +235,7 @@ impl EditForm {
             members["command"] = json!(["true"]);
         }
         let given: NewTask = serde_json::from_value(members).map_err(Problem::invalid)?;
-        let runs_other = self.command.is_some() || self.cwd.is_some();
+        let runs_other = self.runs_other();
         if self.command.is_some() {
             if task.app.action_kind != given.app.action_kind {
                 let detail = "only a command has a command: cancel the task and submit another one";
@@ -224,7 +244,10 @@ impl EditForm {
             task.app.args = given.app.args;
         }
         let settings = std::mem::take(&mut task.settings).changed_by(given.settings);
-        task.settings = TaskSettings { permitted: settings.permitted && !runs_other, ..settings };
+        // The secrets of the submitter were meant for the old command.
+        let snapshot = settings.snapshot.clone().filter(|_| !runs_other);
+        task.settings =
+            TaskSettings { snapshot, permitted: settings.permitted && !runs_other, ..settings };
         Ok(())
     }
 }
@@ -234,6 +257,18 @@ impl EditForm {
 #[serde(deny_unknown_fields)]
 pub(crate) struct RetryForm {
     /// The variables whose values the store has forgotten.
+    #[serde(default)]
+    pub env: std::collections::BTreeMap<String, String>,
+}
+
+/// A follow-up for a coding agent.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReplyForm {
+    /// The prompt.
+    #[schemars(length(min = 1))]
+    pub text: String,
+    /// Variables, such as those whose values were erased when the task ended.
     #[serde(default)]
     pub env: std::collections::BTreeMap<String, String>,
 }

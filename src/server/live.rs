@@ -122,9 +122,10 @@ pub(crate) fn log(
     web: Arc<Web>,
     task: &Run,
     after: Option<Place>,
+    as_transcript: bool,
 ) -> Result<HttpResponse, Problem> {
     let permit = permit(&web)?;
-    let state = Some((Follower::new(web, task, after), permit));
+    let state = Some((Follower::new(web, task, after, as_transcript), permit));
     Ok(respond(state, async |state| {
         let (mut follower, permit) = state?;
         let mut quiet = Duration::ZERO;

@@ -8,18 +8,19 @@ use std::sync::Arc;
 
 use actix_web::web::Bytes;
 use futures_util::stream::{self, Stream};
+use leasehold::agents::Agent;
 use leasehold::domain::status::Status;
 use leasehold::guardian::{AttemptDir, BothLogs, LogPiece, LogPlace, LogStream};
-use leasehold::store::ops::stored_output;
 use leasehold::store::{Run, StoredOutput};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Web;
+use super::decoder::Decoder;
 use super::forms::{AttemptNumber, Within};
 use super::problem::Problem;
 use crate::view::harmless::Terminal;
-use crate::view::outputs::{attempt_dir, where_the_rest_is};
+use crate::view::outputs::{attempt_dir, named_agent, stored_end, where_the_rest_is};
 
 /// How much a part has unless the client says otherwise, and how much it can have.
 pub(crate) const USUAL: usize = 64 << 10;
@@ -27,8 +28,8 @@ const MOST: usize = 1 << 20;
 /// A search returns the last lines that match, so many and so much of each.
 const MOST_FOUND: usize = 500;
 const LINE: usize = 2000;
-/// The longest character or sequence for a colour.
-const LONGEST: usize = 32;
+/// How much of an agent's output is read for the end of its transcript.
+const EVENTS: usize = 4 << 20;
 
 /// How often to look for a directory that moves. It moves once, when the outcome is stored.
 const LOOKS: usize = 3;
@@ -73,6 +74,9 @@ pub(crate) struct LogQuery {
     /// Only the lines that have this text, in upper or lower case.
     #[schemars(length(min = 1, max = 200))]
     pub search: Option<String>,
+    /// Return the output of a coding agent as a transcript.
+    #[serde(default)]
+    pub transcript: bool,
 }
 
 /// Which part of an output, for callers inside of the server.
@@ -81,13 +85,14 @@ pub(crate) struct Wanted {
     pub attempt: Option<i32>,
     pub from: Option<String>,
     pub bytes: usize,
+    pub transcript: bool,
     pub search: Option<String>,
 }
 
 impl Wanted {
-    /// The end of the latest attempt.
+    /// The end of the latest attempt, for people to read.
     pub(crate) fn last(bytes: usize) -> Wanted {
-        Wanted { attempt: None, from: None, bytes, search: None }
+        Wanted { attempt: None, from: None, bytes, search: None, transcript: true }
     }
 }
 
@@ -98,6 +103,7 @@ impl From<LogQuery> for Wanted {
             from: query.from,
             bytes: query.bytes.map_or(USUAL, |bytes| bytes.count() as usize),
             search: query.search,
+            transcript: query.transcript,
         }
     }
 }
@@ -183,13 +189,19 @@ impl Web {
         let bytes = wanted.bytes;
         let search = wanted.search;
         let text = search.clone();
-        let part = self.in_attempt(&task.id, attempt, move |dir| match &text {
-            Some(text) => found(dir, attempt, text),
-            None => from.map_or_else(|| last(dir, attempt, bytes), |from| after(dir, from, bytes)),
+        let (as_transcript, named) = (wanted.transcript, named_agent(task));
+        let part = self.in_attempt(&task.id, attempt, move |dir| {
+            let agent = dir.agent().or(named).filter(|_| as_transcript);
+            match (&text, from, agent) {
+                (Some(text), ..) => found(dir, attempt, text, agent),
+                (_, Some(from), _) => after(dir, from, bytes, agent),
+                (.., Some(agent)) => last_of_transcript(dir, attempt, bytes, agent),
+                _ => last(dir, attempt, bytes),
+            }
         });
         match part.await? {
             Some(part) => Ok(part),
-            None => self.log_of_another_host(task, attempt, bytes, search).await,
+            None => self.log_of_another_host(task, attempt, bytes, search, as_transcript).await,
         }
     }
 
@@ -200,13 +212,11 @@ impl Web {
         attempt: i32,
         bytes: usize,
         search: Option<String>,
+        as_transcript: bool,
     ) -> Result<LogPart, Problem> {
         let is_running = task.status == "running" && task.lease_attempts == attempt;
         let mut part = LogPart { attempt, has_ended: !is_running, ..LogPart::default() };
-        let stored = match self.queue.is_complete() {
-            true => self.queue.read(stored_output(task.id.clone(), attempt)).await?,
-            false => None,
-        };
+        let stored = stored_end(&self.queue, task, attempt, as_transcript).await?;
         let Some(StoredOutput { host, stdout, stderr }) = stored else {
             let worker = task.leased_by.as_deref().filter(|_| is_running);
             part.note = Some(match worker {
@@ -238,7 +248,7 @@ impl Web {
 fn last(dir: &AttemptDir, attempt: i32, bytes: usize) -> io::Result<LogPart> {
     // One more byte tells whether the first line is whole.
     let at = dir.place_before_end(bytes as u64 + 1)?;
-    let mut part = after(dir, Place { attempt, at }, bytes + 1)?;
+    let mut part = after(dir, Place { attempt, at }, bytes + 1, None)?;
     if at.bytes() > 0 {
         part.note = Some("only the end is shown".into());
         if let Some(first) = part.pieces.first_mut() {
@@ -252,51 +262,93 @@ fn last(dir: &AttemptDir, attempt: i32, bytes: usize) -> io::Result<LogPart> {
     Ok(part)
 }
 
-fn after(dir: &AttemptDir, place: Place, bytes: usize) -> io::Result<LogPart> {
-    read(&mut dir.both_logs_from(place.at), place.attempt, bytes, &mut Terminal::default())
+fn last_of_transcript(
+    dir: &AttemptDir,
+    attempt: i32,
+    bytes: usize,
+    agent: &'static Agent,
+) -> io::Result<LogPart> {
+    let at = dir.place_before_end(EVENTS as u64)?;
+    let mut decoder = Decoder::new(Some(agent), LogPlace::default());
+    if at.bytes() > 0 {
+        decoder.gap(LogStream::Stdout);
+    }
+    let mut part = read(&mut dir.both_logs_from(at), attempt, EVENTS + 1, &mut decoder)?;
+    let mut surplus = part.text().len().saturating_sub(bytes);
+    part.note = (surplus > 0 || at.bytes() > 0).then(|| "only the end is shown".into());
+    part.pieces.retain_mut(|Piece { text, .. }| {
+        let cut = text.ceil_char_boundary(surplus);
+        text.drain(..cut);
+        surplus = surplus.saturating_sub(cut);
+        !text.is_empty()
+    });
+    Ok(part)
+}
+
+fn after(
+    dir: &AttemptDir,
+    place: Place,
+    bytes: usize,
+    agent: Option<&'static Agent>,
+) -> io::Result<LogPart> {
+    read(
+        &mut dir.both_logs_from(place.at),
+        place.attempt,
+        bytes,
+        &mut Decoder::new(agent, place.at),
+    )
 }
 
 /// Reads until there is nothing more, or enough.
-pub(crate) fn read(
+fn read(
     logs: &mut BothLogs,
     attempt: i32,
     most: usize,
-    terminal: &mut Terminal,
+    decoder: &mut Decoder,
 ) -> io::Result<LogPart> {
     let mut part = LogPart { attempt, ..LogPart::default() };
-    let mut buffer = vec![0; most.min(1 << 16)];
+    let mut buffer = vec![0; 1 << 16];
     let mut done = 0;
-    // The next part begins behind a whole character or sequence.
-    while done < most || terminal.is_amid() && done < most + LONGEST {
-        let size = buffer.len().min(most.saturating_sub(done).max(1));
+    loop {
+        let wanted =
+            if done < most { most - done } else { decoder.wanted_beyond(done - most, done) };
+        let size @ 1.. = buffer.len().min(wanted) else { break };
         match logs.read(&mut buffer[..size])? {
             (stream, LogPiece::Bytes(length)) => {
                 done += length;
-                part.push(stream, terminal.plain(&buffer[..length]));
+                part.push(stream, decoder.text(stream, &buffer[..length]));
             }
             (stream, LogPiece::Cut(bytes)) => {
+                decoder.gap(stream);
                 part.push(stream, format!("\n[{bytes} bytes are not kept]\n"))
             }
             (_, LogPiece::Nothing) => break,
             (_, LogPiece::End) => {
+                part.push(LogStream::Stdout, decoder.finish());
                 part.has_ended = true;
                 break;
             }
         }
     }
-    part.next = Some(Place { attempt, at: logs.place() }.to_string());
+    part.next = Some(Place { attempt, at: decoder.cursor(logs.place()) }.to_string());
     Ok(part)
 }
 
 /// Finds the last lines of the output that contain a text.
-fn found(dir: &AttemptDir, attempt: i32, text: &str) -> io::Result<LogPart> {
-    let (mut logs, mut terminal) = (dir.both_logs(), Terminal::default());
+fn found(
+    dir: &AttemptDir,
+    attempt: i32,
+    text: &str,
+    agent: Option<&'static Agent>,
+) -> io::Result<LogPart> {
+    let (mut logs, mut decoder) = (dir.both_logs(), Decoder::new(agent, LogPlace::default()));
     let mut search = Search::of(text);
     // A busy task writes more all the time.
     let end = dir.place_before_end(0)?.bytes();
     while logs.place().bytes() < end {
-        let part = read(&mut logs, attempt, MOST, &mut terminal)?;
-        if part.pieces.is_empty() {
+        let before = logs.place();
+        let part = read(&mut logs, attempt, MOST, &mut decoder)?;
+        if logs.place() == before {
             break;
         }
         part.pieces.into_iter().for_each(|piece| search.add(piece));
@@ -416,34 +468,42 @@ pub(crate) struct Follower {
     web: Arc<Web>,
     id: String,
     place: Place,
-    logs: Option<(BothLogs, Terminal)>,
+    logs: Option<(BothLogs, Decoder)>,
+    as_transcript: bool,
     /// Whether this attempt has ended and all of it was read.
     is_read: bool,
 }
 
 impl Follower {
     /// Goes on at a place, or begins with the latest attempt.
-    pub(crate) fn new(web: Arc<Web>, task: &Run, after: Option<Place>) -> Follower {
+    pub(crate) fn new(
+        web: Arc<Web>,
+        task: &Run,
+        after: Option<Place>,
+        as_transcript: bool,
+    ) -> Follower {
         let latest = Place { attempt: task.lease_attempts.max(1), at: LogPlace::default() };
         let place = after.unwrap_or(latest);
-        Follower { web, id: task.id.clone(), place, logs: None, is_read: false }
+        Follower { web, id: task.id.clone(), place, logs: None, as_transcript, is_read: false }
     }
 
     /// Reads new output. Returns `None` when the task has ended and all of its output was read.
     pub(crate) async fn next(&mut self) -> Result<Option<LogPart>, Problem> {
         let attempt = self.place.attempt;
         let nothing = LogPart { attempt, ..LogPart::default() };
-        if let Some((mut logs, mut terminal)) = self.logs.take() {
-            let read = off_thread(move || match read(&mut logs, attempt, USUAL, &mut terminal) {
+        if let Some((mut logs, mut decoder)) = self.logs.take() {
+            // Most bytes of events give no text, and a part without text makes the caller wait.
+            let bytes = if decoder.is_transcript() { MOST } else { USUAL };
+            let read = off_thread(move || match read(&mut logs, attempt, bytes, &mut decoder) {
                 Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-                read => Ok(Some((read?, logs, terminal))),
+                read => Ok(Some((read?, logs, decoder))),
             });
             // The directory moves when the outcome is stored. The next call finds it.
-            let Some((part, logs, terminal)) = read.await? else { return Ok(Some(nothing)) };
-            self.place.at = logs.place();
+            let Some((part, logs, decoder)) = read.await? else { return Ok(Some(nothing)) };
+            self.place.at = decoder.cursor(logs.place());
             self.is_read = part.has_ended && part.pieces.is_empty();
             if !self.is_read {
-                self.logs = Some((logs, terminal));
+                self.logs = Some((logs, decoder));
                 return Ok(Some(part));
             }
         }
@@ -453,10 +513,18 @@ impl Follower {
         if !self.is_read {
             // After the look at the task, so that what an ended attempt has written is there.
             let dir = self.web.attempt(self.id.clone(), attempt).await?;
-            self.logs = dir.map(|dir| (dir.both_logs_from(self.place.at), Terminal::default()));
+            self.logs = dir.map(|dir| {
+                let agent =
+                    dir.agent().or_else(|| named_agent(&task)).filter(|_| self.as_transcript);
+                (dir.both_logs_from(self.place.at), Decoder::new(agent, self.place.at))
+            });
             if self.logs.is_none() && is_past {
                 self.is_read = true;
-                return self.web.log_of_another_host(&task, attempt, USUAL, None).await.map(Some);
+                return self
+                    .web
+                    .log_of_another_host(&task, attempt, USUAL, None, self.as_transcript)
+                    .await
+                    .map(Some);
             }
         } else if task.lease_attempts > attempt {
             self.place = Place { attempt: attempt + 1, at: LogPlace::default() };

@@ -11,6 +11,7 @@ use actix_web::web::{self, Bytes, Data, Payload, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
 use futures_util::StreamExt;
 use http_body_util::{BodyDataStream, Full};
+use leasehold::domain::agent_options::Access;
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, short};
@@ -34,12 +35,15 @@ use super::live::watch;
 use super::logs::Wanted;
 use super::problem::{Problem, without_advice};
 use super::{Web, allowed};
-use crate::view::harmless::last_line;
+use crate::view::harmless::{Terminal, last_line};
+use crate::view::results::Reported;
 
 /// A log has about 4,000 tokens unless more is asked for.
 const LOG: usize = 12_000;
 /// The log that comes with the end of a task.
 const LAST: usize = 4_000;
+/// How much of an agent's answer comes in addition.
+const MAX_ANSWER: usize = 50_000;
 /// How long `wait` and `run` wait unless told otherwise, and at most. Clients give up on a call after a minute or more.
 const PATIENCE: u64 = 45;
 const MOST_PATIENCE: u64 = 60;
@@ -64,12 +68,27 @@ struct Job {
     /// The program and its arguments. One text is a line for sh, which the operator must allow.
     #[serde(skip_serializing_if = "Option::is_none")]
     command: Option<Words>,
-    /// Instead of a command: claude or codex, with a prompt.
-    #[serde(skip_serializing_if = "Option::is_none", rename(serialize = "action_kind"))]
+    /// Instead of a command: claude, codex or gemini, with a prompt.
+    #[serde(skip_serializing_if = "Option::is_none")]
     agent: Option<String>,
     /// What the agent shall do.
     #[serde(skip_serializing)]
     prompt: Option<String>,
+    /// What the agent may do: read, edit or full. The default is edit if the operator allows it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    access: Option<String>,
+    /// The model of the agent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    model: Option<String>,
+    /// What the agent may cost, in US dollars.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    budget: Option<f64>,
+    /// More flags for the agent, which the operator must allow.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    flags: Option<Words>,
+    /// The limit of the agent's account, instead of that of its kind.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    account: Option<String>,
     /// A short name.
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<String>,
@@ -97,6 +116,15 @@ struct Named {
 
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+struct Reply {
+    /// The task of the agent: its id, the beginning of its id, or its name.
+    task: String,
+    /// The follow-up prompt.
+    text: String,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
 struct Wait {
     /// Its id, the beginning of its id, or its name.
     task: String,
@@ -115,6 +143,9 @@ struct ReadLog {
     bytes: Option<Within<1, 200_000>>,
     /// The attempt. The default is the latest.
     attempt: Option<AttemptNumber>,
+    /// The events of a coding agent, instead of its transcript.
+    #[serde(default)]
+    raw: bool,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -149,16 +180,33 @@ impl Mcp {
         }
     }
 
+    /// Returns the id of the task, and warnings.
     async fn submit(
         &self,
         mut job: Job,
         context: &RequestContext<RoleServer>,
-    ) -> Result<String, Problem> {
+    ) -> Result<(String, Vec<String>), Problem> {
         self.need(Scope::Submit)?;
         job.cwd = job.cwd.or_else(|| self.cwd.clone());
         let mut members = json!(job);
+        members["prompt"] = json!(job.prompt);
+        let mut warnings = Vec::new();
         match (&job.prompt, &job.agent) {
-            (Some(prompt), Some(_)) => members["args"] = json!({ "prompt": prompt }),
+            (Some(_), Some(_)) if job.access.is_some() => {}
+            (Some(_), Some(kind)) => {
+                match self.web.agents.access.filter(|_| self.web.agents.kinds.contains(kind)) {
+                    Some(highest) => members["access"] = json!(highest.min(Access::Edit)),
+                    // Such calls were released before access levels, and keep the permissions of the kind.
+                    None => {
+                        members["action_kind"] = members["agent"].take();
+                        members["args"] = json!({ "prompt": members["prompt"].take() });
+                        let warning = "the agent has only the permissions of its own settings; `worker.client_access` allows more";
+                        warnings.extend(
+                            self.web.agents.kinds.contains(kind).then(|| warning.to_owned()),
+                        );
+                    }
+                }
+            }
             (None, None) if job.command.is_some() => {}
             _ => return Err(Problem::invalid("give either a command, or an agent with a prompt")),
         }
@@ -166,7 +214,8 @@ impl Mcp {
         if let Some(trace) = context.meta.get_traceparent() {
             task = task.traceparent(trace);
         }
-        self.web.submit(task).await
+        warnings.extend(self.web.warnings(&task).await);
+        Ok((self.web.submit(task).await?, warnings))
     }
 
     /// Waits for a task, and tells how it is.
@@ -180,10 +229,19 @@ impl Mcp {
     /// How a task is, with the end of its output. A task that has failed is an error of the tool.
     async fn result(&self, task: &Run) -> Result<CallToolResult, Problem> {
         let mut text = line(&self.web.shown_one(&task.id).await?);
-        let log = self.web.log(task, Wanted::last(LAST)).await;
-        let log = log.map(|part| part.text()).unwrap_or_default();
+        let reported = Reported::from(self.web.queue.agent_result(&task.id).await?);
+        text.extend(reported.cost().map(|cost| format!("\ncost: {cost}")));
+        let answer =
+            Terminal::default().plain(reported.answer.unwrap_or_default().trim().as_bytes());
+        let bytes = LAST + answer.len().min(MAX_ANSWER);
+        let log = self.web.log(task, Wanted::last(bytes)).await;
+        let mut log = log.map(|part| part.text()).unwrap_or_default();
+        // The log may be gone, or on another host.
+        if !log.contains(&answer) {
+            log += &answer;
+        }
         if !log.trim().is_empty() {
-            text += &format!("\n\n{}", bounded(&log, LAST));
+            text += &format!("\n\n{}", bounded(&log, bytes));
         }
         let is_over = Status::parse(&task.status).is_none_or(Status::is_terminal);
         if !is_over {
@@ -215,7 +273,7 @@ impl Mcp {
     ) -> Result<CallToolResponse, Problem> {
         let told = match name {
             "run" => {
-                let id = self.submit(read(arguments)?, context).await?;
+                let (id, warnings) = self.submit(read(arguments)?, context).await?;
                 let knows_tasks =
                     context.client_capabilities().is_some_and(|client| client.supports_tasks());
                 if knows_tasks {
@@ -224,16 +282,23 @@ impl Mcp {
                         self.state(&task).await?,
                     )));
                 }
-                return Ok(self.wait(&id, None).await?.into());
+                let mut result = self.wait(&id, None).await?;
+                result.content.extend(
+                    warnings
+                        .iter()
+                        .map(|warning| ContentBlock::text(format!("warning: {warning}"))),
+                );
+                return Ok(result.into());
             }
             "wait" => {
                 let Wait { task, seconds } = read(arguments)?;
                 return Ok(self.wait(&task, seconds).await?.into());
             }
             "submit" => {
-                let id = self.submit(read(arguments)?, context).await?;
+                let (id, warnings) = self.submit(read(arguments)?, context).await?;
                 let task = self.web.queue.task(&id).await?;
-                line(&self.web.shown_one(&id).await?) + &self.lack(&task).await?
+                line(&Shown { warnings, ..self.web.shown_one(&id).await? })
+                    + &self.lack(&task).await?
             }
             "status" => self.status(read(arguments)?).await?,
             "log" => self.log(read(arguments)?).await?,
@@ -247,8 +312,18 @@ impl Mcp {
             "retry" => {
                 self.need(Scope::Operate)?;
                 let id = self.web.find(&read::<Named>(arguments)?.task).await?.id;
-                let id = self.web.queue.retry(&id, &NewTry::default()).await?;
-                line(&self.web.shown_one(&id).await?)
+                let queued = self.web.queue.retry_from(&id, &NewTry::default(), None).await?;
+                line(&self.web.shown_queued(queued).await?)
+            }
+            "reply" => {
+                self.need(Scope::Operate)?;
+                let Reply { task, text } = read(arguments)?;
+                line(
+                    &self
+                        .web
+                        .reply(&self.web.find(&task).await?, &text, &NewTry::default())
+                        .await?,
+                )
             }
             other => return Err(Problem::invalid(format!("there is no tool {other:?}"))),
         };
@@ -270,7 +345,8 @@ impl Mcp {
         let task = self.web.find(&wanted.task).await?;
         let bytes = wanted.bytes.map_or(LOG, |bytes| bytes.count() as usize);
         let attempt = wanted.attempt.map(Within::get);
-        let query = Wanted { attempt, from: None, bytes, search: wanted.search };
+        let query =
+            Wanted { attempt, from: None, bytes, search: wanted.search, transcript: !wanted.raw };
         let part = self.web.log(&task, query).await?;
         let text = bounded(&part.text(), bytes);
         Ok(match part.note {
@@ -342,7 +418,9 @@ fn line(task: &Shown) -> String {
     });
     let reason = task.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
     let command: String = task.command.chars().take(200).collect();
-    format!("{}{name} {}{took}{reason} | {command}", task.short_id, task.status)
+    let warnings: String =
+        task.warnings.iter().map(|warning| format!("\nwarning: {warning}")).collect();
+    format!("{}{name} {}{took}{reason} | {command}{warnings}", task.short_id, task.status)
 }
 
 fn read<T: DeserializeOwned>(arguments: Value) -> Result<T, Problem> {
@@ -393,6 +471,11 @@ fn tools() -> Vec<Tool> {
         tool::<Named>(
             "retry",
             "Submit an ended task again. Returns the id of the new task.",
+            adds(),
+        ),
+        tool::<Reply>(
+            "reply",
+            "Queue a follow-up in the session of an agent's task. Returns the id of the new task.",
             adds(),
         ),
         tool::<List>("list", "List tasks, the newest first.", reads()),
@@ -535,7 +618,8 @@ impl ServerHandler for Mcp {
         };
         let text = match is_log {
             true => {
-                let wanted = ReadLog { task: run.id, search: None, bytes: None, attempt: None };
+                let wanted =
+                    ReadLog { task: run.id, search: None, bytes: None, attempt: None, raw: false };
                 self.log(wanted).await.map_err(internal)?
             }
             false => json!(self.web.whole_task(&run).await.map_err(internal)?).to_string(),

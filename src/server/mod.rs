@@ -3,9 +3,11 @@
 //! The server has threads and database connections of its own, so nothing that happens here delays a worker.
 
 mod access;
+mod agents;
 mod answers;
 mod api;
 mod day;
+mod decoder;
 mod endpoint;
 mod forms;
 mod live;
@@ -45,6 +47,7 @@ use tokio::sync::{Semaphore, oneshot, watch};
 
 pub(crate) use access::Access;
 use access::Scope;
+pub(crate) use agents::AgentRules;
 use endpoint::{Endpoint, ROOT, leave_unread};
 pub(crate) use mcp::on_stdio;
 pub(crate) use metrics::record;
@@ -77,6 +80,7 @@ pub(crate) struct Settings {
     pub access: Access,
     /// The variables that clients may set for their tasks.
     pub variables: Vec<String>,
+    pub agents: AgentRules,
     /// Adds to a new task what the configuration says of its kind.
     pub prepare: Box<dyn Fn(NewTask) -> NewTask + Send + Sync>,
     /// The limits that new tasks may name although nobody has made them yet, with their slots.
@@ -92,6 +96,7 @@ pub(crate) struct Web {
     locks: Option<LockDir>,
     access: Access,
     allow: AllowList,
+    agents: AgentRules,
     variables: Vec<String>,
     prepare: Box<dyn Fn(NewTask) -> NewTask + Send + Sync>,
     limits: Vec<(String, Option<u32>)>,
@@ -115,6 +120,7 @@ impl Web {
             state_dir,
             locks,
             access,
+            agents,
             variables,
             prepare,
             limits,
@@ -131,6 +137,7 @@ impl Web {
             access,
             allow,
             variables,
+            agents,
             prepare,
             limits,
             metrics,

@@ -37,7 +37,7 @@ fn names(columns: &impl QueryFragment<Sqlite>) -> Vec<String> {
 }
 
 /// The tables that the migrations create. In a new store none of them may exist.
-const OUR_TABLES: [&str; 23] = [
+const OUR_TABLES: [&str; 26] = [
     "schedules",
     "invocations",
     "schedule_runs",
@@ -60,6 +60,9 @@ const OUR_TABLES: [&str; 23] = [
     "leasehold_dependencies",
     "leasehold_schedules",
     "leasehold_outputs",
+    "leasehold_agent_runs",
+    "leasehold_conversations",
+    "leasehold_replies",
     migrations::APPLIED,
 ];
 
@@ -85,6 +88,8 @@ pub(crate) enum Verdict {
     Ready,
     /// The store needs migrations. It comes from lionagi or from an older version.
     Behind,
+    /// The store needs migrations, but readers can do without them.
+    Readable,
     /// The database belongs to another program.
     Foreign(String),
     /// The store comes from a newer version.
@@ -138,7 +143,13 @@ impl Inspection {
                 return Verdict::Foreign(format!("{table} has no column {column}"));
             }
         }
-        if self.migrations.len() == known.len() { Verdict::Ready } else { Verdict::Behind }
+        if self.migrations.len() == known.len() {
+            Verdict::Ready
+        } else if self.migrations.iter().any(|version| version == migrations::READABLE) {
+            Verdict::Readable
+        } else {
+            Verdict::Behind
+        }
     }
 }
 

@@ -14,6 +14,10 @@ const POSTGRES: EmbeddedMigrations = embed_migrations!("migrations/postgres");
 pub(crate) const APPLIED: &str = "__diesel_schema_migrations";
 /// The migration that makes the tables of ADR-0071. A store of lionagi has them.
 pub(crate) const CONTRACT: &str = "20261217000001";
+/// The last migration that all queries rely on. Readers do not migrate, so a query of a later table asks [`has`] first.
+pub(crate) const READABLE: &str = "20261224000006";
+/// The migration for the results of coding agents.
+pub(crate) const AGENTS: &str = "20261225000007";
 /// The versions of all migrations, oldest first. Both engines have the same ones.
 pub(crate) fn known() -> Vec<String> {
     let migrations: Result<Vec<Box<dyn Migration<diesel::sqlite::Sqlite>>>, _> =
@@ -27,6 +31,11 @@ pub(crate) fn known() -> Vec<String> {
 /// The versions of the applied migrations.
 pub(crate) fn applied(conn: &mut AnyConn) -> QueryResult<Vec<String>> {
     applied::table.select(applied::version).load(conn)
+}
+
+/// Whether the store has had this migration.
+pub(crate) fn has(conn: &mut AnyConn, version: &str) -> QueryResult<bool> {
+    Ok(applied(conn)?.iter().any(|applied| applied == version))
 }
 
 /// The migrations for the engine of `conn`.

@@ -280,6 +280,44 @@ diesel::table! {
     }
 }
 
+diesel::table! {
+    leasehold_agent_runs (task_id, attempt) {
+        task_id -> Text,
+        attempt -> Integer,
+        ended_at -> Double,
+        format -> Nullable<Text>,
+        session -> Nullable<Text>,
+        answer -> Nullable<Text>,
+        denied -> Json,
+        check_output -> Nullable<Text>,
+        is_cut_short -> Integer,
+    }
+}
+
+diesel::table! {
+    leasehold_conversations (id) {
+        id -> Text,
+        session -> Text,
+        host -> Nullable<Text>,
+        directory -> Text,
+        input_tokens -> BigInt,
+        output_tokens -> BigInt,
+        cost_usd -> Double,
+    }
+}
+
+diesel::table! {
+    leasehold_replies (task_id) {
+        task_id -> Text,
+        conversation -> Text,
+    }
+}
+
 diesel::allow_tables_to_appear_in_same_query!(leasehold_workers, workers);
-diesel::allow_tables_to_appear_in_same_query!(leasehold_attempts, leasehold_tasks, schedule_runs);
+diesel::allow_tables_to_appear_in_same_query!(
+    leasehold_agent_runs,
+    leasehold_attempts,
+    leasehold_tasks,
+    schedule_runs
+);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_dependencies, schedule_runs);

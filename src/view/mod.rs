@@ -3,5 +3,6 @@
 pub(crate) mod harmless;
 pub(crate) mod outputs;
 pub(crate) mod reasons;
+pub(crate) mod results;
 pub(crate) mod tasks;
 pub(crate) mod times;

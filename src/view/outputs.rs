@@ -4,16 +4,56 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use leasehold::agents::{Agent, Transcript};
 use leasehold::domain::agent::said;
 use leasehold::domain::why::{Finding, Short};
-use leasehold::guardian::AttemptDir;
-use leasehold::host_name;
+use leasehold::guardian::{AttemptDir, LogStream};
 use leasehold::process::slot::Slot;
 use leasehold::process::{LockTable, programs_below};
-use leasehold::store::Run;
+use leasehold::store::ops::stored_output;
+use leasehold::store::{Run, StoredOutput};
+use leasehold::{Error, Queue, host_name};
 
 use super::harmless;
 use super::times::length;
+
+/// How much of an agent's output is read for its last line.
+const LAST_EVENTS: usize = 256 << 10;
+
+/// The agent of a task whose worker has recorded no format.
+pub(crate) fn named_agent(task: &Run) -> Option<&'static Agent> {
+    Agent::of_task(&task.action_kind, task.action_args.value().as_object()?)
+}
+
+fn transcript_of_end(agent: &'static Agent, end: &[u8], is_cut: bool) -> String {
+    let mut transcript = Transcript::new(agent);
+    if is_cut {
+        transcript.gap(false);
+    }
+    transcript.push(false, end) + &transcript.finish()
+}
+
+/// Reads the end of what an attempt has written on another host.
+pub(crate) async fn stored_end(
+    queue: &Queue,
+    task: &Run,
+    attempt: i32,
+    as_transcript: bool,
+) -> Result<Option<StoredOutput>, Error> {
+    if !queue.is_complete() {
+        return Ok(None);
+    }
+    let mut stored = queue.read(stored_output(task.id.clone(), attempt)).await?;
+    if let Some(stored) = stored.as_mut().filter(|_| as_transcript)
+        && let format = queue.agent_result(&task.id).await?.format
+        && let Some(agent) = format.as_deref().and_then(Agent::named).or_else(|| named_agent(task))
+    {
+        for end in [&mut stored.stdout, &mut stored.stderr] {
+            *end = transcript_of_end(agent, end, end.len() >= StoredOutput::BYTES).into_bytes();
+        }
+    }
+    Ok(stored)
+}
 
 /// Finds the directory of an attempt on this machine.
 pub(crate) fn attempt_dir(
@@ -53,7 +93,17 @@ pub(crate) fn last_line(slots: &[PathBuf], task: &Run) -> Option<String> {
         let running = AttemptDir::find(slot, &task.id, attempt).ok().flatten();
         running.or_else(|| AttemptDir::find_kept(slot, &task.id, attempt).ok().flatten())
     };
-    let line = harmless::last_line(&slots.iter().find_map(find)?.last_line().ok()??)?;
+    let dir = slots.iter().find_map(find)?;
+    if let Some(agent) = dir.agent().or_else(|| named_agent(task)) {
+        let last = |stream| {
+            let end = dir.end_of(stream, LAST_EVENTS as u64).ok()?;
+            // An event that is still being written cannot be read.
+            let whole = &end.as_bytes()[..end.rfind('\n').map_or(0, |at| at + 1)];
+            harmless::last_line(&transcript_of_end(agent, whole, end.len() >= LAST_EVENTS))
+        };
+        return last(LogStream::Stdout).or_else(|| last(LogStream::Stderr));
+    }
+    let line = harmless::last_line(&dir.last_line().ok()??)?;
     Some(said(&line).unwrap_or(line))
 }
 

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::agent::said;
 use leasehold::domain::describe::describe;
-use leasehold::domain::ending::{UNMET, start_failure};
+use leasehold::domain::ending::{ATTENTION, UNMET, start_failure};
 use leasehold::domain::json::{Map, Value};
 use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::schedule::ScheduledTask;
@@ -98,6 +98,14 @@ fn is_of_another(task: &Run) -> bool {
     task.status_reason_code.as_deref() == Some(ReasonCode::AFTER_FAILED.as_str())
 }
 
+/// Why somebody should look at a task although it has completed.
+pub(crate) fn attention_of(task: &Run) -> Option<&str> {
+    task.status_reason_summary
+        .as_deref()?
+        .strip_prefix(ATTENTION)
+        .filter(|_| task.status == Status::Completed.as_str())
+}
+
 /// Why a task ended as it did, in a few words.
 pub(crate) fn outcome_of(task: &Run) -> Option<String> {
     let detail = task.error_detail.as_deref().unwrap_or_default();
@@ -114,7 +122,8 @@ pub(crate) fn outcome_of(task: &Run) -> Option<String> {
             let line = last_line.filter(|line| !line.ends_with(&format!("exit code {code}")));
             Some(line.map_or_else(|| how.clone(), |line| format!("{how}: {}", cut(&line, LINE))))
         }
-        ("completed" | "running", _) => None,
+        ("running", _) => None,
+        ("completed", _) => attention_of(task).map(|why| format!("needs attention: {why}")),
         ("cancelled", _) if is_of_another(task) => task.status_reason_summary.clone(),
         ("cancelled", _) if task.lease_attempts == 0 => Some("cancelled before it started".into()),
         _ => {

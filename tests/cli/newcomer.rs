@@ -101,7 +101,7 @@ fn the_first_command_runs_a_script_by_its_path_in_this_directory() {
 }
 
 #[test]
-fn a_command_has_the_path_of_its_shell_and_the_variables_that_are_named() {
+fn a_command_has_the_variables_of_its_shell() {
     let home = Home::new();
     fs::create_dir(home.path("venv")).unwrap();
     home.script("venv/tool", "echo \"$VIRTUAL_ENV $TOKEN $SECRET\"");
@@ -112,7 +112,7 @@ fn a_command_has_the_path_of_its_shell_and_the_variables_that_are_named() {
     let added = Answer::of(add.output().unwrap());
     assert_eq!((added.code, added.err.as_str()), (Some(0), ""));
     assert_eq!(home.run(&["wait", "tool"]).code, Some(0));
-    assert_eq!(home.run(&["log", "tool"]).done(), "/venv t \n");
+    assert_eq!(home.run(&["log", "tool"]).done(), "/venv t s\n");
     // A task that has ended keeps the path, but no secrets.
     home.run(&["retry", "tool"]).refused(1, "--env TOKEN=VALUE");
     home.add(&["--name", "line", "cd / && pwd"]);

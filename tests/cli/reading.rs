@@ -77,7 +77,18 @@ fn json_has_the_columns_of_the_table_and_their_types() {
         let cli = Cli::new(engine);
         let ids = five_tasks(&cli);
         let run = cli.json(&["show", &ids[0], "--json"]);
-        assert_eq!(keys(&run), cli.columns_of("schedule_runs"));
+        let result = [
+            "answer",
+            "session_id",
+            "denied_tools",
+            "input_tokens",
+            "output_tokens",
+            "cost_usd",
+            "is_cost_partial",
+        ];
+        let mut expected = cli.columns_of("schedule_runs");
+        expected.extend(result.into_iter().chain(["needs_attention"]).map(String::from));
+        assert_eq!(keys(&run), expected);
         assert_eq!(run["created_at"], json!(NOW + 1.0));
         assert_eq!(run["lease_attempts"], json!(0));
         assert_eq!(run["leased_by"], Value::Null);
@@ -88,7 +99,9 @@ fn json_has_the_columns_of_the_table_and_their_types() {
         let mut listed = run.clone();
         let columns = listed.as_object_mut().unwrap();
         let unlisted = ["trigger_context", "action_args", "error_detail", "status_reason_summary"];
-        columns.retain(|name, _| !unlisted.contains(&name.as_str()));
+        columns.retain(|name, _| {
+            !unlisted.contains(&name.as_str()) && !result.contains(&name.as_str())
+        });
         columns.insert("why".into(), Value::Null);
         columns.insert("name".into(), Value::Null);
         let list = cli.json(&["list", "--json"]);

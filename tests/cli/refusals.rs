@@ -7,7 +7,7 @@ use crate::program::{Cli, run};
 
 #[test]
 fn bad_input_is_refused_with_a_reason_and_creates_no_store() {
-    let kinds = "use one of 'agent', 'claude', 'codex', 'engine', 'fanout', 'flow', 'flow_yaml', 'play', 'playbook', 'workflow'";
+    let kinds = "use one of 'agent', 'claude', 'codex', 'engine', 'fanout', 'flow', 'flow_yaml', 'gemini', 'play', 'playbook', 'workflow'";
     let nan = "Out of range float values are not JSON compliant";
     let cases: &[(&[&str], &str)] = &[
         (&["zz"], kinds),

@@ -10,6 +10,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 import leasehold
 
@@ -49,6 +50,21 @@ class QueueTest(unittest.TestCase):
         while not (self.place / "begun").exists():
             self.assertLess(time.monotonic(), end, "the task does not begin")
             time.sleep(0.05)
+
+    def test_an_agent_answers_and_takes_a_reply(self) -> None:
+        (self.place / "claude").symlink_to(Path(__file__).resolve().parents[1] / "agents/replay")
+        (self.place / "plan").write_text("work\nresumed\n")
+        with (
+            mock.patch.dict(os.environ, PATH=f"{self.place}:{os.environ['PATH']}"),
+            leasehold.worker("--client-agents=claude", "--client-access=edit") as queue,
+        ):
+            task = queue.wait(queue.agent("claude", "Fix it", cwd=str(self.place), budget=1)["id"])
+            self.assertEqual(task["answer"], "The work is done.\n\n- first finding\n- second finding")
+            reply = queue.wait(queue.reply(task["id"], "More")["id"])
+            self.assertEqual((reply["session_id"], reply["cost_usd"]), (task["session_id"], 0.006))
+            with self.assertRaises(leasehold.Error) as refused:
+                queue.agent("claude", "Fix it", access="full")
+            self.assertEqual(refused.exception.code, "access_not_allowed")
 
     def test_a_task_runs_and_its_output_is_read(self) -> None:
         with leasehold.worker("--allow-command=sh") as queue:

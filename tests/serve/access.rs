@@ -95,7 +95,7 @@ fn commands_need_the_permission_of_the_operator() {
         // A kind that comes with the program runs a program, too.
         assert_eq!(
             post("/api/v1/tasks", r#"{"action_kind": "claude", "args": {"prompt": "x"}}"#).status,
-            400
+            403
         );
         let check = r#"{"command": ["true"], "cwd": "/", "contract": {"check": {"argv": ["curl"], "timeout": 5}}}"#;
         assert_eq!(post("/api/v1/tasks", check).status, 403);

@@ -4,6 +4,7 @@
 
 mod abuse;
 mod access;
+mod agents;
 mod api;
 #[path = "../support/bench.rs"]
 mod bench;
@@ -17,3 +18,5 @@ mod mcp;
 mod places;
 #[path = "../support/polling.rs"]
 mod polling;
+#[path = "../support/replay.rs"]
+mod replay;

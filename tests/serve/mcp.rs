@@ -11,9 +11,10 @@ use rmcp::model::{
 use rmcp::service::{RoleClient, RunningService};
 use serde_json::{Value, json};
 
-use crate::bench::{Bench, on_engines, on_sqlite};
+use crate::bench::{Bench, Worker, on_engines, on_sqlite};
 use crate::machine::is_alive;
 use crate::polling::{check, until, until_async};
+use crate::replay::{self, ANSWER};
 
 type Client = RunningService<RoleClient, ClientConfig>;
 
@@ -133,7 +134,7 @@ fn an_agent_without_tasks_submits_waits_and_reads() {
             let names: Vec<_> = tools.iter().map(|tool| tool.name.as_ref()).collect();
             assert_eq!(
                 names,
-                ["run", "submit", "wait", "status", "log", "cancel", "retry", "list"]
+                ["run", "submit", "wait", "status", "log", "cancel", "retry", "reply", "list"]
             );
             let script = "seq 100000; echo the end";
             let job = json!({ "command": ["sh", "-c", script], "name": "long" });
@@ -165,4 +166,35 @@ fn an_agent_without_tasks_submits_waits_and_reads() {
             assert!(read.contains("the end"), "{read}");
         });
     });
+}
+
+#[test]
+fn an_agent_gets_the_access_that_the_operator_allows() {
+    for (setting, can_edit) in [("", false), ("client_access = 'full'", true)] {
+        on_sqlite(|bench| {
+            let config = bench.file(".config/leasehold");
+            std::fs::create_dir_all(&config).unwrap();
+            std::fs::write(
+                config.join("config.toml"),
+                format!("[worker]\nclient_agents = ['claude']\n{setting}"),
+            )
+            .unwrap();
+            let _worker = Worker::start(replay::program(bench, &["worker"]), bench.log_file());
+            block_on(async {
+                let (_server, client) = connect(bench, false).await;
+                let (result, _) =
+                    told(&client, "run", json!({ "agent": "claude", "prompt": "hi", "name": "t" }))
+                        .await;
+                assert!(
+                    result.contains("cost: $0.018") && result.contains("● Write a.txt"),
+                    "{result}"
+                );
+                assert_eq!(result.matches(ANSWER).count(), 1, "{result}");
+                assert_eq!(replay::call(bench, 1).contains("acceptEdits"), can_edit);
+                told(&client, "reply", json!({ "task": "t", "text": "more" })).await;
+                told(&client, "wait", json!({ "task": "t" })).await;
+                assert!(replay::call(bench, 2).ends_with("-- more"));
+            });
+        });
+    }
 }

@@ -1,6 +1,6 @@
 // The pages in a real browser, as people use them.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -17,7 +17,7 @@ let browser, context, page;
 const faults = [];
 
 before(async () => {
-  await server.start();
+  await server.start('--client-agents', 'claude', '--client-access', 'edit');
   browser = await chromium.launch({
     executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
     args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
@@ -121,6 +121,38 @@ test('whatever a task says is only text', async () => {
   }
   await page.goto(`${server.url}/tasks/${id}`);
   await page.locator('.log', { hasText: '<img src=x' }).waitFor();
+});
+
+test('the page of an agent follows its transcript, leads with its answer, and takes a reply', async () => {
+  const assistant = block => ({ type: 'assistant', message: { content: [block] } });
+  const events = [
+    { type: 'system', subtype: 'init', session_id: 's-1' },
+    assistant({ type: 'tool_use', name: 'Read', input: { file_path: 'login.rs' } }),
+    assistant({ type: 'text', text: tricks }),
+    { type: 'result', is_error: false, result: tricks, permission_denials: [{ tool_name: 'WebFetch' }] },
+  ].map(event => `${JSON.stringify(event)}\n`).join('');
+  writeFileSync(join(server.home, 'events'), events);
+  // The page is loaded in the middle of the third event.
+  const cut = events.indexOf('"text"');
+  const script = `echo "$*" >call; head -c ${cut} events; until [ -e go ]; do sleep 0.1; done; tail -c +${cut + 1} events`;
+  mkdirSync(join(server.home, 'bin'));
+  writeFileSync(join(server.home, 'bin/claude'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const { id } = await server.ask('POST', '/api/v1/tasks', { agent: 'claude', prompt: 'Fix it', name: 'login' });
+  await page.goto(`${server.url}/tasks/${id}`);
+  await page.locator('.log', { hasText: '● Read login.rs' }).waitFor();
+  await page.reload();
+  await page.getByLabel('Reply in the same session').fill('And logout');
+  writeFileSync(join(server.home, 'go'), '');
+  await page.locator('.result', { hasText: '<img src=x' }).getByText('WebFetch').waitFor();
+  await page.locator('.log', { hasText: '<img src=x' }).waitFor();
+  await page.getByRole('img', { name: 'needs attention' }).waitFor();
+  assert.doesNotMatch(await page.locator('.log').innerText(), /"text"/);
+  assert.equal(await page.evaluate(() => window.harmed), undefined);
+  await page.getByRole('button', { name: 'Reply' }).click();
+  await page.waitForURL(url => !url.pathname.endsWith(id));
+  await page.locator('.result').waitFor();
+  assert.match(readFileSync(join(server.home, 'call'), 'utf8'), /--resume s-1 -- And logout$/m);
+  pages.push(`/tasks/${id}`);
 });
 
 test('everybody can use the pages, also in the dark and on a phone', async () => {

@@ -13,7 +13,7 @@ export class Server {
   // Starts the server, also again after `kill`. The port stays.
   async start(...options) {
     const env = {
-      PATH: process.env.PATH, HOME: this.home, LEASEHOLD_LOCK_DIR: join(this.home, 'locks'),
+      PATH: `${this.home}/bin:${process.env.PATH}`, HOME: this.home, LEASEHOLD_LOCK_DIR: join(this.home, 'locks'),
       LEASEHOLD_ALLOW_COMMANDS: 'sh,true,false',
     };
     const words = ['serve', '--listen', `127.0.0.1:${this.port ?? 0}`, ...options];

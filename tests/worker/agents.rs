@@ -77,7 +77,7 @@ fn a_used_up_quota_parks_the_task_and_closes_the_limit_for_all() {
             calls[0].starts_with("-p ") && calls[0].ends_with("--verbose -- -v is it good?"),
             "{calls:?}"
         );
-        let goes_on = "--resume 5e551011-0000-4000-8000-000000000001 -- Go on.";
+        let goes_on = "--resume 5e551011-0000-4000-8000-000000000001 -- -v is it good?";
         assert_eq!(calls.iter().filter(|call| call.ends_with(goes_on)).count(), 1, "{calls:?}");
         let failures = format!(
             "SELECT cast(failures AS text) AS value FROM leasehold_tasks WHERE task_id = '{first}'"
@@ -147,7 +147,10 @@ fn a_crashed_agent_goes_on_with_its_session() {
         let id = submit(bench, "claude", &["--max-failures", "2", "--backoff", "10ms"]);
         bench.until_status(&id, "completed");
         let calls = bench.lines("calls");
-        assert!(calls.len() == 2 && calls[1].contains("--resume 5e551011-"), "{calls:?}");
+        assert!(
+            bench.run(&id).lease_attempts == 2 && calls[1].contains("--resume 5e551011-"),
+            "{calls:?}"
+        );
     });
 }
 
@@ -159,8 +162,12 @@ fn an_agent_that_has_lost_its_session_starts_over() {
         fs::write(bench.file("lost"), "").unwrap();
         let id = submit(bench, "claude", &["--max-failures", "3", "--backoff", "10ms"]);
         bench.until_status(&id, "completed");
-        let resumed: Vec<_> =
-            bench.lines("calls").iter().map(|call| call.contains("--resume")).collect();
+        let resumed: Vec<_> = bench
+            .lines("calls")
+            .iter()
+            .filter(|line| line.starts_with("-p "))
+            .map(|call| call.contains("--resume"))
+            .collect();
         assert_eq!(resumed, [false, true, false]);
     });
 }

@@ -345,7 +345,7 @@ fn a_contract_that_cannot_be_checked_is_refused_at_submit() {
             (&["--expect-json", "stdout", "--schema", "@missing"], 1, "cannot read --schema"),
             (&["--expect-json", "stdout", "--schema", "{\"bogus\": 1}"], 1, "#/bogus"),
             (&["--schema", "{}"], 2, "--expect-json"),
-            (&["--check", "true"], 1, "array of strings"),
+            (&["--check", "[true"], 1, "array of strings"),
             (&["--check", "[]"], 1, "give a program"),
             (&["--check", "[\"rm\"]"], 1, "'rm' is not allowed"),
             (&["--check", "[\"true\"]", "--check-timeout", "0"], 1, "positive"),

@@ -1,5 +1,6 @@
 //! `leasehold submit --from`: the tasks of a file, one per line.
 
+use std::collections::HashSet;
 use std::fs::{self, File};
 use std::io::{self, BufReader};
 use std::os::fd::AsFd;
@@ -9,16 +10,20 @@ use std::thread;
 
 use leasehold::client::{MOST_TOGETHER, NewTaskRefusal};
 use leasehold::clock::{Clock, SystemClock};
+use leasehold::domain::agent_options::Access;
+use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::task::{SubmitRules, TaskSpec};
+use leasehold::environment::Snapshot;
 use leasehold::{Config, Error, NewTask, Queue};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
-use super::super::limit;
 use super::lines::{Line, Lines, Step};
 use super::refuse_what_never_starts;
 use super::report::{Refused, Report};
-use crate::cli::failure::Failure;
-use crate::cli::store::StoreOption;
+use crate::cli::add::{this_directory, with_shell};
+use crate::cli::failure::{self, Failure};
+use crate::cli::store::{StateOption, StoreOption};
+use crate::cli::{agent_kinds, environment, limit};
 
 /// At most this many tasks are read before they are stored,
 const MOST_TASKS: usize = 4000;
@@ -37,6 +42,9 @@ pub(crate) struct FromOptions {
     /// retry_on and final (lists), nofile, as, cpu. Their values are texts as on the command line. Lengths of time may
     /// also be numbers of seconds. The completion contract is the object contract, as `show` prints it. Unknown and
     /// repeated members are refused. Blank lines are skipped. A line has at most 16 MiB.
+    ///
+    /// {"agent": "claude", "prompt": "..."} is a task as `leasehold agent` queues it, with the optional fields access, model,
+    /// budget, flags and account.
     ///
     /// The ids are printed in the order of the lines. A refused line is reported on standard error with its number and
     /// the reason. The other tasks are stored, and the exit code is 1. Tasks are stored as they arrive, up to 4000 at a
@@ -178,21 +186,26 @@ impl Many<'_> {
         self.report.end(false)
     }
 
-    /// The queue, with all limits of these tasks.
-    async fn queue(&mut self, tasks: &[NewTask]) -> Result<&Queue, Failure> {
+    /// The queue with all limits of these tasks, and the snapshots of their environment.
+    async fn queue(&mut self, tasks: &mut [NewTask]) -> Result<(&Queue, Vec<Snapshot>), Failure> {
         let queue = match &mut self.queue {
             Some(queue) => queue,
             none => none.insert(self.store.write(self.config.clone())?),
         };
         limit::make_missing(queue, tasks).await?;
-        Ok(queue)
+        Ok((queue, place_agents(queue, tasks)?))
     }
 
     async fn store(&mut self, read: Vec<Read>) -> Result<(), Failure> {
-        let (lines, tasks) = parted(read);
+        let (lines, mut tasks) = parted(read);
         let answers = match tasks.is_empty() {
             true => Vec::new(),
-            false => self.queue(&tasks).await?.submit_all(tasks).await,
+            false => {
+                let (queue, snapshots) = self.queue(&mut tasks).await?;
+                let answers = queue.submit_all(tasks).await;
+                queue.release(snapshots).await;
+                answers
+            }
         };
         let mut answers = answers.into_iter();
         for (line, checked) in lines {
@@ -217,13 +230,16 @@ impl Many<'_> {
     /// All lines or none.
     async fn store_together(mut self, lines: Input, rules: &SubmitRules) -> Result<(), Failure> {
         let read = self.read_all(lines, rules)?;
-        let (lines, tasks) = parted(read);
+        let (lines, mut tasks) = parted(read);
         let numbers: Vec<u64> = lines.iter().map(|(line, _)| *line).collect();
         let answers: Vec<Result<String, Refused>> = if tasks.is_empty() || tasks.len() < lines.len()
         {
             lines.into_iter().map(|(_, checked)| checked.and(Err(Refused::withheld()))).collect()
         } else {
-            match self.queue(&tasks).await?.submit_together(tasks).await {
+            let (queue, snapshots) = self.queue(&mut tasks).await?;
+            let stored = queue.submit_together(tasks).await;
+            queue.release(snapshots).await;
+            match stored {
                 Ok(ids) => ids.into_iter().map(Ok).collect(),
                 Err(Error::Batch { refused, of }) => {
                     let mut answers = vec![Err(Refused::withheld()); of];
@@ -267,7 +283,40 @@ fn task_of(line: Line, rules: &SubmitRules) -> Result<NewTask, Refused> {
     task.settings.permit(&rules.allow_commands).map_err(NewTaskRefusal::from)?;
     refuse_what_never_starts(&spec, &rules.allow_commands)
         .map_err(|reason| Refused::new("never_starts", reason))?;
+    agent_kinds::check(&task).map_err(|reason| Refused::new("agent", reason))?;
     Ok(limit::of_kind(task))
+}
+
+/// Gives coding agents the directory and the environment that they get when they are queued one by one.
+fn place_agents(queue: &Queue, tasks: &mut [NewTask]) -> Result<Vec<Snapshot>, Failure> {
+    let is_private = queue.url().check_private().is_ok();
+    // One for the tasks that get the `PATH` of this shell, and one for the others.
+    let mut snapshots: [Option<Snapshot>; 2] = Default::default();
+    let mut checked = HashSet::new();
+    for task in tasks {
+        let Some((kind, _)) = agent_kinds::find(&task.app.action_kind) else { continue };
+        let access = task.settings.agent.as_ref().and_then(|options| options.access);
+        if checked.insert((&kind.name, access.map(Access::as_str)))
+            && let Some(warning) = agent_kinds::sandbox_warning(task)
+        {
+            failure::say(&warning);
+        }
+        let settings = &mut task.settings;
+        if settings.cwd.is_none() && (is_private || access.is_some()) {
+            (settings.cwd, settings.is_cwd_implied) = (this_directory()?, true);
+        }
+        if is_private {
+            *settings = with_shell(&kind.command[0], std::mem::take(settings));
+            let snapshot = &mut snapshots[usize::from(settings.shell.is_empty())];
+            if snapshot.is_none() {
+                let mut shared =
+                    TaskSettings { shell: settings.shell.clone(), ..TaskSettings::default() };
+                *snapshot = environment::save(queue, &StateOption::default(), &mut shared)?;
+            }
+            settings.snapshot = snapshot.as_ref().map(Snapshot::path);
+        }
+    }
+    Ok(snapshots.into_iter().flatten().collect())
 }
 
 /// Separates the tasks from the results of their lines.

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
+use serde_json::json;
 
+use crate::domain::agent_options::{Access, AgentOptions, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use crate::domain::json::{Map, Value};
 
 use super::NewTaskRefusal;
@@ -21,7 +23,7 @@ use crate::store::ops::After;
 const KNOWN: &str = "action_kind, args, execution_target, required_capabilities, library_ref, library_content_hash, \
                      idempotency_key, name, timeout, grace, cwd, env, stdin, after, expires, priority, max_failures, backoff, \
                      backoff_cap, retry_on, final, nofile, as, cpu, contract, notify, notify_attempts, notify_within, \
-                     after_task, after_end, uses, idle_timeout, retry_command, command";
+                     after_task, after_end, uses, idle_timeout, retry_command, command, agent, prompt, access, model, budget, flags, account";
 /// What only says how a task is tried again, which it is not without `max_failures`.
 const OF_RETRIES: [&str; 4] = ["backoff", "backoff_cap", "retry_on", "final"];
 
@@ -65,6 +67,8 @@ impl Fields {
             contract: self.contract()?,
             notify: self.notify()?,
             name: self.text("name")?,
+            agent: self.agent_options()?,
+            account: self.text("account")?,
             ..TaskSettings::default()
         })
     }
@@ -105,6 +109,46 @@ impl Fields {
         }
         let shell = is_line.then(|| ["sh".to_owned(), "-c".to_owned()]);
         Ok(Some(shell.into_iter().flatten().chain(words).collect()))
+    }
+
+    /// Replaces `agent` and `prompt` by a kind with arguments, and adds the defaults of `leasehold agent`.
+    pub(crate) fn expand_agent(&mut self) -> Taken<()> {
+        let (agent, prompt) = match (self.text("agent")?, self.text("prompt")?) {
+            (Some(agent), Some(prompt)) => (agent, prompt),
+            (None, None) => return Ok(()),
+            (Some(_), None) => return Err(refused("agent", "alone".into(), "give prompt too")),
+            (None, Some(_)) => return Err(refused("prompt", "alone".into(), "give agent too")),
+        };
+        if let Some(name) =
+            ["action_kind", "args", "command"].into_iter().find(|name| self.take(name).is_some())
+        {
+            return Err(refused("agent", format!("combined with {name}"), "give only one of them"));
+        }
+        for (name, default) in [
+            ("action_kind", json!(agent)),
+            ("args", json!({ "prompt": prompt })),
+            ("access", json!(Access::Edit)),
+            ("max_failures", json!(DEFAULT_MAX_FAILURES)),
+            ("backoff", json!(DEFAULT_BACKOFF)),
+        ] {
+            let value = self.take(name).unwrap_or_else(|| default.into());
+            self.0.insert(name.into(), value);
+        }
+        Ok(())
+    }
+
+    fn agent_options(&mut self) -> Taken<Option<AgentOptions>> {
+        let options = AgentOptions {
+            access: self.read("access", |value| {
+                value.as_str().and_then(Access::parse).ok_or("give read, edit or full")
+            })?,
+            model: self.text("model")?,
+            budget: self
+                .read("budget", |value| value.as_number().ok_or("give a number of dollars"))?,
+            flags: self.texts("flags")?,
+            reply_to: None,
+        };
+        Ok((options != AgentOptions::default()).then_some(options))
     }
 
     pub(crate) fn after(&mut self) -> Taken<Vec<After>> {

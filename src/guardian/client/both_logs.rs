@@ -34,6 +34,15 @@ pub struct LogPlace {
 }
 
 impl LogPlace {
+    /// The place so many bytes earlier in standard output and in standard error.
+    #[must_use]
+    pub fn rewound(self, bytes: [u64; 2]) -> LogPlace {
+        LogPlace {
+            offsets: [0, 1].map(|index| self.offsets[index].saturating_sub(bytes[index])),
+            ..self
+        }
+    }
+
     /// How many bytes of both outputs lie before it.
     pub fn bytes(&self) -> u64 {
         self.offsets.iter().sum()

@@ -7,14 +7,11 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use super::{AttemptDir, StreamRecord};
-use crate::domain::agent;
 use crate::guardian::protocol::files::{Layout, LogStream, cut_line, segment_name};
 use crate::process::disk::found;
 
 /// How much of a log is read for its last line.
 const LINE: u64 = 4096;
-/// How much of a log is read to find the session. Agents print it first.
-const BEGINNING: u64 = 256 << 10;
 
 /// A position in the output of a task. It counts the bytes that the task wrote, so it stays valid when log files are
 /// joined or removed.
@@ -69,7 +66,7 @@ impl AttemptDir {
     ///
     /// # Errors
     /// The log files cannot be read.
-    pub(crate) fn end_of(&self, stream: LogStream, bytes: u64) -> io::Result<String> {
+    pub fn end_of(&self, stream: LogStream, bytes: u64) -> io::Result<String> {
         let Some((_, length, path)) = self.logs(Some(stream))?.pop() else {
             return Ok(String::new());
         };
@@ -80,20 +77,8 @@ impl AttemptDir {
     ///
     /// # Errors
     /// The log file cannot be read.
-    fn beginning_of(&self, stream: LogStream, bytes: u64) -> io::Result<String> {
+    pub(super) fn beginning_of(&self, stream: LogStream, bytes: u64) -> io::Result<String> {
         read_between(&self.path().join(stream.file()), 0, bytes)
-    }
-
-    /// The session of the agent that has written this output.
-    pub(crate) fn session(&self) -> Option<String> {
-        agent::session(&self.beginning_of(LogStream::Stdout, BEGINNING).ok()?)
-    }
-
-    /// Whether an agent could not go on with an earlier session.
-    pub(crate) fn has_lost_session(&self) -> bool {
-        let is_lost =
-            |stream| agent::is_session_lost(&self.end_of(stream, LINE).unwrap_or_default());
-        is_lost(LogStream::Stderr) || is_lost(LogStream::Stdout)
     }
 
     /// When the task last wrote something, if it has written anything.

@@ -1,5 +1,6 @@
 //! The guardian client: how a worker starts, finds and controls guardians.
 
+mod agent_output;
 mod attempt_dir;
 mod both_logs;
 mod connect;

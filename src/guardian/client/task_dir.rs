@@ -9,7 +9,7 @@ use std::time::{Duration, SystemTime};
 use serde::{Deserialize, Serialize};
 
 use super::names::directory_name;
-use crate::domain::agent::{UsageLimit, is_session};
+use crate::agents::{UsageLimit, is_session};
 use crate::process::disk;
 
 /// The variable that names the directory to the processes of the task.
@@ -18,6 +18,8 @@ pub const VARIABLE: &str = "LEASEHOLD_TASK_DIR";
 const WISH: &str = "leasehold-park.json";
 /// The file with the session of a coding agent. It is empty if none is known.
 const SESSION: &str = ".leasehold-session";
+/// The file in which a runner counts the leftover processes that it has killed. The guardian never sees those.
+const LEFTOVERS: &str = ".leasehold-leftovers";
 
 /// The directory of a task, `<state directory>/tasks/<store id>/<task id>/`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,6 +52,7 @@ impl TaskDir {
     pub(crate) fn make(&self) -> io::Result<()> {
         match DirBuilder::new().mode(0o700).create(&self.0) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {
+                disk::found(fs::remove_file(self.0.join(LEFTOVERS)))?;
                 disk::found(fs::remove_file(self.0.join(WISH))).map(drop)
             }
             Err(_) => disk::make_directory(&self.0),
@@ -76,6 +79,14 @@ impl TaskDir {
         Some(UsageLimit { until: Some(until).filter(|until| until.is_finite()), what })
     }
 
+    pub(crate) fn note_leftovers(&self, count: u64) -> io::Result<()> {
+        fs::write(self.0.join(LEFTOVERS), count.to_string())
+    }
+
+    pub(crate) fn leftovers(&self) -> Option<i32> {
+        fs::read_to_string(self.0.join(LEFTOVERS)).ok()?.parse().ok()
+    }
+
     /// Stores the session for the next attempt, in case the logs are gone by then.
     pub(crate) fn remember(&self, session: Option<&str>) -> io::Result<()> {
         fs::write(self.0.join(SESSION), session.unwrap_or_default())
@@ -92,7 +103,7 @@ impl TaskDir {
         if fs::remove_dir(&self.0).is_ok() {
             return;
         }
-        for name in [WISH, SESSION] {
+        for name in [WISH, SESSION, LEFTOVERS] {
             let _ = fs::remove_file(self.0.join(name));
         }
         if fs::remove_dir(&self.0).is_err() {

@@ -134,7 +134,7 @@ function follow(log) {
   const listen = () => {
     if (isOver || document.hidden) { source?.close(); source = null; return; }
     if (source) return;
-    source = new EventSource(`${log.dataset.log}/live?after=${encodeURIComponent(place)}`);
+    source = new EventSource(`${log.dataset.log}/live?transcript=true&after=${encodeURIComponent(place)}`);
     source.addEventListener('log', event => {
       const part = JSON.parse(event.data);
       place = event.lastEventId || place;
@@ -174,7 +174,7 @@ function search(log) {
       pre.hidden = Boolean(text);
       found.hidden = !text;
       if (!text) { pre.scrollTop = pre.scrollHeight; return; }
-      const answer = await fetch(`${log.dataset.log}${log.dataset.query || '?'}&search=${encodeURIComponent(text)}`);
+      const answer = await fetch(`${log.dataset.log}${log.dataset.query || '?'}&transcript=true&search=${encodeURIComponent(text)}`);
       const part = await answer.json();
       found.replaceChildren(...(part.pieces || []).flatMap(piece => piece.text.split('\n').filter(Boolean).map(words => {
         const line = document.createElement('span');
@@ -204,6 +204,15 @@ if (log) {
 const done = { open: 'is open', close: 'is closed', cancel: 'is cancelled', pause: 'is paused', resume: 'goes on' };
 let armedAt = 0;
 
+// Opens the page of a new task, and shows its warnings there.
+function visit(task) {
+  if (task.warnings) sessionStorage.setItem('warning', task.warnings.join('; '));
+  location.assign(`/tasks/${task.id}`);
+}
+
+if (sessionStorage.getItem('warning')) say(sessionStorage.getItem('warning'), true);
+sessionStorage.removeItem('warning');
+
 document.addEventListener('click', async event => {
   const button = event.target.closest('button');
   if (!button) return;
@@ -226,8 +235,8 @@ document.addEventListener('click', async event => {
   try {
     const told = await send('POST', post);
     if (post.endsWith('/retry')) {
-      if (location.pathname.startsWith('/tasks/')) return location.assign(`/tasks/${told.id}`);
-      say(`Queued again as ${told.short_id}`);
+      if (location.pathname.startsWith('/tasks/')) return visit(told);
+      say([`Queued again as ${told.short_id}`, ...told.warnings || []].join('; '));
     } else if (post.endsWith('/run')) say(`Queued as ${told.short_id}`);
     else say(`${told.name || told.short_id} ${done[post.split('/').pop()]}`);
   } catch (error) { say(error.message, true); }
@@ -243,6 +252,16 @@ const forms = {
     if (Object.keys(given).length) await send('PATCH', form.dataset.patch, given);
     form.closest('dialog').close();
     say('Saved');
+  },
+  reply: async ({ text }, form) => {
+    const given = [...form.querySelectorAll('[data-variable]')].filter(input => input.value);
+    const env = Object.fromEntries(given.map(input => [input.dataset.variable, input.value]));
+    const button = form.querySelector('button');
+    // A double click must not pay for two replies.
+    button.disabled = true;
+    const task = await send('POST', form.dataset.reply, { text, env }).finally(() => { button.disabled = false; });
+    form.reset();
+    visit(task);
   },
   limit: async (fields, form) => {
     await send('PUT', form.dataset.limit + encodeURIComponent(fields.name), { slots: Number(fields.slots) });

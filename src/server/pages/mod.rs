@@ -4,6 +4,7 @@ mod life;
 mod lists;
 mod now;
 mod plot;
+mod result;
 mod task;
 
 use actix_web::http::header;
@@ -268,10 +269,16 @@ fn mark(status: &str) -> Markup {
     html! { i class={ "mark " (mark_of(status)) } role="img" aria-label=(words(status)) {} }
 }
 
+/// A green mark means that the work was done.
+fn shown_status(task: &Task) -> &str {
+    if task.needs_attention { "attention" } else { &task.status }
+}
+
 fn mark_of(status: &str) -> &'static str {
     match status {
         "running" => "run",
         "completed" => "good",
+        "attention" => "attention",
         "failed" | "timed_out" => "bad",
         "cancelled" | "skipped" => "off",
         _ => "wait",
@@ -284,6 +291,7 @@ fn words(status: &str) -> &str {
         "waiting_dependency" => "waiting",
         "retry_wait" => "waiting to retry",
         "timed_out" => "timed out",
+        "attention" => "needs attention",
         status => status,
     }
 }
@@ -315,7 +323,7 @@ fn row(task: &Task, last: Option<&str>, reader: &Reader) -> Markup {
     let changed = seconds_of(task.changed_at.or(task.submitted_at));
     html! {
         div.row {
-            (mark(&task.status))
+            (mark(shown_status(task)))
             div.what {
                 a href={ "/tasks/" (task.id) } {
                     @match &task.name {

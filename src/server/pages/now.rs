@@ -8,7 +8,7 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::why::{Finding, TASK};
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
-use leasehold::store::ops::{Group, count_tasks};
+use leasehold::store::ops::{Group, count_tasks, needing_attention};
 use maud::{Markup, html};
 
 use super::{DAY, Page, Reader, answer, button, counted, length, number, plot, row};
@@ -63,6 +63,7 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     };
     let groups = groups(web, &seen, &limits, &labels);
     let failed = web.queue.read(count_tasks(Group::LeftSince(now() - DAY), MOST_COUNTED)).await?;
+    let attention = web.queue.read(needing_attention(now() - DAY, MOST_COUNTED)).await?.len();
     let plots = web.day.plots(&web.queue).await?;
     let last = |values: &[f64]| values.last().copied().unwrap_or(0.0);
     let (ended, waited) = (last(&plots.ended), last(&plots.waited));
@@ -70,7 +71,7 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     Ok(html! {
         div data-part="head" {
             h1 { (headline(&seen)) }
-            p.soft { (needs(&seen, failed, &limits, &groups)) }
+            p.soft { (needs(&seen, failed, attention, &limits, &groups)) }
         }
         @if is_new {
             section.card.first data-part="first" {
@@ -127,7 +128,13 @@ fn headline(seen: &Overview) -> String {
 }
 
 /// The answer to the only question at two in the morning.
-fn needs(seen: &Overview, failed: usize, limits: &[Limit], groups: &[Reason]) -> Markup {
+fn needs(
+    seen: &Overview,
+    failed: usize,
+    attention: usize,
+    limits: &[Limit],
+    groups: &[Reason],
+) -> Markup {
     let mut needs: Vec<String> = Vec::new();
     if seen.workers.is_empty() && seen.waiting_count > 0 {
         needs.push("No worker runs, so nothing starts.".into());
@@ -136,6 +143,14 @@ fn needs(seen: &Overview, failed: usize, limits: &[Limit], groups: &[Reason]) ->
         needs.extend(
             worker.trouble.iter().map(|trouble| format!("A worker cannot start tasks: {trouble}.")),
         );
+    }
+    if attention > 0 {
+        let verb = if attention == 1 { "needs" } else { "need" };
+        needs.push(format!("{} {verb} attention.", counted(attention, "completed task")));
+    }
+    let stays_closed = |limit: &&Limit| limit.reason.is_some() && limit.opens_at.is_none();
+    for limit in limits.iter().filter(stays_closed).filter(|_| seen.waiting_count > 0) {
+        needs.push(format!("The limit {} is closed until you open it.", limit.name));
     }
     let opening = |group: &&Reason| {
         let limit = limits.iter().find(|limit| Some(&limit.name) == group.limit.as_ref())?;

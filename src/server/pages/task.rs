@@ -12,7 +12,9 @@ use leasehold::store::{HistoryEntry, Run};
 use maud::{Markup, html};
 use serde::Deserialize;
 
-use super::{DAY, Page, Reader, answer, button, length, life, mark, mark_of, words};
+use super::{
+    DAY, Page, Reader, answer, button, length, life, mark, mark_of, result, shown_status, words,
+};
 use crate::server::Web;
 use crate::server::answers::{Task, WholeTask};
 use crate::server::logs::{LogPart, USUAL, Wanted};
@@ -75,7 +77,7 @@ async fn main(
     Ok(html! {
         div.head data-part="head" {
             div {
-                h1 { (harmless(title)) span.pill.{ "is-" (task.status) } { (mark(&task.status)) (state(task)) } }
+                h1 { (harmless(title)) span.pill.{ "is-" (shown_status(task)) } { (mark(shown_status(task))) (state(task)) } }
                 @if let Some(reason) = task.reason.as_ref().filter(|_| task.status != "running") {
                     p.{ (if mark_of(&task.status) == "bad" { "problem" } else { "soft" }) } { (harmless(reason)) }
                 }
@@ -85,6 +87,8 @@ async fn main(
             }
             @if reader.may_operate() { (actions(task, waits)) }
         }
+        (result::result(whole))
+        @if reader.may_operate() { (result::reply(web, whole)) }
         section.card.life data-part="life" tabindex="0" aria-label="Life of the task" { (life::line(run, &history)) }
         @if waits && !found.is_empty() { (why(&found)) }
         div.two {
@@ -207,11 +211,6 @@ async fn facts(
     let seconds = |name: &str| setting(name).and_then(Value::as_number::<f64>);
     let started =
         history.iter().rfind(|change| change.status == "running").map(|change| change.created_at);
-    let cost: f64 = attempts.iter().filter_map(|attempt| attempt.cost_usd).sum();
-    let tokens: i64 = attempts
-        .iter()
-        .filter_map(|attempt| Some(attempt.input_tokens? + attempt.output_tokens?))
-        .sum();
     let stops =
         seconds("timeout").zip(started).map(|(timeout, at)| at + timeout).filter(|at| *at > now());
     let last = attempts.last();
@@ -241,8 +240,8 @@ async fn facts(
                 dt { "Time limit" } dd.num { (length(timeout)) @if let Some(at) = stops { ", at " (short_time(at)) } }
             }
             @if let Some(memory) = memory { dt { "Memory" } dd.num { (memory) } }
-            @if tokens > 0 {
-                dt { "Cost" } dd.num { @if cost > 0.0 { "$" (format!("{cost:.2}")) ", " } (format!("{:.1} k tokens", tokens as f64 / 1000.0)) }
+            @if let Some(cost) = whole.reported.cost().filter(|_| whole.reported.session_id.is_none()) {
+                dt { "Cost" } dd { (cost) }
             }
         }
     })

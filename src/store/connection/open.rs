@@ -55,7 +55,7 @@ pub(crate) fn open(url: &StoreUrl, mode: Mode) -> Result<(AnyConn, bool), StoreE
     if mode == Mode::Read {
         return match verdict {
             Verdict::Fresh => Err(StoreError::Missing { store: shown.into() }),
-            verdict => Ok((connect()?, verdict == Verdict::Ready)),
+            verdict => Ok((connect()?, matches!(verdict, Verdict::Ready | Verdict::Readable))),
         };
     }
     let is_ready = verdict == Verdict::Ready;

@@ -2,6 +2,7 @@
 
 use diesel::prelude::*;
 
+use super::conversations;
 use super::submits::place_in_queue;
 use super::tasks::locked_status;
 use crate::domain::json::{self, Map};
@@ -50,6 +51,10 @@ impl Operation for Edit {
         Some(&self.task_id)
     }
 
+    fn exclusive_keys(&self) -> Vec<&str> {
+        self.settings.reply_to().into_iter().collect()
+    }
+
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Edited> {
         use schedule_runs::dsl;
         // This locks the row, so that no worker claims the task meanwhile.
@@ -78,6 +83,9 @@ impl Operation for Edit {
             dsl::queued_at.eq(place.map(|place| place_in_queue(place, &self.needs))),
         );
         diesel::update(task).set(new).execute(conn)?;
+        if let Some(first) = self.settings.reply_to() {
+            conversations::pin(conn, first, &self.task_id)?;
+        }
         let env = &self.settings.env;
         let more = (
             leasehold_tasks::settings.eq(JsonText(self.settings.without_values().text())),

@@ -1,9 +1,11 @@
 //! The reads and writes of a store, one file for each subject.
 
+mod agent_runs;
 mod change;
 mod checks;
 mod claims;
 mod consistency;
+mod conversations;
 mod dependencies;
 mod edits;
 mod events;
@@ -17,6 +19,7 @@ mod overview;
 mod pauses;
 mod prune;
 mod schedules;
+mod snapshots;
 mod steps;
 mod studio;
 mod submits;
@@ -28,6 +31,8 @@ use std::collections::HashMap;
 
 pub use crate::store::fragments::{Position, START};
 
+pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith};
+pub use agent_runs::{AgentResult, agent_result, list_partial_costs, needing_attention};
 #[cfg(feature = "postgres")]
 pub(crate) use change::make_plain_changes;
 pub use change::{Made, PlainChange, PlainKind};
@@ -40,6 +45,7 @@ pub use claims::{
     claimable_tasks, conditions, count_ready, find_args, ready_classes, ready_tasks,
 };
 pub use consistency::{Verified, Verify};
+pub(crate) use conversations::{Conversation, find_conversation};
 pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_of};
 pub use edits::{Edit, Edited};
 pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_event};
@@ -67,6 +73,7 @@ pub use prune::{Prune, Pruned, ended_tasks, list_children, settled_notifications
 pub use schedules::{
     AddSchedule, ChangeSchedule, Fire, Fired, ScheduleChange, due_schedules, list_schedules,
 };
+pub(crate) use snapshots::{LastUser, SnapshotUse, outer_snapshots, snapshot_use, snapshots_of};
 pub use steps::{StepRecord, StoreSteps, list_steps};
 pub use studio::{BeginInvocation, has_invocations};
 pub(crate) use submits::insert_together;

@@ -675,6 +675,7 @@ impl FromRunning<'_> {
         let Some(NextTry { failures, most, pause }) = next else { return self.end(conn, ending) };
         let what = match (ending.reason.code, place) {
             (ReasonCode::CONTRACT_UNMET | ReasonCode::DEADLINE, _) => ending.reason.summary.clone(),
+            _ if ending.is_of_agent() => ending.reason.summary.clone(),
             (_, Some(place)) => format!("{place}, exit code {}", ending.exit_code),
             (_, None) => start_failure(&ending.reason.summary)
                 .unwrap_or_else(|| format!("exit code {}", ending.exit_code)),

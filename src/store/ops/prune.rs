@@ -1,5 +1,6 @@
 //! Finding and removing tasks that have ended.
 
+use super::conversations;
 use super::{Page, Position};
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::dedup_key;
@@ -93,6 +94,7 @@ impl Operation for Prune {
         if task_ids.is_empty() {
             return Ok(Pruned::default());
         }
+        conversations::forget(conn, &task_ids)?;
         let ids = || task_ids.iter().map(String::as_str);
         // The foreign keys of lionagi's tables do not cascade. Those of leasehold's own tables do.
         diesel::update(schedule_runs::table)

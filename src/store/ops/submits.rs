@@ -1,6 +1,7 @@
 //! Storing new tasks, and retries of ended tasks.
 
 use super::change::{Change, swap};
+use super::conversations;
 use super::dependencies::{After, Awaited, store_dependencies, wait_for_retry};
 use super::tasks::locked_status;
 use crate::domain::capability::are_ours;
@@ -250,6 +251,10 @@ impl Submit {
             dsl::library_content_hash.eq(&spec.library_content_hash),
         );
         on!(&mut *conn, c => diesel::insert_into(dsl::schedule_runs).values(task).execute(c))?;
+        let after = match self.settings.reply_to() {
+            Some(first) => &conversations::join(conn, first, &self.id, after)?,
+            None => after,
+        };
         let awaited = store_dependencies(conn, &self.id, after)?;
         if !matches!(awaited, Awaited::None | Awaited::Over) {
             self.postpone(conn, ReasonCode::AFTER, "it waits for other tasks")?;
@@ -281,7 +286,9 @@ impl Submit {
 
     /// Whether it waits for its time or for other tasks.
     fn waits(&self) -> bool {
-        !self.after.is_empty() || self.settings.when.not_before.is_some_and(|at| at > self.at)
+        !self.after.is_empty()
+            || self.settings.reply_to().is_some()
+            || self.settings.when.not_before.is_some_and(|at| at > self.at)
     }
 
     /// Whether it has a row in `leasehold_tasks`.

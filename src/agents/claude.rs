@@ -1,0 +1,220 @@
+//! Claude Code, with `-p --output-format stream-json --verbose`.
+
+use serde_json::{Value, json};
+
+use super::event::{Cause, Event, Failure, cause_of, items, text, token_cost, tokens};
+use super::reset::is_usage_limit;
+use super::sandbox::Sandbox;
+use super::{Agent, Provider, owned};
+use crate::domain::agent_options::Access;
+use crate::domain::ending::Cost;
+use crate::domain::ending::rounded_usd;
+
+pub(super) static AGENT: Agent = Agent {
+    name: "claude",
+    title: "Claude Code",
+    login: "log in with `claude auth login` or set ANTHROPIC_API_KEY",
+    provider: Provider {
+        keys: &[
+            "ANTHROPIC_API_KEY",
+            "ANTHROPIC_AUTH_TOKEN",
+            "ANTHROPIC_CUSTOM_HEADERS",
+            "ANTHROPIC_FOUNDRY_API_KEY",
+            "CLAUDE_CODE_OAUTH_TOKEN",
+        ],
+        endpoints: &[
+            "ANTHROPIC_BASE_URL",
+            "ANTHROPIC_BEDROCK_BASE_URL",
+            "ANTHROPIC_FOUNDRY_BASE_URL",
+            "ANTHROPIC_VERTEX_BASE_URL",
+            "CLAUDE_CODE_USE_BEDROCK",
+            "CLAUDE_CODE_USE_FOUNDRY",
+            "CLAUDE_CODE_USE_VERTEX",
+            "CLAUDE_CONFIG_DIR",
+        ],
+        others: &["ANTHROPIC_*", "CLAUDE_CODE_OAUTH_*"],
+    },
+    child_variables: &[
+        "AI_AGENT",
+        "CLAUDECODE",
+        "CLAUDE_CODE_CHILD_*",
+        "CLAUDE_CODE_ENTRYPOINT",
+        "CLAUDE_CODE_EXECPATH",
+        "CLAUDE_CODE_MESSAGING_*",
+        "CLAUDE_CODE_PERSONS_*",
+        "CLAUDE_CODE_SESSION_*",
+        "CLAUDE_CODE_SSE_PORT",
+        "CLAUDE_CODE_STARTER_*",
+        "CLAUDE_EFFORT",
+        "CLAUDE_PID",
+        "CLAUDE_PROJECT_DIR",
+    ],
+    command: &["claude", "-p", "--output-format", "stream-json", "--verbose", "--", "{prompt}"],
+    event_flags: &["--output-format", "stream-json", "--verbose"],
+    resume: "--resume",
+    stdin_prompt: None,
+    access_flags,
+    permission_flags: &[("--permission-mode", true), ("--dangerously-skip-permissions", false)],
+    budget_flag: Some("--max-budget-usd"),
+    partial_flag: Some("--include-partial-messages"),
+    sandbox: Sandbox::Bubblewrap(&["bwrap", "socat"]),
+    parse,
+    plain_error,
+    noise: &[],
+};
+
+fn access_flags(access: Access, directory: &str) -> Vec<String> {
+    let mut settings = json!({ "sandbox": {
+        "enabled": true,
+        "autoAllowBashIfSandboxed": access == Access::Edit,
+        "allowUnsandboxedCommands": false,
+    }});
+    match access {
+        Access::Read => {
+            // The user's own settings may allow edits and commands, and only a denial overrides them.
+            settings["sandbox"]["filesystem"] = json!({ "denyWrite": [directory] });
+            let denied = "--disallowedTools=Write,Edit,NotebookEdit";
+            owned(&["--permission-mode", "dontAsk", denied, "--settings", &settings.to_string()])
+        }
+        Access::Edit => {
+            owned(&["--permission-mode", "acceptEdits", "--settings", &settings.to_string()])
+        }
+        Access::Full => owned(&["--permission-mode", "bypassPermissions"]),
+    }
+}
+
+fn parse(line: &Value) -> Option<Vec<Event>> {
+    let blocks = items(&line["message"]["content"]);
+    let quota = &line["rate_limit_info"];
+    Some(match (text(&line["type"]), text(&line["subtype"])) {
+        ("system", "init") => vec![Event::session(&line["session_id"])?],
+        ("system", "permission_denied") => vec![Event::Denied(text(&line["tool_name"]).into())],
+        ("system", "api_retry") => {
+            let (attempt, max) = (&line["attempt"], &line["max_retries"]);
+            vec![Event::Notice(format!("{}; retry {attempt} of {max}", text(&line["error"])))]
+        }
+        ("assistant", _) => blocks.iter().filter_map(|block| assistant(line, block)).collect(),
+        ("user", _) => blocks.iter().filter_map(tool_error).collect(),
+        ("tool_progress" | "keep_alive", _) => vec![Event::Heartbeat],
+        ("stream_event", _) if line["event"]["type"] == "ping" => vec![Event::Heartbeat],
+        ("rate_limit_event", _) => {
+            match quota["status"] == "rejected" && quota["isUsingOverage"] != true {
+                true => vec![Event::QuotaExhausted(quota["resetsAt"].as_f64())],
+                false => vec![Event::QuotaAvailable],
+            }
+        }
+        // Gemini CLI has an event of the same type.
+        ("result", _) if line.get("status").is_none() => result(line),
+        _ => return None,
+    })
+}
+
+fn assistant(line: &Value, block: &Value) -> Option<Event> {
+    if block["type"] == "tool_use" {
+        return Some(Event::tool(text(&block["name"]), &block["input"]));
+    }
+    // A sub-agent reports to its parent. Its messages are not the answer, and its errors do not end the run.
+    let message = block["text"].as_str().filter(|_| line["parent_tool_use_id"].is_null())?;
+    let cause = match line["error"].as_str() {
+        None => return Some(Event::Text(message.into())),
+        Some("authentication_failed") => Cause::Login,
+        Some("billing_error") => Cause::Credit,
+        Some(_) => cause(line, message),
+    };
+    Some(Event::Error(Failure::new(cause, message)))
+}
+
+fn tool_error(block: &Value) -> Option<Event> {
+    if block["is_error"] != true {
+        return None;
+    }
+    let content = &block["content"];
+    let message = content.as_str().unwrap_or_else(|| text(&content[0]["text"]));
+    let message =
+        message.trim_start_matches("<tool_use_error>").trim_end_matches("</tool_use_error>");
+    if let Some(rest) = message.strip_prefix("Error: No such tool available: ")
+        && rest.contains("is disabled")
+    {
+        return Some(Event::Denied(rest.split('.').next()?.into()));
+    }
+    Some(Event::ToolFailed(message.lines().next()?.replacen("Exit code", "exit", 1)))
+}
+
+fn result(line: &Value) -> Vec<Event> {
+    // A deferred tool waits for an approval that never comes.
+    let denied = items(&line["permission_denials"]).iter().map(|denial| &denial["tool_name"]);
+    let denied = denied.chain([&line["deferred_tool_use"]["name"]]);
+    let denied = denied.filter_map(Value::as_str).map(str::to_owned).collect();
+    let end = if line["is_error"] == true {
+        let fields =
+            [&line["errors"][0], &line["result"], &line["terminal_reason"], &line["subtype"]];
+        let message = fields.map(text).into_iter().find(|field| !field.is_empty());
+        let message = message.unwrap_or("Claude Code reported an error");
+        Event::Failed(Failure::new(cause(line, message), message))
+    } else {
+        Event::Finished(line["result"].as_str().map(str::to_owned))
+    };
+    let spent = of_models(&line["model_usage_since_last_result"]).map(Event::Spent);
+    let events = [Event::session(&line["session_id"]), total(line).map(Event::Total), spent];
+    events.into_iter().flatten().chain([Event::Denials(denied), end]).collect()
+}
+
+/// `modelUsage` covers the whole session with its sub-agents. `usage` covers one turn of the main agent.
+fn total(line: &Value) -> Option<Cost> {
+    let of_turn = || {
+        let usage = &line["usage"];
+        let mut cost = token_cost(usage, false)?;
+        cost.input_tokens +=
+            sum(usage, &["cache_creation_input_tokens", "cache_read_input_tokens"]);
+        Some(cost)
+    };
+    let cost = of_models(&line["modelUsage"]).or_else(of_turn)?;
+    Some(Cost { usd: dollars(&line["total_cost_usd"]), ..cost })
+}
+
+fn of_models(models: &Value) -> Option<Cost> {
+    let cost = |model: &Value| Cost {
+        input_tokens: sum(
+            model,
+            &["inputTokens", "cacheReadInputTokens", "cacheCreationInputTokens"],
+        ),
+        output_tokens: sum(model, &["outputTokens"]),
+        usd: dollars(&model["costUSD"]),
+        is_of_session: true,
+    };
+    models.as_object()?.values().map(cost).reduce(Cost::plus)
+}
+
+fn sum(usage: &Value, fields: &[&str]) -> i64 {
+    fields.iter().filter_map(|field| tokens(&usage[field])).sum()
+}
+
+fn dollars(value: &Value) -> Option<f64> {
+    value.as_f64().filter(|usd| (0.0..1e9).contains(usd)).map(rounded_usd)
+}
+
+fn cause(line: &Value, message: &str) -> Cause {
+    plain_error(message).unwrap_or(
+        match (text(&line["subtype"]), line["api_error_status"].as_u64()) {
+            ("error_max_budget_usd", _) => Cause::Budget,
+            (_, Some(401)) => Cause::Login,
+            (_, Some(402)) => Cause::Credit,
+            ("error_max_turns", _) | (_, Some(400 | 404 | 413)) => Cause::Permanent,
+            _ => Cause::Transient,
+        },
+    )
+}
+
+fn plain_error(line: &str) -> Option<Cause> {
+    const PHRASES: &[(&str, Cause)] = &[
+        ("No conversation found with", Cause::SessionLost),
+        ("Please run /login", Cause::Login),
+        ("Invalid API key ·", Cause::Login),
+        ("Credit balance is too low", Cause::Credit),
+        ("Prompt is too long", Cause::Permanent),
+        ("error: unknown option", Cause::Permanent),
+        ("error: option '", Cause::Permanent),
+        ("cannot be used with root/sudo privileges", Cause::Permanent),
+    ];
+    if is_usage_limit(line) { Some(Cause::UsageLimit) } else { cause_of(line, PHRASES) }
+}

@@ -1,0 +1,144 @@
+//! Adds a task's options, and the session to resume, to the command of its kind.
+
+use super::{Agent, owned};
+use crate::domain::agent_options::AgentOptions;
+
+/// A longer prompt goes to standard input. Linux limits an argument to 128 KiB.
+pub const MAX_PROMPT_ARGUMENT: usize = 130_000;
+const PROMPT: &str = "{prompt}";
+
+/// What one attempt of an agent is given besides its prompt.
+#[derive(Debug, Clone, Default)]
+pub struct Briefing {
+    /// The options of the task, with what is left of its budget.
+    pub(crate) options: AgentOptions,
+    pub(crate) directory: String,
+    /// Whether silence stops the task, so that a long answer must be streamed.
+    pub(crate) has_idle_timeout: bool,
+    /// The session that a reply continues.
+    pub(crate) session: Option<String>,
+    /// Why the previous attempt did not complete.
+    pub(crate) retry_reason: Option<String>,
+    /// The end of the output of a failed check.
+    pub(crate) check_output: Option<String>,
+}
+
+impl Briefing {
+    /// The prompt is always repeated: an agent that was killed early has a session, but has not saved the prompt in it.
+    pub(crate) fn prompt(&self, prompt: &str, resumes: bool) -> String {
+        let is_useful = resumes || self.check_output.is_some();
+        let Some(reason) = self.retry_reason.as_ref().filter(|_| is_useful) else {
+            return prompt.to_owned();
+        };
+        let output = self.check_output.as_ref().filter(|output| !output.is_empty());
+        let output =
+            output.map(|output| format!("\nThe output of the check ended with:\n{output}"));
+        format!(
+            "{prompt}\n\n---\nThis is a retry of the request above. The previous attempt did not complete: {reason}{}\n\
+             Check what is already done, and continue from there.",
+            output.unwrap_or_default()
+        )
+    }
+}
+
+impl Agent {
+    /// The command of the agent's built-in kind.
+    pub fn command(&self) -> Vec<String> {
+        owned(self.command)
+    }
+
+    /// The same command for an attempt that resumes `{session}`.
+    pub fn resuming(&self, command: &[String]) -> Vec<String> {
+        let (head, tail) = command.split_at(self.end_of_flags(command));
+        [head, &owned(&[self.resume, "{session}"]), tail].concat()
+    }
+
+    /// Why a kind with this command cannot follow these options.
+    pub fn refusal(&self, command: &[String], options: &AgentOptions) -> Option<String> {
+        let is_shell = command.first().is_some_and(|program| program.ends_with("sh"));
+        if options.budget.is_some() && self.budget_flag.is_none() {
+            Some(format!(
+                "{} reports no price, so a budget cannot be enforced; use a timeout instead",
+                self.title
+            ))
+        } else if is_shell
+            && matches!(command, [_, option, line, ..] if option.starts_with('-') && !line.contains("$@"))
+        {
+            Some("the shell line of this kind would drop the agent's flags; pass them on with \"$@\"".into())
+        } else {
+            None
+        }
+    }
+
+    /// Splits a command where flags can be added, and returns the flags of this attempt in between. The flags contain
+    /// users' text, so they must not be searched for placeholders.
+    pub(crate) fn with_flags(&self, command: &[String], briefing: &Briefing) -> [Vec<String>; 3] {
+        let AgentOptions { access, model, budget, flags: passed, .. } = &briefing.options;
+        let mut command = command.to_vec();
+        let mut flags = passed.clone();
+        if let Some(access) = access {
+            command = without(&command, self.permission_flags);
+            let mut own = (self.access_flags)(*access, &briefing.directory);
+            // Codex refuses a repeated switch.
+            own.retain(|flag| {
+                !(passed.contains(flag) && self.permission_flags.contains(&(flag, false)))
+            });
+            flags.splice(..0, own);
+        }
+        if let Some(model) = model {
+            command = without(&command, &[("--model", true), ("-m", true)]);
+            flags.extend(owned(&["--model", model]));
+        }
+        if let Some((flag, usd)) = self.budget_flag.zip(*budget) {
+            flags.extend(owned(&[flag, &usd.to_string()]));
+        }
+        let prints_events =
+            self.event_flags.iter().all(|flag| command.iter().any(|given| given.contains(flag)));
+        if briefing.has_idle_timeout && (prints_events || access.is_some()) {
+            flags.extend(self.partial_flag.map(str::to_owned));
+        }
+        if access.is_some() && !prints_events {
+            flags.extend(owned(self.event_flags));
+        }
+        // Before another flag if possible: a last flag that takes a list would swallow the prompt or a subcommand.
+        let end = self.end_of_flags(&command);
+        let before_flag = command[..end]
+            .iter()
+            .position(|given| self.event_flags.first() == Some(&given.as_str()));
+        let tail = command.split_off(before_flag.unwrap_or(end));
+        [command, flags, tail]
+    }
+
+    /// The same command for a prompt that comes on standard input.
+    pub(crate) fn reading_stdin(&self, command: &[String]) -> Vec<String> {
+        let replaced = |argument: &String| match argument.contains(PROMPT) {
+            true => self.stdin_prompt.map(str::to_owned),
+            false => Some(argument.clone()),
+        };
+        command.iter().filter_map(replaced).collect()
+    }
+
+    fn end_of_flags(&self, command: &[String]) -> usize {
+        let is_end = |argument: &String| {
+            argument == "--" || argument == self.resume || argument.contains(PROMPT)
+        };
+        let end = command.iter().position(is_end).unwrap_or(command.len());
+        // The prompt may be the value of a flag.
+        end - usize::from(
+            command[..end].last().is_some_and(|flag| flag == "-p" || flag == "--prompt"),
+        )
+    }
+}
+
+/// Removes flags with their values.
+fn without(command: &[String], flags: &[(&str, bool)]) -> Vec<String> {
+    let (mut kept, mut arguments) = (Vec::new(), command.iter());
+    while let Some(argument) = arguments.next() {
+        match flags.iter().find(|(flag, _)| argument.split('=').next() == Some(flag)) {
+            Some((flag, true)) if flag == argument => drop(arguments.next()),
+            Some(_) => {}
+            None => kept.push(argument.clone()),
+        }
+    }
+    kept
+}

@@ -1,0 +1,98 @@
+//! Gemini CLI, with `--output-format stream-json`.
+
+use serde_json::Value;
+
+use super::event::{Cause, Event, Failure, cause_of, text, token_cost};
+use super::sandbox::Sandbox;
+use super::{Agent, Provider, owned};
+use crate::domain::agent_options::Access;
+
+pub(super) static AGENT: Agent = Agent {
+    name: "gemini",
+    title: "Gemini CLI",
+    login: "log in by running `gemini` or set GEMINI_API_KEY",
+    provider: Provider {
+        keys: &["GEMINI_API_KEY", "GOOGLE_API_KEY"],
+        endpoints: &[
+            "GOOGLE_GEMINI_BASE_URL",
+            "GOOGLE_VERTEX_BASE_URL",
+            "GOOGLE_GENAI_USE_*",
+            "GEMINI_CLI_HOME",
+        ],
+        others: &["GEMINI_MODEL"],
+    },
+    child_variables: &["GEMINI_CLI", "GEMINI_CLI_IDE_*", "GEMINI_CLI_NO_RELAUNCH"],
+    command: &["gemini", "--output-format", "stream-json", "--prompt={prompt}"],
+    event_flags: &["--output-format", "stream-json"],
+    resume: "--resume",
+    stdin_prompt: None,
+    access_flags,
+    permission_flags: &[
+        ("--approval-mode", true),
+        ("--yolo", false),
+        ("-y", false),
+        ("--skip-trust", false),
+    ],
+    budget_flag: None,
+    partial_flag: None,
+    sandbox: Sandbox::Container,
+    parse,
+    plain_error,
+    noise: &["Warning: 256-color support", "Ripgrep is not available"],
+};
+
+fn access_flags(access: Access, _: &str) -> Vec<String> {
+    let mode = match access {
+        Access::Read => "default",
+        Access::Edit => "auto_edit",
+        Access::Full => "yolo",
+    };
+    owned(&["--approval-mode", mode, "--skip-trust"])
+}
+
+fn parse(line: &Value) -> Option<Vec<Event>> {
+    let error = line["error"]["message"].as_str().unwrap_or("Gemini CLI reported an error");
+    let event = match text(&line["type"]) {
+        "init" => Event::session(&line["session_id"])?,
+        "message" if line["role"] == "assistant" => match line["delta"] == true {
+            true => Event::TextDelta(text(&line["content"]).into()),
+            false => Event::Text(text(&line["content"]).into()),
+        },
+        "tool_use" => Event::tool(text(&line["tool_name"]), &line["parameters"]),
+        "tool_result" if line["status"] == "error" => match text(&line["error"]["type"]) {
+            // Without a terminal, a tool that needs an approval is not registered.
+            "tool_not_registered" | "policy_violation" => {
+                Event::Denied(text(&line["tool_id"]).split("__").next()?.into())
+            }
+            _ => Event::ToolFailed(error.into()),
+        },
+        "error" => Event::Notice(text(&line["message"]).into()),
+        "result" => {
+            let end = match line["status"] == "error" {
+                true => Event::Failed(Failure::new(
+                    plain_error(error).unwrap_or(Cause::Transient),
+                    error,
+                )),
+                false => Event::Finished(None),
+            };
+            let total = token_cost(&line["stats"], false).map(Event::Total);
+            return Some(total.into_iter().chain([end]).collect());
+        }
+        _ => return None,
+    };
+    Some(vec![event])
+}
+
+fn plain_error(line: &str) -> Option<Cause> {
+    const PHRASES: &[(&str, Cause)] = &[
+        ("You have exhausted your", Cause::UsageLimit),
+        ("Error resuming session", Cause::SessionLost),
+        ("API key not valid", Cause::Login),
+        ("UNAUTHENTICATED", Cause::Login),
+        ("must specify the GEMINI_API_KEY", Cause::Login),
+        ("Please set an Auth method", Cause::Login),
+        ("not running in a trusted directory", Cause::Permanent),
+        ("Unknown argument", Cause::Permanent),
+    ];
+    cause_of(line, PHRASES)
+}

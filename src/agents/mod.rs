@@ -1,0 +1,121 @@
+//! Coding agents: their command lines, and what their output means.
+//!
+//! Each agent is one file that defines an [`Agent`], listed in [`AGENTS`]. Everything else works on its [`Event`]s.
+
+mod claude;
+mod codex;
+mod command;
+pub(crate) mod compat;
+mod event;
+mod gemini;
+mod lines;
+mod reset;
+mod sandbox;
+mod summary;
+mod transcript;
+mod verdict;
+
+use regex_lite::Regex;
+use serde_json::Value;
+
+pub use command::Briefing;
+pub use command::MAX_PROMPT_ARGUMENT;
+pub(crate) use event::is_session;
+pub use event::{Cause, Event, Failure};
+pub(crate) use lines::is_heartbeat;
+pub use reset::{UsageLimit, end_of_limit};
+pub use summary::Summary;
+pub use transcript::Transcript;
+pub(crate) use verdict::{Circumstances, Verdict};
+
+use crate::domain::agent_options::Access;
+use crate::domain::json::Map;
+use crate::domain::kinds::COMMAND;
+use sandbox::Sandbox;
+
+/// All supported agents.
+pub static AGENTS: &[&Agent] = &[&claude::AGENT, &codex::AGENT, &gemini::AGENT];
+
+/// Everything that leasehold knows about one coding agent.
+#[derive(Debug)]
+pub struct Agent {
+    /// The name of its program, of its format and of its built-in kind.
+    pub name: &'static str,
+    /// The name of the product.
+    pub title: &'static str,
+    /// How to log in, as an instruction.
+    pub(crate) login: &'static str,
+    /// The variables that select its account.
+    pub(crate) provider: Provider,
+    /// The variables that it sets for the commands it runs. `*` ends a prefix.
+    pub(crate) child_variables: &'static [&'static str],
+
+    /// The command of its built-in kind.
+    command: &'static [&'static str],
+    /// The flags that make it print events.
+    event_flags: &'static [&'static str],
+    /// The argument that is followed by the session to resume.
+    resume: &'static str,
+    /// What replaces a prompt that comes on standard input.
+    stdin_prompt: Option<&'static str>,
+    /// The flags for an access level in a directory.
+    access_flags: fn(Access, &str) -> Vec<String>,
+    /// The flags of a custom command that an access level replaces, and whether each takes a value.
+    permission_flags: &'static [(&'static str, bool)],
+    /// Absent if it reports no price.
+    budget_flag: Option<&'static str>,
+    /// The flag that streams an answer while it is generated.
+    partial_flag: Option<&'static str>,
+    sandbox: Sandbox,
+
+    /// Translates one JSON line. Returns `None` for a line that it does not know.
+    parse: fn(&Value) -> Option<Vec<Event>>,
+    /// Recognizes an error that is printed as plain text.
+    plain_error: fn(&str) -> Option<Cause>,
+    /// Parts of plain lines that it prints in healthy runs, or that repeat an event.
+    noise: &'static [&'static str],
+}
+
+/// The environment variables of a provider. `*` ends a prefix.
+#[derive(Debug)]
+pub(crate) struct Provider {
+    /// Keys and tokens.
+    pub keys: &'static [&'static str],
+    /// What decides where a key is sent: base URLs, and directories with a login and settings.
+    pub endpoints: &'static [&'static str],
+    /// The other variables of the group.
+    pub others: &'static [&'static str],
+}
+
+impl Agent {
+    /// The agent with this name.
+    pub fn named(name: &str) -> Option<&'static Agent> {
+        AGENTS.iter().copied().find(|agent| agent.name == name)
+    }
+
+    /// The agent that a task names as its kind, or as the program of its command.
+    pub fn of_task(kind: &str, args: &Map) -> Option<&'static Agent> {
+        match kind {
+            COMMAND => Agent::named(args.get("action_command")?.as_str()?.rsplit('/').next()?),
+            kind => Agent::named(kind),
+        }
+    }
+
+    /// Why the agent cannot run commands in a sandbox here, and what to do about it. `path` is the task's `PATH`. This
+    /// starts a process, and blocks until it has exited.
+    pub fn sandbox_problem(
+        &self,
+        path: Option<&std::ffi::OsStr>,
+    ) -> Option<(String, &'static str)> {
+        let (why, advice) = self.sandbox.problem(path)?;
+        Some((format!("the sandbox of {} is unavailable ({why})", self.title), advice))
+    }
+}
+
+fn regex(pattern: &str) -> Regex {
+    Regex::new(pattern).unwrap_or_else(|_| unreachable!())
+}
+
+fn owned(arguments: &[&str]) -> Vec<String> {
+    arguments.iter().map(|argument| (*argument).to_owned()).collect()
+}

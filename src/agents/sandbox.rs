@@ -1,0 +1,55 @@
+//! Checks whether the sandbox of an agent can work on this machine.
+
+use std::ffi::OsStr;
+use std::process::{Command, Stdio};
+
+use crate::process::program::find;
+
+/// What an agent confines its commands with.
+#[derive(Debug)]
+pub(super) enum Sandbox {
+    /// User namespaces, and these installed programs.
+    Bubblewrap(&'static [&'static str]),
+    /// A container, which would be outside the process tree of the task.
+    Container,
+}
+
+/// Commands that create the namespaces of a sandbox. The first one that is installed decides.
+const PROBES: [(&str, &[&str]); 2] = [
+    ("bwrap", &["--ro-bind", "/", "/", "--unshare-user", "--unshare-net", "--unshare-pid"]),
+    ("unshare", &["--user", "--map-root-user", "--net"]),
+];
+
+impl Sandbox {
+    /// What is wrong, and what to do.
+    pub fn problem(&self, path: Option<&OsStr>) -> Option<(String, &'static str)> {
+        let Sandbox::Bubblewrap(programs) = self else {
+            return Some((
+                "it needs a container".into(),
+                "use full access if the agent must run commands",
+            ));
+        };
+        let found = |program: &str| find(program.as_ref(), path, None).ok();
+        let missing: Vec<&str> =
+            programs.iter().copied().filter(|program| found(program).is_none()).collect();
+        if !missing.is_empty() {
+            return Some((
+                format!("{} not found", missing.join(" and ")),
+                "install bubblewrap and socat",
+            ));
+        }
+        let (probe, arguments) =
+            PROBES.iter().find_map(|(name, arguments)| Some((found(name)?, *arguments)))?;
+        let why = match Command::new(probe)
+            .args(arguments)
+            .args(["/bin/sh", "-c", ":"])
+            .stdin(Stdio::null())
+            .output()
+        {
+            Ok(output) if output.status.success() => return None,
+            Ok(output) => String::from_utf8_lossy(&output.stderr).trim().to_owned(),
+            Err(error) => error.to_string(),
+        };
+        Some((why, "allow unprivileged user namespaces on this machine"))
+    }
+}

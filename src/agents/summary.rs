@@ -1,0 +1,246 @@
+//! Reduces the output of an attempt to its result, in bounded memory.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use jiff::tz::TimeZone;
+
+use super::Agent;
+use super::event::{Cause, Event, Failure, shortened};
+use super::lines::{Lines, candidates, events};
+use super::reset::{JUST_OVER, UsageLimit, end_of_limit};
+use crate::domain::ending::Cost;
+
+const MAX_ANSWER: usize = 1 << 20;
+const MAX_DENIED: usize = 20;
+const MAX_SESSIONS: usize = 1000;
+/// How many plain lines are kept, and how much of each.
+const TAIL_LINES: usize = 40;
+const TAIL_WIDTH: usize = 500;
+/// How many of them may name an error. In earlier lines, the model may have talked about one.
+const ERROR_LINES: usize = 12;
+
+/// What an attempt has reported.
+///
+/// ```
+/// use leasehold::agents::{Agent, Summary};
+/// let output = r#"{"type":"result","is_error":false,"result":"Done.","session_id":"s-1"}"#;
+/// let summary = Summary::of(Agent::named("claude"), output, "");
+/// assert_eq!((summary.answer(), summary.session()), (Some("Done."), Some("s-1")));
+/// ```
+#[derive(Debug, Default)]
+pub struct Summary {
+    agent: Option<&'static Agent>,
+    lines: [Lines; 2],
+    session: Option<String>,
+    /// A script may run several agents, each in its own session.
+    current_session: Option<String>,
+    totals: BTreeMap<Option<String>, Cost>,
+    spent: Option<Cost>,
+    has_gap: bool,
+    message: String,
+    is_message_open: bool,
+    answer: Option<String>,
+    denied: Vec<String>,
+    failure: Option<Failure>,
+    quota: Option<UsageLimit>,
+    has_ended: bool,
+    tail: VecDeque<String>,
+}
+
+impl Summary {
+    /// Without an agent, the events of all agents are recognized.
+    pub fn new(agent: Option<&'static Agent>) -> Summary {
+        Summary { agent, ..Summary::default() }
+    }
+
+    /// Summarizes whole outputs.
+    pub fn of(agent: Option<&'static Agent>, stdout: &str, stderr: &str) -> Summary {
+        let mut summary = Summary::new(agent);
+        summary.push(false, stdout.as_bytes());
+        summary.push(true, stderr.as_bytes());
+        summary.finish()
+    }
+
+    /// Reads the next bytes of standard output or standard error.
+    pub fn push(&mut self, is_stderr: bool, bytes: &[u8]) {
+        let mut lines = std::mem::take(&mut self.lines[usize::from(is_stderr)]);
+        lines.push(bytes, |line| self.line(line));
+        self.lines[usize::from(is_stderr)] = lines;
+    }
+
+    /// Notes that bytes of an output are missing here.
+    pub fn gap(&mut self, is_stderr: bool) {
+        self.lines[usize::from(is_stderr)].skip();
+        self.has_gap |= !is_stderr;
+    }
+
+    /// Reads last lines that have no line break.
+    #[must_use]
+    pub fn finish(mut self) -> Summary {
+        for mut lines in std::mem::take(&mut self.lines) {
+            lines.flush(|line| self.line(line));
+        }
+        self
+    }
+
+    fn line(&mut self, line: &str) {
+        match events(self.agent, line) {
+            Some(events) => events.into_iter().for_each(|event| self.event(event)),
+            None if line.is_empty() => {}
+            None => {
+                self.tail.drain(..self.tail.len().saturating_sub(TAIL_LINES - 1));
+                self.tail.push_back(shortened(line, TAIL_WIDTH));
+            }
+        }
+    }
+
+    fn event(&mut self, event: Event) {
+        let was_open = std::mem::take(&mut self.is_message_open);
+        if matches!(
+            event,
+            Event::Text(_) | Event::TextDelta(_) | Event::Tool { .. } | Event::Finished(_)
+        ) {
+            // The model is answering, so earlier errors did not end the attempt.
+            (self.failure, self.quota, self.has_ended) = (None, None, false);
+        }
+        match event {
+            Event::Session(id) => {
+                self.session.get_or_insert_with(|| id.clone());
+                self.current_session = Some(id);
+            }
+            Event::Text(text) => self.message = shortened(&text, MAX_ANSWER),
+            Event::TextDelta(text) => {
+                if !was_open {
+                    self.message.clear();
+                }
+                if let Some(room) = MAX_ANSWER.checked_sub(self.message.len()) {
+                    self.message += &shortened(&text, room);
+                }
+                self.is_message_open = true;
+            }
+            Event::Denied(tool) => self.deny(&tool),
+            Event::Denials(tools) => tools.iter().for_each(|tool| self.deny(tool)),
+            Event::QuotaExhausted(until) => {
+                let of = self.agent.map_or("the provider", |agent| agent.title);
+                self.quota = Some(UsageLimit { until, what: format!("usage limit of {of}") });
+            }
+            Event::QuotaAvailable => self.quota = None,
+            Event::Total(cost) if self.totals.len() < MAX_SESSIONS => {
+                self.totals.insert(self.current_session.clone(), cost);
+            }
+            Event::Spent(cost) if self.current_session == self.session => {
+                self.spent = Some(self.spent.map_or(cost, |spent| spent.plus(cost)));
+            }
+            Event::Error(failure) => self.failure = Some(failure),
+            Event::Failed(failure) => {
+                // The first report of an error has the more exact cause.
+                let first = self.failure.take().filter(|first| first.message == failure.message);
+                (self.failure, self.has_ended) = (first.or(Some(failure)), true);
+            }
+            Event::Finished(answer) => {
+                let answer = answer.filter(|answer| !answer.is_empty());
+                let answer = shortened(answer.as_ref().unwrap_or(&self.message), MAX_ANSWER);
+                self.answer = Some(answer).filter(|answer| !answer.is_empty());
+                self.has_ended = true;
+                self.tail.clear();
+            }
+            _ => {}
+        }
+    }
+
+    fn deny(&mut self, tool: &str) {
+        let tool = shortened(tool, 100);
+        if self.denied.len() < MAX_DENIED && !tool.is_empty() && !self.denied.contains(&tool) {
+            self.denied.push(tool);
+        }
+    }
+
+    /// The session that a later attempt can resume.
+    pub fn session(&self) -> Option<&str> {
+        self.session.as_deref().filter(|_| !self.has_lost_session())
+    }
+
+    /// The final answer, cut after 1 MiB.
+    pub fn answer(&self) -> Option<&str> {
+        self.answer.as_deref()
+    }
+
+    /// The tools that the agent was not permitted to use.
+    pub fn denied(&self) -> &[String] {
+        &self.denied
+    }
+
+    /// Whether the agent has completed its turn.
+    pub fn has_finished(&self) -> bool {
+        self.has_ended && self.failure.is_none()
+    }
+
+    /// Whether the agent has reported that its turn failed.
+    pub fn has_failed(&self) -> bool {
+        self.has_ended && self.failure.is_some()
+    }
+
+    /// Whether the agent began a session, and never reported its end or its last cost.
+    pub fn is_cut_short(&self) -> bool {
+        self.session.is_some() && !self.has_ended
+    }
+
+    /// Whether the agent could not resume its session.
+    pub fn has_lost_session(&self) -> bool {
+        self.failure().is_some_and(|failure| failure.cause == Cause::SessionLost)
+    }
+
+    /// The last error event, or else a known error among the last plain lines.
+    pub fn failure(&self) -> Option<Failure> {
+        let known = |line: &String| {
+            let cause = candidates(self.agent).find_map(|agent| (agent.plain_error)(line))?;
+            Some(Failure::new(cause, line))
+        };
+        let mut lines = self.tail.iter().rev().take(if self.has_ended { 0 } else { ERROR_LINES });
+        self.failure.clone().or_else(|| lines.find_map(known))
+    }
+
+    /// The last plain lines. After a completed turn, these are the output of the task's check.
+    pub fn tail(&self) -> String {
+        self.tail.iter().map(String::as_str).collect::<Vec<_>>().join("\n")
+    }
+
+    /// The usage limit that ended the attempt. Plain text counts only if `is_agent`, since other programs may print the same
+    /// words. `now` is when the output was written, in Unix seconds.
+    pub fn usage_limit(&self, is_agent: bool, now: f64, zone: &TimeZone) -> Option<UsageLimit> {
+        let failure = if is_agent { self.failure() } else { self.failure.clone() };
+        let reported = failure.filter(|failure| failure.cause == Cause::UsageLimit);
+        let reported = reported.map(|Failure { message, .. }| UsageLimit {
+            until: end_of_limit(&message, now, zone),
+            what: shortened(message.lines().next().unwrap_or_default(), 200),
+        });
+        let limit = self.quota.clone().or(reported);
+        // A limit that ended long before the last output did not end the attempt.
+        limit.filter(|limit| limit.until.is_none_or(|until| until > now - JUST_OVER))
+    }
+
+    /// The running total of the session, if the agent reports one.
+    pub fn session_total(&self) -> Option<Cost> {
+        self.totals.get(&self.session).copied().filter(|total| total.is_of_session)
+    }
+
+    /// Whether the agent has reported the cost of this attempt apart from that of its session.
+    pub(crate) fn has_own_cost(&self) -> bool {
+        self.spent.is_some() && !self.has_gap
+    }
+
+    /// What this attempt has cost. `counted` is the total of its session that earlier attempts have reported.
+    pub fn cost(&self, counted: Option<Cost>) -> Option<Cost> {
+        let of_session = |(session, total): (&Option<String>, &Cost)| {
+            if *session != self.session || !total.is_of_session {
+                return *total;
+            }
+            // The difference also has what a stopped attempt spent without reporting it.
+            let difference = counted.and_then(|counted| total.since(counted));
+            let spent = self.spent.filter(|_| !self.has_gap);
+            let own = spent.into_iter().chain(difference).max_by_key(|cost| cost.input_tokens);
+            own.filter(|own| own.input_tokens < total.input_tokens).unwrap_or(*total)
+        };
+        self.totals.iter().map(of_session).reduce(Cost::plus)
+    }
+}

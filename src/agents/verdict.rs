@@ -1,0 +1,121 @@
+//! Decides what becomes of a task whose agent has exited.
+
+use super::event::{Cause, Failure, shortened};
+use super::{Agent, Summary};
+use crate::domain::ending::{Ending, Execution, storable};
+use crate::domain::reason::ReasonCode;
+use crate::domain::settings::TaskSettings;
+
+pub(crate) enum Verdict {
+    Ended(Ending),
+    /// The task is requeued without its session. This is no failure.
+    StartOver,
+    /// The task is requeued, and its limits close for this reason. This is no failure either.
+    AccountProblem(String),
+}
+
+impl Verdict {
+    pub fn exhausted(budget: f64) -> String {
+        format!("the budget of ${budget} is exhausted")
+    }
+}
+
+/// What matters besides the output.
+pub(crate) struct Circumstances<'a> {
+    pub agent: Option<&'static Agent>,
+    pub settings: &'a TaskSettings,
+    pub has_resumed: bool,
+    /// The limits of the task's account.
+    pub limits: &'a [String],
+    /// What all attempts have cost, in dollars.
+    pub spent: f64,
+    pub denied_before: Vec<String>,
+    pub leftovers: Option<String>,
+}
+
+impl Circumstances<'_> {
+    /// `ending` follows from the exit code alone.
+    pub fn verdict(self, summary: &Summary, ending: Ending) -> Verdict {
+        if ![ReasonCode::COMPLETED, ReasonCode::EXIT_NONZERO].contains(&ending.reason.code) {
+            return Verdict::Ended(ending);
+        }
+        // Codex can exit with 0 after a failed turn. The exit code of a script that calls an agent stands.
+        if ending.exit_code == 0 && !(self.agent.is_some() && summary.has_failed()) {
+            return Verdict::Ended(ending.needing_attention(self.attention(summary)));
+        }
+        if summary.has_lost_session() && self.has_resumed && self.settings.reply_to().is_none() {
+            return Verdict::StartOver;
+        }
+        match self.agent {
+            Some(agent) => self.failed(agent, summary, ending),
+            None => Verdict::Ended(ending),
+        }
+    }
+
+    fn failed(&self, agent: &Agent, summary: &Summary, ending: Ending) -> Verdict {
+        let exit_code = if ending.exit_code == 0 { 1 } else { ending.exit_code };
+        let failed = |code, why: &str| Verdict::Ended(Ending::of_agent(code, exit_code, why));
+        let (failure, options) = (summary.failure(), self.settings.agent.as_ref());
+        let is_stopped_by_budget =
+            failure.as_ref().is_some_and(|failure| failure.cause == Cause::Budget);
+        if let Some(budget) = options.and_then(|options| options.budget)
+            && (is_stopped_by_budget || self.spent >= budget)
+        {
+            let also =
+                if summary.has_finished() { ", and the completion check failed" } else { "" };
+            return failed(ReasonCode::NOT_RETRYABLE, &(Verdict::exhausted(budget) + also));
+        }
+        let Some(Failure { cause, message }) = failure else {
+            // Events and warnings do not explain a crash or a failed check.
+            let detail = if exit_code < 0 { String::new() } else { summary.tail() };
+            let has_events = summary.session().is_some();
+            return Verdict::Ended(if has_events {
+                Execution { exit_code, detail }.into()
+            } else {
+                ending
+            });
+        };
+        match cause {
+            Cause::Login | Cause::Credit if !self.limits.is_empty() => {
+                let fix =
+                    if cause == Cause::Login { agent.login } else { "add credit to the account" };
+                Verdict::AccountProblem(storable(&format!(
+                    "{}; {fix}, then {}",
+                    shortened(&message, 200),
+                    self.reopening()
+                )))
+            }
+            Cause::SessionLost if self.settings.reply_to().is_some() => failed(
+                ReasonCode::NOT_RETRYABLE,
+                &format!("the session to reply to is lost: {message}"),
+            ),
+            Cause::Budget => failed(ReasonCode::NOT_RETRYABLE, &message),
+            // Other tasks have retries only on request, and may rely on them, such as after a limit of turns.
+            Cause::Permanent if options.is_some_and(|options| options.access.is_some()) => {
+                failed(ReasonCode::NOT_RETRYABLE, &message)
+            }
+            _ => failed(ReasonCode::EXIT_NONZERO, &message),
+        }
+    }
+
+    fn reopening(&self) -> String {
+        let commands: Vec<String> =
+            self.limits.iter().map(|name| format!("`leasehold limit open {name}`")).collect();
+        let keys = if self.settings.snapshot.is_some() {
+            " (with --refresh-keys if the key has changed)"
+        } else {
+            ""
+        };
+        format!("run {}{keys}", commands.join(" and "))
+    }
+
+    fn attention(self, summary: &Summary) -> impl Iterator<Item = String> {
+        let mut denied = self.denied_before;
+        denied.retain(|tool| !summary.denied().contains(tool));
+        denied.extend_from_slice(summary.denied());
+        let denied = (!denied.is_empty()).then(|| format!("denied: {}", denied.join(", ")));
+        let silent = (self.agent.is_some() && summary.is_cut_short())
+            .then(|| "the agent reported no result".into());
+        [denied, silent, self.leftovers].into_iter().flatten()
+    }
+}

@@ -1,0 +1,182 @@
+//! Saves and renews the environment snapshots of tasks.
+
+use std::collections::HashMap;
+use std::io;
+use std::path::Path;
+
+use super::Queue;
+use crate::agents::Agent;
+use crate::domain::limit::used;
+use crate::domain::settings::TaskSettings;
+use crate::domain::status::Status;
+use crate::environment::{
+    Environment, Snapshot, Variables, cleanup, directory, providers, state_dir_of,
+};
+use crate::error::{Error, InvalidArgument};
+use crate::process::disk;
+use crate::store::ops::{Edited, list_tasks, snapshots_of};
+
+/// A task that was made from an earlier one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Queued {
+    /// The id of the new task.
+    pub id: String,
+    /// What the new task lacks of the earlier one's environment.
+    pub warnings: Vec<String>,
+}
+
+/// The snapshots of tasks that are made from earlier ones.
+#[derive(Default)]
+pub(super) struct Renewed {
+    /// Each with its contents, so that the tasks of a batch share one again.
+    snapshots: Vec<(Environment, Snapshot)>,
+    warnings: Vec<String>,
+}
+
+impl Queue {
+    /// Saves an environment for tasks that are about to be submitted. Give the snapshot to [`Queue::release`] after that.
+    ///
+    /// # Errors
+    /// [`Error::Argument`] if the files cannot be written.
+    #[doc(hidden)]
+    pub fn save_environment(
+        &self,
+        state_dir: &Path,
+        environment: Environment,
+    ) -> Result<Snapshot, Error> {
+        let create = || {
+            disk::make_directory(state_dir)?;
+            let directory = directory(state_dir, self.url()).ok_or(io::ErrorKind::NotFound)?;
+            Snapshot::create(&directory, &self.shared.ids.transition_id(), environment)
+        };
+        Ok(create().map_err(|error| InvalidArgument {
+            what: "the environment",
+            given: format!("saved in {} ({error})", state_dir.display()),
+            rule: "use another state directory, or set LEASEHOLD_SAVE_ENV=false",
+        })?)
+    }
+
+    /// Leaves snapshots to their tasks. One that got no task is removed.
+    #[doc(hidden)]
+    pub async fn release(&self, snapshots: impl IntoIterator<Item = Snapshot>) {
+        let paths: Vec<String> = snapshots.into_iter().map(|snapshot| snapshot.path()).collect();
+        self.release_paths(paths).await;
+    }
+
+    pub(super) async fn release_paths(&self, paths: Vec<String>) {
+        for path in paths {
+            cleanup::release(&self.reader, &path).await;
+        }
+    }
+
+    /// The snapshots of these tasks, each once.
+    pub(super) async fn snapshots(&self, task_ids: Vec<String>) -> Result<Vec<String>, Error> {
+        let mut paths: Vec<String> =
+            self.read(snapshots_of(task_ids)).await?.into_values().collect();
+        paths.sort_unstable();
+        paths.dedup();
+        Ok(paths)
+    }
+
+    /// Gives a new task its own copy of the snapshot that it has inherited, with erased values from `caller`.
+    pub(super) fn renew(
+        &self,
+        settings: &mut TaskSettings,
+        caller: Option<&Variables>,
+        renewed: &mut Renewed,
+    ) -> Result<(), Error> {
+        let Some(old) = settings.snapshot.take() else { return Ok(()) };
+        // Others could have written the path, to make this process save its secrets for them.
+        let state_dir = state_dir_of(old.as_ref()).filter(|_| self.url().check_private().is_ok());
+        let gone = |whose| {
+            format!(
+                "the environment snapshot of the earlier task is gone; using {whose} environment"
+            )
+        };
+        let (state_dir, mut environment) = match (state_dir, Environment::load(&old), caller) {
+            (Some(state_dir), Ok(environment), _) => (state_dir, environment),
+            (Some(state_dir), Err(_), Some(caller)) => {
+                renewed.warnings.push(gone("the current"));
+                (state_dir, Environment::of(caller.clone()))
+            }
+            _ => {
+                renewed.warnings.push(gone("the worker's"));
+                return Ok(());
+            }
+        };
+        environment = environment.without(&settings.env);
+        caller.into_iter().for_each(|caller| environment.refill(caller));
+        if let erased @ [_, ..] = &environment.erased()[..] {
+            let names = erased.join(", ");
+            renewed
+                .warnings
+                .push(format!("no value for {names}: secrets are erased when a task ends"));
+        }
+        let environment = environment.without(&settings.env);
+        let same = renewed.snapshots.iter().find(|(saved, _)| *saved == environment);
+        settings.snapshot = same.map(|(_, snapshot)| snapshot.path());
+        if settings.snapshot.is_none() {
+            let snapshot = self.save_environment(state_dir, environment.clone())?;
+            settings.snapshot = Some(snapshot.path());
+            renewed.snapshots.push((environment, snapshot));
+        }
+        Ok(())
+    }
+
+    pub(super) async fn queued(
+        &self,
+        id: Result<String, Error>,
+        renewed: Renewed,
+    ) -> Result<Queued, Error> {
+        let Renewed { snapshots, mut warnings } = renewed;
+        let snapshots: Vec<Snapshot> =
+            snapshots.into_iter().map(|(_, snapshot)| snapshot).collect();
+        self.release(snapshots).await;
+        warnings.dedup();
+        Ok(Queued { id: id?, warnings })
+    }
+
+    /// Gives the waiting tasks of a limit the provider keys and URLs of `caller`. Returns how many tasks were changed.
+    ///
+    /// # Errors
+    /// As [`Queue::submit`].
+    #[doc(hidden)]
+    pub async fn refresh_keys(&self, limit: &str, caller: &Variables) -> Result<usize, Error> {
+        if self.url().check_private().is_err() {
+            return Ok(0);
+        }
+        let waiting = vec![Status::Queued, Status::RetryWait, Status::WaitingDependency];
+        let mut tasks = self.read(list_tasks(waiting, u32::MAX)).await?;
+        tasks.retain(|task| {
+            task.required_capabilities.iter().any(|needs| used(&needs.0).any(|name| name == limit))
+        });
+        let (mut snapshots, mut count) = (HashMap::new(), 0);
+        for task in tasks {
+            let mut new = self.stored_task(&task).await?;
+            let Some(old) = new.settings.snapshot.clone() else { continue };
+            let (Some(state_dir), Ok(mut environment)) =
+                (state_dir_of(old.as_ref()), Environment::load(&old))
+            else {
+                continue;
+            };
+            let key = (old.clone(), task.action_kind);
+            if !snapshots.contains_key(&key) {
+                match Agent::of_task(&key.1, &new.app.args) {
+                    Some(agent) => environment.replace_account(&agent.provider, caller),
+                    None => providers()
+                        .for_each(|provider| environment.replace_account(provider, caller)),
+                }
+                snapshots.insert(key.clone(), self.save_environment(state_dir, environment)?);
+            }
+            new.settings.snapshot = snapshots.get(&key).map(Snapshot::path);
+            count += usize::from(self.edit(&task.id, new, None).await? == Edited::Yes);
+            // Each snapshot holds a descriptor. The tasks of a batch follow each other.
+            let done: Vec<_> =
+                snapshots.extract_if(|(path, _), _| *path != old).map(|(_, done)| done).collect();
+            self.release(done).await;
+        }
+        self.release(snapshots.into_values()).await;
+        Ok(count)
+    }
+}

@@ -1,0 +1,239 @@
+//! Finds bash syntax in a command line that a POSIX shell may misread.
+
+use std::sync::LazyLock;
+
+use regex_lite::Regex;
+
+/// A piece of bash syntax.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Bashism {
+    /// What to call it in a message.
+    pub syntax: String,
+    /// A harmless line that exits with 0 only in a shell that understands it.
+    pub probe: String,
+}
+
+/// What comes before the name of a command.
+const COMMAND: &str =
+    r"(?:^|[;&|(`\n])\s*(?:(?:if|then|elif|else|while|until|do|!|\{|\w+=\S*)\s+)*";
+
+/// The pattern, the name and the probe of each. `^` is the start of a command, and `%` the text of the pattern's group.
+const RULES: &[(&str, &str, &str)] = &[
+    (r"(?:[^&]|\A)&>", "&>", r#"[ -z "$(echo x &>/dev/null; wait)" ]"#),
+    (r">&\s*[^\s\d$_-]", ">& FILE", ": >&/dev/null"),
+    (r"\|&", "|&", ": |& :"),
+    (r"<<<", "<<<", ": <<<x"),
+    (r"([<>])\(", "%(…)", ": <(:)"),
+    (r"\$'", "$'…'", "[ $'a' = a ]"),
+    (r"\$\[", "$[…]", "[ $[1] = 1 ]"),
+    (r"(?:[^$]|\A)\{[^\s{}]*,[^\s{}]*\}", "{a,b}", "set -- {a,b}; [ $# = 2 ]"),
+    (
+        r"(?:[^$]|\A)\{(?:-?\d+\.\.-?\d+|[a-zA-Z]\.\.[a-zA-Z])(?:\.\.-?\d+)?\}",
+        "{1..9}",
+        "set -- {1..2}; [ $# = 2 ]",
+    ),
+    (r"\w\+?=\(|\$\{[#!]?\w+\[", "an array", "a=(1)"),
+    (r"^\w+\+=", "+=", "a=1; a+=2; [ $a = 12 ]"),
+    (r"\$\{\w+/", "${name/a/b}", "a=1; : ${a/1/2}"),
+    (r"\$\{[\w@]+:[\d $(:]", "${name:offset}", "a=1; : ${a:0:1}"),
+    (r"\$\{\w+([\^,])", "${name%%}", "a=1; : ${a%%}"),
+    (r"\$\{!\w", "${!name}", "a=b; : ${!a}"),
+    (r"\$\{?(RANDOM|SECONDS|EPOCHSECONDS|PIPESTATUS|BASHPID|E?UID)\b", "$%", r#":; [ -n "$%" ]"#),
+    (r"\$\(\([^)$]*\b(RANDOM|SECONDS)\b", "$%", r#"[ -n "$%" ]"#),
+    (r"\$\(\([^)]*(\*\*|\+\+)", "% in $((…))", "a=2; : $((a++ ** 2))"),
+    (r"^\[\[\s", "[[", "[[ a ]]"),
+    (r"^(?:for\s*)?\(\([^()]*\)\)", "((…))", "((1))"),
+    (r"^(?:\[|test)\s[^;&|\]]*\s==\s", "== in a test", "[ a == a ]"),
+    (r"^echo\s+-(?:e|ne|en)\s", "echo -e", r#"[ -z "$(echo -e)" ]"#),
+    (r"^set\s[^;&|\n]*pipefail", "pipefail", "set -o pipefail"),
+    (r"^wait\s+-n\b", "wait -n", ": & wait -n; [ $? != 2 ]"),
+    (r"^function\s+\w", "function", "function f { :; }"),
+    (
+        r"^(source|declare|typeset|let|pushd|popd|shopt|mapfile|readarray|disown|time)(?:[\s;]|$)",
+        "%",
+        "command -v %",
+    ),
+];
+
+static PATTERNS: LazyLock<Vec<Option<Regex>>> = LazyLock::new(|| {
+    let whole = |pattern: &str| {
+        pattern.strip_prefix('^').map_or(pattern.to_owned(), |rest| format!("{COMMAND}{rest}"))
+    };
+    RULES.iter().map(|(pattern, ..)| Regex::new(&whole(pattern)).ok()).collect()
+});
+
+/// Lists the bash syntax outside of quotes, comments and here-documents.
+///
+/// ```
+/// use leasehold::domain::bashism::find;
+/// assert_eq!(find("./train &> log")[0].syntax, "&>");
+/// assert!(find("echo '&>' >log 2>&1").is_empty());
+/// ```
+pub fn find(line: &str) -> Vec<Bashism> {
+    let (code, mut found) = (code_of(line), Vec::new());
+    for ((_, syntax, probe), pattern) in RULES.iter().zip(&*PATTERNS) {
+        for captures in pattern.iter().flat_map(|pattern| pattern.captures_iter(&code)) {
+            let name = captures.get(1).map_or("", |name| name.as_str());
+            let bashism =
+                Bashism { syntax: syntax.replace('%', name), probe: probe.replace('%', name) };
+            let is_assigned = syntax.starts_with("$%") && code.contains(&format!("{name}="));
+            if !is_assigned && !found.contains(&bashism) {
+                found.push(bashism);
+            }
+        }
+    }
+    found
+}
+
+/// Replaces literal text by `_`, so that only what the shell interprets is left.
+fn code_of(line: &str) -> String {
+    // The characters that will close the open quotes and substitutions.
+    let (mut code, mut open, mut rest) = (String::new(), Vec::new(), line);
+    let mut documents: Vec<String> = Vec::new();
+    while let Some(c) = rest.chars().next() {
+        rest = &rest[c.len_utf8()..];
+        let is_quoted = open.last() == Some(&'"');
+        match c {
+            '\\' => {
+                code.push(if rest.starts_with('\n') { ' ' } else { '_' });
+                rest = &rest[rest.ceil_char_boundary(1)..];
+            }
+            '"' | '`' | ')' if open.last() == Some(&c) => {
+                open.pop();
+                code += if c == '"' { "_" } else { ")" };
+            }
+            '"' | '`' => {
+                open.push(c);
+                code.push(if c == '"' { '_' } else { c });
+            }
+            '$' if rest.starts_with("((") => {
+                let (expression, after) = rest.split_once("))").unwrap_or((rest, ""));
+                // Inner parentheses and operators are not those of commands.
+                code += &format!(
+                    "$((_ {}))",
+                    expression.replace(['(', ')', '<', '>', '&', '|', '='], " ")
+                );
+                rest = after;
+            }
+            '$' if rest.starts_with('(') => {
+                open.push(')');
+                code += "$(";
+                rest = &rest[1..];
+            }
+            '$' if is_quoted => {
+                let end = match rest.starts_with('{') {
+                    true => rest.find('}').map(|at| at + 1),
+                    false => rest.find(|c: char| !c.is_alphanumeric() && c != '_'),
+                };
+                let (name, after) = rest.split_at(end.unwrap_or(rest.len()));
+                code += &format!("${name}.");
+                rest = after;
+            }
+            _ if is_quoted => {}
+            '\'' => {
+                code += if code.ends_with('$') { "'" } else { "_" };
+                rest = rest.split_once('\'').map_or("", |(_, after)| after);
+            }
+            '#' if code.chars().last().is_none_or(|last| last.is_whitespace() || last == ';') => {
+                rest = &rest[rest.find('\n').unwrap_or(rest.len())..];
+            }
+            '<' if rest.starts_with('<') && !rest.starts_with("<<") && !code.ends_with('<') => {
+                let word = rest[1..]
+                    .trim_start_matches(['-', ' '])
+                    .split(|c: char| c.is_whitespace() || ";|&>)".contains(c))
+                    .next();
+                documents.extend(word.map(|word| word.replace(['\'', '"', '\\'], "")));
+                code.push(c);
+            }
+            '\n' => {
+                for delimiter in documents.drain(..) {
+                    let body =
+                        rest.split_inclusive('\n').take_while(|line| line.trim() != delimiter);
+                    rest = &rest[body.map(str::len).sum()..];
+                }
+                code.push(c);
+            }
+            _ => {
+                open.extend((c == '(').then_some(')'));
+                code.push(c);
+            }
+        }
+    }
+    code
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bash_syntax_is_found_and_bash_passes_its_probe() {
+        assert!(PATTERNS.iter().all(Option::is_some));
+        for line in [
+            "a &> log",
+            "a&>>log",
+            "a >& log",
+            "a |& b",
+            "a <<< x",
+            "diff <(a) b",
+            "a | tee >(b)",
+            r"printf $'\n'",
+            "echo $[1+1]",
+            "cp a{,.bak}",
+            "for i in {1..3}; do :; done",
+            "a=(1 2)",
+            "a+=b",
+            r#"echo "${a/b/c}""#,
+            "echo ${a:0:2}",
+            "echo ${a^^}",
+            "echo ${!a}",
+            r#"echo "n $RANDOM""#,
+            "echo $((RANDOM % 3))",
+            "echo $((2**3))",
+            "if [[ -e a ]]; then :; fi",
+            "((n > 1))",
+            "for ((i=0; i<2; i++)); do :; done",
+            r#"[ "$a" == b ]"#,
+            "echo -e a",
+            "set -euo pipefail",
+            "a & wait -n",
+            "function f { :; }",
+            "cd a && source env",
+            "A=1 source env",
+            r#"echo "$(a &> b)""#,
+            "cat <<E\nit's\nE\npushd a",
+        ] {
+            let [found] = &find(line)[..] else { panic!("{line}: {:?}", find(line)) };
+            let bash = std::process::Command::new("bash").args(["-c", &found.probe]).output();
+            assert!(bash.unwrap().status.success(), "{found:?}");
+        }
+    }
+
+    #[test]
+    fn portable_lines_and_quoted_text_pass() {
+        for line in [
+            "a >log 2>&1 & b >&2",
+            "a && >b",
+            r#"echo "a &> b [[ {a,b} ; source x" '$RANDOM <(a)'"#,
+            r"echo a \&\> b",
+            "cp source dest",
+            "echo then source x",
+            "a # source &> b",
+            "{ a; b; }",
+            r"find . -exec rm {} \;",
+            "echo ${a:-1,2} ${a%/*} ${#a} $((1<<(2)))",
+            "((a; b) | c)",
+            "cat <<'E'\nsource &> x\nE",
+            r#"grep "a$" b; grep 'a$' c"#,
+            "ls [[:alpha:]]*",
+            "UID=1; echo $UID",
+            "make CFLAGS+=-g",
+            "echo `date` time",
+            "echo {id} {{id}}",
+            "echo \"é\\",
+            "echo $((time + 1))",
+        ] {
+            assert_eq!(find(line), [], "{line}");
+        }
+    }
+}

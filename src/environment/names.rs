@@ -1,0 +1,129 @@
+//! Classes of environment variables. In a list of names, `*` ends a prefix.
+
+use std::ffi::OsStr;
+use std::os::unix::ffi::OsStrExt;
+
+use crate::agents::AGENTS;
+use crate::domain::secret::{is_secret, masked};
+use crate::process::is_withheld;
+
+/// These describe the submitter's terminal or process, which the task does not have.
+const OF_SESSION: &[&str] = &[
+    "_",
+    "ALACRITTY_*",
+    "COLORFGBG",
+    "COLORTERM",
+    "COLUMNS",
+    "GNOME_TERMINAL_*",
+    "GPG_TTY",
+    "INVOCATION_ID",
+    "ITERM_*",
+    "JOURNAL_STREAM",
+    "KITTY_*",
+    "KONSOLE_*",
+    "LEASEHOLD_*",
+    "LINES",
+    "OLDPWD",
+    "PROMPT_COMMAND",
+    "PS1",
+    "PS2",
+    "PWD",
+    "SHLVL",
+    "SSH_CLIENT",
+    "SSH_CONNECTION",
+    "SSH_TTY",
+    "STY",
+    "TERM",
+    "TERMCAP",
+    "TERM_*",
+    "TMUX",
+    "TMUX_PANE",
+    "TRACEPARENT",
+    "VTE_VERSION",
+    "WEZTERM_*",
+    "WINDOWID",
+    "WT_SESSION",
+    "ZELLIJ*",
+];
+
+/// These select a toolchain, so the worker's values would contradict the submitter's `PATH`.
+pub(super) const TOOLCHAIN: &[&str] = &[
+    "ASDF_*",
+    "CARGO_HOME",
+    "CC",
+    "CONDA_*",
+    "CUDA_HOME",
+    "CUDA_PATH",
+    "CXX",
+    "GEM_HOME",
+    "GEM_PATH",
+    "GOPATH",
+    "GOROOT",
+    "GOTOOLCHAIN",
+    "JAVA_HOME",
+    "LD_LIBRARY_PATH",
+    "NODE_PATH",
+    "NVM_*",
+    "PYENV_*",
+    "PYTHONHOME",
+    "PYTHONPATH",
+    "RBENV_*",
+    "RUSTUP_HOME",
+    "RUSTUP_TOOLCHAIN",
+    "UV_PROJECT_ENVIRONMENT",
+    "UV_PYTHON",
+    "VIRTUAL_ENV*",
+];
+
+const WELL_KNOWN: &[&str] = &[
+    "AWS_ACCESS_KEY_ID",
+    "AWS_PROFILE",
+    "AWS_SECRET_ACCESS_KEY",
+    "CUDA_VISIBLE_DEVICES",
+    "GH_TOKEN",
+    "GITHUB_TOKEN",
+    "HF_HOME",
+    "HF_TOKEN",
+    "HIP_VISIBLE_DEVICES",
+    "LD_LIBRARY_PATH",
+    "OMP_NUM_THREADS",
+    "PYTHONPATH",
+    "RUSTUP_TOOLCHAIN",
+    "WANDB_API_KEY",
+];
+
+/// Parts of a name, between underscores, that [`is_secret`] does not know.
+const SECRET_PARTS: &[&str] = &["COOKIE", "DSN", "KEY", "KEYS", "PASS", "PAT", "PWD", "WEBHOOK"];
+
+pub(super) fn matches(names: &[&str], name: &OsStr) -> bool {
+    names.iter().any(|pattern| match pattern.strip_suffix('*') {
+        Some(prefix) => name.as_bytes().starts_with(prefix.as_bytes()),
+        None => name == *pattern,
+    })
+}
+
+pub(super) fn is_of_calling_agent(name: &OsStr) -> bool {
+    AGENTS.iter().any(|agent| matches(agent.child_variables, name))
+}
+
+pub(super) fn is_saved(name: &OsStr) -> bool {
+    let is_valid = !name.is_empty() && !name.as_bytes().contains(&b'=');
+    is_valid && !matches(OF_SESSION, name) && !is_of_calling_agent(name) && !is_withheld(name)
+}
+
+/// Whether a task probably behaves differently without this variable.
+pub fn is_well_known(name: &OsStr) -> bool {
+    let of_providers =
+        AGENTS.iter().flat_map(|agent| [agent.provider.keys, agent.provider.endpoints]);
+    of_providers.chain([WELL_KNOWN]).any(|names| matches(names, name))
+}
+
+pub(super) fn looks_secret(name: &OsStr, value: &OsStr) -> bool {
+    let (upper, value) = (name.to_string_lossy().to_ascii_uppercase(), value.to_string_lossy());
+    let has_secret_name = upper.split('_').any(|part| SECRET_PARTS.contains(&part))
+        || is_secret(&upper)
+        || AGENTS.iter().any(|agent| matches(agent.provider.keys, name));
+    has_secret_name && !value.is_empty()
+        || value.to_ascii_lowercase().contains("password=")
+        || value.contains("://") && value.contains(['@', '=']) && masked(&value) != value
+}

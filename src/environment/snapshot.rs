@@ -1,0 +1,146 @@
+//! Saved environments: files in `<state directory>/environments/<store>/`.
+//!
+//! The file `ID` has entries `NAME=VALUE`, each ended by NUL. Of a secret it has only `NAME`, and `ID.secrets` has the whole
+//! entry. So erasing the secrets is one `unlink`, which also works on a full disk.
+
+use std::ffi::OsStr;
+use std::fs::{self, File};
+use std::io;
+use std::os::unix::ffi::OsStrExt;
+use std::path::{Path, PathBuf};
+
+use super::Environment;
+use crate::process::disk;
+use crate::process::fnv::fnv;
+use crate::store::StoreUrl;
+
+const PARENT: &str = "environments";
+/// The start of a file `ID` that was saved with a file `ID.secrets`.
+const HAS_SECRETS: &[u8] = b"\0secrets\n";
+/// The end of each file, which shows that it is whole.
+const END: &[u8] = b"\0end\n";
+
+/// The directory for the snapshots of a store. Only an SQLite store that exists has one.
+pub(crate) fn directory(state_dir: &Path, store: &StoreUrl) -> Option<PathBuf> {
+    let StoreUrl::Sqlite(file) = store else { return None };
+    // Not by the id of the store: a worker on a copy would remove the snapshots that only the original knows.
+    let name = fnv(fs::canonicalize(file).ok()?.as_os_str().as_bytes());
+    // Tasks are found by the path of their snapshot, so each file must have only one.
+    Some(fs::canonicalize(state_dir).ok()?.join(PARENT).join(format!("{name:032x}")))
+}
+
+/// The state directory of a snapshot. Nothing for a path that is no snapshot's.
+pub(crate) fn state_dir_of(path: &Path) -> Option<&Path> {
+    path.ancestors().nth(2).filter(|parent| parent.ends_with(PARENT))?.parent()
+}
+
+/// A snapshot whose tasks are being submitted. It is locked, so that nobody removes it as unused.
+#[derive(Debug)]
+pub struct Snapshot {
+    path: String,
+    lock: File,
+}
+
+impl Snapshot {
+    /// Writes the files and syncs them to disk.
+    pub(crate) fn create(
+        directory: &Path,
+        id: &str,
+        mut environment: Environment,
+    ) -> io::Result<Snapshot> {
+        let is_first = !directory.exists();
+        disk::make_directory(directory)?;
+        let path = directory.join(id).into_os_string().into_string();
+        let path = path.map_err(|_| io::Error::other("the path is not valid UTF-8"))?;
+        let secrets =
+            Environment { variables: environment.take_secrets(), ..Environment::default() };
+        let start = if secrets.variables.is_empty() { &[] } else { HAS_SECRETS };
+        let lock = disk::write(path.as_ref(), &[start, &environment.to_bytes()].concat())?;
+        lock.lock()?;
+        if !secrets.variables.is_empty() {
+            disk::write(&secrets_of(&path), &secrets.to_bytes())?.sync_all()?;
+        }
+        lock.sync_all()?;
+        for directory in directory.ancestors().take(if is_first { 3 } else { 1 }) {
+            File::open(directory)?.sync_all()?;
+        }
+        Ok(Snapshot { path, lock })
+    }
+
+    /// What the settings of a task name it by.
+    pub fn path(&self) -> String {
+        self.path.clone()
+    }
+}
+
+impl Drop for Snapshot {
+    fn drop(&mut self) {
+        // A child that is being started has a copy of the descriptor, so closing it is not enough.
+        let _ = self.lock.unlock();
+    }
+}
+
+pub(super) fn is_locked(path: &str) -> bool {
+    File::open(path).is_ok_and(|file| file.try_lock_shared().is_err())
+}
+
+pub(super) fn secrets_of(path: &str) -> PathBuf {
+    format!("{path}.secrets").into()
+}
+
+impl Environment {
+    /// Reads a snapshot, with its secrets unless they were erased.
+    ///
+    /// # Errors
+    /// The snapshot is missing or damaged.
+    pub fn load(path: &str) -> io::Result<Environment> {
+        Environment::read(path, false)
+    }
+
+    fn read(path: &str, needs_secrets: bool) -> io::Result<Environment> {
+        state_dir_of(path.as_ref()).ok_or(io::ErrorKind::InvalidFilename)?;
+        let bytes = fs::read(path)?;
+        let Some(bytes) = bytes.strip_prefix(HAS_SECRETS) else {
+            return Environment::parse(&bytes);
+        };
+        let mut environment = Environment::parse(bytes)?;
+        match fs::read(secrets_of(path)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound && !needs_secrets => {}
+            secrets => environment.fill(&Environment::parse(&secrets?)?.variables),
+        }
+        Ok(environment)
+    }
+
+    /// As [`Environment::load`], for a task that has not ended. The error says why the task has to wait.
+    pub(crate) fn load_for_launch(path: &str) -> Result<Environment, String> {
+        Environment::read(path, true).map_err(|error| match error.kind() {
+            io::ErrorKind::NotFound => format!("its environment snapshot {path} is missing"),
+            _ => format!("its environment snapshot {path} cannot be read ({error})"),
+        })
+    }
+
+    fn to_bytes(&self) -> Vec<u8> {
+        let set = self
+            .variables
+            .iter()
+            .flat_map(|(name, value)| [name.as_bytes(), b"=", value.as_bytes(), b"\0"]);
+        let erased = self.erased.iter().flat_map(|name| [name.as_bytes(), b"\0"]);
+        set.chain(erased).chain([END]).flatten().copied().collect()
+    }
+
+    fn parse(bytes: &[u8]) -> io::Result<Environment> {
+        let bytes =
+            bytes.strip_suffix(END).ok_or_else(|| io::Error::other("the file is damaged"))?;
+        let text = |bytes| OsStr::from_bytes(bytes).to_owned();
+        let mut environment = Environment::default();
+        for entry in bytes.split(|byte| *byte == 0).filter(|entry| !entry.is_empty()) {
+            match entry.iter().position(|byte| *byte == b'=') {
+                Some(at) => {
+                    drop(environment.variables.insert(text(&entry[..at]), text(&entry[at + 1..])))
+                }
+                None => drop(environment.erased.insert(text(entry))),
+            }
+        }
+        Ok(environment)
+    }
+}

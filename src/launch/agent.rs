@@ -1,0 +1,50 @@
+//! The command of one attempt of a coding agent.
+
+use super::command::AttemptWords;
+use super::placeholders::{filled, placeholders};
+use crate::agents::{Agent, MAX_PROMPT_ARGUMENT};
+use crate::domain::agent_options::AgentOptions;
+use crate::domain::json::{Map, Value};
+
+/// Custom kinds have copied this prompt from the retry command of an earlier release.
+const RELEASED_RETRY_PROMPT: &str = "Go on.";
+
+/// Returns the arguments and the standard input. `first` and `retry` are the commands of the task's kind.
+pub(super) fn agent_command(
+    agent: &Agent,
+    first: &[String],
+    retry: Option<&[String]>,
+    mut values: Map,
+    attempt: &AttemptWords,
+) -> Result<(Vec<String>, Option<Vec<u8>>), String> {
+    let briefing = &attempt.briefing;
+    let has_options = briefing.options != AgentOptions::default();
+    if let Some(why) = agent.refusal(first, &briefing.options).filter(|_| has_options) {
+        return Err(why);
+    }
+    let prompt = values.get("prompt").and_then(Value::as_str);
+    let repeating = |argument: &String| match argument == RELEASED_RETRY_PROMPT && prompt.is_some()
+    {
+        true => "{prompt}".to_owned(),
+        false => argument.clone(),
+    };
+    let mut retry: Option<Vec<String>> = retry.map(|retry| retry.iter().map(repeating).collect());
+    let can_reply = |retry: &Vec<String>| {
+        ["prompt", "session"].iter().all(|name| placeholders(retry).contains(*name))
+    };
+    if has_options && !retry.as_ref().is_some_and(can_reply) {
+        retry = Some(agent.resuming(first));
+    }
+    let retry = retry.filter(|retry| attempt.can_go_on(retry));
+    let prompt = prompt.map(|prompt| briefing.prompt(prompt, retry.is_some()));
+    let [head, flags, mut tail] = agent.with_flags(retry.as_deref().unwrap_or(first), briefing);
+    let mut stdin = None;
+    match prompt {
+        Some(prompt) if prompt.len() > MAX_PROMPT_ARGUMENT => {
+            tail = agent.reading_stdin(&tail);
+            stdin = Some(prompt.into_bytes());
+        }
+        prompt => values.extend(prompt.map(|prompt| ("prompt".into(), Value::String(prompt)))),
+    }
+    Ok(([filled(&head, &values)?, flags, filled(&tail, &values)?].concat(), stdin))
+}

@@ -1,0 +1,179 @@
+//! What coding agents have reported: stored with the outcome of each attempt, and read as the result of a task.
+
+use diesel::prelude::*;
+
+use super::change::{Made, PlainChange};
+use super::conversations::Conversation;
+use super::limits::close;
+use super::outcomes::Finish;
+use super::tasks::{AttemptCost, list_attempts, lost_leases};
+use crate::domain::ending::Cost;
+use crate::domain::limit::UNTIL_OPENED;
+use crate::domain::status::Status;
+use crate::store::columns::JsonText;
+use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
+use crate::store::fragments::Condition;
+use crate::store::migrations::{AGENTS, has};
+use crate::store::schema::{leasehold_agent_runs, leasehold_tasks, schedule_runs};
+
+/// What an agent has reported in one attempt.
+#[derive(Debug, Clone, Queryable, Insertable)]
+#[diesel(table_name = leasehold_agent_runs)]
+pub(crate) struct AgentRun {
+    pub task_id: String,
+    pub attempt: i32,
+    pub ended_at: f64,
+    pub format: Option<String>,
+    pub session: Option<String>,
+    pub answer: Option<String>,
+    pub denied: JsonText,
+    pub check_output: Option<String>,
+    pub is_cut_short: i32,
+}
+
+/// What is stored with the outcome of an agent's attempt.
+#[derive(Debug, Clone)]
+pub(crate) struct AgentReport {
+    pub run: AgentRun,
+    pub conversation: Option<Conversation>,
+    /// The limits of an account that cannot be used, and why. They close until somebody opens them.
+    pub closes: Option<(Vec<String>, String)>,
+}
+
+/// [`Finish`], in one transaction with the report of an agent.
+#[derive(Debug, Clone)]
+pub(crate) struct FinishWith(pub Finish, pub Option<AgentReport>);
+
+impl Operation for FinishWith {
+    const NAME: &'static str = Finish::NAME;
+    type Output = Option<Status>;
+
+    fn subject(&self) -> Option<&str> {
+        self.0.subject()
+    }
+
+    fn exclusive_keys(&self) -> Vec<&str> {
+        let conversation = self.1.iter().flat_map(|report| &report.conversation);
+        conversation.map(|conversation| conversation.id.as_str()).collect()
+    }
+
+    fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
+        self.0.evidence(output)
+    }
+
+    fn plain_change(&self) -> Option<PlainChange<'_>> {
+        self.0.plain_change().filter(|_| self.1.is_none())
+    }
+
+    fn after_plain_change(&self, made: Made) -> Option<Self::Output> {
+        self.0.after_plain_change(made)
+    }
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
+        let status = self.0.run(conn)?;
+        let (Some(_), Some(report)) = (status, &self.1) else { return Ok(status) };
+        on!(&mut *conn, c => diesel::insert_into(leasehold_agent_runs::table).values(&report.run).execute(c))?;
+        if let Some(conversation) = &report.conversation {
+            conversation.store(conn)?;
+        }
+        if let Some((limits, why)) = &report.closes {
+            close(conn, limits, UNTIL_OPENED, why)?;
+        }
+        Ok(status)
+    }
+}
+
+/// What a coding agent has reported in all ended attempts of a task. For other tasks it is empty.
+#[derive(Debug, Clone, Default, PartialEq)]
+#[non_exhaustive]
+pub struct AgentResult {
+    /// The name of the agent's format.
+    pub format: Option<String>,
+    /// The final answer of the latest attempt that gave one.
+    pub answer: Option<String>,
+    /// The id of the agent's session.
+    pub session: Option<String>,
+    /// The tools that the agent was not permitted to use.
+    pub denied: Vec<String>,
+    /// The sum of the reported costs.
+    pub cost: Option<Cost>,
+    /// Whether an attempt was killed before it could report its cost.
+    pub is_cost_partial: bool,
+    /// The end of the output of the latest check that failed.
+    pub(crate) check_output: Option<String>,
+}
+
+/// Reads the [`AgentResult`] of a task.
+pub fn agent_result(task_id: String) -> impl Query<Output = AgentResult> {
+    query("read the result of an agent", move |conn| {
+        use leasehold_agent_runs::dsl;
+        let attempts = list_attempts(task_id.clone()).run(conn)?;
+        let costs = attempts.iter().filter_map(|attempt| {
+            let (input_tokens, output_tokens) = attempt.input_tokens.zip(attempt.output_tokens)?;
+            Some(Cost { input_tokens, output_tokens, usd: attempt.cost_usd, is_of_session: false })
+        });
+        let mut result = AgentResult { cost: costs.reduce(Cost::plus), ..AgentResult::default() };
+        if !has(conn, AGENTS)? {
+            return Ok(result);
+        }
+        let runs = dsl::leasehold_agent_runs.filter(dsl::task_id.eq(&task_id));
+        let runs: Vec<AgentRun> = runs.order(dsl::attempt.asc()).load(conn)?;
+        // An attempt on a host that died has no row.
+        result.is_cost_partial = !runs.is_empty() && lost_leases(conn, &task_id)? > 0;
+        for run in runs {
+            result.format = run.format;
+            result.answer = run.answer.or(result.answer);
+            result.session = run.session.or(result.session);
+            result.check_output = run.check_output.or(result.check_output);
+            result.is_cost_partial |= run.is_cut_short != 0;
+            let mut denied: Vec<String> = serde_json::from_str(&run.denied.0).unwrap_or_default();
+            denied.retain(|tool| !result.denied.contains(tool));
+            result.denied.extend(denied);
+        }
+        Ok(result)
+    })
+}
+
+/// Lists attempts whose task has cost more than was reported. They have no numbers here.
+pub fn list_partial_costs() -> impl Query<Output = Vec<AttemptCost>> {
+    query("read which costs are incomplete", move |conn| {
+        use leasehold_agent_runs::dsl;
+        if !has(conn, AGENTS)? {
+            return Ok(Vec::new());
+        }
+        let rows: Vec<(f64, Option<String>, Option<String>)> = dsl::leasehold_agent_runs
+            .left_join(leasehold_tasks::table.on(leasehold_tasks::task_id.eq(dsl::task_id)))
+            .left_join(schedule_runs::table.on(schedule_runs::id.eq(dsl::task_id)))
+            .filter(Condition("(is_cut_short <> 0 OR lease_expiries > 0)"))
+            .select((
+                dsl::ended_at,
+                leasehold_tasks::name.nullable(),
+                schedule_runs::action_kind.nullable(),
+            ))
+            .load(conn)?;
+        let cost = |(ended_at, name, kind)| AttemptCost {
+            ended_at,
+            name,
+            kind,
+            input_tokens: None,
+            output_tokens: None,
+            usd: None,
+        };
+        Ok(rows.into_iter().map(cost).collect())
+    })
+}
+
+/// Lists the ids of completed tasks that need attention and ended after `since`, the newest first.
+pub fn needing_attention(since: f64, limit: u32) -> impl Query<Output = Vec<String>> {
+    query("find the tasks that need attention", move |conn| {
+        use schedule_runs::dsl;
+        dsl::schedule_runs
+            .select(dsl::id)
+            // The text of the index `leasehold_attention`.
+            .filter(Condition("status = 'completed' AND substr(status_reason_summary, 1, 17) = 'exit code 0, but '"))
+            .filter(dsl::updated_at.ge(since))
+            .order(dsl::updated_at.desc())
+            .limit(limit.into())
+            .load(conn)
+    })
+}

@@ -1,0 +1,78 @@
+//! The result of a coding agent: its answer and its cost.
+
+use leasehold::AgentResult;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+/// What a coding agent has reported in the ended attempts of a task.
+#[derive(Debug, Clone, Serialize, JsonSchema)]
+pub(crate) struct Reported {
+    /// The final answer of a coding agent.
+    pub answer: Option<String>,
+    /// The id of its session.
+    pub session_id: Option<String>,
+    /// The tools that it was not permitted to use.
+    pub denied_tools: Vec<String>,
+    pub input_tokens: Option<i64>,
+    pub output_tokens: Option<i64>,
+    /// The cost of all attempts, if the agent reports a price.
+    pub cost_usd: Option<f64>,
+    /// Whether an attempt was killed before it reported its cost, so that the numbers are a lower bound.
+    pub is_cost_partial: bool,
+}
+
+impl From<AgentResult> for Reported {
+    fn from(result: AgentResult) -> Reported {
+        Reported {
+            answer: result.answer,
+            session_id: result.session,
+            denied_tools: result.denied,
+            input_tokens: result.cost.map(|cost| cost.input_tokens),
+            output_tokens: result.cost.map(|cost| cost.output_tokens),
+            cost_usd: result.cost.and_then(|cost| cost.usd),
+            is_cost_partial: result.is_cost_partial,
+        }
+    }
+}
+
+impl Reported {
+    /// Such as `at least $0.84 (12 000 tokens in, 300 out)`.
+    pub(crate) fn cost(&self) -> Option<String> {
+        let Some((input, output)) = self.input_tokens.zip(self.output_tokens) else {
+            return self
+                .is_cost_partial
+                .then(|| "unknown: the agent did not get to report it".into());
+        };
+        let tokens = tokens(input, output);
+        let cost =
+            self.cost_usd.map_or(tokens.clone(), |usd| format!("{} ({tokens})", dollars(usd)));
+        Some(at_least(self.is_cost_partial, cost))
+    }
+}
+
+pub(crate) fn at_least(is_partial: bool, amount: String) -> String {
+    if is_partial { format!("at least {amount}") } else { amount }
+}
+
+pub(crate) fn tokens(input: i64, output: i64) -> String {
+    format!("{} tokens in, {} out", grouped(input), grouped(output))
+}
+
+/// Small amounts have a third digit.
+pub(crate) fn dollars(usd: f64) -> String {
+    let exact = format!("${usd:.3}");
+    if usd < 0.1 && !exact.ends_with('0') { exact } else { format!("${usd:.2}") }
+}
+
+/// Groups the digits of a large number: `12 345`.
+pub(crate) fn grouped(number: i64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push(' ');
+        }
+        text.push(digit);
+    }
+    text
+}

@@ -1,0 +1,231 @@
+//! A task gets the environment of the shell that queued it, and no secret outlives the task.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::MetadataExt;
+use std::path::PathBuf;
+use std::process::Command;
+
+use crate::bench::{Bench, on_postgres, on_sqlite};
+use crate::polling::{check, until};
+use crate::replay::{plan, program};
+use crate::support::{assert_has, configure, exits, refusal, run, work};
+
+/// Runs the program with more variables, given as `A=1 B=2`.
+#[track_caller]
+fn with(bench: &Bench, variables: &str, words: &[&str]) -> (String, String) {
+    exits(
+        0,
+        program(bench, words).envs(variables.split(' ').filter_map(|pair| pair.split_once('='))),
+    )
+}
+
+fn snapshots(bench: &Bench) -> Vec<PathBuf> {
+    let stores =
+        fs::read_dir(bench.file(".local/state/leasehold/environments")).into_iter().flatten();
+    stores
+        .flat_map(|store| fs::read_dir(store.unwrap().path()).unwrap())
+        .map(|file| file.unwrap().path())
+        .collect()
+}
+
+fn is_saved(bench: &Bench, value: &str) -> bool {
+    snapshots(bench)
+        .iter()
+        .any(|file| String::from_utf8_lossy(&fs::read(file).unwrap()).contains(value))
+}
+
+#[test]
+fn the_environment_is_laid_over_the_workers_and_filtered_with_it() {
+    for (config, expected) in [
+        ("", "s,w,,e,\u{fffd}\n="),
+        ("save_env = false", "w,w,w,e,"),
+        ("worker.env_allow = ['B']", ",w,,e,"),
+    ] {
+        on_sqlite(|bench| {
+            configure(bench, config);
+            let line = r#"echo "$A,$B,$VIRTUAL_ENV,$C,$ODD""#;
+            let tasks = [&[][..], &["--check", "true"]].map(|check| {
+                let mut add = program(bench, &[&["add", "--env", "C=e"], check, &[line]].concat());
+                exits(0, add.env("A", "s").env("C", "s").env("ODD", OsStr::from_bytes(b"\xff\n=")))
+                    .0
+            });
+            with(bench, "A=w B=w VIRTUAL_ENV=w", &["worker", "--until-empty"]);
+            assert_eq!(tasks.map(|id| run(bench, &["log", &id])), [expected; 2], "{config}");
+        });
+    }
+}
+
+#[test]
+fn pwd_is_the_directory_of_the_task() {
+    on_sqlite(|bench| {
+        let allow = "PWD=/stale LEASEHOLD_ALLOW_COMMANDS=printenv";
+        let tasks = [&["add"][..], &["submit", "command"]].map(|verb| {
+            with(bench, allow, &[verb, &["--cwd", "/usr", "--", "printenv", "PWD"]].concat()).0
+        });
+        with(bench, allow, &["worker", "--until-empty"]);
+        assert_eq!(tasks.map(|id| run(bench, &["log", &id])), ["/usr"; 2]);
+    });
+}
+
+#[test]
+fn secrets_are_private_and_erased_however_a_task_ends() {
+    on_sqlite(|bench| {
+        let add = |secret, words: &[&str]| {
+            with(bench, &format!("A=plain-value MY_KEY={secret}"), &[&["add"], words].concat()).0
+        };
+        let failing = add("secret-1", &["false"]);
+        add("secret-2", &["--after-task", &failing, "true"]);
+        add("secret-3", &["--expires", "1ms", "true"]);
+        let cancelled = add("secret-4", &["true"]);
+        assert_eq!(
+            Vec::from_iter(
+                snapshots(bench).iter().map(|file| file.metadata().unwrap().mode() & 0o777)
+            ),
+            [0o600; 8]
+        );
+        exits(
+            1,
+            Command::new("grep")
+                .args(["-rE", "--exclude-dir=environments", "secret-|plain-value"])
+                .arg(bench.file("")),
+        );
+        run(bench, &["cancel", &cancelled]);
+        assert!(!is_saved(bench, "secret-4") && is_saved(bench, "secret-3"));
+        work(bench, &[]);
+        assert!(!is_saved(bench, "secret-") && is_saved(bench, "plain-value"));
+        run(bench, &["remove", &cancelled]);
+        assert_eq!(snapshots(bench).len(), 3);
+        let _worker = bench.worker(&["--keep-for", "1ms"]);
+        until(|| check(snapshots(bench).is_empty(), "snapshots outlive the output"));
+    });
+}
+
+#[test]
+fn a_retry_refills_erased_values_from_its_caller() {
+    on_sqlite(|bench| {
+        let (id, _) = with(
+            bench,
+            "A=1 MY_KEY=1 GIVEN=erase-me",
+            &["add", "--env", "GIVEN", "echo $A,$MY_KEY,$GIVEN"],
+        );
+        work(bench, &[]);
+        assert!(!is_saved(bench, "erase-me"));
+        assert_has(refusal(bench, &["retry", &id]), "--env GIVEN=VALUE");
+        let (whole, silence) = with(bench, "A=2 MY_KEY=2 GIVEN=2", &["retry", &id]);
+        let (lacking, warning) = with(bench, "GIVEN=3", &["retry", &id]);
+        assert_eq!(silence, "");
+        assert_has(warning, "no value for MY_KEY");
+        work(bench, &[]);
+        assert_eq!([whole, lacking].map(|id| run(bench, &["log", &id])), ["1,2,2", "1,,3"]);
+    });
+}
+
+#[test]
+fn the_environment_is_no_part_of_an_idempotency_key() {
+    on_sqlite(|bench| {
+        let ids = ["LEASEHOLD_SAVE_ENV=false", "A=1", "MY_KEY=2"]
+            .map(|variables| with(bench, variables, &["add", "--key", "k", "true"]).0);
+        assert_eq!([&ids[1], &ids[2]], [&ids[0]; 2]);
+        assert!(snapshots(bench).is_empty());
+    });
+}
+
+#[test]
+fn agents_of_a_file_share_a_snapshot_and_run_in_the_directory_of_the_submitter() {
+    on_sqlite(|bench| {
+        let tasks = r#"{"action_kind": "claude", "args": {"prompt": "a"}}
+                       {"agent": "codex", "prompt": "b", "required_capabilities": ["later"]}"#;
+        fs::write(bench.file("tasks"), tasks).unwrap();
+        fs::create_dir(bench.file("project")).unwrap();
+        exits(
+            0,
+            program(bench, &["submit", "--from", "../tasks"])
+                .current_dir(bench.file("project"))
+                .env("MY_KEY", "shared"),
+        );
+        work(bench, &[]);
+        assert_eq!(snapshots(bench).len(), 2, "one file and its secrets");
+        work(bench, &["--advertise", "later"]);
+        for file in ["project/env.1", "project/env.2"] {
+            assert!(bench.lines(file).contains(&"MY_KEY=shared".into()));
+        }
+        assert!(!is_saved(bench, "MY_KEY="));
+    });
+}
+
+#[test]
+fn a_task_without_its_snapshot_waits_and_says_why() {
+    let damages: [fn(&PathBuf) -> std::io::Result<()>; 3] = [
+        |file| fs::remove_file(file),
+        |file| fs::write(file, ""),
+        |file| fs::remove_file(file.with_extension("secrets")),
+    ];
+    for damage in damages {
+        on_sqlite(|bench| {
+            let (id, _) = with(bench, "MY_KEY=old", &["add", "echo $MY_KEY"]);
+            damage(&snapshots(bench)[0].with_extension("")).unwrap();
+            bench.work(&["--once"]);
+            assert_eq!(bench.run(&id).status, "queued");
+            assert_has(run(bench, &["why", &id]), "! environment: its environment snapshot");
+            with(bench, "MY_KEY=new", &["edit", &id, "--refresh-env"]);
+            work(bench, &[]);
+            assert_eq!(run(bench, &["log", &id]), "new");
+        });
+    }
+}
+
+#[test]
+fn a_rejected_key_is_replaced_when_the_limit_opens() {
+    on_sqlite(|bench| {
+        plan(bench, &["401"]);
+        with(
+            bench,
+            "A=old ANTHROPIC_API_KEY=bad ANTHROPIC_BASE_URL=old",
+            &["agent", "claude", "hi"],
+        );
+        work(bench, &[]);
+        with(bench, "A=new ANTHROPIC_API_KEY=good", &["limit", "open", "claude", "--refresh-keys"]);
+        assert!(!is_saved(bench, "KEY=bad"));
+        work(bench, &[]);
+        let mut seen = bench.lines("env.2");
+        seen.retain(|line| line.starts_with('A'));
+        seen.sort();
+        assert_eq!(seen, ["A=old", "ANTHROPIC_API_KEY=good"]);
+    });
+}
+
+#[test]
+fn a_schedule_saves_secrets_only_on_request() {
+    on_sqlite(|bench| {
+        for (options, expected) in [(&[][..], "1,"), (&["--save-secrets"], "1,2")] {
+            let words =
+                [&["schedule", "add", "s", "@yearly"], options, &["echo $A,$MY_KEY"]].concat();
+            assert_eq!(
+                with(bench, "A=1 MY_KEY=2", &words).1.contains("MY_KEY"),
+                options.is_empty()
+            );
+            for _ in 0..2 {
+                let id = run(bench, &["schedule", "run", "s"]);
+                work(bench, &[]);
+                assert_eq!(run(bench, &["log", &id]), expected);
+            }
+            run(bench, &["schedule", "rm", "s"]);
+            assert!(!is_saved(bench, "MY_KEY="));
+        }
+    });
+}
+
+#[test]
+fn a_shared_store_names_what_is_left_behind() {
+    on_postgres(|bench| {
+        let (_, warning) = with(
+            bench,
+            "CUDA_VISIBLE_DEVICES=1 HF_TOKEN=t A=1",
+            &["add", "--env", "HF_TOKEN", "true"],
+        );
+        assert_has(warning, "does not get your CUDA_VISIBLE_DEVICES; pass a variable with --env");
+        assert!(snapshots(bench).is_empty());
+    });
+}

@@ -1,0 +1,151 @@
+//! Retries, resumes, budgets and account problems.
+
+use serde_json::{Value, json};
+
+use crate::bench::{on_engines, on_sqlite};
+use crate::replay::{call, plan, program};
+use crate::support::{agent, assert_has, configure, exits, run, show, work};
+
+const KILLED: &str = "work head -n 2; kill -9 $$";
+
+#[test]
+fn only_failures_that_may_pass_are_retried_and_the_reason_is_the_agents() {
+    for (name, scenario, attempts, reason) in [
+        ("codex", "overload", 5, "Selected model is at capacity"),
+        ("codex", "context cat; exit 0", 1, "Codex ran out of room"),
+        ("claude", "max-budget", 1, "Reached maximum budget"),
+        ("claude", "session-lost", 5, "No conversation found"),
+    ] {
+        on_sqlite(|bench| {
+            plan(bench, &[scenario; 9]);
+            let id = agent(bench, name, &[]);
+            work(bench, &[]);
+            let task = bench.run(&id);
+            assert_eq!((task.status.as_str(), task.lease_attempts), ("failed", attempts));
+            assert!(task.status_reason_summary.unwrap().starts_with(reason));
+        });
+    }
+}
+
+#[test]
+fn a_resume_has_the_prompt_the_reason_and_the_rest_of_the_budget() {
+    on_engines(|bench| {
+        plan(bench, &["work", KILLED, "resumed"]);
+        let id = agent(
+            bench,
+            "claude",
+            &["--budget", "1", "--check", "echo two tests fail; test -e call.3"],
+        );
+        work(bench, &[]);
+        for part in [
+            "acceptEdits",
+            "--max-budget-usd 0.982 ",
+            "--resume 894c",
+            "-- Fix it ",
+            "the check",
+            "two tests fail",
+        ] {
+            assert_has(call(bench, 2), part);
+        }
+        assert_has(call(bench, 3), "did not complete: exit code -9");
+        assert_eq!(bench.run(&id).status, "completed");
+        assert_has(run(bench, &["show", &id]), "cost: at least $0.024 (4 000 tokens in, 400 out)");
+        assert_has(run(bench, &["list", "--cost"]), "at least $0.024");
+    });
+}
+
+#[test]
+fn a_released_retry_command_repeats_the_prompt() {
+    on_sqlite(|bench| {
+        configure(
+            bench,
+            "[kind.claude]\ncommand = ['claude', '{prompt}']\nretry = ['claude', '-r', '{session}', 'Go on.']",
+        );
+        plan(bench, &["overload"]);
+        run(bench, &["submit", "claude", "--arg", "prompt=Fix it", "--max-failures", "2"]);
+        work(bench, &[]);
+        for part in ["-r ceab", "Fix it", "Repeated 529"] {
+            assert_has(call(bench, 2), part);
+        }
+    });
+}
+
+#[test]
+fn starting_over_after_a_lost_session_costs_no_failure() {
+    for (name, lost) in
+        [("claude", "session-lost"), ("codex", "session-lost"), ("codex", "session-empty")]
+    {
+        on_engines(|bench| {
+            plan(bench, &[KILLED, lost]);
+            let id = agent(bench, name, &["--max-failures", "2"]);
+            work(bench, &[]);
+            assert_eq!(bench.run(&id).status, "completed");
+            assert_has(call(bench, 2), "resume ");
+            assert_eq!(call(bench, 3), call(bench, 1));
+            bench.assert_consistent();
+        });
+    }
+}
+
+#[test]
+fn an_account_problem_closes_only_the_limit_of_that_account() {
+    for (name, scenario, fix) in
+        [("claude", "401", "claude auth login"), ("codex", "credit", "add credit")]
+    {
+        on_engines(|bench| {
+            plan(bench, &[scenario]);
+            run(bench, &["limit", "set", "it", "1"]);
+            let options = ["--account", "work", "--uses", "it", "--max-failures", "1"];
+            let tasks = [
+                agent(bench, name, &options),
+                agent(bench, name, &options),
+                agent(bench, name, &["--uses", "it"]),
+            ];
+            work(bench, &[]);
+            let states = || {
+                tasks
+                    .each_ref()
+                    .map(|id| bench.run(id))
+                    .map(|task| format!("{} {}", task.status, task.lease_attempts))
+            };
+            assert_eq!(states(), ["queued 1", "queued 0", "completed 1"]);
+            for words in [&[][..], &["why", &tasks[1]]] {
+                assert_has(run(bench, words), fix);
+                assert_has(run(bench, words), "`leasehold limit open work`");
+            }
+            run(bench, &["limit", "close", name]);
+            run(bench, &["limit", "open", "work"]);
+            work(bench, &[]);
+            assert_eq!(states(), ["completed 2", "completed 1", "completed 1"]);
+            bench.assert_consistent();
+        });
+    }
+}
+
+#[test]
+fn a_reset_time_is_read_in_the_zone_of_the_task() {
+    for zone in ["Asia/Tokyo", ":Asia/Tokyo", "JST-9"] {
+        on_sqlite(|bench| {
+            let reset = (jiff::Timestamp::now().as_second() / 60 + 120) * 60;
+            plan(
+                bench,
+                &[&format!("limit sed \"s/11:05 AM/$(TZ=JST-9 date -d @{reset} '+%I:%M %p')/\"")],
+            );
+            exits(0, program(bench, &["agent", "codex", "hi"]).env("TZ", zone));
+            bench.work(&["--once"]);
+            let limits: Value =
+                serde_json::from_str(&run(bench, &["limit", "list", "--json"])).unwrap();
+            assert_eq!(limits[0]["closed_until"], json!((reset + 60) as f64), "{zone}");
+        });
+    }
+}
+
+#[test]
+fn heartbeats_do_not_reset_the_idle_timeout() {
+    on_sqlite(|bench| {
+        plan(bench, &["heartbeat tee events; while tail -n 1 events; do sleep 0.1; done"]);
+        let id = agent(bench, "claude", &["--idle-timeout", "2s", "--max-failures", "1"]);
+        work(bench, &[]);
+        assert_eq!(show(bench, &id)["status"], "timed_out");
+    });
+}

@@ -1,0 +1,224 @@
+"""The real coding agents with default settings, against a scripted model. `.ci/agents` runs this."""
+
+import json
+import os
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+from mock_model import ANSWER, TOKENS_IN
+
+MOCK = Path(os.environ["MOCK"])
+FAULT = MOCK / "fault.json"
+REQUESTS = MOCK / "requests.jsonl"
+# What Claude Code reports for one reply of the model, with an API key.
+PRICE = 0.006
+
+
+def run(*arguments, code=0, **options):
+    done = subprocess.run(
+        ["leasehold", *arguments], capture_output=True, text=True, timeout=180, check=False, **options
+    )
+    assert done.returncode == code, done
+    return done.stdout.strip()
+
+
+def show(task):
+    return json.loads(run("show", task, "--json"))
+
+
+def until(condition):
+    end = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < end, run("list")
+        time.sleep(0.01)
+
+
+def requests():
+    return [json.loads(line) for line in REQUESTS.read_text().split("\n")[:-1]]
+
+
+def fault(name, **more):
+    FAULT.write_text(json.dumps({"name": name, **more}))
+
+
+def kill(program):
+    """The namespace has only the processes of these tests."""
+    for process in Path("/proc").glob("[0-9]*"):
+        try:
+            if (process / "exe").readlink().name == program:
+                os.kill(int(process.name), signal.SIGKILL)
+        except OSError:
+            continue
+
+
+class AgentTest(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(tempfile.mkdtemp(dir=MOCK))
+        os.environ["XDG_STATE_HOME"] = str(self.root / "state")
+        subprocess.run(["git", "init", "-q", self.root / "project"], check=True)
+        os.chdir(self.root / "project")
+        REQUESTS.write_text("")
+        FAULT.unlink(missing_ok=True)
+        run("start", env={**os.environ, "ANTHROPIC_API_KEY": "of-worker", "OPENAI_API_KEY": "of-worker"})
+        self.addCleanup(run, "stop", "--now")
+
+    def tearDown(self):
+        run("verify")
+        self.assertEqual([request["key"] for request in requests() if "of-worker" in request["key"]], [])
+
+    def night(self, agent, env):
+        """An agent edits a file, is killed, resumes, hits a usage limit, finishes, and takes a reply."""
+        prompt = (
+            "script: write a.txt ;; shell touch begun; until test -e go; do sleep 0.1; done ;; write b.txt"
+        )
+        task = run("agent", agent, "--name", "night", prompt, env=env)
+        until(Path("begun").exists)
+        self.assertEqual(Path("a.txt").read_text(), "hello\n")
+        fault("limit", after=1)
+        kill(agent)
+        before_kill = len(requests())
+        until(lambda: show(task)["status_reason_code"] == "run.retry_wait.parked")
+        session = show(task)["session_id"]
+        [limit] = json.loads(run("limit", "list", "--json"))
+        self.assertTrue(7198 <= limit["closed_until"] - requests()[-1]["at"] <= 7261, limit)
+        self.assertFalse(Path("b.txt").exists())
+
+        Path("go").touch()
+        FAULT.unlink()
+        run("limit", "open", agent)
+        run("wait", task)
+        self.assertEqual(Path("b.txt").read_text(), "hello\n")
+        self.assertEqual(json.dumps(requests()[-1]["request"]).count(prompt), 3, "one session had all three")
+        first = show(task)
+        self.assertEqual(
+            [first[name] for name in ("answer", "session_id", "lease_attempts", "needs_attention")],
+            [ANSWER, session, 3, False],
+        )
+        self.assertIn("cost: at least", run("show", task))
+        self.assertEqual(sum(not request["fault"] for request in requests()[before_kill:]), 5)
+
+        self.assertEqual(run("reply", "night", "--wait", "script: write c.txt", env=env), ANSWER)
+        self.assertEqual(Path("c.txt").read_text(), "hello\n")
+        reply = show("night")
+        self.assertEqual((reply["session_id"], reply["input_tokens"]), (session, 2 * TOKENS_IN))
+        return first, reply
+
+    def test_claude_works_through_a_night(self):
+        subscription = {**os.environ, "CLAUDE_CODE_OAUTH_TOKEN": "dummy", "TZ": "Asia/Tokyo"}
+        del subscription["ANTHROPIC_API_KEY"]
+        first, reply = self.night("claude", subscription)
+        self.assertEqual(first["input_tokens"], 5 * TOKENS_IN)
+        # The default model of a subscription costs half.
+        self.assertAlmostEqual(first["cost_usd"], 5 * PRICE / 2)
+        self.assertAlmostEqual(reply["cost_usd"], 2 * PRICE / 2)
+
+    def test_codex_works_through_a_night(self):
+        first, _ = self.night("codex", {**os.environ, "TZ": "Asia/Tokyo"})
+        # Codex may have saved the counts of the two requests before the kill.
+        self.assertIn(first["input_tokens"] / TOKENS_IN, (5, 6, 7))
+        self.assertIsNone(first["cost_usd"])
+
+    def test_access_levels_hold(self):
+        prompt = "script: write edited ;; shell touch touched ;; shell touch ../outside"
+        files = [Path("edited"), Path("touched"), Path("../outside")]
+        for agent, access, expected in [
+            ("claude", "read", [False, False, False]),
+            ("codex", "read", [False, False, False]),
+            ("claude", "edit", [True, True, False]),
+            ("codex", "edit", [True, True, False]),
+            ("codex", "full", [True, True, True]),
+        ]:
+            with self.subTest(agent=agent, access=access):
+                # The user's own permissions must not widen the level.
+                allowed = ["--", "--allowedTools", "Bash"] if agent == "claude" else []
+                run("agent", agent, "--name", "t", "--wait", "--access", access, prompt, *allowed)
+                self.assertEqual([file.exists() for file in files], expected)
+                self.assertEqual(show("t")["needs_attention"], access == "read")
+            for file in files:
+                file.unlink(missing_ok=True)
+
+    def test_submit_keeps_its_permissions_and_reports_the_denial(self):
+        for agent, tool in [("claude", "Write"), ("codex", "Edit")]:
+            task = show(run("submit", agent, "--wait", "--arg", "prompt=script: write a.txt"))
+            self.assertEqual((task["needs_attention"], task["denied_tools"]), (True, [tool]))
+            self.assertFalse(Path("a.txt").exists())
+
+    def test_attempts_share_a_budget_and_see_the_failed_check(self):
+        options = ["--budget", "0.015", "--check", "echo $((1 + 1)) tests fail; exit 1", "--backoff", "1ms"]
+        run("agent", "claude", "--name", "t", "--wait", *options, "hello", code=1)
+        task = show("t")
+        self.assertEqual((task["lease_attempts"], task["cost_usd"]), (3, 0.018))
+        self.assertIn("budget of $0.015 is exhausted", task["status_reason_summary"])
+        self.assertIn("2 tests fail", json.dumps(requests()[1]))
+
+    def test_empty_credit_stops_the_queue_and_keeps_the_tasks(self):
+        fault("credit")
+        tasks = [run("agent", agent, f"script: write {agent}") for agent in ("claude", "codex")]
+        until(lambda: all(show(task)["status_reason_code"] == "run.queued.account" for task in tasks))
+        FAULT.unlink()
+        for agent in ("claude", "codex"):
+            run("limit", "open", agent)
+        run("wait", *tasks)
+        self.assertTrue(Path("claude").exists() and Path("codex").exists())
+
+    def test_codex_does_its_work_after_a_kill_at_its_start(self):
+        def has_started(task):
+            logs = self.root.glob(f"state/leasehold/*/0/runs/{task}.1/out.log")
+            return any("thread.started" in log.read_text() for log in logs)
+
+        for delay in (0, 0.03, 0.08):
+            prompt = (
+                f"script: shell until test $LEASEHOLD_ATTEMPT != 1; do sleep 1; done ;; write {delay}.txt"
+            )
+            task = run("agent", "codex", "--max-failures", "2", "--backoff", "1ms", prompt)
+            until(lambda task=task: has_started(task))
+            time.sleep(delay)
+            kill("codex")
+            run("wait", task)
+            self.assertTrue(Path(f"{delay}.txt").exists())
+
+    def test_a_prompt_may_be_longer_than_an_argument(self):
+        for agent in ("claude", "codex"):
+            for verb in ("agent", "reply"):
+                prompt = "padding " * 20_000 + f"\nscript: write {agent}.{verb}"
+                self.assertEqual(run(verb, agent, "--name", agent, "--wait", input=prompt), ANSWER)
+                self.assertTrue(Path(f"{agent}.{verb}").exists())
+
+    def test_a_streamed_answer_is_no_silence(self):
+        options = ["--wait", "--idle-timeout", "15s", "--max-failures", "1"]
+        self.assertEqual(run("agent", "claude", *options, "script: slow 20"), "." * 20 + ANSWER)
+
+    def test_gemini_edits_a_file_and_takes_a_reply(self):
+        command = [sys.executable, "-B", Path(__file__).with_name("mock_gemini.py"), "8098", MOCK]
+        mock = subprocess.Popen(command, stderr=subprocess.DEVNULL)
+        self.addCleanup(mock.wait)
+        self.addCleanup(mock.kill)
+
+        def is_listening():
+            with socket.socket() as client:
+                return client.connect_ex(("127.0.0.1", 8098)) == 0
+
+        until(is_listening)
+        settings = {
+            "security": {"auth": {"selectedType": "gemini-api-key"}},
+            "privacy": {"usageStatisticsEnabled": False},
+            "general": {"enableAutoUpdate": False, "enableAutoUpdateNotification": False},
+        }
+        (Path.home() / ".gemini").mkdir()
+        (Path.home() / ".gemini/settings.json").write_text(json.dumps(settings))
+        env = {**os.environ, "GOOGLE_GEMINI_BASE_URL": "http://127.0.0.1:8098", "GEMINI_API_KEY": "dummy"}
+        answer = run("agent", "gemini", "--name", "t", "--wait", "--model", "gemini-2.5-pro", "hi", env=env)
+        self.assertEqual((answer, Path("a.txt").read_text()), (ANSWER, "hello\n"))
+        session = show("t")["session_id"]
+        self.assertEqual(run("reply", "t", "--wait", "more", env=env), ANSWER)
+        self.assertEqual((show("t")["session_id"], show("t")["input_tokens"]), (session, TOKENS_IN))
+
+
+if __name__ == "__main__":
+    unittest.main()
