@@ -38,7 +38,7 @@ pub(crate) struct LastUser {
 
 pub(crate) fn snapshot_use(path: String) -> impl Query<Output = SnapshotUse> {
     query("find the tasks of an environment snapshot", move |conn| {
-        let AnyConn::Sqlite(conn) = conn else { return Ok(SnapshotUse::Needed) };
+        let Some(conn) = sqlite(conn) else { return Ok(SnapshotUse::Needed) };
         // Schedules come first, since one may fire and be removed between the reads.
         let scheduled: Vec<JsonText> =
             leasehold_schedules::table.select(leasehold_schedules::task).load(conn)?;
@@ -66,7 +66,7 @@ pub(crate) fn snapshot_use(path: String) -> impl Query<Output = SnapshotUse> {
 pub(crate) fn snapshots_of(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
     query("read the environment snapshots of tasks", move |conn| {
         let mut found = HashMap::new();
-        let AnyConn::Sqlite(conn) = conn else { return Ok(found) };
+        let Some(conn) = sqlite(conn) else { return Ok(found) };
         for id in &task_ids {
             let row = leasehold_tasks::table.find(id).select(sql::<Nullable<Text>>(SNAPSHOT));
             let path: Option<Option<String>> = Kept(row).get_result(conn).optional()?;
@@ -79,7 +79,7 @@ pub(crate) fn snapshots_of(task_ids: Vec<String>) -> impl Query<Output = HashMap
 /// Reads the first and the last path of all snapshots.
 pub(crate) fn outer_snapshots() -> impl Query<Output = Vec<String>> {
     query("find the environment snapshots", move |conn| {
-        let AnyConn::Sqlite(conn) = conn else { return Ok(Vec::new()) };
+        let Some(conn) = sqlite(conn) else { return Ok(Vec::new()) };
         let end = |order| {
             format!(
                 "SELECT * FROM (SELECT {SNAPSHOT} FROM leasehold_tasks INDEXED BY leasehold_snapshots
@@ -88,4 +88,12 @@ pub(crate) fn outer_snapshots() -> impl Query<Output = Vec<String>> {
         };
         sql::<Text>(&format!("{} UNION ALL {}", end("ASC"), end("DESC"))).load(conn)
     })
+}
+
+fn sqlite(conn: &mut AnyConn) -> Option<&mut SqliteConnection> {
+    match conn {
+        AnyConn::Sqlite(conn) => Some(conn),
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(_) => None,
+    }
 }
