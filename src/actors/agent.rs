@@ -1,4 +1,4 @@
-//! Connects coding agents with the store: what an attempt is told at its start, and what is stored at its end.
+//! Loads an agent's context before an attempt, and builds its report afterwards.
 
 use tracing::warn;
 

@@ -7,7 +7,7 @@ use crate::domain::agent_options::AgentOptions;
 pub const MAX_PROMPT_ARGUMENT: usize = 130_000;
 const PROMPT: &str = "{prompt}";
 
-/// What one attempt of an agent is given besides its prompt.
+/// The options and retry context of one attempt.
 #[derive(Debug, Clone, Default)]
 pub struct Briefing {
     /// The options of the task, with what is left of its budget.

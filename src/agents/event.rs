@@ -37,7 +37,7 @@ pub enum Event {
     QuotaAvailable,
     /// The cost so far: of the session or of this run, as [`Cost::is_of_session`] says.
     Total(Cost),
-    /// What this run has added to the total since its last report.
+    /// The cost of this run since its last report.
     Spent(Cost),
     /// An error from which the agent may still recover.
     Error(Failure),
@@ -51,7 +51,7 @@ pub enum Event {
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct Failure {
-    /// What decides the fate of the task.
+    /// Determines whether the task retries, waits or fails.
     pub cause: Cause,
     /// The agent's own message.
     pub message: String,

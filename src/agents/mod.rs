@@ -56,7 +56,7 @@ pub struct Agent {
     event_flags: &'static [&'static str],
     /// The argument that is followed by the session to resume.
     resume: &'static str,
-    /// What replaces a prompt that comes on standard input.
+    /// The argument that makes the agent read its prompt from standard input.
     stdin_prompt: Option<&'static str>,
     /// The flags for an access level in a directory.
     access_flags: fn(Access, &str) -> Vec<String>,
@@ -81,7 +81,7 @@ pub struct Agent {
 pub(crate) struct Provider {
     /// Keys and tokens.
     pub keys: &'static [&'static str],
-    /// What decides where a key is sent: base URLs, and directories with a login and settings.
+    /// Variables that determine where a key is sent: base URLs, and directories with a login and settings.
     pub endpoints: &'static [&'static str],
     /// The other variables of the group.
     pub others: &'static [&'static str],

@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 
 use crate::process::program::find;
 
-/// What an agent confines its commands with.
+/// The requirements of an agent's sandbox.
 #[derive(Debug)]
 pub(super) enum Sandbox {
     /// User namespaces, and these installed programs.
@@ -21,7 +21,7 @@ const PROBES: [(&str, &[&str]); 2] = [
 ];
 
 impl Sandbox {
-    /// What is wrong, and what to do.
+    /// If the sandbox is unavailable, returns the cause and a fix.
     pub fn problem(&self, path: Option<&OsStr>) -> Option<(String, &'static str)> {
         let Sandbox::Bubblewrap(programs) = self else {
             return Some((

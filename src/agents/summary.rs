@@ -19,7 +19,7 @@ const TAIL_WIDTH: usize = 500;
 /// How many of them may name an error. In earlier lines, the model may have talked about one.
 const ERROR_LINES: usize = 12;
 
-/// What an attempt has reported.
+/// The answer, session, cost and errors of an attempt.
 ///
 /// ```
 /// use leasehold::agents::{Agent, Summary};
@@ -229,7 +229,7 @@ impl Summary {
         self.spent.is_some() && !self.has_gap
     }
 
-    /// What this attempt has cost. `counted` is the total of its session that earlier attempts have reported.
+    /// The cost of this attempt. `counted` is the total of its session that earlier attempts have reported.
     pub fn cost(&self, counted: Option<Cost>) -> Option<Cost> {
         let of_session = |(session, total): (&Option<String>, &Cost)| {
             if *session != self.session || !total.is_of_session {

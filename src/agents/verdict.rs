@@ -20,14 +20,14 @@ impl Verdict {
     }
 }
 
-/// What matters besides the output.
+/// The task's settings and history, as needed for a verdict.
 pub(crate) struct Circumstances<'a> {
     pub agent: Option<&'static Agent>,
     pub settings: &'a TaskSettings,
     pub has_resumed: bool,
     /// The limits of the task's account.
     pub limits: &'a [String],
-    /// What all attempts have cost, in dollars.
+    /// The total cost of all attempts, in dollars.
     pub spent: f64,
     pub denied_before: Vec<String>,
     pub leftovers: Option<String>,

@@ -91,7 +91,7 @@ pub(crate) struct Reply {
 
 #[derive(Debug, clap::Args)]
 struct Options {
-    /// What it may do: read, edit or full
+    /// Access level: read, edit or full
     ///
     /// edit lets it change files and run commands inside its own sandbox. full turns off the sandbox and all permission checks.
     #[arg(long, value_name = "LEVEL", value_parser = agent_kinds::access)]

@@ -22,7 +22,7 @@ use crate::store::ops::{Edited, list_tasks, snapshots_of};
 pub struct Queued {
     /// The id of the new task.
     pub id: String,
-    /// What the new task lacks of the earlier one's environment.
+    /// Warnings about variables that could not be carried over.
     pub warnings: Vec<String>,
 }
 

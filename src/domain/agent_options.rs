@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::stored_names::stored_names;
 
 stored_names! {
-    /// What a coding agent may do. Each level includes the lower ones.
+    /// The access level of a coding agent. Each level includes the lower ones.
     #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
     #[serde(rename_all = "snake_case")]
     #[non_exhaustive]
@@ -35,7 +35,7 @@ pub struct AgentOptions {
     /// The model, by the agent's name for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub model: Option<String>,
-    /// What all attempts together may cost, in US dollars.
+    /// The spending limit across all attempts, in US dollars.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub budget: Option<f64>,
     /// More arguments for the agent's command line.

@@ -7,13 +7,13 @@ use regex_lite::Regex;
 /// A piece of bash syntax.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Bashism {
-    /// What to call it in a message.
+    /// The syntax as shown in error messages.
     pub syntax: String,
     /// A harmless line that exits with 0 only in a shell that understands it.
     pub probe: String,
 }
 
-/// What comes before the name of a command.
+/// The syntax that can precede a command name.
 const COMMAND: &str =
     r"(?:^|[;&|(`\n])\s*(?:(?:if|then|elif|else|while|until|do|!|\{|\w+=\S*)\s+)*";
 

@@ -89,7 +89,7 @@ impl Cost {
         }
     }
 
-    /// What a running total has grown by. `None` if it has shrunk, and so was reset in between.
+    /// The increase of a running total. `None` if it has shrunk, and so was reset in between.
     pub(crate) fn since(self, earlier: Cost) -> Option<Cost> {
         let input_tokens = self.input_tokens - earlier.input_tokens;
         let output_tokens = self.output_tokens - earlier.output_tokens;

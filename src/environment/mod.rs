@@ -1,4 +1,4 @@
-//! The environment of the shell that queued a task: what is saved, and how it is combined with the worker's.
+//! Saves the submitter's environment and merges it with the worker's.
 
 pub(crate) mod cleanup;
 mod names;

@@ -67,7 +67,7 @@ impl Snapshot {
         Ok(Snapshot { path, lock })
     }
 
-    /// What the settings of a task name it by.
+    /// The path to store in the task's settings.
     pub fn path(&self) -> String {
         self.path.clone()
     }

@@ -39,7 +39,7 @@ pub struct TaskStart {
     pub locks: Vec<OwnedFd>,
     /// Its row in lionagi's Studio, if Studio shares the store.
     pub invocation: Option<Invocation>,
-    /// What a coding agent is told besides its prompt.
+    /// The options and retry context for a coding agent.
     #[doc(hidden)]
     pub briefing: Briefing,
 }

@@ -1,4 +1,4 @@
-//! Coding agents for clients of the server: what the operator allows, and replies.
+//! Checks clients' permissions for coding agents, and queues their replies.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use super::Web;
 use super::answers::Task;
 use super::problem::Problem;
 
-/// What clients may ask of coding agents.
+/// The operator's restrictions on agent tasks from clients.
 pub(crate) struct AgentRules {
     /// All kinds that run one, also those that are not allowed.
     pub kinds: BTreeSet<String>,
@@ -76,7 +76,7 @@ impl Web {
         }
     }
 
-    /// What the submitter of a task should know about this machine.
+    /// Warns if the agent's sandbox is unavailable on this machine.
     pub(super) async fn warnings(&self, task: &NewTask) -> Vec<String> {
         if task.settings.agent.is_none() {
             return Vec::new();

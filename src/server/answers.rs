@@ -87,7 +87,7 @@ pub(crate) struct Task {
     pub retry_of: Option<String>,
     /// Whether it has completed, but tools were denied or leftover processes were killed. `reason` says which.
     pub needs_attention: bool,
-    /// What may keep a new task from doing its work. Only the response that creates the task has them.
+    /// Warnings, such as a missing sandbox. Only the response that creates the task has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }

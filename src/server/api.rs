@@ -519,7 +519,7 @@ async fn raw_log(input: Input<AttemptQuery, Nothing>) -> Answer<HttpResponse> {
     Ok(response.streaming(Box::pin(output)))
 }
 
-/// Where to begin, and in which form.
+/// The start position and the output format.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LiveLogQuery {

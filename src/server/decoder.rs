@@ -58,7 +58,7 @@ impl Decoder {
         }
     }
 
-    /// Where another reader must begin, if this one has read up to `place`.
+    /// The position to resume from after reading up to `place`.
     pub fn cursor(&self, place: LogPlace) -> LogPlace {
         self.transcript.as_ref().map_or(place, |transcript| place.rewound(transcript.pending()))
     }

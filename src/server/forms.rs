@@ -94,14 +94,14 @@ struct Members {
     command: Option<Words>,
     /// A coding agent: claude, codex or gemini. By default it has the access level edit, and is retried.
     agent: Option<String>,
-    /// What the agent shall do.
+    /// The prompt for the agent.
     prompt: Option<String>,
-    /// What the agent may do: read, edit or full. The operator must allow the level.
+    /// The access level: read, edit or full. The operator must allow the level.
     #[schemars(regex(pattern = "^(read|edit|full)$"))]
     access: Option<String>,
     /// The model of the agent.
     model: Option<String>,
-    /// What all attempts of the agent may cost, in US dollars.
+    /// The spending limit across all attempts, in US dollars.
     budget: Option<f64>,
     /// More flags for the agent. The operator must allow each.
     flags: Option<Words>,

@@ -74,13 +74,13 @@ struct Job {
     /// What the agent shall do.
     #[serde(skip_serializing)]
     prompt: Option<String>,
-    /// What the agent may do: read, edit or full. The default is edit if the operator allows it.
+    /// The agent's access level: read, edit or full. The default is edit if the operator allows it.
     #[serde(skip_serializing_if = "Option::is_none")]
     access: Option<String>,
     /// The model of the agent.
     #[serde(skip_serializing_if = "Option::is_none")]
     model: Option<String>,
-    /// What the agent may cost, in US dollars.
+    /// The agent's spending limit, in US dollars.
     #[serde(skip_serializing_if = "Option::is_none")]
     budget: Option<f64>,
     /// More flags for the agent, which the operator must allow.

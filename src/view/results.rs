@@ -4,7 +4,7 @@ use leasehold::AgentResult;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// What a coding agent has reported in the ended attempts of a task.
+/// The result of a coding agent's task, across all ended attempts.
 #[derive(Debug, Clone, Serialize, JsonSchema)]
 pub(crate) struct Reported {
     /// The final answer of a coding agent.

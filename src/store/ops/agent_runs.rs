@@ -1,4 +1,4 @@
-//! What coding agents have reported: stored with the outcome of each attempt, and read as the result of a task.
+//! Stores an agent's report for each attempt, and combines the reports into the task's result.
 
 use diesel::prelude::*;
 
@@ -16,7 +16,7 @@ use crate::store::fragments::Condition;
 use crate::store::migrations::{AGENTS, has};
 use crate::store::schema::{leasehold_agent_runs, leasehold_tasks, schedule_runs};
 
-/// What an agent has reported in one attempt.
+/// The stored result of one attempt.
 #[derive(Debug, Clone, Queryable, Insertable)]
 #[diesel(table_name = leasehold_agent_runs)]
 pub(crate) struct AgentRun {
@@ -31,7 +31,7 @@ pub(crate) struct AgentRun {
     pub is_cut_short: i32,
 }
 
-/// What is stored with the outcome of an agent's attempt.
+/// Agent data that is written together with the attempt's outcome.
 #[derive(Debug, Clone)]
 pub(crate) struct AgentReport {
     pub run: AgentRun,
@@ -83,7 +83,7 @@ impl Operation for FinishWith {
     }
 }
 
-/// What a coding agent has reported in all ended attempts of a task. For other tasks it is empty.
+/// The result of a coding agent's task, across all ended attempts. For other tasks it is empty.
 #[derive(Debug, Clone, Default, PartialEq)]
 #[non_exhaustive]
 pub struct AgentResult {

@@ -14,7 +14,7 @@ use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, lock_keys, on, query};
 use crate::store::schema::{leasehold_conversations, leasehold_replies, schedule_runs};
 
-/// Where the session of a conversation is, and how much of its cost is counted.
+/// A conversation's session, its location, and the cost recorded so far.
 #[derive(Debug, Clone, PartialEq, Queryable, Insertable, AsChangeset)]
 #[diesel(table_name = leasehold_conversations)]
 pub(crate) struct Conversation {

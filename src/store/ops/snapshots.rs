@@ -16,7 +16,7 @@ use crate::store::schema::{leasehold_schedules, leasehold_tasks};
 const SNAPSHOT: &str =
     "CASE WHEN json_valid(settings) THEN json_extract(settings, '$.snapshot') END";
 
-/// Who uses a snapshot.
+/// Whether a snapshot is still in use.
 #[derive(Debug)]
 pub(crate) enum SnapshotUse {
     /// A schedule, or a task that has not ended.
