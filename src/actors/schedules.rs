@@ -21,6 +21,8 @@ pub(super) async fn fire_due(services: &Services) -> Result<usize, StoreError> {
         match services.writer.write(fire, Lane::Second).await? {
             Fired::Submitted => {
                 submitted += 1;
+                // The firing may have cancelled the previous task, and a worker is not woken by its own writes.
+                services.due.lease_check.notify_one();
                 info!(schedule = name, task_id, "the schedule fired");
             }
             Fired::Nothing(why) => info!(schedule = name, why, "the schedule submits nothing"),

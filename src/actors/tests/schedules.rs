@@ -14,7 +14,14 @@ const FULL: f64 = 1_699_999_200.0;
 
 /// A runtime at `at`, and a schedule in it.
 fn scheduled(at: f64, cron: &str, change: impl FnOnce(&mut NewSchedule)) -> TestRuntime {
-    let bench = TestRuntime::with(|config| config.own_ticks = false, None);
+    let bench = TestRuntime::with(
+        |config| {
+            config.own_ticks = false;
+            // A renewal would also notice a cancel, but late.
+            config.queue.lease_ttl = HOUR;
+        },
+        None,
+    );
     bench.clock.advance(at - NOW);
     let mut schedule = NewSchedule { zone: "UTC".into(), ..NewSchedule::new("s", cron) };
     change(&mut schedule);
