@@ -94,12 +94,13 @@ impl Log {
         loop {
             if attempt > 0 {
                 let outputs = outputs(attempt);
-                match self.find(&outputs).await? {
-                    Some(dir) => {
-                        if self.copy(&task, &dir, &outputs, lines.take()).await? {
-                            return Ok(());
-                        }
-                    }
+                let is_closed = match self.find(&outputs).await? {
+                    Some(dir) => self.copy(&task, &dir, &outputs, lines.take()).await?,
+                    None => None,
+                };
+                match is_closed {
+                    Some(true) => return Ok(()),
+                    Some(false) => {}
                     None => {
                         task = queue.task(&id).await?;
                         let is_newest = i64::from(task.lease_attempts) == attempt;
@@ -206,13 +207,15 @@ impl Log {
     }
 
     /// Prints the output of an attempt, from its last `lines` on. Returns whether nobody reads it any more.
+    ///
+    /// Returns `None` if the directory disappears, as it does when the attempt cannot start.
     async fn copy(
         &self,
         task: &Run,
         dir: &AttemptDir,
         outputs: &Outputs<'_>,
         lines: Option<usize>,
-    ) -> Result<bool, Failure> {
+    ) -> Result<Option<bool>, Failure> {
         let mut log = match (self.stdout, self.stderr) {
             (false, false) => Output::Both(Box::new(dir.both_logs())),
             (_, true) => Output::One(dir.log(LogStream::Stderr)),
@@ -243,13 +246,13 @@ impl Log {
                 (Ok(LogPiece::Cut(_)), Some(_)) => {}
                 (Ok(LogPiece::Nothing | LogPiece::End), Some((_, kept))) => {
                     if print(kept)? {
-                        return Ok(true);
+                        return Ok(Some(true));
                     }
                     last = None;
                 }
                 (Ok(LogPiece::Bytes(length)), None) => {
                     if print(&buffer[..length])? {
-                        return Ok(true);
+                        return Ok(Some(true));
                     }
                 }
                 (Ok(LogPiece::Cut(bytes)), None) => {
@@ -257,12 +260,13 @@ impl Log {
                 }
                 (Ok(LogPiece::Nothing), None) if self.follow => tokio::time::sleep(AGAIN).await,
                 (Ok(LogPiece::Nothing | LogPiece::End), None) => {
-                    return out::copy(terminal.map_or("", |terminal| terminal.end()).as_bytes());
+                    return out::copy(terminal.map_or("", |terminal| terminal.end()).as_bytes())
+                        .map(Some);
                 }
                 // Its end was stored meanwhile.
                 (Err(error), _) if error.kind() == ErrorKind::NotFound => {
-                    let removed = || Failure::Refused("the output was removed a moment ago".into());
-                    log = log.moved_to(outputs.find()?.ok_or_else(removed)?);
+                    let Some(moved) = outputs.find()? else { return Ok(None) };
+                    log = log.moved_to(moved);
                 }
                 (Err(error), _) => return Err(error.into()),
             }
