@@ -1,6 +1,7 @@
 //! Checks whether the stored steps of a workflow are possible.
 
 use super::Entry;
+use crate::domain::workflow;
 
 /// The latest execution of a workflow step.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -20,7 +21,9 @@ pub(crate) fn steps_fault(task: &Entry) -> Option<String> {
     let mut last = StepEntry { step: 0, attempt: 1, is_over: true, exit_code: Some(0) };
     for step in &task.steps {
         let number = step.step;
-        if number != last.step.saturating_add(1) {
+        // A failed check is stored behind the highest possible step.
+        let is_check = number == workflow::number(workflow::MOST_STEPS);
+        if !is_check && number != last.step.saturating_add(1) {
             return Some(format!("step {number} started after step {}", last.step));
         }
         if last.exit_code != Some(0) {
