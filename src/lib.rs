@@ -34,6 +34,7 @@ pub mod agents;
 pub mod client;
 #[doc(hidden)]
 pub mod clock;
+mod compat;
 #[doc(hidden)]
 pub mod config;
 #[doc(hidden)]
@@ -65,6 +66,8 @@ pub mod runtime;
 pub mod store;
 
 pub use client::{EventReader, NewSchedule, NewTask, Queue, Submitter};
+#[doc(hidden)]
+pub use compat::{db, execute, queue, submit};
 pub use config::{Config, RuntimeConfig, Supervision, host_name};
 pub use diesel;
 pub use domain::contract::Contract;

@@ -14,11 +14,12 @@ use futures_util::future::join_all;
 use tracing::{Instrument, debug, error, info, warn};
 
 use super::abandoned::{Found, attempt_of, clean, find_attempts, look};
+use super::compat;
 use super::executor::{finish_without_executor, start_adopted};
 use super::outcome::{exception, finish_of, outcome_of_end};
 use super::patience::{until_answered, wait};
 use super::services::Services;
-use super::state::{Activity, State};
+use super::state::{Busy, State};
 use crate::domain::adoption::{SeenGuardian, Step, next_step};
 use crate::domain::ending::EndedBy;
 use crate::domain::reason::{Reason, ReasonCode};
@@ -40,7 +41,9 @@ const BEFORE_CLAIMS: Duration = Duration::from_secs(1);
 const MOST_DEATHS: u32 = 3;
 
 /// Adopts everything that dead workers left.
-pub(super) async fn adopt_all(state: Rc<State>) {
+///
+/// `busy` comes from the caller: an order to stop may be handled before this future is first polled, and must not find the worker idle.
+pub(super) async fn adopt_all(state: Rc<State>, busy: Busy) {
     let (attempts, removed) = find_attempts(&state.services.slots);
     let known: HashSet<Attempt> = attempts.iter().map(|(_, dir)| attempt_of(dir)).collect();
     state.adopting.borrow_mut().extend(known.iter().map(|attempt| (attempt.clone(), false)));
@@ -51,7 +54,6 @@ pub(super) async fn adopt_all(state: Rc<State>) {
         let span = tracing::info_span!("task", task_id = %dir.task_id(), attempt = dir.attempt());
         adopt(&state, slot, dir).instrument(span)
     });
-    let busy = state.begin(Activity::Claim);
     let unstarted = async {
         requeue_unstarted(&state.services, &known, &removed).await;
         forget_owners(&state.services).await;
@@ -67,7 +69,10 @@ pub(super) async fn adopt_all(state: Rc<State>) {
 
 async fn adopt(state: &Rc<State>, slot: PathBuf, dir: AttemptDir) {
     let attempt = attempt_of(&dir);
-    let adopted = settle(state, &slot, &dir, &attempt).await;
+    let mut adopted = settle(state, &slot, &dir, &attempt).await;
+    if let Some((guardian, _)) = &mut adopted {
+        compat::restore_grace(&state.services, &dir, guardian).await;
+    }
     state.adopting.borrow_mut().remove(&attempt);
     match adopted {
         Some((guardian, requested)) => {
@@ -126,7 +131,8 @@ async fn settle(
             }
             (Step::WriteEnd { owner }, Found::Ended(record)) => {
                 let end = task_end(&record);
-                let outcome = outcome_of_end(&end, max);
+                let outcome =
+                    compat::unless_unchecked(services, dir, outcome_of_end(&end, max)).await;
                 let end = Some(AttemptEnd::from(&end));
                 if finish_of(services, owner, attempt, outcome, end).await.is_some() {
                     break;
@@ -245,9 +251,8 @@ async fn forget_owners(services: &Arc<Services>) {
 }
 
 /// Gives a task another executor after its executor died. The task itself goes on under its guardian.
-pub(super) async fn readopt(state: Rc<State>, attempt: Attempt, deaths: u32) {
+pub(super) async fn readopt(state: Rc<State>, attempt: Attempt, deaths: u32, _busy: Busy) {
     error!(task_id = %attempt.task_id, "an executor died; its task goes on under its guardian");
-    let _busy = state.begin(Activity::Finish);
     let max = state.services.config.queue.max_lost_leases;
     let number = attempt.attempt.into();
     let find = |slot: &Slot| AttemptDir::find(slot.path(), &attempt.task_id, number).ok()?;

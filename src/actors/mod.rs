@@ -18,6 +18,7 @@ mod adopt;
 mod agent;
 mod awaited;
 pub(crate) mod claim;
+mod compat;
 pub(crate) mod db;
 mod executor;
 pub(crate) mod exit;

@@ -243,10 +243,15 @@ impl State {
         self.running.borrow().is_empty() && self.count(Activity::Finish) == 0
     }
 
+    /// Whether an adoption is in progress that is worth waiting for.
+    pub fn is_adopting(&self) -> bool {
+        self.adopting.borrow().values().any(|is_frozen| !is_frozen)
+    }
+
     fn is_idle(&self) -> bool {
         self.nothing_runs()
             && self.count(Activity::Claim) == 0
-            && self.adopting.borrow().values().all(|is_frozen| *is_frozen)
+            && !self.is_adopting()
             && (self.stop_grace.get().is_some() || self.nothing_to_notify())
     }
 

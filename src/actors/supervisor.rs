@@ -25,7 +25,7 @@ use super::outbox::OutboxActor;
 use super::outcome::exception;
 use super::reaper::ReaperActor;
 use super::scheduler::SchedulerActor;
-use super::state::{State, Ticked};
+use super::state::{Activity, State, Ticked};
 use super::worker::{Steps, Tick, WorkerActor};
 use super::{Child, ChildDown, DeathWatch};
 use crate::domain::restart::RestartBudget;
@@ -155,7 +155,12 @@ impl SupervisorActor {
         } else {
             let deaths = self.executor_deaths.entry(attempt.clone()).or_default();
             *deaths += 1;
-            actix::spawn(readopt(Rc::clone(state), attempt, *deaths));
+            actix::spawn(readopt(
+                Rc::clone(state),
+                attempt,
+                *deaths,
+                state.begin(Activity::Finish),
+            ));
         }
     }
 
@@ -197,7 +202,10 @@ impl Actor for SupervisorActor {
         self.start_actors();
         let state = &self.state;
         if !state.services.slots.is_empty() {
-            actix::spawn(adopt_all(Rc::clone(state)).instrument(state.span.clone()));
+            actix::spawn(
+                adopt_all(Rc::clone(state), state.begin(Activity::Claim))
+                    .instrument(state.span.clone()),
+            );
         }
         actix::spawn(remove_old_logs(Rc::clone(state)).instrument(state.span.clone()));
     }
@@ -319,8 +327,8 @@ impl Handler<Shutdown> for SupervisorActor {
         if state.nothing_runs() {
             let idle = Rc::clone(&state);
             state.later(NOTHING_RUNS, async move {
-                // A task that was adopted meanwhile has the whole time to drain.
-                if idle.nothing_runs() {
+                // A task that was adopted meanwhile, or is being adopted, has the whole time to drain.
+                if idle.nothing_runs() && !idle.is_adopting() {
                     info!("what is left to do is left to the next worker");
                     idle.end(ExitReason::Shutdown);
                 }

@@ -34,10 +34,10 @@ use crate::store::{Mode, Query, Store, StoreError, StoreUrl, TestHook};
 /// ```
 #[derive(Debug)]
 pub struct StateDb {
-    store: Store,
-    config: Config,
-    clock: Arc<dyn Clock>,
-    ids: Arc<dyn IdSource>,
+    pub(crate) store: Store,
+    pub(crate) config: Config,
+    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) ids: Arc<dyn IdSource>,
 }
 
 impl StateDb {

@@ -156,6 +156,12 @@ impl CommandOptions {
         }
         let (url, _) = store.address()?;
         let (mut settings, stdin) = self.settings.read_in(this_directory)?;
+        // In pueue, the number would name a task.
+        if let Some(seconds) = self.settings.unitless_delay() {
+            failure::say(&format!(
+                "--after {seconds} means {seconds} seconds; to wait for another task, use --after-task TASK"
+            ));
+        }
         settings.shell = shell();
         let words = self.settings.shell.command_line(&self.words)?;
         let mut task = NewTask::command(&words[0]).args(&words[1..]);

@@ -107,7 +107,12 @@ pub(crate) struct KindOption {
 
 impl KindOption {
     pub(crate) fn read(&self) -> Result<BTreeSet<String>, Failure> {
-        let mut kinds = config::kind_names();
+        Ok(&config::kind_names() | &self.accepted()?)
+    }
+
+    /// The kinds that the flag and the variable name.
+    pub(crate) fn accepted(&self) -> Result<BTreeSet<String>, Failure> {
+        let mut kinds = BTreeSet::new();
         let from_environment = names_in(VARIABLE)?;
         let lists = self.accept_kind.iter().map(|list| ("--accept-kind", list));
         let lists = lists.chain(from_environment.iter().map(|list| (VARIABLE, list)));

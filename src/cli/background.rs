@@ -203,6 +203,8 @@ fn restart(
     mut options: Vec<String>,
 ) -> Result<ExitCode, Failure> {
     if let Some(pid) = place.worker()? {
+        // Migrate first. If that fails, the old worker keeps renewing the leases of its tasks.
+        drop(store.write(leasehold::Config::default())?);
         if is_of_systemd(pid)? {
             service::check_owner(pid)?;
             service::refuse_options(options)?;

@@ -1,5 +1,7 @@
 //! `leasehold doctor`: checks, each with what to do.
 
+mod compat;
+
 use std::fs;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -75,7 +77,7 @@ pub(crate) struct Doctor {
 }
 
 /// The result of one check.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Clone, Serialize)]
 struct Finding {
     check: &'static str,
     state: &'static str,
@@ -124,7 +126,10 @@ impl Doctor {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let findings = self.findings(store).await;
         match self.json {
-            true => out::print(&text::json_array(&findings)?)?,
+            true => {
+                let earlier = compat::earlier_checks(&findings, store, &self.state);
+                out::print(&text::json_array(&[findings.clone(), earlier].concat())?)?;
+            }
             false => out::print(&findings.iter().map(line).collect::<String>())?,
         }
         let is_bad = findings.iter().any(|finding| finding.state == PROBLEM);
@@ -392,14 +397,22 @@ fn kernel(worker: &str) -> Result<String, Trouble> {
     let mut missing = Facility::missing();
     missing.sort_by_key(|facility| !facility.is_needed);
     match missing.first() {
-        Some(facility) if facility.is_needed => Err(problem(facility.without, facility.remedy)),
-        Some(facility) => Err(warning(facility.without, facility.remedy)),
-        None if cgroup::delegated_to(worker).is_none() => Err(warning(
-            "no cgroup can be made here, so a task may fork faster than it is killed",
-            "set Delegate=yes in the systemd unit of the worker",
-        )),
+        Some(facility) => Err(without(facility)),
+        None if cgroup::delegated_to(worker).is_none() => Err(no_cgroup()),
         None => Ok("has everything that guardians use".into()),
     }
+}
+
+fn without(facility: &Facility) -> Trouble {
+    let trouble = if facility.is_needed { problem } else { warning };
+    trouble(facility.without, facility.remedy)
+}
+
+fn no_cgroup() -> Trouble {
+    warning(
+        "no cgroup can be made here, so a task may fork faster than it is killed",
+        "set Delegate=yes in the systemd unit of the worker",
+    )
 }
 
 /// Whether guardians outlive the worker, or this process if there is no worker.

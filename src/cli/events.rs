@@ -5,6 +5,7 @@ use std::time::Duration;
 use leasehold::domain::event::EventId;
 use leasehold::store::Event;
 
+use super::compat::with_both_names;
 use super::failure::Failure;
 use super::store::StoreOption;
 use super::watch::Watch;
@@ -64,7 +65,7 @@ impl Events {
         if !self.follow {
             let events = queue.events(after, self.limit.unwrap_or(100)).await?;
             return match self.json {
-                true => out::print(&text::json_array(&events)?),
+                true => out::print(&text::json_array(&with_both_names(&events))?),
                 false => out::print(&events.iter().map(line).collect::<String>()),
             };
         }
@@ -81,7 +82,10 @@ impl Events {
             left =
                 left.map(|left| left.saturating_sub(u32::try_from(events.len()).unwrap_or(left)));
             let lines: Vec<String> = match self.json {
-                true => events.iter().map(text::json_object).collect::<Result<_, _>>()?,
+                true => with_both_names(&events)
+                    .iter()
+                    .map(text::json_object)
+                    .collect::<Result<_, _>>()?,
                 false => events.iter().map(line).collect(),
             };
             if out::copy(lines.concat().as_bytes())? {

@@ -10,6 +10,7 @@ use clap::ValueEnum;
 use rustix::fs::{FileType, fstat};
 use tracing_subscriber::EnvFilter;
 
+use super::compat;
 use super::failure::Failure;
 use crate::view::harmless::{harmless, harmless_json};
 
@@ -122,7 +123,10 @@ impl LogOptions {
         let line = |escaped| move || Line { event: Vec::new(), escaped };
         match self.log_format {
             Format::Text => logs.with_target(false).with_writer(line(harmless)).init(),
-            Format::Json => logs.json().with_writer(line(harmless_json)).init(),
+            Format::Json => logs
+                .json()
+                .with_writer(line(|event| harmless_json(&compat::log_line(event))))
+                .init(),
         }
         Ok(())
     }

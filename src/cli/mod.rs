@@ -7,6 +7,7 @@ mod allow;
 mod archive;
 mod background;
 mod cancel;
+mod compat;
 mod config;
 mod contract;
 mod cost;
@@ -73,7 +74,7 @@ Exit codes: 0 done; 1 refused or failed, with the reason on standard error; 2 wr
 ///
 /// A worker runs each task as a process. If the worker dies, the task goes on, and the next worker adopts it.
 #[derive(Debug, Parser)]
-#[command(version, after_help = EXIT_CODES, max_term_width = 100)]
+#[command(version = leasehold::domain::build::VERSION, after_help = EXIT_CODES, max_term_width = 100)]
 struct Cli {
     #[command(flatten)]
     store: StoreOption,
@@ -122,6 +123,7 @@ enum Verb {
     Pause(pause::Pause),
     Resume(pause::Resume),
     Events(events::Events),
+    #[command(alias = "notices")]
     Notifications(notifications::Notifications),
     Demo(demo::Demo),
     Doctor(doctor::Doctor),

@@ -3,9 +3,10 @@
 use leasehold::Queue;
 use leasehold::client::{MOST_COUNTED, Overview as Seen};
 use leasehold::clock::{Clock, SystemClock};
+use leasehold::domain::build::Build;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
-use leasehold::store::ops::store_id;
+use leasehold::store::ops::{list_builds, store_id};
 use unicode_width::UnicodeWidthStr;
 
 use super::failure::Failure;
@@ -84,6 +85,7 @@ impl Overview {
         if seen.workers.is_empty() && seen.waiting_count + seen.running.len() > 0 {
             text += "\nNo worker runs: start one with `leasehold start`\n";
         }
+        text += &older_workers(&queue, &seen).await?;
         for (limit, _) in queue.limits().await? {
             // Nothing else ends this wait, and the column of reasons is too narrow for the advice.
             if let Some(reason) = limit
@@ -269,4 +271,29 @@ fn padded(text: &str, width: usize) -> String {
     let cut = text::cut(text, width);
     let missing = width.saturating_sub(cut.width());
     cut + &" ".repeat(missing)
+}
+
+/// A note about the live workers that are older than this program, if there are any.
+async fn older_workers(queue: &Queue, seen: &Seen) -> Result<String, Failure> {
+    if seen.workers.is_empty() || !queue.is_complete() {
+        return Ok(String::new());
+    }
+    let (builds, own) = (queue.read(list_builds()).await?, Build::current());
+    let older: Vec<String> = seen
+        .workers
+        .iter()
+        .filter_map(|worker| {
+            let build = builds.get(&worker.id).filter(|build| build.is_older_than(&own))?;
+            let host = worker.host.as_ref().unwrap_or(&worker.id);
+            Some(harmless(&format!("{} on {host}", build.version)))
+        })
+        .collect();
+    let (subject, which) = match &older[..] {
+        [] => return Ok(String::new()),
+        [one] => ("A worker is".into(), one.as_str()),
+        many => (format!("{} workers are", many.len()), "see `leasehold workers`"),
+    };
+    Ok(format!(
+        "\n{subject} older than this program: {which}\nTasks with newer options will wait. To upgrade, run `leasehold restart` there.\n"
+    ))
 }

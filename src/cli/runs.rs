@@ -13,6 +13,7 @@ use leasehold::process::{BootTime, LockTable};
 use leasehold::store::ops::{find_task, store_id};
 use serde::Serialize;
 
+use super::compat::with_both_names;
 use super::failure::Failure;
 use super::out;
 use super::store::{StateOption, StoreOption};
@@ -112,7 +113,10 @@ impl Runs {
         for row in &mut rows {
             row.short = row.task_id.chars().take(length).collect();
         }
-        text::print_rows(self.json, &rows, COLUMNS)
+        out::print(&match self.json {
+            true => text::json_array(&with_both_names(&rows))?,
+            false => text::table(&rows, COLUMNS),
+        })
     }
 }
 

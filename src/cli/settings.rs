@@ -83,7 +83,7 @@ impl SettingsOptions {
         &self,
         directory: fn() -> Result<Option<String>, Failure>,
     ) -> Result<(TaskSettings, Option<Vec<u8>>), Failure> {
-        if self.when.after.is_some_and(|at| at < SystemClock.now() - 1.0) {
+        if self.when.after.is_some_and(|start| start.at < SystemClock.now() - 1.0) {
             failure::say("the time of --after is over, so the task can start at once");
         }
         let settings = TaskSettings {
@@ -112,6 +112,11 @@ impl SettingsOptions {
     /// The priority, if one was given.
     pub(crate) fn priority(&self) -> Option<i32> {
         self.when.priority
+    }
+
+    /// The value of `--after`, if it is a number without a unit.
+    pub(crate) fn unitless_delay(&self) -> Option<u64> {
+        self.when.after?.unitless
     }
 
     /// A worker may run anywhere, so the path is absolute. A relative one means a directory that is here.
@@ -165,8 +170,8 @@ pub(crate) struct WhenOptions {
     /// Start no earlier than 22:00, or in 10m
     ///
     /// Takes a time, or a length of time from now. Until then the status is waiting_dependency.
-    #[arg(long, alias = "delay", value_name = "TIME|LENGTH", value_parser = moment)]
-    after: Option<f64>,
+    #[arg(long, alias = "delay", value_name = "TIME|LENGTH", value_parser = start)]
+    after: Option<Start>,
     /// Skip the task if it is still queued at this time, or this long from now
     #[arg(long, value_name = "TIME|LENGTH", value_parser = moment)]
     expires: Option<f64>,
@@ -211,7 +216,11 @@ pub(crate) struct RetryOptions {
 
 impl WhenOptions {
     pub(crate) fn read(&self) -> When {
-        When { not_before: self.after, expires: self.expires, priority: self.priority.unwrap_or(0) }
+        When {
+            not_before: self.after.map(|start| start.at),
+            expires: self.expires,
+            priority: self.priority.unwrap_or(0),
+        }
     }
 }
 
@@ -235,11 +244,16 @@ impl RetryOptions {
 
 /// A moment, in Unix seconds.
 fn moment(text: &str) -> Result<f64, String> {
-    // In pueue it would be the number of a task.
-    if text.parse::<u64>().is_ok() {
-        return Err(format!(
-            "give a time such as {text}s or 22:00; to wait for another task: --after-task TASK"
-        ));
-    }
     notation::moment(text, SystemClock.now(), &TimeZone::system())
+}
+
+/// The value of `--after`.
+#[derive(Debug, Clone, Copy)]
+struct Start {
+    at: f64,
+    unitless: Option<u64>,
+}
+
+fn start(text: &str) -> Result<Start, String> {
+    Ok(Start { at: moment(text)?, unitless: text.parse().ok() })
 }

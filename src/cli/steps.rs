@@ -8,10 +8,11 @@ use leasehold::store::StepRow;
 use leasehold::store::ops;
 use serde::Serialize;
 
+use super::compat::with_both_names;
 use super::failure::Failure;
 use super::store::StoreOption;
-use super::tasks;
 use super::text::{self, Column};
+use super::{out, tasks};
 
 /// List the steps of a workflow, and how far it has come
 ///
@@ -57,7 +58,10 @@ impl Steps {
             }
         };
         let rows: Vec<Row> = progress.plan.into_iter().enumerate().map(row).collect();
-        text::print_rows(self.json, &rows, COLUMNS)
+        out::print(&match self.json {
+            true => text::json_array(&with_both_names(&rows))?,
+            false => text::table(&rows, COLUMNS),
+        })
     }
 }
 

@@ -243,6 +243,10 @@ impl TaskOptions {
     fn refuse_wrong_arguments(&self, args: &Value) -> Result<(), Failure> {
         let kind = config::kinds().iter().find(|kind| kind.name == self.kind());
         let (Some(kind), Some(args)) = (kind, args.as_object()) else { return Ok(()) };
+        // A custom kind may be older than the built-in kind of its name.
+        if kind.is_shipped && self.kinds.accepted()?.contains(&kind.name) {
+            return Ok(());
+        }
         let (kind, command) = (&kind.name, &kind.command);
         let is_argument = |name: &String| !AttemptWords::is_name(name) || args.contains_key(name);
         let names: Vec<String> = placeholders(command).into_iter().filter(is_argument).collect();

@@ -7,9 +7,10 @@ use leasehold::domain::consistency::Fault;
 use leasehold::store::ops;
 use serde_json::{Value, json};
 
+use super::compat::BothNames;
 use super::failure::Failure;
-use super::out;
 use super::store::StoreOption;
+use super::{out, text};
 use crate::view::harmless::harmless;
 
 /// Check the store for contradictions, and change nothing
@@ -41,7 +42,7 @@ impl Verify {
                 "notifications": found.notifications,
                 "faults": faults,
             });
-            out::print(&format!("{all}\n"))?;
+            out::print(&text::json_object(&BothNames(all))?)?;
         } else {
             let lines: String = found
                 .faults

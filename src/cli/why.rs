@@ -13,7 +13,7 @@ use super::failure::Failure;
 use super::locks::LockOption;
 use super::store::{StateOption, StoreOption};
 use super::submit::TaskOptions;
-use super::{out, tasks, text};
+use super::{compat, out, tasks, text};
 use crate::view::harmless::harmless;
 use crate::view::outputs::{activity, attempt_dir};
 use crate::view::reasons::{LockLooks, needs_of};
@@ -67,7 +67,7 @@ impl Why {
         let found =
             if self.what_if { self.what_if(store).await? } else { self.of_task(store).await? };
         if self.json {
-            return out::print(&text::json_array(&found)?);
+            return out::print(&text::json_array(&compat::why_checks(found))?);
         }
         let line = |finding: &Finding| {
             let mark = if finding.blocks { "!" } else { " " };

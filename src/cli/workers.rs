@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use leasehold::store::Worker;
-use leasehold::store::ops::{WorkerReport, list_reports, list_workers};
+use leasehold::store::ops::{WorkerReport, list_builds, list_reports, list_workers};
 use leasehold::{Error, Queue};
 use serde::Serialize;
 
@@ -23,11 +23,14 @@ pub(crate) struct Listed {
     /// When it stopped, in Unix seconds.
     pub(crate) left_at: Option<f64>,
     pub(crate) host: Option<String>,
+    /// Absent for a worker of lionagi.
+    pub(crate) version: Option<String>,
 }
 
 const COLUMNS: &[Column<Listed>] = &[
     ("WORKER", |listed| listed.worker.worker_id.clone()),
     ("HOST", |listed| text::or_none(listed.host.as_ref())),
+    ("VERSION", |listed| text::or_none(listed.version.as_ref())),
     ("LAST SEEN", |listed| text::time(listed.worker.last_heartbeat_at)),
     ("STOPPED", |listed| text::or_none(listed.left_at.map(text::time))),
     ("TARGETS", |listed| listed.worker.execution_targets.value().to_string()),
@@ -40,9 +43,18 @@ const COLUMNS: &[Column<Listed>] = &[
 pub(crate) async fn list(queue: &Queue) -> Result<Vec<Listed>, Error> {
     let reports = if queue.is_complete() { queue.read(list_reports()).await? } else { Vec::new() };
     let mut reports: HashMap<String, WorkerReport> = reports.into_iter().collect();
+    let mut builds =
+        if queue.is_complete() { queue.read(list_builds()).await? } else { HashMap::new() };
     let listed = |worker: Worker| {
+        let version = builds.remove(&worker.worker_id).map(|build| build.version);
         let report = reports.remove(&worker.worker_id).unwrap_or_default();
-        Listed { worker, trouble: report.trouble, left_at: report.left_at, host: report.host }
+        Listed {
+            worker,
+            trouble: report.trouble,
+            left_at: report.left_at,
+            host: report.host,
+            version,
+        }
     };
     Ok(queue.read(list_workers()).await?.into_iter().map(listed).collect())
 }

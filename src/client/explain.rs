@@ -111,7 +111,10 @@ impl Queue {
             && self.is_complete()
             && let Some((hash, existing)) = self.read(find_key(key.as_str().into())).await?
         {
-            return match hash == payload::hash(&spec, &settings, submit.stdin.as_deref()) {
+            let stdin = submit.stdin.as_deref();
+            let is_same = hash == payload::hash(&spec, &settings, stdin)
+                || hash == payload::hash_of_format_1(&spec, &settings, stdin, None);
+            return match is_same {
                 true => Ok(WhatIf::Again(existing)),
                 false => Err(Error::KeyTaken { key: key.as_str().into(), existing }),
             };

@@ -16,7 +16,7 @@ mod schedules;
 mod submit;
 mod tasks;
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 pub use environment::Queued;
@@ -54,7 +54,7 @@ use crate::store::{
 /// ```
 #[derive(Debug, Clone)]
 pub struct Queue {
-    shared: Arc<Shared>,
+    pub(crate) shared: Arc<Shared>,
     writer: Writer,
     reader: Reader,
 }
@@ -70,6 +70,8 @@ pub(crate) struct Shared {
     pub locks: Option<LockDir>,
     /// Wakes the worker in this process, if there is one.
     pub wake: Option<Box<dyn Fn() + Send + Sync>>,
+    /// The connection of the deprecated blocking methods, once one was called.
+    pub blocking_store: Mutex<Option<Store>>,
 }
 
 impl Queue {
@@ -115,7 +117,16 @@ impl Queue {
     ) -> Result<Queue, Error> {
         let (url, is_complete) = (store.url().clone(), store.is_complete());
         let (reader, writer) = start_both(store).map_err(out_of_threads)?;
-        let shared = Shared { config, url, is_complete, clock, ids, locks, wake: None };
+        let shared = Shared {
+            config,
+            url,
+            is_complete,
+            clock,
+            ids,
+            locks,
+            wake: None,
+            blocking_store: Mutex::default(),
+        };
         Ok(Queue { shared: Arc::new(shared), writer, reader })
     }
 

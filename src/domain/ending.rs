@@ -58,6 +58,7 @@ stored_names! {
         /// Its idle timeout: it wrote nothing for too long.
         Silence = "silence",
         /// Its lease was lost, or could not be renewed in time.
+        #[serde(alias = "fence")]
         LostLease = "lost_lease",
         /// The shutdown of its worker.
         Stop = "stop",

@@ -281,6 +281,9 @@ impl Formatter for PythonStyle {
         w: &mut W,
         text: &str,
     ) -> io::Result<()> {
+        if text.is_ascii() && !text.contains('\u{7f}') {
+            return w.write_all(text.as_bytes());
+        }
         let mut units = [0u16; 2];
         for c in text.chars() {
             // Python also escapes DEL.

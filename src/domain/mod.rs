@@ -7,9 +7,11 @@ pub mod agent;
 pub mod agent_options;
 pub mod allow;
 pub mod bashism;
+pub mod build;
 pub mod capability;
 pub mod claim_plan;
 pub mod clocks;
+pub(crate) mod compat;
 pub mod consistency;
 pub mod contract;
 pub mod cron;
@@ -47,3 +49,7 @@ pub mod task;
 pub mod transition;
 pub mod why;
 pub mod workflow;
+
+pub use compat::modules::*;
+
+pub use crate::compat::submission;

@@ -14,6 +14,7 @@ pub use answer::judge;
 pub use destination::{Destination, HttpTarget};
 pub use signature::{KeyRefusal, SigningKey};
 
+use super::compat::with_both_ids;
 use super::json;
 use super::reason::ReasonCode;
 
@@ -131,7 +132,7 @@ pub struct EndedTask<'a> {
 ///         r#"{"type": "leasehold.task_ended", "event": "e1", "timestamp": "2023-11-14T22:13:21.500Z", "#,
 ///         r#""data": {"task_id": "r1", "kind": "command", "status": "failed", "#,
 ///         r#""reason_code": "run.failed.exit_nonzero", "exit_code": 7, "attempts": 1, "#,
-///         r#""created_at": 1700000000.25, "ended_at": 1700000001.5}}"#,
+///         r#""created_at": 1700000000.25, "ended_at": 1700000001.5, "run_id": "r1"}}"#,
 ///     )
 /// );
 /// ```
@@ -146,7 +147,7 @@ pub fn payload(event: &str, task: &EndedTask<'_>) -> String {
         timestamp: String,
         data: &'a EndedTask<'a>,
     }
-    json::dumps(&Payload { r#type: KIND, event, timestamp, data: task })
+    with_both_ids(json::dumps(&Payload { r#type: KIND, event, timestamp, data: task }))
 }
 
 /// The result of a failed attempt to send a notification.

@@ -7,6 +7,7 @@ use serde_json::json;
 use sha2::{Digest, Sha256};
 
 use super::capability::{OURS, is_derived};
+use super::compat::normalize_exponents;
 use super::json::{Map, Value};
 use super::settings::TaskSettings;
 use super::task::TaskSpec;
@@ -18,6 +19,24 @@ const VERSION: u32 = 1;
 ///
 /// The order of JSON members and white space do not change the hash. Everything else does: `1` and `1.0` differ.
 pub fn hash(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> String {
+    sorted_hash(fields(spec, settings, stdin))
+}
+
+/// The hash that release c796925 stored for the same submit or retry. It normalized exponents, and did not sort the fields of a retry.
+pub(crate) fn hash_of_format_1(
+    spec: &TaskSpec,
+    settings: &TaskSettings,
+    stdin: Option<&[u8]>,
+    retry_of: Option<&str>,
+) -> String {
+    let mut fields = fields(spec, settings, stdin);
+    normalize_exponents(&mut fields);
+    let task = sorted_hash(fields);
+    let Some(id) = retry_of else { return task };
+    hex(&Sha256::digest(format!(r#"{{"version":1,"task":"{task}","retry_of":{}}}"#, json!(id))))
+}
+
+fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Value {
     #[derive(Serialize)]
     struct Hashed<'a> {
         version: u32,
@@ -45,7 +64,7 @@ pub fn hash(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> S
         .iter()
         .filter(|token| *token != OURS && !is_derived(token))
         .collect();
-    canonical_hash(&Hashed {
+    Value::of(&Hashed {
         version: VERSION,
         kind: &spec.action_kind,
         args: &spec.args,
@@ -56,11 +75,15 @@ pub fn hash(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> S
         settings,
         stdin: stdin.map(|bytes| hex(&Sha256::digest(bytes))),
     })
+    .unwrap_or_default()
 }
 
 /// The hash of a JSON value. The order of members does not matter.
 pub(crate) fn canonical_hash(value: &impl Serialize) -> String {
-    let mut value = Value::of(value).unwrap_or_default();
+    sorted_hash(Value::of(value).unwrap_or_default())
+}
+
+fn sorted_hash(mut value: Value) -> String {
     sort(&mut value);
     hex(&Sha256::digest(value.to_string()))
 }

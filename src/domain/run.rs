@@ -104,3 +104,7 @@ impl ClaimedTask {
         Attempt { task_id: self.id.clone(), attempt: self.lease_attempts }
     }
 }
+
+/// The earlier name of `ClaimedTask`.
+#[deprecated(since = "0.2.0", note = "use `ClaimedTask`")]
+pub type ClaimedRun = ClaimedTask;

@@ -346,6 +346,10 @@ pub(crate) fn is_name(name: &str) -> bool {
         && name.chars().count() <= 100
 }
 
+/// The earlier name of `TaskSettings`.
+#[deprecated(since = "0.2.0", note = "use `TaskSettings`")]
+pub type RunSettings = TaskSettings;
+
 #[cfg(test)]
 mod tests {
     use super::*;

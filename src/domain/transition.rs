@@ -276,3 +276,11 @@ impl<S> TransitionResult<S> {
         matches!(self, TransitionResult::Applied { .. })
     }
 }
+
+/// The earlier name of `Precondition`.
+#[deprecated(since = "0.2.0", note = "use `Precondition`")]
+pub type Guard = Precondition;
+
+/// The earlier name of `TransitionResult`.
+#[deprecated(since = "0.2.0", note = "use `TransitionResult`")]
+pub type Outcome<S = Status> = TransitionResult<S>;

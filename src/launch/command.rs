@@ -212,7 +212,7 @@ mod tests {
     #[test]
     fn a_command_sees_its_task_id_and_attempt() {
         let script =
-            "echo $LEASEHOLD_TASK_ID $LEASEHOLD_ATTEMPT ${LIONAGI_INVOCATION_ID-none}; exit 7";
+            "echo $LEASEHOLD_TASK_ID $LEASEHOLD_ATTEMPT ${LIONAGI_INVOCATION_ID:-none}; exit 7";
         let task =
             task("command", json!({"action_command": "sh", "action_command_args": ["-c", script]}));
         let command = command_for(&task, None, &settings("sh")).unwrap();

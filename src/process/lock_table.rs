@@ -53,6 +53,16 @@ impl LockTable {
     pub(crate) fn taker(&self, file: impl AsFd) -> io::Result<Option<u32>> {
         Ok(holder_in(&self.locks, &name_of(file, &self.mounts)?))
     }
+
+    /// The processes that hold a POSIX lock on any part of the file.
+    pub(crate) fn posix_holders(&self, file: impl AsFd) -> io::Result<Vec<i32>> {
+        let name = name_of(file, &self.mounts)?;
+        let holder = |line: &str| match line.split_ascii_whitespace().collect::<Vec<_>>()[..] {
+            [_, "POSIX", _, _, pid, file, ..] if file == name => pid.parse().ok(),
+            _ => None,
+        };
+        Ok(self.locks.lines().filter_map(holder).collect())
+    }
 }
 
 /// Adds the kernel's list to `locks`. Returns whether the list came in one piece. If not, it may have changed between

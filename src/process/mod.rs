@@ -23,10 +23,12 @@ pub mod direct;
 pub(crate) mod boot_time;
 pub(crate) mod children;
 mod command;
+pub(crate) mod compat;
 pub(crate) mod disk;
 mod ending;
 mod environment;
 pub(crate) mod exit_watch;
+pub(crate) mod file_users;
 pub(crate) mod fnv;
 pub(crate) mod helper;
 pub(crate) mod leader;
@@ -58,3 +60,5 @@ pub use program::check_program;
 pub use spawn_error::{SpawnError, SpawnFault};
 pub use tail::{TAIL_BYTES, Tail};
 pub use tree_use::{TreeUse, programs_below};
+
+pub use crate::compat::guardian;

@@ -46,6 +46,7 @@ impl Handle {
             ids: Arc::clone(&services.ids),
             locks: services.locks.clone(),
             wake: Some(Box::new(move || due.store_changed())),
+            blocking_store: Default::default(),
         };
         let queue = Queue::of_worker(shared, services.writer.clone(), services.reader.clone());
         Handle { supervisor, services, queue, endings }

@@ -3,6 +3,7 @@
 //! The actor system has a thread of its own, so the host may use any async runtime or none. With `panic = "abort"` no
 //! actor can be restarted.
 
+mod compat;
 mod handle;
 mod supervision;
 
@@ -19,6 +20,7 @@ use actix::{Actor, AsyncContext, System};
 use tokio::sync::broadcast;
 use tracing::{debug, warn};
 
+pub use compat::*;
 pub use handle::Handle;
 use supervision::supervise;
 

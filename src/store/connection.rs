@@ -12,10 +12,12 @@ use diesel::result::QueryResult;
 
 pub use open::Mode;
 
+use super::compat::format1;
 use super::engine::{
     AnyConn, Evidence, LONGEST_WAIT, Operation, Query, TxError, is_idle, lock_keys, write_tx,
 };
 use super::error::{StoreError, is_connection_lost, is_transaction_victim, is_unnamed};
+use super::inspect::Verdict;
 use super::ops::is_stored;
 #[cfg(feature = "postgres")]
 use super::ops::{Made, PlainChange, make_plain_changes};
@@ -31,7 +33,8 @@ pub type TestHook = Arc<dyn Fn(&'static str, Option<&str>) + Send + Sync>;
 pub struct Store {
     url: StoreUrl,
     mode: Mode,
-    complete: bool,
+    /// The state of the store when it was opened.
+    verdict: Verdict,
     /// Empty after a panic or a lost transaction. The next use connects again.
     conn: Option<AnyConn>,
     test_hook: Option<TestHook>,
@@ -50,15 +53,15 @@ impl Store {
     /// [`StoreError`] if the store cannot be used. A database that is newer or belongs to another program stays
     /// untouched.
     pub fn open(url: &StoreUrl, mode: Mode) -> Result<Store, StoreError> {
-        let (conn, complete) = open::open(url, mode)?;
-        Ok(Store { url: url.clone(), mode, complete, conn: Some(conn), test_hook: None })
+        let (conn, verdict) = open::open(url, mode)?;
+        Ok(Store { url: url.clone(), mode, verdict, conn: Some(conn), test_hook: None })
     }
 
     /// A store that the parent process has already opened for writing. It is not checked again, and connects at first
     /// use.
     #[must_use]
     pub(crate) fn known(url: StoreUrl) -> Store {
-        Store { url, mode: Mode::Write, complete: true, conn: None, test_hook: None }
+        Store { url, mode: Mode::Write, verdict: Verdict::Ready, conn: None, test_hook: None }
     }
 
     /// The same store with a connection of its own, which opens at first use.
@@ -67,7 +70,7 @@ impl Store {
         Store {
             url: self.url.clone(),
             mode: self.mode,
-            complete: self.complete,
+            verdict: self.verdict.clone(),
             conn: None,
             test_hook: self.test_hook.clone(),
         }
@@ -80,7 +83,7 @@ impl Store {
 
     /// Whether leasehold's own tables exist. They are missing only if lionagi made the store and this is a reader.
     pub fn is_complete(&self) -> bool {
-        self.complete
+        self.verdict != Verdict::Behind
     }
 
     /// Sets the function that is called before each write.
@@ -125,6 +128,16 @@ impl Store {
     pub fn read<Q: Query>(&mut self, query: &Q) -> Result<Q::Output, StoreError> {
         let result = match self.read_once(query)? {
             Err(error) if is_connection_lost(&error) => self.read_once(query)?,
+            result => result,
+        };
+        // Many queries need no views, and none does once another process has converted the store.
+        let result = match result {
+            Err(_) if self.verdict == Verdict::Format1 => {
+                match format1::read(open::connect(&self.url, self.mode)?, query) {
+                    Err(error) => self.read_once(query)?.map_err(|_| error),
+                    read => read,
+                }
+            }
             result => result,
         };
         result.map_err(|error| {

@@ -36,6 +36,9 @@ pub enum StoreError {
     /// The store was written by a later version.
     #[error("{store} is newer than this program: {why}; it was left untouched: upgrade leasehold")]
     TooNew { store: String, why: String },
+    /// The store needs a migration that would break workers or tasks of an earlier release.
+    #[error("cannot upgrade {store} yet: {why}")]
+    UpgradeBlocked { store: String, why: String },
     /// The store may be read but not written.
     #[error(
         "{store} is read-only: make the file and its directory writable, or use a reading command"
@@ -135,6 +138,7 @@ impl StoreError {
             StoreError::NotADatabase { .. } => "store_not_a_database",
             StoreError::Foreign { .. } => "store_foreign",
             StoreError::TooNew { .. } => "store_too_new",
+            StoreError::UpgradeBlocked { .. } => "store_upgrade_blocked",
             StoreError::ReadOnly { .. } => "store_read_only",
             StoreError::Full { .. } => "store_full",
             StoreError::Busy { .. } => "store_busy",
@@ -203,6 +207,10 @@ pub(crate) fn is_transaction_victim(error: &DieselError) -> bool {
     match error {
         DieselError::DatabaseError(DatabaseErrorKind::SerializationFailure, _) => true,
         DieselError::DatabaseError(_, info) => info.message().contains("deadlock detected"),
+        // Diesel wraps the errors of migrations.
+        DieselError::QueryBuilderError(wrapped) => {
+            wrapped.to_string().contains("deadlock detected")
+        }
         _ => false,
     }
 }

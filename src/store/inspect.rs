@@ -66,6 +66,13 @@ const OUR_TABLES: [&str; 26] = [
     migrations::APPLIED,
 ];
 
+/// A table of every release. Without it, Diesel's table lists only the migrations of a host.
+const META: &str = "leasehold_meta";
+/// A table that only format 1 has.
+const FORMAT_1_TABLE: &str = "leasehold_runs";
+/// The last migration of format 1.
+const FORMAT_1_COMPLETE: &str = "20261130000013";
+
 /// The tables and versions of a database.
 #[derive(Debug, Default, Clone)]
 pub(crate) struct Inspection {
@@ -90,6 +97,10 @@ pub(crate) enum Verdict {
     Behind,
     /// The store needs migrations, but readers can do without them.
     Readable,
+    /// The store comes from release c796925. Writers convert it, and readers use views.
+    Format1,
+    /// The store cannot be converted now, since release c796925 is still using it.
+    InUse(String),
     /// The database belongs to another program.
     Foreign(String),
     /// The store comes from a newer version.
@@ -109,15 +120,27 @@ impl Inspection {
             inspection.meta = Some(rows.into_iter().collect());
         }
         if inspection.tables.contains_key(migrations::APPLIED) {
-            inspection.migrations = migrations::applied(conn)?;
+            inspection.migrations = migrations::listed_in(conn, migrations::APPLIED)?;
+        } else if [META, migrations::DIESEL_TABLE]
+            .iter()
+            .all(|table| inspection.tables.contains_key(*table))
+        {
+            let known = migrations::known();
+            inspection.migrations = migrations::listed_in(conn, migrations::DIESEL_TABLE)?;
+            let is_format_1 = inspection.tables.contains_key(FORMAT_1_TABLE);
+            // All other rows are the host's.
+            inspection.migrations.retain(|version| {
+                if is_format_1 { version == FORMAT_1_COMPLETE } else { known.contains(version) }
+            });
         }
         Ok(inspection)
     }
 
     pub(crate) fn verdict(&self) -> Verdict {
         let Some(meta) = &self.meta else {
-            let is_conflict =
-                |table: &&String| !self.is_shared || OUR_TABLES.contains(&table.as_str());
+            // The file of a Diesel host is meant to be shared. Any other file was probably named by mistake.
+            let is_shared = self.is_shared || self.tables.contains_key(migrations::DIESEL_TABLE);
+            let is_conflict = |table: &&String| !is_shared || OUR_TABLES.contains(&table.as_str());
             return match self.tables.keys().find(is_conflict) {
                 Some(table) => {
                     let why = format!("it has a table {table:?}, but no table schema_meta");
@@ -128,6 +151,15 @@ impl Inspection {
         };
         if let Some(refusal) = check_meta(meta) {
             return refusal;
+        }
+        if self.tables.contains_key(FORMAT_1_TABLE) {
+            return match self.migrations == [FORMAT_1_COMPLETE] {
+                true => Verdict::Format1,
+                false => Verdict::Foreign(
+                    "it is older than the first release; write to it once with commit c796925"
+                        .into(),
+                ),
+            };
         }
         let known = migrations::known();
         if let Some(later) = self.migrations.iter().find(|version| !known.contains(version)) {
@@ -143,7 +175,7 @@ impl Inspection {
                 return Verdict::Foreign(format!("{table} has no column {column}"));
             }
         }
-        if self.migrations.len() == known.len() {
+        if self.migrations.len() == known.len() && self.tables.contains_key(migrations::APPLIED) {
             Verdict::Ready
         } else if self.migrations.iter().any(|version| version == migrations::READABLE) {
             Verdict::Readable
@@ -191,9 +223,10 @@ fn columns(conn: &mut AnyConn) -> QueryResult<Vec<(String, String)>> {
     let decisive = shared_tables().map(|(table, _)| table).join("', '");
     let rows = sql::<(Text, Text)>(&format!(
         "WITH tables AS ({tables}) {columns}
-         WHERE t.name IN ('{decisive}', 'schema_meta', '{}')
+         WHERE t.name IN ('{decisive}', 'schema_meta', '{META}', '{FORMAT_1_TABLE}', '{}', '{}')
             OR NOT EXISTS (SELECT 1 FROM tables WHERE name = 'schema_meta')",
-        migrations::APPLIED
+        migrations::APPLIED,
+        migrations::DIESEL_TABLE
     ));
     rows.load(conn)
 }
@@ -234,7 +267,9 @@ mod tests {
     fn a_lionagi_store_needs_migrations() {
         assert_eq!(lionagi_store().verdict(), Verdict::Behind);
         assert_eq!(verdict_with_meta("version", Some("3")), Verdict::Behind);
-        let ours = Inspection { migrations: migrations::known(), ..lionagi_store() };
+        let mut ours = Inspection { migrations: migrations::known(), ..lionagi_store() };
+        assert_eq!(ours.verdict(), Verdict::Readable);
+        ours.tables.insert(migrations::APPLIED.into(), BTreeSet::new());
         assert_eq!(ours.verdict(), Verdict::Ready);
     }
 

@@ -4,13 +4,15 @@
 
 use std::time::{Duration, Instant};
 
+use diesel::migration::MigrationSource;
 use diesel::prelude::*;
-use diesel_migrations::MigrationHarness;
 
+use super::compat::{format1, lock_out_old_releases};
 use super::engine::{AnyConn, LONGEST_WAIT, MultiBackend, TxError, lock_keys, write_tx};
-use super::error::is_busy;
+use super::error::{is_busy, is_transaction_victim};
 use super::inspect::{Inspection, Verdict};
-use super::migrations::{self, CONTRACT, applied};
+use super::migrations::{self, CONTRACT};
+use super::privileges;
 use super::restored::raise_event_offset;
 
 /// The key of the migration lock. lionagi uses the same one. On SQLite the transaction itself is the lock.
@@ -20,8 +22,8 @@ const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Runs `body` in a write transaction that holds the migration lock.
 ///
-/// It waits longer for the migration lock than for other locks. Once it holds this lock it does not try again, since it
-/// blocks all other users of the store.
+/// It waits longer for the migration lock than for other locks. Once it holds this lock it tries again only after a deadlock with
+/// a running worker, since it blocks all other users of the store.
 ///
 /// # Errors
 /// Those of [`write_tx`].
@@ -40,6 +42,8 @@ pub(crate) fn with_migration_lock<T>(
         match result {
             Err(TxError::NotBegun(error) | TxError::Undone(error))
                 if !is_locked && is_busy(&error) && began.elapsed() < PATIENCE => {}
+            Err(TxError::Undone(error))
+                if is_transaction_victim(&error) && began.elapsed() < PATIENCE => {}
             result => return result,
         }
     }
@@ -53,21 +57,47 @@ pub(crate) fn with_migration_lock<T>(
 /// # Errors
 /// An error of the database. A store that must not be changed is a [`Verdict`], not an error.
 pub(crate) fn migrate(conn: &mut AnyConn) -> QueryResult<Verdict> {
-    let verdict = Inspection::read(conn)?.verdict();
-    if matches!(verdict, Verdict::Foreign(_) | Verdict::TooNew(_)) {
-        return Ok(verdict);
-    }
-    let source = migrations::source(conn);
-    for migration in conn.pending_migrations(source).map_err(failed)? {
-        if verdict != Verdict::Fresh && migration.name().version().to_string() == CONTRACT {
-            let row = applied::version.eq(CONTRACT);
-            diesel::insert_into(applied::table).values(row).execute(conn)?;
-        } else {
-            MigrationHarness::<MultiBackend>::run_migration(conn, &*migration).map_err(failed)?;
+    let inspection = Inspection::read(conn)?;
+    let verdict = inspection.verdict();
+    let mut applied = inspection.migrations;
+    let tables = privileges::tables(conn)?;
+    match verdict {
+        Verdict::Foreign(_) | Verdict::TooNew(_) | Verdict::InUse(_) => return Ok(verdict),
+        Verdict::Format1 => {
+            if let Some(why) = format1::obstacle(conn)? {
+                return Ok(Verdict::InUse(why));
+            }
+            format1::convert(conn)?;
+            applied = format1::EQUIVALENT.map(str::to_owned).into();
         }
+        Verdict::Behind => applied.push(CONTRACT.into()),
+        Verdict::Fresh | Verdict::Readable | Verdict::Ready => {}
+    }
+    if !inspection.tables.contains_key(migrations::APPLIED) {
+        migrations::create_table(conn)?;
+        lock_out_old_releases(conn)?;
+    }
+    if verdict != Verdict::Ready {
+        apply_missing(conn, &applied)?;
+        privileges::extend_to_new_tables(conn, &tables)?;
     }
     raise_event_offset(conn)?;
     Ok(Verdict::Ready)
+}
+
+/// Diesel's own harness is not used, since it always records in the host's table.
+fn apply_missing(conn: &mut AnyConn, applied: &[String]) -> QueryResult<()> {
+    let mut all =
+        MigrationSource::<MultiBackend>::migrations(&migrations::source(conn)).map_err(failed)?;
+    all.sort_by_key(|migration| migration.name().to_string());
+    for migration in all {
+        let version = migration.name().version().to_string();
+        if !applied.contains(&version) {
+            migration.run(conn).map_err(failed)?;
+        }
+        migrations::record(conn, &version)?;
+    }
+    Ok(())
 }
 
 fn failed(error: Box<dyn std::error::Error + Send + Sync>) -> diesel::result::Error {

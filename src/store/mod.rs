@@ -5,6 +5,7 @@
 
 mod batch;
 mod columns;
+mod compat;
 mod connection;
 mod engine;
 mod error;
@@ -16,6 +17,7 @@ mod migrations;
 mod moment;
 pub mod ops;
 mod private;
+mod privileges;
 mod process;
 mod restored;
 mod rows;

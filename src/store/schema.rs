@@ -145,6 +145,8 @@ diesel::table! {
         concurrency -> Nullable<Integer>,
         wanted_concurrency -> Nullable<Integer>,
         host -> Nullable<Text>,
+        version -> Nullable<Text>,
+        committed_at -> Nullable<BigInt>,
     }
 }
 

@@ -16,4 +16,6 @@ mod replay;
 mod replies;
 mod results;
 mod shell;
+#[path = "../support/skips.rs"]
+mod skips;
 mod support;

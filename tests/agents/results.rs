@@ -144,7 +144,7 @@ fn a_store_of_the_previous_format_is_read_without_a_migration() {
             env!("CARGO_MANIFEST_DIR"),
             bench.engine()
         );
-        let forget = "DELETE FROM __diesel_schema_migrations WHERE version = '20261225000007'";
+        let forget = "DELETE FROM leasehold_migrations WHERE version = '20261225000007'";
         bench.place.raw().run(&(fs::read_to_string(down).unwrap() + forget));
         assert_eq!(show(bench, "old")["cost_usd"], 0.018);
         assert_has(run(bench, &["list", "--cost"]), "$0.018");

@@ -29,6 +29,8 @@ mod refusals;
 mod retrying;
 mod secrets;
 mod service;
+#[path = "../support/skips.rs"]
+mod skips;
 mod strangers;
 mod submitting;
 mod supposing;

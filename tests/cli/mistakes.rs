@@ -2,6 +2,7 @@
 
 use crate::places::Engine;
 use crate::program::{Answer, Cli, run};
+use crate::skips::skip;
 
 #[test]
 fn a_typical_mistake_gets_one_line_that_says_what_to_type() {
@@ -35,7 +36,6 @@ fn a_typical_mistake_gets_one_line_that_says_what_to_type() {
         (&["add", " "], 2, "give a program to run"),
         // what pueue would take
         (&["follow", "report"], 2, "use `leasehold log -f TASK`"),
-        (&["add", "--after", "0", "--", "true"], 2, "--after-task TASK"),
         (&["add", "-i", "--", "true"], 2, "use --priority 100"),
         (&["top"], 2, "`leasehold` alone shows"),
         (&["service"], 2, "`leasehold service install|uninstall`"),
@@ -60,11 +60,7 @@ fn a_typical_mistake_gets_one_line_that_says_what_to_type() {
 #[test]
 fn a_full_disk_is_named() {
     let Some(disk) = std::env::var_os("TEST_SMALL_DISK") else {
-        // The test harness hides the output of `eprintln!`.
-        let _ = std::io::Write::write_all(
-            &mut std::io::stderr(),
-            b"SKIPPED a full disk: TEST_SMALL_DISK is not set\n",
-        );
+        skip("a full disk: TEST_SMALL_DISK is not set");
         return;
     };
     let cli = Cli::new(Engine::Sqlite);

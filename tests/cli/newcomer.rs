@@ -239,7 +239,8 @@ fn a_task_that_cannot_start_says_why_wherever_one_looks() {
     fs::create_dir(home.path("work")).unwrap();
     let work = home.path("work").display().to_string();
     home.add(&["--name", "once", "--cwd", &work, "--", "true"]);
-    let retried = ["--name", "again", "--max-failures", "99", "--backoff", "2s"];
+    let retried =
+        ["--name", "again", "--max-failures", "99", "--backoff", "2s", "--backoff-cap", "2s"];
     home.add(&[&retried[..], &["--cwd", &work, "--", "echo", "at last"]].concat());
     fs::remove_dir(&work).unwrap();
     let mut log = home.command(&["log", "--follow", "again"]);

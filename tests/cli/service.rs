@@ -2,13 +2,14 @@
 
 use std::collections::HashMap;
 use std::fs::{self, Permissions};
-use std::io::{ErrorKind, Write};
+use std::io::ErrorKind;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Command;
 
 use crate::places::Engine;
 use crate::program::{Cli, run};
+use crate::skips::skip;
 
 const PROGRAM: &str = "/usr/local/bin/leasehold";
 
@@ -65,9 +66,7 @@ fn systemd_accepts_the_unit() {
     let verified = Command::new("systemd-analyze").args(["verify", "--man=no"]).arg(&file).output();
     let output = match verified {
         Err(error) if error.kind() == ErrorKind::NotFound => {
-            // The test harness hides the output of `eprintln!`.
-            let _ =
-                writeln!(std::io::stderr(), "SKIPPED the unit file: there is no systemd-analyze");
+            skip("the unit file: there is no systemd-analyze");
             return;
         }
         output => output.unwrap(),

@@ -1,12 +1,12 @@
 //! The program in a real terminal: colours, the width, Ctrl-C, and a terminal that is closed.
 
-use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Output};
 
 use tempfile::TempDir;
 
 use crate::polling::{check, until};
+use crate::skips::skip;
 
 /// A terminal of 70 columns. It closes with the test.
 struct Terminal {
@@ -18,8 +18,7 @@ impl Terminal {
     fn open() -> Option<Terminal> {
         let terminal = Terminal { home: TempDir::new().unwrap() };
         if Command::new("tmux").arg("-V").output().is_err() {
-            // The test harness hides the output of `eprintln!`.
-            let _ = writeln!(std::io::stderr(), "SKIPPED the terminal: there is no tmux");
+            skip("the terminal: there is no tmux");
             return None;
         }
         let program = Path::new(env!("CARGO_BIN_EXE_leasehold")).parent().unwrap();

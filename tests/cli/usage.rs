@@ -56,7 +56,8 @@ fn arguments_that_are_not_utf_8_are_named() {
 fn help_and_version_exit_with_0() {
     let cli = Cli::new(Engine::Sqlite);
     let version = cli.run(&["--version"]).done();
-    assert_eq!(version, format!("leasehold {}\n", env!("CARGO_PKG_VERSION")));
+    let pattern = format!(r"^leasehold {}( \([0-9a-f]{{7}}\))?\n$", env!("CARGO_PKG_VERSION"));
+    assert!(regex_lite::Regex::new(&pattern).unwrap().is_match(&version), "{version}");
     let help = cli.run(&["--help"]).done();
     for verb in ["submit", "list", "show", "history", "cancel", "workers"] {
         assert!(help.contains(verb), "{help}");

@@ -42,7 +42,10 @@ fn verify_finds_nothing_in_a_normally_used_store() {
         let output = cli.run(&["verify"]).done();
         assert_eq!(output, "2 tasks, 3 transitions: nothing is wrong\n");
         let all = cli.json(&["verify", "--json"]);
-        assert_eq!(all, json!({ "tasks": 2, "transitions": 3, "notifications": 0, "faults": [] }));
+        let expected = json!({
+            "tasks": 2, "transitions": 3, "notifications": 0, "faults": [], "runs": 2, "facts": 3, "notices": 0,
+        });
+        assert_eq!(all, expected);
     }
 }
 

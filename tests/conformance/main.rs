@@ -10,6 +10,8 @@ mod claim;
 #[path = "../support/mod.rs"]
 mod places;
 mod reaper;
+#[path = "../support/skips.rs"]
+mod skips;
 mod store_support;
 mod submit;
 mod support;

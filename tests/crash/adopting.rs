@@ -9,8 +9,10 @@ use std::time::Duration;
 
 use leasehold::domain::transition::Principal;
 use leasehold::guardian::{AttemptDir, Guardian};
+use leasehold::process::GuardianProgram;
 use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
+use leasehold::{Runtime, RuntimeConfig, Supervision};
 use rustix::process::Signal;
 
 use crate::aftermath::{guardians, on_engines, on_sqlite, task_processes};
@@ -140,6 +142,60 @@ fn a_worker_that_is_stopped_while_it_adopts_tasks_stops_those_tasks() {
             assert_eq!(bench.steps(id), steps);
         }
     });
+}
+
+/// Leaves one running task without a worker, and returns it with the settings for an embedded worker that adopts it.
+fn abandoned_task(bench: &Bench) -> (String, RuntimeConfig) {
+    let id = bench.submit(&waits(0));
+    let worker = bench.worker(&WORDS).ready();
+    started(bench, 1);
+    worker.kill();
+    let mut config = RuntimeConfig::new(bench.place.store_url());
+    config.supervision = Supervision::guardians(bench.file(".local/state/leasehold"));
+    if let Supervision::Guardians { program, .. } = &mut config.supervision {
+        *program = Some(GuardianProgram::at(PROGRAM));
+    }
+    (id, config)
+}
+
+/// The order to stop can reach the supervisor before the adoption has had its first turn.
+#[test]
+fn a_worker_that_is_stopped_at_its_very_start_stops_abandoned_tasks() {
+    for _ in 0..count(10, 200) {
+        on_sqlite(|bench| {
+            let (id, config) = abandoned_task(bench);
+            let runtime = Runtime::start(config).unwrap();
+            runtime.handle().shut_down(Duration::ZERO);
+            runtime.join(Duration::MAX).unwrap();
+            assert_stopped(bench, &id);
+        });
+    }
+}
+
+#[test]
+fn a_stopping_worker_waits_for_a_slow_adoption() {
+    on_sqlite(|bench| {
+        let (id, config) = abandoned_task(bench);
+        let mut raw = bench.place.raw();
+        raw.run("BEGIN IMMEDIATE");
+        let runtime = Runtime::start(config).unwrap();
+        local(runtime.handle().answers());
+        runtime.handle().shut_down(Duration::from_secs(6));
+        // A worker without tasks gives up on the store after 5 s.
+        runtime.join(Duration::from_secs(6));
+        raw.run("COMMIT");
+        runtime.join(Duration::MAX).unwrap();
+        assert_stopped(bench, &id);
+    });
+}
+
+#[track_caller]
+fn assert_stopped(bench: &Bench, id: &str) {
+    assert_eq!(
+        bench.steps(id),
+        ["queued>running run.started.ok", "running>queued run.queued.shutdown"]
+    );
+    assert!(task_processes(bench).is_empty(), "the worker left running tasks");
 }
 
 /// Other tasks go on, and a worker can exit.

@@ -37,6 +37,8 @@ mod proxy;
 mod random;
 mod refusing;
 mod schedules;
+#[path = "../support/skips.rs"]
+mod skips;
 mod starting;
 mod stopped;
 mod tasks;

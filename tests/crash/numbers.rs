@@ -11,6 +11,7 @@ use crate::bench::{Bench, Worker, sh};
 use crate::count;
 use crate::polling::until;
 use crate::processes::{alone_by, is_alone};
+use crate::skips::skip;
 use crate::tasks::STARTS;
 
 /// Processes that belong to no task. They take free pids.
@@ -101,9 +102,7 @@ fn worker_and_guardian_never_signal_a_reused_pid() {
     if !is_alone(NAME) {
         let allowed = Command::new("unshare").args(&WORDS[..3]).arg("true").status();
         if !allowed.is_ok_and(|status| status.success()) {
-            use std::io::Write;
-            let why = "SKIPPED: no pid namespace can be created here";
-            let _ = writeln!(std::io::stderr(), "{why}");
+            skip("no pid namespace can be created here");
             return;
         }
     }
@@ -114,7 +113,7 @@ fn worker_and_guardian_never_signal_a_reused_pid() {
     };
     alone_by(NAME, wrap, || {
         if std::fs::write("/proc/sys/kernel/pid_max", "1000").is_err() {
-            println!("SKIPPED: this kernel has no pid limit for each namespace");
+            skip("this kernel has no pid limit for each namespace");
             return;
         }
         on_sqlite(|bench| {

@@ -8,7 +8,7 @@ use leasehold::process::BootTime;
 use rustix::process::Signal;
 
 use crate::aftermath::{assert_owned, on_engines};
-use crate::bench::{Bench, Worker, sh};
+use crate::bench::{Bench, Worker, needing, sh};
 use crate::count;
 use crate::machine;
 use crate::places::Engine;
@@ -53,19 +53,30 @@ fn pause(bench: &Bench, worker: &Worker) {
 /// Otherwise, a machine that wakes up would continue work that another worker has started again.
 #[test]
 fn the_task_of_a_paused_worker_is_dead_before_another_worker_starts_it() {
+    // A round mostly waits for leases, so two stores share the rounds.
+    std::thread::scope(|scope| {
+        scope.spawn(pause_workers);
+        pause_workers();
+    });
+}
+
+fn pause_workers() {
     const TASKS: usize = 8;
     on_engines(|bench| {
         let concurrency = (2 * TASKS).to_string();
         let words = ["--lease-ttl", "10s", "--tick", "1s", "--concurrency", &concurrency];
-        let workers = [bench.worker(&words).ready(), bench.worker(&words).ready()];
+        let tokens = ["first", "second"];
+        let workers = tokens
+            .map(|token| bench.worker(&[&words[..], &["--advertise", token]].concat()).ready());
         let (mut all_lost, mut all_kept) = (0, 0);
-        let rounds = count(2, 100);
+        let rounds = count(1, 50);
         for round in 0..rounds {
             let go = format!("go.{round}");
             let ids = bench.submit_all(&vec![beats(&go); TASKS]);
             until_all_started(bench, &ids);
             let paused_name = owner(bench, &ids[0]);
-            let paused = workers.iter().find(|worker| name(worker) == paused_name).unwrap();
+            let (paused, token) =
+                workers.iter().zip(tokens).find(|(worker, _)| name(worker) == paused_name).unwrap();
             let (lost, kept): (Vec<_>, Vec<_>) =
                 ids.iter().partition(|id| owner(bench, id) == paused_name);
             let logged = paused.log().len();
@@ -87,16 +98,9 @@ fn the_task_of_a_paused_worker_is_dead_before_another_worker_starts_it() {
                 assert_eq!(task.lease_attempts, 1, "{:?}", bench.steps(id));
             }
             // Once the paused worker has run a new task, it has also written all that it had to say about old ones.
-            until(|| {
-                let id = bench.submit(&sh("sleep 0.1"));
-                bench.until_status(&id, "completed");
-                let by = bench.history(&id)[0].actor.clone();
-                if by.as_ref() == Some(&paused_name) {
-                    Ok(())
-                } else {
-                    Err(format!("{by:?} ran it"))
-                }
-            });
+            let id = bench.submit(&needing(token, sh("sleep 0.1")));
+            bench.until_status(&id, "completed");
+            assert_eq!(bench.history(&id)[0].actor.as_ref(), Some(&paused_name));
             let after: Vec<_> = lost.iter().map(|id| (bench.run(id), bench.history(id))).collect();
             assert_eq!(after, before, "round {round}");
             kept.iter()

@@ -8,6 +8,8 @@ mod places;
 #[path = "../support/polling.rs"]
 mod polling;
 mod process;
+#[path = "../support/skips.rs"]
+mod skips;
 mod studio;
 mod transactions;
 

@@ -15,6 +15,8 @@ mod places;
 mod plain;
 mod proxy;
 mod runtime;
+#[path = "../support/skips.rs"]
+mod skips;
 mod small_disk;
 mod submits;
 mod support;

@@ -10,6 +10,7 @@ use leasehold::store::StoreError;
 
 use crate::operation::Op;
 use crate::places::{Engine, Place};
+use crate::skips::skip;
 use crate::support::{TestStore, all_done, open};
 
 /// Writes to a file until the disk is full.
@@ -23,7 +24,7 @@ fn fill(path: &Path) {
 #[test]
 fn no_operation_is_reported_as_done_when_the_commit_finds_a_full_disk() {
     let Ok(disk) = std::env::var("TEST_SMALL_DISK") else {
-        let _ = writeln!(std::io::stderr(), "SKIPPED a full disk: TEST_SMALL_DISK is not set");
+        skip("a full disk: TEST_SMALL_DISK is not set");
         return;
     };
     let dir = tempfile::tempdir_in(disk).unwrap();

@@ -1,6 +1,5 @@
 //! Tasks in their own cgroups. These tests are skipped, with a message, where no cgroup can be created.
 
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -11,13 +10,13 @@ use leasehold::process::cgroup::delegated;
 use rustix::process::Signal;
 
 use super::support::*;
+use crate::skips::skip;
 
 /// The cgroup in which this user may create others.
 fn parent() -> Option<PathBuf> {
     let parent = delegated();
     if parent.is_none() {
-        let why = "SKIPPED: this user cannot create a cgroup (version 2)";
-        let _ = writeln!(std::io::stderr(), "{why}");
+        skip("this user cannot create a cgroup (version 2)");
     }
     parent
 }

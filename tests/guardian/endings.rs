@@ -8,6 +8,7 @@ use leasehold::process::End;
 use rustix::process::Signal;
 
 use super::support::*;
+use crate::skips::skip;
 
 #[test]
 fn exit_codes_signals_and_core_dumps_are_recorded() {
@@ -37,7 +38,7 @@ fn exit_codes_signals_and_core_dumps_are_recorded() {
 fn a_core_dump_is_recorded() {
     let pattern = std::fs::read_to_string("/proc/sys/kernel/core_pattern").unwrap();
     if pattern.starts_with('|') || pattern.starts_with('/') {
-        eprintln!("SKIPPED: this machine stores core dumps elsewhere: {pattern}");
+        skip(&format!("this machine stores core dumps elsewhere: {pattern}"));
         return;
     }
     local(async {

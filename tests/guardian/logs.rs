@@ -8,6 +8,7 @@ use leasehold::process::End;
 
 use super::small_disk::SmallDisk;
 use super::support::*;
+use crate::skips::skip;
 
 /// Numbered lines of 8 bytes.
 fn lines(numbers: std::ops::Range<u64>) -> Vec<u8> {
@@ -222,7 +223,7 @@ fn a_log_can_be_read_after_its_guardian_was_killed() {
 #[test]
 fn a_full_disk_loses_the_log_and_not_the_result() {
     let Some(disk) = SmallDisk::new() else {
-        eprintln!("SKIPPED: a small file system cannot be mounted here");
+        skip("a small file system cannot be mounted here");
         return;
     };
     local(async {

@@ -20,6 +20,8 @@ mod logs;
 mod polling;
 #[path = "../support/processes.rs"]
 mod processes;
+#[path = "../support/skips.rs"]
+mod skips;
 #[path = "../support/small_disk.rs"]
 mod small_disk;
 mod starting;

@@ -9,6 +9,7 @@ use leasehold::guardian::LogStream;
 use leasehold::process::End;
 
 use super::support::*;
+use crate::polling::{check, until_async};
 
 #[test]
 fn a_guardian_needs_less_than_a_megabyte_of_its_own() {
@@ -26,7 +27,8 @@ fn a_guardian_needs_less_than_a_megabyte_of_its_own() {
             written(&place.file("ready")).await;
         }
         let pid = guardian_pid(&guardians[0]);
-        tokio::time::sleep(Duration::from_millis(300)).await;
+        let logged = || std::fs::metadata(places[0].dir.path().join("out.log")).unwrap().len();
+        until_async(|| check(logged() == 3_000_000, "the guardian is still copying output")).await;
         let private = memory_kib(pid, &PRIVATE);
         let program = program_kib(pid);
         println!(
@@ -169,6 +171,8 @@ fn a_task_gets_exactly_the_given_environment() {
             "D",
             "KEEP",
             "LEASEHOLD_ATTEMPT",
+            "LEASEHOLD_EPOCH",
+            "LEASEHOLD_RUN_ID",
             "LEASEHOLD_TASK_ID",
             "LEASEHOLD_TASK_MARK",
             "LIONAGI_INVOCATION_ID",

@@ -8,6 +8,7 @@ use leasehold::process::End;
 use rustix::process::Signal;
 
 use super::support::*;
+use crate::skips::skip;
 
 /// A task that ignores SIGTERM, with descendants that are hard to find or to end. Each writes its pid to a file.
 const STUBBORN: &str = r#"
@@ -109,13 +110,13 @@ fn a_process_started_after_a_stop_may_finish_while_the_tree_waits_for_it() {
         let saves = "sleep 0.3; echo saved > $D/saved";
         // After SIGTERM a new process saves the work, and the guardian waits for it. The last `sleep` has no grace.
         let away = "trap '(setsid sh $D/saves &); until [ -e $D/saved ]; do sleep 0.01; done
-                setsid sleep 300 & exit' TERM
+                trap - TERM; setsid sleep 300 & exit' TERM
             touch $D/ready; while :; do sleep 0.01; done";
         std::fs::write(place.file("saves"), saves).unwrap();
         std::fs::write(place.file("away"), away).unwrap();
         let mut guardian = start(&place, &sh(&place, "setsid sh $D/away & exec sleep 300")).await;
         written(&place.file("ready")).await;
-        // The grace must end: a shell that was just forked may miss the SIGTERM.
+        // `trap - TERM` keeps the forked shell from swallowing its SIGTERM, which would cost the whole grace period.
         guardian.stop(Duration::from_secs(20), EndedBy::Cancel).unwrap();
         let record = record(guardian.exited().await);
         assert!(place.file("saved").exists());
@@ -259,7 +260,7 @@ fn a_stop_right_after_the_start_never_signals_the_group_of_the_worker() {
 #[test]
 fn a_process_that_cannot_be_killed_is_reported_and_keeps_its_machine_lock() {
     let Some(freezer) = Freezer::new() else {
-        eprintln!("SKIPPED: no cgroup of version 1 to freeze a process in");
+        skip("no cgroup of version 1 to freeze a process in");
         return;
     };
     local(async {
@@ -325,13 +326,13 @@ fn a_reused_pid_is_never_signalled() {
         let mut allowed = std::process::Command::new(namespace[0]);
         if !allowed.args(&namespace[1..]).arg("true").status().is_ok_and(|status| status.success())
         {
-            eprintln!("SKIPPED: no pid namespace can be created here");
+            skip("no pid namespace can be created here");
             return;
         }
     }
     alone_by(NAME, by(&namespace), || {
         if std::fs::write("/proc/sys/kernel/pid_max", "400").is_err() {
-            eprintln!("SKIPPED: this kernel has no pid limit for each namespace");
+            skip("this kernel has no pid limit for each namespace");
             return;
         }
         local(async {

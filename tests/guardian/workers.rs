@@ -19,6 +19,7 @@ use rustix::net::{self, AddressFamily, SocketAddrUnix, SocketFlags, SocketType, 
 use rustix::process::Signal;
 
 use super::support::*;
+use crate::polling::{check, until_async};
 
 const WORKER: &str = "workers::worker_process";
 
@@ -113,7 +114,9 @@ fn the_next_worker_adopts_the_task_of_a_killed_worker() {
         let slot = tempfile::tempdir().unwrap();
         let (mut worker, dir) = WorkerProcess::start(slot.path(), FAR, COUNTING).await.unwrap();
         worker.kill();
-        tokio::time::sleep(Duration::from_millis(500)).await;
+        let logged = || std::fs::metadata(dir.path().join("out.log")).unwrap().len();
+        let before = logged();
+        until_async(|| check(logged() > before, "no output since the kill")).await;
         assert!(is_alive(worker.task) && is_alive(worker.guardian), "the task goes on");
 
         let listed = AttemptDir::list(slot.path()).unwrap();
@@ -238,7 +241,7 @@ fn the_newest_worker_connection_wins() {
         let mut third = connect(&place.dir).await.unwrap();
         assert_eq!(second.exited().await, GuardianEnd::Displaced);
         let _ = second.stop(Duration::ZERO, EndedBy::Cancel);
-        tokio::time::sleep(Duration::from_millis(200)).await;
+        assert!(!look(&place.dir).await.unwrap().is_ending);
         assert!(is_alive(task_pid(&third)));
         third.stop(Duration::ZERO, EndedBy::Stop).unwrap();
         assert_eq!(record(third.exited().await).ended_by, EndedBy::Stop);

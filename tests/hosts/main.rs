@@ -23,6 +23,8 @@ mod processes;
 #[path = "../support/random.rs"]
 mod random;
 mod server;
+#[path = "../support/skips.rs"]
+mod skips;
 
 use std::thread::sleep;
 use std::time::Duration;

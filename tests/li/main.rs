@@ -10,11 +10,13 @@ mod bench;
 mod places;
 #[path = "../support/polling.rs"]
 mod polling;
+#[path = "../support/skips.rs"]
+mod skips;
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fs;
-use std::io::{BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -26,15 +28,15 @@ use bench::{Bench, Worker};
 use places::Engine;
 use polling::until;
 
+use crate::skips::skip;
+
 /// The virtual environment with lionagi. Without one the test is skipped with a message.
 fn lionagi() -> Option<PathBuf> {
     let named = std::env::var_os("LEASEHOLD_LIONAGI_VENV").filter(|name| !name.is_empty());
     let venv = named.map(PathBuf::from);
     if venv.is_none() {
-        // The test harness hides the output of `eprintln!`.
-        let _ = writeln!(
-            std::io::stderr(),
-            "SKIPPED beside the original: LEASEHOLD_LIONAGI_VENV names no virtual environment with lionagi 0.36.0"
+        skip(
+            "tests against lionagi: LEASEHOLD_LIONAGI_VENV names no virtual environment with lionagi 0.36.0",
         );
     }
     venv

@@ -16,6 +16,8 @@ mod output;
 mod polling;
 #[path = "../support/processes.rs"]
 mod processes;
+#[path = "../support/skips.rs"]
+mod skips;
 mod spawn_errors;
 mod stopping;
 mod support;

@@ -6,6 +6,7 @@ use leasehold::process::End;
 use leasehold::process::direct::Running;
 
 use super::support::*;
+use crate::skips::skip;
 
 /// A grace period that is longer than any test.
 const LONG_GRACE: Duration = Duration::from_secs(600);
@@ -277,7 +278,7 @@ fn a_task_that_leaves_its_process_group_gets_one_sigterm() {
         .into_iter()
         .find(|p| std::path::Path::new(p).exists())
     else {
-        println!("SKIPPED: no python3");
+        skip("no python3");
         return;
     };
     local(async {
@@ -324,7 +325,7 @@ fn a_stop_right_after_the_start_never_signals_the_group_of_the_worker() {
 #[test]
 fn a_task_that_cannot_be_killed_is_given_up_and_reported() {
     if !rustix::process::geteuid().is_root() {
-        println!("SKIPPED: needs root");
+        skip("needs root");
         return;
     }
     let wrap = |exe: &std::path::Path| {

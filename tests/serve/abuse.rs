@@ -24,7 +24,8 @@ fn a_flood_costs_neither_memory_nor_leases() {
     on_sqlite(|bench| {
         // Without renewals, this lease would end while the flood lasts.
         let server = Server::start(bench, &["--lease-ttl", "10s"]);
-        let id = server.submit("sleep 20; echo done");
+        let id = server
+            .submit(&format!("until [ -e {} ]; do sleep 0.1; done", bench.file("go").display()));
         until(|| check(server.get(&format!("/tasks/{id}"))["status"] == "running", "not yet"));
         let (before, address) = (memory(&server), server.address);
         let most = getrlimit(Resource::Nofile).maximum;
@@ -37,8 +38,10 @@ fn a_flood_costs_neither_memory_nor_leases() {
             socket
         };
         let idle: Vec<_> = (0..10_000).map(open).collect();
-        // Longer than the lease.
-        std::thread::sleep(Duration::from_secs(12));
+        // The flood lasts for a whole lease.
+        let expiry = || bench.run(&id).lease_expires_at.unwrap();
+        let first = expiry();
+        until(|| check(expiry() > first + 10.0, "the lease has not been renewed for that long"));
         drop(idle);
         until(|| check(server.ask("GET", "/api/v1/health", "").status == 200, "no answer"));
 
@@ -73,6 +76,7 @@ fn a_flood_costs_neither_memory_nor_leases() {
 
         let after = memory(&server);
         assert!(after < before + 100 * 1024, "{before} KiB, then {after} KiB");
+        std::fs::write(bench.file("go"), "").unwrap();
         let ended = server.ended(&id);
         assert_eq!((&ended["status"], &ended["attempts"]), (&"completed".into(), &1.into()));
     });

@@ -259,10 +259,22 @@ fn a_nul_character_is_refused_in_every_text() {
             schedule[field] = json!("a\0");
             wrong.push(("POST", "/schedules".to_owned(), schedule.to_string()));
         }
-        for field in ["name", "cwd", "uses", "after_task", "lock"] {
-            let new = json!({ "command": ["true"], field: "a\0" }).to_string();
-            wrong.push(("POST", "/tasks".to_owned(), new));
-            wrong.push(("PATCH", task.clone(), json!({ field: "a\0" }).to_string()));
+        // Each body is accepted without the NUL, so the NUL is the reason for its refusal.
+        let editable = [r#""name": "a@""#, r#""cwd": "/tmp@""#];
+        let others = [
+            r#""uses": ["gpu@"]"#,
+            r#""after_task": ["a@"]"#,
+            r#""required_capabilities": ["a@"]"#,
+            r#""idempotency_key": "a@""#,
+        ];
+        let new = editable
+            .iter()
+            .chain(&others)
+            .map(|field| ("POST", "/tasks", format!(r#"{{"command": ["true"], {field}}}"#), 201));
+        let edits = editable.map(|field| ("PATCH", task.as_str(), format!("{{{field}}}"), 200));
+        for (method, path, body, status) in new.chain(edits) {
+            server.ask(method, &format!("/api/v1{path}"), &body.replace('@', "")).with(status);
+            wrong.push((method, path.to_owned(), body.replace('@', r"\u0000")));
         }
         for (method, path, body) in wrong {
             let answer = server.ask(method, &format!("/api/v1{path}"), &body);

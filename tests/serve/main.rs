@@ -20,3 +20,5 @@ mod places;
 mod polling;
 #[path = "../support/replay.rs"]
 mod replay;
+#[path = "../support/skips.rs"]
+mod skips;

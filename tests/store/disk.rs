@@ -12,6 +12,7 @@ use leasehold::store::{AnyConn, Mode, Operation, Store, StoreError, StoreUrl};
 use crate::children::command;
 use crate::kit::{files, open_url, path_of, submit, task, task_ids};
 use crate::places::{Engine, Place};
+use crate::skips::skip;
 
 /// The exit code of a child that is not allowed to mount a disk.
 const MOUNT_REFUSED: i32 = 77;
@@ -40,8 +41,7 @@ fn run_child(wrapper: &[&str], role: &str, place: &Place) {
         ),
         Err(error) => format!("{}: {error}", wrapper[0]),
     };
-    // The test harness captures `eprintln!`, but not this.
-    let _ = writeln!(std::io::stderr(), "SKIPPED {role}: {reason}");
+    skip(&format!("{role}: {reason}"));
 }
 
 /// Whether the wrapper was not allowed to start the child.

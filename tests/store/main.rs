@@ -35,6 +35,8 @@ mod ready;
 mod requests;
 mod schema;
 mod sequences;
+#[path = "../support/skips.rs"]
+mod skips;
 mod steps;
 mod terminal;
 mod whys;

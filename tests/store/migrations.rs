@@ -120,7 +120,7 @@ fn simultaneous_opens_of_a_fresh_store_all_succeed() {
             assert!(refused.is_empty(), "{engine:?}, round {round}: {refused:?}");
             let mut raw = place.raw();
             assert_eq!(count(&mut raw, "schedule_runs"), 4);
-            assert_eq!(count(&mut raw, "__diesel_schema_migrations"), steps(engine).len());
+            assert_eq!(count(&mut raw, "leasehold_migrations"), steps(engine).len());
             let id = one(&mut raw, "SELECT value FROM leasehold_meta WHERE key = 'store_id'");
             assert_eq!(id.len(), 32, "{id}");
         }

@@ -66,7 +66,7 @@ fn a_store_of_a_later_schema_is_too_new() {
 #[test]
 fn a_store_with_an_unknown_migration_is_too_new() {
     let place = closed_store();
-    place.raw().run("INSERT INTO __diesel_schema_migrations (version) VALUES ('20990101000000')");
+    place.raw().run("INSERT INTO leasehold_migrations (version) VALUES ('20990101000000')");
     assert!(matches!(refusal(&place), StoreError::TooNew { why, .. } if why.contains("20990101")));
 }
 

@@ -104,9 +104,9 @@ fn later_versions_and_other_migration_histories_are_refused() {
         raw.run("UPDATE schema_meta SET value = 'x' WHERE key = 'lineage'");
         assert!(matches!(refused(&place.url), StoreError::Foreign { .. }));
         raw.run("UPDATE schema_meta SET value = 'lionagi' WHERE key = 'lineage'");
-        raw.run("INSERT INTO __diesel_schema_migrations (version) VALUES ('20990101000000')");
+        raw.run("INSERT INTO leasehold_migrations (version) VALUES ('20990101000000')");
         assert!(matches!(refused(&place.url), StoreError::TooNew { .. }));
-        raw.run("DELETE FROM __diesel_schema_migrations WHERE version = '20990101000000'");
+        raw.run("DELETE FROM leasehold_migrations WHERE version = '20990101000000'");
         raw.run("ALTER TABLE workers DROP COLUMN leased_run_id");
         let error = refused(&place.url);
         assert!(matches!(error, StoreError::Foreign { why, .. } if why.contains("leased_run_id")));

@@ -136,8 +136,8 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
     let steps = crate::migrations::steps(place.engine).len();
     assert_eq!(
         ours_now.len(),
-        steps + 2,
-        "one row for each migration, and two in leasehold_meta: {ours_now:?}"
+        steps + 3,
+        "one row for each migration, one that locks out old releases, and two in leasehold_meta: {ours_now:?}"
     );
     let (added, kept): (Vec<_>, Vec<_>) =
         raw.texts(schema).into_iter().partition(|part| part.as_ref().is_some_and(ours));
@@ -185,6 +185,7 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
             "table leasehold_keys",
             "table leasehold_limits",
             "table leasehold_meta",
+            "table leasehold_migrations",
             "table leasehold_outputs",
             "table leasehold_pauses",
             "table leasehold_replies",

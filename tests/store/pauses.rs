@@ -151,6 +151,8 @@ fn nothing_is_claimed_after_a_pause_returns() {
                         write(&mut store, &submit(&id));
                         write(&mut store, &claim(&id, None, "w", &format!("f-{id}")));
                         tried.fetch_add(1, Ordering::SeqCst);
+                        // SQLite's lock is not fair: without a gap, these threads would starve the pause.
+                        thread::sleep(std::time::Duration::from_millis(10));
                         if done.load(Ordering::SeqCst) {
                             return;
                         }

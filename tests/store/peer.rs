@@ -3,7 +3,7 @@
 //! `LEASEHOLD_LIONAGI_PYTHON` names a Python with lionagi. Without it these tests are skipped with a message.
 
 use std::collections::HashSet;
-use std::io::{BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -30,14 +30,14 @@ use serde_json::Value;
 
 use crate::kit::{assert_one_path, count, path, snapshot, tables, task};
 use crate::places::{Db, Engine, Place};
+use crate::skips::skip;
 use crate::{original, plans};
 
 /// The Python interpreter. Without one, prints that the test is skipped.
-fn python(test: &str) -> Option<String> {
+fn python() -> Option<String> {
     let python = std::env::var("LEASEHOLD_LIONAGI_PYTHON").ok();
     if python.is_none() {
-        // `eprintln!` would be captured by the test harness.
-        let _ = writeln!(std::io::stderr(), "SKIPPED {test}: LEASEHOLD_LIONAGI_PYTHON is not set");
+        skip("tests against lionagi: LEASEHOLD_LIONAGI_PYTHON is not set");
     }
     python
 }
@@ -101,7 +101,7 @@ fn ours(place: &Place) -> Vec<String> {
 
 #[test]
 fn lionagi_can_serve_our_store_and_hand_it_back() {
-    let Some(python) = python("lionagi_can_serve_our_store_and_hand_it_back") else { return };
+    let Some(python) = python() else { return };
     let place = Place::new(Engine::Sqlite);
     let mut queue = place.queue();
     let first = queue.submit_task(&task()).unwrap();
@@ -140,8 +140,7 @@ fn lionagi_can_serve_our_store_and_hand_it_back() {
 /// lionagi reads no more than the first 5000 tasks of the queue.
 #[test]
 fn lionagi_leaves_our_tasks_alone_and_finds_its_own_behind_them() {
-    let test = "lionagi_leaves_our_tasks_alone_and_finds_its_own_behind_them";
-    let Some(python) = python(test) else { return };
+    let Some(python) = python() else { return };
     let place = Place::new(Engine::Sqlite);
     let allow_commands = AllowList::parse("true");
     let queue = place.open(Config { allow_commands, ..Config::default() });
@@ -162,7 +161,7 @@ fn lionagi_leaves_our_tasks_alone_and_finds_its_own_behind_them() {
 
 #[test]
 fn lionagi_can_still_open_a_migrated_store() {
-    let Some(python) = python("lionagi_can_still_open_a_migrated_store") else { return };
+    let Some(python) = python() else { return };
     let place = Place::new(Engine::Sqlite);
     original::copy_to(&place);
     let mut queue = place.queue();
@@ -177,7 +176,7 @@ fn lionagi_can_still_open_a_migrated_store() {
 
 #[test]
 fn tasks_of_lionagi_can_be_pruned_and_retried() {
-    let Some(python) = python("tasks_of_lionagi_can_be_pruned_and_retried") else { return };
+    let Some(python) = python() else { return };
     let place = Place::new(Engine::Sqlite);
     let mut queue = place.queue();
     let served = serve_with_lionagi(&python, &place);
@@ -208,7 +207,7 @@ fn tasks_of_lionagi_can_be_pruned_and_retried() {
 
 #[test]
 fn lionagi_and_leasehold_side_by_side_run_each_task_once() {
-    let Some(python) = python("lionagi_and_leasehold_side_by_side_run_each_task_once") else {
+    let Some(python) = python() else {
         return;
     };
     const TASKS: usize = 200;
@@ -248,7 +247,7 @@ fn lionagi_and_leasehold_side_by_side_run_each_task_once() {
 /// lionagi sends every notification that is due, also those of other programs. Ours must not look due to lionagi.
 #[test]
 fn lionagi_and_leasehold_ignore_each_others_notifications() {
-    let Some(python) = python("lionagi_and_leasehold_ignore_each_others_notifications") else {
+    let Some(python) = python() else {
         return;
     };
     for is_migrated in [false, true] {

@@ -12,6 +12,8 @@ use rustix::event::{PollFd, PollFlags, poll};
 use rustix::time::Timespec;
 use tempfile::TempDir;
 
+use crate::skips::skip;
+
 /// The length of a request header. Bytes 8 to 16 are the id of the request.
 const HEADER: usize = 40;
 /// Large enough for every request.
@@ -38,7 +40,7 @@ impl DeadMount {
             mount.is_ok_and(|status| status.success())
         });
         let Some(device) = mounted else {
-            let _ = writeln!(std::io::stderr(), "SKIPPED: no FUSE file system can be mounted here");
+            skip("no FUSE file system can be mounted here");
             return None;
         };
         let (requests, ends) = (Arc::<AtomicUsize>::default(), Arc::<AtomicBool>::default());

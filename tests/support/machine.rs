@@ -26,12 +26,6 @@ pub(crate) fn is_alive(pid: u32) -> bool {
     state(pid).is_some_and(|state| !matches!(state, 'Z' | 'X'))
 }
 
-/// The processor time that a process has used, in ticks of 10 ms.
-pub(crate) fn cpu_ticks(pid: u32) -> u64 {
-    let fields = fields(pid).unwrap();
-    fields[11].parse::<u64>().unwrap() + fields[12].parse::<u64>().unwrap()
-}
-
 /// Sends a signal to a process, which must exist.
 pub(crate) fn signal(pid: u32, signal: Signal) {
     kill_process(Pid::from_raw(pid.cast_signed()).unwrap(), signal).unwrap();
@@ -139,4 +133,26 @@ fn fields(pid: u32) -> Option<Vec<String>> {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
     let (_, rest) = stat.rsplit_once(')')?;
     Some(rest.split_ascii_whitespace().map(str::to_owned).collect())
+}
+
+/// How often a thread has woken from a wait. The main thread has the id of its process.
+pub(crate) fn thread_wakeups(thread: u32) -> u64 {
+    let status = fs::read_to_string(format!("/proc/{thread}/status")).unwrap_or_default();
+    let count = status.lines().find_map(|line| line.strip_prefix("voluntary_ctxt_switches:"));
+    count.map_or(0, |count| count.trim().parse().unwrap())
+}
+
+/// The sum of [`thread_wakeups`] over the live threads of a process.
+pub(crate) fn wakeups(pid: u32) -> u64 {
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
+    threads
+        .map(|thread| thread_wakeups(thread.file_name().to_str().unwrap().parse().unwrap()))
+        .sum()
+}
+
+/// Waits until a polling process has woken `times` more often, or has exited.
+#[track_caller]
+pub(crate) fn until_woken(pid: u32, count: fn(u32) -> u64, times: u64) {
+    let wanted = count(pid) + times;
+    until(|| check(!is_alive(pid) || count(pid) >= wanted, "the process is not polling"));
 }

@@ -4,7 +4,6 @@
 
 use std::ffi::OsStr;
 use std::fmt::Display;
-use std::io::Write;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -28,6 +27,8 @@ use leasehold::store::ops::{Cancelled, Paused, Pruned, Resent};
 use leasehold::store::{Event, Mode, Run, StoreError, StoreUrl};
 use leasehold::{Config, Error, NewTask, Queue, Submitter};
 use tempfile::TempDir;
+
+use crate::skips::skip;
 
 mod manual;
 
@@ -56,9 +57,7 @@ pub fn engines() -> Vec<Engine> {
     match std::env::var("TEST_DATABASE_URL") {
         Ok(_) => vec![Engine::Sqlite, Engine::Postgres],
         Err(_) => {
-            // `eprintln!` would show nothing, since the test harness hides the output of passing tests.
-            let _ =
-                writeln!(std::io::stderr(), "SKIPPED on postgres: TEST_DATABASE_URL is not set");
+            skip("all tests on PostgreSQL: TEST_DATABASE_URL is not set");
             vec![Engine::Sqlite]
         }
     }

@@ -11,6 +11,7 @@ use std::time::Duration;
 use leasehold::process::SpawnError;
 
 use crate::polling::until_async;
+use crate::skips;
 
 /// Longer than any step of a test takes, even on a slow machine.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
@@ -100,6 +101,8 @@ pub(crate) fn alone_by(name: &str, wrap: impl FnOnce(&Path) -> Command, body: im
     let passed = output.status.success() && stdout.contains("1 passed");
     assert!(passed, "{stdout}\n{}", String::from_utf8_lossy(&output.stderr));
     print!("{stdout}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    stderr.lines().filter_map(|line| line.strip_prefix(skips::PREFIX)).for_each(skips::skip);
 }
 
 /// Runs the body of a test in a process of its own.

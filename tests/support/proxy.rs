@@ -16,6 +16,8 @@ struct State {
     cuts: AtomicU32,
     closed: AtomicBool,
     refusing: AtomicBool,
+    /// Data has arrived during a silence.
+    holding: AtomicBool,
 }
 
 pub(crate) struct Proxy {
@@ -38,6 +40,10 @@ impl Proxy {
     /// From now on the proxy passes nothing on, but keeps all connections open. New connections get no answer.
     pub(crate) fn fall_silent(&self) {
         self.state.silent.store(true, Ordering::SeqCst);
+    }
+
+    pub(crate) fn is_holding_data(&self) -> bool {
+        self.state.holding.load(Ordering::SeqCst)
     }
 
     pub(crate) fn speak_again(&self) {
@@ -100,6 +106,7 @@ fn carry(mut from: TcpStream, mut to: TcpStream, state: &State, born: u32) {
     let mut bytes = [0; 16 * 1024];
     while state.cuts.load(Ordering::SeqCst) == born {
         if state.silent.load(Ordering::SeqCst) {
+            state.holding.fetch_or(from.peek(&mut bytes).is_ok(), Ordering::SeqCst);
             thread::sleep(Duration::from_millis(5));
             continue;
         }
@@ -110,6 +117,7 @@ fn carry(mut from: TcpStream, mut to: TcpStream, state: &State, born: u32) {
                 while state.silent.load(Ordering::SeqCst)
                     && state.cuts.load(Ordering::SeqCst) == born
                 {
+                    state.holding.store(true, Ordering::SeqCst);
                     thread::sleep(Duration::from_millis(5));
                 }
                 if to.write_all(&bytes[..count]).is_err() {

@@ -169,14 +169,8 @@ fn a_task_sees_its_id_and_no_secret_of_the_worker() {
             seen.contains("LEASEHOLD_ATTEMPT=1\n") && seen.contains("AGENT_KEY=kept\n"),
             "{seen}"
         );
-        for secret in [
-            "hunter2",
-            "LIONAGI_INVOCATION_ID",
-            "LEASEHOLD_STORE",
-            "PGAPPNAME",
-            "queue.db",
-            "search_path",
-        ] {
+        assert!(seen.contains("LIONAGI_INVOCATION_ID=\n"), "{seen}");
+        for secret in ["hunter2", "LEASEHOLD_STORE", "PGAPPNAME", "queue.db", "search_path"] {
             assert!(!seen.contains(secret), "{secret}: {seen}");
         }
     });

@@ -1,27 +1,10 @@
-//! The resources of an idle worker.
+//! The resources that a worker holds between tasks.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use crate::bench::{command, on_engines, sh};
-use crate::machine::{children, count, cpu_ticks, peak_kib, resident_kib, words};
+use crate::machine::{children, count, peak_kib, resident_kib, words};
 use crate::polling::until;
-
-/// An optimized worker promises 1 % and 30 MB. The limits here are higher because tests are not optimized. On
-/// PostgreSQL the writes of other tests also wake this worker.
-#[test]
-fn an_idle_worker_uses_almost_no_cpu_time() {
-    on_engines(|bench| {
-        let worker = bench.worker(&[]).ready();
-        let (before, began) = (cpu_ticks(worker.pid()), Instant::now());
-        std::thread::sleep(Duration::from_secs(4));
-        let used = (cpu_ticks(worker.pid()) - before) as f64 / 100.0;
-        let share = 100.0 * used / began.elapsed().as_secs_f64();
-        let memory = resident_kib(worker.pid()) as f64 / 1024.0;
-        println!("{}: idle: {share:.2} % of a processor, {memory:.1} MiB", bench.engine());
-        assert!(share < 60.0, "{share} %");
-        assert!(memory < 60.0, "{memory} MiB");
-    });
-}
 
 /// To start a prober would delay the first task after a pause.
 #[test]

@@ -1,10 +1,9 @@
 //! Workers that exit by themselves, and arguments that a worker refuses.
 
-use std::time::Duration;
-
 use rustix::process::Signal;
 
 use crate::bench::{Bench, command, needing, on_engines, on_sqlite, sh};
+use crate::machine::{thread_wakeups, until_woken};
 use crate::places::Engine;
 use crate::polling::until;
 use crate::support::{printed, until_logged};
@@ -75,8 +74,8 @@ fn until_empty_waits_for_tasks_of_other_workers() {
         let id = bench.submit(&sh("until [ -e go ]; do sleep 0.05; done"));
         bench.until_status(&id, "running");
         let mut worker = bench.worker(&["--until-empty"]).ready();
-        // In this time the worker looks ten times whether work is left.
-        std::thread::sleep(Duration::from_secs(1));
+        // Its main thread polls whether work is left.
+        until_woken(worker.pid(), thread_wakeups, 30);
         assert!(!worker.has_left());
         std::fs::write(bench.file("go"), "").unwrap();
         worker.leaves_with(0);

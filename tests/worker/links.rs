@@ -24,8 +24,7 @@ fn a_worker_with_a_silent_connection_can_be_stopped() {
         // The drain is longer than this test waits.
         let mut idle = worker_through(bench, &proxy, &["--drain", "1h"]);
         proxy.fall_silent();
-        // After two polls the worker's query for changes hangs.
-        std::thread::sleep(Duration::from_millis(200));
+        until(|| proxy.is_holding_data().then_some(()).ok_or("no query is hanging".into()));
         let told = Instant::now();
         idle.signal(Signal::TERM);
         idle.leaves_with(0);

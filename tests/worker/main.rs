@@ -54,6 +54,8 @@ mod restoring;
 mod schedules;
 mod settings;
 mod shutting;
+#[path = "../support/skips.rs"]
+mod skips;
 #[path = "../support/small_disk.rs"]
 mod small_disk;
 mod starting;

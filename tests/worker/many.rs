@@ -148,6 +148,7 @@ fn guardians_survive_a_kill_of_their_fork_server() {
             words.contains("__guardian")
         };
         let (mut killed, mut ended, mut since) = (0, 0, Instant::now());
+        let mut next_kill = 0;
         while killed == 0 || ended < ids.len() {
             let now = bench.statuses().get("failed").copied().unwrap_or(0);
             if now > ended {
@@ -159,13 +160,15 @@ fn guardians_survive_a_kill_of_their_fork_server() {
                 assert!(ids.len() < 10 * tasks.len(), "no fork server was seen");
                 ids.extend(bench.submit_all(&tasks));
             }
+            // The worker recovers between kills. A task whose start fails twice in a row would be postponed for a minute.
             if killed < 3
+                && ended >= next_kill
                 && let Some(server) = children(worker.pid()).into_iter().find(is_fork_server)
                 && is_alive(server)
             {
                 let pid = Pid::from_raw(i32::try_from(server).unwrap()).unwrap();
                 kill_process(pid, Signal::KILL).unwrap();
-                killed += 1;
+                (killed, next_kill) = (killed + 1, ended + 30);
             }
             std::thread::sleep(Duration::from_millis(20));
         }

@@ -5,6 +5,7 @@ use serde_json::json;
 
 use crate::bench::{Bench, Worker, command, on_engines};
 use crate::polling::until;
+use crate::skips::skip;
 use crate::small_disk::SmallDisk;
 use crate::support::until_logged_times;
 
@@ -18,7 +19,7 @@ fn answer(bench: &Bench, words: &[&str]) -> String {
 fn a_worker_with_a_full_disk_reports_the_problem_and_leaves_its_tasks_to_others() {
     on_engines(|bench| {
         let Some(disk) = SmallDisk::new() else {
-            eprintln!("SKIPPED: a small file system cannot be mounted here");
+            skip("a small file system cannot be mounted here");
             return;
         };
         let state_dir = disk.path().to_str().unwrap();
@@ -59,7 +60,7 @@ fn a_worker_with_a_full_disk_reports_the_problem_and_leaves_its_tasks_to_others(
 fn a_task_that_needs_too_many_resources_blocks_no_other() {
     on_engines(|bench| {
         let Some(disk) = SmallDisk::new() else {
-            eprintln!("SKIPPED: a small file system cannot be mounted here");
+            skip("a small file system cannot be mounted here");
             return;
         };
         let input = bench.file("input");

@@ -193,7 +193,7 @@ fn a_stopping_worker_stores_the_outcomes_of_its_tasks_when_the_store_is_unlocked
 fn a_worker_that_waits_for_a_migration_can_be_stopped() {
     on_sqlite(|bench| {
         let mut raw = bench.place.raw();
-        raw.run("DELETE FROM __diesel_schema_migrations WHERE version = (SELECT max(version) FROM __diesel_schema_migrations)");
+        raw.run("DELETE FROM leasehold_migrations WHERE version = (SELECT max(version) FROM leasehold_migrations)");
         raw.run("BEGIN IMMEDIATE");
         let mut worker = bench.worker(&[]);
         let lock = std::fs::canonicalize(bench.place.url.strip_prefix("sqlite:").unwrap()).unwrap();

@@ -108,7 +108,7 @@ fn li_finds_an_invocation_for_its_session_which_ends_with_the_attempt() {
 fn each_attempt_has_an_invocation_and_only_li_gets_its_id() {
     on_engines(|bench| {
         share(bench);
-        let says = "echo ${LIONAGI_INVOCATION_ID-none} ${LIONAGI_STATE_DB_URL-none} >>said";
+        let says = "echo ${LIONAGI_INVOCATION_ID:-none} ${LIONAGI_STATE_DB_URL-none} >>said";
         let retried = ["--max-failures", "2", "--backoff", "0s"];
         bench.submit_script(&retried, &format!("{says}; exit 3"));
         worker(bench, &["--until-empty"], "").leaves_with(0);
@@ -145,7 +145,7 @@ fn each_attempt_has_an_invocation_and_only_li_gets_its_id() {
 fn the_invocation_of_an_attempt_ends_although_its_worker_was_killed() {
     on_engines(|bench| {
         share(bench);
-        let lease = ["--lease-ttl", "5s", "--supervision", "direct"];
+        let lease = ["--lease-ttl", "5s", "--tick", "1s", "--supervision", "direct"];
         let id = bench.submit(&sh("echo $$ >>pids; [ -e go ] || exec sleep 600"));
         let first = worker(bench, &lease, "");
         let pid = until(|| bench.lines("pids").pop().ok_or("it has not started".into()));
@@ -185,7 +185,7 @@ fn an_adopted_task_keeps_its_invocation() {
 fn a_store_of_our_own_has_no_invocations() {
     on_engines(|bench| {
         let ids = [bench.submit(&agent()), bench.submit(&command("true", &[]))];
-        let says = "echo ${LIONAGI_INVOCATION_ID-none} $LIONAGI_STATE_DB_URL >>said";
+        let says = "echo ${LIONAGI_INVOCATION_ID:-none} $LIONAGI_STATE_DB_URL >>said";
         worker(bench, &["--until-empty"], says).leaves_with(0);
         assert_eq!(bench.lines("said"), [format!("none {}", operator_address(bench))]);
         for id in &ids {

@@ -3,11 +3,12 @@
 use std::fs;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::bench::{Bench, on_engines};
+use crate::machine::{thread_wakeups, until_woken};
 use crate::places::Engine;
 use crate::polling::{PATIENCE, until};
 use crate::proxy::Proxy;
@@ -175,8 +176,8 @@ fn each_status_without_an_exit_code_has_its_own_exit_code() {
             let mut program = submit_and_wait(bench, "true");
             let mut child = program.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
             let id = until(|| bench.runs().pop().map(|run| run.id).ok_or("no task".into()));
-            // In this time the waiting program reads the status at least twice.
-            std::thread::sleep(Duration::from_millis(150));
+            // Its main thread polls the status.
+            until_woken(child.id(), thread_wakeups, 8);
             assert_eq!(child.try_wait().unwrap(), None, "the program must still wait");
             bench.place.raw().run(&format!("UPDATE schedule_runs SET {sql} WHERE id = '{id}'"));
             let began = Instant::now();

@@ -1,8 +1,7 @@
 //! How soon a worker reacts to new work.
 
-use std::time::Duration;
-
 use crate::bench::{command, on_engines, sh};
+use crate::machine::{until_woken, wakeups};
 use crate::polling::until;
 
 /// With a tick of an hour, the worker can only notice the submit by looking for changes.
@@ -40,11 +39,11 @@ fn the_end_of_a_task_starts_the_next_one_at_once() {
 #[test]
 fn a_second_worker_claims_tasks_when_the_first_is_full() {
     on_engines(|bench| {
-        let _full = bench.worker(&["--concurrency", "1"]).ready();
+        let full = bench.worker(&["--concurrency", "1"]).ready();
         let held = bench.submit(&sh("until [ -e go ]; do sleep 0.05; done"));
         bench.until_status(&held, "running");
         let waiting = bench.submit(&sh("true"));
-        std::thread::sleep(Duration::from_millis(200));
+        until_woken(full.pid(), wakeups, 50);
         assert_eq!(bench.run(&waiting).status, "queued");
         let _idle = bench.worker(&["--concurrency", "1"]).ready();
         bench.until_status(&waiting, "completed");

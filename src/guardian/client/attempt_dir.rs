@@ -15,6 +15,7 @@ use super::exit_record::ExitRecord;
 use super::names::{directory_name, from_hex, hex};
 use crate::guardian::protocol::files::{LOCK, LogStream, RECORD};
 use crate::guardian::protocol::messages::Token;
+use crate::process::compat;
 use crate::process::lock_table::LockTable;
 use crate::process::{disk, machine_lock};
 
@@ -41,11 +42,15 @@ const UNFINISHED: &str = "new";
 pub struct AttemptDir {
     path: PathBuf,
     identity: Identity,
+    /// Whether release c796925 created the directory.
+    is_format_1: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Identity {
+    #[serde(alias = "run_id")]
     task_id: String,
+    #[serde(alias = "epoch")]
     attempt: i64,
     /// The value of [`MARK`] in the environment of the attempt's processes.
     mark: String,
@@ -100,7 +105,7 @@ impl AttemptDir {
         if made.is_err() {
             let _ = std::fs::remove_dir_all(&unfinished);
         }
-        made.map(|()| Self { path, identity })
+        made.map(|()| Self { path, identity, is_format_1: false })
     }
 
     /// Finds the directory of an attempt.
@@ -133,8 +138,18 @@ impl AttemptDir {
     /// # Errors
     /// The directory does not say which attempt it belongs to.
     pub fn open(path: &Path) -> io::Result<Self> {
-        let identity = serde_json::from_slice(&std::fs::read(path.join(IDENTITY))?)?;
-        Ok(Self { path: path.to_owned(), identity })
+        let bytes = std::fs::read(path.join(IDENTITY))?;
+        let identity = serde_json::from_slice(&bytes)?;
+        Ok(Self {
+            path: path.to_owned(),
+            identity,
+            is_format_1: bytes.starts_with(br#"{"run_id""#),
+        })
+    }
+
+    /// Whether release c796925 started this attempt.
+    pub(crate) fn is_format_1(&self) -> bool {
+        self.is_format_1
     }
 
     /// Lists all attempts of a slot, in no order.
@@ -316,10 +331,14 @@ impl AttemptDir {
 
     /// The environment variables that identify the processes of the attempt.
     pub(crate) fn process_marks(&self) -> [(&'static str, String); 3] {
+        let [task_id, attempt, mark] = match self.is_format_1 {
+            true => [compat::RUN_ID, compat::EPOCH, compat::RUN_MARK],
+            false => ["LEASEHOLD_TASK_ID", "LEASEHOLD_ATTEMPT", MARK],
+        };
         [
-            ("LEASEHOLD_TASK_ID", self.task_id().to_owned()),
-            ("LEASEHOLD_ATTEMPT", self.attempt().to_string()),
-            (MARK, self.identity.mark.clone()),
+            (task_id, self.task_id().to_owned()),
+            (attempt, self.attempt().to_string()),
+            (mark, self.identity.mark.clone()),
         ]
     }
 

@@ -42,8 +42,8 @@ const BUSY_TIMEOUT_MS: u32 = 5000;
 
 /// Opens the store, and migrates it for [`Mode::Write`].
 ///
-/// Also returns whether leasehold's own tables exist. A reader does not add them to a store of lionagi.
-pub(crate) fn open(url: &StoreUrl, mode: Mode) -> Result<(AnyConn, bool), StoreError> {
+/// Also returns the state of the store, which a reader leaves as it is.
+pub(crate) fn open(url: &StoreUrl, mode: Mode) -> Result<(AnyConn, Verdict), StoreError> {
     const DOING: &str = "open the store";
     let shown = &url.to_string();
     if let StoreUrl::Sqlite(_) = url {
@@ -55,7 +55,7 @@ pub(crate) fn open(url: &StoreUrl, mode: Mode) -> Result<(AnyConn, bool), StoreE
     if mode == Mode::Read {
         return match verdict {
             Verdict::Fresh => Err(StoreError::Missing { store: shown.into() }),
-            verdict => Ok((connect()?, matches!(verdict, Verdict::Ready | Verdict::Readable))),
+            verdict => Ok((connect()?, verdict)),
         };
     }
     let is_ready = verdict == Verdict::Ready;
@@ -73,7 +73,7 @@ pub(crate) fn open(url: &StoreUrl, mode: Mode) -> Result<(AnyConn, bool), StoreE
         keep_temporary_data(&mut conn, "MEMORY").map_err(fault)?;
         check(migrated.map_err(|error| error.into_fault(shown, DOING))?, shown)?;
     }
-    Ok((conn, true))
+    Ok((conn, Verdict::Ready))
 }
 
 /// Refuses databases that belong to another program or to a newer version.
@@ -81,6 +81,7 @@ fn check(verdict: Verdict, shown: &str) -> Result<Verdict, StoreError> {
     match verdict {
         Verdict::Foreign(why) => Err(StoreError::Foreign { store: shown.into(), why }),
         Verdict::TooNew(why) => Err(StoreError::TooNew { store: shown.into(), why }),
+        Verdict::InUse(why) => Err(StoreError::UpgradeBlocked { store: shown.into(), why }),
         usable => Ok(usable),
     }
 }

@@ -85,8 +85,8 @@ pub use tasks::{
 };
 pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};
 pub use workers::{
-    ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_reports,
-    read_clock,
+    ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_builds,
+    list_reports, read_clock,
 };
 
 /// One page of a list.

@@ -4,6 +4,7 @@ use super::change::{DispatchChange, swap_dispatch};
 use super::new_notification::due_in;
 use super::tasks::history_of;
 use super::{Page, Position, fraction};
+use crate::domain::compat::with_both_ids;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::ending::storable;
 use crate::domain::notification::{AfterFailure, Backoff, Failed, KIND, LATER, dedup_key, moment};
@@ -90,7 +91,7 @@ pub fn notification_of(task_id: String) -> impl Query<Output = Option<Notificati
             .select(Notification::as_select())
             .first(conn)
             .optional()
-            .map(|found| found.map(with_real_time))
+            .map(|found| found.map(for_readers))
     })
 }
 
@@ -104,7 +105,7 @@ pub fn find_notification(id: String) -> impl Query<Output = Option<Notification>
             .select(Notification::as_select())
             .first(conn)
             .optional()
-            .map(|found| found.map(with_real_time))
+            .map(|found| found.map(for_readers))
     })
 }
 
@@ -124,7 +125,7 @@ pub fn list_notifications(
             None => all.load(conn),
             Some(status) => all.filter(dsl::status.eq(status.as_str())).load(conn),
         }?;
-        Ok(found.into_iter().map(with_real_time).collect())
+        Ok(found.into_iter().map(for_readers).collect())
     })
 }
 
@@ -242,7 +243,7 @@ impl Operation for TakeNotification {
         if !is_taken {
             return Ok(Taken::Settled(to));
         }
-        let (id, payload) = (self.id.clone(), payload.0);
+        let (id, payload) = (self.id.clone(), with_both_ids(payload.0));
         Ok(Taken::Won(NotificationToSend { id, deliver_to, payload, attempt, task_id }))
     }
 }
@@ -403,8 +404,9 @@ impl Operation for RetryNotification {
     }
 }
 
-/// `next_attempt_at` is stored shifted by [`LATER`].
-fn with_real_time(mut notification: Notification) -> Notification {
+/// `next_attempt_at` is stored shifted by [`LATER`], and an old payload has the id under one name only.
+fn for_readers(mut notification: Notification) -> Notification {
     notification.next_attempt_at = moment(notification.next_attempt_at);
+    notification.payload.0 = with_both_ids(notification.payload.0);
     notification
 }

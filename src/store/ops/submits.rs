@@ -338,7 +338,11 @@ impl Submit {
             .find(key.as_str())
             .select((dsl::payload_hash, dsl::task_id))
             .first(conn)?;
-        Ok(match stored == hash {
+        let retry_of = parent.map(|parent| parent.id);
+        let old_hash = || {
+            payload::hash_of_format_1(&self.spec, &self.settings, self.stdin.as_deref(), retry_of)
+        };
+        Ok(match stored == hash || stored == old_hash() {
             true => Submitted::Again(task_id),
             false => Submitted::Taken(task_id),
         })

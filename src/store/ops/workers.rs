@@ -1,10 +1,14 @@
 //! Heartbeats and reports of workers.
 
+use std::collections::HashMap;
+
+use crate::domain::build::Build;
 use crate::domain::claim_plan::targets_or_host;
 use crate::domain::json;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Kept;
+use crate::store::migrations;
 use crate::store::moment::Moment;
 use crate::store::schema::{leasehold_workers, workers};
 use diesel::prelude::*;
@@ -73,9 +77,14 @@ impl Operation for Heartbeat {
             Kept(beat).get_result::<String>(c).map(drop)
         })?;
         let Some(report) = &self.report else { return Ok(()) };
+        let Build { version, committed_at } = Build::current();
+        let build = (
+            leasehold_workers::version.eq(version),
+            leasehold_workers::committed_at.eq(committed_at),
+        );
         on!(conn, c => {
             let written = diesel::insert_into(leasehold_workers::table)
-                .values((leasehold_workers::worker_id.eq(&self.worker_id), report))
+                .values((leasehold_workers::worker_id.eq(&self.worker_id), report, build))
                 .on_conflict(leasehold_workers::worker_id)
                 .do_update()
                 .set(report)
@@ -178,5 +187,26 @@ pub fn read_clock() -> impl Query<Output = f64> {
     query("read the clock", move |conn| {
         let now = diesel::select(Moment::FromNow(0.0).on(conn).assume_not_null());
         Kept(now).get_result(conn)
+    })
+}
+
+/// Reads the build of each worker, by its id. Workers of lionagi are left out.
+pub fn list_builds() -> impl Query<Output = HashMap<String, Build>> {
+    query("read the versions of workers", move |conn| {
+        use leasehold_workers::dsl;
+        let rows: Vec<(String, Option<String>, Option<i64>)> =
+            if migrations::has(conn, migrations::VERSIONS)? {
+                dsl::leasehold_workers
+                    .select((dsl::worker_id, dsl::version, dsl::committed_at))
+                    .load(conn)?
+            } else {
+                let ids: Vec<String> = dsl::leasehold_workers.select(dsl::worker_id).load(conn)?;
+                ids.into_iter().map(|id| (id, None, None)).collect()
+            };
+        let builds = rows.into_iter().map(|(id, version, committed_at)| {
+            // Every later release stores its version.
+            (id, Build { version: version.unwrap_or_else(|| "0.1.0".into()), committed_at })
+        });
+        Ok(builds.collect())
     })
 }

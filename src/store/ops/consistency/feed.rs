@@ -8,7 +8,9 @@ use diesel::sql_types::Text;
 
 use super::super::grouped;
 use crate::domain::consistency::Happened;
+use crate::store::compat::format1;
 use crate::store::engine::AnyConn;
+use crate::store::inspect::{Inspection, Verdict};
 use crate::store::schema::{leasehold_events, schedule_runs};
 
 /// Tasks whose events are in memory at a time. No index finds the events of a task, so each load reads the whole table.
@@ -77,7 +79,9 @@ pub(crate) fn missing_triggers(
     };
     let existing: Vec<String> = sql::<Text>(names).load(conn)?;
     let is_missing = |name: &str| existing.iter().all(|trigger| trigger != name);
-    Ok(TRIGGERS.into_iter().filter(|(name, _)| is_missing(name)).collect())
+    let is_format_1 = Inspection::read(conn)?.verdict() == Verdict::Format1;
+    let required = if is_format_1 { &format1::TRIGGERS[..] } else { &TRIGGERS };
+    Ok(required.iter().copied().filter(|(name, _)| is_missing(name)).collect())
 }
 
 /// An inserted task has a status here, a changed task has a transition.

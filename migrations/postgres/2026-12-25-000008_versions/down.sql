@@ -1,0 +1,2 @@
+ALTER TABLE leasehold_workers DROP COLUMN committed_at;
+ALTER TABLE leasehold_workers DROP COLUMN version;

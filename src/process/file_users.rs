@@ -1,0 +1,61 @@
+//! Finds the other processes that hold a POSIX lock on a file.
+
+use std::collections::btree_map::{BTreeMap, Entry};
+use std::fs::{self, File};
+use std::io;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use rustix::param::clock_ticks_per_second;
+use rustix::process::{Flock, FlockType, fcntl_getlk, getpid};
+
+use super::boot_time::BootTime;
+use super::children::stat_of;
+use super::lock_table::LockTable;
+
+/// A process that holds a lock. Nothing is known about one in another PID namespace.
+#[derive(Debug, Default)]
+pub(crate) struct FileUser {
+    pub pid: Option<i32>,
+    /// The seconds since its start.
+    pub age: Option<f64>,
+    pub arguments: Vec<String>,
+}
+
+/// Descriptors by device and inode. They stay open, since closing one would release all locks of this process on its file.
+static OPENED: Mutex<BTreeMap<(u64, u64), File>> = Mutex::new(BTreeMap::new());
+
+/// Lists the holders. If the kernel cannot be asked, the result is one unknown holder.
+pub(crate) fn users_of(path: &Path) -> Vec<FileUser> {
+    try_users_of(path).unwrap_or_else(|_| vec![FileUser::default()])
+}
+
+fn try_users_of(path: &Path) -> io::Result<Vec<FileUser>> {
+    let metadata = fs::metadata(path)?;
+    let mut opened = OPENED.lock().unwrap_or_else(PoisonError::into_inner);
+    let file: &File = match opened.entry((metadata.dev(), metadata.ino())) {
+        Entry::Occupied(entry) => entry.into_mut(),
+        Entry::Vacant(entry) => entry.insert(File::open(path)?),
+    };
+    // This call reports only one holder, but the lock table omits those in other namespaces.
+    let Some(first) = fcntl_getlk(file, &Flock::from(FlockType::WriteLock))? else {
+        return Ok(Vec::new());
+    };
+    let mut pids = LockTable::read()?.posix_holders(file)?;
+    pids.retain(|pid| *pid != getpid().as_raw_pid());
+    let hidden = first.pid.is_none().then(FileUser::default);
+    Ok(pids.into_iter().map(describe).chain(hidden).collect())
+}
+
+fn describe(pid: i32) -> FileUser {
+    let uptime = Duration::from_nanos(BootTime::now().as_nanos()).as_secs_f64();
+    let started = stat_of(pid).map(|stat| stat.started as f64 / clock_ticks_per_second() as f64);
+    let line = fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap_or_default();
+    FileUser {
+        pid: Some(pid),
+        age: started.map(|started| uptime - started),
+        arguments: line.split_terminator('\0').map(str::to_owned).collect(),
+    }
+}

@@ -1,0 +1,80 @@
+//! Format 1, the store of release c796925. Its migrations are no ancestors of today's, so it has a conversion of its own.
+
+use diesel::connection::SimpleConnection;
+use diesel::prelude::*;
+
+pub(crate) use super::in_use::obstacle;
+use crate::domain::json;
+use crate::domain::settings::TaskSettings;
+use crate::store::columns::JsonText;
+use crate::store::engine::{AnyConn, Query};
+use crate::store::schema::leasehold_tasks;
+
+/// The migrations that the conversion replaces.
+pub(crate) const EQUIVALENT: [&str; 2] = ["20261217000001", "20261217000002"];
+
+/// The triggers that `verify` requires, each with the consequence of its absence.
+pub(crate) const TRIGGERS: [(&str, &str); 2] = [
+    ("leasehold_events_of_runs", "new tasks leave no event"),
+    ("leasehold_events_of_changes", "changes of tasks leave no event"),
+];
+
+const PAGE: i64 = 500;
+
+/// Converts the store, inside the caller's transaction.
+pub(crate) fn convert(conn: &mut AnyConn) -> QueryResult<()> {
+    conn.batch_execute(include_str!("../../../migrations/format1/common.sql"))?;
+    match conn {
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(c) => {
+            c.batch_execute(include_str!("../../../migrations/format1/postgres.sql"))
+        }
+        AnyConn::Sqlite(c) => {
+            c.batch_execute(include_str!("../../../migrations/format1/sqlite.sql"))
+        }
+    }?;
+    move_variables(conn)
+}
+
+/// Moves the values of variables from the settings to their own column. Ended tasks keep theirs, so they can still be retried.
+fn move_variables(conn: &mut AnyConn) -> QueryResult<()> {
+    use leasehold_tasks::dsl;
+    let mut cursor = String::new();
+    loop {
+        let page: Vec<(String, Option<JsonText>)> = dsl::leasehold_tasks
+            .select((dsl::task_id, dsl::settings))
+            .filter(dsl::task_id.gt(&cursor))
+            .order(dsl::task_id)
+            .limit(PAGE)
+            .load(conn)?;
+        let Some((last, _)) = page.last() else { return Ok(()) };
+        cursor.clone_from(last);
+        for (task_id, text) in page {
+            let settings = text.and_then(|text| TaskSettings::parse(&text.0).ok());
+            let Some(settings) = settings.filter(|settings| !settings.env.is_empty()) else {
+                continue;
+            };
+            let columns = (
+                dsl::settings.eq(JsonText(settings.without_values().text())),
+                dsl::variables.eq(JsonText(json::dumps(&settings.env))),
+            );
+            diesel::update(dsl::leasehold_tasks.find(task_id)).set(columns).execute(conn)?;
+        }
+    }
+}
+
+/// Runs a query on an unconverted store, through temporary views. They end with `conn`, so they cannot block the conversion.
+pub(crate) fn read<Q: Query>(mut conn: AnyConn, query: &Q) -> QueryResult<Q::Output> {
+    let (begin, store, end) = match conn {
+        // Never committed, since a pooler would pass the views on to other clients. A view binds its tables when it is created.
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(_) => {
+            ("BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE", "", "ROLLBACK")
+        }
+        AnyConn::Sqlite(_) => ("PRAGMA temp_store = MEMORY", "main.", ""),
+    };
+    let views = include_str!("views.sql").replace("{store}", store);
+    conn.batch_execute(begin)?;
+    let result = conn.batch_execute(&views).and_then(|()| query.run(&mut conn));
+    conn.batch_execute(end).and(result)
+}

@@ -1,0 +1,43 @@
+//! Stores and names of earlier releases.
+
+pub(super) mod format1;
+mod in_use;
+
+use std::ops::Deref;
+
+use diesel::connection::SimpleConnection;
+use diesel::migration::CREATE_MIGRATIONS_TABLE;
+use diesel::prelude::*;
+use ref_cast::RefCast;
+
+use super::engine::AnyConn;
+use super::migrations::DIESEL_TABLE;
+use super::rows::Event;
+use crate::domain::compat::RunId;
+
+/// A version that no release knows. It sorts before a host's migrations, so `diesel migration revert` still finds the host's latest.
+const MARKER: &str = "000-leasehold-0.2";
+
+/// Makes releases before 0.2.0 refuse the store. They read only Diesel's table, and refuse a version that they do not know.
+pub(super) fn lock_out_old_releases(conn: &mut AnyConn) -> QueryResult<()> {
+    conn.batch_execute(CREATE_MIGRATIONS_TABLE)?;
+    let insert =
+        format!("INSERT INTO {DIESEL_TABLE} (version) VALUES ('{MARKER}') ON CONFLICT DO NOTHING");
+    match conn {
+        // The table may belong to a host's role. Its own rows then keep old releases out.
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(c) => c.batch_execute(&format!(
+            "DO $$ BEGIN {insert}; EXCEPTION WHEN insufficient_privilege THEN NULL; END $$"
+        )),
+        AnyConn::Sqlite(c) => c.batch_execute(&insert),
+    }
+}
+
+#[doc(hidden)]
+impl Deref for Event {
+    type Target = RunId;
+
+    fn deref(&self) -> &RunId {
+        RunId::ref_cast(&self.task_id)
+    }
+}

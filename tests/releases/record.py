@@ -1,0 +1,165 @@
+#!/usr/bin/env python3
+"""Records the stores, interface and examples of a release, which CI then holds all later ones to."""
+
+import argparse
+import hashlib
+import json
+import os
+import re
+import shutil
+import socket
+import subprocess
+import tempfile
+from pathlib import Path
+from typing import Any
+
+import interface
+from home import ENGINES, RECORDED, ROOT, Home, until
+
+
+def fill_store(home: Home) -> dict[str, Any]:
+    """Leaves tasks of every status, and returns the contents of expected.json."""
+    worker = home.spawn("leasehold", "worker", "--lease-ttl", "10s", "--concurrency", "4")
+    pruned = home.ended(home.run("submit", "command", "--key", "gone:1", "--", "true"))["id"]
+    home.run("prune")
+    home.run("pause", "--kind", "agent")
+    home.run("limit", "set", "account", "1")
+    home.run("schedule", "add", "nightly", "0 2 * * *", "--zone", "UTC", "--", "true")
+    home.run("schedule", "pause", "nightly")
+    tasks = {
+        "completed": home.submit("echo hello", "--key", "nightly:1"),
+        "named": home.submit("true", "--name", "build", "--uses", "account"),
+        "env": home.submit("true", "--env", "COLOUR=blue"),
+        "failed": home.submit("exit 7", "--notify", "command:tell"),
+        "dead_letter": home.submit("true", "--notify", "command:false", "--notify-attempts", "1"),
+        "signal": home.submit("kill -9 $$"),
+        "failed_thrice": home.submit("false", "--max-failures", "3", "--backoff", "10ms"),
+        "timed_out": home.submit("sleep 60", "--timeout", "100ms"),
+        "contract": home.submit("true", "--check", "false"),
+        "expired": home.submit("true", "--needs", "nobody", "--expires", "1s"),
+        "cancelled": home.submit("true", "--needs", "nobody"),
+        "workflow": home.workflow("true", "false"),
+        "answered": home.run("agent", "claude", "hello"),
+    }
+    home.run("cancel", tasks["cancelled"])
+    for task in tasks.values():
+        home.ended(task)
+    tasks["retried"] = home.ended(home.run("retry", tasks["signal"]))["id"]
+    backoff = ("--max-failures", "2", "--backoff", "300d", "--backoff-cap", "300d")
+    tasks["retry_wait"] = home.submit("false", *backoff)
+    until(lambda: home.json("show", tasks["retry_wait"])["status"] == "retry_wait")
+    notifications = ["dead_letter", "delivered"]
+    until(lambda: sorted(row["status"] for row in home.json("notifications")) == notifications)
+    tasks["running"] = home.submit('[ "$FIXTURE_ENDS" ] || { echo >started; sleep 60; }')
+    home.read("started")
+    worker.kill()
+    worker.wait()
+    tasks["later"] = home.submit("true", "--after", "9999d")
+    tasks["needs"] = home.submit("true", "--needs", "gpu-exclusive")
+    tasks["agent"] = home.run("submit", "agent", "--arg", "action_prompt=tidy up")
+    tasks["queued"] = home.submit('[ "$COLOUR" = blue ]', "--env", "COLOUR=blue", "--timeout", "1h")
+    tasks["waits"] = home.submit("true", "--after-task", tasks["queued"])
+    if home.engine == "sqlite":
+        home.env["SHAPE"] = "round"
+        tasks["snapshot"] = home.run("add", "--", "sh", "-c", '[ "$SHAPE" = round ]')
+    until(lambda: home.json("events", "--limit", "1000")[-1]["task_id"] == list(tasks.values())[-1])
+    return {
+        "tasks": {role: summary(home, task) for role, task in tasks.items()},
+        "pruned_id": pruned,
+        "events": len(home.json("events", "--limit", "1000")),
+        "notifications": notifications,
+        "paused": ["agent"],
+        "step_exit_codes": [0, 1],
+        "names": {"build": "named"},
+        "limits": {row["name"]: row["slots"] for row in home.json("limit", "list")},
+        "schedules": {"nightly": "0 2 * * *"},
+    }
+
+
+def summary(home: Home, task: str) -> dict[str, Any]:
+    shown = home.json("show", task)
+    kept = {name: shown[name] for name in ("id", "status", "exit_code")}
+    kept |= {name: shown[name] for name in ("answer", "cost_usd", "chain_parent_id") if shown.get(name)}
+    return kept | {"history": len(home.json("history", task))}
+
+
+def anonymous(home: Home, text: str) -> str:
+    """Replaces the paths and names of this machine."""
+    text = text.replace(str(home.path), "/fixture")
+    text = text.replace(Path("/proc/sys/kernel/random/boot_id").read_text().strip(), "boot-a")
+    return re.sub(rf"(?<=['\t\"]){re.escape(socket.gethostname())}(?=['\t\":])", "host-a", text)
+
+
+def save_store(home: Home, directory: Path) -> None:
+    command = ["pg_dump", "--no-owner", "--no-privileges", home.store]
+    if home.engine == "sqlite":
+        command = ["sqlite3", f"{home.path}/queue.db", ".dump"]
+        for file in [*home.path.glob("state/*/*/kept/*/*"), *home.path.glob("state/environments/**/*")]:
+            is_silent = (file.parent / "out.log").exists() and not (file.parent / "out.log").stat().st_size
+            if file.is_file() and file.name != "token" and not is_silent:
+                copy = directory / file.relative_to(home.path)
+                copy.parent.mkdir(parents=True, exist_ok=True)
+                copy.write_bytes(file.read_bytes().replace(bytes(home.path), b"/fixture"))
+    # Older versions of psql do not know \restrict.
+    dump = re.sub(r"(?m)^\\(un)?restrict .*\n", "", subprocess.check_output(command, text=True))
+    (directory / f"{home.engine}.sql").write_text(anonymous(home, dump))
+
+
+def checksums(source: Path) -> dict[str, str]:
+    files = sorted(source.glob("migrations/**/*.sql"))
+    return {str(file.relative_to(source)): hashlib.sha256(file.read_bytes()).hexdigest() for file in files}
+
+
+def save_sources(source: Path, directory: Path) -> None:
+    """Saves the checksums of the migrations, and the examples that no earlier recording has."""
+    write_json(directory / "migrations.json", checksums(source))
+    examples = {file.name: file.read_text() for file in source.glob("examples/*.rs")}
+    for page in source.glob("docs/*.md"):
+        blocks = re.finditer(r"(?ms)^```(rust|python)\S*\n(.*?)^```\n", page.read_text())
+        for number, block in enumerate(blocks, 1):
+            suffix, text = ("md", block[0]) if block[1] == "rust" else ("py", block[2])
+            examples[f"{page.stem}_{number}.{suffix}"] = text
+    known = {file.read_text() for file in RECORDED.glob("*/examples/*")}
+    for name, text in examples.items():
+        if text not in known:
+            (directory / "examples").mkdir(exist_ok=True)
+            (directory / "examples" / name).write_text(text)
+
+
+def write_json(file: Path, value: Any) -> None:
+    file.write_text(json.dumps(value, indent=1) + "\n")
+
+
+def record(program: str | Path, directory: Path) -> None:
+    expected = {}
+    for engine in ENGINES:
+        with Home(program, engine) as home:
+            expected[engine] = fill_store(home)
+            save_store(home, directory)
+    write_json(directory / "expected.json", expected)
+    with Home(program) as home:
+        (directory / "interface.txt").write_text("\n".join(interface.verbs(home)) + "\n")
+        for name, document in interface.documents(home).items():
+            write_json(directory / name, document)
+    save_sources(ROOT, directory)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("name", help="the version or commit of the checked-out release")
+    directory = RECORDED / parser.parse_args().name
+    if directory.exists():
+        parser.error(f"{directory} exists, and a recording never changes; choose another name")
+    if "TEST_DATABASE_URL" not in os.environ:
+        parser.error("set TEST_DATABASE_URL to a PostgreSQL server on which you may create databases")
+    if not (program := os.environ.get("LEASEHOLD")):
+        subprocess.check_call(["cargo", "build", "--locked"], cwd=ROOT)
+        program = str(ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "debug/leasehold")
+    with tempfile.TemporaryDirectory() as draft:
+        record(program, Path(draft))
+        shutil.copytree(draft, directory)
+    print(f"Recorded {directory.relative_to(ROOT)}; commit it.")
+
+
+if __name__ == "__main__":
+    main()

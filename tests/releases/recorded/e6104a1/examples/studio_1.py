@@ -1,0 +1,4 @@
+from leasehold.studio import lifespan
+from lionagi.studio.app import app
+
+app.router.lifespan_context = lifespan

@@ -1,0 +1,183 @@
+//! Everything that a release has stored is there before and after the migration.
+
+use std::fs;
+
+use leasehold::domain::event::EventId;
+use serde_json::{Value, json};
+
+use crate::fixture::{FORMAT_1, FORMAT_2, Fixture, on_all, on_release, output_of, schema, texts};
+use crate::places::{Engine, Place};
+use crate::polling::{check, until};
+
+/// Compares the store with `expected.json`, and returns the output of the reading verbs.
+fn read_everything(store: &Fixture) -> Vec<Value> {
+    let expected = &store.expected;
+    let tasks = expected["tasks"].as_object().unwrap();
+    assert_eq!(store.column(&["list", "--limit", "1000"], "id").len(), tasks.len());
+    let mut all = Vec::new();
+    for (role, task) in tasks {
+        let [shown, history] = ["show", "history"].map(|verb| store.json(&[verb, store.id(role)]));
+        for (field, value) in task.as_object().unwrap() {
+            let found = if field == "history" {
+                json!(history.as_array().unwrap().len())
+            } else {
+                shown[field].clone()
+            };
+            assert_eq!(&found, value, "{field} of {role}");
+        }
+        all.extend([shown, history]);
+    }
+    let (events, steps) = (["events", "--limit", "1000"], ["steps", store.id("workflow")]);
+    assert_eq!(store.column(&events, "id").len(), expected["events"]);
+    assert_eq!(json!(store.column(&steps, "exit_code")), expected["step_exit_codes"]);
+    assert_eq!(json!(store.column(&["pause", "--list"], "value")), expected["paused"]);
+    let mut notifications = store.column(&["notifications"], "status");
+    notifications.sort_by_key(Value::to_string);
+    assert_eq!(json!(notifications), expected["notifications"]);
+    for (name, role) in expected["names"].as_object().into_iter().flatten() {
+        assert_eq!(store.json(&["show", name])["id"], store.id(role.as_str().unwrap()));
+    }
+    for (verb, field) in [("limit", "slots"), ("schedule", "cron")] {
+        let rows = store.json(&[verb, "list"]);
+        let found: Value = rows
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|row| (row["name"].as_str().unwrap(), row[field].clone()))
+            .collect();
+        assert_eq!(&found, expected.get(format!("{verb}s")).unwrap_or(&json!({})));
+    }
+    if store.place.engine == Engine::Sqlite {
+        assert_eq!(store.run(&["log", store.id("completed")]), "hello");
+    }
+    all.extend([&events[..], &steps, &["notifications"], &["verify"]].map(|verb| store.json(verb)));
+    all.extend(["env", "failed_thrice"].map(|role| json!(store.run(&["show", store.id(role)]))));
+    for verb in [
+        &[][..],
+        &["list", "--cost"],
+        &["workers", "--all"],
+        &["runs"],
+        &["prune", "--dry-run"],
+        &["why", store.id("later")],
+    ] {
+        assert_ne!(store.run(verb), "");
+    }
+    all
+}
+
+#[test]
+fn readers_see_the_same_before_and_after_the_migration() {
+    on_all(|store| {
+        let unmigrated = schema(&store.place);
+        let before = read_everything(store);
+        assert_eq!(schema(&store.place), unmigrated, "a reader has changed the store");
+        drop(store.place.queue());
+        before
+            .iter()
+            .zip(read_everything(store))
+            .for_each(|(before, after)| assert_eq!(before, &after));
+    });
+}
+
+#[test]
+fn a_migrated_store_has_the_schema_of_a_new_one() {
+    on_all(|store| {
+        let [migrated, new] = [&store.place, &Place::new(store.place.engine)].map(|place| {
+            drop(place.queue());
+            std::collections::BTreeSet::from_iter(schema(place))
+        });
+        assert_eq!(migrated.symmetric_difference(&new).collect::<Vec<_>>(), [""; 0]);
+    });
+}
+
+#[test]
+fn keys_and_event_cursors_stay_valid() {
+    on_all(|store| {
+        let cursor = store.column(&["events", "--limit", "1000"], "id").pop().unwrap();
+        let cursor: EventId = cursor.as_str().unwrap().parse().unwrap();
+        let submit = |key, command: &[&str]| {
+            store.run(&[&["submit", "command", "--key", key, "--"], command].concat())
+        };
+        assert_eq!(submit("nightly:1", &["sh", "-c", "echo hello"]), store.id("completed"));
+        assert_eq!(submit("gone:1", &["true"]), store.expected["pruned_id"]);
+        let (new, queue) = (submit("new", &["true"]), store.place.queue());
+        let next = until(|| queue.events(Some(cursor), 1).unwrap().pop().ok_or("no event".into()));
+        assert_eq!(next.task_id, new);
+    });
+}
+
+#[test]
+fn a_new_worker_finishes_the_stored_tasks() {
+    on_all(|store| {
+        let _worker = store.worker();
+        let mut queue = store.place.queue();
+        for role in ["queued", "running", "waits", "snapshot"] {
+            let Some(id) = store.expected["tasks"][role]["id"].as_str() else { continue };
+            let ended = until(|| {
+                let task = queue.run(id).unwrap();
+                check(task.ended_at.is_some(), format!("{task:?}")).map(|()| task)
+            });
+            assert_eq!(ended.status, "completed", "{ended:?}");
+        }
+        for role in ["later", "needs", "agent"] {
+            assert_eq!(
+                queue.run(store.id(role)).unwrap().status,
+                store.expected["tasks"][role]["status"]
+            );
+        }
+        store.run(&["verify"]);
+    });
+}
+
+#[test]
+fn a_pending_notification_is_sent_with_both_names_of_the_id() {
+    on_all(|store| {
+        let tell = r#"mkdir bin; printf '#!/bin/sh\n(cat; echo; echo $LEASEHOLD_RUN_ID $LEASEHOLD_EPOCH) >new; mv new told' >bin/tell
+                      chmod +x bin/tell"#;
+        output_of(store.place.command("sh").args(["-ec", tell]));
+        store.place.raw().run("UPDATE dispatch_outbox SET status = 'pending', next_attempt_at = 1e10 WHERE deliver_to = 'command:tell'");
+        let _worker = store.worker();
+        let told =
+            until(|| fs::read_to_string(store.file("told")).map_err(|error| error.to_string()));
+        let (payload, variables) = told.split_once('\n').unwrap();
+        let (payload, id) = (serde_json::from_str::<Value>(payload).unwrap(), store.id("failed"));
+        assert_eq!([&payload["data"]["task_id"], &payload["data"]["run_id"]], [id, id]);
+        assert_eq!(variables.trim(), format!("{id} 2"));
+    });
+}
+
+#[test]
+fn variables_of_format_1_stay_hidden_and_serve_a_retry() {
+    on_release(FORMAT_1, |store| {
+        assert!(!store.run(&["show", store.id("env")]).contains("blue"));
+        let id = store.run(&["retry", store.id("env")]);
+        let variables = format!(
+            "SELECT CAST(variables AS TEXT) AS value FROM leasehold_tasks WHERE task_id = '{id}'"
+        );
+        assert_eq!(texts(&store.place, &variables), [r#"{"COLOUR": "blue"}"#]);
+        let settings =
+            texts(&store.place, "SELECT CAST(settings AS TEXT) AS value FROM leasehold_tasks");
+        assert!(!settings.concat().contains("blue"));
+    });
+}
+
+#[test]
+fn the_overview_reports_only_workers_that_are_older() {
+    on_release(FORMAT_2, |store| {
+        let _current = store.worker();
+        let overview = until(|| {
+            Some(store.run(&[])).filter(|text| text.contains("1 worker")).ok_or("no worker".into())
+        });
+        assert!(!overview.contains("older"), "{overview}");
+        let now = "(SELECT max(last_heartbeat_at) FROM workers)";
+        store.place.raw().run(&format!(
+            "INSERT INTO workers (worker_id, last_heartbeat_at) VALUES ('lionagi', {now}), ('old', {now});
+             INSERT INTO leasehold_workers (worker_id, host) VALUES ('old', 'host-b')"
+        ));
+        let overview = store.run(&[]);
+        assert!(
+            overview.contains("A worker is older than this program: 0.1.0 on host-b"),
+            "{overview}"
+        );
+    });
+}
