@@ -1,0 +1,70 @@
+# Sourced by every step: the working directory, reporting, cleanup and the installation of tools.
+# shellcheck shell=bash
+set -euo pipefail
+exec </dev/null
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+# The user's settings must not decide what is tested.
+unset LEASEHOLD_STORE LEASEHOLD_ALLOW_COMMANDS LIONAGI_SCHEDULER_COMMAND_ALLOWLIST LIONAGI_STATE_DB_URL
+target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
+mkdir -p "$target"
+export CARGO_TARGET_DIR=$target CARGO_TERM_COLOR=never PYTHONDONTWRITEBYTECODE=1
+# Each crate is compiled once, so the incremental cache would only cost time.
+[[ ${CI:-} != true ]] || export CARGO_INCREMENTAL=0
+
+say() { printf '== %s\n' "$*"; }
+fail() { printf '!! %s\n' "$*" >&2; exit 1; }
+
+# Lists a check that did not run in the summary of .ci/run.
+note_skip() { printf '!! SKIPPED: %s\n' "$*" | tee -a "${CI_SKIPS:-/dev/null}" >&2; }
+
+skip() {
+    note_skip "$@"
+    [[ ${CI:-} != true ]] || fail 'with CI=true, a skip is a failure'
+}
+
+skip_rest() { skip "$@"; exit 0; }
+
+cleanup=
+trap 'eval "$cleanup"' EXIT
+at_exit() { cleanup="$(printf '%q ' "$@") || true; $cleanup"; }
+
+apt_install() {
+    local get=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=60)
+    "${get[@]}" install -y --no-install-recommends "$@" >/dev/null 2>&1 ||
+        { "${get[@]}" update && "${get[@]}" install -y --no-install-recommends "$@"; } >/dev/null
+}
+
+need() { # PROGRAM [DEBIAN_PACKAGE]
+    command -v "$1" >/dev/null || apt_install "${2:-$1}"
+}
+
+# Installs pinned packages into a virtual environment of their own, and sets `venv` to it.
+python_tool() { # NAME REQUIREMENT...
+    venv=$target/venv-$1
+    shift
+    [[ $(cat "$venv/installed" 2>/dev/null) != "$*" ]] || return 0
+    { python3 -m venv --clear "$venv" || { apt_install python3-venv && python3 -m venv --clear "$venv"; }; } &&
+        timeout 600 "$venv/bin/pip" --quiet --disable-pip-version-check install "$@" &&
+        echo "$*" >"$venv/installed"
+}
+
+use_lionagi() {
+    unset LEASEHOLD_LIONAGI_PYTHON LEASEHOLD_LIONAGI_VENV
+    python_tool lionagi 'lionagi[studio]==0.36.0' || return
+    export LEASEHOLD_LIONAGI_PYTHON=$venv/bin/python LEASEHOLD_LIONAGI_VENV=$venv
+}
+
+# Sets LEASEHOLD to the program. Building it for a test reuses the dependencies of the tests.
+use_program() {
+    [[ -n ${LEASEHOLD:-} ]] || cargo test --locked --quiet --no-run --test idle
+    export LEASEHOLD=${LEASEHOLD:-$target/debug/leasehold}
+}
+
+# Runs `cargo test`, and reports the skips of tests/support/skips.rs.
+cargo_test() {
+    local log=$target/ci-test.log reason
+    # Tests send these signals, which are ignored in the background and under `nohup`.
+    env --default-signal=HUP,INT cargo test --locked --no-fail-fast "$@" 2>&1 | tee "$log"
+    while read -r reason; do skip "$reason"; done < <(sed -n 's/.*SKIPPED[: ]*//p' "$log" | sort -u)
+}

@@ -1,0 +1,95 @@
+"""Rules of this project that no compiler checks. test_rules.py breaks each of them."""
+
+import re
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+Files = dict[str, str]
+SHARED = r"(schedule_runs|dispatch_outbox)"
+STATUS_RULE = "Only change.rs writes a status"
+
+# The rule, the files that it covers, and the forbidden pattern.
+PATTERNS = [
+    ("Only src/store uses Diesel", r"src/(?!store/).*\.rs", r"\bdiesel(_migrations)?::"),
+    (
+        "Only src/actors, src/runtime and src/server use actix",
+        r"src/(?!(actors|runtime|server)/).*\.rs",
+        r"\bactix(_rt|_web)?::",
+    ),
+    (
+        "Only src/notify uses HTTP and TLS",
+        r"src/(?!notify/|server/mcp\.rs).*\.rs",
+        r"\b(hyper|hyper_util|http_body_util|tokio_rustls)::",
+    ),
+    (
+        "Only src/process and two files of the store have unsafe code",
+        r"src/(?!process/|store/(process|watch/postgres)\.rs).*\.rs",
+        r"\bunsafe(\s*\{|\s+(fn|impl|extern|trait))|\bunsafe_code",
+    ),
+    (
+        STATUS_RULE,
+        r"src/(?!store/ops/change[./]|.*/tests/).*\.rs",
+        rf"(?is)\bUPDATE\s+{SHARED}\b((?!\bWHERE\b)[^;])*\bstatus\s*=|AsChangeset[^{{]*table_name = {SHARED}",
+    ),
+    ("Expect a lint with a reason instead of allowing it", r"src/.*\.rs", r"#!?\[(cfg_attr\([^]]*)?allow\("),
+    ("A panic costs an actor", r"src/.*\.rs", r"clippy::(unwrap_used|expect_used|panic)\b"),
+    ("Nothing is left to be done", r"src/.*\.rs", r"\b(todo|unimplemented|dbg)!"),
+    ("A page shows text, never HTML from users", r"src/.*\.(rs|js)", r"PreEscaped|innerHTML"),
+    ("Tests report a skip through skips.rs", r"(src|tests)/(?!support/skips\.rs).*\.rs", r'"SKIPPED'),
+]
+
+
+def without_filters(code: str) -> str:
+    """Removes the calls of `filter` with their arguments, where `status.eq` is a comparison."""
+    while found := re.search(r"\.(or_)?filter\(", code):
+        end, depth = found.end(), 1
+        while depth and end < len(code):
+            depth += {"(": 1, ")": -1}.get(code[end], 0)
+            end += 1
+        code = code[: found.start()] + code[end:]
+    return code
+
+
+def assigns_status(code: str) -> bool:
+    """Whether a function both updates rows and assigns a status, however it names the table."""
+    return any(
+        re.search(r"\b(do_)?update\(", function)
+        and re.search(r"(?<!invocations::)\bstatus\s*\.eq\(", without_filters(function))
+        for function in re.split(r"\bfn ", code)
+    )
+
+
+def violations(files: Files) -> Iterator[tuple[str, str]]:
+    """Yields each broken rule with its place."""
+    for name, text in files.items():
+        code = re.sub(r"(?m)^ *//.*", "", text)
+        for rule, covered, pattern in PATTERNS:
+            if re.fullmatch(covered, name):
+                for found in re.finditer(pattern, code):
+                    yield rule, f"{name}:{len(code[: found.start() + 1].splitlines())}"
+        if re.fullmatch(r"src/(?!store/ops/change[./]).*\.rs", name) and assigns_status(code):
+            yield STATUS_RULE, name
+        if not name.startswith("tests/") and re.search(r"/(root|home|Users|work|mnt)/[\w.-]", text):
+            yield "No path of a particular machine", name
+    sqlite, postgres = (
+        {name.split("/", 2)[2] for name in files if name.startswith(f"migrations/{engine}/")}
+        for engine in ("sqlite", "postgres")
+    )
+    for name in sqlite ^ postgres:
+        yield "Both engines have the same migrations", name
+    for named in re.findall(r"`([a-z_0-9/]+\.rs)`", files.get("ARCHITECTURE.md", "")):
+        if not any(name.startswith("src/") and name.endswith(f"/{named}") for name in files):
+            yield "ARCHITECTURE.md names only files that exist", named
+
+
+def main() -> None:
+    listed = subprocess.check_output(["git", "ls-files", "-zco", "--exclude-standard"], text=True)
+    paths = filter(Path.is_file, map(Path, listed.split("\0")))
+    files = {str(path): path.read_text(errors="replace") for path in paths}
+    sys.exit("\n".join(f"{place}: {rule}" for rule, place in violations(files)) or None)
+
+
+if __name__ == "__main__":
+    main()

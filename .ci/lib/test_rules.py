@@ -1,0 +1,62 @@
+"""Each rule fires when it is broken, and a skip fails with CI=true."""
+
+import os
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from rules import PATTERNS, violations
+
+OPS = "src/store/ops/leases.rs"
+BROKEN = [
+    ("Diesel", "src/cli/a.rs", "use diesel::prelude::*;"),
+    ("actix", OPS, "actix::spawn(work);"),
+    ("HTTP", OPS, "use hyper::Request;"),
+    ("unsafe", OPS, "unsafe { exit() }"),
+    ("status", OPS, "update(schedule_runs::table).set(schedule_runs::status.eq(to))"),
+    ("status", OPS, "update(dsl::schedule_runs.filter(dsl::id.eq(id))).set(dsl::status.eq(to))"),
+    ("status", OPS, "let new = (status\n.eq(to), at); diesel::update(row).set(new)"),
+    ("status", OPS, "insert.on_conflict(id).do_update().set(dsl::status.eq(to))"),
+    ("status", OPS, "UPDATE dispatch_outbox\nSET attempt = 1, status = 'pending'"),
+    ("status", OPS, "#[derive(AsChangeset)]\n#[diesel(table_name = schedule_runs)]"),
+    ("lint", OPS, "#[allow(dead_code)]"),
+    ("lint", OPS, "#[cfg_attr(test, allow(dead_code))]"),
+    ("panic", OPS, "#[expect(clippy::unwrap_used)]"),
+    ("done", OPS, "todo!()"),
+    ("HTML", "src/server/pages/a.rs", "PreEscaped(name)"),
+    ("HTML", "src/server/assets/script.js", "row.innerHTML = name"),
+    ("skip", "tests/cli/a.rs", 'eprintln!("SKIPPED: hidden by the harness")'),
+    ("machine", "docs/a.md", os.path.join("/home", "user")),
+    ("migrations", "migrations/sqlite/1_a/up.sql", ""),
+    ("ARCHITECTURE", "ARCHITECTURE.md", "`gone.rs`"),
+]
+
+
+class RulesTest(unittest.TestCase):
+    def test_each_rule_fires(self):
+        fired = set()
+        for word, name, text in BROKEN:
+            with self.subTest(text):
+                [(rule, _)] = violations({name: text})
+                self.assertIn(word, rule)
+                fired.add(rule)
+        self.assertLessEqual({rule for rule, *_ in PATTERNS}, fired)
+
+    def test_comparing_a_status_is_allowed(self):
+        code = """update(row).filter(dsl::status.eq(Running.as_str())).set(dsl::leased_by.eq(to));
+                  UPDATE schedule_runs SET leased_by = 'a' WHERE status = 'running'"""
+        self.assertEqual(list(violations({OPS: code})), [])
+
+    def test_a_skip_is_listed_and_fails_in_ci(self):
+        with tempfile.TemporaryDirectory() as scratch:
+            cargo, listed = Path(scratch, "cargo"), Path(scratch, "skips")
+            cargo.write_text("#!/bin/sh\necho 'test a ... SKIPPED: no disk' >&2\n")
+            cargo.chmod(0o755)
+            env = {"PATH": f"{scratch}:{os.defpath}", "CARGO_TARGET_DIR": scratch, "CI_SKIPS": listed}
+            for call in ("cargo_test", "skip_rest no disk"):
+                for ci, code in (("", 0), ("true", 1)):
+                    step = ["bash", "-c", f'source "$0"; {call}', Path(__file__).with_name("common.sh")]
+                    done = subprocess.run(step, env=env | {"CI": ci}, capture_output=True, check=False)
+                    self.assertEqual((done.returncode, listed.read_text()), (code, "!! SKIPPED: no disk\n"))
+                    listed.unlink()
