@@ -9,7 +9,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
@@ -55,6 +55,7 @@ pub(crate) fn on_postgres(test: impl Fn(&Bench) + Sync) {
 }
 
 fn on(engines: &[Engine], test: impl Fn(&Bench) + Sync) {
+    let _permit = engines.contains(&Engine::Postgres).then(PostgresPermit::take);
     std::thread::scope(|scope| {
         for engine in engines {
             let body = || test(&Bench::new(*engine));
@@ -354,5 +355,25 @@ impl Drop for Worker {
         if std::thread::panicking() {
             println!("--- {}\n{}", self.log.display(), end_of(&self.log));
         }
+    }
+}
+
+/// Limits how many tests run workers on PostgreSQL at once, since a default server accepts only 100 connections.
+struct PostgresPermit;
+
+static FREE_PERMITS: Mutex<usize> = Mutex::new(4);
+static PERMIT_RETURNED: Condvar = Condvar::new();
+
+impl PostgresPermit {
+    fn take() -> PostgresPermit {
+        *PERMIT_RETURNED.wait_while(FREE_PERMITS.lock().unwrap(), |free| *free == 0).unwrap() -= 1;
+        PostgresPermit
+    }
+}
+
+impl Drop for PostgresPermit {
+    fn drop(&mut self) {
+        *FREE_PERMITS.lock().unwrap() += 1;
+        PERMIT_RETURNED.notify_one();
     }
 }
