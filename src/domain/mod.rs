@@ -52,4 +52,5 @@ pub mod workflow;
 
 pub use compat::modules::*;
 
+// A released path. Nothing in this layer uses it.
 pub use crate::compat::submission;
