@@ -68,10 +68,15 @@ fn a_fork_bomb_in_a_cgroup_is_ended() {
     let Some(parent) = parent() else { return };
     local(async {
         let place = place();
-        // Each process starts two others in new sessions and exits, so a list of processes is outdated at once.
-        let link = "trap '' TERM\nif [ -e $D/stop ]; then exit; fi\nsetsid sh $D/link & setsid sh $D/link & exit\n";
+        // Each process starts others in new sessions and exits, so a list of processes is outdated at once. The bomb stops doubling
+        // at 64 processes and rests after 60 generations: root ignores ulimit, and would use up the pids of the whole machine.
+        let link = "trap '' TERM
+            [ ! -e $D/stop ] || exit
+            [ $1 -lt 60 ] || exec sleep 300
+            if [ $1 -lt 6 ]; then setsid sh $0 $(($1+1)) & fi
+            setsid sh $0 $(($1+1)) & exit";
         std::fs::write(place.file("link"), link).unwrap();
-        let script = "ulimit -u 4000; sh $D/link; exec sleep 300";
+        let script = "sh $D/link 0; exec sleep 300";
         let mut guardian = start(&place, &in_cgroup(&parent, sh(&place, script))).await;
         let cgroup = cgroup_of(&place);
         until_async(|| {
