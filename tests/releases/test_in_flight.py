@@ -3,6 +3,7 @@
 import functools
 import os
 import signal
+import subprocess
 import unittest
 from pathlib import Path
 
@@ -69,9 +70,13 @@ class InFlightTest(unittest.TestCase):
         home.install(NEW)
         self.assertIn("A worker is older", home.run())
         for verb in (["start"], ["submit", "agent"]):
-            self.assertIn("is still running", home.execute("leasehold", *verb).stderr)
+            self.assertIn("stop all old workers", home.execute("leasehold", *verb).stderr)
         worker.terminate()
         worker.wait()
+        if home.engine == "postgres":
+            # The server ends a session a moment after its client.
+            others = "SELECT count(*) - 1 FROM pg_stat_activity WHERE datname = current_database()"
+            until(lambda: subprocess.check_output(["psql", "-XAtc", others, home.store]) == b"0\n")
         home.run("start")
         home.run("cancel", graceful)
         self.assert_ends(home, graceful, "cancelled")
