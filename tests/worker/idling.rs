@@ -66,7 +66,10 @@ fn a_worker_loads_the_arguments_of_the_tasks_that_it_runs_and_of_no_others() {
         let first = bench.submit(&sh("exec sleep 600"));
         let mut large = command("true", &[]);
         large.args.insert("note".into(), serde_json::json!("x".repeat(4 << 20)).into());
-        bench.submit_all(&vec![large; 20]);
+        // One at a time: a write that waits too long behind the others is refused as busy.
+        for _ in 0..20 {
+            bench.submit(&large);
+        }
         let worker = bench.worker(&["--concurrency", "1"]).ready();
         bench.until_status(&first, "running");
         let peak = peak_kib(worker.pid()) / 1024;
