@@ -236,6 +236,7 @@ impl Error {
             Error::Host(HostRefusal::OtherStore { .. }) => "other_store",
             Error::Retry(RedriveRefusal::NotEnded { .. }) => "not_ended",
             Error::Retry(RedriveRefusal::Scheduled(_)) => "scheduled",
+            Error::Retry(RedriveRefusal::StudioResume(_)) => "studio_resume",
             Error::Retry(RedriveRefusal::VariablesRemoved { .. }) => "variables_removed",
             Error::Retry(RedriveRefusal::Unreadable { .. }) => "unreadable",
             Error::Retry(RedriveRefusal::OtherFailed { .. }) => "other_failed",

@@ -64,6 +64,8 @@ mod runner;
 pub mod runtime;
 #[doc(hidden)]
 pub mod store;
+#[doc(hidden)]
+pub mod studio;
 
 pub use client::{EventReader, NewSchedule, NewTask, Queue, Submitter};
 #[doc(hidden)]

@@ -19,6 +19,7 @@ use crate::store::ops::{
     task_history,
 };
 use crate::store::{HistoryEntry, JsonText, Run, StoreUrl};
+use crate::studio;
 
 /// Reads what an attempt must know of earlier attempts and of its conversation.
 pub(super) async fn brief(
@@ -181,7 +182,11 @@ impl Ended<'_> {
     /// program, or else all that it uses.
     pub fn limits(&self) -> Vec<String> {
         let needs = self.task.required_capabilities.as_ref().map_or("", |needs| needs.0.as_str());
-        let uses: Vec<String> = used(needs).map(str::to_owned).collect();
+        // Studio's caps are shared by all providers.
+        let uses: Vec<String> = used(needs)
+            .filter(|name| !name.starts_with(studio::PREFIX))
+            .map(str::to_owned)
+            .collect();
         let kind = self.task.action_kind.as_str();
         // The prompt of an agent may mention any limit.
         let args = if self.agent.is_none() || kind == COMMAND {

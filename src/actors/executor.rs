@@ -18,7 +18,7 @@ use super::agent::brief;
 use super::outcome::{finish, outcome_of, parts_of, read_idle_timeout};
 use super::services::task_span;
 use super::state::{Activity, Running, State};
-use super::studio::begin_invocation;
+use super::studio::{begin_invocation, link_invocation};
 use super::{Child, DeathWatch};
 use crate::agents::Briefing;
 use crate::domain::ending::EndedBy;
@@ -279,7 +279,13 @@ impl Task {
             }
             false => Briefing::default(),
         };
-        let invocation = begin_invocation(&self.state, &task).await;
+        let invocation = match &settings.studio {
+            Some(run) => {
+                link_invocation(&self.state, &task, run).await;
+                None
+            }
+            None => begin_invocation(&self.state, &task).await,
+        };
         let grace = self.controls.grace.get();
         Ok(TaskStart { task, settings, stdin, grace, locks, invocation, briefing })
     }

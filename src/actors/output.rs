@@ -8,9 +8,10 @@ use tracing::{info, warn};
 
 use super::agent::Ended;
 use super::services::Services;
-use crate::agents::{Agent, Summary, UsageLimit, end_of_limit};
+use crate::agents::{Agent, Summary, UsageLimit, end_of_limit, li};
 use crate::config::host_name;
 use crate::domain::json;
+use crate::domain::kinds::need_li;
 use crate::domain::limit::LONGEST_PAUSE;
 use crate::domain::notation;
 use crate::domain::reason::ReasonCode;
@@ -218,6 +219,11 @@ fn reached(services: &Services, ended: &Ended<'_>, output: &str, now: f64) -> Op
         let until = end_of_limit(words, now, &zone);
         let until = until.or_else(|| notation::moment(words.trim(), now, &zone).ok());
         return Some(UsageLimit { until, what: found[0].trim().chars().take(200).collect() });
+    }
+    if need_li(kind)
+        && let Some(limit) = li::usage_limit(output, now, &zone)
+    {
+        return Some(limit);
     }
     // The agent may also be called by a script in the command.
     let command = json::dumps(&task.action_args.value());

@@ -7,8 +7,9 @@ use tracing::warn;
 use super::patience::until_answered;
 use super::state::State;
 use crate::domain::run::ClaimedTask;
+use crate::domain::settings::StudioRun;
 use crate::launch::Invocation;
-use crate::store::ops::{BeginInvocation, has_invocations};
+use crate::store::ops::{BeginInvocation, LinkInvocation, has_invocations};
 use crate::store::{Lane, StoreError};
 
 /// Studio may open a store at any time. A worker looks for that this often.
@@ -57,4 +58,13 @@ pub(super) async fn begin_invocation(state: &State, task: &ClaimedTask) -> Optio
     };
     let is_there = until_answered("add the task to lionagi's Studio", write).await;
     is_there.then(|| Invocation { id: begin.id, store: services.config.store.clone() })
+}
+
+/// Links a task to the row that Studio has created for it. Studio ends that row itself.
+pub(super) async fn link_invocation(state: &State, task: &ClaimedTask, run: &StudioRun) {
+    let link = LinkInvocation { task_id: task.id.clone(), id: run.invocation.clone() };
+    // Studio finds the task by its key, and needs the link only to show the exit code.
+    if let Err(error) = state.services.writer.write(link, Lane::Second).await {
+        warn!(%error, "cannot link the task to its invocation");
+    }
 }

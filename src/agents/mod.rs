@@ -8,6 +8,7 @@ mod command;
 pub(crate) mod compat;
 mod event;
 mod gemini;
+pub(crate) mod li;
 mod lines;
 mod reset;
 mod sandbox;

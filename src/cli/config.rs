@@ -232,6 +232,11 @@ pub(crate) fn blamed(variable: &str, why: Failure) -> Failure {
     }
 }
 
+/// The section `[worker]` of the file.
+pub(crate) fn worker_section() -> Option<&'static Value> {
+    FILE.get()?.settings.get("worker")
+}
+
 /// The limits of the file, each with its slots.
 pub(crate) fn limits() -> Vec<(String, u32)> {
     let limits = FILE.get().and_then(|file| file.settings.get("limit")?.as_table());

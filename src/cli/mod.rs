@@ -46,6 +46,7 @@ mod shell;
 mod show;
 mod steps;
 mod store;
+mod studio;
 mod submit;
 mod task_args;
 mod tasks;
@@ -132,6 +133,8 @@ enum Verb {
     Completions(manual::Completions),
     #[command(hide = true)]
     Man(manual::Man),
+    #[command(hide = true)]
+    StudioBridge(studio::StudioBridge),
 }
 
 /// Runs the program to its end.
@@ -245,6 +248,7 @@ async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
         Verb::Config(verb) => verb.run(store, &command),
         Verb::Completions(verb) => verb.run(command),
         Verb::Man(verb) => verb.run(command),
+        Verb::StudioBridge(verb) => verb.run(store).await,
     }?;
     Ok(ExitCode::SUCCESS)
 }

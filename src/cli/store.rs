@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use leasehold::process::machine_lock::LockDir;
 use leasehold::store::{Mode, StoreError, StoreUrl};
+use leasehold::studio::url::{ASYNCPG, for_libpq};
 use leasehold::{Config, Error, Queue};
 
 use super::config;
@@ -181,7 +182,8 @@ pub(crate) fn open_for_reading(url: &StoreUrl) -> Result<Queue, Error> {
 /// A path from the environment may hold any bytes.
 fn parse(address: &OsStr) -> Result<StoreUrl, Failure> {
     if let Some(text) = address.to_str() {
-        return Ok(StoreUrl::parse(text)?);
+        let translated = text.starts_with(&format!("{ASYNCPG}://")).then(|| for_libpq(text));
+        return Ok(StoreUrl::parse(translated.as_deref().unwrap_or(text))?);
     }
     match address.as_bytes().strip_prefix(b"sqlite:") {
         Some(path) => Ok(StoreUrl::Sqlite(OsString::from_vec(path.to_vec()).into())),

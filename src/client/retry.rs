@@ -13,7 +13,7 @@ use crate::domain::settings::{TaskSettings, When};
 use crate::domain::status::Status;
 use crate::domain::task::TaskApplication;
 use crate::environment::Variables;
-use crate::error::Error;
+use crate::error::{Error, InvalidArgument};
 use crate::store::Run;
 use crate::store::ops::{
     After, Edit, Edited, Retry, START, StoredSettings, Submit, cancelled_after, dependencies_of,
@@ -220,6 +220,9 @@ impl Queue {
         task: NewTask,
         priority: Option<i32>,
     ) -> Result<Edited, Error> {
+        if task.settings.studio.is_some() {
+            self.check_studio_edit(id, &task).await?;
+        }
         let Submit { spec, settings, stdin, .. } = self.shared.checked(task)?;
         let (task_id, args, needs) = (id.to_owned(), spec.args, spec.required_capabilities);
         let edit = Edit { task_id, args, needs, settings, stdin, priority };
@@ -227,6 +230,25 @@ impl Queue {
         let edited = self.write(edit).await?;
         self.release_paths(snapshots).await;
         Ok(edited)
+    }
+
+    /// Refuses changes that would be ignored, since the worker runs the command that Studio has recorded.
+    async fn check_studio_edit(&self, id: &str, new: &NewTask) -> Result<(), Error> {
+        let old = self.stored_task(&self.task(id).await?).await?;
+        let TaskSettings { contract, retry_command, snapshot, .. } = &new.settings;
+        if old.app.args == new.app.args
+            && contract.is_none()
+            && retry_command.is_none()
+            && snapshot.is_none()
+        {
+            return Ok(());
+        }
+        Err(InvalidArgument {
+            what: "a run of lionagi Studio",
+            given: "given another command, check or environment snapshot".into(),
+            rule: "cancel it, and start it again in Studio",
+        }
+        .into())
     }
 
     /// Lists tasks that ended with one of these statuses in the last `within` seconds and were not retried, oldest first.
@@ -301,6 +323,10 @@ pub(super) fn copy_of(
 ) -> Result<NewTask, RedriveRefusal> {
     let id = task.id.clone();
     let (mut task, mut names) = as_submitted(task, stored)?;
+    // Studio's record ended with its run, so the copy is an ordinary task.
+    if task.settings.studio.take().is_some_and(|run| run.is_resume) {
+        return Err(RedriveRefusal::StudioResume(id));
+    }
     names.retain(|name| {
         let value = caller.and_then(|caller| caller.get(OsStr::new(name))?.to_str());
         task.settings.env.extend(value.map(|value| (name.clone(), value.to_owned())));

@@ -10,7 +10,9 @@ use super::{NewTask, Queue, Shared, graph, sleep};
 use crate::clock::Clock;
 use crate::config::Config;
 use crate::domain::allow::AllowList;
-use crate::domain::capability::{AGENTS, OURS, PERMITTED, SNAPSHOTS, are_ours, is_derived};
+use crate::domain::capability::{
+    AGENTS, OURS, PERMITTED, SNAPSHOTS, are_ours, is_derived, studio_token,
+};
 use crate::domain::contract::Check;
 use crate::domain::json::Value;
 use crate::domain::limit;
@@ -355,6 +357,7 @@ pub(crate) fn checked(
     if settings.snapshot.is_some() {
         needs.push(SNAPSHOTS.into());
     }
+    needs.extend(settings.studio.iter().map(|run| studio_token(&run.host)));
     if settings.permitted {
         needs.insert(0, PERMITTED.into());
         let command = app.args.get("action_command").and_then(Value::as_str);

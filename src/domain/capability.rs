@@ -40,6 +40,11 @@ pub(crate) fn host_token(host: &str) -> String {
     format!("leasehold:host:{host}")
 }
 
+/// The token of runs that Studio has recorded on this host. Older workers lack it, and so do those without guardians.
+pub(crate) fn studio_token(host: &str) -> String {
+    format!("leasehold:studio:{host}")
+}
+
 /// The id of a worker's host. It belongs to the state directory, and survives a reboot.
 pub(crate) fn host_of_worker(worker_id: &str) -> &str {
     worker_id.split(':').next().unwrap_or_default()
@@ -47,7 +52,9 @@ pub(crate) fn host_of_worker(worker_id: &str) -> &str {
 
 /// Whether a token follows from the settings of its task, and is added again whenever the task is stored.
 pub(crate) fn is_derived(token: &str) -> bool {
-    [AGENTS, SNAPSHOTS].contains(&token) || token.starts_with(&host_token(""))
+    [AGENTS, SNAPSHOTS].contains(&token)
+        || token.starts_with(&host_token(""))
+        || token.starts_with(&studio_token(""))
 }
 
 /// Whether these stored tokens include [`PERMITTED`].

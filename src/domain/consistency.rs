@@ -96,6 +96,10 @@ pub fn faults(task: &Entry, max_expiries: i32) -> Vec<Fault> {
         let what = format!("its status {:?} is unknown", task.status);
         return vec![Fault { check: "status", what }];
     };
+    // lionagi's scheduler keeps a history by its own rules, which begins with the creation of the row.
+    if task.is_scheduled && task.history.iter().any(|(from, _)| from.is_none()) {
+        return Vec::new();
+    }
     let mut found = Vec::new();
     let fault = |check, what| Fault { check, what };
     for (from, to) in &task.history {
@@ -251,6 +255,7 @@ mod tests {
         assert_eq!(checks(&task("queued", &[start, end, ("failed", "queued")])), ["edge"]);
         let without_start = Entry { history: vec![(None, "queued".into())], ..task("queued", &[]) };
         assert_eq!(checks(&without_start), ["edge", "path"]);
+        assert_eq!(checks(&Entry { is_scheduled: true, ..without_start }), [""; 0]);
         let scheduled =
             Entry { is_scheduled: true, ..task("completed", &[("running", "completed")]) };
         assert_eq!(checks(&scheduled), [""; 0], "a scheduled task may begin as running");

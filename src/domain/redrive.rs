@@ -46,6 +46,9 @@ pub enum RedriveRefusal {
         "task {0} belongs to a schedule, which creates the next task itself: submit a new task instead"
     )]
     Scheduled(String),
+    /// The task resumed a session of lionagi Studio.
+    #[error("task {0} resumed a run of lionagi Studio: resume that run again in Studio")]
+    StudioResume(String),
     /// The task waited for another one, which has failed.
     #[error(
         "task {id} waits for task {other}, which is {status}: retry that one, and this one follows"

@@ -88,10 +88,27 @@ pub struct TaskSettings {
     /// The file with the submitter's environment. It does not count when an idempotency key is compared.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<String>,
+    /// The run of lionagi Studio that this task executes.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub studio: Option<StudioRun>,
     /// Whether `cwd` is left out when an idempotency key is compared, since the submitter has not asked for it.
     #[doc(hidden)]
     #[serde(skip)]
     pub is_cwd_implied: bool,
+}
+
+/// A run that lionagi Studio has routed through the queue.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct StudioRun {
+    /// The id of Studio's invocation.
+    pub invocation: String,
+    /// The host whose state directory has the command and its environment.
+    pub host: String,
+    /// Whether it resumes a session.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_resume: bool,
 }
 
 /// The default times for tasks of one kind.

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::capability::{
     AGENTS, CapabilityClass, OURS, PERMITTED, SNAPSHOTS, host_of_worker, host_token, is_derived,
-    is_elsewhere,
+    is_elsewhere, studio_token,
 };
 use super::ending::start_failure;
 use super::kinds::need_li;
@@ -271,14 +271,29 @@ impl Findings {
     /// Explains a token that the user has not asked for, and that no live worker advertises.
     fn lacking(&mut self, token: &str, around: &Surroundings) {
         let (what, short) = match token {
-AGENTS => ("the running workers are too old for its options, or have no guardians: run `leasehold restart`".into(), "needs a newer worker, with guardians"),
-SNAPSHOTS => ("the running workers are too old for its environment snapshot, or others can write to the store: run `leasehold restart`".into(), "needs a newer worker"),
-_ => {
-let there = around.workers.iter().find(|worker| host_token(host_of_worker(&worker.id)) == token);
-let host = there.and_then(|worker| worker.host.as_deref()).unwrap_or("another host");
-(format!("its session is on {host}, where no worker is running"), "no worker on the host of its session")
-}
-};
+            AGENTS => {
+                let what = "the running workers are too old for its options, or have no guardians: run `leasehold restart`";
+                (what.into(), "needs a newer worker, with guardians")
+            }
+            SNAPSHOTS => {
+                let what = "the running workers are too old for its environment snapshot, or others can write to the store: run `leasehold restart`";
+                (what.into(), "needs a newer worker")
+            }
+            _ if token.starts_with(&studio_token("")) => {
+                let what = "it runs only on the host of the Studio that queued it: run `leasehold-studio` there";
+                (what.into(), "its Studio is not running")
+            }
+            _ => {
+                let there = around
+                    .workers
+                    .iter()
+                    .find(|worker| host_token(host_of_worker(&worker.id)) == token);
+                let host =
+                    there.and_then(|worker| worker.host.as_deref()).unwrap_or("another host");
+                let what = format!("its session is on {host}, where no worker is running");
+                (what, "no worker on the host of its session")
+            }
+        };
         self.block("capability", what, short);
     }
 

@@ -1,5 +1,6 @@
 //! Turns a claimed task into a command, and checks that its files can be read.
 
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -10,16 +11,17 @@ use crate::domain::json::{Map, Value};
 use crate::domain::kinds::need_li;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
-use crate::domain::task::WORKFLOW;
+use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::workflow;
 use crate::environment::{Environment, Variables};
 use crate::guardian::AttemptDir;
 use crate::launch::command::failure;
 use crate::launch::{AttemptWords, LaunchSettings, command_for, is_state_url};
 use crate::off_thread::off_thread;
-use crate::process::{Inherit, ProbeError, Probes, TaskCommand};
+use crate::process::{Inherit, ProbeError, Probes, TaskCommand, TaskIdentity};
 use crate::runner::script::{needs_runner, runner_command, two_inputs};
 use crate::store::StoreUrl;
+use crate::studio::RecordedCommand;
 
 /// What a worker needs to turn tasks into commands.
 #[derive(Debug, Clone)]
@@ -30,6 +32,8 @@ pub(crate) struct Commands {
     pub probes: Arc<Probes>,
     /// The slot of the worker. Absent without guardians.
     pub slot: Option<PathBuf>,
+    /// The directory with the records of Studio's runs. Absent without guardians.
+    pub journal: Option<PathBuf>,
     /// Whether only this user can write to the store. Otherwise a task could name the snapshot of another store.
     pub is_private: bool,
 }
@@ -49,9 +53,10 @@ pub(super) async fn prepare(
             probes.search(commands.settings.li.places()).await?;
         }
         let make = move || {
-            let command = commands.command_for(&mut start).map_err(LaunchFailure::from);
-            let command =
-                command.and_then(|command| commands.with_environment(command, &start.settings));
+            let command = commands.recorded(&start.settings).and_then(|recorded| {
+                let command = commands.command_for(&mut start, recorded.as_ref())?;
+                commands.with_environment(command, &start.settings, recorded)
+            });
             (start, command)
         };
         let (start, command) = off_thread(make).await.map_err(ProbeError::System)?;
@@ -112,14 +117,41 @@ impl Commands {
         words
     }
 
+    /// Reads the command of a task that Studio has queued.
+    fn recorded(&self, settings: &TaskSettings) -> Result<Option<RecordedCommand>, LaunchFailure> {
+        let Some(run) = &settings.studio else { return Ok(None) };
+        let journal = self
+            .journal
+            .as_ref()
+            .ok_or_else(|| LaunchFailure::NotHere("Studio's runs need guardians".into()))?;
+        let command =
+            RecordedCommand::load(journal, &run.invocation).map_err(|error| {
+                match error.kind() {
+                    ErrorKind::NotFound | ErrorKind::InvalidData => {
+                        LaunchFailure::Final(format!("{error}; start the run again in Studio"))
+                    }
+                    _ => LaunchFailure::NotHere(error.to_string()),
+                }
+            })?;
+        let program = command.program();
+        if command.kind == COMMAND && !self.settings.allow_commands.allows(program) {
+            return Err(LaunchFailure::Final(format!("the command {program:?} is not allowed")));
+        }
+        Ok(Some(command))
+    }
+
     /// Puts the submitter's environment and `PWD` below the variables that the command already has.
     fn with_environment(
         &self,
         mut command: TaskCommand,
         settings: &TaskSettings,
+        recorded: Option<RecordedCommand>,
     ) -> Result<TaskCommand, LaunchFailure> {
         let mut variables = Variables::new();
-        if let Some(path) = settings.snapshot.as_ref().filter(|_| self.is_private) {
+        if let Some(recorded) = recorded {
+            variables = recorded.variables();
+            command.inherit = Inherit::Only(Vec::new());
+        } else if let Some(path) = settings.snapshot.as_ref().filter(|_| self.is_private) {
             let saved = Environment::load_for_launch(path).map_err(LaunchFailure::NotHere)?;
             variables = saved.over(Inherit::All.variables().collect(), &settings.env);
             command.inherit = Inherit::Only(Vec::new());
@@ -133,7 +165,11 @@ impl Commands {
 
     /// Makes the command and takes the standard input out of `start`. A runner applies the limits to its steps, so they
     /// are also taken out.
-    fn command_for(&self, start: &mut TaskStart) -> Result<TaskCommand, ExecuteError> {
+    fn command_for(
+        &self,
+        start: &mut TaskStart,
+        recorded: Option<&RecordedCommand>,
+    ) -> Result<TaskCommand, ExecuteError> {
         // A task that names its own store must not write to this one.
         if start.settings.env.keys().any(|name| is_state_url(name.as_ref())) {
             start.invocation = None;
@@ -147,7 +183,16 @@ impl Commands {
             run_permitted: self.settings.run_permitted && start.settings.permitted,
             ..self.settings.clone()
         };
-        let mut command = if needs_runner(&start.task.action_kind, &start.settings) {
+        let mut command = if let Some((recorded, run)) =
+            recorded.zip(start.settings.studio.as_ref())
+        {
+            let identity = TaskIdentity {
+                task_id: start.task.id.clone(),
+                attempt: start.task.lease_attempts.into(),
+                invocation_id: run.invocation.clone(),
+            };
+            TaskCommand { stdin: start.stdin.take(), ..recorded.attempt(identity) }
+        } else if needs_runner(&start.task.action_kind, &start.settings) {
             let store = self.runner_store.as_ref().ok_or_else(|| {
                 let why = "this worker runs no workflows and checks no contracts: its main does not \
                            begin with leasehold::guardian_entry()";

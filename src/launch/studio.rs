@@ -5,6 +5,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::command::is_state_url;
 use crate::store::StoreUrl;
+use crate::studio::url::for_lionagi;
 
 /// The row of one attempt in lionagi's table `invocations`.
 #[derive(Debug, Clone)]
@@ -33,12 +34,14 @@ impl Invocation {
                 let is_server = |url: &&OsString| url.as_bytes().starts_with(b"postgres");
                 let own = env.iter().find(|(name, _)| is_state_url(name)).map(|(_, url)| url);
                 match own.filter(is_server) {
-                    // The operator wrote this address for the driver of `li`, so it is used as it is.
+                    // The operator wrote this address for the driver of `li`, so it keeps its servers and credentials.
                     Some(own) => {
                         let own_url = String::from_utf8_lossy(own.as_bytes());
-                        (database_of(&own_url) == database_of(url)).then(|| own.clone())
+                        let own =
+                            for_lionagi(&own_url).map_or_else(|_| own.clone(), OsString::from);
+                        (database_of(&own_url) == database_of(url)).then_some(own)
                     }
-                    None => for_asyncpg(url).map(OsString::from),
+                    None => for_lionagi(url).ok().map(OsString::from),
                 }
             }
         }
@@ -49,26 +52,6 @@ impl Invocation {
 fn database_of(url: &str) -> &str {
     let place = url.split('?').next().unwrap_or_default();
     place.rsplit('/').next().unwrap_or_default()
-}
-
-/// Removes the parameters that only libpq understands. Returns `None` if a removed parameter could change which tables
-/// are seen.
-fn for_asyncpg(url: &str) -> Option<String> {
-    let Some((place, parameters)) = url.split_once('?') else { return Some(url.to_owned()) };
-    let (mut kept, mut sslmode) = (Vec::new(), None);
-    for parameter in parameters.split('&').filter(|parameter| !parameter.is_empty()) {
-        match parameter.split('=').next().unwrap_or_default() {
-            "host" | "port" | "user" | "password" => kept.push(parameter),
-            "sslmode" => sslmode = Some(parameter),
-            "application_name" | "connect_timeout" | "tcp_user_timeout" => {}
-            name if name.starts_with("keepalives") => {}
-            _ => return None,
-        }
-    }
-    // lionagi removes `sslmode` together with the character before it, so `sslmode` must be the last.
-    kept.extend(sslmode);
-    let separator = if kept.is_empty() { "" } else { "?" };
-    Some(format!("{place}{separator}{}", kept.join("&")))
 }
 
 #[cfg(test)]
@@ -97,8 +80,9 @@ mod tests {
             ("postgres://h/d?connect_timeout=3&keepalives=1", Some("postgres://h/d")),
             (
                 "postgres:///d?sslmode=require&host=/run&port=1",
-                Some("postgres:///d?host=/run&port=1&sslmode=require"),
+                Some("postgresql+asyncpg:///d?host=/run&port=1&sslmode=require"),
             ),
+            ("postgres://u@a,b:1/d", Some("postgres://u@/d?host=a,b&port=5432,1")),
             ("postgres://h/d?options=-csearch_path%3Dx", None),
         ] {
             assert_eq!(address(store, "sqlite:///x").as_deref(), seen, "{store}");

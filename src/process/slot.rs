@@ -61,6 +61,15 @@ impl Slot {
             .collect()
     }
 
+    /// Whether a worker that started now would find tasks to adopt.
+    ///
+    /// # Errors
+    /// The directories cannot be read.
+    pub fn has_orphans(state_dir: &Path, store_id: &str) -> io::Result<bool> {
+        let used = Slot::paths(state_dir, store_id)?.into_iter().filter(|path| has_attempts(path));
+        Ok(used.filter_map(|path| Slot::lock(path).transpose()).next().transpose()?.is_some())
+    }
+
     /// Returns the directories of all slots of a store.
     ///
     /// # Errors

@@ -34,7 +34,9 @@ use crate::actors::supervisor::SupervisorActor;
 use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::RuntimeConfig;
-use crate::domain::capability::{AGENTS, OURS, PERMITTED, SNAPSHOTS, host_of_worker, host_token};
+use crate::domain::capability::{
+    AGENTS, OURS, PERMITTED, SNAPSHOTS, host_of_worker, host_token, studio_token,
+};
 use crate::domain::claim_plan::Offer;
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::kinds::Kinds;
@@ -143,6 +145,7 @@ impl Runtime {
         }
         if !supervised.slots.is_empty() {
             config.advertise.push(AGENTS.into());
+            config.advertise.push(studio_token(host_of_worker(&supervised.worker_id)));
             if matches!(config.store, StoreUrl::Postgres(_)) {
                 config.advertise.push(host_token(host_of_worker(&supervised.worker_id)));
             }

@@ -19,6 +19,7 @@ use crate::process::slot::{Slot, host_id};
 use crate::process::{GuardianProgram, Probes, cgroup};
 use crate::store::Store;
 use crate::store::ops::store_id;
+use crate::studio;
 
 /// What came of it.
 pub(crate) struct Supervised {
@@ -66,7 +67,8 @@ pub(crate) fn supervise(
         // A workflow is run by this program, executed again.
         let runner_store = GuardianProgram::this().map(|_| config.store.clone());
         let workflow = runner_store.as_ref().map(|_| WORKFLOW);
-        let commands = Commands { settings, runner_store, probes, slot: None, is_private };
+        let commands =
+            Commands { settings, runner_store, probes, slot: None, journal: None, is_private };
         return Ok(Supervised {
             launcher: Arc::new(ChildLauncher { commands: Arc::new(commands) }),
             worker_id: format!("host:{}", ids.incarnation()),
@@ -101,6 +103,7 @@ pub(crate) fn supervise(
         runner_store: Some(config.store.clone()),
         probes,
         slot: own_slot,
+        journal: Some(studio::journal(state_dir, &store_id)),
         is_private,
     };
     let cgroup = cgroup::delegated();

@@ -75,6 +75,7 @@ pub use schedules::{
 };
 pub(crate) use snapshots::{LastUser, SnapshotUse, outer_snapshots, snapshot_use, snapshots_of};
 pub use steps::{StepRecord, StoreSteps, list_steps};
+pub(crate) use studio::LinkInvocation;
 pub use studio::{BeginInvocation, has_invocations};
 pub(crate) use submits::insert_together;
 pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};

@@ -21,6 +21,8 @@ use crate::store::schema::{leasehold_tasks, schedule_runs, status_transitions};
 /// The texts of partial indexes.
 const RUNNING: Condition = Condition("status = 'running'");
 const SETTLED: Condition = Condition("status NOT IN ('queued', 'running')");
+/// Leaves out the row of a schedule of Studio whose run has a task, which would show that run twice.
+const LISTED: &str = "coalesce(execution_target, '') <> 'leasehold'";
 /// An id with this ending comes after all ids that begin like it.
 const LAST: &str = "zz";
 /// Ids in one statement.
@@ -33,7 +35,8 @@ pub fn newest_tasks(status: Option<Status>, limit: u32) -> impl Query<Output = V
         if status == Some(Status::Queued) {
             return newest_queued(conn, limit);
         }
-        let list = dsl::schedule_runs.select(Run::as_select()).limit(limit.into()).into_boxed();
+        let list = dsl::schedule_runs.select(Run::as_select()).filter(Condition(LISTED));
+        let list = list.limit(limit.into()).into_boxed();
         let list = match status {
             None => list
                 .filter(After("(created_at, id)", START))
@@ -61,7 +64,8 @@ pub fn task_page(
             return queued_page(conn, before.clone(), limit);
         }
         let before = before.clone().unwrap_or((f64::INFINITY, String::new()));
-        let list = dsl::schedule_runs.select(Run::as_select()).limit(limit.into()).into_boxed();
+        let list = dsl::schedule_runs.select(Run::as_select()).filter(Condition(LISTED));
+        let list = list.limit(limit.into()).into_boxed();
         let list = match status {
             None => list
                 .filter(Before("(created_at, id)", before))
@@ -138,7 +142,7 @@ pub fn part_of_day(from: f64, to: f64) -> impl Query<Output = PartOfDay> {
             let sql = |from, to| {
                 format!(
                     "SELECT count(*) AS count FROM (SELECT 1 FROM schedule_runs
-                       WHERE status = '{status}' AND status NOT IN ('queued', 'running')
+                       WHERE {LISTED} AND status = '{status}' AND status NOT IN ('queued', 'running')
                          AND updated_at >= {from} AND updated_at < {to}
                        ORDER BY status, updated_at LIMIT {MOST_ENDED}) AS counted"
                 )
@@ -161,6 +165,7 @@ pub fn part_of_day(from: f64, to: f64) -> impl Query<Output = PartOfDay> {
             let some = dsl::schedule_runs
                 .select(dsl::id)
                 .filter(SETTLED)
+                .filter(Condition(LISTED))
                 .filter(dsl::status.eq(status.as_str()))
                 .filter(dsl::updated_at.ge(from))
                 .filter(dsl::updated_at.lt(to))
@@ -303,7 +308,7 @@ fn counted(
     let sql = |value| {
         format!(
             "SELECT count(*) AS count FROM (
-               SELECT 1 FROM schedule_runs WHERE {which} >= {value} ORDER BY {order} LIMIT {most}) AS counted"
+               SELECT 1 FROM schedule_runs WHERE {which} >= {value} AND {LISTED} ORDER BY {order} LIMIT {most}) AS counted"
         )
     };
     let count: Count = match conn {

@@ -1,4 +1,5 @@
-//! Shows attempts in lionagi's Studio. Each attempt gets one row in lionagi's table `invocations`.
+//! Shows attempts in lionagi's Studio. Each attempt gets one row in lionagi's table `invocations`, unless Studio has queued
+//! the task and created the row itself.
 //!
 //! `li` links its sessions to that row. A store that lionagi has never opened has only a stub of the table.
 
@@ -119,6 +120,28 @@ impl Operation for BeginInvocation {
         })?;
         diesel::update(row).set(schedule_runs::invocation_id.eq(&self.id)).execute(conn)?;
         Ok(true)
+    }
+}
+
+/// Links a task to an invocation that Studio has created, if that still exists.
+#[derive(Debug, Clone)]
+pub(crate) struct LinkInvocation {
+    pub task_id: String,
+    pub id: String,
+}
+
+impl Operation for LinkInvocation {
+    const NAME: &'static str = "link an invocation";
+
+    type Output = ();
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        let id: Option<String> =
+            invocations::table.find(&self.id).select(invocations::id).first(conn).optional()?;
+        diesel::update(schedule_runs::table.find(&self.task_id))
+            .set(schedule_runs::invocation_id.eq(id))
+            .execute(conn)
+            .map(drop)
     }
 }
 
