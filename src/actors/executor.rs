@@ -77,7 +77,11 @@ pub(crate) fn start_claimed(
     requested: BootTime,
     locks: Vec<OwnedFd>,
 ) {
-    if state.is_stopping.get() {
+    let can_detach = || {
+        state.finishes_starts.get()
+            && state.services.config.launch.adapters.in_process_of(&task.action_kind).is_none()
+    };
+    if state.is_stopping.get() && !can_detach() {
         // The claim succeeded after the worker had begun to stop.
         let reason = Reason::new(ReasonCode::SHUTDOWN, "the worker was shut down before the start");
         return finish_without_executor(state, attempt, Outcome::Requeued(reason));
@@ -112,12 +116,17 @@ fn start(state: &Rc<State>, work: Work, attempt: Attempt, kill_deadline: BootTim
     let span = task_span("executor", &attempt, kind);
     let (told, started) = (Rc::clone(state), attempt.clone());
     let (controls, orders) =
-        Controls::new(kill_deadline, grace, move || told.start_worked(&started));
+        Controls::new(kill_deadline, grace, move || told.process_started(&started));
     let controls = Rc::new(controls);
     let child = Child::Executor(attempt.clone());
     let watch = DeathWatch { supervisor: state.supervisor.clone(), child };
-    let running =
-        Running { controls: Rc::clone(&controls), dies_with_worker, is_over: Cell::default() };
+    let is_starting = Cell::new(matches!(work, Work::Claimed(..)));
+    let running = Running {
+        controls: Rc::clone(&controls),
+        is_starting,
+        dies_with_worker,
+        is_over: Cell::default(),
+    };
     state.add_running(attempt.clone(), running);
     let task = Task { state: Rc::clone(state), attempt, controls, notifies: Cell::new(true) };
     let executed = async move {

@@ -50,6 +50,8 @@ pub(crate) struct Running {
     pub controls: Rc<Controls>,
     /// No other worker can adopt it.
     pub dies_with_worker: bool,
+    /// It is claimed, and its process does not exist yet.
+    pub is_starting: Cell<bool>,
     /// Its process has ended, and its outcome is being stored. It takes no slot any more.
     pub is_over: Cell<bool>,
 }
@@ -98,6 +100,8 @@ pub(crate) struct State {
     pub is_stopping: Cell<bool>,
     /// Running tasks are left to their guardians.
     pub is_detaching: Cell<bool>,
+    /// A detaching worker still starts what it has claimed, since the next one would need a new attempt.
+    pub finishes_starts: Cell<bool>,
     /// Running tasks are being stopped, with this grace.
     pub stop_grace: Cell<Option<Duration>>,
     pub jumps: RefCell<JumpGuard>,
@@ -141,6 +145,7 @@ impl State {
             busy: Default::default(),
             is_stopping: Cell::default(),
             is_detaching: Cell::default(),
+            finishes_starts: Cell::default(),
             stop_grace: Cell::default(),
             jumps: RefCell::new(jumps),
             postponed: RefCell::default(),
@@ -184,6 +189,14 @@ impl State {
             running.controls.stop(EndedBy::Stop, Some(grace));
         }
         self.running.borrow_mut().insert(attempt, running);
+    }
+
+    pub fn process_started(&self, attempt: &Attempt) {
+        if let Some(task) = self.running.borrow().get(attempt) {
+            task.is_starting.set(false);
+        }
+        self.start_worked(attempt);
+        self.check_idle();
     }
 
     /// The process of a task has ended. Another task can take its slot, so that one transaction stores the end of the one and the
@@ -248,6 +261,11 @@ impl State {
         self.adopting.borrow().values().any(|is_frozen| !is_frozen)
     }
 
+    fn has_starts_to_finish(&self) -> bool {
+        let is_starting = || self.running.borrow().values().any(|task| task.is_starting.get());
+        self.finishes_starts.get() && (self.count(Activity::Claim) > 0 || is_starting())
+    }
+
     fn is_idle(&self) -> bool {
         self.nothing_runs()
             && self.count(Activity::Claim) == 0
@@ -263,7 +281,7 @@ impl State {
     /// Answers those who wait for idleness, and ends a worker that is stopping, if there is nothing left to do.
     pub fn check_idle(&self) {
         let dies_with_worker = || self.running.borrow().values().any(|task| task.dies_with_worker);
-        if self.is_detaching.get() && !dies_with_worker() {
+        if self.is_detaching.get() && !dies_with_worker() && !self.has_starts_to_finish() {
             return self.end(ExitReason::Shutdown);
         }
         if self.is_idle() {

@@ -32,6 +32,8 @@ use crate::domain::restart::RestartBudget;
 use crate::domain::run::Attempt;
 use crate::store::{Store, StoreError};
 
+/// How long a detaching worker waits for claimed tasks to start.
+const LAST_STARTS: Duration = Duration::from_secs(3);
 /// The time for the last writes after the last task was killed.
 const LAST_WRITES: Duration = Duration::from_secs(10);
 /// How long a stopping worker without tasks waits for notifications that are being sent, and for a silent store. The next
@@ -315,6 +317,12 @@ impl Handler<Shutdown> for SupervisorActor {
         if detach && !state.services.slots.is_empty() && state.stop_grace.get().is_none() {
             info!("running tasks are left to their guardians");
             state.is_detaching.set(true);
+            state.finishes_starts.set(true);
+            let late = Rc::clone(&state);
+            state.later(LAST_STARTS, async move {
+                late.finishes_starts.set(false);
+                late.check_idle();
+            });
             state.stop_tasks(grace, true);
             end_after(&state, grace);
             return state.check_idle();

@@ -374,6 +374,7 @@ mod tests {
     #[test]
     fn stored_settings_read_back_the_same() {
         let settings = TaskSettings {
+            studio: None,
             cwd: Some("/tmp/é".into()),
             env: [("A".to_string(), "b\n".to_string())].into(),
             timeout: Some(1.5),

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use leasehold::domain::allow::AllowList;
 use leasehold::domain::ending::{ExecuteError, Execution};
 use leasehold::domain::settings::{TaskLimits, TaskSettings};
 use leasehold::domain::task::TaskApplication;
@@ -13,6 +14,7 @@ use leasehold::domain::transition::Principal;
 use leasehold::guardian::{DEFAULT_LOG_CAP, Retention};
 use leasehold::launch::{Adapter, AdapterTask};
 use leasehold::process::GuardianProgram;
+use leasehold::runtime::Outside;
 use leasehold::store::ops::{Cancelled, list_attempts, task_history};
 use leasehold::store::{Query, Run, StoreUrl};
 use leasehold::{Handle, NewTask, Runtime, RuntimeConfig, Supervision};
@@ -336,6 +338,31 @@ fn a_worker_that_detaches_requeues_its_adapter_tasks() {
         assert_eq!(host.runtime.join(Duration::MAX).unwrap().code(), 0);
         let run = place.queue().run(&id).unwrap();
         assert_eq!(run.status_reason_code.as_deref(), Some("run.queued.shutdown"));
+    }
+}
+
+#[test]
+fn a_worker_that_detaches_during_a_claim_still_starts_that_command() {
+    for engine in engines() {
+        let place = Place::new(engine);
+        let mut config = RuntimeConfig::new(StoreUrl::parse(&place.url).unwrap());
+        config.supervision = guardians(&place.dir.path().join("state"));
+        config.queue.allow_commands = AllowList::parse("touch");
+        let handle = Arc::new(OnceLock::<Handle>::new());
+        let of_hook = Arc::downgrade(&handle);
+        let detach = move |write: &str, _: Option<&str>| {
+            if write == "claim a task" {
+                of_hook.upgrade().unwrap().wait().detach();
+            }
+        };
+        let outside = Outside { test_hook: Some(Arc::new(detach)), ..Outside::default() };
+        let runtime = Runtime::start_with(config, outside).unwrap();
+        handle.set(runtime.handle()).unwrap();
+        let file = place.dir.path().join("started");
+        let task = NewTask::command("touch").arg(file.to_str().unwrap());
+        futures_executor::block_on(runtime.queue().submit(task)).unwrap();
+        assert_eq!(runtime.join(PATIENCE).unwrap().code(), 0);
+        until(|| check(file.exists(), "the command has not started"));
     }
 }
 

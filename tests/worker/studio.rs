@@ -195,3 +195,39 @@ fn a_store_of_our_own_has_no_invocations() {
         assert_eq!(bench.texts("SELECT id AS value FROM invocations"), [""; 0]);
     });
 }
+
+/// A record as the first release with a journal wrote it. Its environment is `PATH=/usr/bin:/bin` and `KEY=kept`.
+const RECORD: &str = r#"{"command": {
+    "name": "notes", "kind": "command", "args": "{\"action_command\": \"sh\"}", "is_resume": false, "agent": null,
+    "limit": "studio:launches", "slots": 4, "cwd": "/", "timeout": 7200.0, "state_url": null,
+    "argv": ["sh", "/gone.yaml"], "file": [1, "echo $KEY $PWD $LIONAGI_INVOCATION_ID >&2; exit 7"],
+    "environment": "UEFUSD0vdXNyL2JpbjovYmluAEtFWT1rZXB0"
+}}"#;
+
+#[test]
+fn a_recorded_run_is_queued_once_and_runs_only_on_its_host() {
+    on_engines(|bench| {
+        let state = bench.file("studio-host");
+        let run = |state: &std::path::Path, arguments: &[&str]| {
+            let output =
+                bench.program(arguments).env("LEASEHOLD_STATE_DIR", state).output().unwrap();
+            assert!(output.status.success(), "{output:?}");
+            serde_json::from_slice::<serde_json::Value>(&output.stdout).unwrap_or_default()
+        };
+        let journal =
+            run(&state, &["studio-bridge", "setup"])["journal"].as_str().unwrap().to_owned();
+        std::fs::create_dir_all(&journal).unwrap();
+        std::fs::write(format!("{journal}/abc.json"), RECORD).unwrap();
+        let submit = |invocation| run(&state, &["studio-bridge", "submit", invocation]);
+        let id = submit("abc")["task"].as_str().unwrap().to_owned();
+        assert_eq!(submit("abc")["task"], id);
+        assert_eq!(submit("./abc")["refused"], r#""./abc" is not an invocation id"#);
+
+        let worker = ["worker", "--once", "--allow-command=sh"];
+        run(&bench.file("other-host"), &worker);
+        assert_eq!(bench.run(&id).lease_attempts, 0);
+        run(&state, &worker);
+        let task = bench.run(&id);
+        assert_eq!((task.exit_code, task.error_detail.unwrap().trim()), (Some(7), "kept / abc"));
+    });
+}
