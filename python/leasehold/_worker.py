@@ -11,7 +11,7 @@ import sys
 import sysconfig
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 from ._queue import Error, Queue
@@ -33,12 +33,10 @@ def worker(*options: str, store: str | None = None, listen: str = "127.0.0.1:0")
     ``options`` are those of ``leasehold worker``. ``store`` is an address such as ``sqlite:queue.db``, and ``listen`` the
     address of its HTTP API.
     """
-    child = _Child(options, store, listen)
+    child = _Child(options, store, listen, {})
     child.start()
-    queue = Queue(child.url, child.token)
-    queue.link = child.link
     try:
-        yield queue
+        yield child.queue()
     finally:
         child.stop()
 
@@ -46,11 +44,11 @@ def worker(*options: str, store: str | None = None, listen: str = "127.0.0.1:0")
 class _Child(threading.Thread):
     """Starts the worker, and again whenever it dies."""
 
-    def __init__(self, options: tuple[str, ...], store: str | None, listen: str) -> None:
+    def __init__(self, options: tuple[str, ...], store: str | None, listen: str, env: dict[str, str]) -> None:
         super().__init__(name="leasehold-worker", daemon=True)
         self._command = [_program(), "worker", "--child", *options]
         # The worker looks for `li` in PATH, and then beside this interpreter.
-        self._environment = {"VIRTUAL_ENV": sys.prefix, **os.environ}
+        self._environment = {"VIRTUAL_ENV": sys.prefix, **os.environ, **env}
         # These are for this program, if systemd has started it.
         for name in ("NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC"):
             self._environment.pop(name, None)
@@ -84,10 +82,25 @@ class _Child(threading.Thread):
             self.url, self.token, self.link = said["url"], said["token"], said["link"]
             # The next worker has the same address.
             self._listen = self.url.removeprefix("http://")
+            self._ready = self._process
         elif not self._stopping.is_set():
             with self._process as process:
                 code = process.wait()
             raise Error("worker", f"the worker cannot start (exit code {code}): see its last message")
+
+    def queue(self) -> Queue:
+        queue = Queue(self.url, self.token)
+        queue.link = self.link
+        return queue
+
+    def restart_if(self, is_needed: Callable[[], bool]) -> bool:
+        """Replaces the worker, unless a new one has started since before the question."""
+        process = self._ready
+        if not is_needed() or process.poll() is not None:
+            return False
+        assert process.stdin is not None
+        process.stdin.close()
+        return True
 
     def _forget(self) -> None:
         """Leaves the worker to the parent of a forked process."""

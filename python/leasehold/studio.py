@@ -1,4 +1,4 @@
-"""lionagi Studio with a worker inside.
+"""lionagi Studio with a worker inside, and its runs in the queue.
 
 ``leasehold-studio`` starts Studio as ``li studio`` does. A program that serves Studio's app by itself gives the app this
 :func:`lifespan`.
@@ -7,65 +7,145 @@
 from __future__ import annotations
 
 import asyncio
-import logging
-import socket
+import os
+import ssl
 import sys
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
-from typing import Any
+from contextlib import AsyncExitStack, asynccontextmanager, closing
+from importlib.util import find_spec
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+from urllib.parse import quote
 
-from ._worker import worker
+from ._queue import Error
+from ._studio import Json, bridge, log, seam
+from ._studio.journal import Journal
+from ._studio.worker import worker
+
+if TYPE_CHECKING:
+    from ._studio.runs import Runs
 
 ADDRESS = ("127.0.0.1", 7420)
+ROUTING = "LEASEHOLD_STUDIO_ROUTING"
+HELP = """leasehold-studio is `li studio` with its runs in a durable queue. It has one more option:
+  --no-routing          Start new runs outside the queue. They end with Studio.
+"""
 
 
 @asynccontextmanager
 async def lifespan(app: Any) -> AsyncIterator[None]:
     """Studio's own lifespan, with a worker of leasehold instead of Studio's. ``app.state.leasehold`` is its queue."""
     from lionagi.studio import app as studio
-    from lionagi.studio.scheduler import worker as own
 
-    own.TASK_WORKER_ENABLED = False
-    async with studio.lifespan(app):
-        running = worker("--allow-command=li", store=_store(), listen=_address())
-        queue = await asyncio.to_thread(running.__enter__)
-        logging.getLogger("uvicorn.error").info(
-            "The queue is at %s (this link signs you in once)", queue.link
-        )
-        app.state.leasehold = queue
-        try:
-            yield
-        finally:
-            await asyncio.to_thread(running.__exit__, None, None, None)
+    async with AsyncExitStack() as stack:
+        runs = await _start_queue(app, stack)
+        await stack.enter_async_context(studio.lifespan(app))
+        if runs:
+            runs.watch()
+            # Also before the scheduler closes its connection, which a run would open again.
+            stack.push_async_callback(runs.stop)
+        yield
+
+
+async def _start_queue(app: Any, stack: AsyncExitStack) -> Runs | None:
+    """Starts as much as this version of lionagi allows."""
+    from lionagi.state.db import StateDB
+
+    store = await asyncio.to_thread(_store)
+    patches = stack.enter_context(seam.Seam())
+    # lionagi creates its tables first.
+    db = await stack.enter_async_context(StateDB())
+    try:
+        setup = await asyncio.to_thread(bridge.call, "setup", store=store)
+    except Error as error:
+        if patches.is_tested:
+            raise
+        log.warning("%s, and no worker is running (%s)", seam.CORE.without, error)
+        return None
+    configured = setup["worker"] or {}
+    routing = seam.CORE in patches.parts and _is_routing(configured)
+    options = await asyncio.to_thread(_routing_options, store, configured) if routing else []
+    patches.stop_own_worker()
+    queue = await stack.enter_async_context(worker(options, store, setup["store_id"], ADDRESS, db))
+    app.state.leasehold = queue
+    log.info("The queue is at %s (this link signs you in once)", queue.link)
+    if seam.CORE not in patches.parts:
+        return None
+
+    from ._studio.rows import Rows
+    from ._studio.runs import Runs
+
+    journal = stack.enter_context(closing(Journal(Path(setup["journal"]))))
+    runs = Runs(journal, Rows(db), queue, store)
+    stack.push_async_callback(runs.stop)
+    patches.install(app, runs, routing=routing)
+    await runs.recover()
+    return runs
+
+
+def _wants_routing() -> bool:
+    value = os.environ.get(ROUTING, "").strip().lower() or "true"
+    if value not in ("true", "1", "false", "0"):
+        raise Error("studio", f"{ROUTING} cannot be {value!r}: use true or false")
+    return value in ("true", "1")
+
+
+def _is_routing(configured: Json) -> bool:
+    if not _wants_routing():
+        why = "routing is off"
+    elif configured.get("supervision") == "direct":
+        why = 'the configuration file has supervision = "direct"'
+    else:
+        return True
+    log.warning("%s (%s)", seam.CORE.without, why)
+    return False
+
+
+def _routing_options(store: str, configured: Json) -> list[str]:
+    """Applies Studio's caps to their limits, and returns the worker's defaults for Studio's runs."""
+    from ._studio.commands import LAUNCHES, SCHEDULES
+
+    caps, cpus = (LAUNCHES, SCHEDULES), len(os.sched_getaffinity(0))
+    for cap in caps:
+        if cap.is_set:
+            bridge.run("limit", "set", cap.limit, str(cap.slots or "any"), store=store)
+    defaults = {"on_stop": "detach", "concurrency": max(cpus, sum(cap.slots or max(cpus, 4) for cap in caps))}
+    if store.startswith("sqlite:"):
+        # No other host waits to take tasks over, so a lease can outlast Studio's default deadline.
+        defaults["lease_ttl"] = "4h"
+    return [
+        f"--{name.replace('_', '-')}={value}" for name, value in defaults.items() if name not in configured
+    ]
 
 
 def _store() -> str:
-    """The store that Studio uses."""
+    """Returns Studio's store, and gives lionagi its URL in a form that it can parse."""
     from lionagi.config import settings
-    from lionagi.state import db, engine
+    from lionagi.state import db
 
-    file = db.state_db_file()
-    if file is not None:
-        return f"sqlite:{file}"
-    return engine.normalize_state_db_url(settings.LIONAGI_STATE_DB_URL).replace("+asyncpg", "", 1)
-
-
-def _address() -> str:
-    """Where `leasehold serve` listens, or any other port if that one is taken."""
-    with socket.socket() as probe:
-        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        try:
-            probe.bind(ADDRESS)
-        except OSError:
-            return f"{ADDRESS[0]}:0"
-    return f"{ADDRESS[0]}:{ADDRESS[1]}"
+    url = settings.LIONAGI_STATE_DB_URL or ""
+    if not (url.startswith("postgres") and "://" in url):
+        if file := db.state_db_file():
+            return f"sqlite:{file.absolute()}"
+        raise Error("studio", "LIONAGI_STATE_DB_URL must name an SQLite file or a PostgreSQL database")
+    if not find_spec("asyncpg"):
+        raise Error("studio", "lionagi's driver for PostgreSQL is missing: pip install 'lionagi[postgres]'")
+    urls = bridge.call("url", stdin=url)
+    seam.set_state_url(urls["lionagi"])
+    store: str = urls["leasehold"]
+    # With `sslmode`, lionagi trusts the system's certificates. libpq trusts only those that it is given.
+    has_own = "PGSSLROOTCERT" in os.environ or Path("~/.postgresql/root.crt").expanduser().exists()
+    if "sslmode=verify-" in url and not has_own and (trusted := ssl.get_default_verify_paths().cafile):
+        store += f"&sslrootcert={quote(trusted)}"
+    return store
 
 
 def main() -> int:
     """Runs `li studio` with a worker inside."""
     try:
-        import uvicorn
         from lionagi.cli.main import main as li
+
+        seam.serve_with(lifespan)
     except ImportError as error:
         print(
             f"leasehold-studio: {error}; install Studio with: pip install 'lionagi[studio]'", file=sys.stderr
@@ -74,14 +154,16 @@ def main() -> int:
     if "--docker" in sys.argv:
         print("leasehold-studio: no worker can be inside a container: leave out --docker", file=sys.stderr)
         return 2
-    serve = uvicorn.run
-
-    def serve_with_worker(_: str, **options: Any) -> None:
-        # Studio reads its settings when this is imported, so not before `li` has made them.
-        from lionagi.studio.app import app
-
-        app.router.lifespan_context = lifespan
-        serve(app, **options)
-
-    uvicorn.run = serve_with_worker  # type: ignore[assignment]
-    return li(["studio", *sys.argv[1:]])
+    if "--no-routing" in sys.argv:
+        os.environ[ROUTING] = "false"
+    try:
+        if {"-h", "--help"} & set(sys.argv):
+            print(HELP)
+        else:
+            # In the lifespan, these errors would come with a traceback.
+            _wants_routing()
+            bridge.run("config", store=_store())
+    except Error as error:
+        print(f"leasehold-studio: {error}", file=sys.stderr)
+        return 1
+    return li(["studio", *(argument for argument in sys.argv[1:] if argument != "--no-routing")])
