@@ -51,7 +51,7 @@ python_tool() { # NAME REQUIREMENT...
 
 use_lionagi() {
     unset LEASEHOLD_LIONAGI_PYTHON LEASEHOLD_LIONAGI_VENV
-    python_tool lionagi 'lionagi[studio]==0.36.0' || return
+    python_tool lionagi 'lionagi[studio,postgres]==0.36.0' || return
     export LEASEHOLD_LIONAGI_PYTHON=$venv/bin/python LEASEHOLD_LIONAGI_VENV=$venv
 }
 
@@ -59,6 +59,32 @@ use_lionagi() {
 use_program() {
     [[ -n ${LEASEHOLD:-} ]] || cargo test --locked --quiet --no-run --test idle
     export LEASEHOLD=${LEASEHOLD:-$target/debug/leasehold}
+}
+
+use_wheel() {
+    # Inside .ci/run, the wheel of an earlier step is current.
+    wheels=("$target"/wheels/leasehold-*.whl)
+    [[ -n ${CI_SKIPS:-} && ${wheels[0]} -nt $CI_SKIPS ]] || .ci/wheel || fail 'the wheel cannot be built'
+    wheels=("$target"/wheels/leasehold-*.whl)
+    [[ -e ${wheels[0]} ]]
+}
+
+install_wheel() { "$venv/bin/pip" install --quiet --disable-pip-version-check --force-reinstall --no-deps --no-index "${wheels[0]}"; }
+
+# Installs the real coding agents, and runs a command in which they reach only the scripted model.
+with_agents() { # DIRECTORY_OF_LEASEHOLD COMMAND...
+    local modules=$target/agents/node_modules scratch claude
+    need npm
+    need ip iproute2
+    mkdir -p "$target/agents"
+    cp tests/agents/package.json "$target/agents"
+    npm install --prefix "$target/agents" --loglevel error --no-audit --no-fund --ignore-scripts
+
+    # Not in /tmp, where Codex's sandbox allows all writes.
+    scratch=$(mktemp -d /var/tmp/leasehold-agents.XXXXXX)
+    at_exit rm -rf "$scratch"
+    claude=$modules/@anthropic-ai/claude-code-linux-$(node -p process.arch)
+    AGENT_PATH=$1:$claude:$modules/.bin:$(dirname "$(command -v node)") timeout 900 tests/agents/run.sh "$scratch/run" "${@:2}"
 }
 
 # Runs `cargo test`, and reports the skips of tests/support/skips.rs.

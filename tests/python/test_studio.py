@@ -1,105 +1,513 @@
-"""The real lionagi Studio with a worker inside. It needs lionagi[studio] beside this module."""
-
-from __future__ import annotations
+"""The real lionagi Studio with a worker inside. `.ci/studio` runs this."""
 
 import json
 import os
+import random
 import signal
-import socket
 import subprocess
-import sysconfig
-import tempfile
 import time
 import unittest
-import urllib.request
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from http.client import HTTPException
 from pathlib import Path
-from typing import Any
+from urllib.error import URLError
+from urllib.parse import urlsplit
 
-import leasehold
+from studio_bench import SCRIPTS, StudioBench
 
-# What `li` needs to see of a session of Claude Code. It ends when the file `go` exists.
-CLAUDE = """#!/bin/sh
-[ "$1" = --version ] && { echo '2.0.0 (Claude Code)'; exit 0; }
-until [ -e "$HOME/go" ]; do sleep 0.1; done
-cat <<'END'
-{"type":"system","subtype":"init","session_id":"s1","tools":[],"model":"x","cwd":"/"}
-{"type":"assistant","message":{"id":"m1","role":"assistant","content":[{"type":"text","text":"the report is written"}],"usage":{"input_tokens":1,"output_tokens":1}},"session_id":"s1"}
-{"type":"result","subtype":"success","is_error":false,"result":"the report is written","session_id":"s1","num_turns":1,"duration_ms":5,"duration_api_ms":5,"total_cost_usd":0.0,"usage":{"input_tokens":1,"output_tokens":1}}
-END
+TESTS = Path(__file__).resolve().parents[1]
+# Usage: job NAME EXIT_CODE [SECONDS]. It waits for that long, or for the file `go` or `go.NAME`.
+JOB = """#!/bin/sh
+env >"$HOME/env.$1"
+echo "$1" >>"$HOME/starts"
+if [ -n "$3" ]; then sleep "$3"; else
+    setsid -w sh -c 'until [ -e ~/go ] || [ -e ~/go.$0 ]; do sleep 0.1; done' "$1"
+fi
+echo "last words of $1" >&2
+exit "$2"
+"""
+# Its answer is also a plan for a flow. With the file `limit`, it is refused after that many calls.
+CLAUDE = rf"""#!/bin/sh
+if [ "$1" != --version ]; then
+    job claude 0 2>/dev/null
+    if [ -e ~/limit ] && [ "$(grep -c claude ~/starts)" -gt "$(cat ~/limit)" ]; then
+        sed 's/resets 11:05am (Asia.Tokyo)/resets in 2 hours/' '{TESTS}/agents/recordings/claude/limit.stdout'
+        exit 1
+    fi
+fi
+'{TESTS}/li/bin/claude' "$1" |
+    sed 's/a word from the stub/{{\\"assignments\\":[{{\\"task\\":\\"x\\",\\"assignee\\":\\"researcher\\"}}]}}/'
+"""
+# Each tick runs the reapers, and then adds a line to the file `ticks`.
+FAST_TICKS = """
+import os
+os.environ["LIONAGI_STUDIO_REAPER_INTERVAL_SECONDS"] = "0"
+from lionagi.studio.scheduler import engine
+engine._TICK_INTERVAL, tick = 0.5, engine.scheduler._tick
+async def counted():
+    await tick()
+    with open("ticks", "a") as file: file.write("tick\\n")
+engine.scheduler._tick = counted
+"""
+# Kills Studio after its first write, to the journal or the store, that no earlier Studio has made.
+KILL_AFTER_NEW_WRITE = """
+import functools, os, pathlib
+from lionagi.state.db import StateDB
+from leasehold._studio import bridge, journal
+def reached(*point):
+    mark = pathlib.Path("point." + ".".join(map(str, point)))
+    if not mark.exists():
+        mark.touch()
+        os.kill(os.getpid(), 9)
+def after(name):
+    original = getattr(StateDB, name)
+    @functools.wraps(original)
+    async def write(db, *args, **options):
+        result = await original(db, *args, **options)
+        reached(name, *(arg["id"] if isinstance(arg, dict) else arg for arg in args), options.get("new_status"))
+        return result
+    setattr(StateDB, name, write)
+for name in ("create_invocation", "create_schedule_run_and_advance", "update_status"):
+    after(name)
+write, call = journal.Journal.write, bridge.call
+journal.Journal.write = lambda self, run, record: (write(self, run, record), reached(run, *record))
+bridge.call = lambda *args, **more: (call(*args, **more), args[0] == "submit" and reached(*args))[0]
 """
 
 
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
+def job(name, code=0, seconds=None):
+    arguments = [str(argument) for argument in (name, code, seconds) if argument is not None]
+    return {"action_kind": "command", "action_command": "job", "action_command_args": arguments}
 
 
-class StudioTest(unittest.TestCase):
-    def setUp(self) -> None:
-        place = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        self.addCleanup(place.cleanup)
-        self.home = Path(place.name)
-        (self.home / "claude").write_text(CLAUDE)
-        (self.home / "claude").chmod(0o755)
-        subprocess.run(["git", "init", "--quiet", self.home], check=True)
-        os.environ["HOME"] = place.name
-        os.environ["LEASEHOLD_LOCK_DIR"] = place.name
-        os.environ["PATH"] = f"{place.name}:{os.environ['PATH']}"
-        for name in ("LEASEHOLD_STORE", "LEASEHOLD_STATE_DIR", "XDG_STATE_HOME", "XDG_CONFIG_HOME"):
-            os.environ.pop(name, None)
-        self.port = free_port()
+def follow_up(name):
+    """lionagi hands the follow-ups of a run down to its follow-up."""
+    return job(name, 0, 0) | {"on_success": None, "on_fail": None}
 
-    def start(self) -> subprocess.Popen[bytes]:
-        program = Path(sysconfig.get_path("scripts"), "leasehold-studio")
-        with (self.home / "log").open("ab") as log:
-            studio = subprocess.Popen(
-                [program, "--no-frontend", f"--port={self.port}"], cwd=self.home, stdout=log, stderr=log
-            )
-        self.addCleanup(studio.wait)
-        self.addCleanup(studio.kill)
-        end = time.monotonic() + 120
-        while time.monotonic() < end:
-            try:
-                self.ask("/health")
-                return studio
-            except OSError:
-                self.assertIsNone(studio.poll(), (self.home / "log").read_text())
-                time.sleep(0.1)
-        self.fail((self.home / "log").read_text())
 
-    def ask(self, path: str) -> Any:
-        with urllib.request.urlopen(f"http://127.0.0.1:{self.port}{path}", timeout=30) as answer:
-            return json.load(answer)
+def agent(prompt, kind="agent"):
+    return {"action_kind": kind, "action_model": "claude", "action_prompt": prompt}
 
-    def test_an_agent_run_outlives_a_killed_studio_and_appears_there(self) -> None:
-        studio = self.start()
-        args = {"action_model": "claude", "action_prompt": "write the report"}
-        task = leasehold.Queue().submit(action_kind="agent", args=args, cwd=str(self.home))["id"]
-        end = time.monotonic() + 120
-        while not (sessions := self.ask("/api/sessions/")["sessions"]):
-            self.assertLess(time.monotonic(), end, "the run does not appear")
-            time.sleep(0.1)
-        self.assertEqual([session["status"] for session in sessions], ["running"])
 
-        studio.kill()
-        studio.wait()
-        studio = self.start()
-        (self.home / "go").touch()
-        ended = leasehold.Queue().wait(task, timeout=120)
-        self.assertEqual((ended["status"], ended["attempts"]), ("completed", 1), ended)
+class Bench(StudioBench):
+    def setUp(self):
+        super().setUp()
+        for name, script in (("job", JOB), ("claude", CLAUDE)):
+            (self.home / name).write_text(script)
+            (self.home / name).chmod(0o755)
+        self.env |= {
+            "PATH": f"{self.home}:{os.defpath}",
+            "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST": "job,missing",
+        }
+        self.touch("starts", "ticks")
 
-        [session] = self.ask("/api/sessions/")["sessions"]
-        self.assertEqual(session["status"], "completed")
-        self.assertTrue(Path(session["artifacts_path"]).is_dir())
-        [invocation] = self.ask("/api/invocations/")["invocations"]
-        self.assertEqual(invocation["id"], session["invocation_id"])
-        self.assertEqual((invocation["status"], invocation["prompt"]), ("completed", "write the report"))
+    def touch(self, *names):
+        for name in names:
+            (self.home / name).touch()
 
-        studio.send_signal(signal.SIGINT)
-        self.assertIn(studio.wait(60), (0, -signal.SIGINT))
-        with self.assertRaises(leasehold.Error):
-            leasehold.Queue(patience=0).get(task)
+    def lines(self, name="starts"):
+        return sorted((self.home / name).read_text(errors="replace").splitlines())
+
+    def started(self, *names):
+        self.until(lambda: set(names) <= set(self.lines()))
+
+    def is_alive(self, name):
+        return any(name in (process.info["cmdline"] or ()) for process in self.processes())
+
+    def ticks(self, count):
+        before = len(self.lines("ticks"))
+        self.until(lambda: len(self.lines("ticks")) >= before + count)
+
+    def assert_first_attempts(self, count):
+        self.assertEqual([task["lease_attempts"] for task in self.tasks()], [1] * count)
+        self.assertEqual(len(self.invocations()), count)
+
+
+class BothStores:
+    def test_runs_outlive_sigterm_and_sigkill(self):
+        self.start()
+        nightly = self.schedule("nightly build", job("nightly"), on_success=follow_up("then"), max_runs=1)
+        broken = self.schedule(
+            "broken", job("broken", 4), on_success=follow_up("no"), on_fail=follow_up("fix")
+        )
+        good = [self.launch(agent("Write the report, please!")), self.trigger(nightly)]
+        bad = [self.launch(job("bad", 3)), self.trigger(broken)]
+        self.started("claude", "nightly", "bad", "broken")
+        self.stop(signal.SIGTERM)
+        self.assertFalse(self.is_alive("--child"))
+        self.start()
+        self.assertEqual(self.statuses(*good, *bad), ["running"] * 4)
+        self.stop()
+        self.touch("go.bad", "go.broken")
+        self.until(lambda: not self.is_alive("bad") and not self.is_alive("broken"))
+        self.start()
+        self.touch("go")
+        self.settled()
+
+        self.assertEqual(self.statuses(*good, *bad), ["completed"] * 2 + ["failed"] * 2)
+        self.assertEqual(self.invocation(bad[0])["status_reason_summary"], "last words of bad")
+        self.assertEqual([one["status"] for one in self.invocation(good[0])["sessions"]], ["completed"])
+        self.assertEqual(self.runs(nightly), [(0, "completed", 0), (1, "completed", 0)])
+        self.assertEqual(self.runs(broken), [(0, "failed", 4), (1, "completed", 0)])
+        self.assertFalse(self.ask(f"/schedules/{nightly}")["enabled"])
+        self.assertEqual(self.lines(), ["bad", "broken", "claude", "fix", "nightly", "then"])
+        self.assert_first_attempts(6)
+        self.assertEqual(len(json.loads(self.cli("list", "--json"))), 6)
+        self.assertIn("6 ended in 24 h, 2 failed", self.cli())
+        named = [self.task(name)["invocation_id"] for name in ("Write-the-report-please", "nightly-build")]
+        self.assertEqual(named, good)
+
+    def test_cancel_ends_the_process_tree_also_after_a_restart(self):
+        self.start(LIONAGI_STUDIO_MAX_LAUNCHES="2")
+        schedule = self.schedule("nightly", job("scheduled"), on_fail=follow_up("no"))
+        early = self.launch(job("early"))
+        self.started("early")
+        self.assertEqual(self.ask(f"/invocations/{early}/cancel", {})["status"], "cancelling")
+        runs = [self.launch(job("late")), self.launch(agent("plan", "flow")), self.trigger(schedule)]
+        own = self.cli("add", "job", "own", "0")
+        self.started("late", "claude", "scheduled", "own")
+        runs = [self.launch(job("waiting")), *runs, self.task(own)["invocation_id"]]
+        self.stop()
+        self.start()
+        for run in runs:
+            self.ask(f"/invocations/{run}/cancel", {})
+        self.settled()
+        self.assertEqual(self.statuses(early, *runs), ["cancelled"] * 6)
+        self.assertEqual([run[:2] for run in self.runs(schedule)], [(0, "cancelled")])
+        self.assertEqual(self.lines(), ["claude", "early", "late", "own", "scheduled"])
+        self.assertEqual(list(filter(self.is_alive, self.lines())), [])
+        self.assertEqual([self.refused(f"/invocations/{run}/cancel", {}) for run in (early, "x")], [404] * 2)
+
+    def test_the_deadline_stops_runs_but_not_waiting_or_foreign_tasks(self):
+        self.start(
+            prelude=FAST_TICKS,
+            LIONAGI_STUDIO_INVOCATION_DEADLINE_SECONDS="1",
+            LIONAGI_STUDIO_ZERO_SESSION_GRACE_SECONDS="0",
+            LIONAGI_STUDIO_SCHEDULE_RUN_STALE_HOURS="0",
+        )
+        own = self.cli("submit", "agent", "--arg=action_model=claude", "--arg=action_prompt=take your time")
+        self.started("claude")
+        own = self.task(own)["invocation_id"]
+        self.cli("pause")
+        schedule = self.schedule("slow", job("b"))
+        runs = [self.launch(job("a")), self.trigger(schedule)]
+        self.ticks(5)
+        self.assertEqual(self.statuses(own, *runs), ["running"] * 3)
+        self.assertEqual(self.runs(schedule), [(0, "running", None)])
+        self.cli("resume")
+        self.touch("go.claude")
+        self.settled()
+        self.assertEqual(self.statuses(own, *runs), ["completed", "timed_out", "timed_out"])
+        self.assertEqual([one["status"] for one in self.invocation(own)["sessions"]], ["completed"])
+        self.assertEqual(self.runs(schedule)[0][1], "timed_out")
+
+    def test_a_fifth_launch_waits_and_keeps_its_environment_and_flow_file(self):
+        self.start(FIRST_KEY="of-first-studio", PGAPPNAME="kept", BYTES=os.fsdecode(b"\xff=\n"))
+        self.assertEqual(self.refused("/launches/", job("a") | {"action_command": "li"}), 422)
+        self.assertEqual(self.refused("/launches/", agent("a\0b")), 422)
+        runs = [self.launch(job(name)) for name in "abcde"]
+        flow = {"action_kind": "flow_yaml", "action_flow_yaml": "model: claude\nprompt: plan über"}
+        runs.append(self.launch(flow))
+        (self.home / "else where").mkdir()
+        runs.append(self.trigger(self.schedule("s", job("s"), action_cwd=f"{self.home}/else where")))
+        self.started(*"abcds")
+        self.waits(runs[4], "studio:launches")
+        self.assertEqual(self.lines(), list("abcds"))
+        self.assertIn("limit:claude", self.task("plan-über")["required_capabilities"])
+        self.assertEqual({path.stat().st_mode & 0o777 for path in self.journal.glob("*/*")}, {0o600})
+        self.assertNotIn(b"of-first-studio", self.dump())
+        self.assertEqual(list(self.home.glob("*.yaml")), [])
+        self.stop()
+        self.start(SECOND="1")
+        self.touch("go")
+        self.settled()
+        self.assertEqual(self.statuses(*runs), ["completed"] * 7)
+        env = (self.home / "env.e").read_bytes()
+        for variable in (
+            b"FIRST_KEY=of-first-studio",
+            b"PGAPPNAME=kept",
+            b"BYTES=\xff=\n\n",
+            runs[4].encode(),
+        ):
+            self.assertIn(variable, env)
+        self.assertNotRegex(env, b"SECOND|STATE_DB_URL|LEASEHOLD_STORE")
+        self.assertIn(f"PWD={self.home}/else where", self.lines("env.s"))
+
+    def test_a_usage_limit_parks_runs_and_closes_only_their_provider(self):
+        self.start()
+        (self.home / "limit").write_text("1")
+        self.touch("go")
+        flow = self.launch(agent("its step is refused", "flow"))
+        self.waits(flow, "parked")
+        self.assertEqual(list(self.closed_limits()), ["claude"])
+        (self.home / ".lionagi/agents").mkdir()
+        (self.home / ".lionagi/agents/writer.md").write_text("---\nmodel: claude_code/sonnet\n---\nWrite.\n")
+        action = {"action_kind": "agent", "action_agent": "writer", "action_prompt": "write"}
+        schedule = self.schedule("nightly", action, on_success=follow_up("then"), on_fail=follow_up("no"))
+        scheduled = self.trigger(schedule)
+        self.waits(scheduled, "claude")
+        self.cli("pause", "--kind=flow")
+        self.cli("limit", "open", "claude")
+        self.waits(scheduled, "parked")
+        (self.home / "limit").unlink()
+        self.cli("resume", "--kind=flow")
+        self.cli("limit", "open", "claude")
+        self.settled()
+        self.assertEqual(self.statuses(flow, scheduled), ["completed"] * 2)
+        self.assertEqual(self.runs(schedule), [(0, "completed", 0), (1, "completed", 0)])
+        self.assertEqual(set(self.lines()), {"claude", "then"})
+
+    def test_twenty_kills_lose_and_double_nothing(self):
+        seed = int(os.environ.get("STUDIO_SEED", "71"))
+        accepted, schedules = [], {}
+
+        def client(prefix):
+            rng = random.Random(f"{seed}.{prefix}")
+            with suppress(ConnectionError, HTTPException, URLError):
+                for number in range(3):
+                    code = rng.choice([0, 0, 1])
+                    name = f"{prefix}.{number}.{code}"
+                    action = job(name, code, rng.choice([0, 0.3, 1, 4]))
+                    if rng.random() < 0.5:
+                        self.launch(action)
+                    else:
+                        chain = {"on_success": follow_up(f"{name}.0"), "on_fail": follow_up(f"{name}.1")}
+                        schedules[name] = self.schedule(name, action, **chain)
+                        self.ask(f"/schedules/{schedules[name]}/trigger", {})
+                    accepted.append(name)
+
+        for kill in range(20):
+            rng = random.Random(f"{seed}.{kill}")
+            if kill % 5 == 4:
+                # During the recovery, which begins when the worker is ready.
+                before = self.log().count("The queue is at")
+                self.spawn()
+                self.until(lambda before=before: self.log().count("The queue is at") > before)
+                time.sleep(rng.uniform(0, 0.3))
+                self.stop()
+                continue
+            self.start()
+            with ThreadPoolExecutor() as pool:
+                before = len(accepted)
+                clients = pool.map(client, (f"a{kill}", f"b{kill}"))
+                self.until(lambda before=before: len(accepted) > before)
+                time.sleep(rng.uniform(0, 1.5))
+                self.stop()
+                list(clients)
+        self.start()
+        self.settled()
+
+        starts, shown = self.lines(), {row["id"]: row["status"] for row in self.invocations()}
+        print(f"seed {seed}: {len(accepted)} runs accepted, {len(starts)} started with follow-ups")
+        self.assertLessEqual(set(accepted), set(starts))
+        self.assertEqual(starts, sorted(set(starts)))
+        self.assert_first_attempts(len(starts))
+        for task in (self.task(row["id"]) for row in self.tasks()):
+            code = task["action_args"]["action_command_args"][1]
+            self.assertEqual(shown[task["invocation_id"]], "completed" if code == "0" else "failed")
+        for name, schedule in schedules.items():
+            code = int(name[-1])
+            chain = [(0, "failed" if code else "completed", code), (1, "completed", 0)]
+            self.assertEqual(self.runs(schedule), chain if name in starts else [])
+            self.assertEqual(f"{name}.{code}" in starts, name in starts)
+
+
+class SqliteTest(BothStores, Bench):
+    def dump(self):
+        return b"".join(path.read_bytes() for path in self.home.glob(".lionagi/state.db*"))
+
+
+class PostgresTest(BothStores, Bench):
+    def setUp(self):
+        server, name = os.environ["TEST_DATABASE_URL"], f"studio_{uuid.uuid4().hex}"
+        psql = ["psql", "-Xq", server, "-c"]
+        subprocess.run([*psql, f"CREATE DATABASE {name}"], check=True)
+        self.addCleanup(subprocess.run, [*psql, f"DROP DATABASE {name} WITH (FORCE)"], check=True)
+        super().setUp()
+        self.url = urlsplit(server)._replace(path=name, query="")
+        self.store = self.url._replace(scheme="postgresql+asyncpg", query="ssl=prefer").geturl()
+        self.env["LIONAGI_STATE_DB_URL"] = self.store
+
+    def dump(self):
+        return subprocess.run(["pg_dump", self.url.geturl()], capture_output=True, check=True).stdout
+
+    def test_studio_and_li_use_the_second_of_two_hosts(self):
+        user, at, host = self.url.netloc.rpartition("@")
+        missing = str(self.home).replace("/", "%2F")
+        query = "sslmode=disable&target_session_attrs=read-write&connect_timeout=5"
+        url = self.url._replace(netloc=f"{user}{at}{missing},{host}", query=query).geturl()
+        self.start(LIONAGI_STATE_DB_URL=url)
+        self.touch("go")
+        self.launch(agent("hello"))
+        self.cli("submit", "agent", "--arg=action_model=claude", "--arg=action_prompt=hello", "--wait")
+        self.settled()
+        shown = [(row["status"], row["session_count"]) for row in self.invocations()]
+        self.assertEqual(shown, [("completed", 1)] * 2)
+
+
+class RecoveryTest(Bench):
+    def test_a_kill_after_each_write_of_a_chain(self):
+        self.start(prelude=KILL_AFTER_NEW_WRITE)
+        schedule = self.schedule("chain", job("first", 0, 0), on_success=follow_up("second"))
+        with self.assertRaises(OSError):
+            self.trigger(schedule)
+        while list(self.journal.glob("*/*.json")):
+            self.assertEqual(self.studio.wait(), -signal.SIGKILL, self.log())
+            self.spawn(prelude=KILL_AFTER_NEW_WRITE)
+            self.until(lambda: self.studio.poll() or not list(self.journal.glob("*/*.json")))
+        self.stop()
+        self.start()
+        self.settled()
+        self.assertEqual(len(list(self.home.glob("point.*"))), 16)
+        self.assertEqual(self.lines(), ["first", "second"])
+        self.assertEqual(self.runs(schedule), [(0, "completed", 0), (1, "completed", 0)])
+        self.assertEqual([row["status"] for row in self.invocations()], ["completed"] * 2)
+
+    def test_due_runs_neither_overlap_after_a_restart_nor_pile_up(self):
+        self.start(prelude=FAST_TICKS, LIONAGI_STUDIO_MAX_SCHEDULED_CONCURRENT="1")
+        self.schedule("skips", job("skips"), interval_sec=1, missed_fire_policy="run_once")
+        self.started("skips")
+        self.schedule("allows", job("allows"), interval_sec=1, overlap_policy="allow")
+        self.until(lambda: len(self.tasks()) == 2)
+        self.stop()
+        self.start(prelude=FAST_TICKS)
+        self.ticks(6)
+        self.assertEqual(sorted(task["status"] for task in self.tasks()), ["queued", "running"])
+        self.touch("go")
+        self.until(lambda: self.lines().count("skips") > 1 and self.lines().count("allows") > 1)
+
+    def test_a_studio_takes_over_from_one_that_stops_after_its_start(self):
+        self.start()
+        old = self.studio
+        self.trigger(self.schedule("chain", job("first"), on_success=follow_up("second")))
+        self.started("first")
+        self.start()
+        old.terminate()
+        old.wait()
+        self.touch("go")
+        self.settled()
+        self.assertEqual(self.lines(), ["first", "second"])
+        self.assert_first_attempts(2)
+
+    def test_damaged_records_pruned_tasks_and_deleted_schedules_end_their_runs(self):
+        self.start()
+        schedule = self.schedule("gone", job("deleted"), on_success=follow_up("no"))
+        runs = [self.launch(job("damaged")), self.launch(job("pruned")), self.trigger(schedule)]
+        missing = self.launch(job("a") | {"action_command": "missing"})
+        self.started("damaged", "pruned", "deleted")
+        self.ask(f"/schedules/{schedule}", {}, "DELETE")
+        self.cli("pause")
+        waiting = self.launch(job("waiting"))
+        self.stop()
+        self.until(lambda: not self.is_alive("--child"))
+        for run in (runs[0], waiting):
+            next(self.journal.glob(f"*/{run}.json")).write_text('{"comm')
+        self.touch("go")
+        self.cli("resume")
+        self.cli("worker", "--until-empty")
+        self.cli("prune")
+        self.start()
+        self.settled()
+        self.assertEqual(self.statuses(*runs, missing, waiting), ["completed"] * 3 + ["failed"] * 2)
+        self.assertIn("is damaged", self.invocation(waiting)["status_reason_summary"])
+        self.assertEqual(self.lines(), ["damaged", "deleted", "pruned"])
+
+
+class InterfaceTest(Bench):
+    def test_a_resume_of_a_running_session_outlives_studio(self):
+        self.start()
+        first = self.launch(agent("first"))
+        self.started("claude")
+        [session] = self.invocation(first)["sessions"]
+        self.cli("pause")
+        second = self.ask(f"/runs/{session['id']}/resume", {"instruction": "one more"})["invocation_id"]
+        self.stop()
+        self.start()
+        self.cli("resume")
+        self.touch("go")
+        self.settled()
+        self.assertEqual(self.statuses(first, second), ["completed"] * 2)
+        self.assertIn("limit:claude", self.task("one-more")["required_capabilities"])
+        self.assertEqual(self.lines(), ["claude"] * 2)
+        self.assert_first_attempts(2)
+
+        self.assertIn("resume that run again in Studio", self.cli("retry", "one-more", code=1))
+        self.cli("wait", self.cli("retry", "first"))
+        self.assertEqual(len(self.invocation(self.task("first")["invocation_id"])["sessions"]), 1)
+        self.assert_first_attempts(3)
+
+    def test_a_waiting_run_can_be_edited_and_killed_with_li(self):
+        self.start()
+        self.cli("pause")
+        run = self.launch(job("a"))
+        self.assertIn("start it again in Studio", self.cli("edit", "job", "--", "job", "b", "0", code=1))
+        self.cli("edit", "job", "--timeout=9h")
+        self.assertIn("leasehold:studio:", json.dumps(self.task("job")["required_capabilities"]))
+        subprocess.run([SCRIPTS / "li", "kill", run], env=self.env, capture_output=True, check=True)
+        self.settled()
+        self.assertEqual(self.task("job")["status"], "cancelled")
+
+    def test_without_routing_only_earlier_runs_use_the_queue(self):
+        self.start()
+        schedule = self.schedule("s", job("s"))
+        earlier = self.trigger(schedule)
+        self.stop()
+        self.start("--no-routing")
+        self.assertRegex(self.log(), "schedule runs are NOT protected.*routing is off")
+        self.touch("go")
+        later = self.launch(job("later"))
+        self.ask(f"/schedules/{schedule}/trigger", {})
+        self.until(lambda: self.runs(schedule) == [(0, "completed", 0)] * 2)
+        self.settled()
+        self.assertEqual(self.statuses(earlier, later), ["completed"] * 2)
+        self.assertEqual([task["invocation_id"] for task in self.tasks()], [earlier])
+
+    def test_an_unknown_lionagi_names_the_runs_that_are_not_protected(self):
+        self.start()
+        self.assertNotRegex(self.log(), "untested|NOT protected|cannot cancel")
+        earlier = self.trigger(schedule := self.schedule("s", job("s")))
+        self.stop()
+        self.start(
+            prelude="""
+from lionagi.studio.scheduler import subprocess as module
+from leasehold._studio import seam
+seam.version, spawn = lambda _: "9.0", module.spawn_and_wait
+module.spawn_and_wait = lambda argv, run, *, sandbox=None, **options: spawn(argv, run, **options)
+"""
+        )
+        self.assertIn("lionagi 9.0 is untested", self.log())
+        self.assertRegex(self.log(), "Schedule runs are NOT protected.*spawn_and_wait has changed")
+        self.touch("go")
+        launched = self.launch(job("a"))
+        self.ask(f"/schedules/{schedule}/trigger", {})
+        self.until(lambda: self.runs(schedule) == [(0, "completed", 0)] * 2)
+        self.settled()
+        self.assertEqual({task["invocation_id"] for task in self.tasks()}, {earlier, launched})
+
+    def test_an_unknown_lionagi_runs_alone_if_the_queue_cannot_use_its_store(self):
+        self.start(
+            prelude="""
+from leasehold._studio import bridge, seam
+seam.version, call = lambda _: "9.0", bridge.call
+bridge.call = lambda *arguments, store: call(*arguments, store="sqlite:job")
+"""
+        )
+        self.assertRegex(self.log(), "resumes and schedule runs are NOT protected.*no worker is running")
+        run = self.launch(job("a", 0, 0))
+        self.until(lambda: self.statuses(run) == ["completed"])
+
+    def test_bad_settings_are_named_without_a_traceback(self):
+        for name, value, message in (
+            ("LEASEHOLD_STUDIO_ROUTING", "maybe", "use true or false"),
+            ("LIONAGI_STATE_DB_URL", ":memory:", "must name an SQLite file"),
+            ("LIONAGI_STATE_DB_URL", "postgres://u:hidden@%2Fnone/d?options=x", 'parameter "options"'),
+        ):
+            self.spawn(**{name: value})
+            self.assertEqual(self.studio.wait(120), 1)
+            self.assertIn(message, self.log())
+        self.assertNotRegex(self.log(), "Traceback|hidden")
 
 
 if __name__ == "__main__":
