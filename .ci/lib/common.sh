@@ -63,13 +63,13 @@ use_program() {
 
 use_wheel() {
     # Inside .ci/run, the wheel of an earlier step is current.
-    wheels=("$target"/wheels/leasehold-*.whl)
-    [[ -n ${CI_SKIPS:-} && ${wheels[0]} -nt $CI_SKIPS ]] || .ci/wheel || fail 'the wheel cannot be built'
-    wheels=("$target"/wheels/leasehold-*.whl)
-    [[ -e ${wheels[0]} ]]
+    built=("$target"/wheels/leasehold-*.whl)
+    [[ -n ${CI_SKIPS:-} && ${built[0]} -nt $CI_SKIPS ]] || .ci/wheel || fail 'the wheel cannot be built'
+    built=("$target"/wheels/leasehold-*.whl)
+    [[ -e ${built[0]} ]]
 }
 
-install_wheel() { "$venv/bin/pip" install --quiet --disable-pip-version-check --force-reinstall --no-deps --no-index "${wheels[0]}"; }
+install_wheel() { "$venv/bin/pip" install --quiet --disable-pip-version-check --force-reinstall --no-deps --no-index "${built[0]}"; }
 
 # Installs the real coding agents, and runs a command in which they reach only the scripted model.
 with_agents() { # DIRECTORY_OF_LEASEHOLD COMMAND...
