@@ -228,7 +228,8 @@ impl Writer {
 
     /// Whether later writes are refused.
     pub(crate) fn is_closed(&self) -> bool {
-        self.state().is_closed
+        // After a fork, the mutex may stay locked for ever. The next write reports the fork.
+        self.process.check().is_ok() && self.state().is_closed
     }
 
     /// Refuses all waiting and later writes.

@@ -40,6 +40,21 @@ fn all_refuse(runtime: &Runtime, place: &Place) -> bool {
 #[test]
 #[expect(unsafe_code, reason = "there is no safe fork")]
 fn a_forked_process_gets_errors_and_its_parent_goes_on() {
+    // In a process of its own, since the child would hold the file locks of other tests.
+    if std::env::var_os("TEST_FORKS").is_none() {
+        let mut alone = std::process::Command::new(std::env::current_exe().unwrap());
+        alone
+            .args(["--exact", "process::a_forked_process_gets_errors_and_its_parent_goes_on"])
+            .env("TEST_FORKS", "1");
+        let report = tempfile::NamedTempFile::new().unwrap();
+        alone
+            .stdout(report.reopen().unwrap())
+            .stderr(std::process::Stdio::null())
+            .status()
+            .unwrap();
+        let report = std::fs::read_to_string(report).unwrap();
+        return assert!(report.contains("ok. 1 passed"), "{report}");
+    }
     for engine in engines() {
         let place = Place::new(engine);
         let runtime = start(&place, false);
