@@ -18,6 +18,7 @@ use crate::kit::{at_once, change, claim, count, one, open, store, submit, task};
 use crate::original;
 use crate::places::{Db, Engine, Place, Raw, engines};
 use crate::polling::{check, until};
+use crate::skips::skip;
 
 /// Reads the feed page by page, as a subscriber does.
 struct Follower {
@@ -558,5 +559,42 @@ fn a_store_restored_on_a_younger_server_appends_after_its_old_events() {
         store(&place).write(&submit("c")).unwrap();
         assert_eq!(one(&mut place.raw(), offset), before);
         follower.until(2);
+    }
+}
+
+/// A worker reads the queue when the mark changes. If it changed too early, nothing would wake the worker again.
+#[test]
+fn the_change_mark_differs_once_a_slow_commit_is_visible() {
+    for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
+        let place = Place::new(engine);
+        let (mut store, mut reader, mut writer) = (store(&place), place.raw(), place.raw());
+        // The server waits 100 ms between logging a commit and making it visible.
+        if writer.try_run("SET commit_siblings = 0; SET commit_delay = 100000").is_err() {
+            return skip("slow commits: the user of TEST_DATABASE_URL cannot set commit_delay");
+        }
+        let mut mark = || store.read(&ops::change_mark()).unwrap();
+        for visible in 0..3 {
+            let mut stale = mark();
+            std::thread::scope(|scope| {
+                let insert = format!("INSERT INTO leasehold_limits (name) VALUES ('l{visible}')");
+                let writer = &mut writer;
+                scope.spawn(move || writer.run(&insert));
+                until(|| {
+                    let seen = mark();
+                    if count(&mut reader, "leasehold_limits") > visible {
+                        return Ok(());
+                    }
+                    stale = seen;
+                    Err("the commit is not visible".into())
+                });
+            });
+            assert_ne!(mark(), stale);
+        }
+        // A commit that is overtaken by a younger transaction leaves the snapshot's `xmax` as it is.
+        writer.run("BEGIN; INSERT INTO leasehold_limits (name) VALUES ('older')");
+        reader.run("INSERT INTO leasehold_limits (name) VALUES ('younger')");
+        let stale = mark();
+        writer.run("COMMIT");
+        assert_ne!(mark(), stale);
     }
 }

@@ -165,14 +165,17 @@ impl Operation for RemoveEvents {
 /// Reads a number that differs after another process has written to the store. It can differ without such a write, too.
 ///
 /// On SQLite the number is `data_version`. A connection's own commits do not change it, so it must be read on the writer's
-/// connection. On PostgreSQL the number is the position of the write-ahead log, which every write on the server moves.
+/// connection. On PostgreSQL it counts the finished transactions of the whole server. The position of the write-ahead log would
+/// not do: it moves before a commit is visible.
 pub fn change_mark() -> impl Query<Output = i64> {
     query("look for changes", move |conn| match conn {
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(c) => {
-            let position =
-                sql::<BigInt>("pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint");
-            Kept(diesel::select(position)).get_result(c)
+            let finished = sql::<BigInt>(
+                "pg_snapshot_xmax(pg_current_snapshot())::text::bigint
+                 - (SELECT count(*) FROM pg_snapshot_xip(pg_current_snapshot()))",
+            );
+            Kept(diesel::select(finished)).get_result(c)
         }
         AnyConn::Sqlite(c) => sql::<BigInt>("PRAGMA data_version").get_result(c),
     })
