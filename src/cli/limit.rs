@@ -3,11 +3,9 @@
 use std::collections::BTreeSet;
 
 use clap::Subcommand;
-use jiff::tz::TimeZone;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::json::Value;
 use leasehold::domain::limit::{Limit as Stored, UNTIL_OPENED, of_token};
-use leasehold::domain::notation;
 use leasehold::domain::task::COMMAND;
 use leasehold::{Config, NewTask, Queue};
 use serde::Serialize;
@@ -15,6 +13,7 @@ use serde::Serialize;
 use super::allow::AllowOption;
 use super::config::{self, Kind};
 use super::failure::Failure;
+use super::moment::Moment;
 use super::store::StoreOption;
 use super::text::{self, Column};
 use super::{agent_kinds, environment, out, tasks};
@@ -59,8 +58,8 @@ enum Verb {
         /// Its name
         name: String,
         /// When it opens by itself: a time, or a length of time from now. By default it stays closed
-        #[arg(long, value_name = "TIME|LENGTH", value_parser = moment)]
-        until: Option<f64>,
+        #[arg(long, value_name = "TIME|LENGTH", value_parser = Moment::parse)]
+        until: Option<Moment>,
         /// The reason, which `why` and `list` show
         #[arg(long, value_name = "TEXT")]
         reason: Option<String>,
@@ -94,11 +93,6 @@ fn slots(text: &str) -> Result<Slots, &'static str> {
             _ => Err("give a number from 1, or `any`; `leasehold limit close` lets nothing start"),
         },
     }
-}
-
-/// Reads a time, or a length of time from now.
-pub(crate) fn moment(text: &str) -> Result<f64, String> {
-    notation::moment(text, SystemClock.now(), &TimeZone::system())
 }
 
 /// Adds the limits that all tasks of its kind use. A command such as `claude -p …` counts as one of the kind `claude`.
@@ -186,14 +180,10 @@ impl Limit {
         })?;
         let answer = match &self.verb {
             Verb::Close { name, until, reason } => {
-                if until.is_some_and(|until| until <= SystemClock.now()) {
-                    return Err(Failure::Refused(
-                        "the time of --until is over: give a later one".into(),
-                    ));
-                }
-                queue.close_limit(name, *until, reason.clone()).await?;
+                let until = until.map(Moment::until).transpose()?;
+                queue.close_limit(name, until, reason.clone()).await?;
                 match until {
-                    Some(until) => format!("{name} is closed until {}", text::short_time(*until)),
+                    Some(until) => format!("{name} is closed until {}", text::short_time(until)),
                     None => format!("{name} is closed until `leasehold limit open {name}`"),
                 }
             }

@@ -26,6 +26,7 @@ mod locks;
 mod log;
 mod logging;
 mod manual;
+mod moment;
 mod notifications;
 mod notify;
 mod order;

@@ -2,12 +2,11 @@
 
 use std::path::PathBuf;
 
-use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::limit::LONGEST_PAUSE;
 use leasehold::guardian::{TASK_DIR, TaskDir};
 
 use super::failure::Failure;
-use super::limit::moment;
+use super::moment::Moment;
 use super::{out, text};
 
 const EXAMPLES: &str = "\
@@ -22,8 +21,8 @@ Example of a script that runs as a task:
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Park {
     /// When to try again: a time, or a length of time from now. At most 8 days
-    #[arg(long, value_name = "TIME|LENGTH", value_parser = moment)]
-    until: f64,
+    #[arg(long, value_name = "TIME|LENGTH", value_parser = Moment::parse)]
+    until: Moment,
     /// The reason, which `why` and `list` show
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
@@ -37,19 +36,17 @@ impl Park {
                     .into(),
             ));
         };
-        if self.until <= SystemClock.now() {
-            return Err(Failure::Refused("the time of --until is over: give a later one".into()));
-        }
-        if self.until > SystemClock.now() + LONGEST_PAUSE {
+        let until = self.until.until()?;
+        if self.until.ahead > LONGEST_PAUSE {
             return Err(Failure::Refused(
                 "a task can be parked for 8 days at most: give an earlier --until".into(),
             ));
         }
-        let parked = TaskDir::of_this_task(directory.clone()).park(self.until, self.reason.clone());
+        let parked = TaskDir::of_this_task(directory.clone()).park(until, self.reason.clone());
         parked.map_err(|error| Failure::Refused(format!("{}: {error}", directory.display())))?;
         out::print(&format!(
             "when this attempt ends, the task waits until {}\n",
-            text::short_time(self.until)
+            text::short_time(until)
         ))
     }
 }

@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::path::Path;
 
-use jiff::tz::TimeZone;
-use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::notation::{self, seconds};
 use leasehold::domain::retry::RetryPolicy;
 use leasehold::domain::settings::{TaskLimits, TaskSettings, When};
 
 use super::contract::ContractOptions;
 use super::failure::{self, Failure};
+use super::moment::Moment;
 use super::notify::NotifyOptions;
 use super::shell::ShellOption;
 use super::task_args::read_input;
@@ -83,7 +82,7 @@ impl SettingsOptions {
         &self,
         directory: fn() -> Result<Option<String>, Failure>,
     ) -> Result<(TaskSettings, Option<Vec<u8>>), Failure> {
-        if self.when.after.is_some_and(|start| start.at < SystemClock.now() - 1.0) {
+        if self.when.after.is_some_and(|start| start.moment.ahead < -1.0) {
             failure::say("the time of --after is over, so the task can start at once");
         }
         let settings = TaskSettings {
@@ -173,8 +172,8 @@ pub(crate) struct WhenOptions {
     #[arg(long, alias = "delay", value_name = "TIME|LENGTH", value_parser = start)]
     after: Option<Start>,
     /// Skip the task if it is still queued at this time, or this long from now
-    #[arg(long, value_name = "TIME|LENGTH", value_parser = moment)]
-    expires: Option<f64>,
+    #[arg(long, value_name = "TIME|LENGTH", value_parser = Moment::parse)]
+    expires: Option<Moment>,
     /// Start it earlier (up to 100) or later (-100)
     ///
     /// Each point moves the task ahead as if it had been submitted a minute earlier. The default is 0.
@@ -217,8 +216,8 @@ pub(crate) struct RetryOptions {
 impl WhenOptions {
     pub(crate) fn read(&self) -> When {
         When {
-            not_before: self.after.map(|start| start.at),
-            expires: self.expires,
+            not_before: self.after.map(|start| start.moment.at),
+            expires: self.expires.map(|moment| moment.at),
             priority: self.priority.unwrap_or(0),
         }
     }
@@ -242,18 +241,13 @@ impl RetryOptions {
     }
 }
 
-/// A moment, in Unix seconds.
-fn moment(text: &str) -> Result<f64, String> {
-    notation::moment(text, SystemClock.now(), &TimeZone::system())
-}
-
 /// The value of `--after`.
 #[derive(Debug, Clone, Copy)]
 struct Start {
-    at: f64,
+    moment: Moment,
     unitless: Option<u64>,
 }
 
 fn start(text: &str) -> Result<Start, String> {
-    Ok(Start { at: moment(text)?, unitless: text.parse().ok() })
+    Ok(Start { moment: Moment::parse(text)?, unitless: text.parse().ok() })
 }

@@ -54,7 +54,7 @@ fn a_closed_limit_opens_by_itself_or_by_hand() {
     on_engines(|bench| {
         for name in ["by-hand", "by-itself"] {
             printed(bench, &["limit", "set", name, "any"]);
-            printed(bench, &["limit", "close", name, "--until", "1h", "--reason", "a bill"]);
+            printed(bench, &["limit", "close", name, "--until", "90m", "--reason", "a bill"]);
         }
         let ids = ["by-hand", "by-itself"].map(|name| submit(bench, &[name], "true"));
         // Without the timer nobody would look for an hour.
@@ -69,6 +69,20 @@ fn a_closed_limit_opens_by_itself_or_by_hand() {
         assert_eq!(bench.run(&ids[1]).status, "queued");
         printed(bench, &["limit", "close", "by-itself", "--until", "300ms"]);
         bench.until_status(&ids[1], "completed");
+    });
+}
+
+#[test]
+fn a_duration_that_elapses_while_the_store_opens_is_accepted_and_a_past_time_is_not() {
+    on_engines(|bench| {
+        printed(bench, &["limit", "set", "model", "1"]);
+        printed(bench, &["limit", "close", "model", "--until", "1ms"]);
+        for past in ["0s", "2020-01-01T00:00:00Z"] {
+            let output = bench.program(["limit", "close", "model", "--until", past]).output();
+            let output = output.unwrap();
+            assert_eq!(output.status.code(), Some(1), "{output:?}");
+            assert!(String::from_utf8_lossy(&output.stderr).contains("give a later one"));
+        }
     });
 }
 
