@@ -81,7 +81,7 @@ fn clients(conn: &mut AnyConn, now: f64) -> QueryResult<Vec<Client>> {
     match conn {
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(c) => {
-            // Workers poll the position of the WAL. This session is included, since a pooler may have lent it to a worker before.
+            // Old workers poll the position of the WAL. This session is included, since a pooler may have lent it to one before.
             let sessions: Vec<(String, Option<f64>, bool)> = sql::<(Text, Nullable<Double>, diesel::sql_types::Bool)>(
                 "SELECT 'PostgreSQL session ' || pid, extract(epoch FROM clock_timestamp() - backend_start)::float8,
                    starts_with(query, 'SELECT pg_wal_lsn_diff(pg_current_wal_insert_lsn()')
