@@ -91,6 +91,11 @@ with_agents() { # DIRECTORY_OF_LEASEHOLD COMMAND...
 cargo_test() {
     local log=$target/ci-test.log reason
     # Tests send these signals, which are ignored in the background and under `nohup`.
-    env --default-signal=HUP,INT cargo test --locked --no-fail-fast "$@" 2>&1 | tee "$log"
+    env --default-signal=HUP,INT cargo test --locked --no-fail-fast "$@" 2>&1 | tee "$log" || {
+        # A long log may be cut to its end.
+        say 'the panics of this run'
+        grep -A4 'panicked at' "$log" | cut -c1-500 | tail -n 80
+        return 1
+    }
     while read -r reason; do skip "$reason"; done < <(sed -n 's/.*SKIPPED[: ]*//p' "$log" | sort -u)
 }
