@@ -216,7 +216,7 @@ impl Protocol {
         let spared = handled && !takes_own;
         let expired = w.row.status == Status::Running && w.row.expires < w.now + self.skew;
         let reaps = state.life == Life::Up || (state.life == Life::Adopting && takes_own);
-        reaps && expired && !spared && w.reaper.is_none()
+        reaps && (expired || self.may_reap_kept(w, worker)) && !spared && w.reaper.is_none()
     }
 
     /// Reasons for which a worker stops a task.

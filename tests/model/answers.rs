@@ -18,7 +18,8 @@ impl Protocol {
                 if answer.changed {
                     let read_later = self.has(Flaw::AttemptReadLater);
                     let attempt = if read_later { w.row.attempt } else { answer.attempt };
-                    let kill_deadline = self.kill_deadline(w, from, sent);
+                    let kill_deadline =
+                        self.first_deadline(from, self.kill_deadline(w, from, sent));
                     w.hold(from, attempt, Some(Held::Claimed { kill_deadline }));
                 }
             }

@@ -1,6 +1,7 @@
 //! The database. Each statement is atomic, and each one has a precondition.
 
 use super::flaws::Flaw;
+use super::keeping::NEVER;
 use super::protocol::Protocol;
 use super::requests::{Op, Outcome, Request};
 use super::world::{End, MAX_ATTEMPTS, Machine, Phase, Status, Story, Worker, World};
@@ -18,7 +19,7 @@ impl Protocol {
                 w.broken.claimed_after_cancel |= w.row.cancel_requested;
                 w.row.status = Status::Running;
                 w.row.owner = Some(from);
-                w.row.expires = expires;
+                w.row.expires = self.first_expiry(from, expires);
                 w.row.attempt += 1;
                 true
             }
@@ -44,7 +45,8 @@ impl Protocol {
                 w.broken.revived |= expired && !ended;
                 w.checked_late |= expired && ended;
                 w.row.owner = Some(from);
-                let lowers = self.has(Flaw::AdoptionLowersExpiry);
+                let lowers =
+                    self.has(Flaw::AdoptionLowersExpiry) || self.adoption_sets_expiry(from);
                 w.row.expires = if lowers { expires } else { w.row.expires.max(expires) };
                 true
             }
@@ -101,10 +103,17 @@ impl Protocol {
     /// changes it.
     pub fn reap(&self, w: &mut World) -> Option<()> {
         let seen = w.reaper.take()?;
-        let unchanged = w.row.attempt == seen.attempt && w.row.expires == seen.expires;
+        let unchanged = w.row.attempt == seen.attempt
+            && w.row.expires == seen.expires
+            && seen.owner.is_none_or(|owner| w.row.owner == Some(owner));
         let running = w.row.status == Status::Running;
         if running && (unchanged || self.has(Flaw::ReaperIgnoresExpiry)) {
-            w.broken.live_lease_reaped |= w.row.expires >= w.now + self.skew;
+            let is_kept = w.row.expires == NEVER;
+            w.kept_reaped |= is_kept;
+            w.broken.live_lease_reaped |= match is_kept {
+                true => w.row.owner.is_some_and(|owner| w.state(owner).is_alive()),
+                false => w.row.expires >= w.now + self.skew,
+            };
             let has_own_record = w.guardian(w.row.attempt).is_some_and(|g| {
                 g.phase == Phase::Ended(End::Own) && g.machine() == seen.by.machine()
             });

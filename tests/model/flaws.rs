@@ -82,4 +82,17 @@ pub enum Flaw {
     // Between claim and start.
     /// A worker requeues a task without an attempt directory, even while it is about to start that task.
     RequeueWhileStarting,
+
+    // Kept leases.
+    /// The lease expires as usual, and only the machine lock protects the task.
+    KeptWithUsualExpiry,
+    /// The lease expires in the far future instead of never.
+    KeptWithFarExpiry,
+    KeptWithKillDeadline,
+    /// The store lets an adoption give the lease an expiry.
+    KeptWithoutTrigger,
+    /// The lock of the task is in the lock directory, not on the store.
+    KeptLockInLockDirectory,
+    KeptReaperIgnoresOwner,
+    KeptReaperIgnoresLeftovers,
 }

@@ -12,6 +12,7 @@ impl Protocol {
             controller: worker,
             phase: Phase::Starting,
             kill_deadline,
+            kept: self.keeps(worker),
             deadline_before_adoption: None,
             ended_after_old_deadline: false,
             leftover: false,

@@ -2,6 +2,7 @@
 //!
 //! The model has one task, its guardians, a reaper, and workers on two machines. Workers crash, pause, drain, detach
 //! and adopt. Answers get lost, guardians are killed, and users cancel. In one mode the task has a completion contract.
+//! In two modes its lease is kept by a lock ([`keeping`]).
 //!
 //! The chosen protocol must keep every promise and reach every possibility ([`properties`]). Each mutant has one flaw
 //! ([`flaws::Flaw`]) and must fail as [`table`] says. This proves that the tests can fail, and that each decision is
@@ -30,6 +31,7 @@ mod database;
 mod flaws;
 mod guardian;
 mod judging;
+mod keeping;
 mod properties;
 mod protocol;
 mod requests;

@@ -2,8 +2,11 @@
 
 use stateright::Property;
 
+use super::keeping::Others;
 use super::protocol::Protocol;
-use super::world::{Guardian, Life, MAX_ATTEMPTS, Machine, Phase, Status, Story, Worker, World};
+use super::world::{
+    End, Guardian, Life, MAX_ATTEMPTS, Machine, Phase, Status, Story, Worker, World,
+};
 
 /// Promises start with "P". The protocol keeps them in every state.
 pub fn promises() -> Vec<Property<Protocol>> {
@@ -74,12 +77,33 @@ pub fn promises() -> Vec<Property<Protocol>> {
                 w.guardians().all(|g| g.check.is_none() || lasts(g))
             },
         ),
+        Property::always("P18 a kept task is never killed for its lease", |_, w: &World| {
+            w.guardians().all(|g| !g.kept || g.phase != Phase::Ended(End::KillDeadline))
+        }),
+        Property::always("P19 no attempt runs beside leftovers of a kept one", |_, w: &World| {
+            !w.guardians().any(|g| g.kept && g.leftover) || !w.guardians().any(runs)
+        }),
     ]
 }
 
 /// Possibilities start with "S", and a known hole with "H". They prove that the protocol does something: an idle
 /// protocol would keep every promise.
-pub fn possibilities() -> Vec<Property<Protocol>> {
+pub fn possibilities(keep: Option<Others>) -> Vec<Property<Protocol>> {
+    let mut all = usual_possibilities();
+    if keep.is_some() {
+        // There is no kill deadline, and P19 closes the hole.
+        all.retain(|one| !one.name.starts_with("S1 ") && !one.name.starts_with("H1 "));
+    }
+    if keep == Some(Others::Current) {
+        all.push(Property::sometimes(
+            "S11 kept, reaped after its processes died, and completed",
+            |_, w: &World| w.kept_reaped && w.row.status == Status::Completed,
+        ));
+    }
+    all
+}
+
+fn usual_possibilities() -> Vec<Property<Protocol>> {
     vec![
         Property::sometimes(
             "S1 adopted, and completed after the old kill deadline",

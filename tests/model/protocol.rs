@@ -5,6 +5,7 @@ use stateright::{Model, Property};
 use super::actions::Action;
 use super::bounds::Bounds;
 use super::flaws::Flaw;
+use super::keeping::Others;
 use super::properties::{possibilities, promises};
 use super::world::{Attempt, Budget, Guardian, Life, Machine, Time, Worker, World};
 
@@ -22,6 +23,8 @@ pub struct Protocol {
     pub margin: Time,
     /// The task has a completion contract. The owner checks it before it stores the outcome.
     pub contract: bool,
+    /// Machine A uses `--on-lease-loss keep`, beside workers of this release.
+    pub keep: Option<Others>,
     pub bounds: Bounds,
 }
 
@@ -99,6 +102,6 @@ impl Model for Protocol {
     }
 
     fn properties(&self) -> Vec<Property<Protocol>> {
-        promises().into_iter().chain(possibilities()).collect()
+        promises().into_iter().chain(possibilities(self.keep)).collect()
     }
 }

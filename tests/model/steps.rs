@@ -2,9 +2,10 @@
 
 use super::actions::Action;
 use super::flaws::Flaw;
+use super::keeping::NEVER;
 use super::protocol::Protocol;
 use super::requests::{Answer, Op, Request};
-use super::world::{Attempt, End, Guardian, Held, Life, MAX_ATTEMPTS, Observed, Phase, World};
+use super::world::{Attempt, End, Guardian, Held, Life, MAX_ATTEMPTS, Observed, Phase, Row, World};
 
 impl Protocol {
     /// Returns the next state, or `None` if the action is impossible.
@@ -112,7 +113,9 @@ impl Protocol {
             Action::RequeueUnstarted(worker) => self.requeue_unstarted(w, worker)?,
 
             Action::ReapSelect(by) => {
-                w.reaper = Some(Observed { by, attempt: w.row.attempt, expires: w.row.expires });
+                let Row { attempt, expires, owner, .. } = w.row;
+                let owner = owner.filter(|_| expires == NEVER);
+                w.reaper = Some(Observed { by, attempt, expires, owner });
             }
             Action::ReapApply => self.reap(w)?,
 

@@ -4,6 +4,7 @@
 use super::bounds::Event::{self, *};
 use super::bounds::{Bounds, SMALL_HORIZON, small, smallest};
 use super::flaws::Flaw;
+use super::keeping::Others;
 use super::protocol::{Protocol, TTL};
 
 pub struct Mode {
@@ -32,6 +33,7 @@ const CHOSEN: Protocol = Protocol {
     skew: 0,
     margin: 0,
     contract: false,
+    keep: None,
     bounds: Bounds::FULL,
 };
 const SHORTER: Protocol = Protocol { later_ttl: 1, ..CHOSEN };
@@ -47,7 +49,7 @@ pub fn modes() -> Vec<Mode> {
     numbered.map(|(number, mode)| Mode { number, ..mode }).collect()
 }
 
-fn clean() -> [Mode; 5] {
+fn clean() -> [Mode; 7] {
     let mode = |decision, protocol, bounds, small| Mode {
         number: 0,
         decision,
@@ -56,12 +58,15 @@ fn clean() -> [Mode; 5] {
     };
     let skewed = Protocol { skew: 1, margin: 1, ..CHOSEN };
     let checked = Protocol { contract: true, ..CHOSEN };
+    let kept = |others| Protocol { keep: Some(others), ..CHOSEN };
     let control = Protocol { flaw: Flaw::OldExtendObeyed, ..SHORTER };
     [
         mode("CLEAN", CHOSEN, Bounds::FULL, small()),
         mode("CLEAN, shorter lease after an upgrade", SHORTER, TWO_FAULTS, smallest()),
         mode("CLEAN, reaper's clock 1 fast, margin 1", skewed, TWO_FAULTS, smallest()),
         mode("CLEAN, with a completion contract", checked, TWO_FAULTS, smallest()),
+        mode("CLEAN, kept, other lock directories", kept(Others::Current), TWO_FAULTS, smallest()),
+        mode("CLEAN, kept, previous release", kept(Others::Previous), TWO_FAULTS, smallest()),
         mode("CONTROL, EXTEND of a dead worker obeyed", control, TWO_FAULTS, smallest()),
     ]
 }
@@ -71,7 +76,7 @@ fn clean() -> [Mode; 5] {
 type Mutant = (&'static str, Flaw, &'static [&'static str], &'static [Event]);
 
 #[rustfmt::skip] // one line for each mutant
-const MUTANTS: [Mutant; 38] = [
+const MUTANTS: [Mutant; 45] = [
     ("reaper's clock 1 fast, no margin", Flaw::NoMargin, &["P3"], &[Rival]),
     ("guardian: no kill deadline without a worker", Flaw::NoKillDeadlineWhileAlone, &["P2", "P1"], &[Pause, Rival]),
     ("guardian: kill deadline counts from the answer", Flaw::KillDeadlineFromAnswer, &["P2"], &[]),
@@ -115,6 +120,14 @@ const MUTANTS: [Mutant; 38] = [
     ("a draining worker still starts tasks", Flaw::DrainStillStarts, &["P15"], &[Stop]),
 
     ("a task that is starting counts as unstarted", Flaw::RequeueWhileStarting, &["P3"], &[]),
+
+    ("kept: usual expiry and a machine lock", Flaw::KeptWithUsualExpiry, &["P1"], &[Crash, Rival]),
+    ("kept: expiry in the far future", Flaw::KeptWithFarExpiry, &["P1"], &[Crash, Rival]),
+    ("kept: usual kill deadline", Flaw::KeptWithKillDeadline, &["P18"], &[Crash]),
+    ("kept: an adoption may set an expiry", Flaw::KeptWithoutTrigger, &["P1"], &[Crash, Rival]),
+    ("kept: lock in the lock directory", Flaw::KeptLockInLockDirectory, &["P1"], &[Crash, Rival]),
+    ("kept: reaper ignores a live owner", Flaw::KeptReaperIgnoresOwner, &["P7"], &[Rival]),
+    ("kept: reaper ignores leftovers", Flaw::KeptReaperIgnoresLeftovers, &["P19"], &[Crash, GuardianKill, Rival]),
 ];
 
 fn mutant(&(decision, flaw, words, events): &Mutant) -> Mode {
@@ -125,6 +138,16 @@ fn mutant(&(decision, flaw, words, events): &Mutant) -> Mode {
         Flaw::NoMargin => Protocol { flaw, skew: 1, ..CHOSEN },
         // With equal lease lengths the expiry could not get lower.
         Flaw::AdoptionLowersExpiry => Protocol { flaw, ..SHORTER },
+        Flaw::KeptWithFarExpiry | Flaw::KeptWithoutTrigger => {
+            Protocol { flaw, keep: Some(Others::Previous), ..CHOSEN }
+        }
+        Flaw::KeptWithUsualExpiry
+        | Flaw::KeptWithKillDeadline
+        | Flaw::KeptLockInLockDirectory
+        | Flaw::KeptReaperIgnoresOwner
+        | Flaw::KeptReaperIgnoresLeftovers => {
+            Protocol { flaw, keep: Some(Others::Current), ..CHOSEN }
+        }
         _ => Protocol { flaw, ..CHOSEN },
     };
     let small = Bounds::of(SMALL_HORIZON, events);

@@ -121,6 +121,8 @@ pub struct Guardian {
     pub controller: Worker,
     pub phase: Phase,
     pub kill_deadline: Time,
+    /// The attempt was claimed with `keep`.
+    pub kept: bool,
     /// Ghost: the kill deadline before the adoption.
     pub deadline_before_adoption: Option<Time>,
     /// Ghost: the task exited by itself after that deadline.
@@ -223,6 +225,8 @@ pub struct Observed {
     pub by: Worker,
     pub attempt: Attempt,
     pub expires: Time,
+    /// Compared instead of the expiry if the lease is kept.
+    pub owner: Option<Worker>,
 }
 
 /// The faults and cancels that may still happen in this history.
@@ -284,6 +288,8 @@ pub struct World {
     pub unstarted_requeued: bool,
     /// Ghost: a task that had exited was adopted for its contract check after its lease had expired.
     pub checked_late: bool,
+    /// Ghost: a reaper has taken a kept lease.
+    pub kept_reaped: bool,
 }
 
 impl World {
@@ -309,6 +315,7 @@ impl World {
             cancelled_while_down: false,
             unstarted_requeued: false,
             checked_late: false,
+            kept_reaped: false,
         }
     }
 
@@ -348,6 +355,10 @@ impl World {
 
     pub fn awaits_answer(&self, worker: Worker) -> bool {
         self.requests.iter().any(|r| r.from == worker && r.awaited)
+    }
+
+    pub fn awaits_claim(&self, worker: Worker) -> bool {
+        self.requests.iter().any(|r| r.from == worker && r.awaited && r.op == Op::Claim)
     }
 
     pub fn is_checking(&self, worker: Worker, attempt: Attempt) -> bool {
