@@ -70,7 +70,7 @@ pub mod studio;
 pub use client::{EventReader, NewSchedule, NewTask, Queue, Submitter};
 #[doc(hidden)]
 pub use compat::{db, execute, queue, submit};
-pub use config::{Config, RuntimeConfig, Supervision, host_name};
+pub use config::{Config, LeaseLoss, RuntimeConfig, Supervision, host_name};
 pub use diesel;
 pub use domain::contract::Contract;
 pub use domain::ending::{Cost, ExecuteError, Execution};

@@ -29,7 +29,6 @@ use crate::execution::guardian::{keep, task_end};
 use crate::guardian::{AttemptDir, Guardian};
 use crate::off_thread::off_thread;
 use crate::process::BootTime;
-use crate::process::slot::Slot;
 use crate::store::ops::{Adopt, AttemptEnd, Loss, Outcome, running_of, see_task};
 use crate::store::{Lane, Query};
 
@@ -56,6 +55,10 @@ pub(super) async fn adopt_all(state: Rc<State>, busy: Busy) {
     });
     let unstarted = async {
         requeue_unstarted(&state.services, &known, &removed).await;
+        state.has_requeued_unstarted.set(true);
+        if *state.may_tick.borrow() {
+            state.services.due.wake();
+        }
         forget_owners(&state.services).await;
         drop(busy);
     };
@@ -64,6 +67,23 @@ pub(super) async fn adopt_all(state: Rc<State>, busy: Busy) {
     state.may_tick.send_replace(true);
     if is_slow {
         all.await;
+    }
+}
+
+/// Takes the slots of workers that died after this one had started, and adopts their tasks.
+pub(super) fn adopt_orphans(state: &Rc<State>) {
+    let Some(own) = state.services.slots.first() else { return };
+    let slots = match own.take_orphans() {
+        Ok(slots) => slots,
+        Err(error) => return warn!(%error, "cannot take the slots of dead workers"),
+    };
+    let (attempts, _) = find_attempts(&slots);
+    state.services.late_slots().extend(slots);
+    for (slot, dir) in attempts {
+        state.adopting.borrow_mut().insert(attempt_of(&dir), false);
+        let span = tracing::info_span!("task", task_id = %dir.task_id(), attempt = dir.attempt());
+        let state = Rc::clone(state);
+        actix::spawn(async move { adopt(&state, slot, dir).await }.instrument(span));
     }
 }
 
@@ -254,9 +274,7 @@ async fn forget_owners(services: &Arc<Services>) {
 pub(super) async fn readopt(state: Rc<State>, attempt: Attempt, deaths: u32, _busy: Busy) {
     error!(task_id = %attempt.task_id, "an executor died; its task goes on under its guardian");
     let max = state.services.config.queue.max_lost_leases;
-    let number = attempt.attempt.into();
-    let find = |slot: &Slot| AttemptDir::find(slot.path(), &attempt.task_id, number).ok()?;
-    let outcome = match state.services.slots.iter().find_map(find) {
+    let outcome = match state.services.find(&attempt) {
         None => exception("the executor of this task died before its start"),
         Some(dir) if dir.is_in_process() => {
             exception("the executor of this task died, and the task with it")

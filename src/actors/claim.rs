@@ -3,6 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::os::fd::OwnedFd;
+use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
@@ -29,8 +30,8 @@ use crate::domain::{limit, notification};
 use crate::process::BootTime;
 use crate::process::machine_lock::LockDir;
 use crate::store::ops::{
-    Claim as ClaimOne, ClaimOutcome, Conditions, StartTask, busy, conditions, find_args,
-    list_pauses, ready_classes, ready_tasks,
+    Claim as ClaimOne, ClaimOutcome, Conditions, StartKeptTask, StartTask, busy, conditions,
+    find_args, list_pauses, ready_classes, ready_tasks,
 };
 use crate::store::{Lane, StoreError};
 
@@ -448,7 +449,18 @@ impl Pass {
         let own = own.ok_or_else(|| Lock::Task(task.id.clone()))?;
         let mut locks = dir.take(&tokens).map_err(Lock::Token)?;
         locks.push(own);
+        if let Some(store) = services.presence.store.as_ref().filter(|_| services.keeps_leases) {
+            locks.push(store.hold(&task.id).map_err(|_| Lock::AnyTask)?);
+        }
         Ok(locks)
+    }
+
+    /// This worker's slot, if the next claim gets a kept lease. lionagi may have begun to share the store since the start.
+    fn kept_in(&self) -> Option<PathBuf> {
+        let is_shared = self.state.studio.get().is_some_and(|(_, is_here)| is_here);
+        let services = &self.state.services;
+        let slot = services.slots.first().filter(|_| services.keeps_leases && !is_shared)?;
+        std::path::absolute(slot.path()).ok()
     }
 
     /// Claims a task and starts its executor. The locks are freed if the claim fails.
@@ -467,12 +479,22 @@ impl Pass {
             transition_id: services.ids.transition_id(),
         };
         let checks = self.state.lease_checks.get();
-        let (outcome, stored) = services.writer.write(StartTask(claim), Lane::Second).await?;
+        let start = StartTask(claim);
+        let ((outcome, stored), kill_deadline) = match self.kept_in() {
+            Some(slot) => {
+                let start = StartKeptTask { start, slot };
+                (services.writer.write(start, Lane::Second).await?, BootTime::NEVER)
+            }
+            None => {
+                let kill_deadline = requested.saturating_add(services.times.time_to_deadline());
+                (services.writer.write(start, Lane::Second).await?, kill_deadline)
+            }
+        };
         match outcome {
             ClaimOutcome::Won { attempt } => {
                 let attempt = Attempt { task_id: task.id.clone(), attempt };
                 task_span("claim", &attempt, &task.action_kind).in_scope(|| info!("claimed"));
-                executor::start_claimed(&self.state, task, stored, attempt, requested, locks);
+                executor::start_claimed(&self.state, task, stored, attempt, kill_deadline, locks);
                 if self.state.lease_checks.get() != checks {
                     // That check did not know of this task, which may have been cancelled since its claim.
                     services.due.lease_check.notify_one();

@@ -30,10 +30,9 @@ use crate::execution::{
     Controls, KillDeadline, LaunchFailure, Launched, Orders, Stop, StopOrder, TaskEnd, TaskStart,
     in_process,
 };
-use crate::guardian::{AttemptDir, Guardian};
+use crate::guardian::Guardian;
 use crate::off_thread::off_thread;
 use crate::process::BootTime;
-use crate::process::slot::Slot;
 use crate::store::ops::{AttemptEnd, Outcome, StoredTask};
 
 /// The time between TERM and KILL, unless the task's settings say otherwise.
@@ -68,13 +67,13 @@ struct Task {
     notifies: Cell<bool>,
 }
 
-/// Starts the executor of a claimed task. The claim was sent at `requested`.
+/// Starts the executor of a claimed task.
 pub(crate) fn start_claimed(
     state: &Rc<State>,
     task: QueuedTask,
     stored: StoredTask,
     attempt: Attempt,
-    requested: BootTime,
+    kill_deadline: BootTime,
     locks: Vec<OwnedFd>,
 ) {
     let can_detach = || {
@@ -86,7 +85,6 @@ pub(crate) fn start_claimed(
         let reason = Reason::new(ReasonCode::SHUTDOWN, "the worker was shut down before the start");
         return finish_without_executor(state, attempt, Outcome::Requeued(reason));
     }
-    let kill_deadline = requested.saturating_add(state.services.times.time_to_deadline());
     state.note_launch(&attempt);
     counter!("leasehold_attempts_started_total").increment(1);
     start(state, Work::Claimed(task, Box::new(stored), locks), attempt, kill_deadline);
@@ -99,6 +97,9 @@ pub(crate) fn start_adopted(
     attempt: Attempt,
     kill_deadline: BootTime,
 ) {
+    // The task of a kept lease stays without a deadline, whatever the settings of this worker.
+    let is_kept = guardian.state.kill_deadline == BootTime::NEVER;
+    let kill_deadline = if is_kept { BootTime::NEVER } else { kill_deadline };
     start(state, Work::Adopted(guardian), attempt, kill_deadline);
     // Somebody may have cancelled the task while no worker listened.
     state.services.due.store_changed();
@@ -235,11 +236,7 @@ impl Task {
             tokio::time::sleep((idle / 10).clamp(SHORTEST_LOOK, LONGEST_LOOK)).await;
             let (state, attempt) = (Arc::clone(&self.state.services), self.attempt.clone());
             let look = move || {
-                let number = attempt.attempt.into();
-                let find =
-                    |slot: &Slot| AttemptDir::find(slot.path(), &attempt.task_id, number).ok()?;
-                let has_progressed =
-                    state.slots.iter().find_map(find)?.has_progressed(&mut written).ok()?;
+                let has_progressed = state.find(&attempt)?.has_progressed(&mut written).ok()?;
                 Some((has_progressed, written))
             };
             let last = off_thread(look).await.ok().flatten();

@@ -170,8 +170,10 @@ async fn renew(state: &State) -> Result<(), StoreError> {
     for attempt in &attempts {
         if kept.contains(attempt) {
             state.control(attempt, |controls| {
-                let margin = controls.kill_deadline().saturating_since(BootTime::now());
-                histogram!("leasehold_lease_margin_seconds").record(margin);
+                if controls.kill_deadline() != BootTime::NEVER {
+                    let margin = controls.kill_deadline().saturating_since(BootTime::now());
+                    histogram!("leasehold_lease_margin_seconds").record(margin);
+                }
             });
             state.control(attempt, |controls| controls.extend(kill_deadline));
         } else {

@@ -27,6 +27,7 @@ pub(crate) mod li;
 pub(crate) mod outbox;
 mod outcome;
 mod output;
+mod ownerless;
 mod patience;
 mod postponed;
 pub(crate) mod reaper;

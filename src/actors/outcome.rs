@@ -16,6 +16,7 @@ use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, read_args};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
+use crate::execution::guardian::keep;
 use crate::execution::{LaunchFailure, TaskEnd};
 use crate::guardian::TaskDir;
 use crate::launch::LI_NOT_FOUND;
@@ -80,8 +81,11 @@ pub(super) async fn finish(
     let slot = services.slots.first().filter(|_| status.is_some());
     let task_dir = slot.and_then(|slot| TaskDir::of(slot.path(), &attempt.task_id));
     let now = services.time();
+    // The launcher knows only the slots of its start.
+    let late_slots = services.slot_paths().split_off(services.slots.len());
     let put_away = move || {
         launcher.outcome_stored(&stored);
+        late_slots.iter().any(|slot| keep(slot, &stored));
         // Files that the task has left there are kept for a while.
         task_dir.iter().for_each(|dir| dir.put_away(now));
     };

@@ -47,8 +47,7 @@ pub(super) async fn look(
     if end.is_none() && !matches!(outcome, Outcome::Lost { .. }) {
         return (outcome, None);
     }
-    let (slots, of) =
-        (services.slots.iter().map(|slot| slot.path().to_owned()).collect(), attempt.clone());
+    let (slots, of) = (services.slot_paths(), attempt.clone());
     let mut seen = off_thread(move || Seen::of(slots, &of)).await.unwrap_or_default();
     if let Some(end) = end {
         end.usage.cost = seen.summary.cost(None);

@@ -11,6 +11,7 @@ use tokio::task::JoinHandle;
 use tracing::{Instrument, Span, debug, info};
 
 use super::DeathWatch;
+use super::ownerless::Ownerless;
 use super::schedules::fire_due;
 use super::state::{State, TaskEnded, Ticked};
 use crate::clock::Clock;
@@ -49,11 +50,12 @@ struct Pass {
     state: Rc<State>,
     /// Wakes the worker when the next task is due, or another lease may have expired.
     timer: Rc<Cell<Option<JoinHandle<()>>>>,
+    ownerless: Rc<Ownerless>,
 }
 
 impl ReaperActor {
     pub fn new(state: Rc<State>, watch: DeathWatch) -> Self {
-        let pass = Pass { state, timer: Rc::default() };
+        let pass = Pass { state, timer: Rc::default(), ownerless: Rc::default() };
         ReaperActor { pass, span: tracing::info_span!("reaper"), _watch: watch }
     }
 }
@@ -69,11 +71,17 @@ impl Handler<Reap> for ReaperActor {
         let _in = self.pass.state.services.enter("reaper", &self.span);
         let pass = self.pass.clone();
         let reaped = async move {
+            let mut counts = Ticked::default();
+            for (task_id, status) in pass.ownerless.recover(&pass.state).await? {
+                counts.requeued += usize::from(status == Status::Queued);
+                counts.failed += usize::from(status == Status::Failed);
+                pass.announce_end(&task_id, status).await;
+            }
             if let Some(next) = pass.quiet_until().await? {
                 pass.set_timer(next, None);
-                return Ok(Ticked::default());
+                return Ok(counts);
             }
-            let (mut counts, wait) = pass.take_leases().await?;
+            let wait = pass.take_leases(&mut counts).await?;
             counts.requeued += pass.wake_due().await? + fire_due(&pass.state.services).await?;
             let (services, now) = (&pass.state.services, pass.state.services.clock.now());
             pass.set_timer(services.reader.read(next_due(now)).await?, wait);
@@ -119,18 +127,17 @@ impl Pass {
         }
     }
 
-    /// Handles the leases that have expired. Also returns how soon the next one may expire, in seconds.
-    async fn take_leases(&self) -> Result<(Ticked, Option<f64>), StoreError> {
-        let mut counts = Ticked::default();
-        let mut wait = self.take_what_is_over(&mut counts).await?;
+    /// Handles the leases that have expired. Returns how soon the next one may expire, in seconds.
+    async fn take_leases(&self, counts: &mut Ticked) -> Result<Option<f64>, StoreError> {
+        let mut wait = self.take_what_is_over(counts).await?;
         // Without a timer of ticks, nobody may look later.
         if !self.state.services.config.own_ticks
             && let Some(seconds) = wait.filter(|wait| *wait <= RENEWAL_WAIT)
         {
             tokio::time::sleep(Duration::from_secs_f64(seconds)).await;
-            wait = self.take_what_is_over(&mut counts).await?;
+            wait = self.take_what_is_over(counts).await?;
         }
-        Ok((counts, wait))
+        Ok(wait)
     }
 
     async fn take_what_is_over(&self, counts: &mut Ticked) -> Result<Option<f64>, StoreError> {

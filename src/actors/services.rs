@@ -2,8 +2,9 @@
 
 use std::fmt;
 use std::os::fd::OwnedFd;
-use std::sync::Arc;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use tokio::sync::Notify;
@@ -22,6 +23,7 @@ use crate::guardian::{AttemptDir, Retention};
 use crate::ids::IdSource;
 use crate::notify::Sender;
 use crate::process::machine_lock::{LockDir, LockState};
+use crate::process::presence::Presence;
 use crate::process::slot::Slot;
 use crate::store::{Moment, Query, Reader, StoreError, StoreUrl, Writer, ops};
 
@@ -82,16 +84,21 @@ pub(crate) struct Services {
     pub locks: Option<LockDir>,
     /// The machine that the locks belong to: see [`LockDir::machine`].
     pub machine: Option<String>,
-    /// The lock that shows that this worker is alive.
-    pub _alive: Option<OwnedFd>,
+    /// The locks that show that this worker is alive: in the lock directory, and on the store.
+    pub _alive: [Option<OwnedFd>; 2],
+    pub presence: Presence,
+    /// Whether this worker claims with [kept leases](crate::domain::kept_lease).
+    pub keeps_leases: bool,
     pub test_hook: Option<ActorTestHook>,
     /// Where the directories of attempts are: this worker's slot, then those that dead workers left. Empty without guardians.
     pub slots: Vec<Slot>,
+    /// The slots of workers that died after this one had started.
+    pub late_slots: Mutex<Vec<Slot>>,
     /// How long ended attempts are kept.
     pub retention: Retention,
 }
 
-fn has(slot: &std::path::Path, attempt: &Attempt) -> bool {
+fn has(slot: &Path, attempt: &Attempt) -> bool {
     !matches!(AttemptDir::find(slot, &attempt.task_id, attempt.attempt.into()), Ok(None))
 }
 
@@ -110,9 +117,26 @@ impl Services {
         UNIX_EPOCH + Duration::from_secs_f64(self.clock.now().max(0.0))
     }
 
+    pub fn late_slots(&self) -> MutexGuard<'_, Vec<Slot>> {
+        self.late_slots.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The directories of all slots that this worker holds.
+    pub fn slot_paths(&self) -> Vec<PathBuf> {
+        self.slots.iter().chain(&*self.late_slots()).map(|slot| slot.path().to_owned()).collect()
+    }
+
+    /// Finds the directory of a running attempt in this worker's slots.
+    pub fn find(&self, attempt: &Attempt) -> Option<AttemptDir> {
+        let find = |slot: &PathBuf| {
+            AttemptDir::find(slot, &attempt.task_id, attempt.attempt.into()).ok()?
+        };
+        self.slot_paths().iter().find_map(find)
+    }
+
     /// Whether the attempt has a directory in this worker's slots. An unreadable one counts.
     pub fn have(&self, attempt: &Attempt) -> bool {
-        self.slots.iter().any(|slot| has(slot.path(), attempt))
+        self.slot_paths().iter().any(|slot| has(slot, attempt))
     }
 
     /// Whether the attempt has a directory in any slot of this store on this host.

@@ -93,6 +93,8 @@ pub(crate) struct State {
     pub adopting: RefCell<HashMap<Attempt, bool>>,
     /// The first tick waits until tasks of dead workers are adopted.
     pub may_tick: watch::Sender<bool>,
+    /// Whether the tasks that earlier workers of these slots never started are back in the queue.
+    pub has_requeued_unstarted: Cell<bool>,
     /// How many tasks may run at once. `leasehold parallel` changes it.
     pub concurrency: Cell<usize>,
     busy: [Cell<usize>; 3],
@@ -134,13 +136,16 @@ impl State {
     ) -> Rc<State> {
         let jumps = JumpGuard::new(services.times.margin, services.clock.steady());
         let may_tick = watch::Sender::new(services.slots.is_empty());
-        let concurrency = Cell::new(services.config.concurrency);
+        let concurrency =
+            Cell::new(services.config.parallel.unwrap_or(services.config.concurrency));
+        let has_requeued_unstarted = Cell::new(services.slots.is_empty());
         Rc::new(State {
             services,
             supervisor,
             running: RefCell::default(),
             adopting: RefCell::default(),
             may_tick,
+            has_requeued_unstarted,
             concurrency,
             busy: Default::default(),
             is_stopping: Cell::default(),

@@ -1,142 +1,29 @@
 //! `leasehold start`, `stop` and `restart`: a worker that outlives the terminal.
-//!
-//! Such a worker locks a file in the state directory, so there is one for each store and user of a machine. The file names
-//! its process.
 
 use std::env;
-use std::fs::{self, DirBuilder, File, OpenOptions};
-use std::io::{self, Read, Write};
-use std::os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt};
-use std::path::{Path, PathBuf};
+use std::fs;
+use std::io::Read;
+use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
-use std::time::{Duration, Instant};
 
 use leasehold::domain::describe::quoted;
 use leasehold::domain::status::Status;
-use leasehold::store::StoreUrl;
-use rustix::fs::{FlockOperation, flock};
-use rustix::process::{Pid, Signal, kill_process, setsid};
-use sha2::{Digest, Sha256};
+use rustix::process::{Pid, Signal, kill_process};
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::failure::{self, Failure};
+use super::place::{LOOK_EVERY, Place, READY};
 use super::serve::ADDRESS;
 use super::store::{StateOption, StoreOption, home};
+use super::supervisor::{BACKGROUND, SUPERVISED, WAITING};
 use super::worker::Worker;
-use super::{logging, out, service, text};
-
-pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// How long to wait for the lock of a worker that is just being looked at.
-const PATIENCE: Duration = Duration::from_secs(2);
-/// The last line of the file of a worker that was told to stop.
-const STOPPING: &str = "stopping\n";
-
-/// The file that the background worker of a store locks.
-pub(crate) struct Place {
-    lock: PathBuf,
-    pub(crate) log: PathBuf,
-}
-
-impl Place {
-    pub(crate) fn of(url: &StoreUrl, state: &StateOption) -> Result<Place, Failure> {
-        let directory = state.directory()?;
-        let address = match url {
-            StoreUrl::Sqlite(path) => std::path::absolute(path)?.into_os_string(),
-            StoreUrl::Postgres(url) => url.into(),
-        };
-        let hash = Sha256::digest(address.as_encoded_bytes());
-        let name: String = hash.iter().take(4).map(|byte| format!("{byte:02x}")).collect();
-        Ok(Place {
-            lock: directory.join(format!("background-{name}")),
-            log: directory.join("worker.log"),
-        })
-    }
-
-    /// The process of the worker, if one runs.
-    pub(crate) fn worker(&self) -> Result<Option<Pid>, Failure> {
-        let Ok(mut file) = File::open(&self.lock) else { return Ok(None) };
-        if flock(&file, FlockOperation::NonBlockingLockShared).is_ok() {
-            return Ok(None);
-        }
-        let mut text = String::new();
-        file.read_to_string(&mut text)?;
-        Ok(text.lines().next().and_then(|line| line.parse().ok()).and_then(Pid::from_raw))
-    }
-
-    /// Whether `leasehold stop` has told the worker to stop.
-    fn is_stopping(&self) -> bool {
-        fs::read_to_string(&self.lock).is_ok_and(|text| text.ends_with(STOPPING))
-    }
-
-    /// Ends the worker, if one runs, and leaves its tasks to the next one. Returns the options of the worker.
-    pub(crate) fn hand_over(&self) -> Result<Option<Vec<String>>, Failure> {
-        let Some(pid) = self.worker()? else { return Ok(None) };
-        let options = options_of(pid)?;
-        detach(self, pid)?;
-        Ok(Some(options))
-    }
-
-    /// Makes this process the background worker. The lock ends with the process.
-    pub(crate) fn take(&self) -> Result<File, Failure> {
-        if let Some(directory) = self.lock.parent() {
-            let made = DirBuilder::new().recursive(true).mode(0o700).create(directory);
-            made.map_err(|error| {
-                let directory = directory.display();
-                Failure::Refused(format!(
-                    "cannot make {directory}: {error}; name another --state-dir"
-                ))
-            })?;
-        }
-        let options =
-            OpenOptions::new().write(true).create(true).truncate(false).mode(0o600).clone();
-        let file = options.open(&self.lock)?;
-        let began = Instant::now();
-        while flock(&file, FlockOperation::NonBlockingLockExclusive).is_err() {
-            if began.elapsed() > PATIENCE {
-                let why = "a worker runs in the background already: stop it with `leasehold stop`, as its user";
-                return Err(Failure::Refused(why.into()));
-            }
-            std::thread::sleep(LOOK_EVERY);
-        }
-        file.set_len(0)?;
-        file.write_all_at(format!("{}\n", std::process::id()).as_bytes(), 0)?;
-        Ok(file)
-    }
-}
-
-/// What a worker that was started writes to `start` when it is ready. Anything else says why it is not.
-const READY: &str = "ready";
-
-/// The `start` that waits for this worker.
-pub(crate) struct Starter {
-    pipe: File,
-    _alone: File,
-}
-
-impl Starter {
-    /// Leaves the terminal, and writes to the log from now on.
-    pub(crate) fn leave(place: &Place) -> Result<Starter, Failure> {
-        let pipe = File::from(rustix::io::fcntl_dupfd_cloexec(io::stderr(), 3)?);
-        let alone = place.take()?;
-        let _ = setsid();
-        // A directory in use cannot be unmounted.
-        let _ = home("HOME", "").map(env::set_current_dir);
-        rustix::stdio::dup2_stderr(logging::write_to(&place.log)?)?;
-        Ok(Starter { pipe, _alone: alone })
-    }
-
-    /// Says that the worker is ready, or why it is not.
-    pub(crate) fn hear(&mut self, problem: Option<&Failure>) {
-        let words = problem.map_or_else(|| READY.to_owned(), Failure::words);
-        // Nobody may be waiting any more.
-        let _ = self.pipe.write_all(words.as_bytes());
-    }
-}
+use super::{out, parallel, service, text};
 
 /// Start a worker in the background
 ///
 /// The worker outlives the terminal and logs to worker.log in the state directory. It takes the options of `leasehold worker`.
-/// `leasehold service install` starts one with the machine.
+/// A supervisor restarts it after a crash, and waits for a database that is down. `leasehold service install` also starts one
+/// after a reboot.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:\n  leasehold start\n  leasehold start --concurrency 4")]
 pub(crate) struct Start {
@@ -163,7 +50,7 @@ pub(crate) struct Stop {
     /// Stop running tasks at once. They go back to the queue
     #[arg(long, conflicts_with = "detach")]
     now: bool,
-    /// Leave tasks running for the next worker, which must come before their leases end
+    /// Leave tasks running for the next worker. With --on-lease-loss kill it must come before their leases end
     #[arg(long)]
     detach: bool,
     #[command(flatten)]
@@ -180,13 +67,24 @@ impl Start {
             let change = if is_of_systemd(pid)? { "service install" } else { "restart" };
             let options =
                 worker_options("start").into_iter().map(|word| format!(" {}", quoted(&word)));
-            let (options, pid) = (options.collect::<String>(), pid.as_raw_nonzero());
+            let options: String = options.collect();
+            let Some(pid) = worker_of(pid)? else {
+                let log = shortened(&place.log);
+                out::print(&format!(
+                    "the worker is down, and its supervisor is restarting it; {log} says why\n"
+                ))?;
+                return Ok(ExitCode::SUCCESS);
+            };
             out::print(&format!(
                 "a worker runs in the background already (process {pid}); to change it: leasehold {change}{options}\n"
             ))?;
             return Ok(ExitCode::SUCCESS);
         }
-        restart(&place, store, worker_options("start"))
+        let code = restart(&place, store, worker_options("start"))?;
+        if !service::serves(store)? {
+            out::print("to run one after a reboot too: leasehold service install\n")?;
+        }
+        Ok(code)
     }
 }
 
@@ -202,6 +100,8 @@ fn restart(
     store: &StoreOption,
     mut options: Vec<String>,
 ) -> Result<ExitCode, Failure> {
+    let sets_concurrency =
+        options.iter().any(|word| word.starts_with("--concurrency") || word.starts_with("-j"));
     if let Some(pid) = place.worker()? {
         // Migrate first. If that fails, the old worker keeps renewing the leases of its tasks.
         drop(store.write(leasehold::Config::default())?);
@@ -221,6 +121,9 @@ fn restart(
     } else if service::serves(store)? {
         service::refuse_options(options)?;
         return service::ask("restart");
+    }
+    if sets_concurrency {
+        parallel::forget(place);
     }
     start(place, store, options)
 }
@@ -245,11 +148,18 @@ impl Stop {
         // A second signal would stop the tasks at once. The worker may have ended by itself meanwhile.
         let is_new = self.now || self.detach || !was_stopping;
         if is_new && place.worker()? == Some(pid) {
-            fs::write(&place.lock, format!("{}\n{STOPPING}", pid.as_raw_nonzero()))?;
+            place.set_stopping();
             kill_process(pid, order)?;
         }
         let repeated = self.now.then_some(order);
-        let ended = tokio::task::spawn_blocking(move || wait_for_end(&place, pid, repeated));
+        let is_for_good = !self.detach;
+        let ended = tokio::task::spawn_blocking(move || {
+            wait_for_end(&place, pid, repeated)?;
+            if is_for_good {
+                parallel::forget(&place);
+            }
+            Ok::<_, Failure>(())
+        });
         tokio::select! {
             ended = ended => ended.unwrap_or_else(|_panicked| failure::end())?,
             _ = interrupt.recv() => return Err(Failure::Refused(
@@ -287,6 +197,14 @@ impl Stop {
         }
         Ok(())
     }
+}
+
+/// Ends the worker, if one runs, and leaves its tasks to the next one. Returns the options of the worker.
+pub(crate) fn hand_over(place: &Place) -> Result<Option<Vec<String>>, Failure> {
+    let Some(pid) = place.worker()? else { return Ok(None) };
+    let options = options_of(pid)?;
+    detach(place, pid)?;
+    Ok(Some(options))
 }
 
 /// Ends a worker, and leaves its tasks to the next one.
@@ -334,7 +252,19 @@ fn is_of_systemd(worker: Pid) -> Result<bool, Failure> {
     let environment = fs::read(format!("/proc/{}/environ", worker.as_raw_nonzero()))?;
     let mut variables = environment.split(|byte| *byte == 0);
     let is_told = variables.any(|variable| variable.starts_with(b"NOTIFY_SOCKET="));
-    Ok(is_told && !words_of(worker)?.iter().any(|word| word == "--background"))
+    Ok(is_told && !words_of(worker)?.iter().any(|word| word == BACKGROUND || word == SUPERVISED))
+}
+
+/// The worker behind the process that takes the orders. Nothing while a supervisor has none.
+fn worker_of(process: Pid) -> Result<Option<i32>, Failure> {
+    let pid = process.as_raw_nonzero().get();
+    // Workers of earlier releases have the option of today's supervisor, and threads.
+    let threads = fs::read_dir(format!("/proc/{pid}/task"))?.count();
+    if threads > 1 || !words_of(process)?.iter().any(|word| word == BACKGROUND) {
+        return Ok(Some(pid));
+    }
+    let children = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children"));
+    Ok(children.map_or(Some(pid), |children| children.split(' ').next()?.parse().ok()))
 }
 
 /// The command line of a process.
@@ -345,7 +275,7 @@ fn words_of(process: Pid) -> Result<Vec<String>, Failure> {
 
 fn after(words: impl Iterator<Item = String>, verb: &str) -> Vec<String> {
     let options = words.skip(1).skip_while(|word| word != verb).skip(1);
-    options.filter(|word| word != "--background").collect()
+    options.filter(|word| word != BACKGROUND && word != SUPERVISED).collect()
 }
 
 /// Leaves out these options with their values.
@@ -366,7 +296,7 @@ pub(crate) fn without(words: Vec<String>, options: &[&str]) -> Vec<String> {
 /// Refuses options with which no worker would start after one with the old options.
 fn check(store: &StoreOption, new: Vec<String>, old: Vec<String>) -> Result<(), Failure> {
     let (new, old) = (super::worker_with(new)?, super::worker_with(old)?);
-    new.config(store)?.check()?;
+    new.check(store)?;
     new.web().check(new.state(), old.web())
 }
 
@@ -376,35 +306,32 @@ pub(crate) fn start(
     options: Vec<String>,
 ) -> Result<ExitCode, Failure> {
     let mut worker = Command::new(env::current_exe()?);
-    worker.arg("worker").arg("--background").args(options);
+    worker.arg("worker").arg(BACKGROUND).args(options);
     worker.envs(store.environment()?);
-    let mut child =
+    let mut supervisor =
         worker.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn()?;
-    let mut said = String::new();
-    if let Some(mut stderr) = child.stderr.take() {
-        let mut piece = [0; 4096];
-        // The pipe ends with the worker, which goes on if it is ready.
-        while said != READY {
-            match stderr.read(&mut piece)? {
-                0 => break,
-                length => said += &String::from_utf8_lossy(&piece[..length]),
-            }
+    let mut answer = Vec::new();
+    if let Some(mut stderr) = supervisor.stderr.take() {
+        stderr.read_to_end(&mut answer)?;
+    }
+    let (answer, log) = (String::from_utf8_lossy(&answer), shortened(&place.log));
+    match answer.split_once(' ') {
+        Some((READY, pid)) => out::print(&format!(
+            "a worker runs in the background (process {pid}); its log is {log}\n"
+        ))?,
+        Some((WAITING, why)) => {
+            failure::say(why);
+            out::print(&format!(
+                "the worker starts when the store is available, unless you run `leasehold stop`; its log is {log}\n"
+            ))?;
+        }
+        _ => {
+            supervisor.wait()?;
+            let why = answer.trim_start_matches("leasehold: ").trim_end();
+            let why = if why.is_empty() { "it ended at once" } else { why };
+            return Err(Failure::Refused(format!("the worker cannot start: {why}")));
         }
     }
-    if said != READY {
-        child.wait()?;
-        let why = if said.is_empty() {
-            "it ended at once"
-        } else {
-            said.trim_start_matches("leasehold: ").trim_end()
-        };
-        return Err(Failure::Refused(format!("the worker cannot start: {why}")));
-    }
-    let log = shortened(&place.log);
-    out::print(&format!(
-        "a worker runs in the background (process {}); its log is {log}\n",
-        child.id()
-    ))?;
     Ok(ExitCode::SUCCESS)
 }
 

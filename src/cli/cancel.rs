@@ -97,6 +97,10 @@ impl Cancel {
                 let gone = found.iter().find(|finding| finding.check == OWNER && finding.blocks);
                 out::print(&match gone {
                     None => "requested: it is running, and its worker stops it\n".into(),
+                    Some(Finding { what, .. }) if queue.task(id).await?.kept_in().is_some() => {
+                        let next = "its guardian stops it, and the next worker stores that";
+                        harmless(&format!("requested: {what}; {next}")) + "\n"
+                    }
                     Some(Finding { what, .. }) => {
                         harmless(&format!(
                             "requested: {what}; another worker cancels it, at the latest when its lease has run out"

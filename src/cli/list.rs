@@ -13,7 +13,7 @@ use super::store::{StateOption, StoreOption};
 use super::text::{self, Column};
 use super::{cost, out};
 use crate::view::reasons::reasons;
-use crate::view::tasks::{Labels, attention_of, command_of, outcome_of};
+use crate::view::tasks::{INTERRUPTED, Labels, attention_of, command_of, outcome_of};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -60,6 +60,7 @@ pub(crate) struct List {
 struct Row {
     id: String,
     task: Run,
+    status: String,
     name: Option<String>,
     took: Option<f64>,
     why: Option<String>,
@@ -67,7 +68,7 @@ struct Row {
 
 const COLUMNS: &[Column<Row>] = &[
     ("ID", |row| row.id.clone()),
-    ("STATUS", |row| row.task.status.clone()),
+    ("STATUS", |row| row.status.clone()),
     ("NAME", |row| text::or_none(row.name.as_ref())),
     ("COMMAND", |row| command_of(&row.task)),
     ("ADDED", |row| text::short_time(row.task.created_at)),
@@ -100,6 +101,11 @@ impl List {
         let labels = Labels::of(&queue, &tasks).await?;
         let row = |(task, why): (Run, Option<String>)| Row {
             id: labels.id(&task),
+            status: if labels.is_interrupted(&task) {
+                INTERRUPTED.into()
+            } else {
+                task.status.clone()
+            },
             name: labels.name(&task).map(str::to_owned),
             took: labels.duration(&task),
             task,
@@ -146,6 +152,7 @@ fn as_json(row: &Row) -> Result<Value, Failure> {
         columns.retain(|name, _| !UNLISTED.contains(&name.as_str()));
         let text = |text: &Option<String>| text.clone().map_or(Value::Null, Value::String);
         columns.insert("name".into(), text(&row.name));
+        columns.insert(INTERRUPTED.into(), Value::Bool(row.status == INTERRUPTED));
         columns.insert("why".into(), text(&row.why));
         columns.insert("needs_attention".into(), Value::Bool(attention_of(&row.task).is_some()));
     }

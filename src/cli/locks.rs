@@ -49,6 +49,11 @@ impl LockOption {
         self.to_look_at(state).ok().flatten()
     }
 
+    /// The same for verbs without options for the directories.
+    pub(crate) fn default_if_usable() -> Option<LockDir> {
+        LockOption { lock_dir: None }.if_usable(&StateOption::default())
+    }
+
     /// The directory that is used when none is named.
     pub(crate) fn default(state: &StateOption) -> Result<PathBuf, Failure> {
         match LockDir::shared() {

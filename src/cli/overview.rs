@@ -17,7 +17,7 @@ use super::text::{self, Colour, paint};
 use crate::view::harmless::harmless;
 use crate::view::outputs::last_line;
 use crate::view::reasons::reasons;
-use crate::view::tasks::{Labels, attention_of, command_of, outcome_of};
+use crate::view::tasks::{AFTER_INTERRUPTION, Labels, attention_of, command_of, outcome_of};
 
 /// How many running and ended tasks are shown.
 const MOST_RUNNING: usize = 20;
@@ -73,16 +73,20 @@ impl Overview {
         let seen = queue.overview(MOST_ENDED).await?;
         let waiting = seen.waiting.iter().map(|waiting| &waiting.first);
         let shown = seen.running.iter().take(MOST_RUNNING).chain(waiting).chain(&seen.ended);
+        let shown = shown.chain(seen.interrupted.iter().take(MOST_RUNNING));
         let labels = Labels::of(&queue, shown).await?;
         let sections = [
             self.running(&queue, &seen, &labels).await?,
+            interrupted(&seen, &labels),
             self.waiting(&seen, &labels),
             ended(&seen, &labels),
         ];
         let layout = Layout::of(&sections);
         let mut text = summary(&seen);
         text.extend(sections.iter().map(|section| layout.section(section)));
-        if seen.workers.is_empty() && seen.waiting_count + seen.running.len() > 0 {
+        if seen.workers.is_empty()
+            && seen.waiting_count + seen.running.len() + seen.interrupted.len() > 0
+        {
             text += "\nNo worker runs: start one with `leasehold start`\n";
         }
         text += &older_workers(&queue, &seen).await?;
@@ -151,6 +155,17 @@ impl Overview {
     }
 }
 
+fn interrupted(seen: &Seen, labels: &Labels) -> Section {
+    let line = |task: &Run| Line {
+        mark: ("!", Colour::Yellow),
+        note: AFTER_INTERRUPTION.into(),
+        ..Line::of(task, labels)
+    };
+    let lines = seen.interrupted.iter().take(MOST_RUNNING).map(line).collect();
+    let more = seen.interrupted.len().saturating_sub(MOST_RUNNING);
+    Section { title: "INTERRUPTED", time: "", note: "", lines, more }
+}
+
 fn ended(seen: &Seen, labels: &Labels) -> Section {
     let now = SystemClock.now();
     let line = |task: &Run| {
@@ -196,8 +211,12 @@ fn summary(seen: &Seen) -> String {
         0 => String::new(),
         count => format!(", {} failed", counted(count)),
     };
+    let interrupted = match seen.interrupted.len() {
+        0 => String::new(),
+        count => format!(" · {} interrupted", counted(count)),
+    };
     let counts = [
-        format!("{} running", counted(seen.running.len())),
+        format!("{} running{interrupted}", counted(seen.running.len())),
         format!("{} waiting", counted(seen.waiting_count)),
         format!("{} ended in 24 h{failed}", counted(seen.ended_count)),
         workers,

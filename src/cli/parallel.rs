@@ -1,18 +1,26 @@
 //! `leasehold parallel`.
 
+use std::fs;
+use std::path::Path;
+
 use leasehold::domain::why::SeenWorker;
-use leasehold::{Config, Queue};
+use leasehold::store::ops::glance;
+use leasehold::store::{Mode, Store};
+use leasehold::{Config, Error, Queue, RuntimeConfig};
+use serde::{Deserialize, Serialize};
+use tracing::{info, warn};
 
 use super::failure::Failure;
 use super::locks::LockOption;
 use super::out;
+use super::place::Place;
 use super::store::{StateOption, StoreOption};
 use super::tasks::counted;
 
 /// Change how many tasks run at once
 ///
-/// It holds for the running workers of this machine until they stop. `worker.concurrency` in the configuration file holds for
-/// those that start later. Running tasks are not stopped.
+/// It holds for the running workers of this machine. The background worker keeps it across restarts, until `leasehold stop` or
+/// a new --concurrency. `worker.concurrency` in the configuration file sets the default. Running tasks are not stopped.
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  leasehold parallel 2\n  leasehold parallel 0      starts nothing more"
@@ -69,4 +77,46 @@ impl Parallel {
             ))),
         }
     }
+}
+
+/// What a background worker leaves for the next one. The store has the setting under the worker's id, which is new at each start.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Predecessor {
+    pub worker_id: String,
+    /// Its --concurrency. A worker with another one inherits nothing.
+    pub concurrency: usize,
+    /// What it has inherited itself.
+    pub parallel: Option<usize>,
+}
+
+impl Predecessor {
+    pub(crate) fn save(&self, file: &Path) {
+        let saved =
+            serde_json::to_vec(self).map_err(Into::into).and_then(|json| fs::write(file, json));
+        if let Err(error) = saved {
+            warn!(%error, file = %file.display(), "`leasehold parallel` will not survive a restart");
+        }
+    }
+}
+
+/// Reads the setting that the last background worker had. This blocks.
+pub(crate) fn inherited(file: &Path, config: &RuntimeConfig) -> Result<Option<usize>, Error> {
+    let Ok(json) = fs::read(file) else { return Ok(None) };
+    let Ok(last) = serde_json::from_slice::<Predecessor>(&json) else {
+        warn!("{} is damaged: the setting of `leasehold parallel` is lost", file.display());
+        return Ok(None);
+    };
+    if last.concurrency != config.concurrency {
+        return Ok(None);
+    }
+    let wanted =
+        Store::open(&config.store, Mode::Write)?.read(&glance(last.worker_id))?.wanted_concurrency;
+    let parallel = wanted.and_then(|wanted| usize::try_from(wanted).ok()).or(last.parallel);
+    Ok(parallel.inspect(|parallel| info!(parallel, "keeping the setting of `leasehold parallel`")))
+}
+
+/// Lets the next background worker start with its own --concurrency.
+pub(crate) fn forget(place: &Place) {
+    // Most of the time there is no file.
+    let _ = fs::remove_file(place.parallel());
 }

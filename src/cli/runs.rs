@@ -41,7 +41,8 @@ Examples:
 /// List the tasks that run on this machine, oldest first
 ///
 /// WORKER is the process that takes care of the task, or `dead`: then the next worker on this machine adopts it. KILL IN is
-/// the time until the guardian kills the task unless a worker renews its lease. MEMORY and PROCESSES include everything
+/// the time until the guardian kills the task unless a worker renews its lease; with --on-lease-loss keep there is none.
+/// MEMORY and PROCESSES include everything
 /// that the task has started. Tasks of a worker with --supervision direct have no guardian and are not listed.
 #[derive(Debug, clap::Args)]
 #[command(after_help = ABOUT_STATES)]
@@ -235,6 +236,7 @@ impl Row {
             guardian_pid,
             task_pid: glimpse.map(|glimpse| glimpse.task_pid),
             kill_deadline_left: glimpse
+                .filter(|glimpse| glimpse.kill_deadline != BootTime::NEVER)
                 .map(|glimpse| seconds_until(glimpse.kill_deadline, BootTime::now())),
             memory_bytes: usage.map(|usage| usage.resident_bytes),
             processes: usage.map(|usage| usage.processes),

@@ -14,11 +14,12 @@ use std::time::Duration;
 
 use rustix::process::{Pid, Signal, getuid, kill_process, test_kill_process};
 
-use super::background::{self, LOOK_EVERY, Place, without, worker_options};
+use super::background::{self, without, worker_options};
 use super::failure::Failure;
-use super::out;
+use super::place::{LOOK_EVERY, Place};
 use super::store::{StoreOption, home};
 use super::worker::Worker;
+use super::{out, parallel};
 
 /// The unit for a machine. The one for a user has fewer lines.
 const UNIT: &str = include_str!("../../contrib/leasehold-worker.service");
@@ -124,7 +125,7 @@ impl Install {
             let words = "a service goes on until it is stopped: leave --once and --until-empty out";
             return Err(Failure::WrongWord(words.into()));
         }
-        self.worker.config(store)?.check()?;
+        self.worker.check(store)?;
         let program = env::current_exe()?;
         if self.system {
             make_user(&program)?;
@@ -146,8 +147,9 @@ impl Install {
         let mut background = None;
         if !self.system {
             let place = Place::of(&store.url_for_writing()?, self.worker.state())?;
+            parallel::forget(&place);
             if place.worker()? != old {
-                background = place.hand_over()?.map(|options| (place, options));
+                background = background::hand_over(&place)?.map(|options| (place, options));
             }
         }
         if let Err(why) = begin(self.system, old) {

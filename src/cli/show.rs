@@ -12,12 +12,13 @@ use leasehold::store::ops::{
 use leasehold::store::{HistoryEntry, Run};
 
 use super::failure::Failure;
+use super::locks::LockOption;
 use super::notifications::shown;
 use super::store::StoreOption;
 use super::{cost, out, tasks, text};
 use crate::view::harmless::{Terminal, harmless};
 use crate::view::results::Reported;
-use crate::view::tasks::{attention_of, command_of, outcome_of};
+use crate::view::tasks::{AFTER_INTERRUPTION, INTERRUPTED, attention_of, command_of, outcome_of};
 
 /// Show one task: its result, its columns, its latest changes, and its attempts
 ///
@@ -41,15 +42,17 @@ const LATEST: usize = 5;
 
 impl Show {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
-        let queue = store.read()?;
+        let queue = store.read_with(LockOption::default_if_usable())?;
         let run = tasks::find(&queue, &self.id).await?;
         let reported = Reported::from(queue.agent_result(&run.id).await?);
+        let is_interrupted = !queue.interrupted([&run]).await?.is_empty();
         if self.json {
             let mut fields = Value::of(&run)?;
             if let (Value::Object(fields), Value::Object(result)) =
                 (&mut fields, Value::of(&reported)?)
             {
                 fields.extend(result);
+                fields.insert(INTERRUPTED.into(), Value::Bool(is_interrupted));
                 fields.insert("needs_attention".into(), Value::Bool(attention_of(&run).is_some()));
             }
             return out::print(&text::json_object(&fields)?);
@@ -60,6 +63,9 @@ impl Show {
             && let Some(name) = queue.read(names_of(vec![run.id.clone()])).await?.get(&run.id)
         {
             lines = format!("name: {}\n{lines}", harmless(name));
+        }
+        if is_interrupted {
+            lines = format!("{INTERRUPTED}: {AFTER_INTERRUPTION}\n\n{lines}");
         }
         lines += &described(&run, &history)?;
         let children = queue.read(list_children(run.id.clone())).await?;

@@ -18,23 +18,24 @@ use leasehold::launch::LaunchSettings;
 use leasehold::launch::LiSearch;
 use leasehold::process::Inherit;
 use leasehold::process::signals::is_ignored;
-use leasehold::runtime::ExitReason;
+use leasehold::runtime::{ExitReason, keeps_leases};
 use leasehold::store::StoreUrl;
-use leasehold::{Config, Error, Handle, Runtime, RuntimeConfig, Supervision};
+use leasehold::{Config, Error, Handle, LeaseLoss, Runtime, RuntimeConfig, Supervision};
 use rustix::process::{self, getpid, kill_process};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tracing::field::display;
 use tracing::{info, warn};
 
 use super::allow::{AdapterOption, AllowOption};
-use super::background::{Place, Starter};
 use super::failure::{self, Failure};
 use super::locks::LockOption;
 use super::logging::{self, LogOptions};
 use super::notify::SendingOptions;
+use super::parallel::{self, Predecessor};
+use super::place::{Place, READY, Starter};
 use super::serve::{Opened, WebOptions};
 use super::store::{StateOption, StoreOption, variable};
-use super::{kinds, limit, out, service, text};
+use super::{kinds, limit, out, service, supervisor, text};
 
 /// How long a worker that is told to stop waits for its own start.
 const UNTIL_STARTED: Duration = Duration::from_secs(2);
@@ -64,9 +65,12 @@ A worker goes on when its terminal is closed. Its log continues in the file work
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, after_long_help = ABOUT_SIGNALS)]
 pub(crate) struct Worker {
-    /// Leave the terminal; `leasehold start` uses this
+    /// Leave the terminal and supervise a worker; `leasehold start` uses this
     #[arg(long, hide = true)]
     background: bool,
+    /// Be the worker of a supervisor
+    #[arg(long, hide = true, conflicts_with_all = ["background", "child"])]
+    supervised: bool,
     /// Belong to the program that starts this worker
     ///
     /// The worker ends when its standard input is closed, also by the death of that program. Running tasks go on under their
@@ -97,6 +101,11 @@ pub(crate) struct Worker {
     /// How long a lease lasts unless it is renewed; at least 5s
     #[arg(long, value_name = "LENGTH", default_value = "300s", value_parser = seconds)]
     lease_ttl: f64,
+    /// What happens to a running task when its lease cannot be renewed in time
+    ///
+    /// [default: keep for `leasehold start` and services, on a private SQLite store that lionagi does not share; else kill]
+    #[arg(long, value_name = "WHAT")]
+    on_lease_loss: Option<OnLeaseLoss>,
     /// Claim nothing when the last heartbeat of this worker is older than this
     #[arg(long, value_name = "LENGTH", default_value = "90s", value_parser = seconds)]
     heartbeat_ttl: f64,
@@ -149,10 +158,18 @@ pub(crate) struct Worker {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Owner {
-    /// A guardian for each task. The task outlives this worker, and is killed when its lease is lost
+    /// A guardian for each task. The task outlives this worker
     Guardians,
     /// This worker. If it is killed, its tasks go on unsupervised until their leases expire
     Direct,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum OnLeaseLoss {
+    /// It keeps running, and a lock on the store excludes a second copy. Timeouts and cancels still apply
+    Keep,
+    /// It is killed before the lease ends, and any worker starts it again
+    Kill,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -179,6 +196,18 @@ impl Worker {
 
     pub(crate) fn web(&self) -> &WebOptions {
         &self.web
+    }
+
+    /// Refuses options with which no worker would start.
+    pub(crate) fn check(&self, store: &StoreOption) -> Result<(), Failure> {
+        let config = self.config(store)?;
+        config.check()?;
+        Ok(keeps_leases(&config).map(drop)?)
+    }
+
+    /// Whether a supervisor or systemd restarts this worker.
+    fn is_restarted(&self) -> bool {
+        self.supervised || service::is_service() && !self.child
     }
 
     /// Serves pages and the API at this address, with or without a worker.
@@ -221,21 +250,28 @@ impl Worker {
     }
 
     async fn run_with(&self, store: &StoreOption, web: &WebOptions) -> Result<ExitCode, Failure> {
+        if self.background {
+            return supervisor::run(Place::of(&store.url_for_writing()?, &self.state)?, &self.logs)
+                .await;
+        }
         let mut config = self.config(store)?;
         let web = self.open(web, &config.store)?;
-        if !self.background {
+        if !self.supervised {
             // So that `leasehold stop` finds the worker.
             let place = service::is_service().then(|| Place::of(&config.store, &self.state));
-            let _alone = place.transpose()?.map(|place| place.take()).transpose()?;
-            return self.work_on(config, web, None).await;
+            let place = place.transpose()?;
+            let _alone = place.as_ref().map(Place::take).transpose()?;
+            return self.work_on(config, web, place.as_ref().map(Place::parallel), None).await;
         }
         if let StoreUrl::Sqlite(path) = &mut config.store {
             *path = std::path::absolute(&*path)?;
         }
-        let mut starter = Starter::leave(&Place::of(&config.store, &self.state)?)?;
-        let ended = self.work_on(config, web, Some(&mut starter)).await;
+        let place = Place::of(&config.store, &self.state)?;
+        let (mut starter, parallel) = (Starter::leave(&place)?, place.parallel());
+        supervisor::outlive(place)?;
+        let ended = self.work_on(config, web, Some(parallel), Some(&mut starter)).await;
         if let Err(failure) = &ended {
-            starter.hear(Some(failure));
+            starter.tell(&failure.words());
         }
         ended
     }
@@ -244,6 +280,7 @@ impl Worker {
         &self,
         config: RuntimeConfig,
         web: Option<Opened>,
+        parallel: Option<PathBuf>,
         starter: Option<&mut Starter>,
     ) -> Result<ExitCode, Failure> {
         self.logs.start()?;
@@ -254,11 +291,17 @@ impl Worker {
             end_with_parent()?;
         }
         let lock_dir = config.lock_dir.clone();
-        let Some(runtime) = start(config, &mut signals).await else {
+        let Some(runtime) = start(config, parallel, &mut signals).await else {
             info!("told to end before the store was open");
             return Ok(ExitCode::SUCCESS);
         };
-        let runtime = runtime?;
+        let (runtime, starter) = match (runtime, starter) {
+            (Err(error), Some(starter)) if error.is_retryable() => {
+                starter.tell(&error.to_string());
+                return Ok(ExitCode::from(supervisor::UNAVAILABLE));
+            }
+            (runtime, starter) => (runtime?, starter),
+        };
         limit::make_those_of_the_file(&runtime.queue()).await?;
         let lock_dir = lock_dir.as_ref().map(|dir| display(dir.display()));
         info!(worker = runtime.handle().worker_id(), lock_dir, "ready");
@@ -275,7 +318,7 @@ impl Worker {
             out::print("{}\n")?;
         }
         match starter {
-            Some(starter) => starter.hear(None),
+            Some(starter) => starter.tell(READY),
             None if std::io::stderr().is_terminal() => failure::say(&self.greeting()),
             None => {}
         }
@@ -308,6 +351,11 @@ impl Worker {
             heartbeat_ttl: self.heartbeat_ttl,
             allow_commands: self.allow.list()?,
             ..Config::default()
+        };
+        config.on_lease_loss = match self.on_lease_loss {
+            Some(OnLeaseLoss::Keep) => LeaseLoss::Keep,
+            None if self.is_restarted() => LeaseLoss::KeepIfSafe,
+            Some(OnLeaseLoss::Kill) | None => LeaseLoss::Kill,
         };
         config.tick = self.tick;
         config.own_ticks = !self.once;
@@ -419,8 +467,22 @@ impl Worker {
 
 /// Starts the worker. Returns `None` if it was told to stop while the store could not be opened yet: it has claimed
 /// nothing, so this process may end.
-async fn start(config: RuntimeConfig, signals: &mut Signals) -> Option<Result<Runtime, Error>> {
-    let mut starting = tokio::task::spawn_blocking(|| Runtime::start(config));
+///
+/// The file `parallel` passes the setting of `leasehold parallel` from one background worker to the next.
+async fn start(
+    mut config: RuntimeConfig,
+    parallel: Option<PathBuf>,
+    signals: &mut Signals,
+) -> Option<Result<Runtime, Error>> {
+    let mut starting = tokio::task::spawn_blocking(move || {
+        let Some(file) = parallel else { return Runtime::start(config) };
+        config.parallel = parallel::inherited(&file, &config)?;
+        let (concurrency, parallel) = (config.concurrency, config.parallel);
+        let runtime = Runtime::start(config)?;
+        let worker_id = runtime.handle().worker_id().to_owned();
+        Predecessor { worker_id, concurrency, parallel }.save(&file);
+        Ok(runtime)
+    });
     let started = tokio::select! {
         started = &mut starting => started,
         is_left = signals.next() => {

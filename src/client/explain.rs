@@ -81,9 +81,12 @@ impl Queue {
                 lost.remove(&id);
             }
         }
+        let interrupted = self.interrupted(tasks).await?;
         let findings = |task: &Run| {
             let lost = lost.remove(&task.id);
-            lost.into_iter().chain(explain(&view(task, &circumstances), &around)).collect()
+            let is_interrupted = interrupted.contains(&task.id);
+            let view = View { is_interrupted, ..view(task, &circumstances) };
+            lost.into_iter().chain(explain(&view, &around)).collect()
         };
         Ok(tasks.iter().map(findings).collect())
     }
@@ -208,6 +211,8 @@ fn view(run: &Run, seen: &Circumstances) -> View {
         is_parked: run.status_reason_code.as_deref() == Some(ReasonCode::PARKED.as_str()),
         owner: run.leased_by.clone(),
         lease_expires_at: run.lease_expires_at,
+        is_kept: run.kept_in().is_some(),
+        is_interrupted: false,
         progress: is_open_workflow.then(begun).and_then(|begun| progress(run, begun)),
         after: match seen.awaited.get(&run.id) {
             Some(awaited) => {

@@ -5,6 +5,7 @@ mod events;
 mod explain;
 mod find;
 mod graph;
+mod interrupted;
 mod limits;
 mod new_task;
 mod overview;

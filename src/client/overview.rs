@@ -27,6 +27,8 @@ pub struct Overview {
     pub workers: Vec<SeenWorker>,
     /// The running tasks, the oldest first.
     pub running: Vec<Run>,
+    /// The tasks with the status `running` whose processes are gone. They are not in `running`.
+    pub interrupted: Vec<Run>,
     /// What waits. Together the groups may have fewer tasks than wait.
     pub waiting: Vec<Waiting>,
     /// How many tasks wait.
@@ -92,9 +94,12 @@ impl Queue {
         ends.sort_by(newest_first);
         // One may have ended since the first look.
         running.retain(|task| ends.iter().all(|ended| ended.id != task.id));
+        let gone = self.interrupted(&running).await?;
+        let (interrupted, running) = running.into_iter().partition(|task| gone.contains(&task.id));
         Ok(Overview {
             workers: self.live_workers().await?,
             running,
+            interrupted,
             waiting: waiting.collect(),
             waiting_count: (queued + other).min(MOST_COUNTED as usize),
             ended: ends,

@@ -47,6 +47,9 @@ impl Queue {
         let cancelled = self.write(Cancel::new(id, by.clone(), at, transition_id)?).await?;
         if matches!(cancelled, Cancelled::Yes { .. }) {
             cleanup::release_task(&self.reader, self.url(), id).await;
+        } else if cancelled == Cancelled::Requested && self.url().file().is_some() {
+            // The request is stored, whatever happens here.
+            let _ = self.stop_unattended(id).await;
         }
         Ok(cancelled)
     }

@@ -4,7 +4,7 @@ mod worker;
 
 use std::collections::BTreeSet;
 
-pub use worker::{RuntimeConfig, Supervision};
+pub use worker::{LeaseLoss, RuntimeConfig, Supervision};
 
 use crate::domain::allow::AllowList;
 use crate::domain::capability::CapabilityClasses;

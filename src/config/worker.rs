@@ -50,6 +50,22 @@ impl Supervision {
     }
 }
 
+/// What happens to a running task when its worker cannot renew the lease in time.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LeaseLoss {
+    /// Its guardian kills it before the lease expires, and any worker starts it again.
+    #[default]
+    Kill,
+    /// It keeps running. A lock on the store proves ownership, and the lease never expires.
+    ///
+    /// This needs guardians and a private SQLite store on a local file system that lionagi does not share. Elsewhere the worker
+    /// refuses to start.
+    Keep,
+    /// [`LeaseLoss::Keep`] where that is possible, otherwise [`LeaseLoss::Kill`].
+    KeepIfSafe,
+}
+
 /// The shortest lease, in seconds. With a shorter one, a busy store or machine could renew too late.
 const SHORTEST_TTL: f64 = 5.0;
 
@@ -89,6 +105,11 @@ pub struct RuntimeConfig {
     pub mailbox: usize,
     /// What happens to running tasks when the worker dies.
     pub supervision: Supervision,
+    /// What happens to a running task when its lease cannot be renewed in time.
+    pub on_lease_loss: LeaseLoss,
+    /// Overrides `concurrency`, as `leasehold parallel` does. It may be 0.
+    #[doc(hidden)]
+    pub parallel: Option<usize>,
     /// Timeouts of each kind, for tasks without their own.
     pub defaults: BTreeMap<String, KindDefaults>,
     /// The directory of the machine locks. All workers of a machine should use the same one.
@@ -134,6 +155,8 @@ impl RuntimeConfig {
             restarts: RestartLimit::default(),
             mailbox: 1024,
             supervision: Supervision::Direct,
+            on_lease_loss: LeaseLoss::Kill,
+            parallel: None,
             defaults: BTreeMap::new(),
             lock_dir: None,
             notify: NotifyConfig::default(),

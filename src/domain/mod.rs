@@ -22,6 +22,7 @@ pub mod event;
 pub mod idempotency_key;
 pub mod json;
 pub mod json_schema;
+pub mod kept_lease;
 pub mod kill_deadline;
 pub mod kinds;
 pub mod lease;

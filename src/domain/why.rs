@@ -435,7 +435,14 @@ impl Findings {
                 let when = moment(at, now);
                 self.say("lease", format!("its lease expires {when}, unless it is renewed"));
             }
+            None if view.is_kept => {
+                self.say("lease", "a lock keeps its lease while its guardian is alive".into());
+            }
             None => self.say("lease", "it has no lease, so no worker recovers it".into()),
+        }
+        if view.is_interrupted {
+            let what = "none is left; the next worker stores its outcome or restarts it";
+            self.block("processes", what.into(), "its processes are gone");
         }
         if view.is_cancel_requested {
             let what = "its cancellation was requested: its worker stops it, or the worker that recovers it";

@@ -220,7 +220,7 @@ impl Controls {
 
     /// Moves the kill deadline after a renewal. A task that is being stopped can then use its whole grace.
     pub fn extend(&self, kill_deadline: BootTime) {
-        if !self.is_lease_lost.get() {
+        if !self.is_lease_lost.get() && self.kill_deadline() != BootTime::NEVER {
             self.kill_deadline.send_replace(kill_deadline);
         }
     }

@@ -10,6 +10,9 @@ use rustix::time::{ClockId, clock_gettime};
 pub struct BootTime(u64);
 
 impl BootTime {
+    /// The kill deadline of a task whose lease is kept by a lock.
+    pub const NEVER: Self = Self(u64::MAX);
+
     /// The current time.
     pub fn now() -> Self {
         let now = clock_gettime(ClockId::Boottime);

@@ -41,7 +41,10 @@ impl LockTable {
     }
 
     /// Returns a process that took a `flock` on the file. Nothing if there is none, or no such file.
-    pub(crate) fn holder(&self, path: &Path) -> io::Result<Option<u32>> {
+    ///
+    /// # Errors
+    /// The file cannot be examined.
+    pub fn holder(&self, path: &Path) -> io::Result<Option<u32>> {
         let mut options = OpenOptions::new();
         let flags = OFlags::NOFOLLOW | OFlags::NONBLOCK;
         options.read(true).custom_flags(flags.bits().cast_signed());

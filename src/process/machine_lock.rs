@@ -12,7 +12,7 @@
 //! of that task may be alive on this machine.
 
 mod holder;
-mod id_lock;
+pub(super) mod id_lock;
 mod name;
 
 use std::collections::BTreeSet;
@@ -189,9 +189,8 @@ impl LockDir {
     /// # Errors
     /// When the file `ids` cannot be used, or the kernel has no boot id.
     pub fn machine(&self) -> io::Result<String> {
-        let boot = fs::read_to_string("/proc/sys/kernel/random/boot_id")?;
         let file = fstat(self.ids()?)?;
-        Ok(format!("{}:{:x}:{}", boot.trim(), file.st_dev, file.st_ino))
+        Ok(format!("{}:{:x}:{}", boot_id()?, file.st_dev, file.st_ino))
     }
 
     fn file(&self, token: &str) -> io::Result<OwnedFd> {
@@ -201,6 +200,11 @@ impl LockDir {
     fn ids(&self) -> io::Result<OwnedFd> {
         open_or_make(&self.path.join(id_lock::FILE), OFlags::RDWR, WRITABLE)
     }
+}
+
+/// Identifies this boot of the machine.
+pub(super) fn boot_id() -> io::Result<String> {
+    Ok(fs::read_to_string("/proc/sys/kernel/random/boot_id")?.trim().to_owned())
 }
 
 /// Opens a lock file, and creates it if it is missing.

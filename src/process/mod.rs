@@ -35,6 +35,7 @@ pub(crate) mod leader;
 pub(crate) mod lock_table;
 pub mod machine_lock;
 mod output;
+pub(crate) mod presence;
 pub(crate) mod probe;
 pub(crate) mod program;
 pub mod signals;

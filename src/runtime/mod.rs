@@ -5,6 +5,7 @@
 
 mod compat;
 mod handle;
+mod lease_loss;
 mod supervision;
 
 use std::cell::OnceCell;
@@ -22,6 +23,7 @@ use tracing::{debug, warn};
 
 pub use compat::*;
 pub use handle::Handle;
+pub use lease_loss::keeps_leases;
 use supervision::supervise;
 
 pub use crate::actors::exit::ExitReason;
@@ -48,6 +50,7 @@ use crate::ids::{IdSource, RandomIds};
 use crate::notify::Sender;
 use crate::process::Probes;
 use crate::process::machine_lock::LockDir;
+use crate::process::presence::Presence;
 use crate::store::ops::Leave;
 use crate::store::{Mode, Reader, Store, StoreUrl, TestHook, Writer};
 
@@ -132,6 +135,7 @@ impl Runtime {
         }
         let reader =
             Reader::start(Store::open(&config.store, Mode::Read)?).map_err(|_| out_of_threads())?;
+        let keeps_leases = keeps_leases(&config)?;
         let writer = Writer::new(config.mailbox);
         let probes = Arc::<Probes>::default();
         let supervised = supervise(&config, &mut store, &ids, &probes)?;
@@ -158,6 +162,10 @@ impl Runtime {
             taken.map_err(|error| unusable_locks(locks.path(), &error))
         };
         let alive = locks.as_ref().map(take_alive).transpose()?.flatten();
+        let presence = Presence::new(config.store.file(), locks.clone());
+        // Workers with other lock directories see only this one.
+        let on_store =
+            presence.store.as_ref().and_then(|store| store.hold(&supervised.worker_id).ok());
         offer.kinds = Kinds::of(supervised.kinds.into_iter().chain(adapters.kinds()));
         offer.full_limits = Some(HashSet::new());
         // A host's own launcher asks neither for `li` nor for the list of commands.
@@ -178,7 +186,10 @@ impl Runtime {
             li,
             times: LeaseTimes::of(config.queue.lease_ttl),
             machine: locks.as_ref().and_then(|locks| locks.machine().ok()),
-            _alive: alive,
+            keeps_leases: keeps_leases && on_store.is_some(),
+            _alive: [alive, on_store],
+            presence,
+            late_slots: Mutex::default(),
             locks,
             config,
             clock,

@@ -87,6 +87,8 @@ pub(crate) struct Task {
     pub retry_of: Option<String>,
     /// Whether it has completed, but tools were denied or leftover processes were killed. `reason` says which.
     pub needs_attention: bool,
+    /// Whether its status is running, but its processes are gone. The next worker stores its outcome or restarts it.
+    pub interrupted: bool,
     /// Warnings, such as a missing sandbox. Only the response that creates the task has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
@@ -125,6 +127,7 @@ impl Task {
             seconds,
             retry_of: task.chain_parent_id.clone(),
             needs_attention: attention_of(task).is_some(),
+            interrupted: labels.is_interrupted(task),
             warnings: Vec::new(),
         }
     }

@@ -17,6 +17,14 @@ const OTHERS_WRITE: u32 = 0o002;
 const STICKY: u32 = 0o1000;
 
 impl StoreUrl {
+    /// The file of the store, unless it is on a server.
+    pub(crate) fn file(&self) -> Option<&Path> {
+        match self {
+            StoreUrl::Sqlite(path) => Some(path),
+            StoreUrl::Postgres(_) => None,
+        }
+    }
+
     /// Checks that no other user can write to the store, and so that its tasks come from this user.
     ///
     /// # Errors

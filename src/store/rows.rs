@@ -52,6 +52,15 @@ pub struct Run {
     pub library_content_hash: Option<String>,
 }
 
+impl Run {
+    /// The slot in which the task was claimed, if it is running under a [kept lease](crate::domain::kept_lease).
+    #[doc(hidden)]
+    pub fn kept_in(&self) -> Option<std::path::PathBuf> {
+        let evidence = self.status_evidence_refs.as_ref().filter(|_| self.status == "running")?;
+        crate::domain::kept_lease::slot(&evidence.0)
+    }
+}
+
 /// A time that may be stored [later](crate::domain::notification::LATER) than it is.
 pub struct RealTime(Option<f64>);
 

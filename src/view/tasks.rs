@@ -1,6 +1,6 @@
 //! Tasks in a few words: their names, commands, durations and outcomes.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::agent::said;
@@ -20,12 +20,18 @@ use super::harmless::{cut, last_line};
 /// How much of a task's last line is shown.
 const LINE: usize = 200;
 
+/// What is shown instead of `running` if the processes of a task are gone, and what follows from it.
+pub(crate) const INTERRUPTED: &str = "interrupted";
+pub(crate) const AFTER_INTERRUPTION: &str =
+    "its processes are gone; the next worker stores its outcome or restarts it";
+
 /// What short lists need to name their tasks.
 pub(crate) struct Labels {
     length: usize,
     names: HashMap<String, String>,
     starts: HashMap<String, f64>,
     hosts: HashMap<String, String>,
+    interrupted: HashSet<String>,
 }
 
 impl Labels {
@@ -33,11 +39,10 @@ impl Labels {
         queue: &Queue,
         tasks: impl IntoIterator<Item = &'a Run>,
     ) -> Result<Labels, Error> {
-        let (mut ids, mut is_any_running) = (Vec::new(), false);
-        for task in tasks {
-            ids.push(task.id.clone());
-            is_any_running |= task.leased_by.is_some();
-        }
+        let tasks: Vec<&Run> = tasks.into_iter().collect();
+        let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
+        let is_any_running = tasks.iter().any(|task| task.leased_by.is_some());
+        let interrupted = queue.interrupted(tasks).await?;
         let length = queue.short_length(&ids).await?;
         let names = match queue.is_complete() {
             true => queue.read(names_of(ids.clone())).await?,
@@ -49,12 +54,17 @@ impl Labels {
         };
         let hosts =
             workers.into_iter().filter_map(|(id, report)| Some((id, report.host?))).collect();
-        Ok(Labels { length, names, starts: queue.read(starts_of(ids)).await?, hosts })
+        Ok(Labels { length, names, starts: queue.read(starts_of(ids)).await?, hosts, interrupted })
     }
 
     /// The beginning of the id that names the task.
     pub(crate) fn id(&self, task: &Run) -> String {
         task.id.chars().take(self.length).collect()
+    }
+
+    /// Whether the task has the status `running`, and its processes are gone.
+    pub(crate) fn is_interrupted(&self, task: &Run) -> bool {
+        self.interrupted.contains(&task.id)
     }
 
     /// How long the latest attempt has run, in seconds.

@@ -39,6 +39,26 @@ class InFlightTest(unittest.TestCase):
         ended = home.ended(task)
         self.assertEqual((ended["status"], ended["lease_attempts"]), (status, attempts), ended)
 
+    def test_an_old_reaper_leaves_a_kept_task_alone(self):
+        with Home(OLD / "e6104a1") as home:
+            short = ("--lease-ttl", "5s", "--tick", "200ms")
+            elsewhere = ("--lock-dir", "old-locks", "--state-dir", "old-state")
+            home.spawn(OLD / "e6104a1", "worker", *short, *elsewhere)
+            home.ended(home.submit("true"))
+            home.install(NEW)
+            tasks = {}
+            for mode in ("keep", "kill"):
+                tasks[mode] = home.submit(waits(mode), "--needs", mode)
+                options = ("--on-lease-loss", mode, "--advertise", mode, "--state-dir", f"state-{mode}")
+                worker = home.spawn(NEW, "worker", *short, *options)
+                home.read(mode)
+                worker.kill()
+            # The old reaper has taken the later lease, so it has passed over the earlier one.
+            until(lambda: home.json("show", tasks["kill"])["status"] == "queued")
+            (home.path / "go").touch()
+            home.run("worker", "--state-dir", "state-keep", "--until-empty")
+            self.assert_ends(home, tasks["keep"])
+
     @upgrading_from("e6104a1")
     def test_restart_adopts_commands_workflows_and_checks(self, home):
         home.run("start", "--concurrency", "4")

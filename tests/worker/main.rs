@@ -6,6 +6,7 @@
 
 mod adapters;
 mod agents;
+mod background;
 #[path = "../support/bench.rs"]
 mod bench;
 mod clocks;
@@ -22,6 +23,7 @@ mod following;
 mod hanging_up;
 mod hazards;
 mod idling;
+mod keeping;
 mod kernels;
 mod keys;
 mod leaving;
@@ -61,6 +63,7 @@ mod small_disk;
 mod starting;
 mod stopping;
 mod studio;
+mod supervising;
 mod support;
 mod trying;
 mod waiting;

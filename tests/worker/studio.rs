@@ -18,7 +18,7 @@ const COLUMNS: &str = "skill TEXT NOT NULL; plugin TEXT; prompt TEXT; started_at
     node_metadata JSON; status_reason_code TEXT; status_reason_summary TEXT; status_evidence_refs JSON";
 
 /// Gives the store lionagi's table, so that the store counts as shared.
-fn share(bench: &Bench) {
+pub(crate) fn share(bench: &Bench) {
     let columns = COLUMNS.replace(';', ",");
     let mut raw = bench.place.raw();
     match bench.engine() {

@@ -49,6 +49,10 @@ pub struct View {
     pub owner: Option<String>,
     /// When the lease expires.
     pub lease_expires_at: Option<f64>,
+    /// Whether a lock keeps the lease.
+    pub is_kept: bool,
+    /// Whether it has the status `running`, and its processes are gone.
+    pub is_interrupted: bool,
     /// Its progress, if it is a workflow that has not ended.
     pub progress: Option<Progress>,
     /// The tasks that it waits for, each with its status.

@@ -27,6 +27,8 @@ use crate::process::{SpawnError, TempFile, disk};
 
 /// How long after the kill deadline a guardian may take to report that it has passed.
 const ANSWER_DELAY: Duration = Duration::from_secs(2);
+/// How long the start of a task without a kill deadline may take. The fork server may be frozen.
+const KEPT_START_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Why a task was not started.
 #[derive(Debug, thiserror::Error)]
@@ -132,8 +134,10 @@ impl Begun {
         let socket = UnixStream::from_std(socket).map_err(StartError::System)?;
         let mut guardian = Guardian::new(dir.clone(), socket);
         // A guardian starts nothing after the kill deadline, so there is no reason to wait longer.
-        let patience =
-            spec.kill_deadline.saturating_since(BootTime::now()).saturating_add(ANSWER_DELAY);
+        let patience = match spec.kill_deadline {
+            BootTime::NEVER => KEPT_START_TIMEOUT,
+            deadline => deadline.saturating_since(BootTime::now()).saturating_add(ANSWER_DELAY),
+        };
         let answer =
             timeout(patience, send_spec(&mut guardian, &body, spec.command.stdin.as_deref())).await;
         match answer.unwrap_or(None) {

@@ -10,23 +10,33 @@ pub(crate) const FILE: &str = "ids";
 
 /// Takes the lock of `id`. Returns false if it is held.
 pub(crate) fn take(file: BorrowedFd<'_>, id: &str) -> io::Result<bool> {
-    match command(file, libc::F_OFD_SETLK, id) {
+    match command(file, libc::F_OFD_SETLK, libc::F_WRLCK, id) {
         Ok(_) => Ok(true),
         Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(false),
         Err(error) => Err(error),
     }
 }
 
+/// Takes the lock of `id` together with any other holders. This also works on a directory.
+pub(crate) fn share(file: BorrowedFd<'_>, id: &str) -> io::Result<()> {
+    command(file, libc::F_OFD_SETLK, libc::F_RDLCK, id).map(drop)
+}
+
 /// Whether the lock of `id` is held through another opening of the file.
 pub(crate) fn is_taken(file: BorrowedFd<'_>, id: &str) -> io::Result<bool> {
-    let found = command(file, libc::F_OFD_GETLK, id)?;
+    let found = command(file, libc::F_OFD_GETLK, libc::F_WRLCK, id)?;
     Ok(i32::from(found.l_type) != libc::F_UNLCK)
 }
 
 /// Uses `F_OFD_*` locks. Unlike `F_SETLK` locks, they stay when the descriptor is passed to a guardian.
-fn command(file: BorrowedFd<'_>, command: libc::c_int, id: &str) -> io::Result<libc::flock> {
+fn command(
+    file: BorrowedFd<'_>,
+    command: libc::c_int,
+    kind: libc::c_int,
+    id: &str,
+) -> io::Result<libc::flock> {
     let mut lock = libc::flock {
-        l_type: libc::F_WRLCK as libc::c_short,
+        l_type: kind as libc::c_short,
         l_whence: libc::SEEK_SET as libc::c_short,
         // 62 bits of hash. Two ids with the same byte are very unlikely, and would only wait for each other.
         l_start: i64::try_from(fnv(id.as_bytes()) >> 66).unwrap_or_default(),

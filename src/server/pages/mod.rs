@@ -22,6 +22,7 @@ use super::endpoint::{leave_unread, read_body};
 use super::problem::Problem;
 use super::{ROOT, Web, allowed};
 use crate::view::harmless::harmless;
+use crate::view::tasks::AFTER_INTERRUPTION;
 use crate::view::times;
 
 const STYLE: &str = include_str!("../assets/style.css");
@@ -271,7 +272,7 @@ fn mark(status: &str) -> Markup {
 
 /// A green mark means that the work was done.
 fn shown_status(task: &Task) -> &str {
-    if task.needs_attention { "attention" } else { &task.status }
+    if task.needs_attention || task.interrupted { "attention" } else { &task.status }
 }
 
 fn mark_of(status: &str) -> &'static str {
@@ -320,6 +321,7 @@ fn row(task: &Task, last: Option<&str>, reader: &Reader) -> Markup {
     // The reason of a failure says more than its last line.
     let last =
         task.reason.as_deref().filter(|_| task.status != "running").or(last).unwrap_or_default();
+    let last = if task.interrupted { AFTER_INTERRUPTION } else { last };
     let changed = seconds_of(task.changed_at.or(task.submitted_at));
     html! {
         div.row {

@@ -51,9 +51,14 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     let seen = web.queue.overview(MOST_ENDED).await?;
     let limits = web.limits().await?;
     let running = &seen.running[..seen.running.len().min(MOST_RUNNING)];
+    let interrupted = &seen.interrupted[..seen.interrupted.len().min(MOST_RUNNING)];
     let labels = Labels::of(
         &web.queue,
-        running.iter().chain(&seen.ended).chain(seen.waiting.iter().map(|waiting| &waiting.first)),
+        running
+            .iter()
+            .chain(interrupted)
+            .chain(&seen.ended)
+            .chain(seen.waiting.iter().map(|waiting| &waiting.first)),
     )
     .await?;
     let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
@@ -67,7 +72,10 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     let plots = web.day.plots(&web.queue).await?;
     let last = |values: &[f64]| values.last().copied().unwrap_or(0.0);
     let (ended, waited) = (last(&plots.ended), last(&plots.waited));
-    let is_new = seen.running.is_empty() && seen.waiting.is_empty() && seen.ended.is_empty();
+    let is_new = seen.running.is_empty()
+        && interrupted.is_empty()
+        && seen.waiting.is_empty()
+        && seen.ended.is_empty();
     Ok(html! {
         div data-part="head" {
             h1 { (headline(&seen)) }
@@ -96,6 +104,12 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
                     @if seen.running.len() > running.len() { p.more { a href="/tasks?status=running" { "All that run" } } }
                 }
             }
+            @if !interrupted.is_empty() {
+                section data-part="interrupted" {
+                    h2 { "Interrupted " span { (counted(seen.interrupted.len(), "task")) } }
+                    div.card { @for task in interrupted { (shown(task)) } }
+                }
+            }
             @if !groups.is_empty() {
                 section data-part="waiting" {
                     h2 { "Waiting " span { "grouped by reason" } }
@@ -115,7 +129,7 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
 
 fn headline(seen: &Overview) -> String {
     let (running, waiting, ended) = (seen.running.len(), seen.waiting_count, seen.ended_count);
-    if running + waiting + ended == 0 {
+    if running + waiting + ended + seen.interrupted.len() == 0 {
         return "Nothing is queued".into();
     }
     let runs = match running {
@@ -136,7 +150,7 @@ fn needs(
     groups: &[Reason],
 ) -> Markup {
     let mut needs: Vec<String> = Vec::new();
-    if seen.workers.is_empty() && seen.waiting_count > 0 {
+    if seen.workers.is_empty() && seen.waiting_count + seen.interrupted.len() > 0 {
         needs.push("No worker runs, so nothing starts.".into());
     }
     for worker in &seen.workers {

@@ -90,7 +90,7 @@ async fn main(
         (result::result(whole))
         @if reader.may_operate() { (result::reply(web, whole)) }
         section.card.life data-part="life" tabindex="0" aria-label="Life of the task" { (life::line(run, &history)) }
-        @if waits && !found.is_empty() { (why(&found)) }
+        @if (waits || task.interrupted) && !found.is_empty() { (why(&found)) }
         div.two {
             (output(task, &log, attempt))
             aside {
@@ -104,6 +104,7 @@ async fn main(
 
 fn state(task: &Task) -> String {
     match (task.status.as_str(), task.seconds) {
+        _ if task.interrupted => "interrupted".into(),
         ("running", Some(seconds)) => format!("running for {}", length(seconds)),
         (status, _) if task.is_over() && task.attempts > 1 => {
             format!("{} after {} attempts", words(status), task.attempts)

@@ -15,6 +15,7 @@ use super::tasks::{StoredTask, find_settings, is_stored};
 use super::{Page, Position};
 use crate::domain::capability::is_elsewhere;
 use crate::domain::claim_plan::{Offer, PAGE_ROWS};
+use crate::domain::json::Map;
 use crate::domain::lease::DEFAULT_HEARTBEAT_TTL;
 use crate::domain::limit::{Limit, of_token};
 use crate::domain::pause::Pauses;
@@ -116,6 +117,12 @@ impl Operation for Claim {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<ClaimOutcome> {
+        self.run_with(conn, Vec::new())
+    }
+}
+
+impl Claim {
+    fn run_with(&self, conn: &mut AnyConn, evidence_refs: Vec<Map>) -> QueryResult<ClaimOutcome> {
         if let Some(key) = &self.concurrency_key
             && self.is_busy(conn, key)?
         {
@@ -130,7 +137,7 @@ impl Operation for Claim {
             id: &self.task_id,
             from: Status::Queued,
             to: Status::Running,
-            reason: &Reason::new(ReasonCode::STARTED, summary),
+            reason: &Reason { evidence_refs, ..Reason::new(ReasonCode::STARTED, summary) },
             principal: &Principal::system(self.worker_id.as_str()),
             precondition: &Precondition::default(),
             patch: &Patch { leased_by: Some(Some(self.worker_id.clone())), ..Patch::default() },
@@ -159,9 +166,7 @@ impl Operation for Claim {
             },
         })
     }
-}
 
-impl Claim {
     fn is_busy(&self, conn: &mut AnyConn, key: &str) -> QueryResult<bool> {
         use schedule_runs::dsl;
         let running: Vec<KeyHolder> = dsl::schedule_runs
@@ -259,7 +264,18 @@ impl Operation for StartTask {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        let outcome = self.0.run(conn)?;
+        self.run_with(conn, Vec::new())
+    }
+}
+
+impl StartTask {
+    /// Claims with this evidence in the transition.
+    pub(super) fn run_with(
+        &self,
+        conn: &mut AnyConn,
+        evidence_refs: Vec<Map>,
+    ) -> QueryResult<(ClaimOutcome, StoredTask)> {
+        let outcome = self.0.run_with(conn, evidence_refs)?;
         let ClaimOutcome::Won { .. } = outcome else { return Ok((outcome, StoredTask::default())) };
         let id = &self.0.task_id;
         let args = find_args(id.clone()).run(conn)?;

@@ -14,7 +14,9 @@ use super::claims::{RUNNING_WITH_KEY, machines};
 use super::grouped;
 use crate::domain::capability::is_elsewhere;
 use crate::domain::consistency::{self, Entry, Fault, StepEntry};
+use crate::domain::kept_lease;
 use crate::domain::transition::Entity;
+use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment};
 use crate::store::schema::{
     leasehold_attempts, leasehold_keys, leasehold_steps, leasehold_tasks, schedule_runs,
@@ -125,6 +127,8 @@ impl Verify {
         for row in rows {
             let (transition_ids, history) = histories.remove(&row.id).unwrap_or_default();
             let (expiries, wakes) = leases.get(&row.id).copied().unwrap_or_default();
+            let is_kept =
+                row.status_evidence_refs.is_some_and(|refs| kept_lease::slot(&refs.0).is_some());
             let task = Entry {
                 history,
                 events: feed.events_of(&row.id, &transition_ids),
@@ -136,7 +140,8 @@ impl Verify {
                 is_scheduled: row.schedule_id.is_some(),
                 status: row.status,
                 owner: row.leased_by,
-                lease_expires_at: row.lease_expires_at,
+                // A kept lease is valid for good.
+                lease_expires_at: row.lease_expires_at.or(is_kept.then_some(f64::MAX)),
                 attempt: row.lease_attempts,
                 ended_at: row.ended_at,
             };
@@ -157,6 +162,7 @@ struct Row {
     status: String,
     leased_by: Option<String>,
     lease_expires_at: Option<f64>,
+    status_evidence_refs: Option<JsonText>,
     lease_attempts: i32,
     ended_at: Option<f64>,
 }

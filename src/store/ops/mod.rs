@@ -10,6 +10,7 @@ mod dependencies;
 mod edits;
 mod events;
 mod explain;
+mod kept_leases;
 mod leases;
 mod limits;
 mod new_notification;
@@ -50,6 +51,7 @@ pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_
 pub use edits::{Edit, Edited};
 pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_event};
 pub use explain::{Beside, Circumstances, HoldingRun, SeeCircumstances, count_ahead, find_key};
+pub(crate) use kept_leases::{HeldLease, StartKeptTask, held_leases};
 pub use leases::{
     Adopt, Counted, ExpiredLease, LowerLeases, Reap, Renew, expired_leases, running_of, see_task,
     store_id, untrue_leases,

@@ -1,0 +1,1 @@
+DROP TRIGGER leasehold_kept_lease;
