@@ -240,6 +240,9 @@ async fn requeue_unstarted(services: &Services, known: &HashSet<Attempt>, remove
     let mut running = until_answered(running.name(), read).await;
     // An adopted task's directory stays in the slot of its first worker. That slot may be another worker's by now.
     running.retain(|(attempt, _)| !known.contains(attempt) && !services.is_on_this_host(attempt));
+    // Somebody may have deleted the directory of a kept task.
+    let store = services.presence.store.as_ref();
+    running.retain(|(attempt, _)| store.is_none_or(|store| store.is_free(&attempt.task_id)));
     let requeued = running.into_iter().map(async |(attempt, owner)| {
         let number = attempt.attempt.into();
         let had_directory =

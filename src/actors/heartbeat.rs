@@ -145,6 +145,17 @@ async fn keep_leases(state: &State) {
         state.services.due.renewal.notified().await;
         // The leases may still be ours. Each task goes on until its kill deadline.
         while let Err(error) = renew(state).await {
+            let mut has_deadline = false;
+            for attempt in state.running() {
+                state.control(&attempt, |task| {
+                    has_deadline |= task.kill_deadline() != BootTime::NEVER
+                });
+            }
+            // Kept leases can wait, and a disk may be full all night.
+            if !has_deadline {
+                warn!(%error, "cannot renew leases; the tasks keep running");
+                break;
+            }
             warn!(%error, "cannot renew leases, trying again");
             sleep(RENEW_AGAIN).await;
         }

@@ -44,7 +44,8 @@ impl StoreLocks {
         id_lock::share(directory.as_fd(), id).map(|()| directory)
     }
 
-    fn is_free(&self, id: &str) -> bool {
+    /// Whether nobody holds the lock of `id`.
+    pub fn is_free(&self, id: &str) -> bool {
         matches!(self.open().and_then(|file| id_lock::is_taken(file.as_fd(), id)), Ok(false))
     }
 

@@ -257,7 +257,7 @@ impl Runner {
         Err(FAILED)
     }
 
-    /// Asks the store until it answers. This ends at the kill deadline at the latest.
+    /// Asks the store until it answers. A stop of the task ends this too.
     fn ask<T>(
         &mut self,
         mut question: impl FnMut(&mut Store) -> Result<T, StoreError>,
