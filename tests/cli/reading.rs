@@ -87,7 +87,8 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "is_cost_partial",
         ];
         let mut expected = cli.columns_of("schedule_runs");
-        expected.extend(result.into_iter().chain(["needs_attention"]).map(String::from));
+        expected
+            .extend(result.into_iter().chain(["needs_attention", "interrupted"]).map(String::from));
         assert_eq!(keys(&run), expected);
         assert_eq!(run["created_at"], json!(NOW + 1.0));
         assert_eq!(run["lease_attempts"], json!(0));
