@@ -2,7 +2,6 @@
 
 use std::process::ExitCode;
 
-use leasehold::Config;
 use leasehold::domain::consistency::Fault;
 use leasehold::store::ops;
 use serde_json::{Value, json};
@@ -28,7 +27,8 @@ pub(crate) struct Verify {
 impl Verify {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let queue = store.read()?;
-        let most_expiries = Config::default().max_lost_leases;
+        // A host program chooses its own `max_lost_leases`, and the store does not record it.
+        let most_expiries = i32::MAX;
         let is_complete = queue.is_complete();
         let found = queue.read(ops::Verify { most_expiries, is_complete }).await?;
         if self.json {

@@ -9,6 +9,7 @@ pub use notification::{NotificationEntry, notification_faults};
 pub use steps::StepEntry;
 use steps::steps_fault;
 
+use super::lease::DEFAULT_MAX_LOST_LEASES;
 use super::status::Status;
 
 /// A task and its history, as stored.
@@ -126,9 +127,15 @@ pub fn faults(task: &Entry, max_expiries: i32) -> Vec<Fault> {
             found.push(fault("lease", what));
         }
     }
-    // lionagi sometimes leaves `ended_at` of a scheduled task empty.
     let was_tried_here = !task.is_scheduled && !task.attempts.is_empty();
-    if status.is_terminal() && was_tried_here && task.ended_at.is_none() {
+    // lionagi leaves `ended_at` empty, also when it runs or cancels a task that has had an attempt here.
+    let is_last_change = |(from, to): &(Option<String>, String)| {
+        from.as_deref() == Some(Status::Running.as_str()) && *to == task.status
+    };
+    let has_ended_here = was_tried_here
+        && task.attempts.contains(&task.attempt)
+        && task.history.iter().any(is_last_change);
+    if status.is_terminal() && has_ended_here && task.ended_at.is_none() {
         found.push(fault("end", "it has ended, but has no end time".into()));
     }
     if status == Status::RetryWait && was_tried_here && !task.wakes {
@@ -140,6 +147,10 @@ pub fn faults(task: &Entry, max_expiries: i32) -> Vec<Fault> {
             "{} of its leases have expired, but it should have failed after {max_expiries}",
             task.expiries
         );
+        found.push(fault("bound", what));
+    } else if task.expiries > task.attempt.max(DEFAULT_MAX_LOST_LEASES) {
+        let (expiries, attempts) = (task.expiries, task.attempt);
+        let what = format!("{expiries} of its leases have expired, but it has had {attempts}");
         found.push(fault("bound", what));
     }
     if let Some(attempt) =
@@ -333,5 +344,22 @@ mod tests {
         assert_eq!(checks(&Entry { wakes: true, ..waits }), [""; 0]);
         let ended = [("queued", "running"), ("running", "completed")];
         assert_eq!(checks(&Entry { ended_at: None, ..task("completed", &ended) }), ["end"]);
+    }
+
+    #[test]
+    fn lionagi_may_end_a_task_that_was_tried_here() {
+        let requeued = [("queued", "running"), ("running", "queued")];
+        let run = [&requeued[..], &[("queued", "running"), ("running", "completed")]].concat();
+        let completed = Entry { ended_at: None, attempts: vec![1], ..task("completed", &run) };
+        assert_eq!(checks(&completed), [""; 0]);
+        let cancel = [&requeued[..], &[("queued", "cancelled")]].concat();
+        assert_eq!(checks(&Entry { ended_at: None, ..task("cancelled", &cancel) }), [""; 0]);
+    }
+
+    #[test]
+    fn without_a_known_bound_each_attempt_may_lose_its_lease() {
+        let lost = |expiries| Entry { expiries, attempt: 7, ..task("queued", &[]) };
+        assert_eq!(faults(&lost(7), i32::MAX), []);
+        assert_eq!(faults(&lost(8), i32::MAX)[0].check, "bound");
     }
 }

@@ -121,3 +121,66 @@ fn verify_reports_both_tasks_that_run_with_one_concurrency_key() {
         assert_eq!(ids, both);
     }
 }
+
+#[test]
+fn verify_finds_nothing_after_any_way_in_which_a_task_can_end() {
+    let steps = |last: &str| {
+        let step = |program| json!({ "kind": "command", "args": { "action_command": program } });
+        json!({ "steps": [step("true"), step(last)] }).to_string()
+    };
+    let (passing, failing) = (steps("true"), steps("false"));
+    let parks_once = format!(
+        "[ $LEASEHOLD_ATTEMPT != 1 ] || {{ '{}' park --until 0.1s; sleep 60; }}",
+        env!("CARGO_BIN_EXE_leasehold")
+    );
+    let retried = ["--max-failures", "2", "--backoff", "0.01s"];
+    let unmet = "--expect-file=/missing";
+    let tasks: [(&str, &[&[&str]]); 10] = [
+        ("failed", &[&["command", unmet, "--name=unmet", "--", "true"]]),
+        ("failed", &[&["command", "--expect-json=stdout", "--", "true"]]),
+        ("failed", &[&["command", r#"--check=["false"]"#], &retried, &["--", "true"]]),
+        ("failed", &[&["workflow", unmet, "--args", &passing], &retried]),
+        ("failed", &[&["workflow", unmet, "--args", &failing], &retried]),
+        ("completed", &[&["workflow", "--args", &passing]]),
+        ("timed_out", &[&["command", unmet, "--timeout=0.1s", "--", "sleep", "60"]]),
+        // The row of the first attempt's timeout stays beside the check of the second.
+        ("failed", &[&["command", unmet, "--timeout=2s", "--", "sh", "-c", &parks_once]]),
+        ("cancelled", &[&["command", "--after-task=unmet", "--", "true"]]),
+        ("completed", &[&["command", r#"--check=["true"]"#, "--", "true"]]),
+    ];
+    for engine in engines() {
+        let cli = Cli::new(engine);
+        let run = |words: &[&str]| {
+            let mut command = cli.command(words);
+            command.env("PATH", "/bin:/usr/bin");
+            let answer =
+                crate::program::run(command.env("LEASEHOLD_ALLOW_COMMANDS", "true,false,sh,sleep"));
+            assert_eq!(answer.code, Some(0), "{words:?}: {answer:?}");
+            answer.out.trim().to_owned()
+        };
+        let ids = tasks.map(|(_, words)| run(&[&["submit"], &words.concat()[..]].concat()));
+        let waiting = run(&["submit", "command", "--", "true"]);
+        for words in [
+            &["verify"][..],
+            &["cancel", &waiting],
+            &["worker", "--until-empty", "--concurrency=10"],
+            &["verify"],
+        ] {
+            run(words);
+        }
+        for ((status, words), id) in tasks.iter().zip(&ids) {
+            assert_eq!(cli.json(&["show", id, "--json"])["status"], json!(status), "{words:?}");
+        }
+        for words in [
+            &["retry", &ids[3], &ids[4]][..],
+            &["worker", "--until-empty"],
+            &["remove", &ids[0]],
+            &["prune", "--keep-failed", "--older-than=0s", "--history=drop"],
+            &["prune", "--status=timed_out", "--older-than=0s", "--events"],
+            &["clean"],
+        ] {
+            run(words);
+            assert!(run(&["verify"]).ends_with("nothing is wrong"), "after {words:?}");
+        }
+    }
+}

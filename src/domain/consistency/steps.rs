@@ -16,13 +16,20 @@ pub struct StepEntry {
     pub exit_code: Option<i32>,
 }
 
+const BEFORE_FIRST: StepEntry =
+    StepEntry { step: 0, attempt: 1, is_over: true, exit_code: Some(0) };
+
 /// Each step must start after the step before it has succeeded, in the same or a later attempt.
 pub(crate) fn steps_fault(task: &Entry) -> Option<String> {
-    let mut last = StepEntry { step: 0, attempt: 1, is_over: true, exit_code: Some(0) };
+    let mut last = BEFORE_FIRST;
     for step in &task.steps {
         let number = step.step;
         // A failed check is stored behind the highest possible step.
         let is_check = number == workflow::number(workflow::MOST_STEPS);
+        if is_check && step.attempt != last.attempt {
+            // A row outlives its attempt if the attempt is lost or parked, so it says nothing about another attempt's check.
+            last = StepEntry { step: last.step, ..BEFORE_FIRST };
+        }
         if !is_check && number != last.step.saturating_add(1) {
             return Some(format!("step {number} started after step {}", last.step));
         }
@@ -51,6 +58,7 @@ mod tests {
     use super::*;
 
     const DONE: Option<i32> = Some(0);
+    const CHECK: i32 = 1001;
 
     fn broken(steps: &[(i32, i32, Option<i32>)]) -> Option<String> {
         let steps = steps.iter().map(|(step, attempt, exit_code)| StepEntry {
@@ -70,6 +78,10 @@ mod tests {
             &[(1, 1, DONE), (2, 1, Some(7))],
             &[(1, 1, DONE), (2, 3, None)],
             &[(1, 2, DONE), (2, 2, DONE), (3, 3, DONE)],
+            &[(CHECK, 2, Some(1))],
+            &[(1, 1, DONE), (2, 1, DONE), (CHECK, 1, Some(1))],
+            &[(1, 1, Some(-15)), (CHECK, 2, Some(1))],
+            &[(1, 2, Some(-15)), (CHECK, 1, Some(1))],
         ] {
             assert_eq!(broken(right), None, "{right:?}");
         }
@@ -86,6 +98,8 @@ mod tests {
             &[(1, 0, None)],
             &[(1, 2, DONE), (2, 1, None)],
             &[(0, 1, DONE)],
+            &[(1, 2, Some(7)), (CHECK, 2, Some(1))],
+            &[(1, 1, DONE), (CHECK, 4, Some(1))],
         ] {
             assert!(broken(wrong).is_some(), "{wrong:?}");
         }
