@@ -2,12 +2,12 @@
 
 use std::io::{self, ErrorKind, IsTerminal};
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use leasehold::Queue;
 use leasehold::agents::Transcript;
 use leasehold::domain::status::Status;
-use leasehold::guardian::{AttemptDir, BothLogs, LogPiece, LogReader, LogStream};
+use leasehold::guardian::{AttemptDir, BothLogs, LogGap, LogPiece, LogReader, LogStream};
 use leasehold::store::ops::store_id;
 use leasehold::store::{Run, StoredOutput};
 
@@ -25,6 +25,8 @@ use crate::view::tasks::{command_of, outcome_of};
 const AGAIN: Duration = Duration::from_millis(100);
 /// How many times to look for the output of an attempt that has begun.
 const LOOKS: i32 = 30;
+/// How often `--follow` reports a gap that keeps growing.
+const GAP_INTERVAL: Duration = Duration::from_secs(10);
 /// To find the newest running task, at most so many are read.
 const MOST: u32 = 100;
 
@@ -231,8 +233,15 @@ impl Log {
         let mut last = lines.map(|lines| (lines, Vec::new()));
         let agent = dir.agent().or_else(|| named_agent(task)).filter(|_| self.shows_transcript());
         let (mut transcript, mut text) = (agent.map(Transcript::new), String::new());
+        dir.damage().iter().for_each(|damage| failure::say(damage));
+        let mut gaps = Gaps::default();
         loop {
             let mut piece = log.read(&mut buffer);
+            match piece {
+                Ok((_, LogPiece::Lost(gap))) => gaps.add(gap),
+                Ok((_, LogPiece::Nothing)) if self.follow && gaps.is_report_recent() => {}
+                _ => gaps.report(),
+            }
             let mut buffer = &buffer[..];
             if let (Some(transcript), Ok((stream, piece))) = (&mut transcript, &mut piece) {
                 *piece = transcribe(transcript, *stream, *piece, buffer, &mut text);
@@ -243,7 +252,7 @@ impl Log {
                     kept.extend_from_slice(&buffer[..length]);
                     keep_last(kept, *lines);
                 }
-                (Ok(LogPiece::Cut(_)), Some(_)) => {}
+                (Ok(LogPiece::Cut(_)), Some(_)) | (Ok(LogPiece::Lost(_)), _) => {}
                 (Ok(LogPiece::Nothing | LogPiece::End), Some((_, kept))) => {
                     if print(kept)? {
                         return Ok(Some(true));
@@ -274,6 +283,34 @@ impl Log {
     }
 }
 
+/// Reports lost output. While the disk stays full, each poll finds a little more of it.
+#[derive(Default)]
+struct Gaps {
+    unreported: Vec<LogGap>,
+    reported_at: Option<Instant>,
+}
+
+impl Gaps {
+    fn add(&mut self, gap: LogGap) {
+        let is_alike = |other: &&mut LogGap| (other.stream, other.cause) == (gap.stream, gap.cause);
+        match self.unreported.iter_mut().find(is_alike) {
+            Some(earlier) => earlier.bytes += gap.bytes,
+            None => self.unreported.push(gap),
+        }
+    }
+
+    fn is_report_recent(&self) -> bool {
+        self.reported_at.is_some_and(|at| at.elapsed() < GAP_INTERVAL)
+    }
+
+    fn report(&mut self) {
+        for gap in self.unreported.drain(..) {
+            failure::say(&gap.to_string());
+            self.reported_at = Some(Instant::now());
+        }
+    }
+}
+
 /// Turns a piece of output into a piece of the transcript, whose bytes are in `text`.
 fn transcribe(
     transcript: &mut Transcript,
@@ -287,7 +324,7 @@ fn transcribe(
     match piece {
         LogPiece::Bytes(length) => *text = transcript.push(is_stderr, &buffer[..length]),
         LogPiece::End => *text = transcript.finish(),
-        LogPiece::Cut(_) => transcript.gap(is_stderr),
+        LogPiece::Cut(_) | LogPiece::Lost(_) => transcript.gap(is_stderr),
         LogPiece::Nothing => {}
     }
     if matches!(piece, LogPiece::Bytes(_)) || !text.is_empty() {

@@ -10,8 +10,8 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 use super::Environment;
-use crate::process::disk;
 use crate::process::fnv::fnv;
+use crate::process::{damage, disk};
 use crate::store::StoreUrl;
 
 const PARENT: &str = "environments";
@@ -49,7 +49,7 @@ impl Snapshot {
         mut environment: Environment,
     ) -> io::Result<Snapshot> {
         let is_first = !directory.exists();
-        disk::make_directory(directory)?;
+        damage::make_directory(directory, 1)?;
         let path = directory.join(id).into_os_string().into_string();
         let path = path.map_err(|_| io::Error::other("the path is not valid UTF-8"))?;
         let secrets =
@@ -104,18 +104,24 @@ impl Environment {
             return Environment::parse(&bytes);
         };
         let mut environment = Environment::parse(bytes)?;
-        match fs::read(secrets_of(path)) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound && !needs_secrets => {}
-            secrets => environment.fill(&Environment::parse(&secrets?)?.variables),
+        match fs::read(secrets_of(path)).and_then(|bytes| Environment::parse(&bytes)) {
+            Ok(secrets) => environment.fill(&secrets.variables),
+            // Damaged secrets count as erased, so the other variables can still be used.
+            Err(error) if damage::is_damage(&error) && !needs_secrets => {}
+            Err(error) => return Err(error),
         }
         Ok(environment)
     }
 
     /// As [`Environment::load`], for a task that has not ended. The error says why the task has to wait.
     pub(crate) fn load_for_launch(path: &str) -> Result<Environment, String> {
-        Environment::read(path, true).map_err(|error| match error.kind() {
-            io::ErrorKind::NotFound => format!("its environment snapshot {path} is missing"),
-            _ => format!("its environment snapshot {path} cannot be read ({error})"),
+        Environment::read(path, true).map_err(|error| {
+            let file = if Environment::load(path).is_ok() { secrets_of(path) } else { path.into() };
+            let file = file.display();
+            match error.kind() {
+                io::ErrorKind::NotFound => format!("its environment snapshot {file} is missing"),
+                _ => format!("its environment snapshot {file} cannot be read ({error})"),
+            }
         })
     }
 
@@ -129,8 +135,8 @@ impl Environment {
     }
 
     fn parse(bytes: &[u8]) -> io::Result<Environment> {
-        let bytes =
-            bytes.strip_suffix(END).ok_or_else(|| io::Error::other("the file is damaged"))?;
+        let damaged = || io::Error::new(io::ErrorKind::InvalidData, "the file is damaged");
+        let bytes = bytes.strip_suffix(END).ok_or_else(damaged)?;
         let text = |bytes| OsStr::from_bytes(bytes).to_owned();
         let mut environment = Environment::default();
         for entry in bytes.split(|byte| *byte == 0).filter(|entry| !entry.is_empty()) {

@@ -165,7 +165,10 @@ impl LockDir {
     /// # Errors
     /// When the file `ids` cannot be used.
     pub fn take_id(&self, id: &str) -> io::Result<Option<OwnedFd>> {
-        let file = self.ids()?;
+        let file = self.ids().or_else(|_| {
+            super::damage::make_way_for_file(&self.path.join(id_lock::FILE));
+            self.ids()
+        })?;
         Ok(id_lock::take(file.as_fd(), id)?.then_some(file))
     }
 

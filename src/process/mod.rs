@@ -18,6 +18,7 @@
 //! Nothing here knows a database, a lease or an actor.
 
 pub mod cgroup;
+pub mod damage;
 pub mod direct;
 
 pub(crate) mod boot_time;
@@ -38,6 +39,7 @@ mod output;
 pub(crate) mod presence;
 pub(crate) mod probe;
 pub(crate) mod program;
+pub mod reserve;
 pub mod signals;
 pub mod slot;
 pub(crate) mod spawn;

@@ -5,12 +5,14 @@
 
 use std::collections::HashSet;
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
+use tracing::warn;
 
+use super::damage::{self, intact, make_way_for_file};
 use super::disk;
 use super::lock_table::LockTable;
 use super::machine_lock::lock;
@@ -28,6 +30,8 @@ pub struct Slot {
     path: PathBuf,
     /// Not inherited, so no guardian holds the lock after the worker has ended.
     _lock: File,
+    /// Also locked, so that the slot stays taken if its lock file is deleted.
+    _directory: File,
 }
 
 impl Slot {
@@ -39,8 +43,9 @@ impl Slot {
         let store = state_dir.join(store_id);
         for number in 0..MOST_SLOTS {
             let path = store.join(number.to_string());
-            disk::make_directory(&path)?;
+            damage::make_directory(&path, 1)?;
             if let Some(slot) = Slot::lock(path)? {
+                slot.reserve_space();
                 return Ok(slot);
             }
         }
@@ -95,6 +100,11 @@ impl Slot {
         locks.holder(&path.join(LOCK))
     }
 
+    /// Creates the [reserve](super::reserve) of the state directory, if it is missing.
+    pub(crate) fn reserve_space(&self) {
+        self.path.ancestors().nth(2).into_iter().for_each(super::reserve::create);
+    }
+
     /// The directory of the slot.
     pub fn path(&self) -> &Path {
         &self.path
@@ -106,6 +116,15 @@ impl Slot {
     /// When it cannot be written durably.
     pub fn enlist(&self, owner: &str) -> io::Result<()> {
         let path = self.path.join(OWNERS);
+        make_way_for_file(&path);
+        let (owners, is_damaged) = read_owners(&self.path)?;
+        if is_damaged {
+            warn!(
+                "{} is damaged: tasks that an earlier worker claimed and did not start may wait for their leases to expire",
+                path.display()
+            );
+            self.replace_owners(owners.iter())?;
+        }
         let mut list = OpenOptions::new().append(true).create(true).mode(0o600).open(path)?;
         list.write_all(format!("{owner}\n").as_bytes())?;
         list.sync_all()
@@ -120,9 +139,14 @@ impl Slot {
         if owners.is_subset(kept) {
             return Ok(());
         }
+        self.replace_owners(owners.intersection(kept))
+    }
+
+    fn replace_owners<'a>(&self, owners: impl Iterator<Item = &'a String>) -> io::Result<()> {
         let path = self.path.join(OWNERS);
         let written = path.with_extension("new");
-        let lines: String = owners.intersection(kept).map(|owner| format!("{owner}\n")).collect();
+        make_way_for_file(&written);
+        let lines: String = owners.map(|owner| format!("{owner}\n")).collect();
         disk::write(&written, lines.as_bytes())?.sync_all()?;
         fs::rename(&written, &path)
     }
@@ -132,21 +156,40 @@ impl Slot {
     /// # Errors
     /// When the list cannot be read.
     pub fn owners(&self) -> io::Result<HashSet<String>> {
-        let list = disk::found(File::open(self.path.join(OWNERS)))?;
-        list.into_iter().flat_map(|list| BufReader::new(list).lines()).collect()
+        Ok(read_owners(&self.path)?.0.into_iter().collect())
     }
 
     fn lock(path: PathBuf) -> io::Result<Option<Slot>> {
+        let directory = File::open(&path)?;
+        // Some file systems cannot lock a directory. There the file alone decides.
+        if matches!(lock(&directory), Ok(false)) {
+            return Ok(None);
+        }
+        make_way_for_file(&path.join(LOCK));
         let mut options = OpenOptions::new();
         let file =
             options.write(true).create(true).truncate(false).mode(0o600).open(path.join(LOCK))?;
-        Ok(lock(&file)?.then_some(Slot { path, _lock: file }))
+        Ok(lock(&file)?.then_some(Slot { path, _lock: file, _directory: directory }))
     }
 }
 
 fn slots_below(store: &Path) -> io::Result<Vec<PathBuf>> {
-    let entries = disk::found(fs::read_dir(store))?;
-    entries.into_iter().flatten().map(|entry| Ok(entry?.path())).collect()
+    let entries = intact(fs::read_dir(store))?.into_iter().flatten();
+    let mut slots = entries.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
+    slots.retain(|slot| slot.is_dir());
+    Ok(slots)
+}
+
+/// Returns the readable owners of a slot, and whether the list has anything else.
+fn read_owners(slot: &Path) -> io::Result<(Vec<String>, bool)> {
+    let list = intact(fs::read(slot.join(OWNERS)))?.unwrap_or_default();
+    let owner = |line: &[u8]| {
+        let name = line.strip_suffix(b"\n").filter(|name| name.iter().all(u8::is_ascii_graphic));
+        String::from_utf8(name?.to_vec()).ok()
+    };
+    let lines: Vec<_> = list.split_inclusive(|byte| *byte == b'\n').map(owner).collect();
+    let is_damaged = lines.contains(&None);
+    Ok((lines.into_iter().flatten().collect(), is_damaged))
 }
 
 /// More bytes than the files of a new task need.
@@ -158,6 +201,7 @@ const ROOM: usize = 64 << 10;
 /// When the file cannot be written.
 pub fn check_room(path: &Path) -> io::Result<()> {
     let probe = path.join("probe");
+    make_way_for_file(&probe);
     let written = disk::write(&probe, &[0; ROOM]).and_then(|file| file.sync_all());
     let removed = fs::remove_file(&probe);
     written.and(removed)
@@ -182,16 +226,47 @@ pub fn host_id(state_dir: &Path, fresh: impl FnOnce() -> String) -> io::Result<S
     disk::make_directory(state_dir)?;
     let machine_id = fs::read_to_string("/etc/machine-id").unwrap_or_default().trim().to_owned();
     let path = state_dir.join(HOST);
+    let exists = path.exists();
     let kept = fs::read(&path).ok().and_then(|text| serde_json::from_slice::<Host>(&text).ok());
-    if let Some(host) = kept.filter(|host| host.machine_id == machine_id) {
-        return Ok(host.host_id);
-    }
-    let host = Host { host_id: fresh(), machine_id };
+    let host_id = match kept {
+        Some(host) if host.machine_id == machine_id => return Ok(host.host_id),
+        Some(_) => fresh(),
+        None => {
+            let (file, state) = (path.display(), if exists { "damaged" } else { "missing" });
+            match last_host_id(state_dir) {
+                Some(id) if exists => {
+                    warn!("{file} is damaged: restored the host id {id} from an earlier worker");
+                    id
+                }
+                None if !exists => fresh(),
+                // Deleting the file is how a cloned machine gets an id of its own.
+                _ => {
+                    warn!(
+                        "{file} is {state}: this host gets a new id; cancel and resubmit tasks that wait for the old one"
+                    );
+                    fresh()
+                }
+            }
+        }
+    };
+    make_way_for_file(&path);
+    let host = Host { host_id, machine_id };
     let written = path.with_extension(format!("{}.new", std::process::id()));
     disk::write(&written, &serde_json::to_vec(&host)?)?.sync_all()?;
     fs::rename(&written, &path)?;
     File::open(state_dir)?.sync_all()?;
     Ok(host.host_id)
+}
+
+/// The host id in the name of the worker that has started last.
+fn last_host_id(state_dir: &Path) -> Option<String> {
+    let stores = slots_below(state_dir).ok()?;
+    let slots = stores.iter().filter_map(|store| slots_below(store).ok()).flatten();
+    let last_of = |slot: PathBuf| {
+        let changed = slot.join(OWNERS).metadata().ok()?.modified().ok()?;
+        Some((changed, read_owners(&slot).ok()?.0.pop()?.split_once(':')?.0.to_owned()))
+    };
+    slots.filter_map(last_of).max().map(|(_, id)| id)
 }
 
 #[cfg(test)]
@@ -214,6 +289,14 @@ mod tests {
         let freed = || Slot::take(state.path(), "store").unwrap().path().ends_with("store/0");
         // A process that another test is just starting holds a copy of each lock until its `exec`.
         until(|| check(freed(), "the slot is locked"));
+    }
+
+    #[test]
+    fn a_slot_stays_taken_without_its_lock_file() {
+        let state = TempDir::new().unwrap();
+        let first = Slot::take(state.path(), "store").unwrap();
+        fs::remove_file(first.path().join(LOCK)).unwrap();
+        assert_ne!(Slot::take(state.path(), "store").unwrap().path(), first.path());
     }
 
     #[test]

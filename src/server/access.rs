@@ -1,7 +1,7 @@
 //! Who may do what: tokens, sessions of browsers, and requests that a foreign page has made.
 
 use std::collections::BTreeMap;
-use std::fs::{DirBuilder, File, OpenOptions};
+use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::IpAddr;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
@@ -15,6 +15,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use hmac::{Hmac, KeyInit, Mac};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::host_name;
+use leasehold::process::damage::aside;
 use rustix::rand::{GetRandomFlags, getrandom};
 use sha2::Sha256;
 use subtle::ConstantTimeEq;
@@ -71,18 +72,19 @@ impl Access {
     pub(crate) fn load(state_dir: &Path, hosts: Vec<String>) -> io::Result<Access> {
         DirBuilder::new().recursive(true).mode(0o700).create(state_dir)?;
         let path = state_dir.join(FILE);
-        let made = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&path);
-        match made {
-            Ok(mut file) => {
-                let mut text = ABOUT.to_owned();
-                for scope in Scope::ALL {
-                    text += &format!("{} lh_{}\n", scope.as_str(), random()?);
-                }
-                file.write_all(text.as_bytes())?;
-                file.sync_all()?;
-            }
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-            Err(error) => return Err(error),
+        if is_damaged(&path) {
+            let aside = aside(&path);
+            fs::rename(&path, &aside)?;
+            // Logging may not be set up yet.
+            let _ = writeln!(
+                io::stderr(),
+                "leasehold: {} is damaged: moved it to {} and created new tokens; give them to your clients",
+                path.display(),
+                aside.display()
+            );
+        }
+        if !path.exists() {
+            create(&path)?;
         }
         let tokens = read(&path)?;
         let started_at = SystemClock.now();
@@ -214,6 +216,34 @@ pub(crate) fn cookie_name(request: &HttpRequest) -> String {
 /// How long browsers keep the cookie, in seconds.
 pub(crate) const COOKIE_AGE: i64 = SESSION as i64;
 
+/// Creates the file with new tokens. Other processes never see a part of it.
+fn create(path: &Path) -> io::Result<()> {
+    let mut text = ABOUT.to_owned();
+    for scope in Scope::ALL {
+        text += &format!("{} lh_{}\n", scope.as_str(), random()?);
+    }
+    let draft = path.with_extension(format!("{}.new", random()?));
+    let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&draft)?;
+    let written = file.write_all(text.as_bytes()).and_then(|()| file.sync_all());
+    let linked = written.and_then(|()| fs::hard_link(&draft, path));
+    fs::remove_file(&draft)?;
+    // Another server may have been faster.
+    linked
+        .or_else(|error| if error.kind() == ErrorKind::AlreadyExists { Ok(()) } else { Err(error) })
+}
+
+/// Whether the file looks as after a crash. A mistake in an edited file is refused instead, since its tokens are in use.
+fn is_damaged(path: &Path) -> bool {
+    let text = match fs::read_to_string(path) {
+        Ok(text) => text,
+        Err(error) => {
+            return matches!(error.kind(), ErrorKind::InvalidData | ErrorKind::IsADirectory);
+        }
+    };
+    let is_cut_off = text.starts_with(ABOUT) && !text.ends_with('\n') && parse(&text).is_err();
+    text.contains('\0') || ABOUT.starts_with(&text) || is_cut_off
+}
+
 fn read(path: &Path) -> io::Result<Vec<(Scope, String)>> {
     let mut file = File::open(path)?;
     if file.metadata()?.mode() & 0o077 != 0 {
@@ -222,6 +252,10 @@ fn read(path: &Path) -> io::Result<Vec<(Scope, String)>> {
     }
     let mut text = String::new();
     file.read_to_string(&mut text)?;
+    parse(&text)
+}
+
+fn parse(text: &str) -> io::Result<Vec<(Scope, String)>> {
     let mut tokens = Vec::new();
     for line in
         text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'))

@@ -192,12 +192,18 @@ impl Web {
         let (as_transcript, named) = (wanted.transcript, named_agent(task));
         let part = self.in_attempt(&task.id, attempt, move |dir| {
             let agent = dir.agent().or(named).filter(|_| as_transcript);
-            match (&text, from, agent) {
+            let mut part = match (&text, from, agent) {
                 (Some(text), ..) => found(dir, attempt, text, agent),
                 (_, Some(from), _) => after(dir, from, bytes, agent),
                 (.., Some(agent)) => last_of_transcript(dir, attempt, bytes, agent),
                 _ => last(dir, attempt, bytes),
-            }
+            }?;
+            // The end and a search may show neither a gap nor its whole size.
+            let unwritten = dir.unwritten().into_iter().filter(|_| from.is_none());
+            let notes = part.note.take().into_iter().chain(unwritten.map(|gap| gap.to_string()));
+            let notes: Vec<String> = notes.chain(dir.damage()).collect();
+            part.note = (!notes.is_empty()).then(|| notes.join("; "));
+            Ok(part)
         });
         match part.await? {
             Some(part) => Ok(part),
@@ -322,6 +328,10 @@ fn read(
                 decoder.gap(stream);
                 part.push(stream, format!("\n[{bytes} bytes are not kept]\n"))
             }
+            (stream, LogPiece::Lost(gap)) => {
+                decoder.gap(stream);
+                part.push(stream, gap.line());
+            }
             (_, LogPiece::Nothing) => break,
             (_, LogPiece::End) => {
                 part.push(LogStream::Stdout, decoder.finish());
@@ -353,7 +363,7 @@ fn found(
         }
         part.pieces.into_iter().for_each(|piece| search.add(piece));
     }
-    let has_ended = dir.exit_record()?.is_some();
+    let has_ended = !matches!(dir.exit_record(), Ok(None));
     let note = search.is_cut.then(|| format!("only the last {MOST_FOUND} lines with it are shown"));
     Ok(LogPart { attempt, pieces: search.end(), has_ended, note, next: None })
 }
@@ -413,7 +423,7 @@ async fn off_thread<T: Send + 'static>(
     })
 }
 
-/// The whole output as the task wrote it.
+/// The whole output as the task wrote it. A line stands for each part that was lost.
 pub(crate) async fn whole(
     web: &Arc<Web>,
     task: &Run,
@@ -458,6 +468,7 @@ fn next_bytes(logs: &mut BothLogs) -> io::Result<Option<Bytes>> {
                 Ok(Some(buffer.into()))
             }
             (_, LogPiece::Cut(_)) => continue,
+            (_, LogPiece::Lost(gap)) => Ok(Some(gap.line().into())),
             _ => Ok(None),
         };
     }

@@ -126,5 +126,8 @@ pub(crate) fn activity(dir: &AttemptDir) -> Vec<Finding> {
         format!("it runs {}", named.collect::<Vec<_>>().join(", "))
     });
     let written = written.map(|what| finding("output", what));
-    written.into_iter().chain(processes.map(|what| finding("processes", what))).collect()
+    let lost = dir.unwritten().into_iter().map(|gap| finding("output", gap.to_string()));
+    let damage = dir.damage().into_iter().map(|what| finding("files", what));
+    let processes = processes.map(|what| finding("processes", what));
+    written.into_iter().chain(lost).chain(damage).chain(processes).collect()
 }

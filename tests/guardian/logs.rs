@@ -177,6 +177,7 @@ fn a_log_can_be_followed_while_it_is_written() {
                     at += length as u64;
                 }
                 LogPiece::Cut(bytes) => at += bytes,
+                LogPiece::Lost(gap) => panic!("{gap}"),
                 LogPiece::Nothing if at == asked_for => {
                     // Sometimes the reader is slow and misses lines.
                     let (chunks, pause) = if seen.len() % 25 == 24 { (60, 50) } else { (1, 0) };
@@ -235,6 +236,11 @@ fn a_full_disk_loses_the_log_and_not_the_result() {
         assert_eq!(record.end, End::Exited(5));
         assert!(record.stdout.lost > 1_000_000, "{record:?}");
         assert!(record.stdout.tail.bytes().ends_with(b"end\n"));
+        // The disk is still full. The last bytes come from the record.
+        let (lost, kept) = (record.stdout.lost - 2048, 6_000_004 - record.stdout.lost);
+        let mark = format!("<lost {lost}>");
+        let expected = [&vec![0; kept as usize], mark.as_bytes(), record.stdout.tail.bytes()];
+        assert!(whole_log(&place.dir, LogStream::Stdout) == expected.concat());
         assert_eq!(place.dir.exit_record().unwrap(), Some(record));
     });
 }

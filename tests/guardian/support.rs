@@ -244,6 +244,7 @@ pub(crate) fn whole_log(dir: &AttemptDir, stream: LogStream) -> Vec<u8> {
         match reader.read(&mut buffer).unwrap() {
             LogPiece::Bytes(length) => all.extend_from_slice(&buffer[..length]),
             LogPiece::Cut(bytes) => all.extend_from_slice(format!("<{bytes}>").as_bytes()),
+            LogPiece::Lost(gap) => all.extend(format!("<lost {}>", gap.bytes).into_bytes()),
             LogPiece::Nothing | LogPiece::End => return all,
         }
     }

@@ -8,7 +8,7 @@ use crate::agents::{Agent, Summary, compat, is_heartbeat};
 use crate::process::disk;
 
 /// The file that names the format of the output. Readers may have another configuration than the worker.
-const FORMAT: &str = "format";
+pub(super) const FORMAT: &str = "format";
 /// How much of a log is read to find the session. Agents print it first.
 const BEGINNING: u64 = 256 << 10;
 /// How much of a log is read to find the error of a lost session.
@@ -35,7 +35,9 @@ impl AttemptDir {
                 (stream, LogPiece::Bytes(length)) => {
                     summary.push(stream == LogStream::Stderr, &buffer[..length])
                 }
-                (stream, LogPiece::Cut(_)) => summary.gap(stream == LogStream::Stderr),
+                (stream, LogPiece::Cut(_) | LogPiece::Lost(_)) => {
+                    summary.gap(stream == LogStream::Stderr)
+                }
                 (_, LogPiece::Nothing | LogPiece::End) => return Ok(summary.finish()),
             }
         }

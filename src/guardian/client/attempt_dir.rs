@@ -12,12 +12,13 @@ use rustix::rand::{GetRandomFlags, getrandom};
 use serde::{Deserialize, Serialize};
 
 use super::exit_record::ExitRecord;
-use super::names::{directory_name, from_hex, hex};
-use crate::guardian::protocol::files::{LOCK, LogStream, RECORD};
+use super::names::{attempt_in, directory_name, from_hex, hex};
+use super::spec::DEFAULT_LOG_CAP;
+use crate::guardian::protocol::files::{CGROUP, LOCK, Layout, LogStream, RECORD};
 use crate::guardian::protocol::messages::Token;
 use crate::process::compat;
 use crate::process::lock_table::LockTable;
-use crate::process::{disk, machine_lock};
+use crate::process::{damage, disk, machine_lock};
 
 /// The variable with the mark of an attempt. The mark grants no access. It only identifies the processes of the
 /// attempt.
@@ -25,8 +26,8 @@ const MARK: &str = "LEASEHOLD_TASK_MARK";
 /// The directory, below a slot, of attempts whose end is stored.
 pub(crate) const KEPT: &str = "kept";
 const RUNS: &str = "runs";
-const IDENTITY: &str = "run.json";
-const TOKEN: &str = "token";
+pub(super) const IDENTITY: &str = "run.json";
+pub(super) const TOKEN: &str = "token";
 /// This file exists if the task runs inside its worker, without a guardian.
 const IN_PROCESS: &str = "in-process";
 /// How many earlier attempts are looked at.
@@ -44,6 +45,8 @@ pub struct AttemptDir {
     identity: Identity,
     /// Whether release c796925 created the directory.
     is_format_1: bool,
+    /// Whether [`IDENTITY`] is damaged, so that the identity comes from the other files.
+    is_recovered: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,7 +89,7 @@ impl AttemptDir {
     /// `WouldBlock` if a guardian lives in the old directory. A directory that could not be finished is removed.
     pub fn create(slot: &Path, task_id: &str, attempt: i64, log_cap: u64) -> io::Result<Self> {
         let runs = slot.join(RUNS);
-        disk::make_directory(&runs)?;
+        damage::make_directory(&runs, 0)?;
         let name = directory_name(task_id, attempt);
         let path = runs.join(&name);
         if path.try_exists()? {
@@ -105,7 +108,7 @@ impl AttemptDir {
         if made.is_err() {
             let _ = std::fs::remove_dir_all(&unfinished);
         }
-        made.map(|()| Self { path, identity, is_format_1: false })
+        made.map(|()| Self { path, identity, is_format_1: false, is_recovered: false })
     }
 
     /// Finds the directory of an attempt.
@@ -126,7 +129,12 @@ impl AttemptDir {
 
     fn find_below(parent: &Path, task_id: &str, attempt: i64) -> io::Result<Option<Self>> {
         let path = parent.join(directory_name(task_id, attempt));
-        let Some(found) = disk::found(Self::open(&path))? else { return Ok(None) };
+        let found = match Self::open(&path) {
+            // The directory exists, so its task may be running.
+            Err(error) if error.kind() == io::ErrorKind::InvalidData => return Err(error),
+            opened => damage::intact(opened)?,
+        };
+        let Some(found) = found else { return Ok(None) };
         if (found.task_id(), found.attempt()) != (task_id, attempt) {
             return Err(io::Error::other("the directory belongs to another attempt"));
         }
@@ -138,13 +146,49 @@ impl AttemptDir {
     /// # Errors
     /// The directory does not say which attempt it belongs to.
     pub fn open(path: &Path) -> io::Result<Self> {
-        let bytes = std::fs::read(path.join(IDENTITY))?;
-        let identity = serde_json::from_slice(&bytes)?;
-        Ok(Self {
-            path: path.to_owned(),
-            identity,
-            is_format_1: bytes.starts_with(br#"{"run_id""#),
+        let file = path.join(IDENTITY);
+        let read = std::fs::read(&file).and_then(|bytes| {
+            let identity = serde_json::from_slice(&bytes).map_err(|_| {
+                io::Error::new(io::ErrorKind::InvalidData, format!("{} is damaged", file.display()))
+            })?;
+            let is_format_1 = bytes.starts_with(br#"{"run_id""#);
+            Ok(Self { path: path.to_owned(), identity, is_format_1, is_recovered: false })
+        });
+        read.or_else(|error| match damage::is_damage(&error) {
+            true => Self::recover(path).ok_or(error),
+            false => Err(error),
         })
+    }
+
+    /// Opens the directory of a started task without [`IDENTITY`]. Without a cgroup the mark is lost, by which the
+    /// processes of a killed guardian are found.
+    fn recover(path: &Path) -> Option<Self> {
+        let (task_id, attempt) = attempt_in(path.file_name()?.to_str()?)?;
+        let cgroup = std::fs::read_link(path.join(CGROUP)).unwrap_or_default();
+        let mark = cgroup.extension().and_then(|mark| mark.to_str()).unwrap_or("lost").to_owned();
+        let identity = Identity { task_id, attempt, mark, log_cap: DEFAULT_LOG_CAP };
+        let mut dir =
+            Self { path: path.to_owned(), identity, is_format_1: false, is_recovered: true };
+        let head = match dir.exit_record() {
+            Ok(Some(record)) => Some(record.stdout.head.max(record.stderr.head)),
+            _ if !dir.has_begun().ok()? => return None,
+            // The head is full once a segment exists.
+            _ => [LogStream::Stdout, LogStream::Stderr].into_iter().find_map(|stream| {
+                let logs = dir.logs(Some(stream)).ok().filter(|logs| logs.len() > 1)?;
+                logs.iter().find(|(.., path)| path.ends_with(stream.file())).map(|log| log.1)
+            }),
+        };
+        dir.identity.log_cap = head.map_or(DEFAULT_LOG_CAP, Layout::cap_with_head);
+        Some(dir)
+    }
+
+    pub(super) fn is_recovered(&self) -> bool {
+        self.is_recovered
+    }
+
+    /// Whether the end of the attempt is stored.
+    pub(super) fn is_kept(&self) -> bool {
+        self.path.parent().is_some_and(|parent| parent.ends_with(KEPT))
     }
 
     /// Whether release c796925 started this attempt.
@@ -158,7 +202,7 @@ impl AttemptDir {
     /// The slot cannot be read.
     pub fn list(slot: &Path) -> io::Result<AttemptDirs> {
         let mut found = AttemptDirs::default();
-        for entry in disk::found(std::fs::read_dir(slot.join(RUNS)))?.into_iter().flatten() {
+        for entry in damage::intact(std::fs::read_dir(slot.join(RUNS)))?.into_iter().flatten() {
             let path = entry?.path();
             match Self::open(&path) {
                 Ok(run) if path.extension() != Some(UNFINISHED.as_ref()) => found.runs.push(run),
@@ -233,6 +277,9 @@ impl AttemptDir {
     /// # Errors
     /// The directory cannot be read.
     pub fn made_at(&self) -> io::Result<SystemTime> {
+        if self.is_recovered {
+            return self.path.metadata().and_then(|dir| dir.created().or_else(|_| dir.modified()));
+        }
         std::fs::metadata(self.path.join(IDENTITY))?.modified()
     }
 
@@ -241,8 +288,9 @@ impl AttemptDir {
     /// # Errors
     /// The directory cannot be read.
     pub fn has_begun(&self) -> io::Result<bool> {
-        // The log is made before the process of the task, and never removed.
-        self.path.join(LogStream::Stdout.file()).try_exists()
+        // The logs are made before the process of the task, and never removed. One of them may be lost.
+        let exists = |stream: LogStream| self.path.join(stream.file()).try_exists();
+        Ok(exists(LogStream::Stdout)? || exists(LogStream::Stderr)?)
     }
 
     /// Marks the attempt as one that runs inside this worker, without a guardian.
@@ -277,8 +325,8 @@ impl AttemptDir {
         let moved = || std::fs::rename(&from, kept.join(&name));
         let moved = match moved() {
             // The parent does not exist before the first attempt is kept.
-            Err(error) if error.kind() == io::ErrorKind::NotFound && from.try_exists()? => {
-                disk::make_directory(&kept).and_then(|()| moved())
+            Err(error) if damage::is_damage(&error) && from.exists() => {
+                damage::make_directory(&kept, 0).and_then(|()| moved())
             }
             // The same attempt was kept before the store was restored from a backup.
             Err(error) if error.kind() == io::ErrorKind::DirectoryNotEmpty => {
@@ -286,7 +334,7 @@ impl AttemptDir {
             }
             moved => moved,
         };
-        Ok(disk::found(moved)?.is_some())
+        Ok(damage::intact(moved)?.is_some())
     }
 
     /// Syncs the exit record to disk, if there is one. The guardian does so itself if no worker was connected at the
@@ -318,6 +366,9 @@ impl AttemptDir {
     /// # Errors
     /// As for [`remove`](Self::remove).
     pub fn remove_at(path: &Path) -> io::Result<()> {
+        if path.is_file() {
+            return std::fs::remove_file(path);
+        }
         let Some(_lock) = try_lock_guard(path)? else {
             return Err(io::ErrorKind::WouldBlock.into());
         };
@@ -368,7 +419,8 @@ fn try_lock_guard(path: &Path) -> io::Result<Option<GuardLock>> {
     let directory = descriptor(path)?;
     let flags = OFlags::RDWR | OFlags::CLOEXEC | OFlags::NOFOLLOW;
     let lock = match openat(&directory, LOCK, flags, Mode::empty()) {
-        Err(Errno::NOENT) => return Ok(Some(GuardLock { _lock: None })),
+        // No guardian can lock a directory in the place of the file.
+        Err(Errno::NOENT | Errno::ISDIR) => return Ok(Some(GuardLock { _lock: None })),
         lock => lock?,
     };
     if !machine_lock::lock(&lock)? {

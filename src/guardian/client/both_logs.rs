@@ -9,7 +9,10 @@ use std::str::FromStr;
 use super::{AttemptDir, LogPiece, LogReader};
 use crate::error::InvalidArgument;
 use crate::guardian::protocol::files::{LogStream, ORDER};
-use crate::process::disk::found;
+use crate::process::damage::intact;
+
+/// Larger numbers could overflow.
+const MAX_OFFSET: u64 = 1 << 48;
 
 /// A position in both outputs.
 ///
@@ -62,8 +65,7 @@ impl FromStr for LogPlace {
     fn from_str(text: &str) -> Result<LogPlace, InvalidArgument> {
         let numbers: Option<Vec<u64>> = text.split('.').map(|number| number.parse().ok()).collect();
         match numbers.as_deref() {
-            // Larger numbers could overflow.
-            Some(&[stdout, stderr, changes]) if stdout.max(stderr).max(changes) < 1 << 48 => {
+            Some(&[stdout, stderr, changes]) if stdout.max(stderr).max(changes) < MAX_OFFSET => {
                 Ok(LogPlace { offsets: [stdout, stderr], changes })
             }
             _ => Err(InvalidArgument {
@@ -94,11 +96,8 @@ impl AttemptDir {
     /// # Errors
     /// The log files cannot be read.
     pub fn place_before_end(&self, bytes: u64) -> io::Result<LogPlace> {
-        let order = found(std::fs::read(self.path().join(ORDER)))?.unwrap_or_default();
-        let order: Vec<u64> = order
-            .chunks_exact(8)
-            .map(|length| length.iter().rev().fold(0, |all, byte| all << 8 | u64::from(*byte)))
-            .collect();
+        let order = intact(std::fs::read(self.path().join(ORDER)))?.unwrap_or_default();
+        let order = changes_in(&order);
         let mut offsets = [self.written(LogStream::Stdout)?, self.written(LogStream::Stderr)?];
         let mut left = bytes;
         for part in (0..=order.len()).rev() {
@@ -112,8 +111,26 @@ impl AttemptDir {
                 return Ok(LogPlace { offsets, changes: part as u64 });
             }
         }
-        Ok(LogPlace::default())
+        // The guardian has recorded no change to standard error, as on a full disk.
+        Ok(LogPlace { offsets: [0, offsets[1].saturating_sub(left)], changes: 0 })
     }
+}
+
+/// Parses the file with the order. Each length is at least the one before it of the same output, so damage ends the list.
+pub(super) fn changes_in(order: &[u8]) -> Vec<u64> {
+    let mut changes: Vec<u64> = Vec::new();
+    for length in order.as_chunks::<8>().0.iter().map(|length| u64::from_le_bytes(*length)) {
+        let least = match changes[..] {
+            [] => 0,
+            [_] => 1,
+            [.., before, _] => before + 1,
+        };
+        if !(least..MAX_OFFSET).contains(&length) {
+            break;
+        }
+        changes.push(length);
+    }
+    changes
 }
 
 impl BothLogs {
@@ -144,7 +161,9 @@ impl BothLogs {
             });
             let piece = if room == 0 { LogPiece::End } else { log.read(&mut buffer[..room])? };
             match piece {
-                LogPiece::Bytes(_) | LogPiece::Cut(_) => return Ok((self.stream(), piece)),
+                LogPiece::Bytes(_) | LogPiece::Cut(_) | LogPiece::Lost(_) => {
+                    return Ok((self.stream(), piece));
+                }
                 // The rest of this part was lost, or read.
                 LogPiece::End if change.is_some() => self.change(),
                 LogPiece::Nothing if change.is_some() => return Ok((self.stream(), piece)),
@@ -163,7 +182,7 @@ impl BothLogs {
     ) -> io::Result<(LogStream, LogPiece)> {
         let piece = self.logs[1 - self.current].read(buffer)?;
         match piece {
-            LogPiece::Bytes(_) | LogPiece::Cut(_) => {
+            LogPiece::Bytes(_) | LogPiece::Cut(_) | LogPiece::Lost(_) => {
                 if self.next_change()?.is_some() {
                     self.change();
                     return Ok((self.stream(), piece));
@@ -187,10 +206,10 @@ impl BothLogs {
     /// Returns where the current part of the current output ends, if the task has gone on with the other one.
     fn next_change(&self) -> io::Result<Option<u64>> {
         // Guardians of earlier versions record no order.
-        let Some(order) = found(File::open(self.dir.path().join(ORDER)))? else { return Ok(None) };
-        let mut length = [0; 8];
-        let read = order.read_at(&mut length, self.changes * 8)?;
-        Ok((read == 8).then(|| u64::from_le_bytes(length)))
+        let (order, mut length) = (File::open(self.dir.path().join(ORDER)), [0; 8]);
+        let read = intact(order.and_then(|order| order.read_at(&mut length, self.changes * 8)))?;
+        Ok(Some(u64::from_le_bytes(length))
+            .filter(|length| read == Some(8) && *length < MAX_OFFSET))
     }
 }
 

@@ -5,6 +5,7 @@ use std::io;
 use serde::Deserialize;
 
 use crate::domain::ending::EndedBy;
+use crate::guardian::protocol::files::LogStream;
 use crate::guardian::protocol::messages::Summary;
 use crate::process::{End, Ending, Tail};
 
@@ -47,6 +48,8 @@ pub struct StreamRecord {
     pub cut: u64,
     /// How many bytes could not be written to the log, for example because the disk was full.
     pub lost: u64,
+    /// The start and the end of each part that could not be written. Guardians of earlier releases record none.
+    pub(crate) gaps: Vec<[u64; 2]>,
     /// Whether one file holds everything that was kept.
     pub(crate) whole: bool,
     /// The last bytes, and the length of the whole output.
@@ -62,6 +65,10 @@ impl ExitRecord {
             stdout: self.stdout.tail.clone(),
             stderr: self.stderr.tail.clone(),
         }
+    }
+
+    pub(crate) fn into_stream(self, stream: LogStream) -> StreamRecord {
+        if stream == LogStream::Stdout { self.stdout } else { self.stderr }
     }
 
     pub(crate) fn parse(bytes: &[u8]) -> io::Result<Self> {
@@ -113,6 +120,8 @@ struct RawStream {
     head: u64,
     cut: u64,
     lost: u64,
+    #[serde(default)]
+    gaps: Vec<[u64; 2]>,
     whole: bool,
     /// Bytes, not text: each character is the byte with its code point.
     tail: String,
@@ -122,9 +131,14 @@ impl TryFrom<RawStream> for StreamRecord {
     type Error = &'static str;
 
     fn try_from(raw: RawStream) -> Result<Self, Self::Error> {
-        let RawStream { bytes, head, cut, lost, whole, tail } = raw;
+        let RawStream { bytes, head, cut, lost, gaps, whole, tail } = raw;
+        // Readers compute offsets from these numbers.
+        let kept = tail.chars().count() as u64;
+        if bytes >= 1 << 62 || head > bytes || cut > bytes || kept > bytes {
+            return Err("the exit record is damaged");
+        }
         let tail: Result<Vec<u8>, _> = tail.chars().map(u8::try_from).collect();
         let tail = Tail::of(tail.map_err(|_| "the exit record is damaged")?, bytes);
-        Ok(Self { head, cut, lost, whole, tail })
+        Ok(Self { head, cut, lost, gaps, whole, tail })
     }
 }

@@ -26,14 +26,28 @@ pub(crate) fn directory_name(task_id: &str, attempt: i64) -> String {
     format!("{id}.{attempt}")
 }
 
+/// The task id and the attempt in the name of a directory. Nothing for a hashed id.
+pub(crate) fn attempt_in(name: &str) -> Option<(String, i64)> {
+    let (id, attempt) = name.split_once('.')?;
+    let task_id = match id.strip_prefix('x') {
+        Some(digits) => String::from_utf8(bytes_of_hex(digits)?).ok()?,
+        None => id.to_owned(),
+    };
+    let attempt = attempt.parse().ok()?;
+    (directory_name(&task_id, attempt) == name).then_some((task_id, attempt))
+}
+
 pub(crate) fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 pub(crate) fn from_hex<const N: usize>(text: &str) -> Option<[u8; N]> {
+    bytes_of_hex(text)?.try_into().ok()
+}
+
+fn bytes_of_hex(text: &str) -> Option<Vec<u8>> {
     let byte = |at| u8::from_str_radix(text.get(at..at + 2)?, 16).ok();
-    let bytes: Option<Vec<u8>> = (0..text.len()).step_by(2).map(byte).collect();
-    bytes?.try_into().ok()
+    (0..text.len()).step_by(2).map(byte).collect()
 }
 
 #[cfg(test)]
@@ -49,6 +63,10 @@ mod tests {
         let name = directory_name(&long, i64::MAX);
         assert!(name.starts_with('h') && name.len() < 60, "{name}");
         assert_ne!(name, directory_name(&long[2..], i64::MAX));
+        for id in ["01ab-CD", "../x", ""] {
+            assert_eq!(attempt_in(&directory_name(id, 3)), Some((id.into(), 3)));
+        }
+        assert_eq!([name.as_str(), "ab.1.new", "ab"].map(attempt_in), [None, None, None]);
     }
 
     #[test]

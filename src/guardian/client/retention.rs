@@ -1,5 +1,6 @@
 //! Removes old directories of ended attempts.
 
+use std::collections::HashMap;
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -7,7 +8,8 @@ use std::time::{Duration, SystemTime};
 
 use super::AttemptDir;
 use super::attempt_dir::KEPT;
-use crate::process::disk::found;
+use super::names::attempt_in;
+use crate::process::damage::intact;
 
 /// How much is kept of ended attempts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,9 +75,28 @@ impl Retention {
     }
 }
 
+impl AttemptDir {
+    /// Lists the kept directories of these slots by the ids of their tasks. This reads no file, so damage hides none.
+    ///
+    /// # Errors
+    /// A slot cannot be read.
+    pub fn kept_by_task(slots: &[PathBuf]) -> io::Result<HashMap<String, Vec<PathBuf>>> {
+        let mut all: HashMap<String, Vec<PathBuf>> = HashMap::new();
+        for slot in slots {
+            for entry in intact(slot.join(KEPT).read_dir())?.into_iter().flatten() {
+                let entry = entry?;
+                if let Some((task_id, _)) = entry.file_name().to_str().and_then(attempt_in) {
+                    all.entry(task_id).or_default().push(entry.path());
+                }
+            }
+        }
+        Ok(all)
+    }
+}
+
 fn list(kept: &Path) -> io::Result<Vec<Kept>> {
     let mut all = Vec::new();
-    for entry in found(kept.read_dir())?.into_iter().flatten() {
+    for entry in intact(kept.read_dir())?.into_iter().flatten() {
         let path = entry?.path();
         // Another worker may be removing it.
         if let Ok(ended) = path.metadata().and_then(|metadata| metadata.modified())

@@ -7,10 +7,11 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use serde::{Deserialize, Serialize};
+use tracing::warn;
 
 use super::names::directory_name;
 use crate::agents::{UsageLimit, is_session};
-use crate::process::disk;
+use crate::process::{damage, disk};
 
 /// The variable that names the directory to the processes of the task.
 pub const VARIABLE: &str = "LEASEHOLD_TASK_DIR";
@@ -51,11 +52,14 @@ impl TaskDir {
     /// Makes the directory if it is missing. Removes a pause that an earlier attempt has asked for.
     pub(crate) fn make(&self) -> io::Result<()> {
         match DirBuilder::new().mode(0o700).create(&self.0) {
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists && self.0.is_dir() => {
+                for name in [WISH, SESSION, LEFTOVERS] {
+                    damage::make_way_for_file(&self.0.join(name));
+                }
                 disk::found(fs::remove_file(self.0.join(LEFTOVERS)))?;
                 disk::found(fs::remove_file(self.0.join(WISH))).map(drop)
             }
-            Err(_) => disk::make_directory(&self.0),
+            Err(_) => damage::make_directory(&self.0, 2),
             Ok(()) => Ok(()),
         }
     }
@@ -73,8 +77,11 @@ impl TaskDir {
 
     /// The pause that the attempt has asked for.
     pub(crate) fn wish(&self) -> Option<UsageLimit> {
-        let Wish { until, reason } =
-            serde_json::from_slice(&fs::read(self.0.join(WISH)).ok()?).ok()?;
+        let path = self.0.join(WISH);
+        let Ok(Wish { until, reason }) = serde_json::from_slice(&fs::read(&path).ok()?) else {
+            warn!("{} is damaged: the task is not parked", path.display());
+            return None;
+        };
         let what = reason.unwrap_or_else(|| "the task has asked for it".into());
         Some(UsageLimit { until: Some(until).filter(|until| until.is_finite()), what })
     }
@@ -94,7 +101,11 @@ impl TaskDir {
 
     /// Reads what [`remember`](TaskDir::remember) has stored, if it was called.
     pub(crate) fn remembered(&self) -> Option<Option<String>> {
-        let session = fs::read_to_string(self.0.join(SESSION)).ok()?;
+        let path = self.0.join(SESSION);
+        let session = String::from_utf8_lossy(&fs::read(&path).ok()?).into_owned();
+        if !session.is_empty() && !is_session(&session) {
+            warn!("{} is damaged: the agent starts a new session", path.display());
+        }
         Some(Some(session).filter(|session| is_session(session)))
     }
 

@@ -2,13 +2,14 @@
 
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
-use rustix::fs::{AtFlags, Mode, OFlags, fcntl_setfl, openat, unlinkat};
+use rustix::fs::{AtFlags, Mode, OFlags, fcntl_setfl, ftruncate, openat, unlinkat};
 use rustix::io::{Errno, pread, pwrite, read};
 use rustix::pipe::{PipeFlags, pipe_with};
 
 use crate::guardian::protocol::files::{
-    Layout, LogStream, MOST_CHANGES, ORDER, cut_line, segment_name,
+    Layout, LogStream, MOST_CHANGES, ORDER, RECORD_DRAFT, cut_line, segment_name,
 };
+use crate::guardian::protocol::gaps::{Gaps, table_offset};
 use crate::process::Tail;
 
 /// How many times one pipe is read before the guardian looks at other events.
@@ -27,6 +28,8 @@ pub(crate) struct Output {
     segments: [Option<Segment>; 2],
     /// How many bytes could not be written.
     pub(crate) lost: u64,
+    /// Where these bytes are missing.
+    pub(crate) gaps: Gaps,
     /// How many bytes were cut out after the head.
     pub(crate) cut: u64,
     /// Whether one file holds everything that was kept.
@@ -78,6 +81,7 @@ impl Output {
             head: create(directory, stream.file().as_bytes())?,
             segments: [None, None],
             lost: 0,
+            gaps: Gaps::default(),
             cut: 0,
             whole: true,
         })
@@ -121,9 +125,22 @@ impl Output {
             // Each byte has a fixed place in its file. A byte that cannot be written leaves a NUL, and later bytes do
             // not move.
             let written = file.map_or(0, |file| write_all(file, now, at));
-            self.lost += (length - written) as u64;
-            offset += length as u64;
+            let end = offset + length as u64;
+            if written < length {
+                self.lost += (length - written) as u64;
+                self.gaps.add(offset + written as u64..end);
+                self.store_gaps(directory);
+            }
+            offset = end;
             bytes = later;
+        }
+    }
+
+    /// Tells readers of a gap before later bytes turn it into a hole. If this fails, they learn it from the exit record.
+    fn store_gaps(&self, directory: BorrowedFd<'_>) {
+        let flags = OFlags::WRONLY | OFlags::CLOEXEC | OFlags::NOFOLLOW | OFlags::NONBLOCK;
+        if let Ok(draft) = openat(directory, RECORD_DRAFT, flags, Mode::empty()) {
+            write_all(draft.as_fd(), &self.gaps.to_table(), table_offset(self.stream));
         }
     }
 
@@ -146,6 +163,11 @@ impl Output {
     pub(crate) fn join(&mut self, buffer: &mut [u8]) {
         let Some(first) = self.segments.iter().flatten().next() else { return };
         self.cut = self.layout.start_of(first.number) - self.layout.head;
+        if self.lost > 0 {
+            // The copy would need space that is scarce, and a segment in the middle may be missing.
+            self.whole = false;
+            return;
+        }
         let mut end = self.layout.head;
         if self.cut > 0 {
             let line = cut_line(self.cut);
@@ -160,13 +182,20 @@ impl Output {
                 let want = usize::try_from(length - at).unwrap_or(usize::MAX).min(buffer.len());
                 let got = match pread(&segment.file, &mut buffer[..want], at) {
                     Ok(got) if got > 0 => got,
-                    // The rest of the segment was lost.
-                    _ => break,
+                    // Somebody has truncated the segment. Readers notice that only while it is a file of its own.
+                    _ => {
+                        self.whole = false;
+                        break;
+                    }
                 };
                 self.whole &= write_all(self.head.as_fd(), &buffer[..got], end + at) == got;
                 at += got as u64;
             }
             end += length;
+        }
+        if !self.whole {
+            // The segments stay, so a partial copy only takes space.
+            let _ = ftruncate(&self.head, self.layout.head);
         }
     }
 

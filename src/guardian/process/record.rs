@@ -3,9 +3,11 @@
 use std::fs::File;
 use std::io::{self, Write};
 use std::os::fd::BorrowedFd;
-use std::os::unix::fs::FileExt;
+use std::os::unix::fs::{FileExt, MetadataExt};
 
-use rustix::fs::{FallocateFlags, Mode, OFlags, fallocate, fsync, openat, renameat};
+use rustix::fs::{
+    AtFlags, FallocateFlags, Mode, OFlags, fallocate, fsync, openat, renameat, unlinkat,
+};
 use rustix::io::Errno;
 
 use super::output::{Output, create};
@@ -36,6 +38,16 @@ impl Draft {
         record: &[u8],
         is_synced: bool,
     ) -> io::Result<()> {
+        if self.file.metadata()?.nlink() == 0 {
+            // Somebody has removed or replaced the draft. Only its reservation is lost.
+            let _ = unlinkat(directory, RECORD_DRAFT, AtFlags::REMOVEDIR);
+            let file = create(directory, RECORD_DRAFT.as_bytes())?.into();
+            return Draft { file }.write(directory, record, true);
+        }
+        self.write(directory, record, is_synced)
+    }
+
+    fn write(&self, directory: BorrowedFd<'_>, record: &[u8], is_synced: bool) -> io::Result<()> {
         self.file.write_all_at(record, 0)?;
         self.file.set_len(record.len() as u64)?;
         if is_synced {
@@ -113,7 +125,11 @@ pub(crate) fn encode<'b>(
                 _ => write!(out, "\\u{byte:04x}")?,
             }
         }
-        out.write_all(b"\"}")?;
+        out.write_all(b"\"")?;
+        for (index, [start, end]) in output.gaps.all().iter().enumerate() {
+            write!(out, "{}[{start},{end}]", if index == 0 { ",\"gaps\":[" } else { "," })?;
+        }
+        out.write_all(if output.gaps.all().is_empty() { b"}" } else { b"]}" })?;
     }
     out.write_all(b"}\n")?;
     let free = out.len();

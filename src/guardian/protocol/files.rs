@@ -6,6 +6,9 @@
 //!
 //! All files are only appended to, so they can be read while the task runs. When the task has ended, the guardian
 //! appends the segments to the head, after a line that says how much was cut. One file is left.
+//!
+//! Each byte has a fixed place in its file. Bytes that cannot be written leave a hole, which is listed in the
+//! [gaps](super::gaps). The segments of a log with gaps are not joined.
 
 use std::fmt;
 use std::io::Write;
@@ -79,6 +82,11 @@ impl Layout {
         Self { head: cap - MAX_CUT_LINE - 2 * segment, segment }
     }
 
+    /// A cap whose layout has this head. For a cap that is a multiple of 4, the segments are right too.
+    pub(crate) fn cap_with_head(head: u64) -> u64 {
+        MAX_CUT_LINE + 2 * head - head % 2
+    }
+
     /// `offset` must lie behind the head.
     pub(crate) fn segment_of(&self, offset: u64) -> u64 {
         offset.saturating_sub(self.head) / self.segment
@@ -132,6 +140,7 @@ mod tests {
             let most = layout.head + 2 * layout.segment + cut_line(u64::MAX).bytes().len() as u64;
             assert!(most <= cap.max(MIN_LOG_CAP), "{cap}: {layout:?}");
             assert_eq!(layout.segment_of(layout.head), 0);
+            assert_eq!(Layout::of(Layout::cap_with_head(layout.head)).head, layout.head);
             assert_eq!(layout.segment_of(layout.start_of(3) - 1), 2);
             assert_eq!(layout.segment_of(layout.start_of(3)), 3);
         }

@@ -2,5 +2,6 @@
 
 pub(crate) mod descriptors;
 pub(crate) mod files;
+pub(crate) mod gaps;
 pub(crate) mod messages;
 pub(crate) mod spec;
