@@ -17,6 +17,7 @@ mod edit;
 mod environment;
 mod events;
 mod failure;
+mod full_disk;
 mod help;
 mod history;
 mod kinds;

@@ -12,6 +12,7 @@ use leasehold::domain::status::Status;
 
 use super::archive::Archive;
 use super::failure::Failure;
+use super::full_disk::FullDisk;
 use super::store::StoreOption;
 use super::{list, out, tasks};
 
@@ -81,6 +82,7 @@ enum Fate {
 
 impl Remove {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+        let full_disk = FullDisk::detect();
         let queue = store.write_existing(Config::default())?;
         let mut ids = Vec::new();
         for word in &self.tasks {
@@ -92,6 +94,9 @@ impl Remove {
                 )));
             }
             ids.push(task.id);
+        }
+        if let Some(disk) = &full_disk {
+            disk.free(&queue, &ids).await?;
         }
         let removed = queue.remove(ids).await?.tasks;
         out::print(&format!("{} removed\n", tasks::counted(removed)))
@@ -111,14 +116,18 @@ impl Prune {
         };
         // Before anything is opened, which would make it.
         pruning.chosen()?;
+        let full_disk = if self.dry_run { None } else { FullDisk::detect() };
         let queue = store.read()?;
         if self.dry_run {
             let count = queue.count_prunable(&pruning).await?;
             let events = if self.events { ", and events of that age" } else { "" };
             return out::print(&format!("{} would be removed{events}\n", tasks::counted(count)));
         }
-        drop(queue);
         let mut archive = self.archive.as_deref().map(Archive::open).transpose()?;
+        if let Some(disk) = &full_disk {
+            disk.free_pruned(&queue, &pruning).await?;
+        }
+        drop(queue);
         let queue = store.write(Config::default())?;
         let mut append;
         let history = match (&mut archive, self.history) {

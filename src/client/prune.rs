@@ -6,8 +6,11 @@ use std::time::{Duration, Instant};
 use super::{Queue, sleep};
 use crate::domain::pruning::Pruning;
 use crate::error::Error;
-use crate::store::HistoryEntry;
-use crate::store::ops::{Prune, Pruned, START, ended_tasks, settled_notifications, whole_history};
+use crate::off_thread::off_thread;
+use crate::store::ops::{
+    Prune, Pruned, START, ended_tasks, restart_log, settled_notifications, whole_history,
+};
+use crate::store::{HistoryEntry, Mode, Store, StoreError};
 
 /// The longest pause after a transaction.
 const LONGEST_PAUSE: Duration = Duration::from_millis(500);
@@ -85,9 +88,32 @@ impl Queue {
 
     async fn remove_rows(&self, prune: Prune) -> Result<Pruned, Error> {
         let snapshots = self.snapshots(prune.task_ids.clone()).await?;
-        let pruned = self.write(prune).await?;
+        let mut removed = Pruned::default();
+        let (mut rest, mut size) = (&prune.task_ids[..], prune.task_ids.len());
+        let mut is_log_restarted = false;
+        while !rest.is_empty() {
+            let (now, later) = rest.split_at(size.min(rest.len()));
+            match self.write(Prune { task_ids: now.to_vec(), ..prune.clone() }).await {
+                Ok(step) => {
+                    removed.tasks += step.tasks;
+                    removed.history += step.history;
+                    (rest, is_log_restarted) = (later, false);
+                }
+                // Deleting takes space too. On a full disk each transaction must fit into the log that is there.
+                Err(StoreError::Full { .. }) if !is_log_restarted => {
+                    let url = self.url().clone();
+                    // If this fails, so does the next write, with the better message.
+                    let _ =
+                        off_thread(move || Store::open(&url, Mode::Write)?.read(&restart_log()))
+                            .await;
+                    is_log_restarted = true;
+                }
+                Err(StoreError::Full { .. }) if now.len() > 1 => size = now.len() / 2,
+                Err(error) => return Err(error.into()),
+            }
+        }
         self.release_paths(snapshots).await;
-        Ok(pruned)
+        Ok(removed)
     }
 
     /// Counts the tasks that [`Queue::prune`] would remove now.
@@ -95,15 +121,30 @@ impl Queue {
     /// # Errors
     /// As [`Queue::prune`].
     pub async fn count_prunable(&self, pruning: &Pruning) -> Result<usize, Error> {
+        let mut count = 0;
+        self.for_each_prunable(pruning, |_| count += 1).await?;
+        Ok(count)
+    }
+
+    /// Passes on the id of each task that [`Queue::prune`] would remove now.
+    ///
+    /// # Errors
+    /// As [`Queue::prune`].
+    #[doc(hidden)]
+    pub async fn for_each_prunable(
+        &self,
+        pruning: &Pruning,
+        mut each: impl FnMut(String),
+    ) -> Result<(), Error> {
         let statuses = pruning.chosen()?;
         let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
-        let (mut count, mut next) = (0, Some(START));
+        let mut next = Some(START);
         while let Some(after) = next {
             let ended = ended_tasks(statuses.clone(), period.clone(), false, after);
             let page = self.read(ended).await?;
-            count += page.rows.len();
+            page.rows.into_iter().for_each(|(_, id)| each(id));
             next = page.next;
         }
-        Ok(count)
+        Ok(())
     }
 }

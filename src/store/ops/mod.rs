@@ -71,7 +71,9 @@ pub use overview::{
     newest_tasks, part_of_day, starts_of, task_page,
 };
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
-pub use prune::{Prune, Pruned, ended_tasks, list_children, settled_notifications, whole_history};
+pub use prune::{
+    Prune, Pruned, ended_tasks, list_children, restart_log, settled_notifications, whole_history,
+};
 pub use schedules::{
     AddSchedule, ChangeSchedule, Fire, Fired, ScheduleChange, due_schedules, list_schedules,
 };

@@ -10,6 +10,7 @@ use crate::store::engine::{AnyConn, Operation, Query, query};
 use crate::store::fragments::{After, Condition, EndTime, Kept};
 use crate::store::rows::HistoryEntry;
 use crate::store::schema::{dispatch_outbox, schedule_runs, status_transitions, workers};
+use diesel::connection::SimpleConnection;
 use diesel::prelude::*;
 use std::ops::Range;
 
@@ -132,6 +133,15 @@ impl Operation for Prune {
             .execute(conn)?;
         Ok(Pruned { tasks, history })
     }
+}
+
+/// Lets SQLite overwrite its write-ahead log from the start, instead of growing it. This needs a connection that can write.
+pub fn restart_log() -> impl Query<Output = ()> {
+    query("restart the write-ahead log", |conn| match conn {
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(_) => Ok(()),
+        AnyConn::Sqlite(c) => c.batch_execute("PRAGMA wal_checkpoint(RESTART)"),
+    })
 }
 
 /// Lists the settled notifications of these tasks. lionagi's own rows are left out.
