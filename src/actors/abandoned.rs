@@ -32,6 +32,7 @@ pub(super) fn find_attempts(slots: &[Slot]) -> (Vec<(PathBuf, AttemptDir)>, Vec<
     for slot in slots {
         match AttemptDir::list(slot.path()) {
             Ok(found) => {
+                found.runs.iter().flat_map(AttemptDir::damage).for_each(|what| warn!("{what}"));
                 removed.extend(found.unreadable.into_iter().filter(|path| remove(path)));
                 attempts.extend(found.runs.into_iter().map(|dir| (slot.path().to_owned(), dir)));
             }
@@ -182,6 +183,7 @@ async fn remove_old(state: &State) {
     let services = Arc::clone(&state.services);
     let removed = off_thread(move || {
         let Some(slot) = services.slots.first() else { return };
+        slot.reserve_space();
         match slot.siblings().and_then(|all| services.retention.apply(&all, services.time())) {
             Ok(0) => {}
             Ok(removed) => info!(removed, "removed old logs"),

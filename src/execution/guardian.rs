@@ -13,8 +13,8 @@ use crate::domain::ending::{EndedBy, Usage};
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::run::Attempt;
 use crate::guardian::{
-    AttemptDir, Begun, ConnectError, ExitRecord, ForkServer, Guardian, GuardianEnd, GuardianSpec,
-    StartError, TASK_DIR, TaskDir, kill_leftovers,
+    AttemptDir, Begun, ConnectError, ExitRecord, ForkServer, GapWatch, Guardian, GuardianEnd,
+    GuardianSpec, StartError, TASK_DIR, TaskDir, kill_leftovers,
 };
 use crate::launch::command::failure;
 use crate::launch::spawn_failure;
@@ -239,6 +239,7 @@ pub(crate) async fn attend(
 
 async fn listen(guardian: &mut Guardian, orders: &mut Orders) -> GuardianEnd {
     let control = guardian.control.clone();
+    let mut gaps = GapWatch::new(guardian.dir.clone());
     loop {
         tokio::select! {
             biased;
@@ -246,6 +247,7 @@ async fn listen(guardian: &mut Guardian, orders: &mut Orders) -> GuardianEnd {
             order = orders.stop.asked() => pass_on(control.stop(order.grace, order.ended_by)),
             moved = orders.kill_deadline.moved() => pass_on(control.extend(moved)),
         }
+        gaps.warn_of_new();
     }
 }
 
@@ -313,6 +315,9 @@ fn pass_on(sent: std::io::Result<()>) {
 
 /// Converts the exit record of a guardian.
 pub(crate) fn task_end(record: &ExitRecord) -> TaskEnd {
+    if let bytes @ 1.. = record.stdout.lost.saturating_add(record.stderr.lost) {
+        warn!(bytes, "output of the task was lost: the disk was full or could not be written");
+    }
     let ending = record.ending();
     let usage = Usage {
         core_dumped: Some(ending.core_dumped()),
