@@ -20,6 +20,7 @@ mod draining;
 mod dying;
 mod executing;
 mod following;
+mod full_disk;
 mod hanging_up;
 mod hazards;
 mod idling;
@@ -61,6 +62,7 @@ mod skips;
 #[path = "../support/small_disk.rs"]
 mod small_disk;
 mod starting;
+mod state_files;
 mod stopping;
 mod studio;
 mod supervising;
