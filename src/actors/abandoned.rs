@@ -17,11 +17,11 @@ use crate::domain::status::Status;
 use crate::environment::cleanup;
 use crate::guardian::{
     AttemptDir, ConnectError, ExitRecord, Guardian, LeftoversError, TaskDir, disk_bytes,
-    kill_leftovers,
+    kill_guardian, kill_leftovers,
 };
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
-use crate::store::ops::{LastUser, Loss, Outcome, find_task};
+use crate::store::ops::{LastUser, Loss, Outcome, find_settings, find_task};
 
 /// How often old logs are looked for, unless they expire sooner.
 const REMOVE_EVERY: Duration = Duration::from_secs(600);
@@ -108,6 +108,22 @@ pub(super) async fn clean(dir: &AttemptDir, max: i32, is_frozen: &mut bool) -> O
         Err(error) => {
             warn!(%error, "cannot kill what is left");
             None
+        }
+    }
+}
+
+/// Carries out the cancel of a kept task whose guardian cannot be reached. No kill deadline would end that task.
+pub(super) async fn kill_if_cancelled(services: &Services, dir: &AttemptDir) {
+    let task_id = dir.task_id().to_owned();
+    let settings = services.reader.read(find_settings(task_id.clone())).await;
+    if !matches!(settings, Ok(Some(settings)) if settings.is_cancel_requested) {
+        return;
+    }
+    if matches!(services.reader.read(find_task(task_id)).await, Ok(Some(task)) if task.kept_in().is_some())
+    {
+        let dir = dir.clone();
+        if let Err(error) = off_thread(move || kill_guardian(&dir)).await.flatten() {
+            warn!(%error, "cannot kill the guardian of a cancelled task");
         }
     }
 }

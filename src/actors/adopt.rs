@@ -13,7 +13,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use tracing::{Instrument, debug, error, info, warn};
 
-use super::abandoned::{Found, attempt_of, clean, find_attempts, look};
+use super::abandoned::{Found, attempt_of, clean, find_attempts, kill_if_cancelled, look};
 use super::compat;
 use super::executor::{finish_without_executor, start_adopted};
 use super::outcome::{exception, finish_of, outcome_of_end};
@@ -185,6 +185,9 @@ async fn settle(
                 }
             }
             (Step::RequeueAsLost { owner }, _) => {
+                if is_frozen {
+                    kill_if_cancelled(services, dir).await;
+                }
                 if let Some(outcome) = clean(dir, max, &mut is_frozen).await
                     && finish_of(services, owner, attempt, outcome, None).await.is_some()
                 {

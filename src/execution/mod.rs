@@ -220,8 +220,9 @@ impl Controls {
 
     /// Moves the kill deadline after a renewal. A task that is being stopped can then use its whole grace.
     pub fn extend(&self, kill_deadline: BootTime) {
-        if !self.is_lease_lost.get() && self.kill_deadline() != BootTime::NEVER {
-            self.kill_deadline.send_replace(kill_deadline);
+        if !self.is_lease_lost.get() {
+            let is_kept = self.kill_deadline() == BootTime::NEVER;
+            self.kill_deadline.send_replace(if is_kept { BootTime::NEVER } else { kill_deadline });
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::background::{
 use crate::bench::{Bench, Worker, needing, on_engines, on_postgres, on_sqlite, sh};
 use crate::machine;
 use crate::polling::{check, until};
-use crate::support::{printed, until_logged};
+use crate::support::{paths_below, printed, until_logged};
 
 const KEEP: [&str; 4] = ["--on-lease-loss", "keep", "--lease-ttl", "5s"];
 
@@ -97,6 +97,24 @@ fn a_cancel_stops_a_kept_task_without_any_worker() {
         until(|| check(!machine::is_alive(task), "it is alive"));
         bench.work(&["--until-empty"]);
         assert_eq!((bench.run(&id).status.as_str(), bench.lines("starts").len()), ("cancelled", 1));
+    });
+}
+
+#[test]
+fn a_cancel_stops_a_kept_task_whose_guardian_cannot_be_reached() {
+    on_sqlite(|bench| {
+        let worker = bench.worker(&KEEP);
+        let id = bench.submit(&sh(JOB));
+        let task = until_started(bench, 1);
+        worker.kill();
+        let files = paths_below(&bench.file(".local/state"));
+        fs::write(files.iter().find(|file| file.ends_with("token")).unwrap(), "").unwrap();
+        let next = bench.worker(&KEEP);
+        until_logged(&next, "lives and does not answer");
+        assert!(machine::is_alive(task));
+        printed(bench, &["cancel", &id]);
+        bench.until_status(&id, "cancelled");
+        assert!(!machine::is_alive(task));
     });
 }
 

@@ -16,6 +16,7 @@ use rustix::process::{Pid, PidfdFlags, Signal, getpid, pidfd_open, pidfd_send_si
 use super::AttemptDir;
 use crate::guardian::protocol::files::CGROUP;
 use crate::off_thread::off_thread;
+use crate::process::LockTable;
 use crate::process::cgroup::is_cgroup;
 use crate::process::children::{children_of, has_left, processes, stat_of};
 
@@ -62,6 +63,22 @@ pub enum LeftoversError {
 pub async fn kill_leftovers(dir: &AttemptDir) -> Result<Leftovers, LeftoversError> {
     let dir = dir.clone();
     off_thread(move || sweep(&dir)).await.unwrap_or_else(|error| Err(error.into()))
+}
+
+/// Kills a guardian that takes no orders, and with it the first process of its task. This blocks.
+///
+/// # Errors
+/// The guardian cannot be found or signalled.
+pub(crate) fn kill_guardian(dir: &AttemptDir) -> io::Result<()> {
+    let holder = || dir.guardian_pid(&LockTable::read()?);
+    let Some(pid) = holder()? else { return Ok(()) };
+    let Some(number) = Pid::from_raw(pid.cast_signed()) else { return Ok(()) };
+    let process = pidfd_open(number, PidfdFlags::empty())?;
+    // The id may have been reused before the pidfd held the process.
+    if holder()? == Some(pid) {
+        pidfd_send_signal(&process, Signal::KILL)?;
+    }
+    Ok(())
 }
 
 fn sweep(dir: &AttemptDir) -> Result<Leftovers, LeftoversError> {

@@ -28,6 +28,7 @@ pub use fork_server::ForkServer;
 pub(crate) use gaps::GapWatch;
 pub use gaps::{GapCause, LogGap};
 pub use handle::{Guardian, GuardianControl, GuardianEnd};
+pub(crate) use leftovers::kill_guardian;
 pub use leftovers::{Leftovers, LeftoversError, kill_leftovers};
 pub use logs::{LogPiece, LogReader};
 pub use retention::Retention;
