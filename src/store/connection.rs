@@ -1,6 +1,8 @@
 //! An open store. It has one connection, and replaces a broken one.
 
 mod open;
+#[cfg(feature = "postgres")]
+mod postgres;
 
 #[cfg(feature = "postgres")]
 use std::collections::HashMap;
