@@ -133,8 +133,10 @@ impl Runtime {
         if let Some(test_hook) = outside.test_hook {
             store.set_test_hook(test_hook);
         }
+        // A reader may fall back to a standby that lags. The worker would not find its leases there, and would kill its tasks.
+        let mode = if store.is_postgres() { Mode::Write } else { Mode::Read };
         let reader =
-            Reader::start(Store::open(&config.store, Mode::Read)?).map_err(|_| out_of_threads())?;
+            Reader::start(Store::open(&config.store, mode)?).map_err(|_| out_of_threads())?;
         let keeps_leases = keeps_leases(&config)?;
         let writer = Writer::new(config.mailbox);
         let probes = Arc::<Probes>::default();

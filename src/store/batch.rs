@@ -184,6 +184,10 @@ impl Store {
                     let result = self.settle(jobs.iter().find_map(|job| job.evidence()));
                     jobs.into_iter().for_each(|job| job.answer(result.clone()));
                 }
+                // Alone, each job would wait for the connection timeout, and the lease renewals would wait for them all.
+                Ok(Err(TxError::NoConnection(
+                    error @ (StoreError::Unreachable { .. } | StoreError::NoPrimary { .. }),
+                ))) => jobs.into_iter().for_each(|job| job.answer(Err(error.clone()))),
                 _ => jobs.into_iter().for_each(|job| job.run_alone(self)),
             }
             rest.append(&mut later);

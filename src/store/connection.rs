@@ -18,7 +18,9 @@ use super::compat::format1;
 use super::engine::{
     AnyConn, Evidence, LONGEST_WAIT, Operation, Query, TxError, is_idle, lock_keys, write_tx,
 };
-use super::error::{StoreError, is_connection_lost, is_transaction_victim, is_unnamed};
+use super::error::{
+    StoreError, is_connection_lost, is_read_only_session, is_transaction_victim, is_unnamed,
+};
 use super::inspect::Verdict;
 use super::ops::is_stored;
 #[cfg(feature = "postgres")]
@@ -39,6 +41,9 @@ pub struct Store {
     verdict: Verdict,
     /// Empty after a panic or a lost transaction. The next use connects again.
     conn: Option<AnyConn>,
+    /// When the server of the connection was last checked for a failover.
+    #[cfg_attr(not(feature = "postgres"), expect(dead_code, reason = "SQLite has no failover"))]
+    checked_at: Option<Instant>,
     test_hook: Option<TestHook>,
 }
 
@@ -56,14 +61,28 @@ impl Store {
     /// untouched.
     pub fn open(url: &StoreUrl, mode: Mode) -> Result<Store, StoreError> {
         let (conn, verdict) = open::open(url, mode)?;
-        Ok(Store { url: url.clone(), mode, verdict, conn: Some(conn), test_hook: None })
+        Ok(Store {
+            url: url.clone(),
+            mode,
+            verdict,
+            conn: Some(conn),
+            checked_at: Some(Instant::now()),
+            test_hook: None,
+        })
     }
 
     /// A store that the parent process has already opened for writing. It is not checked again, and connects at first
     /// use.
     #[must_use]
     pub(crate) fn known(url: StoreUrl) -> Store {
-        Store { url, mode: Mode::Write, verdict: Verdict::Ready, conn: None, test_hook: None }
+        Store {
+            url,
+            mode: Mode::Write,
+            verdict: Verdict::Ready,
+            conn: None,
+            checked_at: None,
+            test_hook: None,
+        }
     }
 
     /// The same store with a connection of its own, which opens at first use.
@@ -74,6 +93,7 @@ impl Store {
             mode: self.mode,
             verdict: self.verdict.clone(),
             conn: None,
+            checked_at: None,
             test_hook: self.test_hook.clone(),
         }
     }
@@ -170,7 +190,7 @@ impl Store {
     /// Runs `body` in a write transaction.
     ///
     /// The body runs again after a deadlock or a serialization conflict, and after errors of PostgreSQL that may be
-    /// one. If the connection is lost before the commit, the body runs once more on a new connection.
+    /// one. If the connection is lost before the commit or is read-only, the body runs once more on a new connection.
     fn in_transaction<T>(
         &mut self,
         patience: Duration,
@@ -180,7 +200,8 @@ impl Store {
         loop {
             match self.try_transaction(patience, &mut body) {
                 Err(TxError::NotBegun(error) | TxError::Undone(error))
-                    if is_connection_lost(&error) && !reconnected =>
+                    if (is_connection_lost(&error) || is_read_only_session(&error))
+                        && !reconnected =>
                 {
                     (self.conn, reconnected) = (None, true);
                 }
@@ -211,7 +232,9 @@ impl Store {
         // Taken out of `self`, so that a panic drops the connection and its open transaction.
         let mut conn = self.take_connection().map_err(TxError::NoConnection)?;
         let result = write_tx(&mut conn, patience, body);
-        if is_idle(&mut conn) {
+        let is_read_only =
+            matches!(&result, Err(TxError::Undone(error)) if is_read_only_session(error));
+        if is_idle(&mut conn) && !is_read_only {
             self.conn = Some(conn);
         }
         result
@@ -226,13 +249,18 @@ impl Store {
         let Ok(mut conn) = self.take_connection() else { return HashMap::new() };
         let AnyConn::Postgres(postgres) = &mut conn else { return HashMap::new() };
         let made = make_plain_changes(postgres, changes);
-        if !matches!(&made, Err(error) if is_connection_lost(error)) {
+        if !matches!(&made, Err(error) if is_connection_lost(error) || is_read_only_session(error))
+        {
             self.conn = Some(conn);
         }
         made.unwrap_or_default()
     }
 
     fn take_connection(&mut self) -> Result<AnyConn, StoreError> {
+        #[cfg(feature = "postgres")]
+        if self.is_postgres() {
+            return self.take_postgres_connection();
+        }
         match self.conn.take() {
             Some(conn) => Ok(conn),
             None => open::connect(&self.url, self.mode),

@@ -58,6 +58,16 @@ pub enum StoreError {
     /// The server does not answer, or refuses the login.
     #[error("cannot reach {store}: {detail}; check that the server runs and the address is right")]
     Unreachable { store: String, detail: String },
+    /// Each PostgreSQL server that answers is a standby or read-only, as during a failover.
+    #[error(
+        "{store} is read-only ({detail}), nothing was written: wait for the failover to end, list the primary in the URL, or turn default_transaction_read_only off"
+    )]
+    NoPrimary { store: String, detail: String },
+    /// The store was restored on another PostgreSQL server, and this role may not prepare it for writing.
+    #[error(
+        "{store} was restored from a dump and needs its owner before the first write, nothing was written: start a worker or submit a task as the role {owner}, or run this SQL as that role or a superuser: {statement}"
+    )]
+    Restored { store: String, owner: String, statement: String },
     /// The connection was lost during a commit.
     #[error(
         "the connection to {store} was lost during a commit: the change may or may not be stored; read it again"
@@ -96,6 +106,14 @@ pub enum StoreError {
     Sql { store: String, doing: &'static str, detail: String, source: Arc<DieselError> },
 }
 
+/// Carries [`StoreError::Restored`] out of a transaction, whose errors are those of Diesel.
+#[derive(Debug, Error)]
+#[error("only {owner} may run {statement}")]
+pub(super) struct NeedsOwner {
+    pub owner: String,
+    pub statement: String,
+}
+
 impl StoreError {
     /// Whether the same call may succeed a little later.
     pub fn is_retryable(&self) -> bool {
@@ -103,6 +121,7 @@ impl StoreError {
             StoreError::Busy { .. }
             | StoreError::Full { .. }
             | StoreError::OutcomeUnknown { .. }
+            | StoreError::NoPrimary { .. }
             | StoreError::Interrupted
             | StoreError::Overloaded => true,
             StoreError::Unreachable { detail, .. } => !is_login_refused(detail),
@@ -139,7 +158,8 @@ impl StoreError {
             StoreError::Foreign { .. } => "store_foreign",
             StoreError::TooNew { .. } => "store_too_new",
             StoreError::UpgradeBlocked { .. } => "store_upgrade_blocked",
-            StoreError::ReadOnly { .. } => "store_read_only",
+            StoreError::ReadOnly { .. } | StoreError::NoPrimary { .. } => "store_read_only",
+            StoreError::Restored { .. } => "store_restored",
             StoreError::Full { .. } => "store_full",
             StoreError::Busy { .. } => "store_busy",
             StoreError::Corrupt { .. } => "store_corrupt",
@@ -171,6 +191,18 @@ impl StoreError {
         }
     }
 
+    /// Converts libpq's message about a failed connection. It has one line for each host.
+    #[cfg(feature = "postgres")]
+    pub(crate) fn from_libpq(store: &str, message: &str) -> StoreError {
+        let (store, detail) = (store.to_owned(), one_line(message));
+        let has_standby =
+            contains_any(&detail, &["session is read-only", "is in hot standby mode"]);
+        match has_standby && !is_login_refused(&detail) {
+            true => StoreError::NoPrimary { store, detail },
+            false => StoreError::Unreachable { store, detail },
+        }
+    }
+
     /// Converts an error of Diesel.
     ///
     /// Diesel hides SQLite's result codes and most SQLSTATEs, so this reads the message. PostgreSQL may translate it.
@@ -178,16 +210,17 @@ impl StoreError {
         let store = store.to_owned();
         let detail = one_line(&source.to_string());
         let says = |words: &str| detail.contains(words);
-        if is_busy(&source) {
+        if let DieselError::QueryBuilderError(wrapped) = &source
+            && let Some(NeedsOwner { owner, statement }) = wrapped.downcast_ref()
+        {
+            StoreError::Restored { store, owner: owner.clone(), statement: statement.clone() }
+        } else if is_busy(&source) {
             StoreError::Busy { store }
         } else if says("database or disk is full") || says("No space left on device") {
             StoreError::Full { store }
-        } else if says("readonly database")
-            || matches!(
-                source,
-                DieselError::DatabaseError(DatabaseErrorKind::ReadOnlyTransaction, _)
-            )
-        {
+        } else if is_read_only_session(&source) {
+            StoreError::NoPrimary { store, detail }
+        } else if says("readonly database") {
             StoreError::ReadOnly { store }
         } else if says("file is not a database") {
             StoreError::NotADatabase { store, found: detail }
@@ -195,6 +228,11 @@ impl StoreError {
             StoreError::Corrupt { store, detail }
         } else if is_connection_lost(&source) {
             StoreError::Unreachable { store, detail }
+        } else if says("permission denied for table") {
+            let detail = format!(
+                "{detail}; as its owner, run GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA ... TO this role (a reader needs only SELECT)"
+            );
+            StoreError::Sql { store, doing, detail, source: Arc::new(source) }
         } else {
             StoreError::Sql { store, doing, detail, source: Arc::new(source) }
         }
@@ -235,6 +273,11 @@ pub(crate) fn is_unnamed(error: &DieselError) -> bool {
     matches!(error, DieselError::DatabaseError(DatabaseErrorKind::Unknown, _))
         && !is_busy(error)
         && !is_connection_lost(error)
+}
+
+/// Whether PostgreSQL refused a write because the server is a standby or read-only. A new connection may reach the primary.
+pub(crate) fn is_read_only_session(error: &DieselError) -> bool {
+    matches!(error, DieselError::DatabaseError(DatabaseErrorKind::ReadOnlyTransaction, _))
 }
 
 /// Whether the connection is lost.

@@ -9,15 +9,20 @@
 use diesel::connection::SimpleConnection;
 use diesel::dsl::sql;
 use diesel::prelude::*;
-use diesel::sql_types::BigInt;
+use diesel::sql_types::{BigInt, Bool, Text};
 
 use super::engine::AnyConn;
+use super::error::NeedsOwner;
+
+/// The distance between the restored stamps and the new ones. The old server went on after the dump, and readers have cursors from
+/// that time. Without a gap, new events would get the same ids, and these readers would skip events without an error.
+const GAP: i64 = 1 << 32;
 
 /// Whether a stamp is higher than this server could have given.
 pub(crate) fn is_restored(conn: &mut AnyConn) -> QueryResult<bool> {
     match conn {
         #[cfg(feature = "postgres")]
-        AnyConn::Postgres(c) => diesel::select(sql::<diesel::sql_types::Bool>(
+        AnyConn::Postgres(c) => diesel::select(sql::<Bool>(
             "(SELECT coalesce(max(stamp) >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint + leasehold_event_offset(),
                               false)
               FROM leasehold_events)",
@@ -30,6 +35,9 @@ pub(crate) fn is_restored(conn: &mut AnyConn) -> QueryResult<bool> {
 /// Raises the offset, so that new stamps are higher than all stored ones.
 ///
 /// The caller holds the migration lock. If two processes open the store at once, the second finds the work done.
+///
+/// # Errors
+/// [`NeedsOwner`] if this role may not replace the function.
 pub(crate) fn raise_event_offset(conn: &mut AnyConn) -> QueryResult<()> {
     if !is_restored(conn)? {
         return Ok(());
@@ -39,7 +47,19 @@ pub(crate) fn raise_event_offset(conn: &mut AnyConn) -> QueryResult<()> {
         "(SELECT max(stamp) + 1 - pg_snapshot_xmin(pg_current_snapshot())::text::bigint FROM leasehold_events)",
     ))
     .get_result(conn)?;
-    conn.batch_execute(&format!(
-        "CREATE OR REPLACE FUNCTION leasehold_event_offset() RETURNS BIGINT LANGUAGE sql IMMUTABLE AS 'SELECT {offset}::bigint'"
-    ))
+    let (schema, owner, is_allowed): (String, String, bool) = sql::<(Text, Text, Bool)>(
+        "SELECT pronamespace::regnamespace::text, proowner::regrole::text,
+           pg_has_role(proowner, 'USAGE') AND has_schema_privilege(pronamespace, 'CREATE')
+         FROM pg_proc WHERE oid = 'leasehold_event_offset()'::regprocedure",
+    )
+    .get_result(conn)?;
+    let offset = offset.saturating_add(GAP);
+    let statement = format!(
+        "CREATE OR REPLACE FUNCTION {schema}.leasehold_event_offset() RETURNS BIGINT LANGUAGE sql IMMUTABLE AS 'SELECT {offset}::bigint'"
+    );
+    if !is_allowed {
+        let refusal = Box::new(NeedsOwner { owner, statement });
+        return Err(diesel::result::Error::QueryBuilderError(refusal));
+    }
+    conn.batch_execute(&statement)
 }

@@ -103,17 +103,46 @@ fn is_host_list(authority: &str) -> bool {
 const TIMEOUTS: &str = "connect_timeout=10&keepalives_idle=10&keepalives_interval=5\
                         &keepalives_count=3&tcp_user_timeout=25000";
 
-/// Adds the [`TIMEOUTS`] before the parameters of the address. To libpq, the last value of a parameter counts.
+/// The libpq parameter that selects a server from a list of hosts.
 #[cfg(feature = "postgres")]
-pub(crate) fn with_timeouts(url: &str) -> String {
+const TARGET: &str = "target_session_attrs";
+
+/// The [`TARGET`] of a server that accepts writes.
+#[cfg(feature = "postgres")]
+pub(crate) const READ_WRITE: &str = "read-write";
+
+/// Adds the [`TIMEOUTS`] and `more` before the parameters of the URL. To libpq, the last value of a parameter counts.
+#[cfg(feature = "postgres")]
+pub(crate) fn with_defaults(url: &str, more: &str) -> String {
+    match parameters(url) {
+        Some(given) => format!("{}{TIMEOUTS}{more}&{given}", &url[..url.len() - given.len()]),
+        None => format!("{url}?{TIMEOUTS}{more}"),
+    }
+}
+
+/// The parameter for [`with_defaults`] that selects a server. Empty if the user has chosen, since a parameter would override
+/// their environment variable.
+#[cfg(feature = "postgres")]
+pub(crate) fn default_target(url: &str, target: &str) -> String {
+    chosen_target(url).map_or_else(|| format!("&{TARGET}={target}"), |_| String::new())
+}
+
+/// The [`TARGET`] that the user has set, in the URL or in libpq's environment variable.
+#[cfg(feature = "postgres")]
+pub(crate) fn chosen_target(url: &str) -> Option<String> {
+    let mut pairs = parameters(url).unwrap_or_default().rsplit('&');
+    let given = pairs.find_map(|pair| pair.strip_prefix(TARGET)?.strip_prefix('='));
+    given.map(str::to_owned).or_else(|| std::env::var("PGTARGETSESSIONATTRS").ok())
+}
+
+/// The text after the question mark.
+#[cfg(feature = "postgres")]
+fn parameters(url: &str) -> Option<&str> {
     let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
     let authority = rest.split('/').next().unwrap_or_default();
     // A password may contain a question mark.
     let place = authority.rsplit_once('@').map_or(rest, |(before, _)| &rest[before.len() + 1..]);
-    match place.split_once('?') {
-        Some((_, given)) => format!("{}{TIMEOUTS}&{given}", &url[..url.len() - given.len()]),
-        None => format!("{url}?{TIMEOUTS}"),
-    }
+    place.split_once('?').map(|(_, given)| given)
 }
 
 /// The URI with which SQLite opens any `path`. `mode` is `ro`, `rw` or `rwc`.
@@ -140,11 +169,22 @@ mod tests {
     #[cfg(feature = "postgres")]
     fn timeouts_come_before_the_parameters_of_the_address() {
         let parameters = "options=-ctcp_user_timeout%3D1&connect_timeout=2";
-        for url in ["postgres://h/d", "postgres:///d", "postgres://u:p?s@h/d"] {
-            assert_eq!(with_timeouts(url), format!("{url}?{TIMEOUTS}"));
+        for url in ["postgres://h/d", "postgres:///d", "postgres://u:p?s@a:1,b/d"] {
+            assert_eq!(with_defaults(url, ""), format!("{url}?{TIMEOUTS}"));
             let given = format!("{url}?{parameters}");
-            assert_eq!(with_timeouts(&given), format!("{url}?{TIMEOUTS}&{parameters}"));
+            assert_eq!(with_defaults(&given, "&a=b"), format!("{url}?{TIMEOUTS}&a=b&{parameters}"));
         }
+    }
+
+    #[test]
+    #[cfg(feature = "postgres")]
+    fn the_default_target_yields_to_that_of_the_user() {
+        let default = |url| default_target(url, READ_WRITE);
+        assert_eq!(default("postgres://a,b/d?user=u"), "&target_session_attrs=read-write");
+        assert_ne!(default("postgres://u:?target_session_attrs=any@a,b/d"), "");
+        let url = "postgres://a,b/d?target_session_attrs=primary&user=u&target_session_attrs=any";
+        assert_eq!(default(url), "");
+        assert_eq!(chosen_target(url).as_deref(), Some("any"));
     }
 
     #[test]
@@ -160,6 +200,8 @@ mod tests {
             ("postgres://u:secret", "postgres://u…"),
             ("postgres://h/d?password=x@y", "postgres://h/d"),
             ("postgres://h1:1,h2:2/d?user=x", "postgres://h1:1,h2:2/d"),
+            ("postgres://primary,standby/d", "postgres://primary,standby/d"),
+            ("postgres://u:p@a:1,[::1]:2,c/d?password=x", "postgres://u@a:1,[::1]:2,c/d"),
             ("postgres://u:p@[::1]:5432/d", "postgres://u@[::1]:5432/d"),
             ("postgres:///d?host=/run", "postgres:///d"),
             ("postgres://[::1]/d", "postgres://[::1]/d"),

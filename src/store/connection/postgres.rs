@@ -1,25 +1,132 @@
-//! Connects to PostgreSQL.
+//! Connects to PostgreSQL, and follows the primary through a failover.
+//!
+//! A store that is open for writing also reads only from a server that accepts writes: on a standby that lags, a worker would not
+//! find its leases and would kill its tasks. A reader prefers such a server, and uses a standby while there is none.
+
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
 
 use diesel::connection::{Connection, SimpleConnection};
 use diesel::dsl::sql;
 use diesel::prelude::*;
-use diesel::sql_types::{Bool, Text};
+use diesel::sql_types::{Bool, Nullable, Text};
 
+use super::Store;
 use super::open::{BUSY_TIMEOUT_MS, Mode};
 use crate::store::engine::AnyConn;
 use crate::store::error::{StoreError, one_line};
-use crate::store::url::with_timeouts;
+use crate::store::migrate::{migrate, with_migration_lock};
+use crate::store::restored::is_restored;
+use crate::store::url::{READ_WRITE, StoreUrl, chosen_target, default_target, with_defaults};
+
+/// How often a connection in use checks whether its server still accepts writes. A connection that only reads gets no error when
+/// its server falls behind.
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
+
+/// When a store of this process last had to replace its connection. The others then check theirs at once, so that a worker never
+/// writes to the new primary and reads from the old one.
+static REPLACED_AT: Mutex<Option<Instant>> = Mutex::new(None);
+
+/// The timeout of a reader that has a standby and tries to reach the primary. Its query waits meanwhile.
+const SHORT_TIMEOUT: &str = "&connect_timeout=2";
+
+/// NULL if this session can write. Otherwise the `target_session_attrs` of a better server. On a standby it is not `read-write`,
+/// since a role may be read-only on all servers.
+const BETTER_TARGET: &str = "CASE WHEN pg_is_in_recovery() THEN 'primary'
+    WHEN current_setting('transaction_read_only')::boolean THEN 'read-write' END";
 
 /// Whether a new connection has prepared statements of Diesel. They come from another client of a pooler. Diesel numbers
 /// the statements of each client from 0, so a worker could execute the statement of another one.
 const HAS_STATEMENTS: &str =
     "EXISTS (SELECT FROM pg_prepared_statements WHERE starts_with(name, '__diesel'))";
 
+/// A new connection.
+struct Session {
+    conn: AnyConn,
+    /// See [`BETTER_TARGET`].
+    better_target: Option<String>,
+}
+
+impl Store {
+    /// Takes the connection of a store on PostgreSQL. It is replaced if it is missing, or leads to the wrong server.
+    pub(super) fn take_postgres_connection(&mut self) -> Result<AnyConn, StoreError> {
+        let replaced_at = || REPLACED_AT.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_due = self.checked_at <= *replaced_at()
+            || self.checked_at.is_none_or(|at| at.elapsed() >= CHECK_INTERVAL);
+        let kept = match self.conn.take() {
+            Some(conn) if !is_due => return Ok(conn),
+            conn => conn.and_then(|conn| recheck(conn, &self.url, self.mode)),
+        };
+        let is_replaced = kept.is_none() && self.checked_at.is_some();
+        let conn = kept.map_or_else(|| reconnect(&self.url, self.mode), Ok);
+        if is_replaced {
+            *replaced_at() = Some(Instant::now());
+        }
+        self.checked_at = Some(Instant::now());
+        conn
+    }
+}
+
+/// Returns the connection, or one to a better server. Returns nothing if the store must connect again.
+fn recheck(mut conn: AnyConn, store: &StoreUrl, mode: Mode) -> Option<AnyConn> {
+    let StoreUrl::Postgres(url) = store else { return Some(conn) };
+    if chosen_target(url).is_some_and(|target| target != READ_WRITE && target != "primary") {
+        return Some(conn);
+    }
+    let target = diesel::select(sql::<Nullable<Text>>(BETTER_TARGET));
+    let session = Session { better_target: target.get_result(&mut conn).ok()?, conn };
+    match mode {
+        Mode::Read => Some(prefer_primary(session, url, &store.to_string())),
+        Mode::Write => session.better_target.is_none().then_some(session.conn),
+    }
+}
+
+/// Connects to a store that was opened before. It may have been restored on another server since.
+fn reconnect(store: &StoreUrl, mode: Mode) -> Result<AnyConn, StoreError> {
+    let mut conn = super::open::connect(store, mode)?;
+    // If this query fails, so does the caller's, with a better message.
+    if mode == Mode::Write && is_restored(&mut conn).unwrap_or(false) {
+        with_migration_lock(&mut conn, migrate)
+            .map_err(|error| error.into_fault(&store.to_string(), "resume the event feed"))?;
+    }
+    Ok(conn)
+}
+
 pub(super) fn connect_postgres(url: &str, shown: &str, mode: Mode) -> Result<AnyConn, StoreError> {
+    if mode == Mode::Read {
+        return Ok(prefer_primary(establish(url, "", shown, mode)?, url, shown));
+    }
+    let target = default_target(url, READ_WRITE);
+    match establish(url, &target, shown, mode) {
+        // libpq believes what the server reports at login. PgBouncer repeats an old report, also after a promotion.
+        Err(refusal @ StoreError::NoPrimary { .. }) if !target.is_empty() => {
+            match establish(url, "", shown, mode) {
+                Ok(Session { conn, better_target: None }) => Ok(conn),
+                _ => Err(refusal),
+            }
+        }
+        session => session.map(|session| session.conn),
+    }
+}
+
+/// Moves a reader to the primary, if the URL leads to one and the user has not chosen otherwise.
+fn prefer_primary(session: Session, url: &str, shown: &str) -> AnyConn {
+    let Some(target) = &session.better_target else { return session.conn };
+    match default_target(url, target) {
+        target if target.is_empty() => session.conn,
+        target => {
+            let better = establish(url, &format!("{SHORT_TIMEOUT}{target}"), shown, Mode::Read);
+            better.unwrap_or(session).conn
+        }
+    }
+}
+
+/// Opens a connection with these default parameters, and checks the server's settings.
+fn establish(url: &str, defaults: &str, shown: &str, mode: Mode) -> Result<Session, StoreError> {
     let unreachable =
         |detail: String| StoreError::Unreachable { store: shown.into(), detail: one_line(&detail) };
-    let conn = diesel::PgConnection::establish(&with_timeouts(url))
-        .map_err(|error| unreachable(without_address(&error.to_string())))?;
+    let conn = diesel::PgConnection::establish(&with_defaults(url, defaults))
+        .map_err(|error| StoreError::from_libpq(shown, &without_address(&error.to_string())))?;
     let mut conn = AnyConn::Postgres(conn);
     // Nothing depends on these settings: a pooler can drop them, and only a superuser may set lc_messages.
     let english =
@@ -28,18 +135,20 @@ pub(super) fn connect_postgres(url: &str, shown: &str, mode: Mode) -> Result<Any
     let alone = "SET max_parallel_workers_per_gather = 0";
     conn.batch_execute(&format!("SET lock_timeout = {BUSY_TIMEOUT_MS}; {alone}; {english}"))
         .map_err(|error| unreachable(error.to_string()))?;
-    let settings =
-        (sql::<Text>("current_setting('synchronous_commit')"), sql::<Bool>(HAS_STATEMENTS));
-    let (commit, has_statements): (String, bool) =
-        diesel::select(settings)
-            .get_result(&mut conn)
-            .map_err(|error| unreachable(error.to_string()))?;
+    let settings = (
+        sql::<Text>("current_setting('synchronous_commit')"),
+        sql::<Bool>(HAS_STATEMENTS),
+        sql::<Nullable<Text>>(BETTER_TARGET),
+    );
+    let (commit, has_statements, better_target): (String, bool, _) = diesel::select(settings)
+        .get_result(&mut conn)
+        .map_err(|error| unreachable(error.to_string()))?;
     let why = if has_statements {
         "its connection pooler mixes up prepared statements; use PgBouncer 1.21 or later, and set max_prepared_statements"
     } else if mode == Mode::Write && commit == "off" {
         "synchronous_commit is off; turn it on for this database or user"
     } else {
-        return Ok(conn);
+        return Ok(Session { conn, better_target });
     };
     Err(StoreError::NotDurable { store: shown.into(), why: why.into() })
 }

@@ -133,10 +133,9 @@ mod postgres {
 
     pub fn held_back(conn: &mut PgConnection) -> QueryResult<Option<HeldBack>> {
         // Without privileges, a user cannot see the transactions of other users.
-        let since = sql::<Nullable<Double>>(
-            "(SELECT min(created_at) FROM leasehold_events
-                     WHERE stamp >= pg_snapshot_xmin(pg_current_snapshot())::text::bigint + leasehold_event_offset())",
-        );
+        let settled = crate::store::ops::events::SETTLED.0;
+        let since = format!("(SELECT min(created_at) FROM leasehold_events WHERE NOT {settled})");
+        let since = sql::<Nullable<Double>>(&since);
         let by = sql::<Text>(
             "coalesce(
                       (SELECT format('process %s of user %s in database %s (%s), open since %s', pid, usename,

@@ -26,9 +26,17 @@ const EVENTS_PER_REMOVAL: usize = 512;
 const MAX_CLOCK_DIFFERENCE: f64 = 86_400.0;
 
 /// Events of finished transactions. All later events have a greater stamp.
+///
+/// If the newest stamp is higher than this server could have given, the store was restored from a dump. All events are then
+/// settled, since the first writer raises the offset above them. A transaction that has written may see such a stamp of its own.
 #[cfg(feature = "postgres")]
-const SETTLED: Condition = Condition(
-    "leasehold_events.stamp < pg_snapshot_xmin(pg_current_snapshot())::text::bigint + leasehold_event_offset()",
+pub(super) const SETTLED: Condition = Condition(
+    "leasehold_events.stamp < (
+       SELECT CASE WHEN max(e.stamp) >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint + leasehold_event_offset()
+           AND pg_current_xact_id_if_assigned() IS NULL
+         THEN max(e.stamp) + 1
+         ELSE pg_snapshot_xmin(pg_current_snapshot())::text::bigint + leasehold_event_offset() END
+       FROM leasehold_events AS e)",
 );
 /// Events of this transaction, and of the few transactions that began later.
 #[cfg(feature = "postgres")]
@@ -242,26 +250,36 @@ fn page(conn: &mut AnyConn, after: EventId, limit: i64) -> QueryResult<Vec<Row>>
 
 /// Returns why a reader cannot continue after this event, if so. `is_end` tells whether no event follows.
 fn refusal(conn: &mut AnyConn, after: EventId, is_end: bool) -> QueryResult<Option<CursorRefusal>> {
-    let is_known = match conn {
+    let (is_possible, is_missing) = match conn {
         #[cfg(feature = "postgres")]
-        AnyConn::Postgres(c) => after.stamp > 0 && (!is_end || after.stamp < next_stamp(c)?),
+        AnyConn::Postgres(c) => (after.stamp > 0, is_missing(c, after, is_end)?),
         AnyConn::Sqlite(c) => {
-            after.stamp == 0
-                && (!is_end || after.number <= newest(c)?.map_or(0, |event| event.number))
+            let is_ahead = is_end && after.number > newest(c)?.map_or(0, |event| event.number);
+            (after.stamp == 0 && !is_ahead, false)
         }
     };
-    if !is_known {
+    if !is_possible {
         return Ok(Some(CursorRefusal::Unknown { after }));
     }
-    let removed = removed(conn)?.filter(|removed| after < *removed);
-    Ok(removed.map(|removed| CursorRefusal::Removed { after, removed }))
+    Ok(match removed(conn)? {
+        Some(removed) if after < removed => Some(CursorRefusal::Removed { after, removed }),
+        Some(removed) if after == removed => None,
+        _ => is_missing.then_some(CursorRefusal::Unknown { after }),
+    })
 }
 
-/// Every stored event has a smaller stamp.
+/// Whether the store lacks this event. A restore or a failover may have lost it, and newer events may have passed its stamp.
+/// A standby with no later event may not have received it yet.
 #[cfg(feature = "postgres")]
-fn next_stamp(conn: &mut PgConnection) -> QueryResult<i64> {
-    let next = "pg_snapshot_xmax(pg_current_snapshot())::text::bigint + leasehold_event_offset()";
-    Kept(diesel::select(sql::<BigInt>(next))).get_result(conn)
+fn is_missing(conn: &mut PgConnection, event: EventId, is_end: bool) -> QueryResult<bool> {
+    use leasehold_events::dsl;
+    let found = dsl::leasehold_events
+        .filter(dsl::stamp.eq(event.stamp))
+        .filter(dsl::number.eq(event.number));
+    let facts = (diesel::dsl::exists(found), sql::<diesel::sql_types::Bool>("pg_is_in_recovery()"));
+    let (exists, is_standby): (bool, bool) = Kept(diesel::select(facts)).get_result(conn)?;
+    let may_arrive = is_standby && is_end;
+    Ok(!exists && !may_arrive)
 }
 
 /// Returns the newest event. Its number is the greatest that any event ever had, because the newest event is never removed.

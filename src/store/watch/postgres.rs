@@ -8,7 +8,7 @@ use std::ptr::NonNull;
 
 use pq_sys::{ConnStatusType, ExecStatusType, PGconn};
 
-use crate::store::url::with_timeouts;
+use crate::store::url::{READ_WRITE, default_target, with_defaults};
 
 /// The channel that a trigger of the store notifies when there are new tasks.
 const LISTEN: &CStr = c"LISTEN leasehold";
@@ -17,7 +17,8 @@ pub(super) struct Listener(NonNull<PGconn>);
 
 impl Listener {
     pub fn connect(url: &str) -> io::Result<Listener> {
-        let url = CString::new(with_timeouts(url))?;
+        // A standby refuses LISTEN.
+        let url = CString::new(with_defaults(url, &default_target(url, READ_WRITE)))?;
         // SAFETY: the text ends with a NUL. The connection is closed in `drop`, also after an error.
         let conn = unsafe { pq_sys::PQconnectdb(url.as_ptr()) };
         let listener = Listener(NonNull::new(conn).ok_or(io::ErrorKind::OutOfMemory)?);
