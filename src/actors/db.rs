@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use actix::{Actor, AsyncContext, Context, Handler, Message};
 use tracing::{Span, debug};
@@ -10,7 +11,10 @@ use super::DeathWatch;
 use super::services::Services;
 use crate::store::Store;
 use crate::store::ops::change_mark;
-use crate::store::watch::Watch;
+use crate::store::watch::{Change, Watch};
+
+/// How long the timer does not poll after a poll has failed. Each poll would open connections to servers that are failing over.
+const POLL_BACKOFF: Duration = Duration::from_millis(500);
 
 /// Runs the waiting writes.
 #[derive(Message)]
@@ -27,8 +31,12 @@ pub(crate) struct DbActor {
     services: Arc<Services>,
     store: Store,
     mark: Option<i64>,
+    /// When the mark could not be read, if the last poll failed.
+    failed_at: Option<Instant>,
     /// Whether a [`Look`] is on its way.
     is_asked: Arc<AtomicBool>,
+    /// Whether the store has announced a change since the last check.
+    is_announced: Arc<AtomicBool>,
     watch: Option<Watch>,
     span: Span,
     _watch: DeathWatch,
@@ -37,20 +45,30 @@ pub(crate) struct DbActor {
 impl DbActor {
     pub fn new(services: Arc<Services>, store: Store, watch: DeathWatch) -> DbActor {
         let span = tracing::info_span!("db");
-        let is_asked = Arc::default();
-        DbActor { services, store, mark: None, is_asked, watch: None, span, _watch: watch }
+        let (is_asked, is_announced) = Default::default();
+        DbActor {
+            services,
+            store,
+            mark: None,
+            failed_at: None,
+            is_asked,
+            is_announced,
+            watch: None,
+            span,
+            _watch: watch,
+        }
     }
 
     fn look_for_changes(&mut self) {
         let _in = self.span.clone().entered();
-        match self.store.read(&change_mark()) {
-            Ok(mark) => {
-                // The first look counts as a change: nobody knows what came before it.
-                if self.mark.replace(mark) != Some(mark) {
-                    self.services.due.store_changed();
-                }
-            }
-            Err(error) => debug!(%error, "cannot look for changes"),
+        let is_announced = self.is_announced.swap(false, Ordering::AcqRel);
+        let mark = self.store.read(&change_mark());
+        let mark = mark.inspect_err(|error| debug!(%error, "cannot look for changes")).ok();
+        self.failed_at = mark.is_none().then(Instant::now);
+        // The first mark counts as a change, also after an outage: nobody knows what came before it.
+        let last = std::mem::replace(&mut self.mark, mark);
+        if is_announced || (mark.is_some() && mark != last) {
+            self.services.due.store_changed();
         }
     }
 }
@@ -62,13 +80,19 @@ impl Actor for DbActor {
         let address = ctx.address();
         self.services.writer.served_by(move || address.do_send(Flush));
         let (address, is_asked) = (ctx.address(), Arc::clone(&self.is_asked));
-        let watch = Watch::start(self.store.url(), move || {
+        let is_announced = Arc::clone(&self.is_announced);
+        let watch = Watch::start(self.store.url(), move |change| {
+            is_announced.fetch_or(change != Change::Possible, Ordering::AcqRel);
             if !is_asked.swap(true, Ordering::AcqRel) {
                 address.do_send(Look);
             }
         });
         self.watch = watch.inspect_err(|error| debug!(%error, "cannot watch the store")).ok();
-        ctx.run_interval(self.services.config.poll, |actor, _| actor.look_for_changes());
+        ctx.run_interval(self.services.config.poll, |actor, _| {
+            if actor.failed_at.is_none_or(|at| at.elapsed() >= POLL_BACKOFF) {
+                actor.look_for_changes();
+            }
+        });
     }
 }
 

@@ -24,6 +24,16 @@ const TRY_AGAIN: Timespec = Timespec { tv_sec: 1, tv_nsec: 0 };
 /// after the log was synced, and nothing tells when.
 const PAUSES: [u64; 8] = [0, 100, 200, 400, 800, 1600, 3200, 6400];
 
+/// How sure the watch is that the store has changed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Change {
+    /// Only the change mark can tell.
+    Possible,
+    /// A commit was announced, or an announcement may have been missed. The worker must wake whatever the change mark shows.
+    #[cfg_attr(not(feature = "postgres"), expect(dead_code, reason = "SQLite announces nothing"))]
+    Announced,
+}
+
 /// A thread that watches the store. It ends when this is dropped.
 #[derive(Debug)]
 pub(crate) struct Watch {
@@ -35,7 +45,7 @@ impl Watch {
     ///
     /// # Errors
     /// The system cannot start a thread or open a pipe.
-    pub fn start(url: &StoreUrl, look: impl Fn() + Send + 'static) -> io::Result<Watch> {
+    pub fn start(url: &StoreUrl, look: impl Fn(Change) + Send + 'static) -> io::Result<Watch> {
         let (closed, _open) = rustix::pipe::pipe_with(rustix::pipe::PipeFlags::CLOEXEC)?;
         let url = url.clone();
         thread::Builder::new().name("leasehold-watch".into()).spawn(move || {
@@ -45,7 +55,7 @@ impl Watch {
                     return;
                 }
                 // Something may have been missed.
-                look();
+                look(Change::Possible);
             }
         })?;
         Ok(Watch { _open })
@@ -68,15 +78,17 @@ fn ended(
 }
 
 /// Calls `look` until the watch ends.
-fn watch(url: &StoreUrl, closed: BorrowedFd<'_>, look: &impl Fn()) -> io::Result<()> {
+fn watch(url: &StoreUrl, closed: BorrowedFd<'_>, look: &impl Fn(Change)) -> io::Result<()> {
     match url {
         StoreUrl::Sqlite(path) => watch_sqlite(path, closed, look),
         #[cfg(feature = "postgres")]
         StoreUrl::Postgres(url) => {
             let mut listener = postgres::Listener::connect(url)?;
+            // Nobody was listening until now.
+            look(Change::Announced);
             loop {
                 while listener.was_told()? {
-                    look();
+                    look(Change::Announced);
                 }
                 if ended(closed, Some(listener.socket()?), None)? {
                     return Ok(());
@@ -88,7 +100,7 @@ fn watch(url: &StoreUrl, closed: BorrowedFd<'_>, look: &impl Fn()) -> io::Result
     }
 }
 
-fn watch_sqlite(path: &Path, closed: BorrowedFd<'_>, look: &impl Fn()) -> io::Result<()> {
+fn watch_sqlite(path: &Path, closed: BorrowedFd<'_>, look: &impl Fn(Change)) -> io::Result<()> {
     let mut log = path.as_os_str().to_owned();
     log.push("-wal");
     let events = inotify::init(inotify::CreateFlags::NONBLOCK | inotify::CreateFlags::CLOEXEC)?;
@@ -112,7 +124,7 @@ fn watch_sqlite(path: &Path, closed: BorrowedFd<'_>, look: &impl Fn()) -> io::Re
         }
         for pause in PAUSES {
             thread::sleep(Duration::from_micros(pause));
-            look();
+            look(Change::Possible);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! How soon a worker reacts to new work.
 
-use crate::bench::{command, on_engines, sh};
+use crate::bench::{Worker, command, on_engines, on_postgres, sh};
 use crate::machine::{until_woken, wakeups};
 use crate::polling::until;
 
@@ -52,5 +52,29 @@ fn a_second_worker_claims_tasks_when_the_first_is_full() {
             "completed" => Ok(()),
             status => Err(status.into()),
         });
+    });
+}
+
+/// Functions in the store's schema hide those of the server. Without the last one there is no change mark.
+#[test]
+fn a_notification_wakes_a_worker_without_a_change_mark_or_wal_functions() {
+    on_postgres(|bench| {
+        for (function, result) in [
+            ("pg_current_wal_insert_lsn()", "pg_lsn"),
+            ("pg_current_wal_lsn()", "pg_lsn"),
+            ("pg_snapshot_xip(pg_snapshot)", "SETOF xid8"),
+        ] {
+            bench.place.raw().run(&format!(
+                "CREATE FUNCTION {function} RETURNS {result} LANGUAGE plpgsql AS $$ BEGIN RAISE 'denied'; END $$"
+            ));
+        }
+        let mut program = bench.program(["worker", "--concurrency", "1", "--tick", "1h"]);
+        program.env("LEASEHOLD_STORE", format!("{}%2Cpg_catalog", bench.place.url));
+        let worker = Worker::start(program, bench.log_file()).ready();
+        for _ in 0..3 {
+            // The tick after the start, or after the last task, must not find this task.
+            until_woken(worker.pid(), wakeups, 10);
+            bench.until_status(&bench.submit(&command("true", &[])), "completed");
+        }
     });
 }
