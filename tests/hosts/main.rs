@@ -10,6 +10,8 @@
 mod aftermath;
 #[path = "../support/bench.rs"]
 mod bench;
+mod dumps;
+mod failover;
 mod journal;
 #[path = "../support/machine.rs"]
 mod machine;

@@ -544,6 +544,10 @@ fn a_store_restored_on_a_younger_server_appends_after_its_old_events() {
         );
         let (stamp, number) = newest.split_once(' ').unwrap();
         let newest = EventId { stamp: stamp.parse().unwrap(), number: number.parse().unwrap() };
+        // Readers cannot raise the offset, and see the old events without it.
+        assert_eq!(Follower::new(&place).until(1)[0].id, newest);
+        assert_eq!(open(&place, Mode::Read).unwrap().newest_event().unwrap(), Some(newest));
+        assert!(open(&place, Mode::Read).unwrap().read(&ops::check_feed()).unwrap().is_none());
         // A reader that has seen the old event gets only the new one.
         store(&place).write(&submit("b")).unwrap();
         let mut follower = Follower::new(&place);
@@ -559,6 +563,25 @@ fn a_store_restored_on_a_younger_server_appends_after_its_old_events() {
         store(&place).write(&submit("c")).unwrap();
         assert_eq!(one(&mut place.raw(), offset), before);
         follower.until(2);
+    }
+}
+
+/// A worker that is left running connects again, and does not open the store again.
+#[test]
+fn a_writer_that_reconnects_notices_a_restore_and_lost_cursors_are_refused() {
+    for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
+        let place = Place::new(engine);
+        let mut writer = store(&place);
+        writer.write(&submit("kept")).unwrap();
+        writer.write(&submit("lost")).unwrap();
+        place.raw().run("UPDATE leasehold_events SET stamp = stamp + 1000000000");
+        let lost = Follower::new(&place).until(2)[1].id;
+        place.raw().run("DELETE FROM leasehold_events WHERE task_id = 'lost'");
+        writer.another().write(&submit("new")).unwrap();
+        let mut all = Follower::new(&place);
+        assert!(all.until(2)[1].id > lost);
+        assert_eq!(all.changes(), [("kept", "-", "queued"), ("new", "-", "queued")]);
+        assert_eq!(all.queue.events(Some(lost), 10).unwrap_err().code(), "cursor_unknown");
     }
 }
 

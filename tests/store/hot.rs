@@ -2,7 +2,6 @@
 
 use leasehold::domain::dispatch::DispatchStatus;
 use leasehold::domain::ending::{EndedBy, Execution, Usage};
-use leasehold::domain::event::EventId;
 use leasehold::domain::idempotency_key::IdempotencyKey;
 use leasehold::domain::notification::{Backoff, Failed, Notify};
 use leasehold::domain::pause::{Pause, Pauses, Scope};
@@ -316,8 +315,7 @@ pub const ALL: [Hot; 34] = [
             let mut before = None;
             // Any open transaction on the server may delay the event.
             until(|| {
-                let newest = on.read(&ops::newest_event()).ok_or("no event")?;
-                before = Some(EventId { number: newest.number - 1, ..newest });
+                before = Some(on.read(&ops::event_before(1)).ok_or("no event")?);
                 let event = on.read(&ops::list_events(before, 1)).unwrap().remove(0);
                 check(event.transition_id.is_some(), format!("{event:?}"))
             });

@@ -30,6 +30,7 @@ mod plans;
 #[path = "../support/polling.rs"]
 mod polling;
 mod races;
+mod read_only;
 mod reading;
 mod ready;
 mod requests;

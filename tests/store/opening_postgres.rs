@@ -5,7 +5,7 @@ use leasehold::store::{Mode, StoreError};
 use crate::kit::{open, open_url, snapshot, tables, task};
 use crate::places::{Engine, Place, engines};
 
-fn on_postgres(test: impl Fn(Place)) {
+pub fn on_postgres(test: impl Fn(Place)) {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
         test(Place::new(engine));
     }

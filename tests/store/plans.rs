@@ -163,6 +163,10 @@ pub fn check(place: &Place, tag: &str, state: &str, large: bool) {
                 used.extend(index_in(line).map(str::to_owned));
             }
         }
+        if place.engine == Engine::Postgres {
+            // It also looks up the newest stamp and the cursor, to notice a restore.
+            used.dedup_by(|next, last| next == EVENTS_KEY && last == EVENTS_KEY);
+        }
         // In a small table PostgreSQL may choose another index with the same rows.
         let any_index_will_do =
             place.engine == Engine::Postgres && !large && used.len() == hot.indexes.len();
