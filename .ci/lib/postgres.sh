@@ -33,21 +33,24 @@ start_installed_cluster() {
     done < <(pg_lsclusters -h)
 }
 
+server_user() { id -un postgres 2>/dev/null || echo nobody; }
+
 as_server() { # a server refuses to run as root
-    if [[ $(id -u) == 0 ]]; then (cd / && runuser -u postgres -- "$@"); else "$@"; fi
+    if [[ $(id -u) == 0 ]]; then (cd / && runuser -u "$(server_user)" -- "$@"); else "$@"; fi
 }
 
-start_own_cluster() {
-    local bin port=54320
-    bin=$(server_programs) || fail "initdb is nowhere to be found"
+start_own_cluster() { # [DIRECTORY_OF_INITDB [SERVER_OPTIONS]]: sets `own_port`
+    # Below the ephemeral ports: a closed connection of an earlier test could still hold one of those.
+    local bin=${1:-} port=15432
+    [[ -n $bin ]] || bin=$(server_programs) || fail "initdb is nowhere to be found"
     while (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do port=$((port + 1)); done
     own_cluster=$(mktemp -d "${TMPDIR:-/tmp}/leasehold-postgres.XXXXXX")
     at_exit rm -rf "$own_cluster"
-    [[ $(id -u) != 0 ]] || chown postgres "$own_cluster"
+    [[ $(id -u) != 0 ]] || chown "$(server_user)" "$own_cluster"
     say "making a cluster of our own on port $port"
     as_server "$bin/initdb" -D "$own_cluster/data" -U postgres --auth=trust -E UTF8 --locale=C >/dev/null
     as_server "$bin/pg_ctl" -D "$own_cluster/data" -l "$own_cluster/log" -w -t 60 \
-        -o "-p $port -c listen_addresses=127.0.0.1 -k $own_cluster" start >/dev/null ||
+        -o "-p $port -c listen_addresses=127.0.0.1 -k $own_cluster ${2:-}" start >/dev/null ||
         { cat "$own_cluster/log" >&2; fail "the cluster does not start"; }
     at_exit as_server "$bin/pg_ctl" --silent -D "$own_cluster/data" -m immediate stop
     own_port=$port

@@ -52,9 +52,11 @@ impl Engine {
     }
 }
 
-/// The engines to test on. Without `TEST_DATABASE_URL`, PostgreSQL is skipped with a message.
+/// The engines to test on. Without `TEST_DATABASE_URL`, PostgreSQL is skipped with a message. `TEST_ONLY_POSTGRES` is for
+/// a second run on another version of the server.
 pub fn engines() -> Vec<Engine> {
     match std::env::var("TEST_DATABASE_URL") {
+        Ok(_) if std::env::var_os("TEST_ONLY_POSTGRES").is_some() => vec![Engine::Postgres],
         Ok(_) => vec![Engine::Sqlite, Engine::Postgres],
         Err(_) => {
             skip("all tests on PostgreSQL: TEST_DATABASE_URL is not set");
