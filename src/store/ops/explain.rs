@@ -178,11 +178,13 @@ fn beside_of(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<Vec<(String
 fn holders_of(conn: &mut AnyConn, keys: &[&String]) -> QueryResult<Vec<(String, HoldingRun)>> {
     use schedule_runs::dsl;
     type Row = (Option<String>, String, Option<String>, Option<f64>);
-    let rows: Vec<Row> = dsl::schedule_runs
+    let mut rows: Vec<Row> = dsl::schedule_runs
         .select((dsl::concurrency_key, dsl::id, dsl::leased_by, dsl::updated_at))
         .filter(RUNNING_WITH_KEY)
         .filter(dsl::concurrency_key.eq_any(keys.iter().copied()))
         .load(conn)?;
+    // Otherwise the plan would decide which of several holders is named.
+    rows.sort_by(|a, b| a.1.cmp(&b.1));
     let holder = |(key, id, owner, since): Row| Some((key?, (id, owner, since)));
     Ok(rows.into_iter().filter_map(holder).collect())
 }
