@@ -86,7 +86,9 @@ fn file_id(url: &StoreUrl) -> Option<FileId> {
 /// Whether the store may become available again without another command line.
 fn may_come_back(error: &Error) -> bool {
     match error {
-        Error::Store(StoreError::Missing { .. }) => true,
+        Error::Store(
+            StoreError::Missing { .. } | StoreError::Replaced { .. } | StoreError::WrongLog { .. },
+        ) => true,
         Error::Store(StoreError::Place { source, .. }) => {
             source.kind() != ErrorKind::PermissionDenied
         }

@@ -55,6 +55,14 @@ pub enum StoreError {
     /// The database is damaged.
     #[error("{store} is damaged ({detail}): stop everything that uses it and restore a copy")]
     Corrupt { store: String, detail: String },
+    /// A file of an open store was deleted or replaced. A write that was in progress may be in the old file.
+    #[error(
+        "{store} {what} while it was open: restart this program to use what is there now, or run `leasehold restore FILE`"
+    )]
+    Replaced { store: String, what: &'static str },
+    /// The file and the write-ahead log beside it do not belong together.
+    #[error("cannot open {store} safely: {why}")]
+    WrongLog { store: String, why: String },
     /// The server does not answer, or refuses the login.
     #[error("cannot reach {store}: {detail}; check that the server runs and the address is right")]
     Unreachable { store: String, detail: String },
@@ -163,6 +171,8 @@ impl StoreError {
             StoreError::Full { .. } => "store_full",
             StoreError::Busy { .. } => "store_busy",
             StoreError::Corrupt { .. } => "store_corrupt",
+            StoreError::Replaced { .. } => "store_replaced",
+            StoreError::WrongLog { .. } => "store_wrong_log",
             StoreError::Unreachable { .. } => "store_unreachable",
             StoreError::OutcomeUnknown { .. } => "store_outcome_unknown",
             StoreError::NotDurable { .. } => "store_not_durable",
