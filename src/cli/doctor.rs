@@ -15,6 +15,7 @@ use leasehold::domain::kill_deadline::LeaseTimes;
 use leasehold::domain::lease::is_live;
 use leasehold::guardian::{AttemptDir, Facility};
 use leasehold::launch::find_li;
+use leasehold::process::file_system::{is_fuse, network_name};
 use leasehold::process::slot::Slot;
 use leasehold::process::{BootTime, LockTable, cgroup, check_program};
 use leasehold::store::StoreUrl;
@@ -22,7 +23,7 @@ use leasehold::store::ops::{
     self, EngineFacts, HeldBack, check_engine, check_feed, check_integrity, check_schema, store_id,
 };
 use leasehold::{Config, Error, Queue};
-use rustix::fs::{Access, access, statfs, statvfs};
+use rustix::fs::{Access, access, statvfs};
 use serde::Serialize;
 use tokio::time::timeout;
 
@@ -50,16 +51,6 @@ const OLDEST_SERVER: u32 = 150_000;
 /// Bytes of free disk below which work stops, and below which somebody should look.
 const TOO_LITTLE: u64 = 16 << 20;
 const LITTLE: u64 = 512 << 20;
-/// Numbers of file systems on which locks are unreliable.
-const NETWORK: [(u64, &str); 7] = [
-    (0x6969, "NFS"),
-    (0x517b, "SMB"),
-    (0xff53_4d42, "CIFS"),
-    (0xfe53_4d42, "SMB2"),
-    (0x6573_5546, "FUSE"),
-    (0x0102_1997, "9P"),
-    (0x00c3_6400, "Ceph"),
-];
 /// Seconds after which events that cannot be read yet are worth a word.
 const HELD_BACK: f64 = 10.0;
 
@@ -374,12 +365,11 @@ fn disk(places: &[PathBuf]) -> Result<String, Trouble> {
     let mut least = u64::MAX;
     for place in places {
         let shown = place.display();
-        let (Ok(system), Ok(space)) = (statfs(nearest(place)), statvfs(nearest(place))) else {
+        let Ok(space) = statvfs(nearest(place)) else {
             let what = format!("the file system of {shown} cannot be looked at");
             return Err(problem(what, "check that it is mounted"));
         };
-        let kind = system.f_type as u64 & 0xffff_ffff;
-        if let Some((_, name)) = NETWORK.iter().find(|(number, _)| *number == kind) {
+        if let Some(name) = network_name(place).or(is_fuse(nearest(place)).then_some("FUSE")) {
             let what = format!("{shown} is on {name}, where locks are unreliable");
             return Err(problem(what, "use a local file system"));
         }

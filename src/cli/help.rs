@@ -20,7 +20,8 @@ Agents    agent  reply
 Workers   start  stop  restart  parallel  worker  workers  runs  service
 Web       serve  mcp
 Queue     limit  schedule  pause  resume  park  events  notifications
-More      demo  doctor  verify  config  completions
+Store     backup  restore  verify
+More      demo  doctor  config  completions
 
 A task is named by its id, the beginning of its id, or its name.
 `leasehold VERB --help` explains a verb, `leasehold --help-all` lists them.

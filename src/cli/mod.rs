@@ -6,6 +6,7 @@ mod agent_kinds;
 mod allow;
 mod archive;
 mod background;
+mod backup;
 mod cancel;
 mod compat;
 mod config;
@@ -39,6 +40,7 @@ mod pause;
 mod place;
 mod prompt;
 mod prune;
+mod restore;
 mod retry;
 mod runs;
 mod schedule;
@@ -130,6 +132,8 @@ enum Verb {
     Events(events::Events),
     #[command(alias = "notices")]
     Notifications(notifications::Notifications),
+    Backup(backup::Backup),
+    Restore(restore::Restore),
     Demo(demo::Demo),
     Doctor(doctor::Doctor),
     Verify(verify::Verify),
@@ -139,6 +143,24 @@ enum Verb {
     Man(manual::Man),
     #[command(hide = true)]
     StudioBridge(studio::StudioBridge),
+}
+
+impl Verb {
+    /// Whether the verb opens no store, or reports a network file system in its own way.
+    fn needs_no_warning(&self) -> bool {
+        use Verb::{Completions, Config, Demo, Doctor, Man, Park, Serve, Worker};
+        matches!(
+            self,
+            Completions(_)
+                | Config(_)
+                | Demo(_)
+                | Man(_)
+                | Park(_)
+                | Doctor(_)
+                | Serve(_)
+                | Worker(_)
+        )
+    }
 }
 
 /// Runs the program to its end.
@@ -207,6 +229,9 @@ fn worker_with(options: Vec<String>) -> Result<Box<worker::Worker>, Failure> {
 
 async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
     let store = &cli.store;
+    if !cli.verb.as_ref().is_some_and(Verb::needs_no_warning) {
+        store.warn_of_network();
+    }
     let Some(verb) = &cli.verb else {
         overview::Overview::default().run(store).await?;
         return Ok(ExitCode::SUCCESS);
@@ -246,6 +271,8 @@ async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
         Verb::Runs(verb) => verb.run(store).await,
         Verb::Notifications(verb) => verb.run(store).await,
         Verb::Workers(verb) => verb.run(store).await,
+        Verb::Backup(verb) => verb.run(store),
+        Verb::Restore(verb) => verb.run(store).await,
         Verb::Demo(verb) => verb.run().await,
         Verb::Mcp(verb) => verb.run(store).await,
         Verb::Service(verb) => verb.run(store),

@@ -13,7 +13,7 @@ use leasehold::studio::url::{ASYNCPG, for_libpq};
 use leasehold::{Config, Error, Queue};
 
 use super::config;
-use super::failure::Failure;
+use super::failure::{self, Failure};
 
 pub(crate) const VARIABLE: &str = "LEASEHOLD_STORE";
 const STATE_VARIABLE: &str = "LEASEHOLD_STATE_DIR";
@@ -78,6 +78,13 @@ impl StoreOption {
             }
             StoreUrl::Postgres(url) => url.into(),
         })
+    }
+
+    /// Warns of a store on a network file system. The verb reports an unusable address.
+    pub(crate) fn warn_of_network(&self) {
+        if let Some(warning) = self.address().ok().and_then(|(url, _)| url.network_warning()) {
+            failure::say(&format!("warning: {warning}"));
+        }
     }
 
     /// Opens an existing store, and changes nothing.

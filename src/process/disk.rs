@@ -4,6 +4,13 @@ use std::fs::{DirBuilder, File, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::Path;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use rustix::fs::{CWD, FlockOperation, RenameFlags, flock, renameat_with, statvfs};
+use rustix::io::Errno;
+
+use super::machine_lock::lock;
 
 /// Makes a directory and its missing parents, for this user only.
 pub(crate) fn make_directory(path: &Path) -> io::Result<()> {
@@ -23,5 +30,45 @@ pub(crate) fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     match result {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         result => result.map(Some),
+    }
+}
+
+/// Whether the disk has no room for the 32 KiB that each open database needs.
+pub(crate) fn is_full(path: &Path) -> bool {
+    statvfs(path).is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) < 32 << 10)
+}
+
+/// Renames a file, unless `to` exists.
+pub(crate) fn rename_new(from: &Path, to: &Path) -> io::Result<()> {
+    match renameat_with(CWD, from, CWD, to, RenameFlags::NOREPLACE) {
+        // NFS lacks the flag.
+        Err(Errno::INVAL | Errno::NOSYS) if to.try_exists()? => Err(Errno::EXIST.into()),
+        Err(Errno::INVAL | Errno::NOSYS) => std::fs::rename(from, to),
+        renamed => Ok(renamed?),
+    }
+}
+
+/// An exclusive `flock` on a directory.
+#[derive(Debug)]
+pub(crate) struct DirectoryLock(File);
+
+impl DirectoryLock {
+    /// Nothing if the directory cannot be locked, or if its holder keeps it for longer than `patience`.
+    pub(crate) fn take(path: &Path, patience: Duration) -> Option<DirectoryLock> {
+        let (directory, began) = (File::open(path).ok()?, Instant::now());
+        while !lock(&directory).ok()? {
+            if began.elapsed() > patience {
+                return None;
+            }
+            thread::sleep(Duration::from_millis(1));
+        }
+        Some(DirectoryLock(directory))
+    }
+}
+
+impl Drop for DirectoryLock {
+    fn drop(&mut self) {
+        // A process that was forked meanwhile has a copy of the descriptor.
+        let _ = flock(&self.0, FlockOperation::Unlock);
     }
 }

@@ -49,6 +49,20 @@ fn try_users_of(path: &Path) -> io::Result<Vec<FileUser>> {
     Ok(pids.into_iter().map(describe).chain(hidden).collect())
 }
 
+/// Another process that holds a lock on the file, or 0 for one in another PID namespace. This is much faster than [`users_of`],
+/// but releases all locks of this process on the file.
+pub(crate) fn locker_of(path: &Path) -> Option<u32> {
+    let lock = fcntl_getlk(File::open(path).ok()?, &Flock::from(FlockType::WriteLock)).ok()??;
+    Some(lock.pid.map_or(0, |pid| pid.as_raw_pid().cast_unsigned()))
+}
+
+/// Whether the process is known to have the file open.
+pub(crate) fn has_open(pid: u32, path: &Path) -> bool {
+    let descriptors = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
+    // The names are compared, since `stat` would block on a file of a dead mount. A deleted file has a suffix there.
+    descriptors.filter_map(|entry| fs::read_link(entry.path()).ok()).any(|open| open == path)
+}
+
 fn describe(pid: i32) -> FileUser {
     let uptime = Duration::from_nanos(BootTime::now().as_nanos()).as_secs_f64();
     let started = stat_of(pid).map(|stat| stat.started as f64 / clock_ticks_per_second() as f64);

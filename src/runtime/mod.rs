@@ -3,6 +3,7 @@
 //! The actor system has a thread of its own, so the host may use any async runtime or none. With `panic = "abort"` no
 //! actor can be restarted.
 
+mod closing;
 mod compat;
 mod handle;
 mod lease_loss;
@@ -19,7 +20,7 @@ use std::time::Duration;
 
 use actix::{Actor, AsyncContext, System};
 use tokio::sync::broadcast;
-use tracing::{debug, warn};
+use tracing::warn;
 
 pub use compat::*;
 pub use handle::Handle;
@@ -51,11 +52,8 @@ use crate::notify::Sender;
 use crate::process::Probes;
 use crate::process::machine_lock::LockDir;
 use crate::process::presence::Presence;
-use crate::store::ops::Leave;
 use crate::store::{Mode, Reader, Store, StoreUrl, TestHook, Writer};
 
-/// How long a worker that stops waits until the store knows it.
-const LEAVE_WITHIN: Duration = Duration::from_secs(2);
 /// Endings that a slow listener may fall behind.
 const ENDINGS_KEPT: usize = 1024;
 
@@ -211,18 +209,22 @@ impl Runtime {
             move || {
                 let (system, exit) = (System::new(), Rc::<OnceCell<ExitReason>>::default());
                 system.block_on(async {
+                    let pin = store.pin();
                     let open = Box::new(move || store.another());
                     let _ = send.send(SupervisorActor::create(|ctx| {
                         let supervisor = ctx.address().recipient();
                         let services = Arc::clone(&services);
                         let state = State::new(services, supervisor, endings, Rc::clone(&exit));
+                        if let Some(pin) = pin {
+                            actix::spawn(closing::end_when_lost(pin, Rc::downgrade(&state)));
+                        }
                         SupervisorActor::new(state, open)
                     }));
                 });
                 // The reason is in `exit`.
                 let _ = system.run();
                 services.writer.close();
-                leave(left, &services);
+                closing::leave(left, &services);
                 exit.get().copied().unwrap_or(ExitReason::SupervisorDied)
             }
         };
@@ -271,18 +273,6 @@ impl End {
     fn tell(&self, reason: ExitReason) {
         *self.reason.lock().unwrap_or_else(PoisonError::into_inner) = Some(reason);
         self.told.notify_all();
-    }
-}
-
-/// Tells the store that this worker has stopped, unless the store takes too long.
-fn leave(mut store: Store, services: &Services) {
-    let leave = Leave { worker_id: services.worker_id.clone(), at: services.clock.now() };
-    let (send, answer) = mpsc::channel();
-    let write = move || drop(send.send(store.write(&leave)));
-    if thread::Builder::new().name("leasehold-leave".into()).spawn(write).is_ok()
-        && let Ok(Err(error)) = answer.recv_timeout(LEAVE_WITHIN)
-    {
-        debug!(%error, "the store does not know that this worker has stopped");
     }
 }
 

@@ -1,6 +1,7 @@
 //! An open store. It has one connection, and replaces a broken one.
 
-mod open;
+mod guarded;
+pub(super) mod open;
 #[cfg(feature = "postgres")]
 mod postgres;
 
@@ -12,6 +13,7 @@ use std::time::{Duration, Instant};
 
 use diesel::result::QueryResult;
 
+use guarded::Guarded;
 pub use open::Mode;
 
 use super::compat::format1;
@@ -21,6 +23,7 @@ use super::engine::{
 use super::error::{
     StoreError, is_connection_lost, is_read_only_session, is_transaction_victim, is_unnamed,
 };
+use super::files::pin::Pin;
 use super::inspect::Verdict;
 use super::ops::is_stored;
 #[cfg(feature = "postgres")]
@@ -40,7 +43,8 @@ pub struct Store {
     /// The state of the store when it was opened.
     verdict: Verdict,
     /// Empty after a panic or a lost transaction. The next use connects again.
-    conn: Option<AnyConn>,
+    conn: Option<Guarded>,
+    pin: Option<Arc<Pin>>,
     /// When the server of the connection was last checked for a failover.
     #[cfg_attr(not(feature = "postgres"), expect(dead_code, reason = "SQLite has no failover"))]
     checked_at: Option<Instant>,
@@ -60,12 +64,14 @@ impl Store {
     /// [`StoreError`] if the store cannot be used. A database that is newer or belongs to another program stays
     /// untouched.
     pub fn open(url: &StoreUrl, mode: Mode) -> Result<Store, StoreError> {
-        let (conn, verdict) = open::open(url, mode)?;
+        let (conn, verdict, pin) = open::open(url, mode)?;
+        let conn = Some(Guarded::new(url, mode, pin.as_ref(), Some(conn))?);
         Ok(Store {
             url: url.clone(),
             mode,
             verdict,
-            conn: Some(conn),
+            conn,
+            pin,
             checked_at: Some(Instant::now()),
             test_hook: None,
         })
@@ -81,8 +87,32 @@ impl Store {
             verdict: Verdict::Ready,
             conn: None,
             checked_at: None,
+            pin: None,
             test_hook: None,
         }
+    }
+
+    /// Makes the next connections refuse any other file.
+    #[must_use]
+    pub(crate) fn pinned_to(self, pin: Option<Arc<Pin>>) -> Store {
+        Store { pin, ..self }
+    }
+
+    /// The file that was opened, on SQLite.
+    pub(crate) fn pin(&self) -> Option<Arc<Pin>> {
+        self.pin.clone()
+    }
+
+    /// Closes the connection. The next use connects again.
+    pub(super) fn disconnect(&mut self) {
+        self.conn = None;
+    }
+
+    /// On SQLite, moves all commits from the log into the database file, unless a long read is in the way.
+    pub(crate) fn checkpoint(&mut self) -> Result<(), StoreError> {
+        let conn = self.take_connection()?;
+        self.conn.insert(conn).checkpoint();
+        Ok(())
     }
 
     /// The same store with a connection of its own, which opens at first use.
@@ -94,6 +124,7 @@ impl Store {
             verdict: self.verdict.clone(),
             conn: None,
             checked_at: None,
+            pin: self.pin(),
             test_hook: self.test_hook.clone(),
         }
     }
@@ -169,7 +200,7 @@ impl Store {
 
     fn read_once<Q: Query>(&mut self, query: &Q) -> Result<QueryResult<Q::Output>, StoreError> {
         let mut conn = self.take_connection()?;
-        let result = query.run(&mut conn);
+        let result = query.run(&mut conn.conn);
         if !matches!(&result, Err(error) if is_connection_lost(error)) {
             self.conn = Some(conn);
         }
@@ -231,10 +262,12 @@ impl Store {
     ) -> Result<T, TxError<T>> {
         // Taken out of `self`, so that a panic drops the connection and its open transaction.
         let mut conn = self.take_connection().map_err(TxError::NoConnection)?;
-        let result = write_tx(&mut conn, patience, body);
+        let result = write_tx(&mut conn.conn, patience, body);
+        let checked = if result.is_ok() { conn.confirm_commit() } else { conn.check() };
+        checked.map_err(TxError::NoConnection)?;
         let is_read_only =
             matches!(&result, Err(TxError::Undone(error)) if is_read_only_session(error));
-        if is_idle(&mut conn) && !is_read_only {
+        if is_idle(&mut conn.conn) && !is_read_only {
             self.conn = Some(conn);
         }
         result
@@ -247,7 +280,7 @@ impl Store {
         changes: &[PlainChange<'_>],
     ) -> HashMap<String, Made> {
         let Ok(mut conn) = self.take_connection() else { return HashMap::new() };
-        let AnyConn::Postgres(postgres) = &mut conn else { return HashMap::new() };
+        let AnyConn::Postgres(postgres) = &mut conn.conn else { return HashMap::new() };
         let made = make_plain_changes(postgres, changes);
         if !matches!(&made, Err(error) if is_connection_lost(error) || is_read_only_session(error))
         {
@@ -256,14 +289,14 @@ impl Store {
         made.unwrap_or_default()
     }
 
-    fn take_connection(&mut self) -> Result<AnyConn, StoreError> {
+    fn take_connection(&mut self) -> Result<Guarded, StoreError> {
         #[cfg(feature = "postgres")]
         if self.is_postgres() {
             return self.take_postgres_connection();
         }
         match self.conn.take() {
-            Some(conn) => Ok(conn),
-            None => open::connect(&self.url, self.mode),
+            Some(mut conn) => conn.check().map(|()| conn),
+            None => Guarded::new(&self.url, self.mode, self.pin.as_ref(), None),
         }
     }
 

@@ -3,12 +3,14 @@
 //! Each write is an [`Operation`] and each read is a [`Query`]. An operation never opens a transaction. Its caller
 //! does, and runs the operation again if the transaction is lost.
 
+pub mod backup;
 mod batch;
 mod columns;
 mod compat;
 mod connection;
 mod engine;
 mod error;
+mod files;
 mod fragments;
 mod host;
 mod inspect;
@@ -38,6 +40,7 @@ pub use columns::JsonText;
 pub use connection::{Mode, Store, TestHook};
 pub use engine::{AnyConn, Evidence, Operation, Query};
 pub use error::StoreError;
+pub(crate) use files::pin::Pin;
 pub(crate) use host::write_in;
 pub use host::{HostConnection, HostRefusal};
 pub use moment::Moment;

@@ -10,7 +10,7 @@ use tokio::sync::oneshot;
 
 use super::batch::{Jobs, Pending};
 use super::process::Process;
-use super::{Operation, Query, Store, StoreError};
+use super::{Operation, Pin, Query, Store, StoreError};
 
 /// How long a write may wait for a lock that another program holds.
 const LOCK_PATIENCE: Duration = Duration::from_secs(15);
@@ -64,6 +64,7 @@ pub struct Reader {
     // Must be dropped before `closed`, so that the thread ends.
     calls: mpsc::Sender<Call>,
     closed: Arc<Closed>,
+    pin: Option<Arc<Pin>>,
 }
 
 impl Reader {
@@ -72,8 +73,24 @@ impl Reader {
     /// # Errors
     /// The system cannot start a thread.
     pub fn start(store: Store) -> io::Result<Reader> {
+        let pin = store.pin();
         let (calls, closed) = start_thread("leasehold-reader", store)?;
-        Ok(Reader { calls, closed })
+        Ok(Reader { calls, closed, pin })
+    }
+
+    /// See [`Store::pin`].
+    pub(crate) fn pin(&self) -> Option<Arc<Pin>> {
+        self.pin.clone()
+    }
+
+    /// Closes the connection, and waits for that. The next query connects again.
+    pub(crate) fn disconnect(&self) {
+        let (open, closed) = mpsc::channel::<()>();
+        let _ = self.calls.send(Box::new(move |store| {
+            store.disconnect();
+            drop(open);
+        }));
+        let _ = closed.recv_timeout(CLOSE_TIMEOUT);
     }
 
     /// Fails in a forked process, where the thread does not exist.
@@ -103,8 +120,9 @@ impl Reader {
 /// # Errors
 /// The system cannot start a thread.
 pub(crate) fn start_both(store: Store) -> io::Result<(Reader, Writer)> {
+    let pin = store.pin();
     let (calls, closed) = start_thread("leasehold-store", store)?;
-    let reader = Reader { calls: calls.clone(), closed: Arc::clone(&closed) };
+    let reader = Reader { calls: calls.clone(), closed: Arc::clone(&closed), pin };
     Ok((reader, Writer::on(calls, closed)))
 }
 

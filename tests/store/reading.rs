@@ -8,7 +8,7 @@ use crate::original;
 use crate::places::{Engine, Place, engines};
 
 #[test]
-fn reading_never_changes_the_database_file() {
+fn reading_changes_the_database_file_only_to_merge_the_log_at_the_end() {
     let place = Place::new(Engine::Sqlite);
     let mut writer = place.queue();
     writer.submit_task(&task()).unwrap();
@@ -22,9 +22,11 @@ fn reading_never_changes_the_database_file() {
         let mut reader = open(place, Mode::Read).unwrap();
         assert_eq!(reader.read(&list_tasks(vec![], 100)).unwrap().len(), 1);
         reader.read(&busy_keys(None)).unwrap();
-        drop(reader);
         assert!(std::fs::read(path(place)).unwrap() == before);
     }
+    assert_eq!(files(&crashed).keys().collect::<Vec<_>>(), ["queue.db"]);
+    let mut reader = open(&crashed, Mode::Read).unwrap();
+    assert_eq!(reader.read(&list_tasks(vec![], 100)).unwrap().len(), 1);
 }
 
 #[test]

@@ -7,6 +7,7 @@
 mod adapters;
 mod agents;
 mod background;
+mod backups;
 #[path = "../support/bench.rs"]
 mod bench;
 mod clocks;
@@ -64,6 +65,7 @@ mod small_disk;
 mod starting;
 mod state_files;
 mod stopping;
+mod store_files;
 mod studio;
 mod supervising;
 mod support;

@@ -15,6 +15,7 @@ mod names;
 mod retention;
 mod spec;
 mod start;
+mod superseded;
 mod task_dir;
 
 pub use crate::guardian::process::facilities::Facility;

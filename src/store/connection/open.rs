@@ -12,11 +12,17 @@ use diesel::connection::{Connection, SimpleConnection};
 use diesel::dsl::sql;
 use diesel::prelude::*;
 use diesel::sql_types::Text;
-use rustix::fs::{StatVfs, statvfs};
 use rustix::io::Errno;
+use tracing::warn;
 
-use crate::store::engine::AnyConn;
+use crate::process::disk;
+use crate::store::engine::{AnyConn, LONGEST_WAIT};
 use crate::store::error::{StoreError, one_line};
+use crate::store::files::admission::admit;
+use crate::store::files::pin::Pin;
+use crate::store::files::{
+    JOURNAL, WAL, beside, detach_log, resolve, sync_directory_of, take_turn,
+};
 use crate::store::inspect::{Inspection, Verdict};
 use crate::store::migrate::{migrate, with_migration_lock};
 use crate::store::ops::is_sound_sqlite;
@@ -35,24 +41,39 @@ pub enum Mode {
 
 /// How long a statement waits for a lock.
 pub(super) const BUSY_TIMEOUT_MS: u32 = 5000;
+/// SQLite cuts a longer log back to so many bytes when it restarts it. Otherwise the file never shrinks.
+const KEPT_LOG: u32 = 8 << 20;
 
 /// Opens the store, and migrates it for [`Mode::Write`].
 ///
-/// Also returns the state of the store, which a reader leaves as it is.
-pub(crate) fn open(url: &StoreUrl, mode: Mode) -> Result<(AnyConn, Verdict), StoreError> {
+/// Also returns the state of the store, which a reader leaves as it is, and its file.
+pub(crate) fn open(
+    url: &StoreUrl,
+    mode: Mode,
+) -> Result<(AnyConn, Verdict, Option<Arc<Pin>>), StoreError> {
     const DOING: &str = "open the store";
     let shown = &url.to_string();
-    if let StoreUrl::Sqlite(_) = url {
+    if let StoreUrl::Sqlite(path) = url {
         process::check()?;
+        admit(path, shown)?;
     }
+    // Taken before the connection, so that a file which is replaced meanwhile is noticed.
+    let pin = || match url {
+        StoreUrl::Sqlite(path) => Pin::new(path, shown),
+        StoreUrl::Postgres(_) => None,
+    };
+    let inspected = pin();
     let (verdict, conn) = inspect(url, shown, mode)?;
     let verdict = check(verdict, shown)?;
     let connect = || conn.map_or_else(|| connect(url, mode), Ok);
     if mode == Mode::Read {
         return match verdict {
             Verdict::Fresh => Err(StoreError::Missing { store: shown.into() }),
-            verdict => Ok((connect()?, verdict)),
+            verdict => Ok((connect()?, verdict, inspected)),
         };
+    }
+    if let Some(warning) = url.network_warning() {
+        warn!("{warning}");
     }
     let is_ready = verdict == Verdict::Ready;
     if let StoreUrl::Sqlite(path) = url
@@ -60,6 +81,7 @@ pub(crate) fn open(url: &StoreUrl, mode: Mode) -> Result<(AnyConn, Verdict), Sto
     {
         create_file(path, shown)?;
     }
+    let pin = inspected.or_else(pin);
     let mut conn = connect()?;
     let fault = |error| StoreError::from_diesel(shown, DOING, error);
     if !is_ready || is_restored(&mut conn).map_err(fault)? {
@@ -69,11 +91,11 @@ pub(crate) fn open(url: &StoreUrl, mode: Mode) -> Result<(AnyConn, Verdict), Sto
         keep_temporary_data(&mut conn, "MEMORY").map_err(fault)?;
         check(migrated.map_err(|error| error.into_fault(shown, DOING))?, shown)?;
     }
-    Ok((conn, Verdict::Ready))
+    Ok((conn, Verdict::Ready, pin))
 }
 
 /// Refuses databases that belong to another program or to a newer version.
-fn check(verdict: Verdict, shown: &str) -> Result<Verdict, StoreError> {
+pub(in crate::store) fn check(verdict: Verdict, shown: &str) -> Result<Verdict, StoreError> {
     match verdict {
         Verdict::Foreign(why) => Err(StoreError::Foreign { store: shown.into(), why }),
         Verdict::TooNew(why) => Err(StoreError::TooNew { store: shown.into(), why }),
@@ -112,7 +134,10 @@ fn inspect_file(path: &Path, shown: &str, mode: Mode) -> Result<Verdict, StoreEr
     }
 }
 
-fn read_verdict(conn: &mut AnyConn, shown: &str) -> Result<Verdict, StoreError> {
+pub(in crate::store) fn read_verdict(
+    conn: &mut AnyConn,
+    shown: &str,
+) -> Result<Verdict, StoreError> {
     let inspection = Inspection::read(conn)
         .map_err(|error| StoreError::from_diesel(shown, "inspect the store", error))?;
     Ok(inspection.verdict())
@@ -129,16 +154,12 @@ fn inspect_unused_file(path: &Path, shown: &str) -> Option<Result<Verdict, Store
 }
 
 /// The open mode for a file that does not change. SQLite then uses no locks and creates no files.
-const IMMUTABLE: &str = "ro&immutable=1";
+pub(in crate::store) const IMMUTABLE: &str = "ro&immutable=1";
 
 /// Identifies the file and its state. Returns nothing if there is a journal, which may hold a part of the data.
 fn unused_file_state(path: &Path) -> Option<(u64, u64, u64, i64, i64)> {
-    let journal = |suffix: &str| {
-        let mut name = path.as_os_str().to_owned();
-        name.push(suffix);
-        Path::new(&name).exists()
-    };
-    if journal("-wal") || journal("-journal") {
+    let path = &fs::canonicalize(path).ok()?;
+    if beside(path, WAL).exists() || beside(path, JOURNAL).exists() {
         return None;
     }
     let file = fs::metadata(path).ok()?;
@@ -150,6 +171,7 @@ pub(crate) fn connect(url: &StoreUrl, mode: Mode) -> Result<AnyConn, StoreError>
     let shown = &url.to_string();
     match url {
         StoreUrl::Sqlite(path) => {
+            admit(path, shown)?;
             let access = rustix::fs::access(path, rustix::fs::Access::WRITE_OK);
             if mode == Mode::Read {
                 // A normal connection creates a `-shm` file, which a read-only file system refuses.
@@ -161,7 +183,7 @@ pub(crate) fn connect(url: &StoreUrl, mode: Mode) -> Result<AnyConn, StoreError>
             let mut conn = connect_sqlite(path, shown, "rw")?;
             prepare_to_write(&mut conn, shown).map_err(|error| match error {
                 // Of the files beside the database SQLite only says "disk I/O error".
-                StoreError::Sql { store, .. } if is_disk_full(path) => StoreError::Full { store },
+                StoreError::Sql { store, .. } if disk::is_full(path) => StoreError::Full { store },
                 error => error,
             })?;
             Ok(conn)
@@ -176,13 +198,11 @@ pub(crate) fn connect(url: &StoreUrl, mode: Mode) -> Result<AnyConn, StoreError>
     }
 }
 
-/// Whether the disk has no room for the 32 KiB that each open database needs.
-fn is_disk_full(path: &Path) -> bool {
-    let room = |disk: StatVfs| disk.f_bavail.saturating_mul(disk.f_frsize);
-    statvfs(path).is_ok_and(|disk| room(disk) < 32 << 10)
-}
-
-fn connect_sqlite(path: &Path, shown: &str, mode: &str) -> Result<AnyConn, StoreError> {
+pub(in crate::store) fn connect_sqlite(
+    path: &Path,
+    shown: &str,
+    mode: &str,
+) -> Result<AnyConn, StoreError> {
     let fault = |error| StoreError::from_diesel(shown, "open the database", error);
     let mut conn = diesel::SqliteConnection::establish(&sqlite_uri(path, mode))
         .map_err(|error| place("open", shown, io::Error::other(one_line(&error.to_string()))))?;
@@ -205,6 +225,7 @@ fn prepare_to_write(conn: &mut AnyConn, shown: &str) -> Result<(), StoreError> {
         return Err(StoreError::NotDurable { store: shown.into(), why });
     }
     keep_temporary_data(conn, "MEMORY").map_err(fault)?;
+    conn.batch_execute(&format!("PRAGMA journal_size_limit = {KEPT_LOG}")).map_err(fault)?;
     // Deleted data may be secret. FAST overwrites it only where that needs no extra write.
     conn.batch_execute("PRAGMA synchronous = FULL; PRAGMA secure_delete = FAST").map_err(fault)
 }
@@ -257,16 +278,20 @@ fn is_database_file(path: &Path, shown: &str) -> Result<bool, StoreError> {
 
 /// Creates the file, which only its owner can read, and syncs its directory. SQLite syncs only the file.
 fn create_file(path: &Path, shown: &str) -> Result<(), StoreError> {
+    let _turn = take_turn(path, LONGEST_WAIT);
+    // Programs may still use the log of a deleted store. Tasks that were added to it would vanish with them.
+    if let Ok(resolved) = resolve(path)
+        && matches!(resolved.try_exists(), Ok(false))
+    {
+        detach_log(&resolved).map_err(|error| not_writable("create", shown, error))?;
+    }
     let created = fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(path);
     match created {
         Ok(_) => {}
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Ok(()),
         Err(error) => return Err(not_writable("create", shown, error)),
     }
-    let directory =
-        path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let synced = fs::File::open(directory).and_then(|dir| dir.sync_all());
-    synced.map_err(|error| place("create", shown, error))
+    sync_directory_of(path).map_err(|error| place("create", shown, error))
 }
 
 fn not_writable(doing: &'static str, shown: &str, error: io::Error) -> StoreError {

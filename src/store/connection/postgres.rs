@@ -12,6 +12,7 @@ use diesel::prelude::*;
 use diesel::sql_types::{Bool, Nullable, Text};
 
 use super::Store;
+use super::guarded::Guarded;
 use super::open::{BUSY_TIMEOUT_MS, Mode};
 use crate::store::engine::AnyConn;
 use crate::store::error::{StoreError, one_line};
@@ -49,16 +50,18 @@ struct Session {
 
 impl Store {
     /// Takes the connection of a store on PostgreSQL. It is replaced if it is missing, or leads to the wrong server.
-    pub(super) fn take_postgres_connection(&mut self) -> Result<AnyConn, StoreError> {
+    pub(super) fn take_postgres_connection(&mut self) -> Result<Guarded, StoreError> {
         let replaced_at = || REPLACED_AT.lock().unwrap_or_else(PoisonError::into_inner);
         let is_due = self.checked_at <= *replaced_at()
             || self.checked_at.is_none_or(|at| at.elapsed() >= CHECK_INTERVAL);
         let kept = match self.conn.take() {
             Some(conn) if !is_due => return Ok(conn),
-            conn => conn.and_then(|conn| recheck(conn, &self.url, self.mode)),
+            mut conn => conn.take_if(|kept| recheck(&mut kept.conn, &self.url, self.mode)),
         };
         let is_replaced = kept.is_none() && self.checked_at.is_some();
-        let conn = kept.map_or_else(|| reconnect(&self.url, self.mode), Ok);
+        let (url, mode) = (&self.url, self.mode);
+        let conn =
+            kept.map_or_else(|| Guarded::new(url, mode, None, Some(reconnect(url, mode)?)), Ok);
         if is_replaced {
             *replaced_at() = Some(Instant::now());
         }
@@ -67,18 +70,21 @@ impl Store {
     }
 }
 
-/// Returns the connection, or one to a better server. Returns nothing if the store must connect again.
-fn recheck(mut conn: AnyConn, store: &StoreUrl, mode: Mode) -> Option<AnyConn> {
-    let StoreUrl::Postgres(url) = store else { return Some(conn) };
+/// Whether the connection is still good. That of a reader is moved to a better server, if there is one.
+fn recheck(conn: &mut AnyConn, store: &StoreUrl, mode: Mode) -> bool {
+    let StoreUrl::Postgres(url) = store else { return true };
     if chosen_target(url).is_some_and(|target| target != READ_WRITE && target != "primary") {
-        return Some(conn);
+        return true;
     }
     let target = diesel::select(sql::<Nullable<Text>>(BETTER_TARGET));
-    let session = Session { better_target: target.get_result(&mut conn).ok()?, conn };
-    match mode {
-        Mode::Read => Some(prefer_primary(session, url, &store.to_string())),
-        Mode::Write => session.better_target.is_none().then_some(session.conn),
+    let Ok(target) = target.get_result::<Option<String>>(conn) else { return false };
+    if mode == Mode::Write {
+        return target.is_none();
     }
+    if let Some(better) = better_server(target, url, &store.to_string()) {
+        *conn = better;
+    }
+    true
 }
 
 /// Connects to a store that was opened before. It may have been restored on another server since.
@@ -94,7 +100,8 @@ fn reconnect(store: &StoreUrl, mode: Mode) -> Result<AnyConn, StoreError> {
 
 pub(super) fn connect_postgres(url: &str, shown: &str, mode: Mode) -> Result<AnyConn, StoreError> {
     if mode == Mode::Read {
-        return Ok(prefer_primary(establish(url, "", shown, mode)?, url, shown));
+        let Session { conn, better_target } = establish(url, "", shown, mode)?;
+        return Ok(better_server(better_target, url, shown).unwrap_or(conn));
     }
     let target = default_target(url, READ_WRITE);
     match establish(url, &target, shown, mode) {
@@ -109,16 +116,10 @@ pub(super) fn connect_postgres(url: &str, shown: &str, mode: Mode) -> Result<Any
     }
 }
 
-/// Moves a reader to the primary, if the URL leads to one and the user has not chosen otherwise.
-fn prefer_primary(session: Session, url: &str, shown: &str) -> AnyConn {
-    let Some(target) = &session.better_target else { return session.conn };
-    match default_target(url, target) {
-        target if target.is_empty() => session.conn,
-        target => {
-            let better = establish(url, &format!("{SHORT_TIMEOUT}{target}"), shown, Mode::Read);
-            better.unwrap_or(session).conn
-        }
-    }
+/// Connects a reader to the primary, if the URL leads to one and the user has not chosen otherwise.
+fn better_server(target: Option<String>, url: &str, shown: &str) -> Option<AnyConn> {
+    let target = Some(default_target(url, &target?)).filter(|target| !target.is_empty())?;
+    Some(establish(url, &format!("{SHORT_TIMEOUT}{target}"), shown, Mode::Read).ok()?.conn)
 }
 
 /// Opens a connection with these default parameters, and checks the server's settings.
