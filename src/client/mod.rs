@@ -137,7 +137,7 @@ impl Queue {
     /// [`Error::Argument`] if the machine has no threads left.
     #[doc(hidden)]
     pub fn reading_apart(self) -> Result<Queue, Error> {
-        let store = Store::known(self.shared.url.clone());
+        let store = Store::known(self.shared.url.clone()).pinned_to(self.reader.pin());
         Ok(Queue { reader: Reader::start(store).map_err(out_of_threads)?, ..self })
     }
 

@@ -472,6 +472,8 @@ impl Submitter {
                 Missing::Limit(name) => Error::NoLimit { name, near: None },
             })?);
         }
+        // The host's connection would write to a deleted file without an error.
+        self.queue.reader.pin().map(|pin| pin.check()).transpose()?;
         write_in(conn, &shared.url, &self.store_id, &submit)
             .and_then(|submitted| Error::or_id(submitted, &submit))
     }
