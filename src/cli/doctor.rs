@@ -238,7 +238,7 @@ async fn engine(queue: &Queue) -> Result<String, Trouble> {
                 None => Ok(format!("SQLite {version}, and the file is not damaged")),
                 Some(fault) => Err(problem(
                     format!("the file is damaged: {}", fault.replace('\n', " ")),
-                    "stop everything that uses it and restore a copy",
+                    "stop everything that uses it and restore a copy with `leasehold restore FILE`",
                 )),
             };
         }

@@ -53,7 +53,9 @@ pub enum StoreError {
     )]
     Busy { store: String },
     /// The database is damaged.
-    #[error("{store} is damaged ({detail}): stop everything that uses it and restore a copy")]
+    #[error(
+        "{store} is damaged ({detail}): stop everything that uses it and restore a copy with `leasehold restore FILE`"
+    )]
     Corrupt { store: String, detail: String },
     /// A file of an open store was deleted or replaced. A write that was in progress may be in the old file.
     #[error(

@@ -1,7 +1,8 @@
 //! A SQLite store as files on a disk: complete after a stop, bounded, and never used after it was deleted or replaced.
 
 use std::fs;
-use std::io::{BufRead, BufReader};
+use std::io::{BufRead, BufReader, Write};
+use std::net::{SocketAddr, TcpStream};
 use std::path::PathBuf;
 use std::process::Stdio;
 
@@ -221,6 +222,35 @@ fn a_host_gets_no_id_for_a_task_in_a_lost_store() {
         });
         assert!(!matches!(refused, Ok(Ok(_))), "{loss}");
     }
+}
+
+#[test]
+fn the_api_returns_no_id_for_a_task_in_a_deleted_store() {
+    let home = Home::new();
+    let server =
+        home.start(&["serve", "--no-worker", "--listen=127.0.0.1:0", "--allow-command=true"]);
+    let state = |name| fs::read_to_string(home.file(".local/state/leasehold").join(name));
+    let address = until(|| {
+        let address = state("server").ok().and_then(|text| text.trim().parse().ok());
+        address.ok_or_else(|| server.log())
+    });
+    let tokens = state("tokens").unwrap();
+    let token = tokens.lines().find_map(|line| line.strip_prefix("submit ")).unwrap();
+    let submit = || {
+        let body = r#"{"command": ["true"]}"#;
+        let (mut stream, length) = (TcpStream::connect::<SocketAddr>(address).unwrap(), body.len());
+        let request = format!(
+            "POST /api/v1/tasks HTTP/1.1\r\nHost: {address}\r\nAuthorization: Bearer {token}\r\nConnection: close\r\n\
+             Content-Type: application/json\r\nContent-Length: {length}\r\n\r\n{body}"
+        );
+        stream.write_all(request.as_bytes()).unwrap();
+        std::io::read_to_string(stream).unwrap()
+    };
+    let answer = submit();
+    assert!(answer.starts_with("HTTP/1.1 20"), "{answer}");
+    home.sh("rm db/q.db");
+    let answer = submit();
+    assert!(answer.starts_with("HTTP/1.1 503") && answer.contains("store_replaced"), "{answer}");
 }
 
 #[test]
