@@ -14,10 +14,10 @@ use leasehold::store::backup;
 use leasehold::store::ops::{find_task, store_id};
 use serde_json::json;
 
-use super::background::Place;
 use super::backup::{file_in, tasks};
 use super::cancel::operator;
 use super::failure::{self, Failure};
+use super::place::Place;
 use super::store::{StateOption, StoreOption};
 use super::{out, text};
 use crate::view::harmless::harmless;

@@ -104,7 +104,11 @@ impl Queue {
         config: Config,
         locks: Option<LockDir>,
     ) -> Result<Queue, Error> {
-        let store = Store::open(url, mode)?;
+        let store = match (Store::open(url, mode), url.even_if_read_only()) {
+            // A program may open a standby and only read. Its writes fail.
+            (Err(StoreError::NoPrimary { .. }), Some(url)) => Store::open(&url, mode)?,
+            (store, _) => store?,
+        };
         Queue::on(store, config, Arc::new(SystemClock), Arc::new(RandomIds), locks)
     }
 

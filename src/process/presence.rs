@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{Mode, OFlags, open};
 
 use super::children::processes;
+use super::file_system::network_name;
 use super::machine_lock::{LockDir, LockState, boot_id, id_lock};
 
 /// Locks on the directory of a SQLite store, one byte for each worker and each kept task.
@@ -28,8 +29,8 @@ impl StoreLocks {
     pub fn of(store: &Path) -> io::Result<StoreLocks> {
         let mut directory = fs::canonicalize(store)?;
         directory.pop();
-        if is_remote(&directory) {
-            return Err(io::Error::other("it is on a network file system"));
+        if let Some(name) = network_name(&directory) {
+            return Err(io::Error::other(format!("it is on {name}")));
         }
         let locks = StoreLocks { directory };
         locks.open().map(|_| locks)
@@ -53,10 +54,6 @@ impl StoreLocks {
         let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC;
         Ok(open(&self.directory, flags, Mode::empty())?)
     }
-}
-
-fn is_remote(directory: &Path) -> bool {
-    rustix::fs::statfs(directory).is_ok_and(|found| found.f_type == rustix::fs::NFS_SUPER_MAGIC)
 }
 
 /// The locks that tell who is alive.

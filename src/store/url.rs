@@ -103,6 +103,20 @@ fn is_host_list(authority: &str) -> bool {
 const TIMEOUTS: &str = "connect_timeout=10&keepalives_idle=10&keepalives_interval=5\
                         &keepalives_count=3&tcp_user_timeout=25000";
 
+impl StoreUrl {
+    /// The same server, also if it is read-only. Nothing for a list of hosts, which must lead to the primary.
+    pub(crate) fn even_if_read_only(&self) -> Option<StoreUrl> {
+        match self {
+            #[cfg(feature = "postgres")]
+            StoreUrl::Postgres(url) if !url.contains(',') && chosen_target(url).is_none() => {
+                let separator = if parameters(url).is_some() { '&' } else { '?' };
+                Some(StoreUrl::Postgres(format!("{url}{separator}{TARGET}=any")))
+            }
+            _ => None,
+        }
+    }
+}
+
 /// The libpq parameter that selects a server from a list of hosts.
 #[cfg(feature = "postgres")]
 const TARGET: &str = "target_session_attrs";

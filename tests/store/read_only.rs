@@ -74,6 +74,8 @@ fn a_read_only_server_serves_readers_and_asks_writers_to_wait() {
         let error = open_url(&url, Mode::Write).unwrap_err();
         assert!(matches!(error, StoreError::NoPrimary { .. }), "{error}");
         assert!(error.is_retryable() && error.to_string().contains("list the primary"), "{error}");
+        let queue = leasehold::Queue::open(&url).unwrap();
+        assert_eq!(futures_executor::block_on(queue.task(&id)).unwrap().status, "queued");
         // With a target of the user's, only the write fails.
         let mut queue = open_url(&format!("{url}&target_session_attrs=any"), Mode::Write).unwrap();
         assert_eq!(queue.run(&id).unwrap().status, "queued");
