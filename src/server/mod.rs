@@ -214,6 +214,11 @@ impl Server {
     pub(crate) async fn stop(mut self) {
         self.handle.stop(false).await;
         let _ = self.thread.take().map(thread::JoinHandle::join);
+        // The request threads end later. If one of them were the last owner, the program could exit with the store still open.
+        let began = Instant::now();
+        while Arc::strong_count(&self.web) > 1 && began.elapsed() < Duration::from_secs(2) {
+            tokio::time::sleep(Duration::from_millis(2)).await;
+        }
     }
 }
 
