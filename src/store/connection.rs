@@ -16,6 +16,7 @@ use diesel::result::QueryResult;
 use guarded::Guarded;
 pub use open::Mode;
 
+use self::open::blame_full_disk;
 use super::compat::format1;
 use super::engine::{
     AnyConn, Evidence, LONGEST_WAIT, Operation, Query, TxError, is_idle, lock_keys, write_tx,
@@ -64,7 +65,8 @@ impl Store {
     /// [`StoreError`] if the store cannot be used. A database that is newer or belongs to another program stays
     /// untouched.
     pub fn open(url: &StoreUrl, mode: Mode) -> Result<Store, StoreError> {
-        let (conn, verdict, pin) = open::open(url, mode)?;
+        let (conn, verdict, pin) =
+            open::open(url, mode).map_err(|error| blame_full_disk(url, error))?;
         let conn = Some(Guarded::new(url, mode, pin.as_ref(), Some(conn))?);
         Ok(Store {
             url: url.clone(),
@@ -194,7 +196,8 @@ impl Store {
             result => result,
         };
         result.map_err(|error| {
-            StoreError::from_diesel(&self.url.to_string(), query.name(), error).while_reading()
+            let error = StoreError::from_diesel(&self.url.to_string(), query.name(), error);
+            blame_full_disk(&self.url, error.while_reading())
         })
     }
 

@@ -52,6 +52,8 @@ fn view(status: Status) -> View {
         is_parked: false,
         owner: Some("a".into()),
         lease_expires_at: Some(NOW + 60.0),
+        is_kept: false,
+        is_interrupted: false,
         progress: None,
         after: Vec::new(),
     }

@@ -166,6 +166,16 @@ fn unused_file_state(path: &Path) -> Option<(u64, u64, u64, i64, i64)> {
     Some((file.dev(), file.ino(), file.len(), file.mtime(), file.mtime_nsec()))
 }
 
+/// Even a reader needs room for the files beside the database. If that is missing, SQLite only reports an I/O error.
+pub(super) fn blame_full_disk(url: &StoreUrl, error: StoreError) -> StoreError {
+    match error {
+        StoreError::Sql { store, .. } if url.file().is_some_and(disk::is_full) => {
+            StoreError::Full { store }
+        }
+        error => error,
+    }
+}
+
 /// Connects to a store that was inspected before.
 pub(crate) fn connect(url: &StoreUrl, mode: Mode) -> Result<AnyConn, StoreError> {
     let shown = &url.to_string();
@@ -181,11 +191,7 @@ pub(crate) fn connect(url: &StoreUrl, mode: Mode) -> Result<AnyConn, StoreError>
             // SQLite would silently open a file that is not writable for reading.
             access.map_err(|error| not_writable("open", shown, error.into()))?;
             let mut conn = connect_sqlite(path, shown, "rw")?;
-            prepare_to_write(&mut conn, shown).map_err(|error| match error {
-                // Of the files beside the database SQLite only says "disk I/O error".
-                StoreError::Sql { store, .. } if disk::is_full(path) => StoreError::Full { store },
-                error => error,
-            })?;
+            prepare_to_write(&mut conn, shown).map_err(|error| blame_full_disk(url, error))?;
             Ok(conn)
         }
         #[cfg(feature = "postgres")]
