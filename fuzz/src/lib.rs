@@ -1,0 +1,5 @@
+//! What the fuzz targets check.
+
+pub mod checks;
+
+use checks::guardian::{domain, process};
