@@ -18,8 +18,8 @@ const NICKNAMES: [(&str, &str); 7] = [
     ("@yearly", "0 0 1 1 *"),
     ("@annually", "0 0 1 1 *"),
 ];
-/// From one 29 February to the next there can be eight years.
-const MOST_DAYS: usize = 8 * 366 + 2;
+/// From one 29 February to the next on the same weekday there can be forty years.
+const MAX_DAYS: usize = 40 * 366;
 
 /// A cron expression. Each field is a set of bits.
 ///
@@ -92,15 +92,23 @@ impl Cron {
     pub fn next(&self, after: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
         // A missing hour may move a time into the next day.
         let first = after.to_zoned_datetime(zone.clone()).date().yesterday().ok()?;
-        days_from(first).find_map(|day| self.times(day, zone).filter(|at| *at > after).min())
+        let first_on = |day| self.times(day, zone).filter(|at| *at > after).min();
+        let mut days = days_from(first).filter(|day| self.has(*day));
+        let (day, at) = days.find_map(|day| Some((day, first_on(day)?)))?;
+        // Two days overlap when the clock goes back across midnight.
+        day.tomorrow().ok().and_then(first_on).into_iter().chain([at]).min()
     }
 
     /// The last time that is not after this one.
     pub fn latest(&self, until: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
-        let last = until.to_zoned_datetime(zone.clone()).date();
-        let mut days =
-            std::iter::successors(Some(last), |day| day.yesterday().ok()).take(MOST_DAYS);
-        days.find_map(|day| self.times(day, zone).filter(|at| *at <= until).max())
+        let today = until.to_zoned_datetime(zone.clone()).date();
+        // The next day may have begun already, before the clock went back across midnight.
+        let last = today.tomorrow().unwrap_or(today);
+        let last_on = |day| self.times(day, zone).filter(|at| *at <= until).max();
+        let days = std::iter::successors(Some(last), |day| day.yesterday().ok()).take(MAX_DAYS);
+        let (day, at) =
+            days.filter(|day| self.has(*day)).find_map(|day| Some((day, last_on(day)?)))?;
+        day.yesterday().ok().and_then(last_on).max(Some(at))
     }
 
     fn has(&self, day: Date) -> bool {
@@ -133,7 +141,7 @@ impl Cron {
 }
 
 fn days_from(first: Date) -> impl Iterator<Item = Date> {
-    std::iter::successors(Some(first), |day| day.tomorrow().ok()).take(MOST_DAYS)
+    std::iter::successors(Some(first), |day| day.tomorrow().ok()).take(MAX_DAYS)
 }
 
 fn has(set: u64, number: i8) -> bool {
@@ -229,6 +237,35 @@ mod tests {
         // The moved one comes together with the next.
         let both = times("0 2,3 * * *", "Europe/Berlin", spring, 2);
         assert_eq!(both, ["03-29 03:00+02:00", "03-30 02:00+02:00"]);
+    }
+
+    /// A day that begins with `*` must match together with the weekday.
+    #[test]
+    fn a_date_on_a_certain_weekday_may_be_decades_away() {
+        for (cron, from, to) in [
+            ("0 0 */31 2 mon", "2027-02-01T00:00:00Z", "2038-02-01T00:00:00Z"),
+            ("0 0 29 2 */7", "2088-02-29T00:00:00Z", "2128-02-29T00:00:00Z"),
+        ] {
+            let cron = Cron::parse(cron).unwrap();
+            let (from, to): (Timestamp, Timestamp) = (from.parse().unwrap(), to.parse().unwrap());
+            assert_eq!(cron.next(from, &TimeZone::UTC), Some(to));
+            let before = to - jiff::SignedDuration::from_secs(1);
+            assert_eq!(cron.latest(before, &TimeZone::UTC), Some(from));
+        }
+    }
+
+    /// In St. John's the clock went back from 0:01 to 23:01 on 30 October 2005.
+    #[test]
+    fn the_clock_may_go_back_across_midnight() {
+        let half_hourly = times("0,30 * * * *", "America/St_Johns", "2005-10-30T01:45:00Z", 4);
+        assert_eq!(
+            half_hourly,
+            ["10-29 23:30-02:30", "10-30 00:00-02:30", "10-29 23:30-03:30", "10-30 00:00-03:30"]
+        );
+        let zone = TimeZone::get("America/St_Johns").unwrap();
+        let latest =
+            Cron::parse("@daily").unwrap().latest("2005-10-30T02:46:00Z".parse().unwrap(), &zone);
+        assert_eq!(latest, "2005-10-30T02:30:00Z".parse().ok());
     }
 
     #[test]
