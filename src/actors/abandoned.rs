@@ -21,6 +21,7 @@ use crate::guardian::{
 };
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
+use crate::process::sys::give_memory_back;
 use crate::store::ops::{LastUser, Loss, Outcome, find_settings, find_task};
 
 /// How often old logs are looked for, unless they expire sooner.
@@ -205,6 +206,8 @@ async fn remove_old(state: &State) {
             Ok(removed) => info!(removed, "removed old logs"),
             Err(error) => warn!(%error, "cannot look for old logs"),
         }
+        // The scan lists every kept attempt, and each thread that ever ran it would keep that much in its malloc arena.
+        give_memory_back();
     });
     let _ = removed.await;
 }
