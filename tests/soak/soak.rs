@@ -20,8 +20,6 @@ use crate::workload::{LIMIT, Task, add_gated, submit_wave};
 /// Only for rounds whose fault outlasts the lease: a busy machine could lose so short a lease without any fault.
 pub(crate) const SHORT_LEASE: Duration = Duration::from_secs(5);
 const LONG_LEASE: Duration = Duration::from_secs(90);
-/// Rounds are paced, so that the test leaves most of the CPU to others.
-const TIME_PER_TASK: Duration = Duration::from_millis(200);
 const SCHEDULED: &str = "CAST(action_args AS TEXT) LIKE '%scheduled%'";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,6 +28,13 @@ pub(crate) enum Role {
     Crashing,
     /// Keeps its first worker.
     LongLived,
+}
+
+impl Role {
+    /// The pace that leaves most of the CPU to others. The memory check needs the most tasks.
+    fn time_per_task(self) -> Duration {
+        Duration::from_millis(if self == Role::LongLived { 350 } else { 600 })
+    }
 }
 
 pub(crate) struct Soak {
@@ -48,6 +53,8 @@ pub(crate) struct Soak {
     scheduled_since: u64,
     usage: Usage,
     rounds: usize,
+    /// The longest round, and its faults.
+    slowest: (Duration, Vec<Fault>),
     statuses: BTreeMap<String, usize>,
     injected: BTreeMap<Fault, usize>,
 }
@@ -75,6 +82,7 @@ impl Soak {
             scheduled_since: minute(SystemClock.now()),
             usage: Usage::default(),
             rounds: 0,
+            slowest: Default::default(),
             statuses: BTreeMap::new(),
             injected: BTreeMap::new(),
         }
@@ -91,8 +99,12 @@ impl Soak {
                 if has_failed.load(Ordering::Relaxed) {
                     return;
                 }
-                if is_first_pass || Instant::now() < end {
+                if is_first_pass {
                     self.round(&faults);
+                } else if Instant::now() < end {
+                    let began = Instant::now();
+                    let next = began + self.role.time_per_task() * self.round(&faults);
+                    std::thread::sleep(next.min(end).saturating_duration_since(Instant::now()));
                 }
             }
             is_first_pass = false;
@@ -134,7 +146,8 @@ impl Soak {
         self.role == Role::Crashing && fault.outlasts_lease()
     }
 
-    fn round(&mut self, faults: &[Fault]) {
+    /// Returns the number of its tasks.
+    fn round(&mut self, faults: &[Fault]) -> u32 {
         let began = Instant::now();
         self.rounds += 1;
         self.queue.record(&format!("round {} {faults:?}", self.rounds));
@@ -179,7 +192,10 @@ impl Soak {
         if self.role == Role::LongLived {
             self.usage.sample(self.worker.unwrap(), self.statuses.values().sum());
         }
-        std::thread::sleep((TIME_PER_TASK * tasks.len() as u32).saturating_sub(began.elapsed()));
+        if began.elapsed() > self.slowest.0 {
+            self.slowest = (began.elapsed(), faults.to_vec());
+        }
+        tasks.len() as u32
     }
 
     fn set_lease(&mut self, lease: Duration) {
@@ -295,7 +311,7 @@ impl Soak {
         println!(
             "{} {:?}: {} rounds, {} tasks {:?}, {} scheduled\n  \
              {starts} starts, of which {retries} retries and {reruns} reruns after a fault\n  \
-             faults {:?}{}",
+             faults {:?}\n  slowest round {:.1?}{}",
             self.queue.place.engine.name(),
             self.role,
             self.rounds,
@@ -303,6 +319,7 @@ impl Soak {
             self.statuses,
             self.firings.len(),
             self.injected,
+            self.slowest,
             self.usage,
         );
     }
