@@ -410,9 +410,10 @@ impl Pass {
         let (mut chosen, mut unavailable) = (Vec::new(), BTreeSet::new());
         let running = self.state.running();
         while let Some(task) = pass.next_candidate() {
-            if let Some(old) = running.iter().find(|old| old.task_id == task.id) {
-                // Somebody requeued the task while it runs here. The end of this copy makes the next tick.
-                self.state.stop_lost(old);
+            if running.iter().any(|old| old.task_id == task.id) {
+                // Either somebody requeued the task while it runs here, or a refill has claimed it since the queue was read.
+                // Only the store knows which. The end of a requeued copy makes the next tick.
+                self.state.services.due.lease_check.notify_one();
                 pass.put_off();
                 continue;
             }
