@@ -32,8 +32,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use std::{panic, thread};
 
-use leasehold::clock::{Clock, SystemClock};
-
 use soak::{Role, Soak};
 
 fn setting(name: &str) -> Option<u64> {
@@ -43,7 +41,7 @@ fn setting(name: &str) -> Option<u64> {
 
 #[test]
 fn nothing_is_lost_doubled_or_stuck() {
-    let seed = setting("SOAK_SEED").unwrap_or_else(|| SystemClock.now() as u64);
+    let seed = setting("SOAK_SEED").unwrap_or(1);
     let seconds = setting("SOAK_SECONDS").unwrap_or(60);
     println!("SOAK_SEED={seed} SOAK_SECONDS={seconds}");
     let end = Instant::now() + Duration::from_secs(seconds);

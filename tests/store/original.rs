@@ -198,6 +198,7 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
             "trigger leasehold_events_keep_transitions",
             "trigger leasehold_events_of_tasks",
             "trigger leasehold_events_of_transitions",
+            "trigger leasehold_kept_lease",
             "trigger leasehold_newest_event_stays",
             "trigger leasehold_variables_go",
         ]

@@ -193,7 +193,7 @@ impl TestRuntime {
         StateDb::open_with(&url, Mode::Write, crate::Config::adr0071(), clock, ids).unwrap()
     }
 
-    pub fn end(self) -> ExitReason {
+    pub fn end(&self) -> ExitReason {
         self.runtime.handle().shut_down(Duration::ZERO);
         self.runtime.join(Duration::MAX).unwrap()
     }
