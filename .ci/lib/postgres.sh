@@ -69,7 +69,7 @@ use_postgres() {
     serves 5432 || start_installed_cluster
     # A cluster as Debian makes it asks for passwords; then one of our own is used.
     if ! serves 5432; then
-        start_own_cluster
+        start_own_cluster ''
         port=$own_port
         serves "$port" || fail "the server on port $port is older than version 15"
     fi
