@@ -122,7 +122,7 @@ fn shares_state(services: &Services, owner: &str) -> bool {
     !services.slots.is_empty() && host_of_worker(owner) == host_of_worker(&services.worker_id)
 }
 
-/// Requeues those of the tasks of which no process is left.
+/// Requeues the tasks that have no live processes.
 async fn requeue(
     services: &Arc<Services>,
     leases: Vec<HeldLease>,

@@ -167,7 +167,7 @@ impl Supervisor {
     }
 }
 
-/// Waits until a worker is ready, or returns what it printed before it ended.
+/// Waits for the worker to start. Returns its error output if it exits instead.
 async fn problem_of(stderr: Option<ChildStderr>) -> Option<String> {
     let (mut stderr, mut printed) = (stderr?, Vec::new());
     while stderr.read_buf(&mut printed).await.is_ok_and(|length| length > 0) {

@@ -31,7 +31,7 @@ pub(super) fn id_of(path: &Path) -> Option<FileId> {
     fs::metadata(path).ok().map(|file| (file.dev(), file.ino()))
 }
 
-/// What has become of a file that was open.
+/// Whether an open file is still at its path.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Fate {
     /// It has this length. Also if it cannot be examined now: that proves nothing.

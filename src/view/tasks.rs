@@ -20,7 +20,7 @@ use super::harmless::{cut, last_line};
 /// How much of a task's last line is shown.
 const LINE: usize = 200;
 
-/// What is shown instead of `running` if the processes of a task are gone, and what follows from it.
+/// The label and the explanation for a `running` task whose processes are gone.
 pub(crate) const INTERRUPTED: &str = "interrupted";
 pub(crate) const AFTER_INTERRUPTION: &str =
     "its processes are gone; the next worker stores its outcome or restarts it";

@@ -64,8 +64,8 @@ use Phase::*;
 
 const ALL: &[Phase] = &[Stored, Ended, Running, Killed];
 
-/// Each file of an attempt, the phases in which it is damaged, and those in which a message must name it. In the others
-/// it holds nothing of value, or nothing shows what it held.
+/// Each file of an attempt, the phases in which to damage it, and the phases that must produce a warning. In the other
+/// phases the damage is harmless or cannot be detected.
 const ATTEMPT_FILES: [(&str, &[Phase], &[Phase]); 9] = [
     ("run.json", ALL, ALL),
     ("token", ALL, &[Running, Killed]),

@@ -14,7 +14,7 @@ use crate::guardian::protocol::files::{
 const UNREACHABLE: &str = "no worker can adopt or stop the task while its guardian runs";
 
 impl AttemptDir {
-    /// Returns a sentence for each damaged file, with its path and what is lost.
+    /// Returns one warning per damaged file, naming the path and the lost data.
     pub fn damage(&self) -> Vec<String> {
         let path = |name| self.path().join(name);
         // The order of these reads follows the steps of a guardian, so that none of them looks like damage.

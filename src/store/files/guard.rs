@@ -161,7 +161,7 @@ impl Guard {
 
     /// Saves the commits of the log in the old database if it can, and keeps the log away from a new one.
     fn abandon(&mut self, conn: &mut AnyConn) {
-        // With this lock the connection is never the last one. That one deletes the log by its name, whoever owns it now.
+        // The last connection to close deletes the WAL by path, even a new store's. This lock prevents that.
         self.file.lock_shared();
         let Some(log) = &self.log else { return };
         let is_named = || matches!(fate_of(&self.log_path, log.id), Fate::Same(_));
