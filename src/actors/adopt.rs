@@ -29,6 +29,7 @@ use crate::execution::guardian::{keep, task_end};
 use crate::guardian::{AttemptDir, Guardian};
 use crate::off_thread::off_thread;
 use crate::process::BootTime;
+use crate::process::slot::Slot;
 use crate::store::ops::{Adopt, AttemptEnd, Loss, Outcome, running_of, see_task};
 use crate::store::{Lane, Query};
 
@@ -36,6 +37,8 @@ use crate::store::{Lane, Query};
 const PAUSES: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(2));
 /// How long the first tick waits. Tasks whose guardians answer are adopted by then.
 const BEFORE_CLAIMS: Duration = Duration::from_secs(1);
+/// How long a server gets to finish the commit of a claim whose connection was lost.
+const COMMIT_WAIT: Duration = Duration::from_secs(1);
 /// How often a task gets a new executor after its executor died. Then it is stopped.
 const MOST_DEATHS: u32 = 3;
 
@@ -70,15 +73,11 @@ pub(super) async fn adopt_all(state: Rc<State>, busy: Busy) {
     }
 }
 
-/// Takes the slots of workers that died after this one had started, and adopts their tasks.
-pub(super) fn adopt_orphans(state: &Rc<State>) {
-    let Some(own) = state.services.slots.first() else { return };
-    let slots = match own.take_orphans() {
-        Ok(slots) => slots,
-        Err(error) => return warn!(%error, "cannot take the slots of dead workers"),
-    };
-    let (attempts, _) = find_attempts(&slots);
-    state.services.late_slots().extend(slots);
+/// Adopts the tasks of a worker that exited after this one had started.
+pub(super) fn adopt_slot(state: &Rc<State>, slot: Slot) {
+    let (attempts, _) = find_attempts(std::slice::from_ref(&slot));
+    info!(tasks = attempts.len(), "adopting what another worker left");
+    state.services.late_slots().push(slot);
     for (slot, dir) in attempts {
         state.adopting.borrow_mut().insert(attempt_of(&dir), false);
         let span = tracing::info_span!("task", task_id = %dir.task_id(), attempt = dir.attempt());
@@ -253,12 +252,33 @@ async fn requeue_unstarted(services: &Services, known: &HashSet<Attempt>, remove
         let outcome = if had_directory {
             Outcome::Lost { loss: Loss::Guardian, max: services.config.queue.max_lost_leases }
         } else {
-            let why = "claimed, and never started";
-            Outcome::Requeued(Reason::new(ReasonCode::START_FAILED, why))
+            never_started()
         };
         finish_of(services, owner, &attempt, outcome, None).await;
     });
     join_all(requeued).await;
+}
+
+/// Requeues a task if its claim was stored although it returned an error. Otherwise it would wait for its lease to expire.
+pub(super) fn requeue_unanswered(state: &Rc<State>, task_id: String) {
+    let state = Rc::clone(state);
+    state.unanswered_claims.borrow_mut().insert(task_id.clone());
+    let span = tracing::info_span!("task", %task_id);
+    let requeued = async move {
+        tokio::time::sleep(COMMIT_WAIT).await;
+        let (services, owner) = (&state.services, &state.services.worker_id);
+        let running = services.read(|| running_of(HashSet::from([owner.clone()]))).await;
+        if let Some((attempt, _)) = running.iter().find(|(attempt, _)| attempt.task_id == task_id) {
+            finish_of(services, owner.clone(), attempt, never_started(), None).await;
+        }
+        state.unanswered_claims.borrow_mut().remove(&task_id);
+        services.due.wake();
+    };
+    actix::spawn(requeued.instrument(span));
+}
+
+fn never_started() -> Outcome {
+    Outcome::Requeued(Reason::new(ReasonCode::START_FAILED, "claimed, and never started"))
 }
 
 /// Forgets earlier workers of these slots that have no running tasks. Otherwise their list would only grow.

@@ -12,6 +12,7 @@ use futures_util::future::join_all;
 use tracing::{Instrument, Span, debug, info, warn};
 
 use super::DeathWatch;
+use super::adopt::requeue_unanswered;
 use super::awaited::{Awaited, LOOK_AGAIN, Lock};
 use super::executor;
 use super::services::task_span;
@@ -417,6 +418,10 @@ impl Pass {
                 pass.put_off();
                 continue;
             }
+            if self.state.unanswered_claims.borrow().contains(&task.id) {
+                pass.put_off();
+                continue;
+            }
             match self.take_locks(&task, &unavailable) {
                 Ok(locks) => {
                     pass.claimed(&task);
@@ -481,16 +486,23 @@ impl Pass {
         };
         let checks = self.state.lease_checks.get();
         let start = StartTask(claim);
-        let ((outcome, stored), kill_deadline) = match self.kept_in() {
+        let (answer, kill_deadline) = match self.kept_in() {
             Some(slot) => {
                 let start = StartKeptTask { start, slot };
-                (services.writer.write(start, Lane::Second).await?, BootTime::NEVER)
+                (services.writer.write(start, Lane::Second).await, BootTime::NEVER)
             }
             None => {
                 let kill_deadline = requested.saturating_add(services.times.time_to_deadline());
-                (services.writer.write(start, Lane::Second).await?, kill_deadline)
+                (services.writer.write(start, Lane::Second).await, kill_deadline)
             }
         };
+        // On PostgreSQL a claim is sent again after a lost connection, so any error may hide a commit.
+        if let Err(error) = &answer
+            && (services.shares_a_server() || matches!(error, StoreError::Interrupted))
+        {
+            requeue_unanswered(&self.state, task.id.clone());
+        }
+        let (outcome, stored) = answer?;
         match outcome {
             ClaimOutcome::Won { attempt } => {
                 let attempt = Attempt { task_id: task.id.clone(), attempt };

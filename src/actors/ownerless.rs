@@ -11,11 +11,9 @@ use std::time::{Duration, Instant};
 
 use tracing::{info, warn};
 
-use super::adopt::adopt_orphans;
 use super::services::Services;
 use super::state::State;
 use crate::domain::capability::host_of_worker;
-use crate::domain::clocks::RENEWAL_WAIT;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
@@ -40,8 +38,6 @@ pub(super) struct Ownerless {
 
 /// What is to be done about an attempt without an owner.
 enum Recovery {
-    /// Its directory is in a free slot of this state directory.
-    Adopt,
     /// Its directory is in another state directory, where a result may wait.
     RequeueLater,
     /// It has no directory: it never started, or the store was restored.
@@ -80,9 +76,6 @@ impl Ownerless {
                 since.elapsed() >= wait
             };
             match recovery(services, &lease, machine) {
-                Some(Recovery::Adopt) if has_waited(services.times.ttl.min(RENEWAL_WAIT)) => {
-                    adopt_orphans(state);
-                }
                 Some(Recovery::RequeueLater) if has_waited(services.times.ttl) => gone.push(lease),
                 Some(Recovery::Requeue) => gone.push(lease),
                 _ => {}
@@ -101,10 +94,8 @@ fn recovery(services: &Services, lease: &HeldLease, machine: Option<&str>) -> Op
     if !is_forgotten && !presence.is_dead(owner, machine, kept_in.is_some()) {
         return None;
     }
-    if !services.slots.is_empty() && services.is_on_this_host(attempt) {
-        return kept_in.is_some().then_some(Recovery::Adopt);
-    }
-    if !presence.is_free(&attempt.task_id) {
+    let can_be_adopted = !services.slots.is_empty() && services.is_on_this_host(attempt);
+    if can_be_adopted || !presence.is_free(&attempt.task_id) {
         return None;
     }
     match kept_in {

@@ -5,12 +5,13 @@ use std::collections::HashMap;
 use std::rc::Rc;
 use std::time::Duration;
 
-use actix::{Actor, Context, Handler, Message, ResponseFuture};
+use actix::{Actor, AsyncContext, Context, Handler, Message, ResponseFuture, WrapFuture};
 use futures_util::future::join_all;
 use tokio::task::JoinHandle;
 use tracing::{Instrument, Span, debug, info};
 
 use super::DeathWatch;
+use super::orphans;
 use super::ownerless::Ownerless;
 use super::schedules::fire_due;
 use super::state::{State, TaskEnded, Ticked};
@@ -62,6 +63,13 @@ impl ReaperActor {
 
 impl Actor for ReaperActor {
     type Context = Context<Self>;
+
+    fn started(&mut self, ctx: &mut Self::Context) {
+        if !self.pass.state.services.slots.is_empty() {
+            let watched = orphans::watch(Rc::clone(&self.pass.state));
+            ctx.spawn(watched.instrument(self.span.clone()).into_actor(self));
+        }
+    }
 }
 
 impl Handler<Reap> for ReaperActor {

@@ -98,7 +98,8 @@ pub(crate) struct Services {
     pub retention: Retention,
 }
 
-fn has(slot: &Path, attempt: &Attempt) -> bool {
+/// Whether the attempt has a directory in this slot. An unreadable one counts.
+pub(super) fn has_attempt(slot: &Path, attempt: &Attempt) -> bool {
     !matches!(AttemptDir::find(slot, &attempt.task_id, attempt.attempt.into()), Ok(None))
 }
 
@@ -136,13 +137,13 @@ impl Services {
 
     /// Whether the attempt has a directory in this worker's slots. An unreadable one counts.
     pub fn have(&self, attempt: &Attempt) -> bool {
-        self.slot_paths().iter().any(|slot| has(slot, attempt))
+        self.slot_paths().iter().any(|slot| has_attempt(slot, attempt))
     }
 
     /// Whether the attempt has a directory in any slot of this store on this host.
     pub fn is_on_this_host(&self, attempt: &Attempt) -> bool {
         let slots = self.slots.first().map_or_else(|| Ok(Vec::new()), Slot::siblings);
-        slots.map_or(true, |slots| slots.iter().any(|slot| has(slot, attempt)))
+        slots.map_or(true, |slots| slots.iter().any(|slot| has_attempt(slot, attempt)))
     }
 
     /// Whether a process of the task may be alive on this machine. Without machine locks nobody knows.
@@ -171,7 +172,7 @@ impl Services {
     }
 
     /// Whether workers on other hosts may share the store. Leases then go by the server's clock, not by this host's.
-    fn shares_a_server(&self) -> bool {
+    pub fn shares_a_server(&self) -> bool {
         matches!(self.config.store, StoreUrl::Postgres(_))
     }
 

@@ -111,6 +111,8 @@ pub(crate) struct State {
     pub trouble: RefCell<Option<StartTrouble>>,
     /// Tasks whose claims are on their way. Each takes a slot.
     pub claiming: RefCell<HashSet<String>>,
+    /// Tasks whose claims may be stored although they returned an error. They are not claimed again until the store answers.
+    pub unanswered_claims: RefCell<HashSet<String>>,
     /// Whether the worker knows tasks that it can claim without a look at the queue.
     pub knows_more: Cell<bool>,
     /// How often cancels and lost leases were looked for.
@@ -156,6 +158,7 @@ impl State {
             postponed: RefCell::default(),
             trouble: RefCell::default(),
             claiming: RefCell::default(),
+            unanswered_claims: RefCell::default(),
             knows_more: Cell::default(),
             lease_checks: Cell::default(),
             studio: Cell::default(),

@@ -105,6 +105,11 @@ impl Slot {
         self.path.ancestors().nth(2).into_iter().for_each(super::reserve::create);
     }
 
+    /// Whether the outcomes of all attempts of this slot are stored. An unreadable slot may still have attempts.
+    pub(crate) fn is_empty(&self) -> bool {
+        fs::read_dir(self.path.join("runs")).is_ok_and(|mut runs| runs.next().is_none())
+    }
+
     /// The directory of the slot.
     pub fn path(&self) -> &Path {
         &self.path

@@ -15,27 +15,18 @@ from unittest import mock
 import leasehold
 
 
-def workers(program: int | None = None) -> list[int]:
-    """The workers that a program has started, by default this one."""
+def workers() -> list[int]:
+    """The workers that this program has started."""
     found = []
     for place in Path("/proc").glob("[0-9]*"):
         try:
             parent = (place / "stat").read_text().rpartition(")")[2].split()[1]
-            if int(parent) == (program or os.getpid()) and b"--child" in (place / "cmdline").read_bytes():
+            if int(parent) == os.getpid() and b"--child" in (place / "cmdline").read_bytes():
                 found.append(int(place.name))
         except OSError:
             # The process has just ended.
             pass
     return found
-
-
-def has_exited(process: int) -> bool:
-    """Whether all threads of the process have ended, so that its locks are free."""
-    try:
-        status = Path(f"/proc/{process}/status").read_text()
-    except OSError:
-        return True
-    return "State:\tZ" in status and "Threads:\t1\n" in status
 
 
 class QueueTest(unittest.TestCase):
@@ -115,13 +106,7 @@ class QueueTest(unittest.TestCase):
             assert host.stdout is not None
             task = host.stdout.readline().strip()
             self.until_begun()
-            [old] = workers(host.pid)
             host.kill()
-        # A worker adopts only from workers that had exited when it started.
-        deadline = time.monotonic() + 60
-        while not has_exited(old):
-            self.assertLess(time.monotonic(), deadline, "the old worker is still running")
-            time.sleep(0.01)
         with leasehold.worker("--allow-command=sh") as queue:
             (self.place / "go").touch()
             ended = queue.wait(task, timeout=60)

@@ -48,7 +48,8 @@ fn another_worker_runs_the_tasks_of_a_killed_worker() {
             let starts = bench.lines("starts");
             if starts.len() == 51 { Ok(starts) } else { Err(format!("{} started", starts.len())) }
         });
-        let second = bench.worker(&words).ready();
+        // With the same state directory it would adopt the tasks.
+        let second = bench.worker(&[&words[..], &["--state-dir", "other"]].concat()).ready();
         first.signal(Signal::KILL);
         let behind = bench.submit(&needing("gpu-exclusive", sh("true")));
         let killed = Instant::now();

@@ -7,8 +7,9 @@ use rustix::process::Signal;
 
 use crate::bench::{Bench, Worker, on_postgres, sh};
 use crate::machine;
-use crate::polling::until;
+use crate::polling::{check, until};
 use crate::proxy::Proxy;
+use crate::support::until_logged;
 
 fn worker_through(bench: &Bench, proxy: &Proxy, words: &[&str]) -> Worker {
     let mut program: Command = bench.program(["worker"].iter().chain(words));
@@ -98,6 +99,37 @@ fn a_worker_exits_though_an_outcome_cannot_be_written() {
         worker.leaves_with(0);
         println!("left {:.1?} after the second signal", told.elapsed());
         assert_eq!(bench.run(&id).status, "running", "the task is requeued when its lease expires");
+    });
+}
+
+/// The lease is longer than this test waits.
+#[test]
+fn a_task_whose_claim_was_committed_without_an_answer_does_not_wait_for_its_lease() {
+    on_postgres(|bench| {
+        let proxy = Proxy::to(&bench.place.url);
+        let worker = worker_through(bench, &proxy, &["--lease-ttl", "10h"]);
+        let mut gate = bench.place.raw();
+        gate.run(
+            "CREATE TABLE gate ();
+             CREATE FUNCTION pass_gate() RETURNS trigger LANGUAGE plpgsql SET lock_timeout = 0
+               AS 'BEGIN PERFORM FROM gate; RETURN NULL; END';
+             CREATE CONSTRAINT TRIGGER at_commit AFTER UPDATE ON schedule_runs INITIALLY DEFERRED
+               FOR EACH ROW EXECUTE FUNCTION pass_gate()",
+        );
+        gate.run("BEGIN; LOCK TABLE gate");
+        let id = bench.submit(&sh("echo start >>starts"));
+        let waiting =
+            "SELECT mode AS value FROM pg_locks WHERE relation = 'gate'::regclass AND NOT granted";
+        until(|| check(!bench.texts(waiting).is_empty(), "the claim is not being committed"));
+        proxy.go_down();
+        until_logged(&worker, "cannot read the running tasks");
+        gate.run("ROLLBACK");
+        bench.until_status(&id, "running");
+        proxy.come_up();
+
+        bench.until_status(&id, "completed");
+        assert_eq!(bench.steps(&id)[1], "running>queued run.queued.start_failed");
+        assert_eq!(bench.lines("starts").len(), 1);
     });
 }
 

@@ -42,6 +42,7 @@ mod many;
 mod mounts;
 mod notifications;
 mod ordering;
+mod orphans;
 mod outputs;
 mod pausing;
 #[path = "../support/mod.rs"]
