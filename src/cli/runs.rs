@@ -42,8 +42,8 @@ Examples:
 ///
 /// WORKER is the process that takes care of the task, or `dead`: then the next worker on this machine adopts it. KILL IN is
 /// the time until the guardian kills the task unless a worker renews its lease; with --on-lease-loss keep there is none.
-/// MEMORY and PROCESSES include everything
-/// that the task has started. Tasks of a worker with --supervision direct have no guardian and are not listed.
+/// MEMORY and PROCESSES include everything that the task has started. Tasks of a worker with --supervision direct have no
+/// guardian and are not listed.
 #[derive(Debug, clap::Args)]
 #[command(after_help = ABOUT_STATES)]
 pub(crate) struct Runs {

@@ -22,8 +22,7 @@ const LINE: usize = 200;
 
 /// The label and the explanation for a `running` task whose processes are gone.
 pub(crate) const INTERRUPTED: &str = "interrupted";
-pub(crate) const AFTER_INTERRUPTION: &str =
-    "its processes are gone; the next worker stores its outcome or restarts it";
+pub(crate) const AFTER_INTERRUPTION: &str = "its processes are gone; waiting for a worker";
 
 /// What short lists need to name their tasks.
 pub(crate) struct Labels {
