@@ -2,6 +2,7 @@
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
+use std::os::unix::net::UnixDatagram;
 
 use rustix::process::Signal;
 
@@ -218,5 +219,20 @@ fn keep_is_refused_where_a_lock_proves_nothing() {
         chmod(0o700).unwrap();
         crate::studio::share(bench);
         assert_unsafe(bench, &[], "lionagi shares the store");
+    });
+}
+
+#[test]
+fn a_service_keeps_its_leases_by_default_on_sqlite_only() {
+    on_engines(|bench| {
+        let systemd = UnixDatagram::bind(bench.file("notify")).unwrap();
+        let mut program = bench.program(["worker"]);
+        program.env("NOTIFY_SOCKET", systemd.local_addr().unwrap().as_pathname().unwrap());
+        let _service = Worker::start(program, bench.log_file()).ready();
+        let id = bench.submit(&sh(JOB));
+        until_started(bench, 1);
+        let is_kept = bench.run(&id).lease_expires_at.is_none();
+        assert_eq!(is_kept, bench.place.url.starts_with("sqlite:"));
+        assert_completes(bench, &id, 1);
     });
 }
