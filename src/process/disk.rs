@@ -2,6 +2,7 @@
 
 use std::fs::{DirBuilder, File, OpenOptions};
 use std::io::{self, Write};
+use std::os::fd::AsFd;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::Path;
 use std::thread;
@@ -9,8 +10,6 @@ use std::time::{Duration, Instant};
 
 use rustix::fs::{CWD, FlockOperation, RenameFlags, flock, renameat_with, statvfs};
 use rustix::io::Errno;
-
-use super::machine_lock::lock;
 
 /// Makes a directory and its missing parents, for this user only.
 pub(crate) fn make_directory(path: &Path) -> io::Result<()> {
@@ -45,6 +44,15 @@ pub(crate) fn rename_new(from: &Path, to: &Path) -> io::Result<()> {
         Err(Errno::INVAL | Errno::NOSYS) if to.try_exists()? => Err(Errno::EXIST.into()),
         Err(Errno::INVAL | Errno::NOSYS) => std::fs::rename(from, to),
         renamed => Ok(renamed?),
+    }
+}
+
+/// Takes the `flock` of a file. Returns false if it is held.
+pub(crate) fn lock(file: impl AsFd) -> io::Result<bool> {
+    match flock(file, FlockOperation::NonBlockingLockExclusive) {
+        Ok(()) => Ok(true),
+        Err(Errno::WOULDBLOCK) => Ok(false),
+        Err(error) => Err(error.into()),
     }
 }
 

@@ -30,7 +30,7 @@ use rustix::io::Errno;
 
 pub use holder::Holder;
 
-use super::disk;
+use super::disk::{self, lock};
 
 /// The directory of the locks that all users of a machine share.
 pub const SHARED: &str = "/run/lock/leasehold";
@@ -231,15 +231,6 @@ fn open_or_make(path: &Path, access: OFlags, mode: Mode) -> io::Result<OwnedFd> 
     match FileType::from_raw_mode(fstat(&file)?.st_mode) {
         FileType::RegularFile => Ok(file),
         _ => Err(io::Error::other("it is no regular file")),
-    }
-}
-
-/// Takes the `flock` of a file. Returns false if it is held.
-pub(crate) fn lock(file: impl AsFd) -> io::Result<bool> {
-    match flock(file, FlockOperation::NonBlockingLockExclusive) {
-        Ok(()) => Ok(true),
-        Err(Errno::WOULDBLOCK) => Ok(false),
-        Err(error) => Err(error.into()),
     }
 }
 

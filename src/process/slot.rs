@@ -13,9 +13,8 @@ use serde::{Deserialize, Serialize};
 use tracing::warn;
 
 use super::damage::{self, intact, make_way_for_file};
-use super::disk;
+use super::disk::{self, lock};
 use super::lock_table::LockTable;
-use super::machine_lock::lock;
 
 const LOCK: &str = "lock";
 /// The file that lists the owners.

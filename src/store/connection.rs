@@ -1,9 +1,12 @@
 //! An open store. It has one connection, and replaces a broken one.
 
+#[cfg(feature = "postgres")]
+mod failover;
 mod guarded;
 pub(super) mod open;
 #[cfg(feature = "postgres")]
 mod postgres;
+mod settings;
 
 #[cfg(feature = "postgres")]
 use std::collections::HashMap;
@@ -14,7 +17,7 @@ use std::time::{Duration, Instant};
 use diesel::result::QueryResult;
 
 use guarded::Guarded;
-pub use open::Mode;
+pub use settings::Mode;
 
 use self::open::blame_full_disk;
 use super::compat::format1;

@@ -18,7 +18,7 @@ use crate::guardian::protocol::files::{CGROUP, LOCK, Layout, LogStream, RECORD};
 use crate::guardian::protocol::messages::Token;
 use crate::process::compat;
 use crate::process::lock_table::LockTable;
-use crate::process::{damage, disk, machine_lock};
+use crate::process::{damage, disk};
 
 /// The variable with the mark of an attempt. The mark grants no access. It only identifies the processes of the
 /// attempt.
@@ -423,7 +423,7 @@ fn try_lock_guard(path: &Path) -> io::Result<Option<GuardLock>> {
         Err(Errno::NOENT | Errno::ISDIR) => return Ok(Some(GuardLock { _lock: None })),
         lock => lock?,
     };
-    if !machine_lock::lock(&lock)? {
+    if !disk::lock(&lock)? {
         return Ok(None);
     }
     // A guardian that takes the lock later sees that the file is gone, and starts nothing.

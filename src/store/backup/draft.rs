@@ -12,8 +12,7 @@ use diesel::prelude::*;
 use diesel::sql_types::Text;
 
 use super::{BackupError, failed};
-use crate::process::disk::{self, found, rename_new};
-use crate::process::machine_lock::lock;
+use crate::process::disk::{self, found, lock, rename_new};
 use crate::store::connection::open;
 use crate::store::engine::LONGEST_WAIT;
 use crate::store::error::one_line;

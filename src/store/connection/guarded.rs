@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use super::open::{self, Mode};
+use super::open;
+use super::settings::Mode;
 use crate::store::engine::AnyConn;
 use crate::store::error::StoreError;
 use crate::store::files::guard::Guard;

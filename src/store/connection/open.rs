@@ -15,6 +15,7 @@ use diesel::sql_types::Text;
 use rustix::io::Errno;
 use tracing::warn;
 
+use super::settings::{BUSY_TIMEOUT_MS, Mode};
 use crate::process::disk;
 use crate::store::engine::{AnyConn, LONGEST_WAIT};
 use crate::store::error::{StoreError, one_line};
@@ -30,17 +31,6 @@ use crate::store::process;
 use crate::store::restored::is_restored;
 use crate::store::url::{StoreUrl, sqlite_uri};
 
-/// Whether a store is opened for writing.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Mode {
-    /// Only reading. The store is neither created nor migrated.
-    Read,
-    /// Reading and writing.
-    Write,
-}
-
-/// How long a statement waits for a lock.
-pub(super) const BUSY_TIMEOUT_MS: u32 = 5000;
 /// SQLite cuts a longer log back to so many bytes when it restarts it. Otherwise the file never shrinks.
 const KEPT_LOG: u32 = 8 << 20;
 

@@ -1,39 +1,24 @@
-//! Connects to PostgreSQL, and follows the primary through a failover.
+//! Connects to PostgreSQL.
 //!
 //! A store that is open for writing also reads only from a server that accepts writes: on a standby that lags, a worker would not
 //! find its leases and would kill its tasks. A reader prefers such a server, and uses a standby while there is none.
-
-use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
 
 use diesel::connection::{Connection, SimpleConnection};
 use diesel::dsl::sql;
 use diesel::prelude::*;
 use diesel::sql_types::{Bool, Nullable, Text};
 
-use super::Store;
-use super::guarded::Guarded;
-use super::open::{BUSY_TIMEOUT_MS, Mode};
+use super::settings::{BUSY_TIMEOUT_MS, Mode};
 use crate::store::engine::AnyConn;
 use crate::store::error::{StoreError, one_line};
-use crate::store::migrate::{migrate, with_migration_lock};
-use crate::store::restored::is_restored;
-use crate::store::url::{READ_WRITE, StoreUrl, chosen_target, default_target, with_defaults};
-
-/// How often a connection in use checks whether its server still accepts writes. A connection that only reads gets no error when
-/// its server falls behind.
-const CHECK_INTERVAL: Duration = Duration::from_secs(5);
-
-/// When a store of this process last had to replace its connection. The others then check theirs at once, so that a worker never
-/// writes to the new primary and reads from the old one.
-static REPLACED_AT: Mutex<Option<Instant>> = Mutex::new(None);
+use crate::store::url::{READ_WRITE, default_target, with_defaults};
 
 /// The timeout of a reader that has a standby and tries to reach the primary. Its query waits meanwhile.
 const SHORT_TIMEOUT: &str = "&connect_timeout=2";
 
 /// NULL if this session can write. Otherwise the `target_session_attrs` of a better server. On a standby it is not `read-write`,
 /// since a role may be read-only on all servers.
-const BETTER_TARGET: &str = "CASE WHEN pg_is_in_recovery() THEN 'primary'
+pub(super) const BETTER_TARGET: &str = "CASE WHEN pg_is_in_recovery() THEN 'primary'
     WHEN current_setting('transaction_read_only')::boolean THEN 'read-write' END";
 
 /// Whether a new connection has prepared statements of Diesel. They come from another client of a pooler. Diesel numbers
@@ -46,56 +31,6 @@ struct Session {
     conn: AnyConn,
     /// See [`BETTER_TARGET`].
     better_target: Option<String>,
-}
-
-impl Store {
-    /// Takes the connection of a store on PostgreSQL. It is replaced if it is missing, or leads to the wrong server.
-    pub(super) fn take_postgres_connection(&mut self) -> Result<Guarded, StoreError> {
-        let replaced_at = || REPLACED_AT.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_due = self.checked_at <= *replaced_at()
-            || self.checked_at.is_none_or(|at| at.elapsed() >= CHECK_INTERVAL);
-        let kept = match self.conn.take() {
-            Some(conn) if !is_due => return Ok(conn),
-            mut conn => conn.take_if(|kept| recheck(&mut kept.conn, &self.url, self.mode)),
-        };
-        let is_replaced = kept.is_none() && self.checked_at.is_some();
-        let (url, mode) = (&self.url, self.mode);
-        let conn =
-            kept.map_or_else(|| Guarded::new(url, mode, None, Some(reconnect(url, mode)?)), Ok);
-        if is_replaced {
-            *replaced_at() = Some(Instant::now());
-        }
-        self.checked_at = Some(Instant::now());
-        conn
-    }
-}
-
-/// Whether the connection is still good. That of a reader is moved to a better server, if there is one.
-fn recheck(conn: &mut AnyConn, store: &StoreUrl, mode: Mode) -> bool {
-    let StoreUrl::Postgres(url) = store else { return true };
-    if chosen_target(url).is_some_and(|target| target != READ_WRITE && target != "primary") {
-        return true;
-    }
-    let target = diesel::select(sql::<Nullable<Text>>(BETTER_TARGET));
-    let Ok(target) = target.get_result::<Option<String>>(conn) else { return false };
-    if mode == Mode::Write {
-        return target.is_none();
-    }
-    if let Some(better) = better_server(target, url, &store.to_string()) {
-        *conn = better;
-    }
-    true
-}
-
-/// Connects to a store that was opened before. It may have been restored on another server since.
-fn reconnect(store: &StoreUrl, mode: Mode) -> Result<AnyConn, StoreError> {
-    let mut conn = super::open::connect(store, mode)?;
-    // If this query fails, so does the caller's, with a better message.
-    if mode == Mode::Write && is_restored(&mut conn).unwrap_or(false) {
-        with_migration_lock(&mut conn, migrate)
-            .map_err(|error| error.into_fault(&store.to_string(), "resume the event feed"))?;
-    }
-    Ok(conn)
 }
 
 pub(super) fn connect_postgres(url: &str, shown: &str, mode: Mode) -> Result<AnyConn, StoreError> {
@@ -117,7 +52,7 @@ pub(super) fn connect_postgres(url: &str, shown: &str, mode: Mode) -> Result<Any
 }
 
 /// Connects a reader to the primary, if the URL leads to one and the user has not chosen otherwise.
-fn better_server(target: Option<String>, url: &str, shown: &str) -> Option<AnyConn> {
+pub(super) fn better_server(target: Option<String>, url: &str, shown: &str) -> Option<AnyConn> {
     let target = Some(default_target(url, &target?)).filter(|target| !target.is_empty())?;
     Some(establish(url, &format!("{SHORT_TIMEOUT}{target}"), shown, Mode::Read).ok()?.conn)
 }
