@@ -9,7 +9,7 @@ use std::process::{ExitCode, ExitStatus, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::{Pid, Signal, getpid, kill_process};
 use tokio::io::AsyncReadExt;
 use tokio::process::{Child, ChildStderr, Command};
 use tokio::signal::unix::{self, SignalKind, signal};
@@ -182,9 +182,18 @@ async fn problem_of(stderr: Option<ChildStderr>) -> Option<String> {
 pub(crate) fn outlive(place: Place) -> io::Result<()> {
     let wait = move || {
         let _ = io::copy(&mut io::stdin(), &mut io::sink());
+        let lock = place.take();
+        if lock.is_err() && matches!(place.worker(), Ok(Some(_))) {
+            // `stop` would never find this worker.
+            warn!(
+                "the supervisor has died and a new one is running: leaving the tasks to its worker"
+            );
+            let _ = kill_process(getpid(), Signal::USR1);
+            return;
+        }
         warn!("the supervisor has died, so nothing restarts this worker; run `leasehold restart`");
         // The lock ends with the process.
-        std::mem::forget(place.take());
+        std::mem::forget(lock);
     };
     thread::Builder::new().name("leasehold-parent".into()).spawn(wait).map(drop)
 }

@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use rustix::process::Signal;
+
 use crate::background::{
     Background, JOB, assert_completes, kill_and_wait, until_started, worker_and_guardian,
 };
@@ -76,6 +78,23 @@ fn a_worker_whose_supervisor_was_killed_can_be_restarted_and_stopped() {
         printed(bench, &["stop", "--now"]);
         assert!(!machine::is_alive(task));
         assert_eq!(bench.run(&id).status, "queued");
+    });
+}
+
+#[test]
+fn a_worker_whose_supervisor_was_replaced_hands_its_task_over() {
+    on_sqlite(|bench| {
+        let _old = Background::start(bench, &[]);
+        let id = bench.submit(&sh(JOB));
+        until_started(bench, 1);
+        let (worker, mut owner) = (worker_and_guardian(bench).0, bench.run(&id).leased_by);
+        machine::stop(worker);
+        kill_and_wait(machine::parent(worker).unwrap());
+        let _new = Background::start(bench, &["-j", "3"]);
+        machine::signal(worker, Signal::CONT);
+        assert_eq!(successor(bench, &id, &mut owner), "3");
+        assert!(!machine::is_alive(worker));
+        assert_completes(bench, &id, 1);
     });
 }
 
