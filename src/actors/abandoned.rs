@@ -144,8 +144,8 @@ pub(super) async fn retain_logs(state: Rc<State>, attempt: Attempt) {
     let services = Arc::clone(&state.services);
     let size = off_thread(move || {
         let (task_id, number) = (&attempt.task_id, attempt.attempt.into());
-        let find = |slot: &Slot| AttemptDir::find_kept(slot.path(), task_id, number).ok()?;
-        disk_bytes(services.slots.iter().find_map(find)?.path()).ok()
+        let find = |slot: &PathBuf| AttemptDir::find_kept(slot, task_id, number).ok()?;
+        disk_bytes(services.slot_paths().iter().find_map(find)?.path()).ok()
     });
     let added = state.kept_bytes.get() + size.await.ok().flatten().unwrap_or(0);
     state.kept_bytes.set(added);

@@ -10,6 +10,10 @@ use super::AttemptDir;
 use super::attempt_dir::KEPT;
 use super::names::attempt_in;
 use crate::process::damage::intact;
+use crate::process::disk::DirectoryLock;
+
+/// How long a scan waits for another one, whose worker may be stalled.
+const TURN_WAIT: Duration = Duration::from_secs(10);
 
 /// How much is kept of ended attempts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,6 +54,9 @@ impl Retention {
     /// A slot cannot be read, and nothing was removed. Directories that cannot be removed are tried again the next
     /// time.
     pub fn apply(&self, slots: &[PathBuf], now: SystemTime) -> io::Result<usize> {
+        // A directory that another scan is emptying looks new, and would push out one that should stay.
+        let store = slots.first().and_then(|slot| slot.parent());
+        let _turn = store.and_then(|store| DirectoryLock::take(store, TURN_WAIT));
         let mut all = Vec::new();
         for slot in slots {
             all.extend(list(&slot.join(KEPT))?);
@@ -131,6 +138,33 @@ mod tests {
         let now = SystemTime::UNIX_EPOCH + Duration::from_secs(1000);
         let surplus = retention.surplus(all.to_vec(), bytes, now);
         surplus.into_iter().map(|kept| kept.path.display().to_string()).collect()
+    }
+
+    #[test]
+    fn concurrent_scans_remove_no_more_than_one_scan() {
+        let store = tempfile::tempdir().unwrap();
+        let slots = [store.path().join("0")];
+        let (kept, now) = (slots[0].join(KEPT), SystemTime::UNIX_EPOCH + Duration::from_secs(1000));
+        for number in 0..40 {
+            let dir = kept.join(format!("a.{number}"));
+            std::fs::create_dir_all(&dir).unwrap();
+            for name in 0..20 {
+                std::fs::write(dir.join(name.to_string()), "x").unwrap();
+            }
+            let ended = now - Duration::from_secs(100 + number);
+            std::fs::File::open(dir).unwrap().set_modified(ended).unwrap();
+        }
+        // `apply` fills seven eighths.
+        let bytes = 8 * disk_bytes(&kept.join("a.0")).unwrap();
+        let retention = Retention { bytes, ..Retention::default() };
+        std::thread::scope(|scope| {
+            for _ in 0..4 {
+                scope.spawn(|| {
+                    (0..10).map(|_| retention.apply(&slots, now).unwrap()).sum::<usize>()
+                });
+            }
+        });
+        assert_eq!(kept.read_dir().unwrap().count(), 7);
     }
 
     #[test]
