@@ -50,6 +50,9 @@ fn outage(bench: &Bench, worker: Worker, mut set_outage: impl FnMut(bool)) {
         12 => Ok(()),
         starts => Err(format!("{starts}")),
     });
+    // On a slow machine the second attempts could lose so short a lease too, so they wait for another worker.
+    let run = |verb| assert!(bench.program([verb]).output().unwrap().status.success(), "{verb}");
+    run("pause");
     set_outage(true);
     let began = Instant::now();
     touch(bench, "go");
@@ -63,6 +66,11 @@ fn outage(bench: &Bench, worker: Worker, mut set_outage: impl FnMut(bool)) {
     assert_eq!(bench.statuses().keys().collect::<Vec<_>>(), ["running"]);
     set_outage(false);
 
+    ending.iter().for_each(|id| drop(bench.until_status(id, "failed")));
+    lasting.iter().for_each(|id| drop(bench.until_status(id, "queued")));
+    drop(worker);
+    let _next = bench.worker(&["--concurrency", "8"]).ready();
+    run("resume");
     bench.until_all("failed");
     for id in &ending {
         let task = bench.run(id);
@@ -78,5 +86,4 @@ fn outage(bench: &Bench, worker: Worker, mut set_outage: impl FnMut(bool)) {
     assert_eq!(ended, ["20"], "one outcome for each attempt");
     assert_eq!(bench.lines("starts").len(), 4 + 2 * 8);
     println!("{}: {:?}", bench.engine(), bench.changes());
-    drop(worker);
 }
