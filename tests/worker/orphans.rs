@@ -6,7 +6,7 @@ use rustix::process::Signal;
 
 use crate::background::{JOB, assert_completes, until_started};
 use crate::bench::{needing, on_engines, on_sqlite, sh};
-use crate::polling::until;
+use crate::polling::{check, until};
 use crate::support::until_logged;
 
 #[test]
@@ -47,7 +47,7 @@ fn a_running_worker_stores_the_result_that_a_killed_one_left() {
 fn a_live_worker_keeps_its_task_although_its_slot_is_not_locked() {
     on_sqlite(|bench| {
         let _owner = bench.worker(&["--advertise", "a"]).ready();
-        let other = bench.worker(&["--lease-ttl", "5s"]).ready();
+        let _other = bench.worker(&["--lease-ttl", "5s"]).ready();
         let dead = bench.worker(&["--advertise", "b"]).ready();
         let store_id = bench.queue().read(&store_id()).unwrap();
         std::fs::remove_dir_all(bench.file(&format!(".local/state/leasehold/{store_id}/0")))
@@ -55,11 +55,11 @@ fn a_live_worker_keeps_its_task_although_its_slot_is_not_locked() {
         let id = bench.submit(&needing("a", sh(JOB)));
         let orphan = bench.submit(&needing("b", sh(JOB)));
         until_started(bench, 2);
-        let owned_by = bench.run(&id).leased_by;
+        let (owned_by, dead_id) = (bench.run(&id).leased_by, bench.run(&orphan).leased_by);
 
-        // By the time it adopts this orphan, the other worker has seen the unlocked slot for long enough.
+        // By the time this orphan is adopted, the other worker has seen the unlocked slot for long enough.
         dead.kill();
-        until_logged(&other, "adopted");
+        until(|| check(bench.run(&orphan).leased_by != dead_id, "the orphan is not adopted"));
         assert_eq!(bench.run(&id).leased_by, owned_by);
         assert_completes(bench, &id, 2);
         assert_completes(bench, &orphan, 2);
