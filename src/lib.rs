@@ -68,6 +68,7 @@ pub mod store;
 #[doc(hidden)]
 pub mod studio;
 pub mod types;
+mod worktree;
 
 #[doc(inline)]
 pub use client::{Draft, EventReader, NewSchedule, NewTask, Queue, Selection, Submitter};

@@ -31,6 +31,7 @@ pub use crate::{
         },
         why::{Finding, SeenWorker, Short},
         workflow::{BegunStep, PlanRefusal, Progress, Step},
+        worktree::{Diff, DiffStat, FileChange, Origin, TreeState, Worktree, WorktreeOptions},
     },
     environment::Variables,
     error::InvalidArgument,

@@ -19,7 +19,7 @@ use super::outcome::{finish, outcome_of, parts_of, read_idle_timeout};
 use super::services::task_span;
 use super::state::{Activity, Running, State};
 use super::studio::{begin_invocation, link_invocation};
-use super::{Child, DeathWatch};
+use super::{Child, DeathWatch, worktrees};
 use crate::agents::Briefing;
 use crate::domain::ending::EndedBy;
 use crate::domain::reason::{Reason, ReasonCode};
@@ -65,6 +65,8 @@ struct Task {
     controls: Rc<Controls>,
     /// Whether somebody may have to hear of its end.
     notifies: Cell<bool>,
+    /// Unknown for an adopted task, and before the settings are read.
+    may_have_worktree: Cell<bool>,
 }
 
 /// Starts the executor of a claimed task.
@@ -129,7 +131,13 @@ fn start(state: &Rc<State>, work: Work, attempt: Attempt, kill_deadline: BootTim
         is_over: Cell::default(),
     };
     state.add_running(attempt.clone(), running);
-    let task = Task { state: Rc::clone(state), attempt, controls, notifies: Cell::new(true) };
+    let task = Task {
+        state: Rc::clone(state),
+        attempt,
+        controls,
+        notifies: Cell::new(true),
+        may_have_worktree: Cell::new(true),
+    };
     let executed = async move {
         drop(task.state.services.enter("executor", &Span::current()));
         let begun = Instant::now();
@@ -265,6 +273,7 @@ impl Task {
             settings = settings.or(defaults);
         }
         self.notifies.set(settings.notify.is_some());
+        self.may_have_worktree.set(settings.worktree.is_some());
         if let Some(seconds) = settings.grace {
             self.controls.grace.set(Duration::from_secs_f64(seconds));
         }
@@ -277,6 +286,7 @@ impl Task {
             let why = format!("this worker does not allow the check {program:?}");
             return Err(LaunchFailure::NotHere(why));
         }
+        let worktree = worktrees::open(services, &task, &mut settings).await?;
         let briefing = match services.config.launch.adapters.is_agent(&task.action_kind) {
             true => brief(services, &task, &mut settings).await?,
             false if settings.agent.is_some() => {
@@ -293,7 +303,7 @@ impl Task {
             None => begin_invocation(&self.state, &task).await,
         };
         let grace = self.controls.grace.get();
-        Ok(TaskStart { task, settings, stdin, grace, locks, invocation, briefing })
+        Ok(TaskStart { task, settings, stdin, grace, locks, invocation, briefing, worktree })
     }
 
     /// Stores the outcome, however long that takes.
@@ -306,7 +316,8 @@ impl Task {
         }
         let end = result.as_ref().ok().map(AttemptEnd::from);
         let outcome = outcome_of(&state.services, &result);
-        let ended = finish(&state.services, attempt, outcome, end).await;
+        let ended =
+            finish(&state.services, attempt, outcome, end, self.may_have_worktree.get()).await;
         if !state.remove_running(attempt) {
             return;
         }
@@ -332,7 +343,7 @@ pub(crate) fn finish_without_executor(state: &Rc<State>, attempt: Attempt, outco
     let (state, busy) = (Rc::clone(state), state.begin(Activity::Finish));
     let span = task_span("executor", &attempt, "");
     let stored = async move {
-        let ended = finish(&state.services, &attempt, outcome, None).await;
+        let ended = finish(&state.services, &attempt, outcome, None, true).await;
         ended.into_iter().for_each(|ended| state.announce(ended));
         drop(busy);
         state.services.due.wake();

@@ -40,6 +40,7 @@ pub(crate) mod state;
 pub(crate) mod studio;
 pub(crate) mod supervisor;
 pub(crate) mod worker;
+mod worktrees;
 
 #[cfg(test)]
 mod tests;

@@ -8,9 +8,9 @@ use crate::environment::cleanup;
 use metrics::counter;
 use tracing::{debug, info, warn};
 
-use super::output;
 use super::services::Services;
 use super::state::TaskEnded;
+use super::{output, worktrees};
 use crate::domain::ending::{EndedBy, Ending, Execution};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, read_args};
@@ -23,8 +23,8 @@ use crate::launch::LI_NOT_FOUND;
 use crate::launch::command::failure;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    AttemptEnd, Finish, FinishWith, Loss, Outcome, StoredSettings, StoredTask, find_settings,
-    find_task, is_stored,
+    AgentReport, AttemptEnd, Finish, FinishWith, Loss, Outcome, StoredSettings, StoredTask,
+    find_settings, find_task, is_stored,
 };
 use crate::store::{Evidence, Lane, StoreError};
 
@@ -69,12 +69,14 @@ pub(super) async fn finish(
     attempt: &Attempt,
     outcome: Outcome,
     end: Option<AttemptEnd>,
+    may_have_worktree: bool,
 ) -> Option<TaskEnded> {
     let exit_code = match &outcome {
         Outcome::Ended(ending) => Some(ending.exit_code),
         _ => None,
     };
-    let status = finish_of(services, services.worker_id.clone(), attempt, outcome, end).await;
+    let owner = services.worker_id.clone();
+    let status = conclude(services, owner, attempt, outcome, end, may_have_worktree).await;
     // The launcher puts the logs away before anybody hears of the end.
     let (launcher, stored) = (Arc::clone(&services.launcher), attempt.clone());
     let status = status.filter(|status| status.is_terminal());
@@ -97,18 +99,40 @@ pub(super) async fn finish(
 }
 
 /// As [`finish`], for an attempt of `owner`. Returns the new status; nothing if the lease is no longer the owner's.
-///
-/// A finished result is kept for as long as it takes: a busy, full or unreachable store is asked again. If an answer was
-/// lost, the id of the transition tells whether the outcome is stored.
 pub(super) async fn finish_of(
     services: &Services,
     owner: String,
     attempt: &Attempt,
     outcome: Outcome,
-    mut end: Option<AttemptEnd>,
+    end: Option<AttemptEnd>,
 ) -> Option<Status> {
-    let (outcome, mut report) = output::look(services, attempt, outcome, &mut end).await;
-    let mut finish = Finish {
+    conclude(services, owner, attempt, outcome, end, true).await
+}
+
+/// Reads the attempt's output, commits its work, and stores its outcome. Whoever sees the status can merge the branch.
+async fn conclude(
+    services: &Services,
+    owner: String,
+    attempt: &Attempt,
+    outcome: Outcome,
+    mut end: Option<AttemptEnd>,
+    may_have_worktree: bool,
+) -> Option<Status> {
+    let found = match may_have_worktree {
+        true => worktrees::find(services, attempt).await,
+        false => None,
+    };
+    let (mut outcome, report) = match found.as_ref().and_then(|found| found.failed_setup(&outcome))
+    {
+        // The output is that of the setup command, and not the agent's.
+        Some(failure) => (failure, None),
+        None => output::look(services, attempt, outcome, &mut end).await,
+    };
+    let committed = match found {
+        Some(found) => found.commit(services, &mut outcome).await,
+        None => None,
+    };
+    let finish = Finish {
         attempt: attempt.clone(),
         owner,
         outcome,
@@ -116,6 +140,21 @@ pub(super) async fn finish_of(
         at: services.clock.now(),
         transition_id: services.ids.transition_id(),
     };
+    let status = store(services, finish, report).await;
+    if let Some(committed) = committed {
+        committed.release(services, status).await;
+    }
+    status
+}
+
+/// A finished result is kept for as long as it takes: a busy, full or unreachable store is asked again. If an answer was
+/// lost, the id of the transition tells whether the outcome is stored.
+async fn store(
+    services: &Services,
+    mut finish: Finish,
+    mut report: Option<AgentReport>,
+) -> Option<Status> {
+    let attempt = &finish.attempt.clone();
     let (mut pause, mut tries, mut refusals) = (PAUSES.0, 0, 0);
     let status = loop {
         match services.writer.write(FinishWith(finish.clone(), report.clone()), Lane::First).await {

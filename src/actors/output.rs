@@ -103,7 +103,7 @@ pub(super) async fn look(
         true => Some(ended.report(services, &mut outcome, end.as_mut()).await),
         false => None,
     };
-    if may_run_again && can_resume {
+    if may_run_again && (can_resume || settings.worktree.is_some()) {
         let next = match &outcome {
             Outcome::Parked { until, .. } => *until,
             // Nobody knows when the account will work again.

@@ -26,6 +26,7 @@ use crate::process::machine_lock::{LockDir, LockState};
 use crate::process::presence::Presence;
 use crate::process::slot::Slot;
 use crate::store::{Moment, Query, Reader, StoreError, StoreUrl, Writer, ops};
+use crate::worktree::Trees;
 
 /// Called with an actor's name when it starts to handle a message. Tests make an actor panic here.
 pub type ActorTestHook = Arc<dyn Fn(&'static str) + Send + Sync>;
@@ -94,6 +95,8 @@ pub(crate) struct Services {
     pub slots: Vec<Slot>,
     /// The slots of workers that died after this one had started.
     pub late_slots: Mutex<Vec<Slot>>,
+    /// The git worktrees of tasks. Absent without guardians.
+    pub trees: Option<Trees>,
     /// How long ended attempts are kept.
     pub retention: Retention,
 }

@@ -82,6 +82,8 @@ pub(crate) enum Activity {
     Finish,
     /// Notifications are being sent, or looked for.
     Notify,
+    /// The worktrees of tasks that ended without this worker are being removed.
+    Sweep,
 }
 
 pub(crate) struct State {
@@ -97,7 +99,7 @@ pub(crate) struct State {
     pub has_requeued_unstarted: Cell<bool>,
     /// How many tasks may run at once. `leasehold parallel` changes it.
     pub concurrency: Cell<usize>,
-    busy: [Cell<usize>; 3],
+    busy: [Cell<usize>; 4],
     /// No more claims.
     pub is_stopping: Cell<bool>,
     /// Running tasks are left to their guardians.
@@ -277,6 +279,7 @@ impl State {
     fn is_idle(&self) -> bool {
         self.nothing_runs()
             && self.count(Activity::Claim) == 0
+            && self.count(Activity::Sweep) == 0
             && !self.is_adopting()
             && (self.stop_grace.get().is_some() || self.nothing_to_notify())
     }

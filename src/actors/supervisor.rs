@@ -27,6 +27,7 @@ use super::reaper::ReaperActor;
 use super::scheduler::SchedulerActor;
 use super::state::{Activity, State, Ticked};
 use super::worker::{Steps, Tick, WorkerActor};
+use super::worktrees;
 use super::{Child, ChildDown, DeathWatch};
 use crate::domain::restart::RestartBudget;
 use crate::domain::run::Attempt;
@@ -208,6 +209,8 @@ impl Actor for SupervisorActor {
                 adopt_all(Rc::clone(state), state.begin(Activity::Claim))
                     .instrument(state.span.clone()),
             );
+            let sweeps = worktrees::sweep(Rc::clone(state), state.begin(Activity::Sweep));
+            actix::spawn(sweeps.instrument(state.span.clone()));
         }
         actix::spawn(remove_old_logs(Rc::clone(state)).instrument(state.span.clone()));
     }

@@ -9,6 +9,7 @@ use crate::domain::notification::Destination;
 use crate::domain::secret::{self, HIDDEN};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
+use crate::domain::worktree::Worktree;
 use crate::error::Error;
 use crate::store::ops::{
     AgentResult, dependencies_of, find_settings, list_children, list_reports, notification_of,
@@ -69,6 +70,8 @@ pub struct TaskDetail {
     pub attempts: Vec<EndedAttempt>,
     /// The answer and the cost of a coding agent.
     pub result: AgentResult,
+    /// Its git worktree and its branch, once it has started.
+    pub worktree: Option<Worktree>,
     /// The notification about its end. `deliver_to` has no path or query.
     pub notification: Option<Notification>,
 }
@@ -137,6 +140,7 @@ impl Queue {
             stdin_bytes: stored.and_then(|stored| stored.stdin.as_ref()).map(Vec::len),
             attempts: self.attempts(id).await?,
             result: self.agent_result(id).await?,
+            worktree: self.worktree(id).await?,
             notification: notification.map(|notification| mask.notification(notification)),
             task: mask.task(task),
         })

@@ -4,7 +4,7 @@ use jiff::tz::TimeZone;
 
 use super::NewTask;
 use crate::clock::{Clock, SystemClock};
-use crate::domain::settings::{TaskSettings, When};
+use crate::domain::settings::{SettingsRefusal, TaskSettings, When};
 use crate::domain::spec::{NewTaskRefusal, Patch};
 
 /// A copy of a stored task that is being edited. [`Queue::draft_edit`](super::Queue::draft_edit) creates one.
@@ -31,6 +31,13 @@ impl Draft {
     pub fn apply(&mut self, patch: &Patch) -> Result<(), NewTaskRefusal> {
         let mut changes = (**patch).clone();
         (changes.agent, changes.account, changes.expires) = (None, None, None);
+        (changes.worktree, changes.in_place) = (None, None);
+        (changes.base, changes.base_task) = (None, None);
+        if changes.setup.is_some() && self.task.settings.worktree.is_none() {
+            let given = "set for a task without a worktree".into();
+            let rule = "cancel the task and submit another one";
+            return Err(SettingsRefusal { setting: "setup", given, rule }.into());
+        }
         let mut task = self.task.clone();
         changes.apply_arguments(&mut task.app)?;
         changes.apply(&mut task.settings, SystemClock.now(), &TimeZone::system())?;

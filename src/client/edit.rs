@@ -95,6 +95,7 @@ impl Queue {
         let old = self.stored_task(&self.task(id).await?).await?;
         let TaskSettings { contract, retry_command, snapshot, .. } = &new.settings;
         if old.app.args == new.spec.args
+            && new.settings.worktree.is_none()
             && contract.is_none()
             && retry_command.is_none()
             && snapshot.is_none()

@@ -26,6 +26,11 @@ pub(super) fn linked(
             match places.get(after.task_id.as_str()).map(Vec::as_slice) {
                 None => {}
                 Some([other]) => {
+                    let base =
+                        submit.settings.worktree.as_mut().and_then(|tree| tree.base_task.as_mut());
+                    if let Some(base) = base.filter(|base| **base == after.task_id) {
+                        base.clone_from(&ids[*other]);
+                    }
                     after.task_id.clone_from(&ids[*other]);
                     open[place] += 1;
                     waiting[*other].push(place);

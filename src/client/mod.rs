@@ -34,6 +34,7 @@ mod submit;
 mod tasks;
 mod wait;
 mod workers;
+mod worktrees;
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -59,6 +60,7 @@ pub(crate) use submit::checked;
 pub use submit::{MOST_TOGETHER, Submitter};
 pub use wait::{Stall, WaitEvent, WaitOptions, Waited};
 pub use workers::WorkerInfo;
+pub use worktrees::RemovedWorktrees;
 
 pub use crate::domain::consistency::Fault;
 pub use crate::domain::dispatch::DispatchStatus;

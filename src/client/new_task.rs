@@ -232,6 +232,22 @@ impl NewTask {
         self
     }
 
+    /// Runs the task in a new git worktree of the repository at its [directory](NewTask::cwd). Its changes are committed to
+    /// the branch `leasehold/NAME`. A [`Spec`] has the other options of a worktree.
+    #[must_use]
+    pub fn worktree(mut self) -> NewTask {
+        self.settings.worktree.get_or_insert_default().is_default = false;
+        self
+    }
+
+    /// Makes the task wait for the one on whose branch it builds.
+    pub(super) fn after_base(self) -> NewTask {
+        match self.settings.base_task().map(str::to_owned) {
+            Some(base) => self.after_task(base),
+            None => self,
+        }
+    }
+
     /// Hands a [trace context](https://www.w3.org/TR/trace-context/) to the task as `TRACEPARENT`. An invalid one is ignored,
     /// as the standard says.
     #[must_use]

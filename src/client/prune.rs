@@ -45,7 +45,7 @@ pub enum HistoryFate<'a> {
 impl Queue {
     /// Removes tasks that ended long enough ago, with their settings, attempts and sent notifications. Idempotency keys
     /// stay taken, costs stay in [`Queue::costs`], and a task that was retried still counts as retried. Tasks of lionagi's
-    /// schedules are never removed.
+    /// schedules are never removed. A task stays while its worktree is on disk, or an unfinished task builds on its branch.
     ///
     /// Each transaction removes a few hundred tasks, so workers are not held up. After an interruption the same call
     /// continues.
@@ -89,9 +89,9 @@ impl Queue {
     /// As [`Queue::select`]. [`Error::Argument`] if a task that is given by id or name has not ended.
     pub async fn removable(&self, selection: &Selection) -> Result<Removable, Error> {
         let mut removable = Removable::default();
-        for Selected { task, label, is_named, is_admitted } in
-            self.select_labelled(selection).await?
-        {
+        let selected = self.select_labelled(selection).await?;
+        let mut held = self.held(selected.iter().map(|one| one.task.id.clone()).collect()).await?;
+        for Selected { task, label, is_named, is_admitted } in selected {
             let has_ended = task.state().is_some_and(Status::is_terminal);
             let reason = if !has_ended && is_named {
                 let given = format!("removed while it is {} ({label})", task.status);
@@ -104,6 +104,8 @@ impl Queue {
                 LeftOutReason::NotSelected(task.status)
             } else if task.schedule_id.is_some() {
                 LeftOutReason::Scheduled
+            } else if let Some(reason) = held.remove(&task.id) {
+                reason
             } else {
                 removable.task_ids.push(task.id);
                 continue;
@@ -132,11 +134,13 @@ impl Queue {
 
     async fn prune_batch(
         &self,
-        task_ids: Vec<String>,
+        mut task_ids: Vec<String>,
         history: &mut HistoryFate<'_>,
         has_more: bool,
         removed: &mut Pruned,
     ) -> Result<(), Error> {
+        let held = self.held(task_ids.clone()).await?;
+        task_ids.retain(|id| !held.contains_key(id));
         let notification_ids = self.read(settled_notifications(task_ids.clone())).await?;
         let with_history = match history {
             HistoryFate::Keep => false,
@@ -224,7 +228,9 @@ impl Queue {
         while let Some(after) = next {
             let ended = ended_tasks(statuses.clone(), period.clone(), false, after);
             let page = self.read(ended).await?;
-            page.rows.into_iter().for_each(|(_, id)| each(id));
+            let ids: Vec<String> = page.rows.into_iter().map(|(_, id)| id).collect();
+            let held = self.held(ids.clone()).await?;
+            ids.into_iter().filter(|id| !held.contains_key(id)).for_each(&mut each);
             next = page.next;
         }
         Ok(())

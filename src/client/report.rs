@@ -73,6 +73,10 @@ pub enum LeftOutReason {
     Removed,
     /// It belongs to a schedule of lionagi.
     Scheduled,
+    /// Its worktree is still on disk, in this directory.
+    HasWorktree(String),
+    /// An unfinished task builds on its branch.
+    IsBase,
     /// It is a dependent whose expiry has passed.
     Expired,
     /// It also needs a task that did not complete, and comes back with that task's retry.
@@ -108,6 +112,13 @@ impl fmt::Display for LeftOutReason {
             }
             Self::Removed => f.write_str("removed a moment ago"),
             Self::Scheduled => f.write_str("belongs to a schedule of lionagi"),
+            Self::HasWorktree(path) => {
+                write!(
+                    f,
+                    "its worktree is still in {path}; delete it with `leasehold clean --worktrees`"
+                )
+            }
+            Self::IsBase => f.write_str("an unfinished task builds on its branch"),
             Self::Expired => {
                 f.write_str("its expiry has passed; retry it by itself to run it anyway")
             }

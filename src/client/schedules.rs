@@ -71,6 +71,7 @@ fn zone_here() -> String {
 fn check_task(task: &NewTask) -> Result<(), ScheduleRefusal> {
     let When { not_before, expires, .. } = task.settings.when;
     let is_single = !task.after.is_empty()
+        || task.settings.base_task().is_some()
         || not_before.or(expires).is_some()
         || task.app.idempotency_key.is_some()
         || task.settings.name.is_some();
@@ -89,6 +90,9 @@ impl Queue {
     ) -> Result<(), Error> {
         let task = task.into();
         check_task(&task)?;
+        let mut task = self.with_base(task, &Default::default(), &mut Default::default()).await?;
+        // Each run finds its own base.
+        task.settings.worktree.iter_mut().for_each(|worktree| worktree.origin = None);
         let task = self.resolved(task, &Default::default(), &mut Default::default()).await?;
         let row = self.schedule_row(schedule, self.shared.checked(task)?)?;
         let name = row.name.clone();

@@ -6,12 +6,13 @@ use std::time::Duration;
 
 use futures_util::future::join;
 
+use super::worktrees::Origins;
 use super::{NewTask, Queue, Shared, graph, sizes, sleep};
 use crate::clock::Clock;
 use crate::config::Config;
 use crate::domain::allow::AllowList;
 use crate::domain::capability::{
-    AGENTS, OURS, PERMITTED, SNAPSHOTS, are_ours, is_derived, studio_token,
+    AGENTS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours, is_derived, studio_token,
 };
 use crate::domain::contract::Check;
 use crate::domain::json::Value;
@@ -20,8 +21,10 @@ use crate::domain::limit;
 use crate::domain::payload;
 use crate::domain::programs::Programs;
 use crate::domain::settings::SettingsRefusal;
+use crate::domain::spec::DEFAULT_TARGET;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, TaskSpec, WORKFLOW};
+use crate::domain::worktree;
 use crate::error::{Error, InvalidArgument};
 use crate::ids::IdSource;
 use crate::store::ops::{
@@ -38,6 +41,13 @@ pub const MOST_TOGETHER: usize = 10_000;
 const SHARED: usize = 1000;
 const SHARED_IN_WORKER: usize = 250;
 
+/// What the earlier tasks of one call have looked up.
+#[derive(Default)]
+struct Known {
+    limits: HashSet<String>,
+    origins: Origins,
+}
+
 impl Queue {
     /// Stores a task and returns its id. If its idempotency key already belongs to the same task, nothing is stored and the
     /// answer is that task's id.
@@ -46,7 +56,8 @@ impl Queue {
     /// [`Error::Submit`] and [`Error::Settings`] for a task that breaks a rule, [`Error::KeyTaken`] if its key belongs to
     /// another task. Nothing was stored then.
     pub async fn submit(&self, task: impl Into<NewTask>) -> Result<String, Error> {
-        let task = self.resolved(task.into(), &HashSet::new(), &mut HashSet::new()).await?;
+        let task = task.into().after_base();
+        let task = self.prepared(task, &HashSet::new(), &mut Known::default()).await?;
         self.store_one(&Arc::new(self.shared.checked(task)?)).await
     }
 
@@ -55,17 +66,18 @@ impl Queue {
     /// If the store cannot be written, that is the answer for all remaining tasks.
     pub async fn submit_all(&self, tasks: Vec<NewTask>) -> Vec<Result<String, Error>> {
         let (mut answers, mut fault) = (Vec::with_capacity(tasks.len()), None::<StoreError>);
-        let mut limits = HashSet::new();
+        let tasks: Vec<NewTask> = tasks.into_iter().map(NewTask::after_base).collect();
+        let mut known = Known::default();
         let size = if self.shared.wake.is_some() { SHARED_IN_WORKER } else { SHARED };
         let awaited: HashSet<String> =
             tasks.iter().flat_map(|task| &task.after).map(|after| after.task_id.clone()).collect();
         let names = tasks.iter().filter_map(|task| task.settings.name.clone());
         let names: HashSet<String> = names.filter(|name| awaited.contains(name)).collect();
         let mut tasks = tasks.into_iter();
-        let mut checked = self.check_each(tasks.by_ref().take(size), &names, &mut limits).await;
+        let mut checked = self.check_each(tasks.by_ref().take(size), &names, &mut known).await;
         while !checked.is_empty() {
             // The next tasks are checked while these are stored.
-            let next = self.check_each(tasks.by_ref().take(size), &names, &mut limits);
+            let next = self.check_each(tasks.by_ref().take(size), &names, &mut known);
             let (stored, next) = join(self.store_each(checked, &mut fault), next).await;
             answers.extend(stored);
             checked = next;
@@ -78,7 +90,7 @@ impl Queue {
         &self,
         tasks: impl Iterator<Item = NewTask>,
         names: &HashSet<String>,
-        limits: &mut HashSet<String>,
+        known: &mut Known,
     ) -> Vec<Result<Arc<Submit>, Error>> {
         let mut checked = Vec::new();
         for task in tasks {
@@ -90,7 +102,7 @@ impl Queue {
                     rule: "submit all of them in one transaction, as --atomic does",
                 }
                 .into()),
-                None => self.resolved(task, &HashSet::new(), limits).await,
+                None => self.prepared(task, &HashSet::new(), known).await,
             };
             checked.push(task.and_then(|task| Ok(Arc::new(self.shared.checked(task)?))));
         }
@@ -139,12 +151,12 @@ impl Queue {
             return Err(InvalidArgument { what: "a batch", given, rule }.into());
         }
         let (mut submits, mut refused) = (Vec::with_capacity(of), Vec::new());
-        let (mut keys, mut limits) = (HashMap::new(), HashSet::new());
+        let (mut keys, mut known) = (HashMap::new(), Known::default());
         let names: Vec<Option<String>> =
             tasks.iter().map(|task| task.settings.name.clone()).collect();
         let named = names.iter().flatten().cloned().collect();
         for (place, task) in tasks.into_iter().enumerate() {
-            let task = self.resolved(task, &named, &mut limits).await;
+            let task = self.prepared(task.after_base(), &named, &mut known).await;
             let submit = task.and_then(|task| self.shared.checked(task));
             match submit.and_then(|submit| not_twice(&mut keys, place, submit)) {
                 Ok(submit) => submits.push(submit),
@@ -180,6 +192,17 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn submitter(&self) -> Result<Submitter, Error> {
         Ok(Submitter { queue: self.clone(), store_id: self.read(store_id()).await? })
+    }
+
+    /// Looks up everything that a new task refers to. `names` are those of the tasks in the same batch.
+    async fn prepared(
+        &self,
+        task: NewTask,
+        names: &HashSet<String>,
+        known: &mut Known,
+    ) -> Result<NewTask, Error> {
+        let task = self.with_base(task, names, &mut known.origins).await?;
+        self.resolved(task, names, &mut known.limits).await
     }
 
     /// Replaces the names of the tasks that this task waits for by their ids, and checks that its limits exist. Names of tasks
@@ -375,14 +398,24 @@ pub(crate) fn checked(
     if settings.snapshot.is_some() {
         needs.push(SNAPSHOTS.into());
     }
+    if settings.worktree.is_some() {
+        if ![DEFAULT_TARGET, worktree::TARGET].contains(&app.execution_target.as_str()) {
+            let given = format!("used with the target {}", app.execution_target);
+            let rule = "leave the target out; a task with a worktree has the target local_worktree";
+            return Err(SettingsRefusal { setting: "worktree", given, rule }.into());
+        }
+        app.execution_target = worktree::TARGET.into();
+        needs.push(WORKTREES.into());
+    }
     needs.extend(settings.studio.iter().map(|run| studio_token(&run.host)));
     if settings.permitted {
         needs.insert(0, PERMITTED.into());
         let command = app.args.get("action_command").and_then(Value::as_str);
         let check = settings.contract.iter().flat_map(|contract| &contract.check);
         let retried = settings.retry_command.iter().flat_map(|words| words.first());
+        let others = retried.chain(settings.setup().and_then(<[String]>::first));
         let named =
-            command.into_iter().chain(check.map(Check::program)).chain(retried.map(String::as_str));
+            command.into_iter().chain(check.map(Check::program)).chain(others.map(String::as_str));
         rules.allow_commands = rules.allow_commands.union(&AllowList::of(named));
     }
     let spec = TaskSpec::check(&app, &rules)?;
@@ -480,7 +513,7 @@ impl Submitter {
         task: impl Into<NewTask>,
     ) -> Result<String, Error> {
         let shared = &self.queue.shared;
-        let mut submit = shared.checked(task.into())?;
+        let mut submit = shared.checked(task.into().after_base())?;
         let limits = submit.spec.required_capabilities.iter();
         let limits: Vec<String> =
             limits.filter_map(|token| limit::of_token(token)).map(str::to_owned).collect();
@@ -488,10 +521,18 @@ impl Submitter {
             // Only this connection sees what the host's transaction has written.
             let links = FindLinks { after: submit.after, limits };
             let found: Result<_, Error> = write_in(conn, &shared.url, &self.store_id, &links);
-            submit.after = each_once(found?.map_err(|missing| match missing {
+            let found = found?.map_err(|missing| match missing {
                 Missing::Task(id) => Error::NotFound { entity: "task", id },
                 Missing::Limit(name) => Error::NoLimit { name, near: None },
-            })?);
+            })?;
+            // `after_base` has put the base last.
+            if let Some(base) =
+                submit.settings.worktree.as_mut().and_then(|tree| tree.base_task.as_mut())
+                && let Some(last) = found.last()
+            {
+                base.clone_from(&last.task_id);
+            }
+            submit.after = each_once(found);
         }
         // The host's connection would write to a deleted file without an error.
         self.queue.reader.pin().map(|pin| pin.check()).transpose()?;

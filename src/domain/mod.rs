@@ -20,7 +20,7 @@ pub use scheduling::{claim_plan, cron, limit, pause, ready, retry, schedule};
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,
     json_schema, kinds, payload, programs, pruning, reason, redrive, run, settings, spec, status,
-    task, transition, workflow,
+    task, transition, workflow, worktree,
 };
 pub(crate) use text::stored_names;
 pub use text::{bashism, decode, json, nearest, notation, secret};

@@ -9,8 +9,8 @@ use serde::Serialize;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
 use crate::domain::scheduling::pause::Pause;
 use crate::domain::tasks::capability::{
-    AGENTS, CapabilityClass, OURS, PERMITTED, SNAPSHOTS, host_of_worker, host_token, is_derived,
-    is_elsewhere, studio_token,
+    AGENTS, CapabilityClass, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker, host_token,
+    is_derived, is_elsewhere, serves_target, studio_token,
 };
 use crate::domain::tasks::ending::start_failure;
 use crate::domain::tasks::kinds::need_li;
@@ -238,7 +238,7 @@ impl Findings {
             self.block_if(count == 0 && !is_preference, "capability", what, short);
         }
         let serves_target =
-            |worker: &&&SeenWorker| view.target.is_empty() || worker.targets.contains(&view.target);
+            |worker: &&&SeenWorker| serves_target(&worker.targets, &view.target, &needs);
         let count = live.iter().filter(serves_target).count();
         let what = format!("the target {:?} is served by {}", view.target, of_live(count));
         let short = format!("no worker serves {}", view.target);
@@ -271,7 +271,7 @@ impl Findings {
     /// Explains a token that the user has not asked for, and that no live worker advertises.
     fn lacking(&mut self, token: &str, around: &Surroundings) {
         let (what, short) = match token {
-            AGENTS => {
+            AGENTS | WORKTREES => {
                 let what = "the running workers are too old for its options, or have no guardians: run `leasehold restart`";
                 (what.into(), "needs a newer worker, with guardians")
             }

@@ -22,6 +22,7 @@ use crate::process::{Inherit, ProbeError, Probes, TaskCommand, TaskIdentity};
 use crate::runner::script::{needs_runner, runner_command, two_inputs};
 use crate::store::StoreUrl;
 use crate::studio::RecordedCommand;
+use crate::worktree::is_repository_variable;
 
 /// What a worker needs to turn tasks into commands.
 #[derive(Debug, Clone)]
@@ -111,6 +112,9 @@ impl Commands {
             let earlier = AttemptDir::session_before(slot, &task.id, task.lease_attempts.into());
             (words.has_begun, words.session) = (earlier.is_some(), earlier.flatten());
         }
+        // An earlier attempt may have ended during the setup.
+        words.has_begun &=
+            words.session.is_some() || start.worktree.as_ref().is_none_or(|tree| tree.is_reused);
         if let Some(session) = &start.briefing.session {
             (words.has_begun, words.session) = (true, Some(session.clone()));
         }
@@ -154,6 +158,11 @@ impl Commands {
         } else if let Some(path) = settings.snapshot.as_ref().filter(|_| self.is_private) {
             let saved = Environment::load_for_launch(path).map_err(LaunchFailure::NotHere)?;
             variables = saved.over(Inherit::All.variables().collect(), &settings.env);
+            command.inherit = Inherit::Only(Vec::new());
+        }
+        if settings.worktree.is_some() {
+            variables = command.inherit.variables().chain(variables).collect();
+            variables.retain(|name, _| !is_repository_variable(name));
             command.inherit = Inherit::Only(Vec::new());
         }
         let directory = command.cwd.clone().or_else(|| std::env::current_dir().ok());

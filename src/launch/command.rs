@@ -44,6 +44,17 @@ pub struct TaskStart {
     /// The options and retry context for a coding agent.
     #[doc(hidden)]
     pub briefing: Briefing,
+    /// The git worktree that its directory is in.
+    #[doc(hidden)]
+    pub worktree: Option<TaskTree>,
+}
+
+/// The git worktree of an attempt.
+#[derive(Debug)]
+pub struct TaskTree {
+    pub(crate) path: std::path::PathBuf,
+    /// Whether it has the files of the last attempt.
+    pub(crate) is_reused: bool,
 }
 
 /// How tasks are launched.

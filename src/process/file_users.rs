@@ -1,4 +1,4 @@
-//! Finds the other processes that hold a POSIX lock on a file.
+//! Finds the other processes that hold a POSIX lock on a file, or use a directory.
 
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::fs::{self, File};
@@ -12,7 +12,7 @@ use rustix::param::clock_ticks_per_second;
 use rustix::process::{Flock, FlockType, fcntl_getlk, getpid};
 
 use super::boot_time::BootTime;
-use super::children::stat_of;
+use super::children::{processes, stat_of};
 use super::lock_table::LockTable;
 
 /// A process that holds a lock. Nothing is known about one in another PID namespace.
@@ -61,6 +61,17 @@ pub(crate) fn has_open(pid: u32, path: &Path) -> bool {
     let descriptors = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
     // The names are compared, since `stat` would block on a file of a dead mount. A deleted file has a suffix there.
     descriptors.filter_map(|entry| fs::read_link(entry.path()).ok()).any(|open| open == path)
+}
+
+/// Another process whose working directory, or one of whose open files, is in this directory.
+pub(crate) fn user_of_directory(directory: &Path) -> Option<i32> {
+    let uses = |pid: &i32| {
+        let descriptors = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
+        let mut links =
+            descriptors.map(|entry| entry.path()).chain([format!("/proc/{pid}/cwd").into()]);
+        links.any(|link| fs::read_link(link).is_ok_and(|target| target.starts_with(directory)))
+    };
+    processes().ok()?.filter(|pid| *pid != getpid().as_raw_pid()).find(uses)
 }
 
 fn describe(pid: i32) -> FileUser {

@@ -1,6 +1,6 @@
 //! The runner: a process that runs the steps of a workflow and checks the completion contract of a task.
 //!
-//! Only workflows and tasks with a contract need a runner. The runner is this program, executed again. Its guardian
+//! Only workflows and tasks with a contract or a git worktree need a runner. The runner is this program, executed again. Its guardian
 //! treats it like any other task, so leases, timeouts, cancels and adoption work as usual.
 //!
 //! The runner stores the start of a step before the step starts. It stores the end before the next step starts. It
@@ -9,6 +9,7 @@
 pub(crate) mod artifact;
 pub(crate) mod process;
 pub(crate) mod script;
+mod worktree;
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -62,10 +63,12 @@ pub(crate) fn run() -> ! {
     let steps = std::mem::take(&mut script.steps);
     let mut runner =
         Runner { process, script, input, inherited, store, is_silence_reported: false };
-    let end = match runner.run_steps(&steps).and_then(|outcome| runner.check(&outcome)) {
-        Ok(()) => End::Exited(0),
-        Err(end) => end,
-    };
+    let until = runner.script.timeout.map(|timeout| Instant::now() + timeout);
+    let result = runner.enter_worktree(until).and_then(|_locked| {
+        let outcome = runner.run_steps(&steps, until)?;
+        runner.check(&outcome)
+    });
+    let end = result.err().unwrap_or(End::Exited(0));
     runner.process.leave_as(end)
 }
 
@@ -98,7 +101,11 @@ struct Runner {
 
 impl Runner {
     /// Runs the steps that are not done. An error is the end of the runner.
-    fn run_steps(&mut self, steps: &[ScriptStep]) -> Result<StepsOutcome, End> {
+    fn run_steps(
+        &mut self,
+        steps: &[ScriptStep],
+        until: Option<Instant>,
+    ) -> Result<StepsOutcome, End> {
         let started_at = SystemClock.now();
         let mut outcome = StepsOutcome { started_at, leftovers: 0, stdout: Vec::new() };
         let mut first = 0;
@@ -109,7 +116,6 @@ impl Runner {
             first = workflow::next_step(&begun);
             outcome.started_at = begun.iter().map(|step| step.begun_at).fold(started_at, f64::min);
         }
-        let until = self.script.timeout.map(|timeout| Instant::now() + timeout);
         let mut done = Vec::new();
         for (index, step) in steps.iter().enumerate().skip(first) {
             let mut record = step.record(workflow::number(index), SystemClock.now());
@@ -185,7 +191,7 @@ impl Runner {
 
     fn limits(&self, until: Option<Instant>, kept_stdout: usize) -> Limits {
         let Script { limits: resources, grace, .. } = self.script;
-        Limits { resources, until, grace, kept_stdout }
+        Limits { resources, until, grace, kept_stdout, is_stdout_diverted: false }
     }
 
     /// Checks the completion contract. A violation is stored as a failed last step.

@@ -47,6 +47,8 @@ pub(crate) struct Limits {
     pub grace: Duration,
     /// How many bytes of the standard output are kept. All output also goes to the runner's standard output.
     pub kept_stdout: usize,
+    /// Whether the standard output goes to the runner's standard error instead.
+    pub is_stdout_diverted: bool,
 }
 
 /// How a step ended.
@@ -267,7 +269,10 @@ fn start(
     let duplicate =
         |fd: BorrowedFd<'_>| fcntl_dupfd_cloexec(fd, 3).map_err(|errno| outputs(errno.into()));
     let stdin = input(command.stdin.as_deref()).map_err(&outputs)?;
-    let mut stdout = duplicate(rustix::stdio::stdout())?;
+    let mut stdout = duplicate(match limits.is_stdout_diverted {
+        true => rustix::stdio::stderr(),
+        false => rustix::stdio::stdout(),
+    })?;
     if limits.kept_stdout > 0 {
         let (ours, theirs) = pipe().map_err(|errno| outputs(errno.into()))?;
         let stdout = File::from(std::mem::replace(&mut stdout, theirs));

@@ -3,11 +3,12 @@
 //! The runner reads the script from its standard input, because it contains secrets. No step inherits that input.
 
 use std::ffi::OsString;
+use std::path::PathBuf;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::domain::contract::Contract;
+use crate::domain::contract::{Contract, command_arguments};
 use crate::domain::ending::ExecuteError;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::{TaskLimits, TaskSettings};
@@ -45,6 +46,17 @@ pub(crate) struct Script {
     pub contract: Option<Contract>,
     /// The check command of the contract.
     pub check: Option<TaskCommand>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub worktree: Option<ScriptTree>,
+}
+
+/// The git worktree that the runner starts in.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct ScriptTree {
+    pub path: PathBuf,
+    pub setup: Option<TaskCommand>,
+    /// Whether the task's environment may choose git's configuration.
+    pub is_trusted: bool,
 }
 
 /// One program to run.
@@ -64,7 +76,7 @@ enum Address {
 
 /// Whether a task needs a runner.
 pub(crate) fn needs_runner(kind: &str, settings: &TaskSettings) -> bool {
-    kind == WORKFLOW || settings.contract.is_some()
+    kind == WORKFLOW || settings.contract.is_some() || settings.worktree.is_some()
 }
 
 /// Returns the command that starts a runner for a claimed task. This already looks up the programs of all steps.
@@ -93,6 +105,14 @@ pub(crate) fn runner_command(
     let contract = settings.contract.as_ref();
     let check = contract.and_then(|contract| contract.check.as_ref());
     let check = check.map(|check| program_for(COMMAND, &check.as_command(), None, launch));
+    let setup =
+        settings.setup().map(|argv| program_for(COMMAND, &command_arguments(argv), None, launch));
+    let setup = setup.transpose()?;
+    let worktree = start.worktree.as_ref().map(|tree| ScriptTree {
+        path: tree.path.clone(),
+        setup,
+        is_trusted: launch.run_permitted,
+    });
     let script = Script {
         version: VERSION.into(),
         store: Address::of(store)?,
@@ -107,6 +127,7 @@ pub(crate) fn runner_command(
         steps,
         contract: contract.cloned(),
         check: check.transpose()?,
+        worktree,
     };
     let identity = TaskIdentity {
         task_id: task.id.clone(),

@@ -38,7 +38,7 @@ use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::RuntimeConfig;
 use crate::domain::capability::{
-    AGENTS, OURS, PERMITTED, SNAPSHOTS, host_of_worker, host_token, studio_token,
+    AGENTS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker, host_token, studio_token,
 };
 use crate::domain::claim_plan::Offer;
 use crate::domain::kill_deadline::LeaseTimes;
@@ -149,7 +149,7 @@ impl Runtime {
             config.advertise.push(SNAPSHOTS.into());
         }
         if !supervised.slots.is_empty() {
-            config.advertise.push(AGENTS.into());
+            config.advertise.extend([AGENTS.into(), WORKTREES.into()]);
             config.advertise.push(studio_token(host_of_worker(&supervised.worker_id)));
             if matches!(config.store, StoreUrl::Postgres(_)) {
                 config.advertise.push(host_token(host_of_worker(&supervised.worker_id)));
@@ -181,6 +181,7 @@ impl Runtime {
             sender: Sender::new(config.notify.clone(), launch.allow_commands, launch.inherit),
             worker_id: supervised.worker_id,
             slots: supervised.slots,
+            trees: supervised.trees,
             retention: supervised.retention,
             launcher: outside.launcher.unwrap_or(supervised.launcher),
             offer,

@@ -20,12 +20,14 @@ use crate::process::{GuardianProgram, Probes, cgroup};
 use crate::store::Store;
 use crate::store::ops::store_id;
 use crate::studio;
+use crate::worktree::Trees;
 
 /// What came of it.
 pub(crate) struct Supervised {
     pub launcher: Arc<dyn Launcher>,
     pub worker_id: String,
     pub slots: Vec<Slot>,
+    pub trees: Option<Trees>,
     pub retention: Retention,
     /// The kinds that the launcher can run.
     pub kinds: Vec<&'static str>,
@@ -73,6 +75,7 @@ pub(crate) fn supervise(
             launcher: Arc::new(ChildLauncher { commands: Arc::new(commands) }),
             worker_id: format!("host:{}", ids.incarnation()),
             slots: Vec::new(),
+            trees: None,
             retention: Retention::default(),
             kinds: kinds::launched().chain(workflow).collect(),
         });
@@ -116,6 +119,7 @@ pub(crate) fn supervise(
         launcher: Arc::new(launcher),
         worker_id,
         slots,
+        trees: Some(Trees::new(state_dir, &store_id)),
         retention: *retention,
         kinds: kinds::launched().chain([WORKFLOW]).collect(),
     })

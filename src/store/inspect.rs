@@ -37,7 +37,7 @@ fn names(columns: &impl QueryFragment<Sqlite>) -> Vec<String> {
 }
 
 /// The tables that the migrations create. In a new store none of them may exist.
-const OUR_TABLES: [&str; 28] = [
+const OUR_TABLES: [&str; 29] = [
     "schedules",
     "invocations",
     "schedule_runs",
@@ -65,6 +65,7 @@ const OUR_TABLES: [&str; 28] = [
     "leasehold_replies",
     "leasehold_lineage",
     "leasehold_removed_costs",
+    "leasehold_worktrees",
     migrations::APPLIED,
 ];
 

@@ -25,6 +25,8 @@ pub(crate) const READABLE: &str = "20261224000006";
 pub(crate) const AGENTS: &str = "20261225000007";
 /// The migration for the versions of workers.
 pub(crate) const VERSIONS: &str = "20261225000008";
+/// The migration for git worktrees.
+pub(crate) const WORKTREES: &str = "20261226000011";
 
 /// The versions of all migrations, oldest first. Both engines have the same ones.
 pub(crate) fn known() -> Vec<String> {

@@ -339,6 +339,31 @@ diesel::table! {
     }
 }
 
+diesel::table! {
+    leasehold_worktrees (task_id) {
+        task_id -> Text,
+        attempt -> Integer,
+        tree_id -> Text,
+        host_id -> Text,
+        host -> Text,
+        repository -> Text,
+        path -> Text,
+        base -> Text,
+        base_name -> Text,
+        branch -> Nullable<Text>,
+        head -> Text,
+        is_committed -> Integer,
+        files -> BigInt,
+        insertions -> BigInt,
+        deletions -> BigInt,
+        state -> Text,
+        kept_reason -> Nullable<Text>,
+        kept_bytes -> Nullable<BigInt>,
+        updated_at -> Double,
+        diff -> Nullable<Json>,
+    }
+}
+
 diesel::allow_tables_to_appear_in_same_query!(leasehold_workers, workers);
 diesel::allow_tables_to_appear_in_same_query!(
     leasehold_agent_runs,

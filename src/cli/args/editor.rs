@@ -50,7 +50,7 @@ fn without_requirements(arg: Arg) -> Arg {
     match arg.get_id().as_str() {
         "backoff" | "backoff_cap" | "retry_on" | "never" | "retry_command" | "notify_attempts"
         | "notify_within" | "check_timeout" => arg.requires(Resettable::Reset),
-        "expires" => arg.hide(true),
+        "expires" | "worktree" | "in_place" | "base" | "base_task" => arg.hide(true),
         _ => arg,
     }
 }
@@ -62,6 +62,14 @@ impl Changes {
         if spec.expires.is_some() {
             return Err(Failure::WrongWord(
                 "the expiry of a task cannot be changed: cancel the task and add it again".into(),
+            ));
+        }
+        if spec.worktree.or(spec.in_place).is_some()
+            || spec.base.is_some()
+            || spec.base_task.is_some()
+        {
+            return Err(Failure::WrongWord(
+                "the worktree and the base of a task cannot be changed: queue a new task".into(),
             ));
         }
         self.agent.add_to(&mut spec);

@@ -22,3 +22,4 @@ pub(crate) mod task_args;
 pub(crate) mod tasks;
 pub(crate) mod web;
 pub(crate) mod worker;
+pub(crate) mod worktree;

@@ -18,7 +18,9 @@ use super::contract::ContractOptions;
 use super::moment::Moment;
 use super::notify::NotifyOptions;
 use super::shell::ShellOption;
+use super::submitter::this_directory;
 use super::task_args::read_input;
+use super::worktree::WorktreeOptions;
 use crate::cli::output::failure::{self, Failure};
 
 const LIMITS: &str = "Limits of each process";
@@ -77,6 +79,9 @@ pub(crate) struct SettingsOptions {
     #[arg(long = "cpu", help_heading = LIMITS, value_name = "SECONDS")]
     #[serde(rename = "cpu")]
     cpu_seconds: Option<u64>,
+    #[command(flatten)]
+    #[serde(skip)]
+    worktree: WorktreeOptions,
     #[command(flatten, next_help_heading = "Retries")]
     #[serde(flatten)]
     retry: RetryOptions,
@@ -100,6 +105,8 @@ impl SettingsOptions {
         directory: fn() -> Result<Option<String>, Failure>,
     ) -> Result<(TaskSettings, Option<Vec<u8>>), Failure> {
         let mut spec = self.spec()?;
+        // A worktree needs a repository, and the worker's directory is rarely the right one.
+        let directory = if self.worktree.is_requested() { this_directory } else { directory };
         spec.cwd = spec.cwd.map_or_else(directory, |given| Ok(Some(given)))?;
         let mut settings = TaskSettings::default();
         spec.apply(&mut settings, SystemClock.now(), &TimeZone::system())?;
@@ -119,6 +126,7 @@ impl SettingsOptions {
         spec.expires = self.when.expires.map(|moment| Time::At(moment.at));
         spec.priority = self.when.priority;
         self.contract.add_to(&mut spec, &self.shell)?;
+        self.worktree.add_to(&mut spec, &self.shell)?;
         let RetryOptions { retry_command, retry_on, never, .. } = &self.retry;
         let command = retry_command.clone().map(|line| self.shell.command_line(&[line]));
         spec.retry_command = command.transpose()?.map(Words::Many);

@@ -20,7 +20,7 @@ use crate::cli::args::settings::SettingsOptions;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{check, in_directory, shell, this_directory, traced};
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::{print_id, say_why_it_waits};
+use crate::cli::output::queued::{print_id, say_base, say_why_it_waits};
 use crate::cli::output::usage;
 
 const EXAMPLES: &str = "\
@@ -93,6 +93,7 @@ impl Add {
                 "hint: `leasehold agent {name} PROMPT` lets it edit files, resume after a crash and take replies"
             ));
         }
+        say_base(&queue, &id).await;
         say_why_it_waits(&queue, &id).await;
         if self.queueing.wait { wait::for_end(queue, &id).await } else { Ok(ExitCode::SUCCESS) }
     }

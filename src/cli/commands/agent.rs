@@ -23,7 +23,7 @@ use crate::cli::args::{agent_kinds, environment, tasks};
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::queued::{print_id, say_why_it_waits};
+use crate::cli::output::queued::{print_id, say_base, say_why_it_waits};
 use crate::view::harmless::Terminal;
 
 const EXAMPLES: &str = "\
@@ -39,7 +39,8 @@ Examples:
 
 /// Queue a prompt for a coding agent
 ///
-/// The agent runs in this directory, with the environment of this shell. After a crash, an overload or a failed check it
+/// In a git repository the agent works in its own worktree, and its changes become the branch leasehold/NAME. Elsewhere, and
+/// with --in-place or --access read, it runs in this directory. It has the environment of this shell. After a crash, an overload or a failed check it
 /// resumes its session. It waits while a usage limit lasts.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_args(with_agent_defaults))]
@@ -64,7 +65,7 @@ pub(crate) struct Agent {
 
 /// Queue a follow-up in the session of an agent's task
 ///
-/// The reply is a new task with the name, the directory, the options and the check of the earlier one. It runs on the same
+/// The reply is a new task with the name, the directory, the branch, the options and the check of the earlier one. It runs on the same
 /// host, after all earlier tasks of the session have ended. It has its own budget of the same size.
 #[derive(Debug, clap::Args)]
 #[command(after_help = REPLY_EXAMPLES)]
@@ -209,6 +210,7 @@ async fn report(
         false => print_id(&queue, id).await?,
     }
     warnings.into_iter().for_each(|warning| failure::say(&warning));
+    say_base(&queue, id).await;
     say_why_it_waits(&queue, id).await;
     if !waits {
         return Ok(ExitCode::SUCCESS);

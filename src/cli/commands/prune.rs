@@ -4,12 +4,13 @@ use std::io::{IsTerminal, Write, stderr, stdin};
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use leasehold::Config;
 use leasehold::client::HistoryFate;
 use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::notation::seconds;
+use leasehold::domain::notation::{seconds, size_in_words};
 use leasehold::domain::pruning::Pruning;
 use leasehold::domain::status::Status;
+use leasehold::domain::worktree::Worktree;
+use leasehold::{Config, Queue, Selection};
 
 use super::list;
 use crate::cli::archive::Archive;
@@ -18,12 +19,14 @@ use crate::cli::args::{selection, tasks};
 use crate::cli::full_disk::FullDisk;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
+use crate::view::harmless::Terminal;
 
 const EXAMPLES: &str = "\
 Examples:
   leasehold prune
   leasehold prune --older-than 30d --dry-run
   leasehold prune 'sweep.*' --keep-failed
+  leasehold prune login --worktrees
   leasehold prune --older-than 720h --keep-failed --history archive --archive /var/backups/history.jsonl
   leasehold prune --older-than 24h --status completed --status skipped --history drop
   leasehold prune --older-than 720h --events";
@@ -66,6 +69,11 @@ pub(crate) struct Prune {
     /// Also remove events of that age, except the newest one
     #[arg(long, requires = "older_than")]
     events: bool,
+    /// Also delete the kept worktrees of these tasks, with their ignored files and submodule work
+    ///
+    /// Branches always stay. Without this flag, a task stays as long as its worktree does.
+    #[arg(long)]
+    worktrees: bool,
     /// Only count the tasks
     #[arg(long)]
     dry_run: bool,
@@ -137,10 +145,13 @@ impl Prune {
         self.confirm_unit()?;
         let full_disk = if self.dry_run { None } else { FullDisk::detect() };
         let queue = store.read()?;
+        let tasks = selection::of(&self.tasks, &statuses)
+            .older_than(self.older_than.map(|age| age.seconds));
+        if self.worktrees {
+            self.remove_worktrees(store, &queue, &tasks).await?;
+        }
         let mut removable = None;
         if !self.tasks.is_empty() {
-            let tasks = selection::of(&self.tasks, &statuses)
-                .older_than(self.older_than.map(|age| age.seconds));
             let found = selection::explained(&queue, queue.removable(&tasks).await).await?;
             selection::report_skipped(&found.skipped);
             removable = Some(found);
@@ -184,7 +195,33 @@ impl Prune {
             let before = SystemClock.now() - pruning.older_than;
             said += &format!("{} events removed\n", queue.remove_events(before).await?);
         }
-        out::print(&said)
+        out::print(&said)?;
+        if self.tasks.is_empty() && !self.worktrees {
+            list_kept(&queue.kept_worktrees().await?);
+        }
+        Ok(())
+    }
+
+    async fn remove_worktrees(
+        &self,
+        store: &StoreOption,
+        queue: &Queue,
+        tasks: &Selection,
+    ) -> Result<(), Failure> {
+        let found = selection::explained(queue, queue.removable_worktrees(tasks).await).await?;
+        if self.dry_run || found.is_empty() {
+            return found
+                .iter()
+                .try_for_each(|tree| out::print(&format!("would delete {}\n", described(tree))));
+        }
+        let result = store.write(Config::default())?.remove_worktrees(tasks).await?;
+        for (tree, why) in &result.skipped {
+            failure::say(&format!("kept {}: {why}", tree.path));
+        }
+        result
+            .removed
+            .iter()
+            .try_for_each(|tree| out::print(&format!("deleted {}\n", described(tree))))
     }
 
     /// Many programs count days here, and removed tasks do not come back.
@@ -206,5 +243,23 @@ impl Prune {
             "y" | "yes" => Ok(()),
             _ => Err(Failure::Refused("nothing was removed".into())),
         }
+    }
+}
+
+/// A tree's path, with its size and what it holds.
+fn described(tree: &Worktree) -> String {
+    match tree.kept_bytes.zip(tree.kept_reason.as_ref()) {
+        Some((bytes, why)) => Terminal::default()
+            .plain(format!("{} ({}; {why})", tree.path, size_in_words(bytes)).as_bytes()),
+        None => tree.path.clone(),
+    }
+}
+
+fn list_kept(trees: &[Worktree]) {
+    trees.iter().for_each(|tree| failure::say(&format!("kept {}", described(tree))));
+    if !trees.is_empty() {
+        failure::say(
+            "a task stays as long as its worktree does; `leasehold clean --worktrees` deletes both",
+        );
     }
 }

@@ -26,7 +26,7 @@ use crate::cli::args::{agent_kinds, environment, task_args};
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::queued::say_why_it_waits;
+use crate::cli::output::queued::{say_base, say_why_it_waits};
 use many::FromOptions;
 use report::explained;
 
@@ -159,6 +159,7 @@ impl Submit {
                 "the task {id} is stored, but its id cannot be written: {error}"
             ))
         })?;
+        say_base(&queue, &id).await;
         if std::io::stderr().is_terminal() {
             say_why_it_waits(&queue, &id).await;
         }

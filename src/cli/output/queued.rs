@@ -1,8 +1,9 @@
-//! Prints the id of a new task, and why it is waiting.
+//! Prints the id of a new task, its base, and why it is waiting.
 
-use leasehold::Queue;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{OWNER, STATUS, TASK};
+use leasehold::domain::worktree;
+use leasehold::{NewTask, Queue};
 
 use super::failure::{self, Failure};
 use super::out;
@@ -19,6 +20,26 @@ pub(crate) async fn print_id(queue: &Queue, id: &str) -> Result<(), Failure> {
     out::write(&format!("{shown}\n")).map_err(|error| {
         Failure::Refused(format!("the task {id} is stored, but its id cannot be written: {error}"))
     })
+}
+
+/// Shows the base of a task's worktree on a terminal, and warns of changes that it lacks.
+pub(crate) async fn say_base(queue: &Queue, id: &str) {
+    let Ok(task) = queue.task(id).await else { return };
+    if task.execution_target.as_deref() != Some(worktree::TARGET) {
+        return;
+    }
+    let Ok(NewTask { settings, .. }) = queue.stored_task(&task).await else { return };
+    let is_new = settings.reply_to().is_none();
+    let options = settings.worktree.filter(|options| is_new && options.base_task.is_none());
+    let Some(origin) = options.and_then(|options| options.origin) else { return };
+    let base = format!("{} ({:.7})", origin.name, origin.commit);
+    if origin.has_uncommitted {
+        failure::say(&format!(
+            "warning: the worktree starts from {base}, without your uncommitted changes"
+        ));
+    } else if out::is_terminal() {
+        failure::say(&format!("it runs in a worktree that starts from {base}"));
+    }
 }
 
 /// Tells people what keeps their task from starting, if something does.

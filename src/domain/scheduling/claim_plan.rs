@@ -10,7 +10,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use super::limit;
 use crate::domain::notifications::notification;
 use crate::domain::tasks::allow::{AllowList, is_program_name};
-use crate::domain::tasks::capability::{CapabilityClasses, are_permitted};
+use crate::domain::tasks::capability::{CapabilityClasses, are_permitted, serves_target};
 use crate::domain::tasks::kinds::Kinds;
 use crate::domain::tasks::programs::Programs;
 use crate::domain::tasks::run::QueuedTask;
@@ -76,11 +76,11 @@ impl Offer {
         capabilities: Option<&str>,
         target: Option<&str>,
     ) -> Option<usize> {
+        let mut required = required_tokens(capabilities)?;
         let target = target.unwrap_or_default();
-        if !self.kinds.have(kind) || !target.is_empty() && !self.targets.contains(target) {
+        if !self.kinds.have(kind) || !serves_target(&self.targets, target, &required) {
             return None;
         }
-        let mut required = required_tokens(capabilities)?;
         if let Some(full) = &self.full_limits {
             if required.iter().filter_map(|token| limit::of_token(token)).any(|l| full.contains(l))
             {

@@ -4,6 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
+use super::spec::DEFAULT_TARGET;
+use super::worktree;
 use crate::domain::scheduling::limit;
 
 /// Whether two workers are known to be on different machines.
@@ -35,6 +37,10 @@ pub const AGENTS: &str = "leasehold:agents";
 /// The token of tasks with an environment snapshot. Older workers lack it, and so do those of a shared store.
 pub const SNAPSHOTS: &str = "leasehold:env";
 
+/// The token of tasks with a git worktree. Older workers lack it, and so do those without guardians, which cannot tell when the
+/// last process of a task has gone.
+pub const WORKTREES: &str = "leasehold:worktrees";
+
 /// The token of replies whose session is on this host.
 pub(crate) fn host_token(host: &str) -> String {
     format!("leasehold:host:{host}")
@@ -52,7 +58,7 @@ pub(crate) fn host_of_worker(worker_id: &str) -> &str {
 
 /// Whether a token follows from the settings of its task, and is added again whenever the task is stored.
 pub(crate) fn is_derived(token: &str) -> bool {
-    [AGENTS, SNAPSHOTS].contains(&token)
+    [AGENTS, SNAPSHOTS, WORKTREES].contains(&token)
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
 }
@@ -67,6 +73,17 @@ pub fn are_ours<'a>(mut tokens: impl Iterator<Item = &'a String>) -> bool {
     tokens.any(|token| {
         [OURS, PERMITTED].contains(&token.as_str()) || limit::of_token(token).is_some()
     })
+}
+
+/// Whether a worker with these targets serves a task with this target and these tokens.
+///
+/// A task's own worktree is on the host. A task that names `local_worktree` only for routing still needs a worker with that target.
+pub(crate) fn serves_target(targets: &HashSet<String>, target: &str, needs: &[String]) -> bool {
+    let has_worktree =
+        || target == worktree::TARGET && needs.iter().any(|token| token == WORKTREES);
+    target.is_empty()
+        || targets.contains(target)
+        || has_worktree() && targets.contains(DEFAULT_TARGET)
 }
 
 /// What a token does. A token without a class is an eligibility token.

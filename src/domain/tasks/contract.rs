@@ -190,6 +190,17 @@ impl ExpectedJson {
     }
 }
 
+/// The arguments of a task of kind `command` that runs this program with its arguments.
+pub(crate) fn command_arguments(argv: &[String]) -> Map {
+    Map::from_iter([
+        (
+            "action_command".to_owned(),
+            json::Value::String(argv.first().cloned().unwrap_or_default()),
+        ),
+        ("action_command_args".to_owned(), Value::from(argv.get(1..).unwrap_or_default()).into()),
+    ])
+}
+
 impl Check {
     /// The program. Messages name only the program, because its arguments may be secret.
     pub fn program(&self) -> &str {
@@ -198,11 +209,7 @@ impl Check {
 
     /// The arguments of a task of kind `command` that runs this check.
     pub fn as_command(&self) -> Map {
-        let words = self.argv.get(1..).unwrap_or_default();
-        Map::from_iter([
-            ("action_command".to_owned(), json::Value::String(self.program().into())),
-            ("action_command_args".to_owned(), Value::from(words).into()),
-        ])
+        command_arguments(&self.argv)
     }
 
     fn problem(&self) -> Option<(&'static str, String, &'static str)> {

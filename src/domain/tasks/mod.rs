@@ -22,3 +22,4 @@ pub mod status;
 pub mod task;
 pub mod transition;
 pub mod workflow;
+pub mod worktree;

@@ -8,7 +8,9 @@ use sha2::{Digest, Sha256};
 
 use super::capability::{OURS, is_derived};
 use super::settings::TaskSettings;
+use super::spec::DEFAULT_TARGET;
 use super::task::TaskSpec;
+use super::worktree::WorktreeOptions;
 use crate::domain::compat::normalize_exponents;
 use crate::domain::text::json::{Map, Value};
 
@@ -51,7 +53,11 @@ fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Val
     }
     // A repeated submit may come from another shell.
     let cwd = settings.cwd.clone().filter(|_| !settings.is_cwd_implied);
+    // Releases without default worktrees have stored the hash of the same submit.
+    let has_default_worktree = settings.worktree.as_ref().is_some_and(|options| options.is_default);
+    let target = if has_default_worktree { DEFAULT_TARGET } else { &spec.execution_target };
     let settings = &TaskSettings {
+        worktree: settings.worktree.as_ref().and_then(WorktreeOptions::as_requested),
         shell: BTreeMap::new(),
         snapshot: None,
         cwd,
@@ -68,7 +74,7 @@ fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Val
         version: VERSION,
         kind: &spec.action_kind,
         args: &spec.args,
-        target: &spec.execution_target,
+        target,
         needs,
         library_ref: &spec.library_ref,
         library_hash: &spec.library_content_hash,

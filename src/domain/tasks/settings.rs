@@ -10,6 +10,7 @@ use super::agent_options::AgentOptions;
 use super::allow::AllowList;
 use super::contract::Contract;
 use super::task::SubmitRefusal;
+use super::worktree::WorktreeOptions;
 use crate::domain::notifications::notification::Notify;
 use crate::domain::scheduling::retry::RetryPolicy;
 use crate::domain::text::json;
@@ -86,6 +87,9 @@ pub struct TaskSettings {
     /// The limit that stands for the task's account at a provider. It closes when the account cannot be used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub account: Option<String>,
+    /// The git worktree that the task runs in. Absent means that it runs in `cwd` itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub worktree: Option<WorktreeOptions>,
     /// The file with the submitter's environment. It does not count when an idempotency key is compared.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<String>,
@@ -255,7 +259,9 @@ impl TaskSettings {
         let retry = self.retry.as_ref().and_then(RetryPolicy::problem);
         let notify = || self.notify.as_ref().and_then(Notify::problem);
         let agent = || self.agent.as_ref().and_then(AgentOptions::problem);
-        if let Some((setting, given, rule)) = retry.or_else(notify).or_else(agent) {
+        let worktree = || self.worktree.as_ref()?.problem(self.cwd.is_some());
+        if let Some((setting, given, rule)) = retry.or_else(notify).or_else(agent).or_else(worktree)
+        {
             return refused(setting, given, rule);
         }
         let When { not_before, expires, priority } = self.when;
@@ -288,8 +294,8 @@ impl TaskSettings {
         }
     }
 
-    /// Checks that the operator allows the commands in these settings: the contract's check and the notification's
-    /// command.
+    /// Checks that the operator allows the commands in these settings: the setup, the contract's check and the
+    /// notification's command.
     ///
     /// # Errors
     /// [`SubmitRefusal::CommandNotAllowed`].
@@ -305,7 +311,20 @@ impl TaskSettings {
         let check = self.contract.as_ref().and_then(|contract| contract.check.as_ref());
         let notified = self.notify.as_ref().and_then(Notify::command);
         let retried = self.retry_command.as_ref().and_then(|words| words.first().cloned());
-        [check.map(|check| check.program().to_owned()), notified, retried].into_iter().flatten()
+        let setup = self.setup().and_then(|argv| argv.first().cloned());
+        [check.map(|check| check.program().to_owned()), notified, retried, setup]
+            .into_iter()
+            .flatten()
+    }
+
+    /// The command that prepares the task's worktree.
+    pub(crate) fn setup(&self) -> Option<&[String]> {
+        self.worktree.as_ref()?.setup.as_deref()
+    }
+
+    /// The task on whose branch this one builds. A reply continues its own branch instead.
+    pub(crate) fn base_task(&self) -> Option<&str> {
+        self.worktree.as_ref()?.base_task.as_deref().filter(|_| self.reply_to().is_none())
     }
 
     /// Fills in absent times from `defaults`.
@@ -405,6 +424,7 @@ mod tests {
             name: None,
             agent: Some(AgentOptions { budget: Some(1.5), ..AgentOptions::default() }),
             account: Some("work".into()),
+            worktree: Some(WorktreeOptions { base: Some("main".into()), ..Default::default() }),
             snapshot: Some("/state/environments/1/2".into()),
             is_cwd_implied: false,
         };

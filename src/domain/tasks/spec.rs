@@ -21,6 +21,7 @@ use super::agent_options::{Access, AgentOptions, DEFAULT_BACKOFF, DEFAULT_MAX_FA
 use super::contract::{CHECK_SECONDS, Check, Contract};
 use super::settings::{TaskLimits, TaskSettings};
 use super::task::{COMMAND, TaskApplication};
+use super::worktree::WorktreeOptions;
 use crate::domain::notifications::notification::Notify;
 use crate::domain::scheduling::limit;
 use crate::domain::scheduling::retry::RetryPolicy;
@@ -86,6 +87,16 @@ pub struct Spec {
     pub name: Option<String>,
     /// The working directory, as an absolute path.
     pub cwd: Option<String>,
+    /// Run in a new git worktree of the repository at cwd, and commit the changes to the branch leasehold/NAME. This is the default for an agent that may edit files in a repository.
+    pub worktree: Option<bool>,
+    /// Run an agent in cwd itself, without a worktree.
+    pub in_place: Option<bool>,
+    /// The branch, tag or commit that the worktree starts from. The default is HEAD at the submit.
+    pub base: Option<String>,
+    /// Wait for this task to complete, and start the worktree from its branch: an id or a name.
+    pub base_task: Option<String>,
+    /// A command that prepares a new worktree. The operator must allow the program.
+    pub setup: Option<Words>,
     /// Environment variables. Their values are never shown, and are erased when the task ends.
     pub env: Option<BTreeMap<String, String>>,
     /// The standard input of the task.
@@ -182,6 +193,11 @@ impl Spec {
         zone: &TimeZone,
     ) -> Result<(), NewTaskRefusal> {
         set(&mut settings.name, &self.name);
+        if let Some(worktree) = &mut settings.worktree
+            && self.cwd.as_ref().is_some_and(|cwd| settings.cwd.as_ref() != Some(cwd))
+        {
+            worktree.origin = None;
+        }
         set(&mut settings.cwd, &self.cwd);
         set(&mut settings.account, &self.account);
         set(&mut settings.timeout, &self.timeout.map(f64::from));
@@ -205,6 +221,7 @@ impl Spec {
         settings.limits = (limits != TaskLimits::default()).then_some(limits);
 
         self.apply_agent(settings);
+        self.apply_worktree(settings)?;
         self.apply_retries(&mut settings.retry)?;
         self.apply_contract(settings)?;
         self.apply_notify(&mut settings.notify)?;
@@ -225,6 +242,35 @@ impl Spec {
         if settings.agent.is_some() || options != AgentOptions::default() {
             settings.agent = Some(options);
         }
+    }
+
+    fn apply_worktree(&self, settings: &mut TaskSettings) -> Result<(), NewTaskRefusal> {
+        let requests = [
+            ("worktree", self.worktree == Some(true)),
+            ("base", self.base.is_some()),
+            ("base_task", self.base_task.is_some()),
+            ("setup", self.setup.is_some()),
+        ];
+        let request = requests.into_iter().find_map(|(field, is_given)| is_given.then_some(field));
+        let is_in_place = self.in_place == Some(true) || self.worktree == Some(false);
+        if let Some(field) = request {
+            if is_in_place {
+                return Err(conflict(field, "in_place"));
+            }
+            let options = settings.worktree.get_or_insert_default();
+            options.is_default = false;
+            set(&mut options.base, &self.base);
+            set(&mut options.base_task, &self.base_task);
+            set(&mut options.setup, &self.setup.as_ref().map(Words::argv));
+            return Ok(());
+        }
+        let may_write = self.agent.is_some() && self.access != Some(Access::Read);
+        let is_routed =
+            self.target.iter().chain(&self.execution_target).any(|to| to != DEFAULT_TARGET);
+        if may_write && !is_in_place && !is_routed && settings.cwd.is_some() {
+            settings.worktree = Some(WorktreeOptions { is_default: true, ..Default::default() });
+        }
+        Ok(())
     }
 
     fn apply_retries(&self, retry: &mut Option<RetryPolicy>) -> Result<(), NewTaskRefusal> {

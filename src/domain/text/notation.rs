@@ -106,6 +106,20 @@ pub fn end(text: &str) -> Result<i32, String> {
         .ok_or_else(|| "give an exit code from 1 to 255, or a signal such as SIGKILL or -9".into())
 }
 
+/// A number of bytes for people.
+///
+/// ```
+/// use leasehold::domain::notation::size_in_words;
+/// assert_eq!([512, 20_480, 3 << 29].map(size_in_words), ["512 B", "20 KiB", "1.5 GiB"]);
+/// ```
+pub fn size_in_words(bytes: u64) -> String {
+    let units = ["B", "KiB", "MiB", "GiB", "TiB"];
+    let power = (bytes.max(1).ilog(1024) as usize).min(units.len() - 1);
+    let amount = bytes as f64 / 1024_f64.powi(power as i32);
+    let decimals = usize::from(power > 0 && amount < 10.0);
+    format!("{amount:.decimals$} {}", units[power])
+}
+
 #[cfg(test)]
 mod tests {
     use std::time::Duration;

@@ -34,6 +34,7 @@ mod tasks;
 mod transitions;
 mod waking;
 mod workers;
+mod worktrees;
 
 use std::collections::HashMap;
 
@@ -111,6 +112,10 @@ pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
 pub use workers::{
     ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_builds,
     list_reports, read_clock,
+};
+pub(crate) use worktrees::{
+    ForgetTree, StoreWorktree, base_worktree, latest_worktree, needed_bases, stored_diff,
+    worktrees_of, worktrees_on_disk,
 };
 
 /// One page of a list.

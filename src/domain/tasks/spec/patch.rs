@@ -27,9 +27,12 @@ impl Patch {
         "after_end",
         "after_task",
         "agent",
+        "base",
+        "base_task",
         "execution_target",
         "expires",
         "idempotency_key",
+        "in_place",
         "key",
         "library_content_hash",
         "library_ref",
@@ -37,6 +40,7 @@ impl Patch {
         "required_capabilities",
         "target",
         "uses",
+        "worktree",
     ];
 
     /// Reads a patch from JSON text.

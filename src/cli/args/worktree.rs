@@ -1,0 +1,49 @@
+//! The flags of a task's git worktree.
+
+use leasehold::Spec;
+use leasehold::domain::spec::Words;
+
+use super::shell::ShellOption;
+use crate::cli::output::failure::Failure;
+
+#[derive(Debug, clap::Args)]
+#[command(next_help_heading = "Git worktree")]
+pub(crate) struct WorktreeOptions {
+    /// Run in a git worktree, on the branch leasehold/NAME
+    ///
+    /// Your checkout stays untouched. What the task leaves is committed to the branch, also after a failure. Ignored files that
+    /// .worktreeinclude names are copied in. This is the default for an agent that may edit files in a repository.
+    #[arg(long)]
+    worktree: bool,
+    /// Run in the directory itself, without a worktree
+    #[arg(long, conflicts_with_all = ["worktree", "base", "base_task", "setup"])]
+    in_place: bool,
+    /// Start the worktree from this branch, tag or commit [default: HEAD]
+    #[arg(long, value_name = "REF", conflicts_with = "base_task")]
+    base: Option<String>,
+    /// Wait for this task to complete, and start the worktree from its branch
+    #[arg(long, value_name = "TASK")]
+    base_task: Option<String>,
+    /// A command that prepares a new worktree, such as 'npm ci'
+    ///
+    /// It runs before the task, outside an agent's sandbox. With `submit` or a shared store, --allow-command must allow the
+    /// program.
+    #[arg(long, value_name = "CMD")]
+    setup: Option<String>,
+}
+
+impl WorktreeOptions {
+    pub(crate) fn is_requested(&self) -> bool {
+        self.worktree || self.base.is_some() || self.base_task.is_some() || self.setup.is_some()
+    }
+
+    pub(crate) fn add_to(&self, spec: &mut Spec, shell: &ShellOption) -> Result<(), Failure> {
+        spec.worktree = self.worktree.then_some(true);
+        spec.in_place = self.in_place.then_some(true);
+        spec.base.clone_from(&self.base);
+        spec.base_task.clone_from(&self.base_task);
+        let setup = self.setup.clone().map(|line| shell.command_line(&[line]));
+        spec.setup = setup.transpose()?.map(Words::Many);
+        Ok(())
+    }
+}

@@ -1,0 +1,286 @@
+//! The git worktrees of tasks: their base at the submit, their changes, and the removal of kept ones.
+
+use std::collections::{HashMap, HashSet};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use super::report::LeftOutReason;
+use super::{NewTask, Queue, Selection};
+use crate::domain::capability::host_of_worker;
+use crate::domain::worktree::{Diff, Origin, TreeState, Worktree};
+use crate::error::{Error, InvalidArgument};
+use crate::off_thread::off_thread;
+use crate::store::Run;
+use crate::store::ops::{
+    ForgetTree, StoreWorktree, needed_bases, store_id, stored_diff, worktrees_of, worktrees_on_disk,
+};
+use crate::worktree::{OriginError, Tree, WorktreeError, committed_diff, find_origin, live_diff};
+
+/// How long `clean` waits for a worker that is checking a tree.
+const LOCK_PATIENCE: Duration = Duration::from_secs(5);
+
+/// What the tasks of one call have found, by directory and base. They share one base, and one run of git.
+pub(super) type Origins = HashMap<(String, Option<String>), Result<Origin, Absent>>;
+
+/// Why a task that is accepted has no origin.
+#[derive(Clone, Copy)]
+pub(super) enum Absent {
+    Repository,
+    /// Only the worker may have the directory.
+    Directory,
+}
+
+/// What [`Queue::remove_worktrees`] has done.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct RemovedWorktrees {
+    /// The trees as they were before.
+    pub removed: Vec<Worktree>,
+    /// The trees that stay, each with the reason.
+    pub skipped: Vec<(Worktree, String)>,
+}
+
+impl Queue {
+    /// Returns the worktree and the branch of a task. Nothing if it has none, or has not started.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn worktree(&self, id: &str) -> Result<Option<Worktree>, Error> {
+        Ok(self.worktrees(vec![id.to_owned()]).await?.remove(id))
+    }
+
+    /// As [`Queue::worktree`] for many tasks, by their ids.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn worktrees(&self, ids: Vec<String>) -> Result<HashMap<String, Worktree>, Error> {
+        let found =
+            if self.is_complete() { self.read(worktrees_of(ids)).await? } else { Vec::new() };
+        Ok(found.into_iter().map(|tree| (tree.task_id.clone(), tree)).collect())
+    }
+
+    /// Lists the worktrees that were kept after their tasks had ended, oldest first.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn kept_worktrees(&self) -> Result<Vec<Worktree>, Error> {
+        let mut trees = self.worktrees_on_disk().await?;
+        trees.retain(|tree| tree.state == TreeState::Kept);
+        Ok(trees)
+    }
+
+    /// Returns the changes on a task's branch when its latest attempt ended. The store keeps the first 256 KiB of the patch, so
+    /// this needs no repository. Nothing if the task has no worktree, or nothing was committed yet.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn diff(&self, id: &str) -> Result<Option<Diff>, Error> {
+        match self.worktree(id).await? {
+            Some(_) => self.read(stored_diff(id.to_owned())).await,
+            None => Ok(None),
+        }
+    }
+
+    /// Asks git for a task's changes, including those that are not committed yet. Returns them with the exact bytes of the patch,
+    /// at most `limit`. Without a limit the patch has binary files too.
+    ///
+    /// # Errors
+    /// Why git cannot show them, for example because the repository is on another host.
+    #[doc(hidden)]
+    pub async fn diff_from_git(
+        &self,
+        worktree: &Worktree,
+        limit: Option<usize>,
+    ) -> Result<(Diff, Vec<u8>), String> {
+        let (worktree, limit) = (worktree.clone(), limit.unwrap_or(usize::MAX));
+        let read = move || {
+            let live = if worktree.is_committed { None } else { live_diff(&worktree, limit)? };
+            let raw = live.map_or_else(|| committed_diff(&worktree, limit), Ok)?;
+            let patch = raw.patch.clone();
+            Ok::<_, WorktreeError>((raw.decoded(), patch))
+        };
+        off_thread(read)
+            .await
+            .map_err(|error| error.to_string())?
+            .map_err(|error| error.to_string())
+    }
+
+    /// Lists the worktrees that [`Queue::remove_worktrees`] would delete.
+    ///
+    /// # Errors
+    /// As [`Queue::select`].
+    pub async fn removable_worktrees(&self, selection: &Selection) -> Result<Vec<Worktree>, Error> {
+        let mut trees = self.worktrees_on_disk().await?;
+        if !trees.is_empty() {
+            let tasks = self.select(selection).await?.into_iter().filter(Run::has_ended);
+            let ended: HashSet<String> = tasks.map(|task| task.id).collect();
+            trees.retain(|tree| ended.contains(&tree.task_id));
+        }
+        Ok(trees)
+    }
+
+    async fn worktrees_on_disk(&self) -> Result<Vec<Worktree>, Error> {
+        if self.is_complete() { self.read(worktrees_on_disk()).await } else { Ok(Vec::new()) }
+    }
+
+    /// Deletes the worktrees of the selected tasks that have ended, with their ignored files and submodules. Other changes are committed
+    /// first. A tree stays if that fails, if a process is using it, or if it is on another host that has a worker.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be written.
+    pub async fn remove_worktrees(&self, selection: &Selection) -> Result<RemovedWorktrees, Error> {
+        let mut result = RemovedWorktrees::default();
+        for worktree in self.removable_worktrees(selection).await? {
+            match self.remove_worktree(&worktree).await? {
+                None => result.removed.push(worktree),
+                Some(why) => result.skipped.push((worktree, why)),
+            }
+        }
+        Ok(result)
+    }
+
+    /// Returns why the tree stays.
+    async fn remove_worktree(&self, worktree: &Worktree) -> Result<Option<String>, Error> {
+        let (path, task_id, store_id) =
+            (PathBuf::from(&worktree.path), worktree.task_id.clone(), self.read(store_id()).await?);
+        let remove = move || {
+            // Others can write to a shared store. Only the record on this host shows that the path is a tree of ours.
+            let tree = if path.with_extension("json").exists() {
+                Tree::lock(&path, LOCK_PATIENCE)?
+            } else {
+                None
+            };
+            let is_ours =
+                |tree: &Tree| tree.record.store_id == store_id && tree.record.task_id == task_id;
+            let Some(mut tree) = tree.filter(is_ours) else { return Ok(None) };
+            let diff = tree.commit().inspect_err(|error| tree.keep_uncommitted(error)).ok();
+            if diff.is_some() {
+                tree.remove(true);
+            }
+            Ok::<_, WorktreeError>(Some((tree, diff)))
+        };
+        match off_thread(remove).await.map_err(WorktreeError::from).flatten() {
+            Ok(Some((tree, diff))) => {
+                let worktree = tree.describe();
+                let why = worktree.kept_reason.clone();
+                self.write(StoreWorktree { worktree, diff, at: self.shared.clock.now() }).await?;
+                tree.forget_if_removed();
+                Ok(why)
+            }
+            Ok(None) if Path::new(&worktree.path).exists() => {
+                Ok(Some("it has lost its record; delete it yourself".into()))
+            }
+            Ok(None)
+                if worktree.host != crate::config::host_name()
+                    && self.has_worker(&worktree.host_id).await? =>
+            {
+                Ok(Some(format!("it is on {}; run the command there", worktree.host)))
+            }
+            Ok(None) => {
+                Ok(self.write(ForgetTree(worktree.task_id.clone())).await.map(|()| None)?)
+            }
+            Err(error) => Ok(Some(error.to_string())),
+        }
+    }
+
+    async fn has_worker(&self, host_id: &str) -> Result<bool, Error> {
+        Ok(self.live_workers().await?.iter().any(|worker| host_of_worker(&worker.id) == host_id))
+    }
+
+    /// Finds those of the tasks that must stay in the store because of a worktree, each with the reason.
+    pub(super) async fn held(
+        &self,
+        ids: Vec<String>,
+    ) -> Result<HashMap<String, LeftOutReason>, Error> {
+        if !self.is_complete() {
+            return Ok(HashMap::new());
+        }
+        let bases = self
+            .read(needed_bases(ids.clone()))
+            .await?
+            .into_iter()
+            .map(|id| (id, LeftOutReason::IsBase));
+        let on_disk = self
+            .worktrees(ids)
+            .await?
+            .into_iter()
+            .filter(|(_, tree)| tree.state != TreeState::Removed);
+        Ok(bases
+            .chain(on_disk.map(|(id, tree)| (id, LeftOutReason::HasWorktree(tree.path))))
+            .collect())
+    }
+
+    /// Fixes the base of a task's worktree. `names` are those of the tasks in the same batch.
+    pub(super) async fn with_base(
+        &self,
+        mut task: NewTask,
+        names: &HashSet<String>,
+        origins: &mut Origins,
+    ) -> Result<NewTask, Error> {
+        let settings = &mut task.settings;
+        let (Some(mut options), Some(cwd), None) =
+            (settings.worktree.clone(), settings.cwd.clone(), settings.reply_to())
+        else {
+            return Ok(task);
+        };
+        settings.check()?;
+        let key = (cwd, options.base.clone());
+        let found = match origins.get(&key) {
+            Some(found) => found.clone(),
+            None => {
+                let found = look_up(&key.0, key.1.clone()).await?;
+                origins.entry(key.clone()).or_insert(found).clone()
+            }
+        };
+        match found {
+            Ok(origin) => options.origin = Some(origin),
+            Err(Absent::Directory) => {}
+            Err(Absent::Repository) if options.is_default => {
+                settings.worktree = None;
+                return Ok(task);
+            }
+            Err(Absent::Repository) => return Err(refusal(&key.0, &OriginError::NoRepository)),
+        }
+        if let Some(base) = options.base_task.as_mut().filter(|base| !names.contains(*base)) {
+            *base = self.base_task(base).await?;
+        }
+        settings.worktree = Some(options);
+        Ok(task)
+    }
+
+    /// The id of a task that another one can build on.
+    async fn base_task(&self, name: &str) -> Result<String, Error> {
+        let base = self.find(name).await?;
+        if self.stored_task(&base).await?.settings.worktree.is_some() {
+            return Ok(base.id);
+        }
+        let given = format!("{name:?}, which has no worktree");
+        let rule = "to wait for it without building on its branch, use after_task (--after-task)";
+        Err(InvalidArgument { what: "the base task", given, rule }.into())
+    }
+}
+
+async fn look_up(cwd: &str, base: Option<String>) -> Result<Result<Origin, Absent>, Error> {
+    let directory = PathBuf::from(cwd);
+    let found = off_thread(move || find_origin(&directory, base.as_deref(), None)).await;
+    match found.map_err(|error| WorktreeError::from(error).into()).flatten() {
+        Ok(origin) => Ok(Ok(origin)),
+        Err(OriginError::NoDirectory) => Ok(Err(Absent::Directory)),
+        Err(OriginError::NoRepository) => Ok(Err(Absent::Repository)),
+        Err(error) => Err(refusal(cwd, &error)),
+    }
+}
+
+fn refusal(cwd: &str, error: &OriginError) -> Error {
+    let rule = match error {
+        OriginError::NoCommits => "commit first, or run the task without a worktree (--in-place)",
+        OriginError::NotCommitted(_) => {
+            "commit the directory first, or run the task without a worktree (--in-place)"
+        }
+        OriginError::NoRevision(_) => "fetch it, or give another base",
+        OriginError::NoRepository => "submit from a repository, or name one with cwd (--cwd)",
+        _ => "fix that, or run the task without a worktree (--in-place)",
+    };
+    InvalidArgument { what: "a worktree", given: format!("created, since {error} ({cwd})"), rule }
+        .into()
+}

@@ -1,0 +1,148 @@
+//! The branch of a tree: its name, and when it may move.
+//!
+//! A branch is only created under a free name, fast-forwarded, or deleted while it holds no work. Each change is a compare-and-swap.
+
+use std::collections::HashMap;
+use std::fs;
+
+use super::Result;
+use super::git::Git;
+use super::tree::Tree;
+
+const PREFIX: &str = "leasehold";
+
+/// A branch that this tree has created.
+struct Own {
+    name: String,
+    tip: String,
+    /// Moving a branch that is checked out would change the user's checkout.
+    is_checked_out: bool,
+}
+
+impl Tree {
+    /// Finds the tree's branch or creates one, for an attempt. The user may have merged, deleted or extended it since the last one.
+    pub(super) fn resume_branch(&mut self) -> Result<()> {
+        match self.own_branch()? {
+            Some(Own { name, tip, is_checked_out: false }) => {
+                (self.record.branch, self.record.head) = (Some(name), tip);
+                Ok(())
+            }
+            own => self.create_branch(&own.map_or_else(|| self.record.head.clone(), |own| own.tip)),
+        }
+    }
+
+    /// Makes `commit` part of a branch, unless the base already contains it. The tree's `HEAD` must be detached.
+    pub(super) fn publish(&mut self, commit: &str) -> Result<()> {
+        let (git, base) = (self.repository_git(), self.record.base.clone());
+        let is_empty = git.is_ancestor(commit, &base)?;
+        if let Some(Own { name, tip, is_checked_out }) = self.own_branch()? {
+            self.record.branch = Some(name.clone());
+            let (reference, holds_work) =
+                (format!("refs/heads/{name}"), !git.is_ancestor(&tip, &base)?);
+            if holds_work && (is_empty || git.is_ancestor(commit, &tip)?) {
+                self.record.head = tip;
+                return Ok(());
+            }
+            if !is_checked_out && (!holds_work || git.is_ancestor(&tip, commit)?) {
+                // A git that was killed leaves this file.
+                let _ = fs::remove_file(self.record.common_dir.join(format!("{reference}.lock")));
+                if !is_empty {
+                    git.run(["update-ref", "-m", &self.marker(), &reference, commit, &tip])?;
+                    self.record.head = commit.into();
+                    return Ok(());
+                }
+                git.run(["update-ref", "-d", &reference, &tip])?;
+            }
+        }
+        if is_empty {
+            (self.record.branch, self.record.head) = (None, base);
+            return Ok(());
+        }
+        self.create_branch(commit)
+    }
+
+    /// Creates a branch at `commit` under the first free name.
+    fn create_branch(&mut self, commit: &str) -> Result<()> {
+        let git = self.repository_git();
+        let mut taken = branches(&git)?;
+        // git cannot have both the branch `leasehold` and branches below it.
+        let separator = if taken.contains_key(PREFIX) { '-' } else { '/' };
+        let stem = format!("{PREFIX}{separator}{}", self.record.stem);
+        let mut number = 0;
+        let name = loop {
+            number += 1;
+            let name = if number == 1 { stem.clone() } else { format!("{stem}-{number}") };
+            let (reference, folder) = (format!("refs/heads/{name}"), format!("{name}/"));
+            match taken.get(&name) {
+                // A process died after it had created this one.
+                Some((tip, false)) if tip == commit && self.owns(&name)? => break name,
+                Some(_) => continue,
+                None if taken.keys().any(|other| other.starts_with(&folder)) => continue,
+                None => {}
+            }
+            let create =
+                ["update-ref", "--create-reflog", "-m", &self.marker(), &reference, commit, ""];
+            let Err(error) = git.run(create) else { break name };
+            taken = branches(&git)?;
+            if !taken.contains_key(&name)
+                && !self.record.common_dir.join(format!("{reference}.lock")).exists()
+            {
+                return Err(error);
+            }
+        };
+        (self.record.branch, self.record.head) = (Some(name), commit.into());
+        Ok(())
+    }
+
+    fn own_branch(&self) -> Result<Option<Own>> {
+        let mut branches = branches(&self.repository_git())?;
+        let name = match &self.record.branch {
+            Some(name) => Some(name.clone()),
+            // A process may have died between creating a branch and recording it.
+            None if self.record.committed.is_none() => self.unrecorded_branch(&branches)?,
+            None => None,
+        };
+        let Some((name, (tip, is_checked_out))) =
+            name.and_then(|name| branches.remove_entry(&name))
+        else {
+            return Ok(None);
+        };
+        Ok(self.owns(&name)?.then_some(Own { name, tip, is_checked_out }))
+    }
+
+    fn unrecorded_branch(
+        &self,
+        branches: &HashMap<String, (String, bool)>,
+    ) -> Result<Option<String>> {
+        for (name, (tip, _)) in branches {
+            if *tip == self.record.head && name.contains(&self.record.stem) && self.owns(name)? {
+                return Ok(Some(name.clone()));
+            }
+        }
+        Ok(None)
+    }
+
+    /// The reflog goes with a deleted branch, so a new branch of the same name lacks the marker.
+    fn owns(&self, name: &str) -> Result<bool> {
+        let reference = format!("refs/heads/{name}");
+        let log =
+            ["log", "--walk-reflogs", "--no-show-signature", "--format=%gs", &reference, "--"];
+        Ok(self.repository_git().text(log)?.lines().any(|message| message == self.marker()))
+    }
+
+    fn marker(&self) -> String {
+        format!("leasehold: task {}", self.record.tree_id)
+    }
+}
+
+/// The branches whose names begin with `leasehold`, each with its commit and whether it is checked out.
+fn branches(git: &Git) -> Result<HashMap<String, (String, bool)>> {
+    let format = "--format=%(refname:lstrip=2) %(objectname) %(if)%(worktreepath)%(then)used%(end)";
+    let patterns = [format!("refs/heads/{PREFIX}"), format!("refs/heads/{PREFIX}-*")];
+    let listed = git.text(["for-each-ref", format, &patterns[0], &patterns[1]])?;
+    let branch = |line: &str| {
+        let mut parts = line.split(' ');
+        Some((parts.next()?.to_owned(), (parts.next()?.to_owned(), parts.next() == Some("used"))))
+    };
+    Ok(listed.lines().filter_map(branch).collect())
+}

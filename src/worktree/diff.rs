@@ -1,0 +1,108 @@
+//! Reads the changes of a task from its repository.
+
+use std::fs;
+use std::path::Path;
+
+use super::Result;
+use super::commit::stage;
+use super::git::Git;
+use super::tree::{Record, Stage};
+use crate::domain::worktree::{Diff, DiffStat, FileChange, Worktree};
+use crate::process::temp_file::OwnedFile;
+
+/// How much of a patch the store keeps.
+pub(super) const MAX_STORED_BYTES: usize = 256 << 10;
+const MAX_STORED_FILES: usize = 1000;
+
+/// A diff whose patch has git's exact bytes.
+#[derive(Debug)]
+pub(crate) struct RawDiff {
+    pub files: Vec<FileChange>,
+    pub patch: Vec<u8>,
+    pub is_truncated: bool,
+}
+
+impl RawDiff {
+    pub(crate) fn decoded(self) -> Diff {
+        let sum = |lines: fn(&FileChange) -> Option<u64>| self.files.iter().filter_map(lines).sum();
+        let stat = DiffStat {
+            files: self.files.len() as u64,
+            insertions: sum(|file| file.insertions),
+            deletions: sum(|file| file.deletions),
+        };
+        // PostgreSQL's JSON cannot hold NUL.
+        let patch = String::from_utf8_lossy(&self.patch).replace('\0', "\u{fffd}");
+        Diff { stat, files: self.files, patch, is_truncated: self.is_truncated }
+    }
+
+    pub(super) fn stored(self) -> Diff {
+        let mut diff = self.decoded();
+        diff.files.truncate(MAX_STORED_FILES);
+        diff
+    }
+}
+
+/// The changes on a task's branch when its latest attempt ended, with at most `limit` bytes of the patch.
+pub(crate) fn committed_diff(worktree: &Worktree, limit: usize) -> Result<RawDiff> {
+    between(&Git::at(&worktree.repository), &worktree.base, &worktree.head, limit)
+}
+
+/// The changes in the tree of a running task. Nothing if the tree is not on this host, or not ready.
+pub(crate) fn live_diff(worktree: &Worktree, limit: usize) -> Result<Option<RawDiff>> {
+    let path = Path::new(&worktree.path);
+    let is_current =
+        |record: &Record| record.task_id == worktree.task_id && record.stage == Stage::Ready;
+    let Some(record) = Record::read(path)?.filter(is_current) else { return Ok(None) };
+    // The task keeps its own index.
+    let index = OwnedFile::create(&fs::read(record.git_dir(path).join("index"))?)?;
+    let modified = record.git_dir(path).join("index").metadata()?.modified()?;
+    // git compares the contents of files that are as new as the index.
+    fs::File::open(index.path())?.set_modified(modified)?;
+    let git = record.tree_git(path)?.variable("GIT_INDEX_FILE", index.path());
+    stage(&git, path, &record)?;
+    let (files, start) = (git.text(["write-tree"])?, fork_point(&git, &record.base, "HEAD")?);
+    compare(&git, &start, &files, limit).map(Some)
+}
+
+pub(super) fn between(git: &Git, base: &str, head: &str, limit: usize) -> Result<RawDiff> {
+    compare(git, &fork_point(git, base, head)?, head, limit)
+}
+
+/// A task that switched to another branch has not changed what only the base has.
+fn fork_point(git: &Git, base: &str, head: &str) -> Result<String> {
+    let found = git.optional(["merge-base", "--end-of-options", base, head])?;
+    Ok(found
+        .map_or_else(|| base.into(), |id| String::from_utf8_lossy(id.trim_ascii()).into_owned()))
+}
+
+fn compare(git: &Git, from: &str, to: &str, limit: usize) -> Result<RawDiff> {
+    let diff = ["diff-tree", "-r", "--find-renames", "--no-ext-diff", "--no-textconv"];
+    let files =
+        git.run(diff.into_iter().chain(["--numstat", "-z", "--end-of-options", from, to]))?;
+    // Only a whole patch can be applied, so only that needs the contents of binary files.
+    let format = if limit == usize::MAX { "--binary" } else { "--patch" };
+    let mut patch =
+        git.beginning(diff.into_iter().chain([format, "--end-of-options", from, to]), limit)?;
+    let is_truncated = patch.len() > limit;
+    if is_truncated {
+        patch.truncate(
+            patch[..limit].iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1),
+        );
+    }
+    Ok(RawDiff { files: file_changes(&String::from_utf8_lossy(&files)), patch, is_truncated })
+}
+
+/// Parses `--numstat -z`. A rename has an empty path, followed by the old and the new one.
+fn file_changes(output: &str) -> Vec<FileChange> {
+    let mut fields = output.split('\0');
+    let next = || {
+        let mut parts = fields.next()?.splitn(3, '\t');
+        let (insertions, deletions) = (parts.next()?.parse().ok(), parts.next()?.parse().ok());
+        let (old_path, path) = match parts.next()? {
+            "" => (fields.next().map(str::to_owned), fields.next()?),
+            path => (None, path),
+        };
+        Some(FileChange { path: path.into(), old_path, insertions, deletions })
+    };
+    std::iter::from_fn(next).collect()
+}

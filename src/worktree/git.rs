@@ -1,0 +1,300 @@
+//! Runs the `git` program.
+//!
+//! A task can write to its tree, and often to the repository's hooks and configuration. These calls run outside its sandbox, so
+//! they execute no program that it may have put there.
+
+use std::ffi::{OsStr, OsString};
+use std::fs::File;
+use std::io::{self, Read};
+use std::os::fd::OwnedFd;
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rustix::event::{PollFd, PollFlags, poll};
+use rustix::io::Errno;
+use rustix::process::{Pid, Signal};
+use rustix::time::Timespec;
+
+use super::{Result, WorktreeError};
+use crate::process::children::signal_group;
+
+/// The longest call. It ends one that hangs on a dead mount or in a filter.
+pub(super) const TIMEOUT: Duration = Duration::from_secs(1800);
+const MAX_ERROR_BYTES: usize = 16 << 10;
+
+/// These make git use another repository than that of its directory. git sets them for its hooks.
+const REPOSITORY_VARIABLES: [&str; 12] = [
+    "GIT_ALTERNATE_OBJECT_DIRECTORIES",
+    "GIT_COMMON_DIR",
+    "GIT_DIR",
+    "GIT_GRAFT_FILE",
+    "GIT_IMPLICIT_WORK_TREE",
+    "GIT_INDEX_FILE",
+    "GIT_NAMESPACE",
+    "GIT_OBJECT_DIRECTORY",
+    "GIT_PREFIX",
+    "GIT_QUARANTINE_PATH",
+    "GIT_SHALLOW_FILE",
+    "GIT_WORK_TREE",
+];
+
+const CONFIG: [&str; 7] = [
+    "core.hooksPath=/dev/null",
+    "core.fsmonitor=",
+    "core.quotePath=false",
+    // A commit must be on disk before its tree is deleted.
+    "core.fsync=committed,reference",
+    "core.fsyncMethod=batch",
+    // With `true`, a file with mixed line endings could not be committed.
+    "core.safecrlf=false",
+    "submodule.recurse=false",
+];
+
+/// Whether this variable would point a task's own git calls at the user's checkout.
+pub(crate) fn is_repository_variable(name: &OsStr) -> bool {
+    REPOSITORY_VARIABLES.iter().any(|known| name == *known)
+}
+
+/// The directory, environment and configuration of git calls.
+#[derive(Debug, Clone)]
+pub(super) struct Git {
+    directory: PathBuf,
+    variables: Vec<(OsString, OsString)>,
+    config: Vec<(OsString, OsString)>,
+    lock: Option<Arc<File>>,
+    timeout: Duration,
+}
+
+/// What a call printed.
+struct Output {
+    /// Absent if it was killed.
+    code: Option<i32>,
+    stdout: Vec<u8>,
+    stderr: Vec<u8>,
+}
+
+impl Git {
+    pub(super) fn at(directory: impl Into<PathBuf>) -> Git {
+        let (variables, config) = (Vec::new(), Vec::new());
+        Git { directory: directory.into(), variables, config, lock: None, timeout: TIMEOUT }
+    }
+
+    pub(super) fn variable(mut self, name: impl AsRef<OsStr>, value: impl AsRef<OsStr>) -> Git {
+        self.variables.push((name.as_ref().into(), value.as_ref().into()));
+        self
+    }
+
+    pub(super) fn setting(mut self, key: &str, value: &str) -> Git {
+        self.config.push((key.into(), value.into()));
+        self
+    }
+
+    pub(super) fn timeout(self, timeout: Duration) -> Git {
+        Git { timeout, ..self }
+    }
+
+    /// Each call holds this lock, also after this process has been killed.
+    pub(super) fn holding(self, lock: &Arc<File>) -> Git {
+        Git { lock: Some(Arc::clone(lock)), ..self }
+    }
+
+    /// Reads the settings that name filter programs or hooks.
+    pub(super) fn programs(&self) -> Result<Vec<(OsString, OsString)>> {
+        let listed = self.optional(["config", "-z", "--get-regexp", r"^(filter|hook)\."])?;
+        let setting = |entry: &OsStr| {
+            let mut parts =
+                entry.as_bytes().splitn(2, |byte| *byte == b'\n').map(OsStr::from_bytes);
+            (
+                parts.next().unwrap_or_default().into(),
+                parts.next().unwrap_or("true".as_ref()).into(),
+            )
+        };
+        Ok(fields(&listed.unwrap_or_default()).map(setting).collect())
+    }
+
+    /// Turns off configured hooks, and all filters but the `trusted` ones. Those of git-lfs must run.
+    pub(super) fn trusting(mut self, trusted: &[(OsString, OsString)]) -> Result<Git> {
+        for (key, _) in self.programs()? {
+            let hook = key
+                .as_bytes()
+                .strip_prefix(b"hook.")
+                .and_then(|rest| rest.strip_suffix(b".command"));
+            if let Some(hook) = hook {
+                let key = [b"hook.", hook, b".enabled"].concat();
+                self.config.push((OsStr::from_bytes(&key).into(), "false".into()));
+            } else if key.as_bytes().starts_with(b"filter.") {
+                let known = trusted.iter().rfind(|(known, _)| *known == key);
+                self.config.push((key, known.map(|(_, value)| value.clone()).unwrap_or_default()));
+            }
+        }
+        Ok(self)
+    }
+
+    /// Returns the standard output.
+    pub(super) fn run(&self, args: impl IntoIterator<Item: AsRef<OsStr>>) -> Result<Vec<u8>> {
+        self.call(args, usize::MAX, false).map(Option::unwrap_or_default)
+    }
+
+    /// Returns the standard output without its last line break.
+    pub(super) fn text(&self, args: impl IntoIterator<Item: AsRef<OsStr>>) -> Result<String> {
+        self.run(args).map(|output| line(&output))
+    }
+
+    /// Returns nothing for exit code 1, with which git answers no.
+    pub(super) fn optional(
+        &self,
+        args: impl IntoIterator<Item: AsRef<OsStr>>,
+    ) -> Result<Option<Vec<u8>>> {
+        self.call(args, usize::MAX, true)
+    }
+
+    /// Stops git when it has printed more than `limit` bytes.
+    pub(super) fn beginning(
+        &self,
+        args: impl IntoIterator<Item: AsRef<OsStr>>,
+        limit: usize,
+    ) -> Result<Vec<u8>> {
+        self.call(args, limit, false).map(Option::unwrap_or_default)
+    }
+
+    /// The id of the object that a revision names, if it exists.
+    pub(super) fn resolve(&self, revision: &str) -> Result<Option<String>> {
+        let id = self.optional(["rev-parse", "--quiet", "--verify", revision])?;
+        Ok(id.map(|id| line(&id)))
+    }
+
+    /// Whether `commit` is `descendant` or part of its history.
+    pub(super) fn is_ancestor(&self, commit: &str, descendant: &str) -> Result<bool> {
+        Ok(commit == descendant
+            || self.optional(["merge-base", "--is-ancestor", commit, descendant])?.is_some())
+    }
+
+    fn call(
+        &self,
+        args: impl IntoIterator<Item: AsRef<OsStr>>,
+        limit: usize,
+        may_say_no: bool,
+    ) -> Result<Option<Vec<u8>>> {
+        let args: Vec<OsString> = args.into_iter().map(|arg| arg.as_ref().into()).collect();
+        let verb = args.first().map(|verb| verb.to_string_lossy()).unwrap_or_default();
+        let failed =
+            |why: &dyn std::fmt::Display| WorktreeError::Failed(format!("git {verb}: {why}"));
+        let child = self.command()?.args(&args).spawn().map_err(|error| match error.kind() {
+            io::ErrorKind::NotFound => {
+                WorktreeError::Failed("git is not installed, or not in PATH".into())
+            }
+            _ => failed(&error),
+        })?;
+        match collect(child, limit, self.timeout).map_err(|error| failed(&error))? {
+            Output { code: Some(0), stdout, .. } => Ok(Some(stdout)),
+            Output { stdout, .. } if stdout.len() > limit => Ok(Some(stdout)),
+            Output { code: Some(1), .. } if may_say_no => Ok(None),
+            Output { code: None, .. } => Err(failed(&"it was killed")),
+            Output { stderr, .. } => Err(failed(&cause(&String::from_utf8_lossy(&stderr)))),
+        }
+    }
+
+    fn command(&self) -> io::Result<Command> {
+        let mut command = Command::new("git");
+        // With `current_dir`, a dead mount would block this thread instead of git.
+        command.arg("-C").arg(&self.directory);
+        command.args(CONFIG.into_iter().flat_map(|setting| ["-c", setting]));
+        for name in REPOSITORY_VARIABLES {
+            command.env_remove(name);
+        }
+        // Without optional locks, `git status` leaves the user's index alone.
+        command.envs([("LC_ALL", "C"), ("GIT_OPTIONAL_LOCKS", "0"), ("GIT_TERMINAL_PROMPT", "0")]);
+        command.envs(self.variables.iter().cloned());
+        // `-c` cannot set a key that contains `=`.
+        let inherited = std::env::var("GIT_CONFIG_COUNT").ok().and_then(|count| count.parse().ok());
+        for (index, (key, value)) in (inherited.unwrap_or(0_usize)..).zip(&self.config) {
+            command.env(format!("GIT_CONFIG_KEY_{index}"), key);
+            command.env(format!("GIT_CONFIG_VALUE_{index}"), value);
+            command.env("GIT_CONFIG_COUNT", (index + 1).to_string());
+        }
+        let lock = self.lock.as_ref().map(|lock| lock.try_clone()).transpose()?;
+        command.stdin(lock.map_or_else(Stdio::null, Stdio::from));
+        command.stdout(Stdio::piped()).stderr(Stdio::piped());
+        // Ctrl-C in the worker's terminal must not interrupt a commit.
+        command.process_group(0);
+        Ok(command)
+    }
+}
+
+/// Reads both outputs of a child and waits for it. It is killed after `timeout`, or `limit` bytes of standard output.
+fn collect(mut child: Child, limit: usize, timeout: Duration) -> io::Result<Output> {
+    let pipes = [child.stdout.take().map(OwnedFd::from), child.stderr.take().map(OwnedFd::from)];
+    let (mut pipes, mut outputs) =
+        (pipes.map(|pipe| pipe.map(File::from)), [Vec::new(), Vec::new()]);
+    let (deadline, mut buffer) = (Instant::now() + timeout, vec![0; 64 << 10]);
+    let mut read = || {
+        while pipes.iter().any(Option::is_some) && outputs[0].len() <= limit {
+            let left = Timespec::try_from(deadline.saturating_duration_since(Instant::now())).ok();
+            let mut polled: Vec<PollFd<'_>> =
+                pipes.iter().flatten().map(|pipe| PollFd::new(pipe, PollFlags::IN)).collect();
+            match poll(&mut polled, left.as_ref()) {
+                Ok(0) => {
+                    return Err(io::Error::other(format!(
+                        "no result after {} s",
+                        timeout.as_secs()
+                    )));
+                }
+                Ok(_) | Err(Errno::INTR) => {}
+                Err(error) => return Err(error.into()),
+            }
+            let ready: Vec<bool> = polled.iter().map(|pipe| !pipe.revents().is_empty()).collect();
+            let open = pipes.iter_mut().zip(&mut outputs).filter(|(pipe, _)| pipe.is_some());
+            for ((pipe, output), _) in open.zip(ready).filter(|(_, is_ready)| *is_ready) {
+                match pipe.as_mut().map_or(Ok(0), |pipe| pipe.read(&mut buffer))? {
+                    0 => *pipe = None,
+                    length => output.extend_from_slice(&buffer[..length]),
+                }
+            }
+            outputs[1].drain(..outputs[1].len().saturating_sub(MAX_ERROR_BYTES));
+        }
+        Ok(())
+    };
+    let result = read();
+    let [stdout, stderr] = outputs;
+    if result.is_ok() && stdout.len() <= limit {
+        return Ok(Output { code: child.wait()?.code(), stdout, stderr });
+    }
+    let _ = signal_group(Pid::from_child(&child), Signal::KILL);
+    // On a dead mount it may never exit.
+    let _ = std::thread::Builder::new().spawn(move || child.wait());
+    result.map(|()| Output { code: None, stdout, stderr })
+}
+
+/// git's errors on one line, without its advice.
+fn cause(stderr: &str) -> String {
+    let error =
+        |line| ["fatal: ", "error: "].iter().find_map(|prefix| str::strip_prefix(line, prefix));
+    let errors: Vec<&str> = stderr.lines().filter_map(error).take(2).collect();
+    match errors.is_empty() {
+        true => stderr.lines().last().unwrap_or("it failed without a message").to_owned(),
+        false => errors.join("; "),
+    }
+}
+
+fn line(output: &[u8]) -> String {
+    String::from_utf8_lossy(output.strip_suffix(b"\n").unwrap_or(output)).into_owned()
+}
+
+/// The entries of an output of `-z`.
+pub(super) fn fields(output: &[u8]) -> impl Iterator<Item = &OsStr> {
+    output.split(|byte| *byte == 0).filter(|field| !field.is_empty()).map(OsStr::from_bytes)
+}
+
+/// The submodules in the index, each with its path and its commit.
+pub(super) fn submodules(git: &Git) -> Result<Vec<(PathBuf, String)>> {
+    let submodule = |entry: &OsStr| {
+        let mut parts = entry.as_bytes().strip_prefix(b"160000 ")?.splitn(2, |byte| *byte == b'\t');
+        let commit = std::str::from_utf8(parts.next()?).ok()?.split(' ').next()?.to_owned();
+        Some((Path::new(OsStr::from_bytes(parts.next()?)).to_owned(), commit))
+    };
+    Ok(fields(&git.run(["ls-files", "-z", "--stage"])?).filter_map(submodule).collect())
+}

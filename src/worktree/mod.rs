@@ -1,0 +1,43 @@
+//! A git worktree for a task, with a branch that receives its work.
+//!
+//! 1. The submit finds the repository and the base commit (`origin.rs`).
+//! 2. The worker claims a branch and registers an empty tree (`open.rs`).
+//! 3. The task's runner checks the files out and runs the setup command (`populate.rs`).
+//! 4. After each attempt the worker commits what is left (`commit.rs`).
+//! 5. At the task's final status it removes the tree, unless that would lose work (`remove.rs`).
+//!
+//! Any process may die during any step. So each step holds the tree's lock, notes its progress in a record beside the tree, and
+//! can be repeated. All functions here block.
+
+mod branch;
+mod commit;
+mod diff;
+mod git;
+mod include;
+mod open;
+mod origin;
+mod populate;
+mod remove;
+mod tree;
+mod untracked;
+
+use std::io;
+
+pub(crate) use diff::{committed_diff, live_diff};
+pub(crate) use git::is_repository_variable;
+pub(crate) use open::{Request, Start};
+pub(crate) use origin::{OriginError, find_origin};
+pub(crate) use tree::{Record, Tree, Trees};
+
+/// Why a step failed, for the user.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum WorktreeError {
+    #[error("{0}")]
+    Failed(String),
+    #[error("the repository {repository} has no commit {commit}; fetch it there")]
+    MissingCommit { repository: String, commit: String },
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
+
+type Result<T, E = WorktreeError> = std::result::Result<T, E>;

@@ -1,0 +1,168 @@
+//! Gives an attempt its tree: the one that the last attempt left, or a new and empty one.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::os::unix::ffi::OsStrExt;
+use std::path::PathBuf;
+
+use super::git::TIMEOUT;
+use super::tree::{Record, Stage, Tree, Trees, take_lock};
+use super::{Result, WorktreeError};
+use crate::domain::run::Attempt;
+use crate::domain::worktree::{Origin, Worktree};
+use crate::process::disk::{self, found};
+
+/// The attempt that needs a tree.
+#[derive(Debug)]
+pub(crate) struct Request {
+    pub attempt: Attempt,
+    /// The id of the task, or for a reply that of the session's first task.
+    pub tree_id: String,
+    pub host_id: String,
+    pub host: String,
+    /// The name of a new branch, without `leasehold/`.
+    pub stem: String,
+    /// The first line of the commit.
+    pub subject: String,
+    /// The `PATH` in which git is looked up.
+    pub path: Option<String>,
+    /// Where a new tree starts.
+    pub start: Start,
+}
+
+/// The base of a tree, and the work that is already done.
+#[derive(Debug)]
+pub(crate) struct Start {
+    pub origin: Origin,
+    /// The worktree of an earlier attempt or reply, as the store has it.
+    pub earlier: Option<Worktree>,
+    /// Whether the task may start over if that work is in another host's repository.
+    pub may_start_over: bool,
+}
+
+impl Trees {
+    /// Opens the tree of an attempt, on its branch. If it is not [ready](Tree::is_ready), the runner must populate it.
+    pub(crate) fn open(&self, request: Request) -> Result<Tree> {
+        disk::make_directory(&self.directory)?;
+        let path = self.path(&request.tree_id);
+        let lock = take_lock(&path, TIMEOUT)?;
+        let record = match Record::read(&path)? {
+            Some(record) => record,
+            None if found(path.symlink_metadata())?.is_some() => {
+                return Err(WorktreeError::Failed(format!(
+                    "{} has lost its record; save the work in it, and delete it",
+                    path.display()
+                )));
+            }
+            None => self
+                .new_record(&request)
+                .inspect_err(|_| drop(fs::remove_file(path.with_extension("lock"))))?,
+        };
+        let mut tree = Tree { path, record, lock };
+        let Request { attempt: Attempt { task_id, attempt }, subject, .. } = request;
+        if tree.record.task_id == task_id && tree.record.attempt > attempt {
+            return Err(WorktreeError::Failed("a later attempt has the worktree".into()));
+        }
+        let is_detached = tree.record.committed.is_some();
+        if tree.is_ready() && is_detached {
+            // The user may have worked in a kept tree.
+            tree.commit()?;
+        }
+        let record = &mut tree.record;
+        (record.task_id, record.attempt, record.subject) = (task_id, attempt, subject);
+        (record.problem, record.kept) = (None, None);
+        match tree.is_ready() {
+            true => tree.reopen(is_detached)?,
+            false => tree.create()?,
+        }
+        fs::create_dir_all(tree.directory())?;
+        Ok(tree)
+    }
+
+    fn new_record(&self, request: &Request) -> Result<Record> {
+        let Start { origin, earlier, may_start_over } = &request.start;
+        let mut record = Record {
+            store_id: self.store_id.clone(),
+            tree_id: request.tree_id.clone(),
+            host_id: request.host_id.clone(),
+            host: request.host.clone(),
+            repository: origin.repository.clone(),
+            subdirectory: origin.subdirectory.clone(),
+            base: origin.commit.clone(),
+            base_name: origin.name.clone(),
+            stem: request.stem.clone(),
+            head: origin.commit.clone(),
+            variables: request.path.iter().map(|path| ("PATH".into(), path.clone())).collect(),
+            ..Record::default()
+        };
+        let git = record.git_at(&origin.repository);
+        let common_dir = git.run(["rev-parse", "--path-format=absolute", "--git-common-dir"])?;
+        record.common_dir = PathBuf::from(OsStr::from_bytes(common_dir.trim_ascii_end()));
+        if !record.common_dir.is_absolute() {
+            return Err(WorktreeError::Failed("worktrees need git 2.31 or later".into()));
+        }
+        let exists =
+            |commit: &str| git.resolve(&format!("{commit}^{{commit}}")).map(|id| id.is_some());
+        if let Some(earlier) = earlier
+            && (!may_start_over || exists(&earlier.head)?)
+        {
+            (record.base, record.base_name) = (earlier.base.clone(), earlier.base_name.clone());
+            (record.branch, record.head) = (earlier.branch.clone(), earlier.head.clone());
+            record.stat = earlier.stat;
+        }
+        if !exists(&record.head)? {
+            return Err(WorktreeError::MissingCommit {
+                repository: record.repository,
+                commit: record.head,
+            });
+        }
+        Ok(record)
+    }
+}
+
+impl Tree {
+    fn create(&mut self) -> Result<()> {
+        (self.record.stage, self.record.committed) = (Stage::Creating, None);
+        self.record.included.clear();
+        // From here on a sweep finds whatever this process leaves behind.
+        self.save()?;
+        self.delete()?;
+        let _repository = self.lock_repository();
+        self.resume_branch()?;
+        self.save()?;
+        // Detached, so that git writes no tracking settings to the shared configuration.
+        let add = ["worktree", "add", "--quiet", "--no-checkout", "--detach"].map(OsStr::new);
+        self.repository_git()
+            .run(add.into_iter().chain([self.path.as_ref(), self.record.head.as_ref()]))?;
+        self.attach()
+    }
+
+    fn reopen(&mut self, is_detached: bool) -> Result<()> {
+        self.remove_stale_locks();
+        // Without this file the task's git would find a repository in a parent directory.
+        let link = self.path.join(".git");
+        if !link.symlink_metadata().is_ok_and(|found| found.is_dir()) {
+            found(fs::remove_file(&link))?;
+            let git_dir = self.record.git_dir(&self.path);
+            fs::write(link, [b"gitdir: ", git_dir.as_os_str().as_bytes(), b"\n"].concat())?;
+        }
+        if is_detached {
+            let _repository = self.lock_repository();
+            self.record.committed = None;
+            self.resume_branch()?;
+            self.save()?;
+            let git = self.git()?;
+            if git.resolve("HEAD")?.as_ref() != Some(&self.record.head) {
+                git.optional(["update-index", "-q", "--ignore-submodules", "--refresh"])?;
+                git.run(["read-tree", "-m", "-u", "HEAD", &self.record.head])?;
+            }
+            self.attach()?;
+        }
+        self.save()
+    }
+
+    fn attach(&self) -> Result<()> {
+        let branch = format!("refs/heads/{}", self.record.branch.as_deref().unwrap_or_default());
+        self.git()?.run(["symbolic-ref", "HEAD", &branch]).map(drop)
+    }
+}

@@ -1,0 +1,83 @@
+//! Finds the repository of a directory, and the commit that a task starts from.
+
+use std::path::Path;
+use std::time::Duration;
+
+use super::WorktreeError;
+use super::git::Git;
+use crate::domain::worktree::Origin;
+
+/// A submit waits for these calls.
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Why a directory can have no worktree.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum OriginError {
+    #[error("the directory does not exist")]
+    NoDirectory,
+    #[error("it is not in a git repository")]
+    NoRepository,
+    #[error("the repository has no commits")]
+    NoCommits,
+    #[error("the repository has no branch, tag or commit {0:?}")]
+    NoRevision(String),
+    #[error("{0} does not contain this directory")]
+    NotCommitted(String),
+    #[error(transparent)]
+    Git(#[from] WorktreeError),
+}
+
+/// Resolves `base`, or else `HEAD`, in the repository of `directory`. `path` replaces this process's `PATH`.
+pub(crate) fn find_origin(
+    directory: &Path,
+    base: Option<&str>,
+    path: Option<&str>,
+) -> Result<Origin, OriginError> {
+    let git = Git::at(directory).timeout(TIMEOUT);
+    let git = path.into_iter().fold(git, |git, path| git.variable("PATH", path));
+    let (repository, subdirectory) = locate(&git, directory)?;
+    let commit = match (git.resolve(&format!("{}^{{commit}}", base.unwrap_or("HEAD")))?, base) {
+        (Some(commit), _) => commit,
+        (None, Some(base)) => return Err(OriginError::NoRevision(base.into())),
+        (None, None) => return Err(OriginError::NoCommits),
+    };
+    let name = match base.filter(|base| *base != "HEAD") {
+        Some(base) => base.to_owned(),
+        None => Some(git.text(["branch", "--show-current"])?)
+            .filter(|name| !name.is_empty())
+            .unwrap_or("HEAD".into()),
+    };
+    if git.resolve(&format!("{commit}:{subdirectory}"))?.is_none() {
+        return Err(OriginError::NotCommitted(name));
+    }
+    let is_checked_out = base.is_none() || git.resolve("HEAD")?.as_ref() == Some(&commit);
+    // Only a warning depends on this, and any output is enough.
+    let status = ["status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=dirty"];
+    let has_uncommitted =
+        is_checked_out && git.beginning(status, 0).is_ok_and(|lines| !lines.is_empty());
+    Ok(Origin { repository, subdirectory, commit, name, has_uncommitted })
+}
+
+/// The root of the checkout, and the directory relative to it.
+fn locate(git: &Git, directory: &Path) -> Result<(String, String), OriginError> {
+    let error = match git.text(["rev-parse", "--show-toplevel"]) {
+        Ok(root) => return Ok((root, git.text(["rev-parse", "--show-prefix"])?)),
+        Err(error) => error,
+    };
+    let message = error.to_string();
+    Err(if message.contains("cannot change to") {
+        OriginError::NoDirectory
+    } else if message.contains("not a git repository")
+        || message.contains("must be run in a work tree")
+    {
+        OriginError::NoRepository
+    } else if !message.contains("not installed") {
+        error.into()
+    } else if !directory.is_dir() {
+        OriginError::NoDirectory
+    } else if directory.ancestors().any(|parent| parent.join(".git").exists()) {
+        error.into()
+    } else {
+        OriginError::NoRepository
+    })
+}

@@ -1,0 +1,282 @@
+//! The directory of a worktree, its lock, and the record beside it.
+
+use std::ffi::OsString;
+use std::fs::{self, File, OpenOptions};
+use std::io;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+
+use super::git::{Git, TIMEOUT};
+use super::{Result, WorktreeError};
+use crate::domain::worktree::{DiffStat, TreeState, Worktree};
+use crate::process::disk::{self, DirectoryLock, found};
+use crate::process::fnv::fnv;
+
+const RECORD: &str = "json";
+const LOCK: &str = "lock";
+/// The file with the fingerprints of untracked files that existed before the task began.
+pub(super) const BASELINE: &str = "files";
+const LOCK_POLL: Duration = Duration::from_millis(20);
+/// How long to wait for other workers' changes of the repository's worktrees and branches.
+const REPOSITORY_PATIENCE: Duration = Duration::from_secs(60);
+
+/// The worktrees of one store, in `<state directory>/worktrees/`.
+#[derive(Debug, Clone)]
+pub(crate) struct Trees {
+    pub(super) directory: PathBuf,
+    pub(super) store_id: String,
+}
+
+impl Trees {
+    pub(crate) fn new(state_dir: &Path, store_id: &str) -> Trees {
+        // git and `/proc` report paths without symbolic links.
+        let state_dir = fs::canonicalize(state_dir).unwrap_or_else(|_| state_dir.into());
+        Trees { directory: state_dir.join("worktrees"), store_id: store_id.into() }
+    }
+
+    /// The path is short, because tests create sockets in it.
+    pub(super) fn path(&self, tree_id: &str) -> PathBuf {
+        let start: String = tree_id.chars().filter(char::is_ascii_alphanumeric).take(8).collect();
+        let hash = fnv(format!("{} {tree_id}", self.store_id).as_bytes());
+        let folded = hash.to_le_bytes().chunks(4).fold(0_u32, |all, part| {
+            all ^ part.iter().fold(0, |word, byte| word << 8 | u32::from(*byte))
+        });
+        self.directory.join(format!("{start}-{folded:08x}"))
+    }
+
+    /// Reads the records without their locks, each with the path of its tree.
+    pub(crate) fn records(&self) -> Vec<(PathBuf, Record)> {
+        let files =
+            fs::read_dir(&self.directory).into_iter().flatten().flatten().map(|entry| entry.path());
+        let trees = files.filter(|file| file.extension().is_some_and(|end| end == RECORD));
+        trees
+            .map(|file| file.with_extension(""))
+            .filter_map(|path| Some((Record::read(&path).ok()??, path)))
+            .filter(|(record, _)| record.store_id == self.store_id)
+            .map(|(record, path)| (path, record))
+            .collect()
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Stage {
+    /// The checkout or the setup is incomplete. Nothing in the tree is the task's work.
+    #[default]
+    Creating,
+    Ready,
+    /// The deletion has begun. Missing files are no changes.
+    Removing,
+}
+
+/// What is known about a tree. It lies outside the tree, where a sandboxed task cannot change it.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Record {
+    pub store_id: String,
+    pub(super) tree_id: String,
+    /// The task and the attempt that opened the tree last.
+    pub task_id: String,
+    pub attempt: i32,
+    pub(super) host_id: String,
+    pub(super) host: String,
+    pub(super) stage: Stage,
+    /// The root of the user's checkout.
+    pub(super) repository: String,
+    pub(super) subdirectory: String,
+    /// The git directory that all worktrees of the repository share.
+    pub(super) common_dir: PathBuf,
+    pub(super) base: String,
+    pub(super) base_name: String,
+    /// The name of the branch, without `leasehold/` and a suffix.
+    pub(super) stem: String,
+    pub(super) branch: Option<String>,
+    pub(super) head: String,
+    /// The commit at which the tree was left after its work reached the branch. Absent while there may be other work.
+    pub(super) committed: Option<String>,
+    pub(super) stat: DiffStat,
+    pub(super) subject: String,
+    /// The variables of git calls.
+    pub(super) variables: Vec<(String, String)>,
+    /// The filters that were configured before the task began.
+    pub(super) filters: Vec<(OsString, OsString)>,
+    /// The files of `.worktreeinclude`.
+    pub(super) included: Vec<OsString>,
+    /// Why the runner could not prepare the tree in this attempt.
+    pub problem: Option<String>,
+    pub(super) kept: Option<Kept>,
+}
+
+/// Why a tree outlives its task.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct Kept {
+    pub reason: String,
+    pub bytes: u64,
+    /// Whether it only waits for a process to leave it.
+    pub is_in_use: bool,
+}
+
+impl Record {
+    pub(super) fn read(path: &Path) -> Result<Option<Record>> {
+        let file = path.with_extension(RECORD);
+        let damaged =
+            |error| WorktreeError::Failed(format!("{} is damaged: {error}", file.display()));
+        found(fs::read(&file))?
+            .map(|text| serde_json::from_slice(&text).map_err(damaged))
+            .transpose()
+    }
+
+    /// Whether only the user may remove the tree.
+    pub(crate) fn is_kept(&self) -> bool {
+        self.kept.as_ref().is_some_and(|kept| !kept.is_in_use)
+    }
+
+    pub(super) fn git_at(&self, directory: impl Into<PathBuf>) -> Git {
+        self.variables
+            .iter()
+            .fold(Git::at(directory), |git, (name, value)| git.variable(name, value))
+    }
+
+    /// git names it after the tree, whose name is unique.
+    pub(super) fn git_dir(&self, path: &Path) -> PathBuf {
+        self.common_dir.join("worktrees").join(path.file_name().unwrap_or_default())
+    }
+
+    /// git for the repository's objects and branches.
+    pub(super) fn repository_git(&self) -> Git {
+        self.git_at(&self.common_dir).variable("GIT_DIR", &self.common_dir)
+    }
+
+    /// git for the tree, whatever its `.git` file says by now.
+    pub(super) fn tree_git(&self, path: &Path) -> Result<Git> {
+        let git = self.git_at(path).variable("GIT_WORK_TREE", path);
+        let git = git
+            .variable("GIT_DIR", self.git_dir(path))
+            .variable("GIT_COMMON_DIR", &self.common_dir);
+        match self.stage {
+            Stage::Creating => git.clone().trusting(&git.programs()?),
+            // Fetching from a partial clone's remote would run the configured ssh command.
+            _ => git.variable("GIT_NO_LAZY_FETCH", "1").trusting(&self.filters),
+        }
+    }
+}
+
+/// A locked tree.
+#[derive(Debug)]
+pub(crate) struct Tree {
+    pub path: PathBuf,
+    pub record: Record,
+    pub(super) lock: Arc<File>,
+}
+
+impl Tree {
+    /// Locks a tree. Returns nothing if it has no record.
+    pub(crate) fn wait_for(path: &Path) -> Result<Option<Tree>> {
+        Tree::lock(path, TIMEOUT)
+    }
+
+    /// As [`Tree::wait_for`], but fails after `patience`.
+    pub(crate) fn lock(path: &Path, patience: Duration) -> Result<Option<Tree>> {
+        let lock = take_lock(path, patience)?;
+        let Some(record) = Record::read(path)? else {
+            found(fs::remove_file(path.with_extension(LOCK)))?;
+            return Ok(None);
+        };
+        Ok(Some(Tree { path: path.into(), record, lock }))
+    }
+
+    /// Replaces the record atomically and durably.
+    pub(super) fn save(&self) -> Result<()> {
+        let draft = self.path.with_extension("new");
+        disk::write(&draft, &serde_json::to_vec(&self.record).map_err(io::Error::from)?)?
+            .sync_all()?;
+        fs::rename(draft, self.path.with_extension(RECORD))?;
+        Ok(File::open(self.path.parent().unwrap_or(&self.path))?.sync_all()?)
+    }
+
+    pub(super) fn git(&self) -> Result<Git> {
+        Ok(self.record.tree_git(&self.path)?.holding(&self.lock))
+    }
+
+    pub(super) fn repository_git(&self) -> Git {
+        self.record.repository_git().holding(&self.lock)
+    }
+
+    /// git fails on a worktree that another git is still registering. The lock creates no file in the repository.
+    pub(super) fn lock_repository(&self) -> Option<DirectoryLock> {
+        DirectoryLock::take(&self.record.common_dir, REPOSITORY_PATIENCE)
+    }
+
+    /// Whether the directory may hold work. A task may have deleted it, or replaced it by a link.
+    pub(crate) fn is_ready(&self) -> bool {
+        self.record.stage == Stage::Ready
+            && self.path.symlink_metadata().is_ok_and(|found| found.is_dir())
+    }
+
+    /// The task's working directory.
+    pub(crate) fn directory(&self) -> PathBuf {
+        self.path.join(&self.record.subdirectory).components().collect()
+    }
+
+    /// What the store shows of the tree.
+    pub(crate) fn describe(&self) -> Worktree {
+        let record = self.record.clone();
+        Worktree {
+            state: match (&record.kept, record.stage) {
+                (Some(_), _) => TreeState::Kept,
+                (None, Stage::Removing) => TreeState::Removed,
+                (None, _) => TreeState::Active,
+            },
+            task_id: record.task_id,
+            attempt: record.attempt,
+            tree_id: record.tree_id,
+            host_id: record.host_id,
+            host: record.host,
+            repository: record.repository,
+            path: self.path.to_string_lossy().into_owned(),
+            base: record.base,
+            base_name: record.base_name,
+            branch: record.branch,
+            head: record.head,
+            is_committed: record.committed.is_some(),
+            stat: record.stat,
+            kept_bytes: record.kept.as_ref().map(|kept| kept.bytes),
+            kept_reason: record.kept.map(|kept| kept.reason),
+        }
+    }
+
+    /// Deletes the record of a removed tree. Call it when the store knows of the removal.
+    pub(crate) fn forget_if_removed(self) {
+        if self.record.stage == Stage::Removing && self.record.kept.is_none() {
+            for extension in [BASELINE, RECORD, LOCK] {
+                // A record that stays is found again by the next sweep.
+                let _ = fs::remove_file(self.path.with_extension(extension));
+            }
+        }
+    }
+}
+
+pub(super) fn take_lock(path: &Path, patience: Duration) -> Result<Arc<File>> {
+    let (name, began) = (path.with_extension(LOCK), Instant::now());
+    loop {
+        let file =
+            OpenOptions::new().read(true).append(true).create(true).mode(0o600).open(&name)?;
+        // The last holder may have deleted the file.
+        if disk::lock(&file)?
+            && found(name.metadata())?.map(|named| named.ino()) == Some(file.metadata()?.ino())
+        {
+            return Ok(Arc::new(file));
+        }
+        if began.elapsed() >= patience {
+            return Err(WorktreeError::Failed(format!(
+                "another process is working on {}",
+                path.display()
+            )));
+        }
+        std::thread::sleep(LOCK_POLL);
+    }
+}
