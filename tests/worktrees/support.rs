@@ -1,0 +1,167 @@
+//! A git repository beside a store.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use futures_executor::block_on;
+use leasehold::Queue;
+use leasehold::types::{Diff, Worktree};
+
+use crate::bench::{Bench, Worker, on_engines, on_sqlite};
+use crate::polling::{check, until};
+
+/// For tasks that commit, since the user has no identity.
+pub(crate) const COMMIT: &str = "git -c user.name=t -c user.email=t@example.com commit -q";
+
+pub(crate) struct Repo<'a> {
+    pub(crate) bench: &'a Bench,
+    pub(crate) root: PathBuf,
+}
+
+/// Runs a test in a repository with the files `a` and `sub/b`, which ignores `.env`, `*.log` and `target`.
+pub(crate) fn in_repo(test: impl Fn(&Repo<'_>) + Sync) {
+    on_sqlite(|bench| test(&Repo::new(bench)));
+}
+
+pub(crate) fn in_repo_on_engines(test: impl Fn(&Repo<'_>) + Sync) {
+    on_engines(|bench| test(&Repo::new(bench)));
+}
+
+/// The standard output and the standard error of a command that must exit with this code.
+#[track_caller]
+pub(crate) fn exits(code: i32, command: &mut Command) -> (String, String) {
+    let output = command.output().unwrap();
+    assert_eq!(output.status.code(), Some(code), "{command:?}: {output:?}");
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim_end().to_owned();
+    (text(&output.stdout), text(&output.stderr))
+}
+
+#[track_caller]
+pub(crate) fn assert_has(text: impl AsRef<str>, part: &str) {
+    assert!(text.as_ref().contains(part), "{part:?} is not in: {}", text.as_ref());
+}
+
+/// A command line that creates the file `name` in the home directory, and waits for `NAME.go`.
+pub(crate) fn gate(name: &str) -> String {
+    format!("touch ~/{name}; until test -e ~/{name}.go; do sleep 0.02; done")
+}
+
+impl<'a> Repo<'a> {
+    pub(crate) fn new(bench: &'a Bench) -> Repo<'a> {
+        let repo = Repo { bench, root: bench.file("repo") };
+        fs::create_dir(&repo.root).unwrap();
+        repo.sh(&format!(
+            "git init -qb main; mkdir sub; echo a >a; echo b >sub/b; printf '.env\\n*.log\\ntarget\\n' >.gitignore
+             git add .; {COMMIT} -m start"
+        ));
+        repo
+    }
+
+    /// Runs a script in the user's checkout.
+    #[track_caller]
+    pub(crate) fn sh(&self, script: &str) -> String {
+        let mut shell = self.bench.program_at(Path::new("sh"), ["-ec", script]);
+        exits(0, shell.current_dir(&self.root)).0
+    }
+
+    /// `leasehold` in the checkout, with a stand-in for Claude Code.
+    pub(crate) fn program(&self, words: &[&str]) -> Command {
+        let bin = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/worktrees/bin");
+        let mut program = self.bench.program(words);
+        program.env("PATH", format!("{bin}:{}", std::env::var("PATH").unwrap()));
+        program.current_dir(&self.root);
+        program
+    }
+
+    #[track_caller]
+    pub(crate) fn run(&self, words: &[&str]) -> String {
+        exits(0, &mut self.program(words)).0
+    }
+
+    /// Queues a script with a worktree, and returns the id.
+    #[track_caller]
+    pub(crate) fn add(&self, name: &str, options: &[&str], script: &str) -> String {
+        self.run(
+            &[&["add", "--worktree", "--name", name], options, &["--", "sh", "-ec", script]]
+                .concat(),
+        )
+    }
+
+    pub(crate) fn worker(&self, options: &[&str]) -> Worker {
+        let words = [&["worker", "--allow-command", "claude", "-j", "4"], options].concat();
+        let mut program = self.program(&words);
+        program.current_dir(self.bench.file(""));
+        Worker::start(program, self.bench.log_file())
+    }
+
+    #[track_caller]
+    pub(crate) fn work(&self) {
+        self.worker(&["--until-empty"]).leaves_with(0);
+    }
+
+    /// Runs one task to its end, and returns its worktree.
+    #[track_caller]
+    pub(crate) fn complete(&self, name: &str, options: &[&str], script: &str) -> Worktree {
+        let id = self.add(name, options, script);
+        self.work();
+        let task = self.bench.run(&id);
+        assert_eq!(task.status, "completed", "{:?}", task.error_detail);
+        self.worktree(&id)
+    }
+
+    fn queue(&self) -> Queue {
+        Queue::open(&self.bench.place.url).unwrap()
+    }
+
+    #[track_caller]
+    pub(crate) fn worktree(&self, id: &str) -> Worktree {
+        block_on(self.queue().worktree(id)).unwrap().unwrap()
+    }
+
+    #[track_caller]
+    pub(crate) fn diff(&self, id: &str) -> Diff {
+        block_on(self.queue().diff(id)).unwrap().unwrap()
+    }
+
+    /// The names of the branches besides `main`.
+    pub(crate) fn branches(&self) -> String {
+        self.sh("git branch --format='%(refname:short)' | grep -vx main | xargs")
+    }
+
+    /// What a branch changes against `main`, such as `A new D old`.
+    pub(crate) fn changes(&self, branch: &str) -> String {
+        self.sh(&format!("git diff --no-renames --name-status main...{branch} | xargs"))
+    }
+
+    #[track_caller]
+    pub(crate) fn until_at(&self, gate: &str) {
+        until(|| check(self.bench.file(gate).exists(), format!("no task is at {gate}")));
+    }
+
+    pub(crate) fn open(&self, gate: &str) {
+        fs::write(self.bench.file(&format!("{gate}.go")), "").unwrap();
+    }
+
+    /// Whether a tree, a record or git's note of a tree is left.
+    fn check_no_trees(&self) -> Result<(), String> {
+        let script = "find ~ -path '*/worktrees/*' -prune -print";
+        let output = self.bench.program_at(Path::new("sh"), ["-c", script]).output().unwrap();
+        check(output.status.success() && output.stdout.is_empty(), format!("{output:?}"))
+    }
+
+    #[track_caller]
+    pub(crate) fn until_no_trees(&self) {
+        until(|| self.check_no_trees());
+    }
+
+    /// No tree and no record is left, and the checkout is clean.
+    #[track_caller]
+    pub(crate) fn assert_tidy(&self) {
+        self.check_no_trees().unwrap();
+        assert_eq!(
+            self.sh("git status --porcelain --branch; git fsck --no-dangling 2>&1"),
+            "## main"
+        );
+    }
+}
