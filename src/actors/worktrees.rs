@@ -156,8 +156,19 @@ pub(super) struct Committed {
 pub(super) async fn find(services: &Services, attempt: &Attempt) -> Option<Found> {
     let trees = services.trees.clone()?;
     let records = off_thread(move || trees.records()).await.ok()?;
-    let (path, record) = records.into_iter().find(|(_, record)| belongs_to(record, attempt))?;
-    let problem = record.problem.filter(|_| record.attempt == attempt.attempt);
+    let (path, problem) = match records.into_iter().find(|(_, record)| belongs_to(record, attempt))
+    {
+        Some((path, record)) => {
+            (path, record.problem.filter(|_| record.attempt == attempt.attempt))
+        }
+        // If the record is damaged, the task must not complete without its commit.
+        None => {
+            let stored = services.read(|| worktrees_of(vec![attempt.task_id.clone()])).await.pop();
+            let stored =
+                stored.filter(|tree| tree.attempt == attempt.attempt && !tree.is_committed)?;
+            (stored.path.into(), None)
+        }
+    };
     Some(Found { path, attempt: attempt.clone(), problem })
 }
 
@@ -191,8 +202,9 @@ impl Found {
         };
         let (path, attempt) = (self.path.clone(), self.attempt);
         let commit = move || {
-            let tree = Tree::wait_for(&path)?.filter(|tree| belongs_to(&tree.record, &attempt));
-            Ok(tree.map(|tree| Committed::new(tree, is_final)))
+            let missing = || WorktreeError::Failed("the record of the worktree is missing".into());
+            let tree = Tree::wait_for(&path)?.ok_or_else(missing)?;
+            Ok(belongs_to(&tree.record, &attempt).then(|| Committed::new(tree, is_final)))
         };
         let (committed, diff) = match blocking(commit).await {
             Ok(committed) => committed?,

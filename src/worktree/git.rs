@@ -42,9 +42,10 @@ const REPOSITORY_VARIABLES: [&str; 12] = [
     "GIT_WORK_TREE",
 ];
 
-const CONFIG: [&str; 7] = [
+const CONFIG: [&str; 8] = [
     "core.hooksPath=/dev/null",
     "core.fsmonitor=",
+    "core.ignoreStat=false",
     "core.quotePath=false",
     // A commit must be on disk before its tree is deleted.
     "core.fsync=committed,reference",

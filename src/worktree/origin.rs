@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::WorktreeError;
 use super::git::Git;
+use super::tree::Record;
 use crate::domain::worktree::Origin;
 
 /// A submit waits for these calls.
@@ -55,6 +56,12 @@ pub(crate) fn find_origin(
     let status = ["status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=dirty"];
     let has_uncommitted =
         is_checked_out && git.beginning(status, 0).is_ok_and(|lines| !lines.is_empty());
+    // A task may queue another one from its own tree, which is removed sooner.
+    let outer = Record::read(repository.as_ref()).ok().flatten();
+    let outer = outer.filter(|record| {
+        record.common_dir.is_absolute() && record.git_dir(repository.as_ref()).is_dir()
+    });
+    let repository = outer.map_or(repository, |record| record.repository);
     Ok(Origin { repository, subdirectory, commit, name, has_uncommitted })
 }
 

@@ -95,10 +95,11 @@ impl Tree {
             untracked.chain(submodules(git)?.into_iter().map(|(path, _)| (path, true)))
         {
             let start: PathBuf = self.path.join(&root).components().collect();
-            let mut paths = vec![start.clone()];
+            let tracked = if is_submodule { self.tracked_in(&start) } else { HashSet::new() };
+            let mut paths = vec![start];
             while let Some(path) = paths.pop() {
                 let Some(metadata) = found(path.symlink_metadata())? else { continue };
-                let contents = if is_cache(&path) && !(is_submodule && path == start) {
+                let contents = if is_cache(&path) && !tracked.contains(&path) {
                     continue;
                 } else if path.ends_with(".git") {
                     self.references(&path)
@@ -123,13 +124,22 @@ impl Tree {
 
     /// The commits of a nested repository. Reading it changes its files, so those say nothing.
     fn references(&self, git_dir: &Path) -> Vec<u8> {
-        let git = self
-            .record
-            .git_at(&self.path)
-            .variable("GIT_DIR", git_dir)
-            .variable("GIT_NO_LAZY_FETCH", "1");
+        // A pattern, since there may be no stash.
         let list = ["rev-parse", "HEAD", "--branches", "--tags", "--glob=refs/stas[h]"];
-        git.run(list).unwrap_or_default()
+        self.nested_git(git_dir).run(list).unwrap_or_default()
+    }
+
+    /// The files of a submodule and their directories. Its sources may have the name of a cache.
+    fn tracked_in(&self, submodule: &Path) -> HashSet<PathBuf> {
+        let listed =
+            self.nested_git(&submodule.join(".git")).run(["ls-files", "-z"]).unwrap_or_default();
+        let paths = fields(&listed).flat_map(|file| Path::new(file).ancestors());
+        paths.map(|path| submodule.join(path)).chain([submodule.into()]).collect()
+    }
+
+    fn nested_git(&self, git_dir: &Path) -> Git {
+        let git = self.record.git_at(git_dir.parent().unwrap_or(git_dir));
+        git.variable("GIT_DIR", git_dir).variable("GIT_NO_LAZY_FETCH", "1")
     }
 }
 

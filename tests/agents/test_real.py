@@ -2,69 +2,22 @@
 
 import json
 import os
-import signal
 import socket
 import subprocess
 import sys
-import tempfile
 import time
-import unittest
 from pathlib import Path
 
 from mock_model import ANSWER, TOKENS_IN
+from real import FAULT, MOCK, RepositoryTest, committed, fault, git, kill, requests, run, show, until
 
-MOCK = Path(os.environ["MOCK"])
-FAULT = MOCK / "fault.json"
-REQUESTS = MOCK / "requests.jsonl"
 # What Claude Code reports for one reply of the model, with an API key.
 PRICE = 0.006
 
 
-def run(*arguments, code=0, **options):
-    done = subprocess.run(
-        ["leasehold", *arguments], capture_output=True, text=True, timeout=180, check=False, **options
-    )
-    assert done.returncode == code, done
-    return done.stdout.strip()
-
-
-def show(task):
-    return json.loads(run("show", task, "--json"))
-
-
-def until(condition):
-    end = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < end, run("list")
-        time.sleep(0.01)
-
-
-def requests():
-    return [json.loads(line) for line in REQUESTS.read_text().split("\n")[:-1]]
-
-
-def fault(name, **more):
-    FAULT.write_text(json.dumps({"name": name, **more}))
-
-
-def kill(program):
-    """The namespace has only the processes of these tests."""
-    for process in Path("/proc").glob("[0-9]*"):
-        try:
-            if (process / "exe").readlink().name == program:
-                os.kill(int(process.name), signal.SIGKILL)
-        except OSError:
-            continue
-
-
-class AgentTest(unittest.TestCase):
+class AgentTest(RepositoryTest):
     def setUp(self):
-        self.root = Path(tempfile.mkdtemp(dir=MOCK))
-        os.environ["XDG_STATE_HOME"] = str(self.root / "state")
-        subprocess.run(["git", "init", "-q", self.root / "project"], check=True)
-        os.chdir(self.root / "project")
-        REQUESTS.write_text("")
-        FAULT.unlink(missing_ok=True)
+        super().setUp()
         run("start", env={**os.environ, "ANTHROPIC_API_KEY": "of-worker", "OPENAI_API_KEY": "of-worker"})
         self.addCleanup(run, "stop", "--now")
 
@@ -78,8 +31,10 @@ class AgentTest(unittest.TestCase):
             "script: write a.txt ;; shell touch begun; until test -e go; do sleep 0.1; done ;; write b.txt"
         )
         task = run("agent", agent, "--name", "night", prompt, env=env)
-        until(Path("begun").exists)
-        self.assertEqual(Path("a.txt").read_text(), "hello\n")
+        trees = self.root / "state/leasehold/worktrees"
+        until(lambda: any(trees.glob("*/begun")))
+        tree = next(trees.glob("*/begun")).parent
+        self.assertEqual((tree / "a.txt").read_text(), "hello\n")
         fault("limit", after=1)
         kill(agent)
         before_kill = len(requests())
@@ -87,13 +42,13 @@ class AgentTest(unittest.TestCase):
         session = show(task)["session_id"]
         [limit] = json.loads(run("limit", "list", "--json"))
         self.assertTrue(7198 <= limit["closed_until"] - requests()[-1]["at"] <= 7261, limit)
-        self.assertFalse(Path("b.txt").exists())
+        self.assertEqual(committed("night"), ["a.txt", "begun"], "without the sandbox's mount points")
 
-        Path("go").touch()
+        (tree / "go").touch()
         FAULT.unlink()
         run("limit", "open", agent)
         run("wait", task)
-        self.assertEqual(Path("b.txt").read_text(), "hello\n")
+        self.assertEqual(git("show", "leasehold/night:b.txt"), "hello")
         self.assertEqual(json.dumps(requests()[-1]["request"]).count(prompt), 3, "one session had all three")
         first = show(task)
         self.assertEqual(
@@ -104,7 +59,8 @@ class AgentTest(unittest.TestCase):
         self.assertEqual(sum(not request["fault"] for request in requests()[before_kill:]), 5)
 
         self.assertEqual(run("reply", "night", "--wait", "script: write c.txt", env=env), ANSWER)
-        self.assertEqual(Path("c.txt").read_text(), "hello\n")
+        self.assertEqual(committed("night"), ["a.txt", "b.txt", "begun", "c.txt", "go"])
+        self.assertEqual((git("status", "--porcelain"), tree.exists()), ("", False))
         reply = show("night")
         self.assertEqual((reply["session_id"], reply["input_tokens"]), (session, 2 * TOKENS_IN))
         return first, reply
@@ -137,11 +93,18 @@ class AgentTest(unittest.TestCase):
             with self.subTest(agent=agent, access=access):
                 # The user's own permissions must not widen the level.
                 allowed = ["--", "--allowedTools", "Bash"] if agent == "claude" else []
-                run("agent", agent, "--name", "t", "--wait", "--access", access, prompt, *allowed)
+                run("agent", agent, "--name", "t", "--wait", "--in-place", "--access", access, prompt, *allowed)
                 self.assertEqual([file.exists() for file in files], expected)
                 self.assertEqual(show("t")["needs_attention"], access == "read")
             for file in files:
                 file.unlink(missing_ok=True)
+
+    def test_a_sandboxed_agent_cannot_write_to_the_checkout(self):
+        for agent in ("claude", "codex"):
+            prompt = f"script: shell touch {Path.cwd()}/escaped ;; shell git status --short --branch >seen"
+            run("agent", agent, "--name", agent, "--wait", prompt)
+            self.assertIn(f"## leasehold/{agent}", git("show", f"leasehold/{agent}:seen"))
+            self.assertEqual((committed(agent), git("status", "--porcelain")), (["seen"], ""))
 
     def test_submit_keeps_its_permissions_and_reports_the_denial(self):
         for agent, tool in [("claude", "Write"), ("codex", "Edit")]:
@@ -159,13 +122,13 @@ class AgentTest(unittest.TestCase):
 
     def test_empty_credit_stops_the_queue_and_keeps_the_tasks(self):
         fault("credit")
-        tasks = [run("agent", agent, f"script: write {agent}") for agent in ("claude", "codex")]
+        tasks = [run("agent", agent, "-n", agent, "script: write x") for agent in ("claude", "codex")]
         until(lambda: all(show(task)["status_reason_code"] == "run.queued.account" for task in tasks))
         FAULT.unlink()
         for agent in ("claude", "codex"):
             run("limit", "open", agent)
         run("wait", *tasks)
-        self.assertTrue(Path("claude").exists() and Path("codex").exists())
+        self.assertEqual(committed("claude") + committed("codex"), ["x", "x"])
 
     def test_codex_does_its_work_after_a_kill_at_its_start(self):
         def has_started(task):
@@ -181,14 +144,14 @@ class AgentTest(unittest.TestCase):
             time.sleep(delay)
             kill("codex")
             run("wait", task)
-            self.assertTrue(Path(f"{delay}.txt").exists())
+            self.assertEqual(committed(task[:8]), [f"{delay}.txt"])
 
     def test_a_prompt_may_be_longer_than_an_argument(self):
         for agent in ("claude", "codex"):
             for verb in ("agent", "reply"):
                 prompt = "padding " * 20_000 + f"\nscript: write {agent}.{verb}"
                 self.assertEqual(run(verb, agent, "--name", agent, "--wait", input=prompt), ANSWER)
-                self.assertTrue(Path(f"{agent}.{verb}").exists())
+                self.assertIn(f"{agent}.{verb}", committed(agent))
 
     def test_a_streamed_answer_is_no_silence(self):
         options = ["--wait", "--idle-timeout", "15s", "--max-failures", "1"]
@@ -214,11 +177,7 @@ class AgentTest(unittest.TestCase):
         (Path.home() / ".gemini/settings.json").write_text(json.dumps(settings))
         env = {**os.environ, "GOOGLE_GEMINI_BASE_URL": "http://127.0.0.1:8098", "GEMINI_API_KEY": "dummy"}
         answer = run("agent", "gemini", "--name", "t", "--wait", "--model", "gemini-2.5-pro", "hi", env=env)
-        self.assertEqual((answer, Path("a.txt").read_text()), (ANSWER, "hello\n"))
+        self.assertEqual((answer, committed("t")), (ANSWER, ["a.txt"]))
         session = show("t")["session_id"]
         self.assertEqual(run("reply", "t", "--wait", "more", env=env), ANSWER)
         self.assertEqual((show("t")["session_id"], show("t")["input_tokens"]), (session, TOKENS_IN))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,5 +1,6 @@
 //! Where a worktree starts.
 
+use crate::bench::PROGRAM;
 use crate::support::{COMMIT, assert_has, exits, in_repo, in_repo_on_engines};
 
 #[test]
@@ -161,5 +162,17 @@ fn a_submit_from_a_git_hook_leaves_the_checkout_alone() {
         repo.work();
         assert_eq!(repo.changes("leasehold/t"), "A x");
         repo.assert_tidy();
+    });
+}
+
+#[test]
+fn a_task_that_is_queued_from_a_worktree_outlives_it() {
+    in_repo(|repo| {
+        let store = &repo.bench.place.url;
+        let script = format!(
+            "touch one; git add one; {COMMIT} -m one; {PROGRAM} --store {store} add --worktree -n inner --after-task outer cp one two"
+        );
+        repo.complete("outer", &[], &script);
+        assert_eq!(repo.changes("leasehold/inner"), "A one A two");
     });
 }

@@ -63,7 +63,7 @@ fn a_tree_that_the_user_deletes_is_forgotten() {
 
 fn add_submodule(repo: &Repo<'_>) {
     repo.sh(&format!(
-        "git init -qb main ~/library; (cd ~/library; echo code >code; git add .; {COMMIT} -m start)
+        "git init -qb main ~/library; (cd ~/library; echo code >code; mkdir target; touch target/source; git add .; {COMMIT} -m start)
          git -c protocol.file.allow=always submodule -q add ~/library library; {COMMIT} -m library; rm -r ~/library"
     ));
 }
@@ -83,6 +83,7 @@ fn submodules_are_checked_out_and_their_work_keeps_the_tree() {
         for script in [
             "echo more >>library/code".into(),
             "touch library/new".into(),
+            "echo more >library/target/source".into(),
             format!("cd library; {COMMIT} --allow-empty -m work"),
             format!(
                 "cd library; git switch -qc side; {COMMIT} --allow-empty -m work; git switch -q --detach HEAD~1"
@@ -136,6 +137,7 @@ fn a_failed_commit_fails_the_task_and_keeps_the_tree() {
         );
         assert_has(exits(0, &mut repo.program(&["clean", "--worktrees"])).1, "the commit failed");
         assert!(Path::new(&tree.path).join("x").exists());
+        repo.bench.assert_consistent();
         repo.sh("touch ~/fixed");
         repo.run(&["clean", "--worktrees"]);
         assert_eq!(repo.changes("leasehold/t"), "A x");

@@ -101,3 +101,21 @@ fn the_setup_needs_the_allow_list_of_the_submitter_and_of_the_worker() {
         assert_eq!(repo.bench.run(&id).status, "completed");
     });
 }
+
+#[test]
+fn the_setup_may_create_the_program() {
+    in_repo(|repo| {
+        repo.run(&[
+            "add",
+            "-n",
+            "t",
+            "--setup",
+            "mkdir target; ln -s $(command -v cp) target",
+            "target/cp",
+            "a",
+            "x",
+        ]);
+        repo.work();
+        assert_eq!(repo.changes("leasehold/t"), "A x");
+    });
+}

@@ -1,6 +1,6 @@
 //! Tasks that change git's own files.
 
-use crate::support::{COMMIT, in_repo};
+use crate::support::{COMMIT, assert_has, in_repo};
 
 #[test]
 fn no_hook_and_no_program_of_the_task_runs() {
@@ -74,5 +74,20 @@ fn a_tree_that_became_a_link_to_the_checkout_is_not_followed() {
                 .has_no_changes()
         );
         repo.assert_tidy();
+    });
+}
+
+#[test]
+fn a_task_whose_record_is_damaged_fails_and_keeps_its_work() {
+    in_repo(|repo| {
+        for damage in ["echo x >$PWD.json", "rm $PWD.json"] {
+            let id = repo.add("t", &[], &format!("touch x; {damage}"));
+            repo.work();
+            repo.run(&["clean", "--worktrees"]);
+            let path = repo.worktree(&id).path;
+            assert_has(repo.bench.run(&id).error_detail.unwrap(), &format!("stays in {path}"));
+            repo.sh(&format!("test -f {path}/x; rm -rf {path}*"));
+            assert_has(repo.run(&["clean", "--worktrees"]), "1 task removed");
+        }
     });
 }

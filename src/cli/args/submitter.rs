@@ -7,6 +7,7 @@ use std::path::Path;
 
 use leasehold::NewTask;
 use leasehold::domain::settings::TaskSettings;
+use leasehold::domain::worktree::WorktreeOptions;
 use leasehold::process::{SpawnFault, check_program};
 use leasehold::store::StoreUrl;
 
@@ -65,6 +66,16 @@ pub(crate) fn with_shell(program: &str, settings: TaskSettings) -> TaskSettings 
 
 /// Refuses a command that could not start, while its author is still there.
 pub(crate) fn check(program: &str, settings: &TaskSettings) -> Result<(), Failure> {
+    // The worktree may have a program that this checkout lacks.
+    let differs = |tree: &WorktreeOptions| {
+        tree.setup.is_some() || tree.base.is_some() || tree.base_task.is_some()
+    };
+    if settings.worktree.as_ref().is_some_and(differs)
+        && program.contains('/')
+        && !program.starts_with('/')
+    {
+        return Ok(());
+    }
     let cwd = Path::new(settings.cwd.as_deref().unwrap_or("/"));
     let path = settings.env.get("PATH").or_else(|| settings.shell.get("PATH"));
     let checked = check_program(OsStr::new(program), path.map(OsStr::new), cwd);
