@@ -1,6 +1,7 @@
 //! The [`Queue`], with the options and results of its operations. Every interface uses this one client.
 
 mod cancel;
+mod changes;
 mod concurrency;
 mod copy;
 mod costs;
@@ -40,6 +41,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 pub use cancel::CancelReport;
+pub use changes::{Changes, NoDiff};
 pub use detail::{LinkedTask, TaskDetail, TaskSummary};
 pub use draft::Draft;
 pub use environment::Queued;
