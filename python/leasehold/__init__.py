@@ -7,7 +7,7 @@
 'completed'
 """
 
-from ._queue import Change, Error, Event, Finding, Queue, Task
+from ._queue import Change, Diff, Error, Event, Finding, Queue, Task, Worktree
 from ._worker import worker
 
-__all__ = ["Change", "Error", "Event", "Finding", "Queue", "Task", "worker"]
+__all__ = ["Change", "Diff", "Error", "Event", "Finding", "Queue", "Task", "Worktree", "worker"]

@@ -17,7 +17,7 @@ from signal import Signals
 from typing import Any
 
 # A process receives these as strings, so numbers are formatted. Everywhere else a number stays a number.
-COMMAND_LINES = ("command", "retry_command", "flags")
+COMMAND_LINES = ("command", "retry_command", "setup", "flags")
 # A path here would be sent as its name, where the caller expects its contents.
 CONTENTS = ("stdin", "prompt", "text")
 

@@ -29,6 +29,57 @@ Argument: TypeAlias = str | os.PathLike[str] | int | float
 Command: TypeAlias = str | os.PathLike[str] | Iterable[Argument]
 
 
+class _Stat(TypedDict):
+    files: int
+    insertions: int
+    deletions: int
+
+
+class _File(TypedDict):
+    """The numbers are None for a binary file."""
+
+    path: str
+    old_path: str | None
+    insertions: int | None
+    deletions: int | None
+
+
+class Worktree(TypedDict):
+    """The git worktree of a task. ``state`` is ``not_created``, ``active``, ``kept`` or ``removed``."""
+
+    state: str
+    host: str | None
+    repository: str | None
+    path: str | None
+    base: str | None
+    base_name: str | None
+    base_task: str | None
+    base_lacks_changes: bool
+    setup: list[str] | None
+    branch: str | None
+    head: str | None
+    is_committed: bool
+    stat: _Stat
+    kept_reason: str | None
+    kept_bytes: int | None
+
+
+class Diff(TypedDict):
+    """The changes of a task since its base. For a reply they include the earlier tasks of the session."""
+
+    branch: str | None
+    base: str
+    base_name: str
+    head: str
+    stat: _Stat
+    files: list[_File]
+    patch: str
+    is_truncated: bool
+    includes_uncommitted: bool
+    is_stored_copy: bool
+    notes: list[str]
+
+
 class _Details(TypedDict, total=False):
     """``get`` and ``wait`` add the settings and the result of a coding agent. A new task may have warnings."""
 
@@ -39,6 +90,8 @@ class _Details(TypedDict, total=False):
     needs: list[str]
     after: list[str]
     retries: list[str]
+    branch: str | None
+    worktree: Worktree | None
     answer: str | None
     session_id: str | None
     denied_tools: list[str]
@@ -241,6 +294,15 @@ class Queue:
     def log(self, task: str | Task) -> str:
         """Returns the output of the latest attempt, as the task wrote it."""
         return self._read("GET", f"{_path(task)}/log/raw").decode(errors="replace")
+
+    def diff(self, task: str | Task, *, max_bytes: int | None = None) -> Diff:
+        """Returns the files that a task has changed in its worktree, and the first 256 KiB or ``max_bytes`` of the patch."""
+        query = urlencode(_body({"bytes": max_bytes}))
+        return cast(Diff, self._ask("GET", f"{_path(task)}/diff?{query}"))
+
+    def patch(self, task: str | Task) -> bytes:
+        """Returns the whole patch of a task, with binary files, as ``git apply`` takes it."""
+        return self._read("GET", f"{_path(task)}/diff/raw")
 
     def events(self, after: str = "newest") -> Iterator[Event]:
         """Yields each transition from now on, or after the event with this id. It never ends."""

@@ -54,6 +54,7 @@ enum Verb {
     Show(show::Show),
     #[command(visible_alias = "logs")]
     Log(log::Log),
+    Diff(commands::diff::Diff),
     Wait(wait::Wait),
     Why(Box<why::Why>),
     #[command(visible_alias = "kill")]
@@ -208,6 +209,7 @@ async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
         Verb::Why(verb) => verb.run(store).await,
         Verb::List(verb) => verb.run(store).await,
         Verb::Show(verb) => verb.run(store).await,
+        Verb::Diff(verb) => verb.run(store).await,
         Verb::History(verb) => verb.run(store).await,
         Verb::Steps(verb) => verb.run(store).await,
         Verb::Events(verb) => verb.run(store).await,

@@ -8,6 +8,7 @@ use leasehold::domain::limit::Limit as StoredLimit;
 use leasehold::domain::secret;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding as Found, SeenWorker};
+use leasehold::domain::worktree::Worktree;
 use leasehold::store::{
     EndedAttempt, Event as StoredEvent, HistoryEntry, Run, Schedule as StoredSchedule,
 };
@@ -17,6 +18,7 @@ use serde::{Serialize, Serializer};
 use super::problem::without_advice;
 use crate::view::results::{Definition, Reported};
 use crate::view::tasks::{attention_of, command_of, duration_of, outcome_of};
+use crate::view::worktrees::left_by;
 
 /// A time as text, such as `2026-12-17T14:05:07.123Z`.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -94,6 +96,11 @@ pub(crate) struct Task {
     pub interrupted: bool,
     /// Whether it has ended and another task is its retry.
     pub retried: bool,
+    /// The branch of a task with a worktree. null before it starts, and if it changed nothing.
+    pub branch: Option<String>,
+    /// What an ended task with a worktree has left, in a few words.
+    #[serde(skip)]
+    pub left: Option<String>,
     /// Warnings, such as a missing sandbox. Only the response that creates the task has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
@@ -135,8 +142,15 @@ impl Task {
             needs_attention: attention_of(task).is_some(),
             interrupted: summary.is_interrupted,
             retried: summary.is_retried,
+            branch: None,
+            left: None,
             warnings: Vec::new(),
         }
+    }
+
+    pub(crate) fn with_worktree(self, task: &Run, tree: Option<&Worktree>) -> Task {
+        let branch = tree.and_then(|tree| tree.branch.clone());
+        Task { branch, left: tree.and_then(|tree| left_by(task, tree)), ..self }
     }
 }
 
@@ -158,7 +172,8 @@ impl WholeTask {
     /// `reason` says why the task is waiting.
     pub(crate) fn of(detail: &TaskDetail, reason: Option<String>) -> WholeTask {
         WholeTask {
-            task: Task::of(&detail.task, detail.summary.clone(), reason),
+            task: Task::of(&detail.task, detail.summary.clone(), reason)
+                .with_worktree(&detail.task, detail.worktree.as_ref()),
             reported: detail.result.clone().into(),
             args: detail.task.action_args.value(),
             definition: detail.into(),

@@ -1,6 +1,7 @@
 //! The endpoints of the HTTP API. Each calls the library's client, which decides everything.
 
 mod actions;
+mod diffs;
 mod logs;
 mod schedules;
 mod submits;
@@ -23,6 +24,7 @@ use super::live;
 use super::problem::{Answer, Problem};
 use crate::view::times::now;
 use actions::{cancel, reply, retry};
+use diffs::{diff, raw_diff};
 use logs::{live_log, log, raw_log};
 use schedules::{
     add_schedule, edit_schedule, pause_schedule, remove_schedule, resume_schedule, run_schedule,
@@ -95,6 +97,19 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
             "Follow the output until the task has ended (server-sent events)",
             "text/event-stream",
             live_log,
+        ),
+        Endpoint::new(
+            get("/tasks/{task}/diff"),
+            Read,
+            "Get the changes in a task's worktree",
+            diff,
+        ),
+        Endpoint::raw(
+            get("/tasks/{task}/diff/raw"),
+            Read,
+            "Download the whole patch, as git apply takes it",
+            "application/octet-stream",
+            raw_diff,
         ),
         Endpoint::new(get("/workers"), Read, "List the running workers", workers),
         Endpoint::new(get("/limits"), Read, "List the limits", limits),

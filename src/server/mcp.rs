@@ -35,8 +35,10 @@ use super::live::watch;
 use super::logs::Wanted;
 use super::problem::{Problem, without_advice};
 use super::{Web, allowed};
-use crate::view::harmless::{Terminal, last_line};
+use crate::view::harmless::{Terminal, harmless, last_line};
+use crate::view::patch::harmless_code;
 use crate::view::results::Reported;
+use crate::view::worktrees::{NO_CHANGES, Stat, TaskWorktree, notes};
 
 /// A log has about 4,000 tokens unless more is asked for.
 const LOG: usize = 12_000;
@@ -44,6 +46,9 @@ const LOG: usize = 12_000;
 const LAST: usize = 4_000;
 /// How much of an agent's answer comes in addition.
 const MAX_ANSWER: usize = 50_000;
+/// The size of a patch unless more is asked for, and the most files that are listed beside one that is cut.
+const PATCH: usize = 24_000;
+const LISTED_FILES: usize = 200;
 /// How long `wait` and `run` wait unless told otherwise, and at most. Clients give up on a call after a minute or more.
 const PATIENCE: u64 = 45;
 const MOST_PATIENCE: u64 = 60;
@@ -101,6 +106,15 @@ struct ReadLog {
     /// The events of a coding agent, instead of its transcript.
     #[serde(default)]
     raw: bool,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ReadDiff {
+    /// Its id, id prefix or name.
+    task: String,
+    /// How much of the patch to read, at most 200000. The default is 24000. With 0, only the files are listed.
+    bytes: Option<Within<0, 200_000>>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -185,7 +199,7 @@ impl Mcp {
 
     /// How a task is, with the end of its output. A task that has failed is an error of the tool.
     async fn result(&self, task: &Run) -> Result<CallToolResult, Problem> {
-        let mut text = line(&self.web.shown_one(&task.id).await?);
+        let mut text = self.headline(task).await?;
         let reported = Reported::from(self.web.queue.agent_result(&task.id).await?);
         text.extend(reported.cost().map(|cost| format!("\ncost: {cost}")));
         let answer =
@@ -210,6 +224,24 @@ impl Mcp {
             true => CallToolResult::error(content),
             false => CallToolResult::success(content),
         })
+    }
+
+    /// A task in one line, and its worktree.
+    async fn headline(&self, task: &Run) -> Told {
+        let detail = self.web.queue.detail(&task.id).await?;
+        let mut text = line(&self.web.described(&detail).await?.task);
+        let Some(tree) = TaskWorktree::of(&detail) else { return Ok(text) };
+        let branch = |name| format!("{name}; call diff for its changes");
+        let facts = [
+            ("branch", tree.branch.as_ref().map(branch)),
+            ("base", Some(tree.base_in_words(&detail))),
+            ("worktree", tree.path.clone()),
+            ("kept", tree.kept_in_words()),
+        ];
+        for (name, value) in facts {
+            text.extend(value.map(|value| format!("\n{name}: {}", harmless(&value))));
+        }
+        Ok(text)
     }
 
     /// What a person has to do before the task can start. Waiting longer does not help.
@@ -257,6 +289,7 @@ impl Mcp {
             }
             "status" => self.status(read(arguments)?).await?,
             "log" => self.log(read(arguments)?).await?,
+            "diff" => self.diff(read(arguments)?).await?,
             "list" => self.list(read(arguments)?).await?,
             "cancel" => {
                 self.need(Scope::Operate)?;
@@ -285,7 +318,7 @@ impl Mcp {
 
     async fn status(&self, named: Named) -> Told {
         let task = self.web.find(&named.task).await?;
-        let mut text = line(&self.web.shown_one(&task.id).await?);
+        let mut text = self.headline(&task).await?;
         for finding in self.web.why(&task).await? {
             let mark = if finding.blocks { "!" } else { "-" };
             text += &format!("\n{mark} {}", without_advice(&finding.what));
@@ -308,6 +341,38 @@ impl Mcp {
             None if text.is_empty() => "[nothing was written]".into(),
             None => text,
         })
+    }
+
+    async fn diff(&self, wanted: ReadDiff) -> Told {
+        let task = self.web.find(&wanted.task).await?;
+        let bytes = wanted.bytes.map_or(PATCH, |bytes| bytes.count() as usize);
+        let changes = self.web.changes(&task, Some(bytes)).await?;
+        let (tree, diff) = (&changes.worktree, &changes.diff);
+        let mut lines: Vec<String> =
+            notes(&changes, &task).iter().map(|note| format!("[{note}]")).collect();
+        lines.push(match &tree.branch {
+            Some(branch) if diff.stat.files > 0 || diff.is_truncated => {
+                format!("[{branch}, from {}: {}]", tree.base_name, Stat::from(diff.stat).words())
+            }
+            _ if changes.lacks_uncommitted() => "[nothing is committed yet]".into(),
+            _ => format!("[{NO_CHANGES}]"),
+        });
+        if diff.is_truncated {
+            for file in diff.files.iter().take(LISTED_FILES) {
+                let counts = file.insertions.zip(file.deletions);
+                let counts =
+                    counts.map_or("binary".into(), |(plus, minus)| format!("+{plus} −{minus}"));
+                lines.push(format!("{} {counts}", file.path));
+            }
+            let unlisted = diff.stat.files.saturating_sub(LISTED_FILES as u64);
+            lines.extend((unlisted > 0).then(|| format!("[and {unlisted} more files]")));
+            let cut = diff.patch.len();
+            lines.push(format!(
+                "[the patch is cut after {cut} bytes: raise bytes, or read the branch with git]"
+            ));
+        }
+        lines.extend(diff.patch.split_terminator('\n').map(str::to_owned));
+        Ok(lines.iter().map(|line| harmless_code(line) + "\n").collect())
     }
 
     async fn list(&self, wanted: List) -> Told {
@@ -379,10 +444,11 @@ fn line(task: &Shown) -> String {
         format!(", {}", crate::view::times::length(seconds.round()))
     });
     let reason = task.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
+    let left = task.left.as_deref().map_or(String::new(), |left| format!(" ({left})"));
     let command: String = task.command.chars().take(200).collect();
     let warnings: String =
         task.warnings.iter().map(|warning| format!("\nwarning: {warning}")).collect();
-    format!("{}{name} {}{took}{reason} | {command}{warnings}", task.short_id, task.status)
+    format!("{}{name} {}{took}{reason}{left} | {command}{warnings}", task.short_id, task.status)
 }
 
 fn read<T: DeserializeOwned>(arguments: Value) -> Result<T, Problem> {
@@ -426,6 +492,11 @@ fn tools() -> Vec<Tool> {
         ),
         tool::<Named>("status", "Show the status of a task, and why it is waiting.", reads()),
         tool::<ReadLog>("log", "Read the end of a task's output, or search it.", reads()),
+        tool::<ReadDiff>(
+            "diff",
+            "Read what a task has changed in its git worktree, as a patch.",
+            reads(),
+        ),
         tool::<Named>(
             "cancel",
             "Cancel a task. Its whole process tree is stopped.",

@@ -2,7 +2,9 @@
 
 pub(crate) mod harmless;
 pub(crate) mod outputs;
+pub(crate) mod patch;
 pub(crate) mod reasons;
 pub(crate) mod results;
 pub(crate) mod tasks;
 pub(crate) mod times;
+pub(crate) mod worktrees;

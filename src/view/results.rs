@@ -6,6 +6,8 @@ use leasehold::domain::json::{Map, Value};
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::worktrees::TaskWorktree;
+
 /// The settings of a task and its links to other tasks.
 #[derive(Debug, Clone, Serialize, JsonSchema)]
 pub(crate) struct Definition {
@@ -18,6 +20,8 @@ pub(crate) struct Definition {
     pub after: Vec<String>,
     /// The ids of the retries of this task.
     pub retries: Vec<String>,
+    /// Its git worktree, with the base and the branch. null if it runs without one.
+    pub worktree: Option<TaskWorktree>,
 }
 
 impl From<&TaskDetail> for Definition {
@@ -29,6 +33,7 @@ impl From<&TaskDetail> for Definition {
             needs: detail.needs.clone(),
             after: ids(&detail.dependencies),
             retries: ids(&detail.retries),
+            worktree: TaskWorktree::of(detail),
         }
     }
 }

@@ -7,6 +7,7 @@ mod bounds;
 mod cancelling;
 mod configuring;
 mod cron;
+mod diffing;
 mod docs;
 mod doctoring;
 mod editing;

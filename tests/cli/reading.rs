@@ -109,9 +109,10 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "needs",
             "after",
             "retries",
+            "worktree",
         ];
         let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial"];
-        let summary = ["name", "needs_attention", "interrupted", "retried"];
+        let summary = ["name", "needs_attention", "interrupted", "retried", "branch"];
         let mut expected = cli.columns_of("schedule_runs");
         expected.extend(only_shown.into_iter().chain(cost).chain(summary).map(String::from));
         assert_eq!(keys(&run), expected);

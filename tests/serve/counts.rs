@@ -175,7 +175,9 @@ fn show_list_and_the_api_describe_a_task_alike() {
         for field in ["id", "name", "status", "cost_usd", "input_tokens", "output_tokens"] {
             assert_eq!([&shown[field], &listed[0][field]], [&served[field]; 2], "{field}");
         }
-        for field in ["command", "settings", "needs", "after", "retries", "retried"] {
+        for field in
+            ["command", "settings", "needs", "after", "retries", "retried", "branch", "worktree"]
+        {
             assert_eq!(shown[field], served[field], "{field}");
         }
         let text = printed(bench, &["show", "second"]);

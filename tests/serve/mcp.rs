@@ -134,7 +134,10 @@ fn an_agent_without_tasks_submits_waits_and_reads() {
             let names: Vec<_> = tools.iter().map(|tool| tool.name.as_ref()).collect();
             assert_eq!(
                 names,
-                ["run", "submit", "wait", "status", "log", "cancel", "retry", "reply", "list"]
+                [
+                    "run", "submit", "wait", "status", "log", "diff", "cancel", "retry", "reply",
+                    "list"
+                ]
             );
             let script = "seq 100000; echo the end";
             let job = json!({ "command": ["sh", "-c", script], "name": "long" });

@@ -5,6 +5,7 @@ use leasehold::client::{MOST_COUNTED, Selection, TaskFilter, TaskGroup, TaskSumm
 use leasehold::domain::json::Value;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
+use leasehold::domain::worktree::Worktree;
 use leasehold::store::Run;
 use leasehold::{Error, Queue};
 
@@ -19,6 +20,7 @@ use crate::view::results::Reported;
 use crate::view::tasks::{
     INTERRUPTED, Labels, attention_of, command_of, duration_of, outcome_of, with_retried,
 };
+use crate::view::worktrees::{left_by, worktrees_of};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -29,7 +31,7 @@ Examples:
 
 /// List the running tasks and the newest others
 ///
-/// NOTE shows why a task is waiting, or how it ended. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
+/// NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct List {
@@ -53,7 +55,7 @@ pub(crate) struct List {
         allow_negative_numbers = true
     )]
     limit: u32,
-    /// Print a JSON array of rows, with the columns of the table schedule_runs, name, why and cost_usd
+    /// Print a JSON array of rows, with the columns of the table schedule_runs, name, why, branch and cost_usd
     ///
     /// Times are in Unix seconds. Only `show --json` has the columns trigger_context, action_args, error_detail and
     /// status_reason_summary, since they may hold secrets.
@@ -75,6 +77,7 @@ struct Row {
     task: Run,
     summary: TaskSummary,
     why: Option<String>,
+    worktree: Option<Worktree>,
 }
 
 const COLUMNS: &[Column<Row>] = &[
@@ -89,6 +92,8 @@ const COLUMNS: &[Column<Row>] = &[
     ("TOOK", |row| text::or_none(duration_of(&row.task, &row.summary).map(text::length))),
     ("NOTE", |row| {
         let note = row.why.clone().or_else(|| outcome_of(&row.task));
+        let left = row.worktree.as_ref().and_then(|tree| left_by(&row.task, tree));
+        let note = note.into_iter().chain(left).reduce(|note, left| format!("{note}; {left}"));
         text::or_none(with_retried(row.summary.is_retried, note))
     }),
 ];
@@ -122,9 +127,11 @@ impl List {
         let found = queue.why_each(&tasks).await?;
         let reasons = reasons(self.locks.if_usable(&self.state), &tasks, found);
         let labels = Labels::of(&queue, &tasks).await?;
+        let mut worktrees = worktrees_of(&queue, &tasks).await?;
         let row = |(task, why): (Run, Option<String>)| Row {
             summary: labels.summary(&task),
             why: why.map(|why| masked(&why)),
+            worktree: worktrees.remove(&task.id),
             task,
         };
         let rows: Vec<Row> = tasks.into_iter().zip(reasons).map(row).collect();
@@ -211,6 +218,8 @@ fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
         columns.insert("why".into(), text(&row.why));
         columns.insert("needs_attention".into(), Value::Bool(attention_of(&row.task).is_some()));
         columns.insert("retried".into(), Value::Bool(row.summary.is_retried));
+        let branch = row.worktree.as_ref().and_then(|tree| tree.branch.clone());
+        columns.insert("branch".into(), text(&branch));
         columns.extend(result.into_iter().filter(|(name, _)| COST.contains(&name.as_str())));
     }
     Ok(value)

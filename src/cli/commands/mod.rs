@@ -7,6 +7,7 @@ pub(crate) mod backup;
 pub(crate) mod cancel;
 pub(crate) mod config;
 pub(crate) mod demo;
+pub(crate) mod diff;
 pub(crate) mod doctor;
 pub(crate) mod edit;
 pub(crate) mod events;

@@ -24,6 +24,7 @@ use crate::view::tasks::{
     outcome_of,
 };
 use crate::view::times::now;
+use crate::view::worktrees::{NO_CHANGES, NOT_COMMITTED, TaskWorktree, directory_of};
 
 /// Show one task: its result, settings, dependencies, attempts and latest transitions
 ///
@@ -36,7 +37,7 @@ pub(crate) struct Show {
     /// Print a JSON object with the columns of the table schedule_runs, the name and the result
     ///
     /// The columns are as stored, so action_args and error_detail may hold secrets. Times are in Unix seconds. The other
-    /// fields are those of the HTTP API: name, command, settings, needs, after, retries, answer, cost_usd and so on.
+    /// fields are those of the HTTP API: name, command, settings, needs, answer, cost_usd, branch, worktree and so on.
     /// For the history, run `leasehold history TASK --json`.
     #[arg(long)]
     json: bool,
@@ -45,7 +46,8 @@ pub(crate) struct Show {
 /// How many transitions are shown.
 const LATEST: usize = 5;
 /// Settings that have a line of their own, or that the user has not chosen.
-const UNLISTED_SETTINGS: [&str; 5] = ["cwd", "shell", "permitted", "snapshot", "traceparent"];
+const UNLISTED_SETTINGS: [&str; 6] =
+    ["cwd", "shell", "permitted", "snapshot", "traceparent", "worktree"];
 
 /// The released columns are as stored. Everything else is masked.
 #[derive(Serialize)]
@@ -59,6 +61,7 @@ struct Json<'a> {
     name: Option<&'a str>,
     command: String,
     retried: bool,
+    branch: Option<&'a str>,
     #[serde(flatten)]
     definition: Definition,
 }
@@ -80,6 +83,7 @@ impl Show {
                 name: detail.summary.name.as_deref(),
                 command: command_of(task),
                 retried: detail.summary.is_retried,
+                branch: detail.worktree.as_ref().and_then(|tree| tree.branch.as_deref()),
                 definition: Definition::from(&detail),
             })?);
         }
@@ -89,6 +93,7 @@ impl Show {
         let paragraphs = [
             block("answer", reported.answer.as_deref()),
             result(&detail, &reported),
+            worktree(&detail),
             facts(&detail, waits_for, steps),
             block("error", task.error_detail.as_deref()),
             detail.attempts.iter().map(attempt).collect(),
@@ -130,6 +135,30 @@ fn result(detail: &TaskDetail, reported: &Reported) -> String {
     ])
 }
 
+fn worktree(detail: &TaskDetail) -> String {
+    let Some(tree) = TaskWorktree::of(detail) else { return String::new() };
+    let id = &detail.summary.short_id;
+    let see = format!("see `leasehold diff {id}`");
+    let changes = match tree.is_committed {
+        true => tree.branch.as_ref().map(|_| format!("{}; {see}", tree.stat.words())),
+        false => tree.path.as_ref().map(|_| match detail.task.has_ended() {
+            true => format!("{NOT_COMMITTED}; {see}"),
+            false => format!("{NOT_COMMITTED} yet; {see}"),
+        }),
+    };
+    let removal =
+        |kept| format!("{kept}; `leasehold clean --worktrees {id}` removes it and the task");
+    lines([
+        ("branch", tree.branch.clone().or_else(|| tree.is_committed.then(|| NO_CHANGES.into()))),
+        ("changes", changes),
+        ("base", Some(tree.base_in_words(detail))),
+        ("repository", tree.repository.clone()),
+        ("setup", tree.setup_in_words()),
+        ("worktree", tree.path.clone()),
+        ("kept", tree.kept_in_words().map(removal)),
+    ])
+}
+
 fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) -> String {
     let (task, summary) = (&detail.task, &detail.summary);
     let is_running = detail.status == Some(Status::Running);
@@ -141,6 +170,9 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
     };
     let needs: Vec<&str> = detail.needs.iter().filter(is_chosen).map(String::as_str).collect();
     let limits: Vec<&str> = detail.needs.iter().filter_map(|need| limit::of_token(need)).collect();
+    // A worktree implies its target.
+    let has_worktree = detail.settings.as_ref().is_some_and(|settings| settings.worktree.is_some());
+    let target = task.execution_target.clone().filter(|target| target != "host" && !has_worktree);
     let time = |at: Option<f64>| at.map(text::time);
     lines([
         ("name", summary.name.clone()),
@@ -148,7 +180,7 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("reason", waits_for.or_else(outcome)),
         ("command", Some(command_of(task))),
         ("arguments", arguments(task)),
-        ("directory", detail.settings.as_ref().and_then(|settings| settings.cwd.clone())),
+        ("directory", directory_of(detail)),
         ("id", Some(task.id.clone())),
         ("kind", Some(task.action_kind.clone()).filter(|kind| kind != COMMAND)),
         ("steps", steps),
@@ -166,7 +198,7 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("limits", Some(limits.join(", "))),
         ("needs", Some(needs.join(", "))),
         ("key", task.concurrency_key.clone()),
-        ("target", task.execution_target.clone().filter(|target| target != "host")),
+        ("target", target),
         ("library", task.library_ref.clone()),
         ("schedule", task.schedule_id.clone()),
         ("invocation", task.invocation_id.clone()),

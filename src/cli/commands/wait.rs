@@ -1,5 +1,6 @@
 //! `leasehold wait`, and `--wait` of the verbs that submit.
 
+use std::collections::HashMap;
 use std::future::{Future, poll_fn};
 use std::io;
 use std::process::ExitCode;
@@ -22,6 +23,7 @@ use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::say_why_it_waits;
 use crate::cli::watch::report_outage;
 use crate::view::tasks::{attention_of, outcome_of};
+use crate::view::worktrees::{sentence, worktrees_of};
 
 const CANCELLED: u8 = 3;
 const NOT_FINISHED: u8 = 4;
@@ -45,7 +47,7 @@ Exit codes:
 /// Wait until tasks have ended, and exit as they did
 ///
 /// With several tasks, the exit code is that of the first one that did not complete: in the order of the command line, or else
-/// the oldest. The reason goes to standard error. The wait survives outages of the store.
+/// the oldest. The reason, and the branch of a task with a worktree, go to standard error. The wait survives outages of the store.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Wait {
@@ -75,7 +77,7 @@ impl Wait {
                 failure::say(NO_TASKS);
                 return Ok(ExitCode::SUCCESS);
             };
-            return conclude(queue.wait_all(options, reporter()), None).await;
+            return conclude(&queue, queue.wait_all(options, reporter()), None).await;
         }
         if self.tasks.is_empty() {
             return Err(Failure::WrongWord(
@@ -93,7 +95,7 @@ impl Wait {
         }
         let ids: Vec<String> = tasks.into_iter().map(|task| task.id).collect();
         let only = ids.first().filter(|_| ids.len() == 1).cloned();
-        conclude(queue.wait_ids(ids, options, reporter()), only.as_deref()).await
+        conclude(&queue, queue.wait_ids(ids, options, reporter()), only.as_deref()).await
     }
 
     async fn selected(&self, queue: &Queue) -> Result<Vec<Run>, Failure> {
@@ -112,11 +114,13 @@ impl Wait {
 
 /// Waits until the task has ended, also through outages of the store, and returns its exit code.
 pub(crate) async fn for_end(queue: Queue, id: &str) -> Result<ExitCode, Failure> {
-    conclude(queue.wait_ids(vec![id.into()], WaitOptions::default(), reporter()), Some(id)).await
+    conclude(&queue, queue.wait_ids(vec![id.into()], WaitOptions::default(), reporter()), Some(id))
+        .await
 }
 
 /// Runs a wait, reports its result and returns the exit code. `only` is the id if there is just one task.
 async fn conclude(
+    queue: &Queue,
     wait: impl Future<Output = Result<Waited, Error>>,
     only: Option<&str>,
 ) -> Result<ExitCode, Failure> {
@@ -131,6 +135,7 @@ async fn conclude(
         waited = wait => waited.map_err(|error| Failure::Unknown(format!("the outcome is unknown: {error}")))?,
         () = interrupted => return Err(unknown("the wait was interrupted, and nothing was cancelled")),
     };
+    say_branches(queue, &waited.ended, only.is_none()).await;
     if only.is_none() {
         failure::say(&summary(&waited));
     }
@@ -143,6 +148,26 @@ async fn conclude(
             Err(Failure::Unknown(format!("task {id} was removed, so its outcome is unknown")))
         }
         (None, None) => Ok(ExitCode::SUCCESS),
+    }
+}
+
+/// Reports what the tasks with a worktree have left. The exit code does not depend on it, so errors are ignored.
+async fn say_branches(queue: &Queue, ended: &[Run], are_named: bool) {
+    let trees = worktrees_of(queue, ended).await.unwrap_or_default();
+    let trees: Vec<_> = ended.iter().filter_map(|task| trees.get(&task.id)).collect();
+    let (reported, others) = trees.split_at(trees.len().min(MAX_REPORTED));
+    let mut names = HashMap::new();
+    if are_named && !reported.is_empty() {
+        let ids: Vec<String> = reported.iter().map(|tree| tree.task_id.clone()).collect();
+        names = queue.names(&ids).await.unwrap_or_default();
+    }
+    for tree in reported {
+        let name = names.get(&tree.task_id).unwrap_or(&tree.task_id);
+        let name = if are_named { format!("{name}: ") } else { String::new() };
+        failure::say(&(name + &sentence(tree)));
+    }
+    if !others.is_empty() {
+        failure::say(&format!("run `leasehold list` for the branches of {} more", others.len()));
     }
 }
 

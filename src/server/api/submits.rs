@@ -6,7 +6,7 @@ use leasehold::domain::programs::Programs;
 use leasehold::{Draft, NewTask, Patch, Spec};
 
 use crate::server::Web;
-use crate::server::answers::{Submitted, Task};
+use crate::server::answers::{Submitted, Task, WholeTask};
 use crate::server::endpoint::{Input, Nothing};
 use crate::server::forms::{ManyForm, Unparsed, keyed};
 use crate::server::problem::{Answer, Problem};
@@ -74,10 +74,11 @@ impl Web {
     /// Submits a task with the limits of its kind.
     pub(crate) async fn submit(&self, task: NewTask) -> Answer<Task> {
         let task = self.prepared(task).await?;
-        let warnings = self.warnings(&task).await;
+        let mut warnings = self.warnings(&task).await;
         let id = self.queue.submit(task).await;
         let id = id.map_err(|error| Problem::from(error).of_the_body())?;
-        match self.shown_one(&id).await {
+        let whole = async { self.described(&self.queue.detail(&id).await?).await };
+        match whole.await {
             // A key outlives its task.
             Err(problem) if problem.is_not_found() => {
                 let detail = format!(
@@ -85,7 +86,14 @@ impl Web {
                 );
                 Err(Problem::new(410, "removed", detail))
             }
-            task => Ok(Task { warnings, ..task? }),
+            Err(problem) => Err(problem),
+            Ok(WholeTask { task, definition, .. }) => {
+                if let Some(tree) = definition.worktree.filter(|tree| tree.base_lacks_changes) {
+                    let base = tree.base_name.unwrap_or_default();
+                    warnings.push(format!("the worktree starts from {base}, without the checkout's uncommitted changes"));
+                }
+                Ok(Task { warnings, ..task })
+            }
         }
     }
 }

@@ -14,6 +14,7 @@ use crate::server::forms::{Within, status};
 use crate::server::problem::{Answer, Problem};
 use crate::view::reasons::{LockLooks, needs_of, reasons};
 use crate::view::tasks::Labels;
+use crate::view::worktrees::worktrees_of;
 
 /// The most tasks of one answer.
 const MOST: u32 = 1000;
@@ -28,7 +29,10 @@ impl Web {
     pub(crate) async fn shown(&self, tasks: &[Run]) -> Answer<Vec<Task>> {
         let reasons = self.reasons(tasks).await?;
         let labels = Labels::of(&self.queue, tasks).await?;
-        let shown = |(task, reason)| Task::of(task, labels.summary(task), reason);
+        let trees = worktrees_of(&self.queue, tasks).await?;
+        let shown = |(task, reason): (&Run, _)| {
+            Task::of(task, labels.summary(task), reason).with_worktree(task, trees.get(&task.id))
+        };
         Ok(tasks.iter().zip(reasons).map(shown).collect())
     }
 

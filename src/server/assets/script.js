@@ -25,11 +25,17 @@ async function send(method, path, body) {
 const isInUse = part => part.contains(document.activeElement) && /INPUT|SELECT|TEXTAREA/.test(document.activeElement.tagName)
   || part.querySelector('.armed') || !getSelection().isCollapsed && part.contains(getSelection().anchorNode);
 
-// Opens the same details again, and finds the element that had the focus.
-function keep(old, part) {
-  for (const { id } of old.querySelectorAll('details[open]')) part.querySelector(`#${CSS.escape(id)}`)?.setAttribute('open', '');
+// What the reader has opened or closed stays so.
+function keepDetails(old, part) {
+  const states = new Map([...old.querySelectorAll('details[id]')].map(({ id, open }) => [id, open]));
+  for (const details of part.querySelectorAll('details[id]')) details.open = states.get(details.id) ?? details.open;
+}
+
+// Finds the counterpart of the element that has the focus.
+function focusedIn(old, part) {
   const { activeElement } = document;
   if (!old.contains(activeElement)) return null;
+  if (activeElement.matches('[id] > summary')) return part.querySelector(`#${CSS.escape(activeElement.parentElement.id)} > summary`);
   const name = ['href', 'data-post', 'data-open'].find(name => activeElement.hasAttribute(name));
   return name && part.querySelector(`[${name}="${CSS.escape(activeElement.getAttribute(name))}"]`);
 }
@@ -40,12 +46,13 @@ function replace(fresh) {
   for (const part of fresh.querySelectorAll('[data-part]')) {
     const old = known.get(part.dataset.part);
     known.delete(part.dataset.part);
-    if (old && (old.outerHTML === part.outerHTML || isInUse(old))) {
+    if (old) keepDetails(old, part);
+    if (old && (old.isEqualNode(part) || isInUse(old))) {
       before = old;
     } else if (old) {
-      const focused = keep(old, part);
+      const focused = focusedIn(old, part);
       old.replaceWith(part);
-      focused?.focus();
+      focused?.focus({ preventScroll: true });
       before = part;
     } else if (before && before.parentElement.id === 'main') {
       before.after(part);
@@ -99,7 +106,7 @@ function listen() {
 if (document.querySelector('[data-part]')) {
   listen();
   document.addEventListener('visibilitychange', () => { listen(); if (!document.hidden) refresh(); });
-  setInterval(() => { if (!document.hidden && document.querySelector('.mark.run')) refresh(); }, 5000);
+  setInterval(() => { if (!document.hidden && document.querySelector('.mark.run, [data-settling]')) refresh(); }, 5000);
 }
 
 /* --- Output ------------------------------------------------------------------------------------------------------ */

@@ -97,7 +97,7 @@ async fn task_list(
     let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
     let last = |task: &Task| {
         let run = Run { id: task.id.clone(), lease_attempts: task.attempts, ..Run::default() };
-        task.is_running().then(|| last_line(&slots, &run)).flatten()
+        task.is_running().then(|| last_line(&slots, &run)).flatten().or_else(|| task.left.clone())
     };
     let is_queue = matches!(
         filter,

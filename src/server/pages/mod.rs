@@ -1,5 +1,6 @@
 //! The dashboard. The server writes the pages; one style sheet and one small script come with them.
 
+mod diff;
 mod life;
 mod lists;
 mod now;

@@ -6,11 +6,13 @@ use crate::server::answers::WholeTask;
 use crate::server::{ROOT, Web};
 use crate::view::harmless::{Terminal, harmless};
 
+/// The part exists while it is empty, so that a refresh can fill it.
 pub(super) fn result(whole: &WholeTask) -> Markup {
     let reported = &whole.reported;
+    let has_result = reported.answer.is_some() || reported.session_id.is_some();
     html! {
-        @if reported.answer.is_some() || reported.session_id.is_some() {
-            section.card.result data-part="result" {
+        section.card.result data-part="result" hidden[!has_result] {
+            @if has_result {
                 h2 { "Result" }
                 @if let Some(answer) = &reported.answer { p.answer { (Terminal::default().plain(answer.as_bytes())) } }
                 dl {
@@ -30,7 +32,8 @@ pub(super) fn reply(web: &Web, whole: &WholeTask) -> Markup {
     html! {
         @if has_session && web.agents.kinds.contains(&task.kind) {
             form.card.reply data-reply={ (ROOT) "/tasks/" (task.id) "/reply" } {
-                label { "Reply in the same session" textarea name="text" rows="2" required {} }
+                label { "Reply in the same session" textarea name="text" rows="1" required {} }
+                button.main { "Reply" }
                 @if !web.variables.is_empty() {
                     details {
                         summary { "Variables" }
@@ -40,7 +43,6 @@ pub(super) fn reply(web: &Web, whole: &WholeTask) -> Markup {
                     }
                 }
                 p.problem role="alert" {}
-                button.main { "Reply" }
             }
         }
     }

@@ -1,4 +1,4 @@
-//! One task: its life, its output, and what can be done with it.
+//! One task: its result, its life, its output, and what can be done with it.
 
 use actix_web::web::{Data, Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
@@ -11,8 +11,8 @@ use maud::{Markup, html};
 use serde::Deserialize;
 
 use super::{
-    DAY, Page, Reader, answer, button, length, life, mark_of, result, shown_status, task_mark,
-    words,
+    DAY, Page, Reader, answer, button, diff, length, life, mark_of, result, shown_status,
+    task_mark, words,
 };
 use crate::server::Web;
 use crate::server::answers::{Task, WholeTask};
@@ -21,6 +21,7 @@ use crate::server::problem::{Problem, without_advice};
 use crate::view::harmless::{harmless, last_redraw};
 use crate::view::tasks::label_of;
 use crate::view::times::{exact_clock, now, short_time, time};
+use crate::view::worktrees::directory_of;
 
 /// The latest changes that are shown.
 const MOST: usize = 30;
@@ -74,6 +75,7 @@ async fn main(
     let attempt = attempt.filter(|attempt| (1..run.lease_attempts).contains(attempt));
     let log = web.log(run, Wanted { attempt, ..Wanted::last(USUAL) }).await.unwrap_or_default();
     let waits = !task.is_over() && !task.is_running();
+    let changes_shown = diff::read(web, detail).await?;
     Ok(html! {
         div.head data-part="head" {
             div {
@@ -87,8 +89,14 @@ async fn main(
             }
             @if reader.may_operate() { (actions(task, waits)) }
         }
-        (result::result(whole))
-        @if reader.may_operate() { (result::reply(web, whole)) }
+        div.review {
+            div.outcome {
+                (result::result(whole))
+                (diff::branch(detail, whole.definition.worktree.as_ref(), &changes_shown))
+            }
+            @if whole.definition.worktree.is_some() { (diff::diff(detail, &changes_shown)) }
+            @if reader.may_operate() { (result::reply(web, whole)) }
+        }
         section.card.life data-part="life" tabindex="0" aria-label="Timeline" { (life::line(run, &history)) }
         @if (waits || task.interrupted) && !found.is_empty() { (why(&found)) }
         div.two {
@@ -150,7 +158,7 @@ fn output(task: &Task, log: &LogPart, earlier: Option<i32>) -> Markup {
     // Older ones are in the API.
     let attempts = (task.attempts - 9).max(1)..=task.attempts;
     html! {
-        section.card.log data-log=(base) data-query=(query) data-place=[&log.next] data-live=[is_live.then_some("")] {
+        section #output.card.log data-log=(base) data-query=(query) data-place=[&log.next] data-live=[is_live.then_some("")] {
             div.bar {
                 h2 { "Output" }
                 input type="search" aria-label="Search the output" placeholder="Search";
@@ -197,7 +205,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
             dt { "Id" } dd { code { (task.short_id) } }
             dt { "Kind" } dd { (harmless(&task.kind)) }
             @if let Some(host) = &task.host { dt { "Host" } dd { (harmless(host)) } }
-            @if let Some(cwd) = settings.and_then(|settings| settings.cwd.as_ref()) { dt { "Directory" } dd { code { (harmless(cwd)) } } }
+            @if let Some(cwd) = directory_of(detail) { dt { "Directory" } dd { code { (harmless(&cwd)) } } }
             @if !limits.is_empty() { dt { "Limits" } dd { (harmless(&limits.join(", "))) } }
             @if !detail.dependencies.is_empty() { dt { "After" } dd { @for other in &detail.dependencies { (link(other)) } } }
             @if let Some(old) = &detail.retry_of { dt { "Retry of" } dd { (link(old)) } }
