@@ -20,7 +20,7 @@ sys.path.insert(0, str(ROOT / "python"))
 import leasehold
 
 Fields = dict[str, Any]
-FACTS = ("id", "name", "kind", "status", "exit_code", "cost_usd", "retry_of")
+FACTS = ("id", "name", "kind", "status", "exit_code", "cost_usd", "retry_of", "branch")
 
 
 class Rejected(Exception):
@@ -61,6 +61,10 @@ def facts(task: Any) -> Fields:
 
 def blockers(findings: Any) -> list[str]:
     return [finding["what"] for finding in findings if finding["blocks"]]
+
+
+def changed_lines(patch: str) -> list[str]:
+    return [line for line in patch.splitlines() if re.match(r"[-+](?!-- |\+\+ )", line)]
 
 
 class CommandLine(Driver):
@@ -120,8 +124,17 @@ class Cli(CommandLine):
             return self.run_with(verb, fields, fields.pop("flags", []))
         return self.run_with(["add"], fields, as_list(fields.pop("command")))
 
+    def whole(self, task: str) -> Fields:
+        return json.loads(self.run("show", task, "--json"))
+
+    def diff(self, task: str) -> builtins.list[str]:
+        return changed_lines(self.run("diff", task))
+
+    def reply(self, task: str, text: str) -> str:
+        return self.run("reply", task, text).strip()
+
     def read(self, task: str) -> Fields:
-        shown = json.loads(self.run("show", task, "--json"))
+        shown = self.whole(task)
         return facts({**shown, "kind": shown["action_kind"], "retry_of": shown["chain_parent_id"]})
 
     def dump(self, task: str) -> dict[str, str]:
@@ -212,6 +225,12 @@ class Http(Driver):
     def submit(self, **fields: Any) -> str:
         return self.call("POST", "/tasks", fields)["id"]
 
+    def diff(self, task: str) -> builtins.list[str]:
+        return changed_lines(self.call("GET", f"/tasks/{task}/diff")["patch"])
+
+    def reply(self, task: str, text: str) -> str:
+        return self.call("POST", f"/tasks/{task}/reply", {"text": text})["id"]
+
     def read(self, task: str) -> Fields:
         return facts(self.call("GET", f"/tasks/{quote(task, '')}"))
 
@@ -293,8 +312,18 @@ class Mcp(Driver):
     def submit(self, **fields: Any) -> str:
         return self.id_in(self.tool("submit", **fields))
 
+    def whole(self, task: str) -> Fields:
+        return json.loads(self.resource(task))
+
+    def diff(self, task: str) -> builtins.list[str]:
+        return changed_lines(self.tool("diff", task=task))
+
+    def reply(self, task: str, text: str) -> str:
+        return self.id_in(self.tool("reply", task=task, text=text))
+
     def read(self, task: str) -> Fields:
-        line, whole = self.tool("status", task=task), json.loads(self.resource(task))
+        line, whole = self.tool("status", task=task), self.whole(task)
+        assert not whole["branch"] or f"branch: {whole['branch']};" in line, line
         head = " ".join(filter(None, (whole["short_id"], whole["name"], whole["status"])))
         assert line.startswith(head), f"the tool `status` and the resource disagree: {line}"
         return facts(whole)
@@ -385,6 +414,14 @@ class Pages(Driver):
                 return self.send("POST", button.attributes["data-post"], {})
         raise Rejected(f"the page has no button {label}")
 
+    def diff(self, task: str) -> builtins.list[str]:
+        diff = self.page(f"/tasks/{task}").one("[data-part=diff]")
+        return [line.text for line in diff.descendants() if line.tag in ("ins", "del")]
+
+    def reply(self, task: str, text: str) -> str:
+        form = self.page(f"/tasks/{task}").one("[data-reply]")
+        return self.send("POST", form.attributes["data-reply"], {"text": text, "env": {}})["id"]
+
     def read(self, task: str) -> Fields:
         page = self.page(f"/tasks/{quote(task, '')}")
         head = page.one("[data-part=head]")
@@ -397,7 +434,9 @@ class Pages(Driver):
         status = next(name[3:] for name in head.one(".pill").classes if name.startswith("is-"))
         exit_code = re.search(r"exit code (\d+)", " ".join(line.text for line in head.all(".problem")))
         cost = re.search(r"\$([\d.]+)", terms["Cost"].text) if "Cost" in terms else None
+        branches = [name.text for card in page.all(".branch") for name in card.one("h2").all("code")]
         shown = {
+            "branch": next(iter(branches), None),
             "id": page.one("[data-log]").attributes["data-log"].split("/")[-2],
             # A task without a name has its command as the title.
             "name": None if title == head.one("code").text[:60] else title,
@@ -479,8 +518,17 @@ class Python(Driver):
     def submit(self, **fields: Any) -> str:
         return self.call(self.queue.submit, **fields)["id"]
 
+    def whole(self, task: str) -> Fields:
+        return self.call(self.queue.get, task)
+
+    def diff(self, task: str) -> builtins.list[str]:
+        return changed_lines(self.call(self.queue.diff, task)["patch"])
+
+    def reply(self, task: str, text: str) -> str:
+        return self.call(self.queue.reply, task, text)["id"]
+
     def read(self, task: str) -> Fields:
-        return facts(self.call(self.queue.get, task))
+        return facts(self.whole(task))
 
     def dump(self, task: str) -> dict[str, str]:
         methods = (self.queue.get, self.queue.why, self.queue.history)

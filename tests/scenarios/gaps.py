@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 # Methods of a driver.
-OPERATIONS = {"submit", "read", "dump", "log", "tail", "cancel", "retry", "edit", "list", "why", "history"}
+OPERATIONS = {
+    *("submit", "read", "dump", "log", "tail", "cancel", "retry", "edit", "list", "why", "history"),
+    *("diff", "reply"),
+}
 # Properties of an interface.
 TRAITS = {"error codes", "allow-list", "client rules", "scopes", "long arguments"}
 
@@ -56,6 +59,7 @@ NOT_EDITABLE = {
         "account",
     ),
     *("library_ref", "library_content_hash", "key", "idempotency_key", "after_task", "after_end", "expires"),
+    *("worktree", "in_place", "base", "base_task"),
 }
 # Editable fields that `leasehold edit` has no flag for.
 NO_EDIT_FLAG = {"args", "flags"}

@@ -11,8 +11,13 @@ class Sample(NamedTuple):
     stored: dict[str, Any]
 
 
-def tasks(directory: str, webhook: str, first: str, second: str) -> dict[str, dict[str, Sample]]:
-    """Tasks whose fields fit together. `first` and `second` are the ids of waiting tasks, and `pool` is a limit."""
+def tasks(
+    directory: str, project: str, webhook: str, first: str, second: str
+) -> dict[str, dict[str, Sample]]:
+    """Tasks whose fields fit together.
+
+    `first` and `second` are the ids of waiting tasks, `pool` is a limit, and `first` has a worktree of the repository `project`.
+    """
     command = {
         "command": Sample(
             ["echo", "a b"],
@@ -25,6 +30,7 @@ def tasks(directory: str, webhook: str, first: str, second: str) -> dict[str, di
         "prompt": Sample("Fix the tests", {"args.prompt": "Fix the tests"}),
         "cwd": command["cwd"],
     }
+    in_project = {"cwd": Sample(project, {"cwd": project})}
     return {
         "a command": {
             **command,
@@ -82,6 +88,19 @@ def tasks(directory: str, webhook: str, first: str, second: str) -> dict[str, di
             "library_content_hash": Sample("abc123", {"library_content_hash": "abc123"}),
         },
         "a target": {**command, "target": Sample("process", {"execution_target": "process"})},
+        "a worktree": {
+            **command,
+            **in_project,
+            "worktree": Sample(True, {"execution_target": "local_worktree"}),
+            "base": Sample("main", {"worktree.base": "main", "worktree.origin.name": "main"}),
+            "setup": Sample("echo a && echo b", {"worktree.setup": ["sh", "-c", "echo a && echo b"]}),
+        },
+        "a worktree on the branch of a task": {
+            **command,
+            **in_project,
+            "base_task": Sample(first, {"worktree.base_task": first, "after_task": [first]}),
+        },
+        "an agent in place": {**agent, **in_project, "in_place": Sample(True, {"execution_target": "host"})},
         "an agent": {
             **agent,
             "access": Sample("read", {"agent.access": "read"}),

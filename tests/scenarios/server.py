@@ -54,7 +54,7 @@ class Server:
         (self.home / "config.toml").write_text(f"[worker]\n{lines}")
         self.env = {
             "HOME": str(self.home),
-            "PATH": f"{self.home}/bin:/usr/bin:/bin",
+            "PATH": f"{self.home}/bin:/usr/bin:/bin:{os.path.dirname(shutil.which('git') or '/bin/git')}",
             "LEASEHOLD_CONFIG": str(self.home / "config.toml"),
             "LEASEHOLD_STORE": f"sqlite:{self.home}/queue.db",
             "LEASEHOLD_STATE_DIR": str(self.state),
@@ -89,6 +89,21 @@ class Server:
             timeout=DEADLINE,
             check=False,
         )
+
+    def git(self, directory: str, *arguments: str) -> str:
+        identity = ["-c", "user.name=test", "-c", "user.email=test@example.com"]
+        return subprocess.check_output(
+            ["git", "-C", directory, *identity, *arguments], env=self.env, text=True
+        )
+
+    def repository(self, name: str) -> str:
+        """Creates a repository whose branch `main` has the file `file`."""
+        directory = self.home / name
+        directory.mkdir()
+        (directory / "file").write_text("old\n")
+        for arguments in (["init", "-qb", "main"], ["add", "."], ["commit", "-qm", "First"]):
+            self.git(str(directory), *arguments)
+        return str(directory)
 
     def request(self, method: str, path: str, body: object, headers: dict[str, str]) -> Response:
         text = None if body is None else json.dumps(body)

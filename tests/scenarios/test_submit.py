@@ -36,6 +36,8 @@ BAD_INPUT: list[tuple[str, Fields]] = [
     ("required_capabilities", {"required_capabilities": [""]}),
     ("execution_target", {"execution_target": "moon"}),
     ("action_kind", {"action_kind": "nonsense", "args": {}}),
+    ("argument", {"worktree": True, "cwd": "/"}),
+    ("base", {"base": "-x", "cwd": "/"}),
     ("access", {"agent": "claude", "prompt": "Hello", "access": "root"}),
     ("budget", {"agent": "claude", "prompt": "Hello", "budget": -1}),
 ]
@@ -68,8 +70,10 @@ class Submit(Scenario):
         webhook = Webhook()
         cls.addClassCleanup(webhook.stop)
         cls.http.call("PUT", "/limits/pool", {"slots": 1})
-        first, second = (cls.http.submit(command=["true"]) for _ in range(2))
-        cls.samples = samples.tasks(str(cls.server.home / "bin"), webhook.url, first, second)
+        project = cls.server.repository("project")
+        first = cls.http.submit(command=["true"], cwd=project, worktree=True)
+        second = cls.http.submit(command=["true"])
+        cls.samples = samples.tasks(str(cls.server.home / "bin"), project, webhook.url, first, second)
         cls.fields = cls.http.fields("post", "/tasks")
 
     def assert_stores(self, task: str, sample: dict[str, Sample]) -> Fields:
@@ -171,6 +175,8 @@ class Submit(Scenario):
     def test_an_edit_stores_what_a_submit_would(self) -> None:
         for title, sample in self.samples.items():
             plain = {"agent": "claude", "prompt": "Wait"} if "agent" in sample else {"command": ["false"]}
+            if "setup" in sample:
+                plain = {**plain, "worktree": True, "cwd": sample["cwd"].value}
             for via in self.offering("edit"):
                 changes = {name: field for name, field in sample.items() if via.edits(name)}
                 if changes:

@@ -1,6 +1,7 @@
 // The pages in a real browser, as people use them.
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -152,6 +153,66 @@ test('the page of an agent follows its transcript, leads with its answer, and ta
   await page.waitForURL(url => !url.pathname.endsWith(id));
   await page.locator('.result').waitFor();
   assert.match(readFileSync(join(server.home, 'call'), 'utf8'), /--resume s-1 -- And logout$/m);
+  pages.push(`/tasks/${id}`);
+});
+
+test('on a phone, a diff is read and a reply adds to its branch', async () => {
+  const project = join(server.home, 'project');
+  mkdirSync(project);
+  const sh = script => execFileSync('sh', ['-ec', script], { cwd: project, env: { PATH: process.env.PATH, HOME: server.home }, encoding: 'utf8' });
+  sh(`git init -qb main; seq 20 >login.rs; for name in gone old link; do echo $name >$name; done
+    git add .; git -c user.name=t -c user.email=t@example.com commit -qm First`);
+  const events = [{ type: 'system', subtype: 'init', session_id: 's-2' }, { type: 'result', is_error: false, result: 'It waits now.' }];
+  writeFileSync(join(server.home, 'events'), events.map(event => `${JSON.stringify(event)}\n`).join(''));
+  writeFileSync(join(server.home, 'tricks'), tricks);
+  writeFileSync(join(server.home, 'bin/claude'), String.raw`#!/bin/sh
+    case "$*" in *--resume*) echo "$*" | sed 's/.* -- //' >logout.rs; cat ~/events; exit; esac
+    sed -i 's/^12$/-- wait for the cookie/' login.rs; rm gone link; ln -s login.rs link; mv old new
+    printf '\0' >image.png; printf 'caf\351\n%01500d\n' 0 >long; seq 200 >numbers; seq 400 >package.lock
+    cp ~/tricks "$(tr -d / <~/tricks)"
+    touch ~/ready; until [ -e ~/finish ]; do sleep 0.1; done
+    echo late >a-late-file; cat ~/events`);
+  await page.setViewportSize({ width: 390, height: 844 });
+  const { id } = await server.ask('POST', '/api/v1/tasks', { agent: 'claude', prompt: 'Fix it', name: 'cookie', cwd: project });
+  for (let tries = 0; tries < 1200 && !existsSync(join(server.home, 'ready')); tries++) await page.waitForTimeout(50);
+  await page.goto(`${server.url}/tasks/${id}`);
+  const file = name => page.locator('.file', { has: page.locator('summary').getByText(name, { exact: true }) });
+  const box = page.getByLabel('Reply in the same session');
+
+  // The refresh at the end of the task keeps what the reader has done meanwhile.
+  await page.getByText('includes its uncommitted work').waitFor();
+  await box.fill('Do the same');
+  await file('package.lock').locator('summary').click();
+  await file('long').locator('summary').click();
+  writeFileSync(join(server.home, 'finish'), '');
+  await page.getByText('git merge leasehold/cookie').waitFor();
+  await file('a-late-file').waitFor();
+  await page.locator('.result', { hasText: 'It waits now.' }).waitFor();
+  assert.equal(await box.inputValue(), 'Do the same');
+  assert.deepEqual(await Promise.all(['package.lock', 'long'].map(name => file(name).evaluate(({ open }) => open))), [true, false]);
+
+  assert.deepEqual(await file('login.rs').locator('ins, del').evaluateAll(lines => lines.map(line => [line.dataset.n, line.textContent])),
+    [['12', '-12'], ['12', '+-- wait for the cookie']]);
+  for (const [name, label] of [['gone', 'deleted'], ['new', 'renamed'], ['image.png', 'added binary'], ['link', 'type changed symlink']]) {
+    assert.match(await file(name).locator('.about').innerText(), new RegExp(`^${label}`));
+  }
+  await file('long').locator('summary').click();
+  assert.match(await file('long').innerText(), /caf\ufffd\n\+0{999} … 501 more characters/);
+  assert.match(await page.locator('.file', { hasText: 'txt.exe' }).innerText(), /^<img src=x.*<\/pre><script>/s);
+  assert.doesNotMatch(await page.locator('.diff').innerText(), /[\u001b\u0007\u202e]/);
+  assert.equal(await page.evaluate(() => window.harmed), undefined);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
+
+  await file('numbers').getByText('+100', { exact: true }).scrollIntoViewIfNeeded();
+  const { y, height } = await box.boundingBox();
+  assert.ok(y > 0 && y + height < 844, `the reply box is out of sight, at ${y}`);
+  await box.fill('Do the same for logout');
+  await page.getByRole('button', { name: 'Reply' }).click();
+  await page.waitForURL(url => !url.pathname.endsWith(id));
+  await page.getByText('git merge leasehold/cookie', { exact: true }).waitFor();
+  await file('logout.rs').getByText('+Do the same for logout').waitFor();
+  await file('login.rs').waitFor();
+  assert.equal(sh('git show leasehold/cookie:logout.rs; git status --porcelain'), 'Do the same for logout\n');
   pages.push(`/tasks/${id}`);
 });
 
