@@ -76,7 +76,9 @@ fn the_reference_of_task_fields_is_current_and_each_field_has_a_flag() {
     let mut rows = String::new();
     for (field, schema) in fields() {
         let flag = format!("--{}", field.replace('_', "-"));
-        let has_flag = help.iter().any(|help| help.contains(&format!("{flag} <")));
+        let is_listed =
+            |help: &String| [" <", "\n"].iter().any(|end| help.contains(&format!("{flag}{end}")));
+        let has_flag = help.iter().any(is_listed);
         let flag = spelling(&field).map(str::to_owned).or(has_flag.then(|| format!("`{flag}`")));
         let flag = flag.unwrap_or_else(|| panic!("the field {field} has no flag"));
         let editable = if Patch::FIXED.contains(&field.as_str()) { "no" } else { "yes" };
