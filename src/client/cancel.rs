@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet, VecDeque};
 
 use super::Queue;
-use super::report::{LeftOut, LeftOutReason, TaskRef};
+use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;

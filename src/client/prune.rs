@@ -3,7 +3,7 @@
 use std::io;
 use std::time::{Duration, Instant};
 
-use super::report::{LeftOut, LeftOutReason};
+use super::left_out::{LeftOut, LeftOutReason};
 use super::selection::{Selected, Selection};
 use super::{Queue, sleep};
 use crate::domain::pruning::Pruning;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::copy::{check_retryable, copy_of};
 use super::environment::{Queued, Renewed};
-use super::report::{LeftOut, LeftOutReason, TaskRef};
+use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
 use super::{Draft, Queue};
 use crate::domain::pruning::Pruning;

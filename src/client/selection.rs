@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::Queue;
-use super::report::TaskRef;
+use super::left_out::TaskRef;
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::Run;

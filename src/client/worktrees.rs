@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use super::report::LeftOutReason;
+use super::left_out::LeftOutReason;
 use super::{NewTask, Queue, Selection};
 use crate::domain::capability::host_of_worker;
 use crate::domain::worktree::{Diff, Origin, TreeState, Worktree};
