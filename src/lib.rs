@@ -60,6 +60,8 @@ mod off_thread;
 mod polling;
 #[doc(hidden)]
 pub mod process;
+#[doc(hidden)]
+pub mod report;
 mod runner;
 #[doc(hidden)]
 pub mod runtime;

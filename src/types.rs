@@ -12,6 +12,7 @@ pub use crate::{
         idempotency_key::{IdempotencyKey, InvalidKey},
         json::{Map, Number, Value},
         limit::Limit,
+        missed::{MissedCause, MissedRuns},
         notification::address::{Allowed, NotAllowable},
         notification::{AfterFailure, Backoff, Failed, KeyRefusal, Notify, SigningKey},
         pause::{Pause, PauseRefusal, Scope},

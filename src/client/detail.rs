@@ -196,9 +196,9 @@ impl Queue {
 }
 
 /// Hides the secrets of one task.
-struct Mask {
+pub(super) struct Mask {
     /// Where its notification goes. The path or query of a webhook URL is often its only credential.
-    webhook: Option<String>,
+    pub webhook: Option<String>,
 }
 
 impl Mask {
@@ -214,7 +214,7 @@ impl Mask {
         }
     }
 
-    fn text(&self, text: &str) -> String {
+    pub fn text(&self, text: &str) -> String {
         secret::masked(&self.without_webhook(text))
     }
 
@@ -224,7 +224,7 @@ impl Mask {
         JsonText(value.to_string())
     }
 
-    fn task(&self, task: Run) -> Run {
+    pub fn task(&self, task: Run) -> Run {
         Run {
             action_args: self.json(&task.action_args.0),
             trigger_context: self.json(&task.trigger_context.0),

@@ -27,6 +27,7 @@ mod pause;
 mod prune;
 mod reconnect;
 mod reply;
+mod report;
 mod retry;
 mod schedules;
 mod selection;
@@ -68,6 +69,11 @@ pub use crate::domain::consistency::Fault;
 pub use crate::domain::dispatch::DispatchStatus;
 pub use crate::domain::spec::NewTaskRefusal;
 pub use crate::guardian::{GapCause, LogGap, LogStream};
+pub use crate::report::{
+    BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, Notice, NoticeSubject, Report,
+    ReportCost, ReportCounts, ReportedBranch, ReportedTask, RunningTask, TextStyle, Tone,
+    WaitingTasks,
+};
 pub use crate::store::ops::{
     AttemptCost, Edited, EngineFacts, HeldBack, Paused, Resent, SchemaFacts, Verified,
 };

@@ -6,6 +6,7 @@ use jiff::tz::TimeZone;
 
 use super::{Draft, NewTask, Queue};
 use crate::domain::json;
+use crate::domain::missed::{self, MissedRuns, Span};
 use crate::domain::nearest::nearest;
 use crate::domain::notation::excerpt;
 use crate::domain::schedule::{CATCH_UP, Overlap, ScheduleRefusal, ScheduledTask, Times};
@@ -14,6 +15,7 @@ use crate::domain::task::TaskApplication;
 use crate::error::Error;
 use crate::store::ops::{
     AddSchedule, ChangeSchedule, EditSchedule, Fire, Fired, ScheduleChange, Submit, list_schedules,
+    missed_spans,
 };
 use crate::store::{JsonText, Schedule};
 
@@ -188,6 +190,39 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn schedules(&self) -> Result<Vec<Schedule>, Error> {
         if self.is_complete() { self.read(list_schedules()).await } else { Ok(Vec::new()) }
+    }
+
+    /// Lists the scheduled times that got no task since a time in Unix seconds, with one entry for each schedule and cause.
+    /// A schedule that is overdue now is listed with all of its times.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn missed_runs(&self, since: f64) -> Result<Vec<MissedRuns>, Error> {
+        let schedules = self.schedules().await?;
+        if schedules.is_empty() {
+            return Ok(Vec::new());
+        }
+        let (mut spans, now) = (self.read(missed_spans(since)).await?, self.shared.clock.now());
+        for schedule in schedules {
+            let span = |at, reason| Span {
+                schedule: schedule.name.clone(),
+                first_at: at,
+                last_at: at,
+                cron: schedule.cron.clone(),
+                zone: schedule.zone.clone(),
+                reason,
+            };
+            // Workers of earlier releases leave only this note.
+            if let Some((note, at)) = schedule.note.clone().zip(schedule.fired_at)
+                && !spans.iter().any(|span| span.schedule == schedule.name && span.last_at >= at)
+            {
+                spans.push(span(at, note));
+            }
+            if schedule.paused_at.is_none() {
+                spans.extend(span(schedule.next_at, String::new()).overdue(now));
+            }
+        }
+        Ok(missed::summarize(spans, since))
     }
 
     /// Returns one schedule.

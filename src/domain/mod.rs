@@ -16,14 +16,14 @@ pub mod why;
 // The folders sort the files. Other layers name a module without its folder.
 pub use leases::{adoption, clocks, kept_lease, kill_deadline, lease, restart};
 pub use notifications::{dispatch, notification};
-pub use scheduling::{claim_plan, cron, limit, pause, ready, retry, schedule};
+pub use scheduling::{claim_plan, cron, limit, missed, pause, ready, retry, schedule};
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,
     json_schema, kinds, payload, programs, pruning, reason, redrive, run, settings, spec, status,
     task, transition, workflow, worktree,
 };
-pub(crate) use text::stored_names;
-pub use text::{bashism, decode, json, nearest, notation, secret};
+pub use text::{bashism, decode, harmless, json, nearest, notation, secret};
+pub(crate) use text::{stored_names, timestamp};
 
 pub use compat::modules::*;
 

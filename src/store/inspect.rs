@@ -37,7 +37,7 @@ fn names(columns: &impl QueryFragment<Sqlite>) -> Vec<String> {
 }
 
 /// The tables that the migrations create. In a new store none of them may exist.
-const OUR_TABLES: [&str; 29] = [
+const OUR_TABLES: [&str; 30] = [
     "schedules",
     "invocations",
     "schedule_runs",
@@ -66,6 +66,7 @@ const OUR_TABLES: [&str; 29] = [
     "leasehold_lineage",
     "leasehold_removed_costs",
     "leasehold_worktrees",
+    "leasehold_missed_runs",
     migrations::APPLIED,
 ];
 

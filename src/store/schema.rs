@@ -364,6 +364,17 @@ diesel::table! {
     }
 }
 
+diesel::table! {
+    leasehold_missed_runs (schedule, last_at) {
+        schedule -> Text,
+        last_at -> Double,
+        first_at -> Double,
+        cron -> Text,
+        zone -> Text,
+        reason -> Text,
+    }
+}
+
 diesel::allow_tables_to_appear_in_same_query!(leasehold_workers, workers);
 diesel::allow_tables_to_appear_in_same_query!(
     leasehold_agent_runs,

@@ -1,6 +1,5 @@
 //! What the command line and the web pages show alike.
 
-pub(crate) mod harmless;
 pub(crate) mod outputs;
 pub(crate) mod patch;
 pub(crate) mod reasons;
@@ -8,3 +7,5 @@ pub(crate) mod results;
 pub(crate) mod tasks;
 pub(crate) mod times;
 pub(crate) mod worktrees;
+
+pub(crate) use leasehold::domain::harmless;

@@ -3,6 +3,7 @@
 use leasehold::AgentResult;
 use leasehold::client::{LinkedTask, TaskDetail};
 use leasehold::domain::json::{Map, Value};
+pub(crate) use leasehold::report::phrases::{at_least, dollars, grouped, tokens};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -84,31 +85,4 @@ impl Reported {
             self.cost_usd.map_or(tokens.clone(), |usd| format!("{} ({tokens})", dollars(usd)));
         Some(at_least(self.is_cost_partial, cost))
     }
-}
-
-pub(crate) fn at_least(is_partial: bool, amount: String) -> String {
-    if is_partial { format!("at least {amount}") } else { amount }
-}
-
-pub(crate) fn tokens(input: i64, output: i64) -> String {
-    format!("{} tokens in, {} out", grouped(input), grouped(output))
-}
-
-/// Small amounts have a third digit.
-pub(crate) fn dollars(usd: f64) -> String {
-    let exact = format!("${usd:.3}");
-    if usd < 0.1 && !exact.ends_with('0') { exact } else { format!("${usd:.2}") }
-}
-
-/// Groups the digits of a large number: `12 345`.
-pub(crate) fn grouped(number: i64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(' ');
-        }
-        text.push(digit);
-    }
-    text
 }

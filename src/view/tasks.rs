@@ -2,23 +2,18 @@
 
 use std::collections::HashMap;
 
-use leasehold::client::{LinkedTask, MOST_COUNTED, Overview, TaskGroup, TaskSummary};
+use leasehold::client::{
+    LinkedTask, MOST_COUNTED, Overview, ReportedBranch, TaskGroup, TaskSummary,
+};
 use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::agent::said;
-use leasehold::domain::describe::describe;
-use leasehold::domain::ending::{ATTENTION, UNMET, start_failure};
-use leasehold::domain::json::{Map, Value};
-use leasehold::domain::reason::ReasonCode;
+use leasehold::domain::json::Value;
 use leasehold::domain::schedule::ScheduledTask;
-use leasehold::domain::secret;
 use leasehold::domain::status::Status;
+use leasehold::domain::worktree::Worktree;
+use leasehold::report::phrases::described;
+pub(crate) use leasehold::report::phrases::{attention_of, command_of, outcome_of};
 use leasehold::store::{Run, Schedule};
 use leasehold::{Error, Queue};
-
-use super::harmless::{cut, last_line};
-
-/// How much of a task's last line is shown.
-const LINE: usize = 200;
 
 /// The label and the explanation for a `running` task whose processes are gone.
 pub(crate) const INTERRUPTED: &str = "interrupted";
@@ -106,65 +101,14 @@ pub(crate) fn with_retried(is_retried: bool, note: Option<String>) -> Option<Str
     }
 }
 
-/// What a task does, in one line and without secrets.
-pub(crate) fn command_of(task: &Run) -> String {
-    described(&task.action_kind, task.action_args.value())
-}
-
-fn described(kind: &str, mut args: Value) -> String {
-    // Before the words are quoted, so that the end of each value is known.
-    secret::mask(&mut args);
-    let args = if let Value::Object(args) = args { args } else { Map::new() };
-    let lines = describe(kind, &args);
-    secret::masked(&lines.split_whitespace().collect::<Vec<_>>().join(" "))
-}
-
 /// What a schedule does. Nothing if its task cannot be read.
 pub(crate) fn command_of_schedule(schedule: &Schedule) -> Option<String> {
     let task = serde_json::from_str::<ScheduledTask>(&schedule.task.0).ok()?;
     Some(described(&task.spec.action_kind, Value::Object(task.spec.args)))
 }
 
-/// Whether the task was cancelled since another one had failed.
-fn is_of_another(task: &Run) -> bool {
-    task.status_reason_code.as_deref() == Some(ReasonCode::AFTER_FAILED.as_str())
-}
-
-/// Why somebody should look at a task although it has completed.
-pub(crate) fn attention_of(task: &Run) -> Option<&str> {
-    task.status_reason_summary
-        .as_deref()?
-        .strip_prefix(ATTENTION)
-        .filter(|_| task.state() == Some(Status::Completed))
-}
-
-/// Why a task ended as it did, in a few words and without secrets.
-pub(crate) fn outcome_of(task: &Run) -> Option<String> {
-    unmasked_outcome(task).map(|outcome| secret::masked(&outcome))
-}
-
-fn unmasked_outcome(task: &Run) -> Option<String> {
-    let detail = task.error_detail.as_deref().unwrap_or_default();
-    if let Some(why) = start_failure(detail) {
-        return Some(why);
-    }
-    // Standard error comes first, and says more about a failure.
-    let last_line = detail.split("[stdout]").find_map(last_line);
-    let last_line = last_line.map(|line| said(&line).unwrap_or(line));
-    match (task.status.as_str(), task.exit_code) {
-        ("failed", Some(code)) if code != 0 => {
-            let how =
-                if code < 0 { format!("signal {}", -code) } else { format!("exit code {code}") };
-            let line = last_line.filter(|line| !line.ends_with(&format!("exit code {code}")));
-            Some(line.map_or_else(|| how.clone(), |line| format!("{how}: {}", cut(&line, LINE))))
-        }
-        ("running", _) => None,
-        ("completed", _) => attention_of(task).map(|why| format!("needs attention: {why}")),
-        ("cancelled", _) if is_of_another(task) => task.status_reason_summary.clone(),
-        ("cancelled", _) if task.lease_attempts == 0 => Some("cancelled before it started".into()),
-        _ => {
-            let why = task.status_reason_summary.as_deref()?;
-            Some(why.strip_prefix(UNMET).unwrap_or(why).to_owned())
-        }
-    }
+/// Such as `leasehold/login +14 −3`, or `no changes`.
+pub(crate) fn change_of(tree: &Worktree) -> String {
+    let change = ReportedBranch::from(tree).change_in_words();
+    tree.branch.as_ref().map_or_else(|| change.clone(), |branch| format!("{branch} {change}"))
 }

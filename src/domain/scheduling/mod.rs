@@ -3,6 +3,7 @@
 pub mod claim_plan;
 pub mod cron;
 pub mod limit;
+pub mod missed;
 pub mod pause;
 pub mod ready;
 pub mod retry;

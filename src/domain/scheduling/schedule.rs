@@ -13,7 +13,7 @@ use crate::domain::text::notation::excerpt;
 /// The default limit for how late a missed firing may still submit its task, in seconds.
 pub const CATCH_UP: f64 = 3600.0;
 /// A firing up to this many seconds late was not missed. Workers check the schedules at least this often.
-const ON_TIME: f64 = 60.0;
+pub(super) const ON_TIME: f64 = 60.0;
 /// If the last firing is more than this many seconds in the future, it was stored with a wrong clock.
 pub const WRONG_CLOCK: f64 = 86400.0;
 
@@ -152,6 +152,11 @@ impl Times {
     /// The first firing after a moment. Both are in Unix seconds.
     pub fn next(&self, after: f64) -> Option<f64> {
         self.cron.next(timestamp(after)?, &self.zone).map(seconds)
+    }
+
+    /// The last firing at or before a moment. Both are in Unix seconds.
+    pub(crate) fn latest(&self, until: f64) -> Option<f64> {
+        self.cron.latest(timestamp(until)?, &self.zone).map(seconds)
     }
 
     /// Decides about the firings that were due at `due` and until `now`. Only the last one counts.

@@ -3,9 +3,11 @@
 pub mod bashism;
 pub(crate) mod calendar_names;
 pub mod decode;
+pub mod harmless;
 pub mod json;
 pub mod nearest;
 pub mod notation;
 pub(crate) mod quote;
 pub mod secret;
 pub(crate) mod stored_names;
+pub(crate) mod timestamp;

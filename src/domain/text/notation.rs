@@ -8,7 +8,7 @@ mod time;
 
 pub use super::quote::{abridged, excerpt};
 pub use duration::{length, length_in_words, seconds};
-pub use time::{bare_seconds, moment, moment_warning};
+pub use time::{bare_seconds, moment, moment_warning, past_moment};
 
 /// Reads a number of seconds, or a duration without a fraction of a second.
 ///
@@ -225,6 +225,31 @@ mod tests {
             ("2026-12-03T06:00", 30.0),
         ] {
             assert_eq!(moment(text, now, &zone), Ok(now + hours * 3600.0), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_past_time_is_the_latest_one() {
+        // Wednesday, 2 December 2026, 08:00 in Berlin.
+        let (now, zone) = (1_796_194_800.0, TimeZone::get("Europe/Berlin").unwrap());
+        for (text, hours) in [
+            ("12h", 12.0),
+            ("2h ago", 2.0),
+            ("3600", 1.0),
+            ("6am", 2.0),
+            ("22:00", 10.0),
+            ("today", 8.0),
+            ("yesterday", 32.0),
+            ("yesterday 6:00", 26.0),
+            ("fri 18:00", 110.0),
+            ("wed 9:00", 167.0),
+            ("30 Nov", 56.0),
+            ("2026-12-01T07:00:00Z", 24.0),
+        ] {
+            assert_eq!(past_moment(text, now, &zone), Ok(now - hours * 3600.0), "{text}");
+        }
+        for text in ["", "soon", "in 1h", "tomorrow 6:00", "next fri", "2027-01-01"] {
+            assert!(past_moment(text, now, &zone).unwrap_err().contains("12h"), "{text}");
         }
     }
 

@@ -16,6 +16,7 @@ mod leases;
 mod limits;
 mod lineage;
 mod listing;
+mod missed_runs;
 mod new_notification;
 mod outbox;
 mod outcomes;
@@ -23,6 +24,7 @@ mod overview;
 mod pauses;
 mod prune;
 mod removed_costs;
+mod report;
 mod retries;
 mod schedules;
 mod selection;
@@ -73,6 +75,7 @@ pub(crate) use listing::{
     Search, Settled, agent_results, count_matches, search_page, settled_page, tasks_with_ids,
     waiting_needs,
 };
+pub(crate) use missed_runs::missed_spans;
 pub use outbox::{
     DueNotification, NotificationToSend, Resent, RetryNotification, SettleNotification,
     TakeNotification, Taken, due_notifications, find_notification, list_notifications,
@@ -88,6 +91,9 @@ pub use prune::{
     Prune, Pruned, ended_tasks, list_children, restart_log, settled_notifications, whole_history,
 };
 pub(crate) use removed_costs::list_removed_costs;
+pub(crate) use report::{
+    Section, Spent, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
+};
 pub(crate) use retries::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,
 };

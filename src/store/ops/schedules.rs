@@ -7,8 +7,10 @@ use diesel::prelude::*;
 use super::cancelling::Cancel;
 use super::dependencies::{After, unended};
 use super::fraction;
+use super::missed_runs;
 use super::submits::Submit;
 use super::tasks::locked_status;
+use crate::domain::missed::{NO_WORKER, Span};
 use crate::domain::schedule::{Overlap, ScheduledTask, Times, WRONG_CLOCK};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
@@ -220,7 +222,7 @@ impl Fire {
         fire.next_at = turn.next_at;
         fire.fired_at = Some(turn.fired_at);
         fire.task = match turn.is_missed {
-            true => Err(format!("no worker was running at {}", times.shown(turn.fired_at))),
+            true => Err(format!("{NO_WORKER} at {}", times.shown(turn.fired_at))),
             false => submit(schedule, now, ids).map(|mut submit| {
                 if schedule.jitter > 0.0 {
                     let later = schedule.jitter * fraction(&submit.transition_id);
@@ -290,11 +292,13 @@ impl Operation for Fire {
             return Ok(Fired::Lost);
         }
         let schedule = dsl::leasehold_schedules.find(&self.name);
-        let last: Option<String> = schedule.select(dsl::last_task_id).first(conn)?;
+        let (last, cron, zone): (Option<String>, String, String) =
+            schedule.select((dsl::last_task_id, dsl::cron, dsl::zone)).first(conn)?;
         // If an older task still runs, a firing by hand keeps `last_task_id`. Otherwise the overlap rule would miss the older
         // task.
         let is_beside = self.overlap.is_none() && !open_tasks(conn, last.clone())?.is_empty();
         let fired = self.submit(conn, last)?;
+        missed_runs::record(conn, self.missed(&fired, &cron, &zone))?;
         match (&fired, &self.task) {
             (Fired::Submitted, _) if is_beside => 0,
             (Fired::Submitted, Ok(submit)) => diesel::update(schedule)
@@ -329,6 +333,32 @@ pub(super) fn open_tasks(
 }
 
 impl Fire {
+    /// The times that were due and got no task.
+    fn missed(&self, fired: &Fired, cron: &str, zone: &str) -> Vec<Span> {
+        // Neither a firing by hand nor the repair after a wrong clock was due.
+        if self.overlap.is_none() || self.seen > self.at {
+            return Vec::new();
+        }
+        let span = |first_at, last_at, reason: &str| Span {
+            schedule: self.name.clone(),
+            first_at,
+            last_at,
+            cron: cron.into(),
+            zone: zone.into(),
+            reason: reason.into(),
+        };
+        // If the times cannot be read, `fired_at` is still that of an earlier firing.
+        let due = self.fired_at.map_or(self.seen, |at| at.max(self.seen));
+        // Only the last time is made up for.
+        let previous = Times::parse(cron, zone).ok().and_then(|times| times.latest(due - 1.0));
+        let earlier = previous.filter(|at| *at >= self.seen);
+        let mut spans = Vec::from_iter(earlier.map(|at| span(self.seen, at, NO_WORKER)));
+        if let Fired::Nothing(why) = fired {
+            spans.push(span(due, due, why));
+        }
+        spans
+    }
+
     fn submit(&self, conn: &mut AnyConn, last: Option<String>) -> QueryResult<Fired> {
         let mut submit = match &self.task {
             Ok(submit) => submit.clone(),

@@ -41,12 +41,24 @@ enum Clock {
     Midnight,
 }
 
-pub(super) fn parse(text: &str, now: f64, zone: &TimeZone) -> Parsed<Timestamp> {
+/// Which occurrence a time without a full date means.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Direction {
+    Next,
+    Latest,
+}
+
+pub(super) fn parse(
+    text: &str,
+    now: f64,
+    zone: &TimeZone,
+    direction: Direction,
+) -> Parsed<Timestamp> {
     let now = Timestamp::from_microsecond((now * 1e6) as i64).map_err(|_| None)?;
     if text.len() > MAX_LENGTH {
         return Err(None);
     }
-    Parts::read(text).and_then(|parts| parts.resolve(now, zone)).or_else(|cause| {
+    Parts::read(text).and_then(|parts| parts.resolve(now, zone, direction)).or_else(|cause| {
         // The compact forms of ISO 8601, such as 2026-12-01T06. This parser would ignore a zone.
         let is_local = text.matches('-').count() == 2 && !text.contains(['[', '+']);
         let time = text.parse::<DateTime>().ok().filter(|_| is_local);
@@ -148,14 +160,17 @@ impl Parts {
         }))
     }
 
-    fn resolve(&self, now: Timestamp, local: &TimeZone) -> Parsed<Timestamp> {
+    fn resolve(&self, now: Timestamp, local: &TimeZone, direction: Direction) -> Parsed<Timestamp> {
+        let is_back = direction == Direction::Latest;
         let zone = self.zone.as_ref().unwrap_or(local);
         let today = zone.to_datetime(now).date();
         let has_day = self.date.is_some()
             || self.days_ahead.is_some()
             || self.weekday.is_some()
             || self.month.is_some();
-        if self.is_next && self.weekday.is_none() || self.month.is_some() != self.day.is_some() {
+        if self.is_next && (is_back || self.weekday.is_none())
+            || self.month.is_some() != self.day.is_some()
+        {
             return Err(None);
         }
         let clock = match self.clock {
@@ -163,7 +178,7 @@ impl Parts {
                 return Err(Some("midnight is ambiguous beside a day: write 00:00 for its start, or 24:00 for its end".into()));
             }
             Some(clock) => clock,
-            None if self.days_ahead.is_some() => {
+            None if self.days_ahead.is_some() && !is_back => {
                 return Err(Some(
                     "add a time of day, as in 'tomorrow 6:00', or give a duration such as 24h"
                         .into(),
@@ -182,20 +197,21 @@ impl Parts {
             let time = zone.to_ambiguous_timestamp(time);
             Some([time.compatible().ok()?, time.later().ok()?])
         };
-        let is_ahead = |time: &Timestamp| *time > now;
+        let fits = |time: &Timestamp| (*time > now) != is_back;
         let has_weekday =
             |day: &Date| self.weekday.is_none_or(|n| n == day.weekday().to_sunday_zero_offset());
         let day = match self.fixed_day(today)? {
             Some(day) => day,
             None => {
-                let days = std::iter::successors(Some(today), |day| day.tomorrow().ok());
+                let step = |day: &Date| if is_back { day.yesterday() } else { day.tomorrow() }.ok();
+                let days = std::iter::successors(Some(today), step);
                 let mut days = days.take(MAX_DAYS).skip(usize::from(self.is_next));
                 let found = days.find(|day| match self.month.zip(self.day) {
                     // Today's date at a time that has passed is a slip, not next year.
                     Some(date) => date == (day.month(), day.day()),
                     None => {
                         has_weekday(day)
-                            && times_on(*day).is_some_and(|times| times.iter().any(is_ahead))
+                            && times_on(*day).is_some_and(|times| times.iter().any(fits))
                     }
                 });
                 found.ok_or_else(|| Some(NO_SUCH_DATE.to_owned()))?
@@ -205,7 +221,7 @@ impl Parts {
             return Err(Some(format!("{day} is a {}: correct the weekday", day.strftime("%A"))));
         }
         let times = times_on(day).ok_or(None)?;
-        Ok(times.into_iter().find(is_ahead).unwrap_or(times[0]))
+        Ok(times.into_iter().find(fits).unwrap_or(times[0]))
     }
 
     /// The date, unless it is the next one that fits.

@@ -4,11 +4,12 @@ use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
-use super::calendar;
+use super::calendar::{self, Direction};
 use super::duration::{self, length_in_words};
 
 const EXAMPLES: &str =
     "give a duration such as 10m, or a time such as 22:00, 'tomorrow 6am' or 2026-12-01T08:00:00Z";
+const PAST_EXAMPLES: &str = "give a duration such as 12h, or a time such as 22:00 or 'fri 18:00'";
 /// Larger numbers are Unix timestamps: as a delay they would be over 31 years.
 const MAX_BARE_SECONDS: f64 = 1e9;
 
@@ -29,6 +30,32 @@ const MAX_BARE_SECONDS: f64 = 1e9;
 /// assert_eq!(notation::moment("tomorrow 0:01", 0.0, &zone), Ok(86460.0));
 /// ```
 pub fn moment(text: &str, now: f64, zone: &TimeZone) -> Result<f64, String> {
+    parse(text, now, zone, Direction::Next)
+}
+
+/// As [`moment`], but looking back: a duration ends `now`, and a time without a date is the latest one.
+///
+/// # Errors
+/// The text is not valid, is ambiguous, or means a time in the future.
+///
+/// ```
+/// use leasehold::domain::notation;
+/// let zone = jiff::tz::TimeZone::UTC;
+/// assert_eq!(notation::past_moment("10m", 90_000.0, &zone), Ok(89_400.0));
+/// assert_eq!(notation::past_moment("22:00", 90_000.0, &zone), Ok(79_200.0));
+/// ```
+pub fn past_moment(text: &str, now: f64, zone: &TimeZone) -> Result<f64, String> {
+    match parse(text, now, zone, Direction::Latest)? {
+        at if at > now => Err(format!("it is in the future: {PAST_EXAMPLES}")),
+        at => Ok(at.max(0.0)),
+    }
+}
+
+fn parse(text: &str, now: f64, zone: &TimeZone, direction: Direction) -> Result<f64, String> {
+    let (unsigned, examples) = match direction {
+        Direction::Next => (1.0, EXAMPLES),
+        Direction::Latest => (-1.0, PAST_EXAMPLES),
+    };
     let text = text.trim();
     let unix = |time: Timestamp| time.as_duration().as_secs_f64();
     if let Ok(time) = text.parse::<Timestamp>() {
@@ -38,19 +65,19 @@ pub fn moment(text: &str, now: f64, zone: &TimeZone) -> Result<f64, String> {
         return Ok(at);
     }
     if let Some(number) = plain_number(text) {
-        return from_number(text, number, now);
+        return from_number(text, number, now + unsigned * number, examples);
     }
     if text.eq_ignore_ascii_case("now") {
         return Ok(now);
     }
-    let cause = match calendar::parse(text, now, zone) {
+    let cause = match calendar::parse(text, now, zone, direction) {
         Ok(time) => return Ok(unix(time)),
         Err(cause) => cause,
     };
     let (sign, offset) = relative(text);
     match duration::parse(offset) {
-        Ok(offset) => Ok(now + sign * offset.as_secs_f64()),
-        Err(other) => Err(cause.unwrap_or_else(|| other.unwrap_or(EXAMPLES).into())),
+        Ok(offset) => Ok(now + sign.unwrap_or(unsigned) * offset.as_secs_f64()),
+        Err(other) => Err(cause.unwrap_or_else(|| other.unwrap_or(examples).into())),
     }
 }
 
@@ -82,7 +109,8 @@ fn is_clock(hour: &str, minute: &str) -> bool {
     hour.len() <= 2 && minute.len() == 2 && is_below(hour, 24) && is_below(minute, 60)
 }
 
-fn from_number(text: &str, number: f64, now: f64) -> Result<f64, String> {
+/// `as_offset` is the result if the number counts seconds from now.
+fn from_number(text: &str, number: f64, as_offset: f64, examples: &str) -> Result<f64, String> {
     let clock = match text.split_once('.') {
         // Fractions of a second, as in 0.25, are common in scripts.
         Some(("0", _)) => None,
@@ -98,15 +126,15 @@ fn from_number(text: &str, number: f64, now: f64) -> Result<f64, String> {
         return Err(format!("it could mean a date or seconds: write {date} or {text}s"));
     }
     match number {
-        ..MAX_BARE_SECONDS => Ok(now + number),
+        ..MAX_BARE_SECONDS => Ok(as_offset),
         MAX_BARE_SECONDS..1e10 => Ok(number),
         1e12..1e13 => Ok(number / 1e3),
-        _ => Err(format!("it is not a Unix timestamp in seconds or milliseconds: {EXAMPLES}")),
+        _ => Err(format!("it is not a Unix timestamp in seconds or milliseconds: {examples}")),
     }
 }
 
-/// Splits `in 10m`, `10m from now` or `10m ago` into a sign and the duration.
-fn relative(text: &str) -> (f64, &str) {
+/// Splits `in 10m`, `10m from now` or `10m ago` into a sign and the duration. A plain duration has no sign.
+fn relative(text: &str) -> (Option<f64>, &str) {
     let before = |suffix: &str| {
         let (rest, end) = text.split_at_checked(text.len().checked_sub(suffix.len())?)?;
         end.eq_ignore_ascii_case(suffix).then_some(rest)
@@ -116,9 +144,9 @@ fn relative(text: &str) -> (f64, &str) {
         start.eq_ignore_ascii_case(prefix).then_some(rest)
     };
     if let Some(rest) = before(" ago") {
-        return (-1.0, rest);
+        return (Some(-1.0), rest);
     }
     let ahead =
         ["in ", "now +", "now+"].into_iter().find_map(after).or_else(|| before(" from now"));
-    (1.0, ahead.unwrap_or(text))
+    (ahead.map(|_| 1.0), ahead.unwrap_or(text))
 }

@@ -3,7 +3,7 @@
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 /// Returns one line. Escapes each character that could move the cursor, or hide or reverse text.
-pub(crate) fn harmless(text: &str) -> String {
+pub fn harmless(text: &str) -> String {
     escaped(text, is_harmful, |c| c.escape_default().collect())
 }
 
@@ -23,7 +23,7 @@ const LONGEST: usize = 24;
 
 /// Escapes bytes for a terminal, except newlines, tabs, colours, and what a progress bar needs.
 #[derive(Debug, Default)]
-pub(crate) struct Terminal {
+pub struct Terminal {
     /// The first bytes of an incomplete character.
     begun: Vec<u8>,
     /// The first characters of an incomplete sequence.
@@ -33,7 +33,7 @@ pub(crate) struct Terminal {
 
 impl Terminal {
     /// Returns the text for the next bytes.
-    pub(crate) fn harmless(&mut self, bytes: &[u8]) -> String {
+    pub fn harmless(&mut self, bytes: &[u8]) -> String {
         self.begun.extend_from_slice(bytes);
         let bytes = std::mem::take(&mut self.begun);
         let mut out = String::with_capacity(bytes.len());
@@ -52,12 +52,12 @@ impl Terminal {
     }
 
     /// Whether the last bytes began a character or a sequence that goes on.
-    pub(crate) fn is_amid(&self) -> bool {
+    pub fn is_amid(&self) -> bool {
         !self.begun.is_empty() || !self.sequence.is_empty()
     }
 
     /// As [`Terminal::harmless`], without colours.
-    pub(crate) fn plain(&mut self, bytes: &[u8]) -> String {
+    pub fn plain(&mut self, bytes: &[u8]) -> String {
         uncoloured(&self.harmless(bytes)).replace("\r\n", "\n")
     }
 
@@ -89,19 +89,19 @@ impl Terminal {
     }
 
     /// What ends the output, so that the next lines have their own colours.
-    pub(crate) fn end(&self) -> &'static str {
+    pub fn end(&self) -> &'static str {
         if self.is_coloured { "\u{1b}[0m" } else { "" }
     }
 }
 
 /// Returns what a terminal would show of the last line: without colours, and with the newest state of a progress bar.
-pub(crate) fn last_line(text: &str) -> Option<String> {
+pub fn last_line(text: &str) -> Option<String> {
     let last = text.split(['\n', '\r']).map(str::trim).rfind(|line| !line.is_empty())?;
     Some(uncoloured(last))
 }
 
 /// Returns what a terminal would show of one line, in which a progress bar overwrites itself.
-pub(crate) fn last_redraw(line: &str) -> &str {
+pub fn last_redraw(line: &str) -> &str {
     line.trim_end_matches(['\n', '\r']).rsplit('\r').next().unwrap_or_default()
 }
 
@@ -115,7 +115,7 @@ fn uncoloured(text: &str) -> String {
 }
 
 /// Cuts a text to so many columns of a terminal.
-pub(crate) fn cut(text: &str, width: usize) -> String {
+pub fn cut(text: &str, width: usize) -> String {
     if text.width() <= width {
         return text.to_owned();
     }
@@ -136,7 +136,7 @@ fn is_harmful(c: char) -> bool {
 }
 
 /// As [`harmless`], for JSON on one line, with the escapes of JSON. Harmful characters occur only in strings there.
-pub(crate) fn harmless_json(text: &str) -> String {
+pub fn harmless_json(text: &str) -> String {
     escaped(text, is_harmful, |c| {
         c.encode_utf16(&mut [0; 2]).iter().map(|unit| format!("\\u{unit:04x}")).collect()
     })

@@ -1,0 +1,280 @@
+//! Reads the report on a period.
+
+use std::collections::HashMap;
+
+use jiff::tz::TimeZone;
+
+use super::detail::Mask;
+use super::listing::ENDED;
+use super::{Overview, Queue, TaskSummary};
+use crate::domain::harmless::cut;
+use crate::domain::secret::masked;
+use crate::domain::status::Status;
+use crate::domain::timestamp;
+use crate::domain::why::{Finding, Short};
+use crate::error::Error;
+use crate::report::phrases::command_of;
+use crate::report::{
+    BlockedTasks, ClosedLimit, KeptWorktree, MAX_ANSWER_CHARS, Report, ReportCost, ReportedBranch,
+    ReportedTask, RunningTask, WaitingTasks, period,
+};
+use crate::store::Run;
+use crate::store::ops::{
+    Section, count_waiting, ended_since, newest_tasks, spent_since, task_facts, tasks_with_ids,
+};
+
+/// The most tasks that are listed as done, and as needing attention.
+const MAX_RESULTS: usize = 50;
+/// The most entries of the other lists.
+const MAX_OTHERS: usize = 10;
+const MAX_COMMAND: usize = 500;
+/// The checks that waiting alone does not pass. Closed limits are reported apart.
+const OBSTACLES: [&str; 9] = [
+    "worker",
+    "adapter",
+    "command",
+    "capability",
+    "capabilities",
+    "target",
+    "trouble",
+    "pause",
+    "environment",
+];
+
+impl Queue {
+    /// Reports on the tasks that ended since a time in Unix seconds, and on all that needs attention now.
+    ///
+    /// ```
+    /// # tokio::runtime::Builder::new_current_thread().build().unwrap().block_on(async {
+    /// # use leasehold::{NewTask, Queue};
+    /// # let dir = tempfile::tempdir()?;
+    /// # let queue = Queue::open(&format!("sqlite:{}", dir.path().join("queue.db").display()))?;
+    /// queue.submit(NewTask::agent("say hi")).await?;
+    /// let report = queue.report(queue.report_start().await?).await?;
+    /// assert_eq!((report.counts.done, report.counts.waiting), (0, 1));
+    /// assert!(report.to_markdown().contains("no worker is running"));
+    /// # Ok::<_, Box<dyn std::error::Error>>(()) }).unwrap();
+    /// ```
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn report(&self, since: f64) -> Result<Report, Error> {
+        let now = self.shared.clock.now();
+        let mut report = Report::empty(Some(since), now);
+        // A task that ends between these reads must not be missing from both.
+        let mut seen = self.overview(0).await?;
+        let waiting = usize::try_from(self.read(count_waiting()).await?).unwrap_or(0);
+        let ended = self.ended_tasks(&mut report).await?;
+        let has_ended = |task: &Run| ended.iter().any(|(_, ended)| ended.id == task.id);
+        seen.running.retain(|task| !has_ended(task));
+        seen.waiting.retain(|waiting| waiting.count > 1 || !has_ended(&waiting.first));
+        report.counts.running = seen.running.len();
+        report.counts.waiting = waiting + seen.interrupted.len();
+        seen.running.truncate(MAX_OTHERS);
+
+        let mut kept = self.kept_worktrees().await?;
+        report.counts.kept_worktrees = kept.len();
+        kept.drain(..kept.len().saturating_sub(MAX_RESULTS));
+        let owners = self
+            .read(tasks_with_ids(kept.iter().map(|tree| tree.task_id.clone()).collect()))
+            .await?;
+        let listed =
+            ended.iter().map(|(_, task)| task).chain(&seen.running).chain(seen.interrupted.first());
+        let listed = listed.chain(seen.waiting.iter().map(|waiting| &waiting.first)).chain(&owners);
+        let labels = Labels(self.summaries(listed).await?);
+
+        self.add_results(&mut report, ended, &labels).await?;
+        add_unfinished(&mut report, &seen, &labels);
+        report.blocked = blocked(&seen, report.counts.waiting);
+        report.kept_worktrees.extend(kept.into_iter().map(|tree| KeptWorktree {
+            label: labels.of(&tree.task_id),
+            task_id: tree.task_id,
+            host: tree.host,
+            path: tree.path,
+            bytes: tree.kept_bytes,
+            reason: tree.kept_reason.as_deref().map(masked),
+        }));
+        let limits = self.limits().await?.into_iter().filter(|(limit, _)| limit.is_closed(now));
+        report.closed_limits.extend(limits.map(|(limit, _)| ClosedLimit {
+            opens_at: limit.closed_until.filter(|_| !limit.is_closed_for_good()),
+            reason: limit.reason.as_deref().map(masked),
+            name: limit.name,
+        }));
+        report.missed_runs = self.missed_runs(since).await?;
+        if self.is_complete() {
+            report.cost = ReportCost::from(&self.read(spent_since(since)).await?);
+        }
+        Ok(report.with_headline())
+    }
+
+    /// Returns the default start of a report in Unix seconds: noon of the previous weekday, in this machine's time zone. If no
+    /// task has ended since, it is the noon before the latest one did.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn report_start(&self) -> Result<f64, Error> {
+        let mut ends = Vec::new();
+        for status in ENDED {
+            ends.extend(
+                self.read(newest_tasks(Some(status), 1))
+                    .await?
+                    .pop()
+                    .and_then(|task| task.updated_at),
+            );
+        }
+        Ok(period::start(
+            self.shared.clock.now(),
+            ends.into_iter().reduce(f64::max),
+            &TimeZone::system(),
+        ))
+    }
+
+    /// Counts the ended tasks, and returns those to list, oldest first.
+    async fn ended_tasks(&self, report: &mut Report) -> Result<Vec<(Section, Run)>, Error> {
+        let mut sections = HashMap::new();
+        for ended in self.read(ended_since(report.since, MAX_RESULTS)).await? {
+            let (section, counts) = (ended.section(), &mut report.counts);
+            let (count, limit) = match section {
+                Section::Done => (&mut counts.done, MAX_RESULTS),
+                Section::Attention => (&mut counts.attention, MAX_RESULTS),
+                Section::Cancelled => (&mut counts.cancelled, MAX_OTHERS),
+                Section::Superseded => (&mut counts.superseded, 0),
+            };
+            *count = usize::try_from(ended.total).unwrap_or(0);
+            if usize::try_from(ended.place).is_ok_and(|place| place <= limit) {
+                sections.insert(ended.id, section);
+            }
+        }
+        let mut tasks = self.read(tasks_with_ids(sections.keys().cloned().collect())).await?;
+        let end = |task: &Run| task.updated_at.unwrap_or(0.0);
+        tasks.sort_by(|a, b| end(a).total_cmp(&end(b)).then_with(|| a.id.cmp(&b.id)));
+        Ok(tasks.into_iter().filter_map(|task| Some((*sections.get(&task.id)?, task))).collect())
+    }
+
+    async fn add_results(
+        &self,
+        report: &mut Report,
+        ended: Vec<(Section, Run)>,
+        labels: &Labels,
+    ) -> Result<(), Error> {
+        let ids: Vec<String> = ended.iter().map(|(_, task)| task.id.clone()).collect();
+        // Masking may shorten an answer, and must see the whole of a secret at the cut.
+        let mut facts =
+            self.read(task_facts(ids.clone(), 2 * MAX_ANSWER_CHARS, self.is_complete())).await?;
+        let worktrees = self.worktrees(ids).await?;
+        for (section, task) in ended {
+            let mut facts = facts.remove(&task.id).unwrap_or_default();
+            let mask =
+                Mask { webhook: facts.settings.notify.as_ref().map(|notify| notify.to.clone()) };
+            facts.answer = facts.answer.map(|answer| mask.text(&answer));
+            let task = ReportedTask {
+                name: labels.0.get(&task.id).and_then(|summary| summary.name.clone()),
+                label: labels.of(&task.id),
+                worktree: worktrees.get(&task.id).map(ReportedBranch::from),
+                ..ReportedTask::of(&mask.task(task), facts)
+            };
+            match section {
+                Section::Attention => report.attention.push(task),
+                Section::Cancelled => report.cancelled.push(task),
+                _ => report.done.push(task),
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The summaries of the listed tasks, by id.
+struct Labels(HashMap<String, TaskSummary>);
+
+impl Labels {
+    /// Replies, retries and the runs of a schedule share a name, which then refers only to the newest.
+    fn of(&self, id: &str) -> String {
+        let Some(TaskSummary { name, short_id, .. }) = self.0.get(id) else { return id.to_owned() };
+        let namesakes = self.0.values().filter(|other| other.name == *name).count();
+        match name {
+            None => short_id.clone(),
+            Some(name) if namesakes > 1 => format!("{name} {short_id}"),
+            Some(name) => name.clone(),
+        }
+    }
+}
+
+fn add_unfinished(report: &mut Report, seen: &Overview, labels: &Labels) {
+    let now = report.until;
+    report.running.extend(seen.running.iter().map(|task| {
+        RunningTask {
+            id: task.id.clone(),
+            label: labels.of(&task.id),
+            command: cut(&command_of(task), MAX_COMMAND),
+            seconds: labels
+                .0
+                .get(&task.id)
+                .and_then(|summary| summary.started_at)
+                .map(|at| (now - at).max(0.0)),
+        }
+    }));
+    let reason = |found: &[Finding]| match found
+        .iter()
+        .find(|finding| finding.blocks)
+        .map(|finding| &finding.short)
+    {
+        Some(Short { words, at: Some(at) }) => {
+            format!("{words} {}", timestamp::in_words(*at, now, &report.zone))
+        }
+        Some(Short { words, at: None }) => masked(words),
+        None => "waiting for a free worker slot".into(),
+    };
+    let waiting =
+        seen.waiting.iter().map(|waiting| (&waiting.first, waiting.count, reason(&waiting.found)));
+    let interrupted = seen
+        .interrupted
+        .first()
+        .map(|task| (task, seen.interrupted.len(), "interrupted; waiting for a worker".into()));
+    let mut groups: Vec<WaitingTasks> = Vec::new();
+    for (task, count, reason) in interrupted.into_iter().chain(waiting) {
+        match groups.iter_mut().find(|group| group.reason == reason) {
+            Some(group) => group.count += count,
+            None => groups.push(WaitingTasks {
+                task_id: task.id.clone(),
+                label: labels.of(&task.id),
+                count,
+                reason,
+            }),
+        }
+    }
+    groups.truncate(MAX_OTHERS);
+    report.waiting = groups;
+}
+
+/// Groups the tasks that no worker can start by their reason. `waiting` is the number of all waiting tasks.
+fn blocked(seen: &Overview, waiting: usize) -> Vec<BlockedTasks> {
+    if seen.workers.is_empty() {
+        let first = seen.interrupted.first().or(seen.waiting.first().map(|waiting| &waiting.first));
+        let reason = "no worker is running; run `leasehold start`".into();
+        return Vec::from_iter(first.map(|task| BlockedTasks {
+            task_id: task.id.clone(),
+            count: waiting,
+            reason,
+        }));
+    }
+    let mut groups: Vec<BlockedTasks> = Vec::new();
+    for waiting in
+        seen.waiting.iter().filter(|waiting| waiting.first.state() == Some(Status::Queued))
+    {
+        let is_obstacle = |finding: &&Finding| finding.blocks && OBSTACLES.contains(&finding.check);
+        let Some(reason) =
+            waiting.found.iter().find(is_obstacle).map(|finding| masked(&finding.what))
+        else {
+            continue;
+        };
+        match groups.iter_mut().find(|group| group.reason == reason) {
+            Some(group) => group.count += waiting.count,
+            None => groups.push(BlockedTasks {
+                task_id: waiting.first.id.clone(),
+                count: waiting.count,
+                reason,
+            }),
+        }
+    }
+    groups
+}

@@ -1,0 +1,106 @@
+//! Commands, outcomes and costs in a few words. The front ends use the same ones as the report.
+
+use crate::agents::compat::said;
+use crate::domain::describe::describe;
+use crate::domain::ending::{ATTENTION, UNMET, start_failure};
+use crate::domain::harmless::{cut, last_line};
+use crate::domain::json::{Map, Value};
+use crate::domain::reason::ReasonCode;
+use crate::domain::secret;
+use crate::domain::status::Status;
+use crate::store::Run;
+
+/// How much of a task's last line is shown.
+const LINE: usize = 200;
+
+/// What a task does, in one line and without secrets.
+pub fn command_of(task: &Run) -> String {
+    described(&task.action_kind, task.action_args.value())
+}
+
+/// As [`command_of`], for a kind and its arguments.
+pub fn described(kind: &str, mut args: Value) -> String {
+    // Before the words are quoted, so that the end of each value is known.
+    secret::mask(&mut args);
+    let args = if let Value::Object(args) = args { args } else { Map::new() };
+    let lines = describe(kind, &args);
+    secret::masked(&lines.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+/// Whether the task was cancelled since another one had failed.
+fn is_of_another(task: &Run) -> bool {
+    task.status_reason_code.as_deref() == Some(ReasonCode::AFTER_FAILED.as_str())
+}
+
+/// Why somebody should look at a task although it has completed.
+pub fn attention_of(task: &Run) -> Option<&str> {
+    task.status_reason_summary
+        .as_deref()?
+        .strip_prefix(ATTENTION)
+        .filter(|_| task.state() == Some(Status::Completed))
+}
+
+/// Why a task ended as it did, in a few words and without secrets.
+pub fn outcome_of(task: &Run) -> Option<String> {
+    unmasked_outcome(task).map(|outcome| secret::masked(&outcome))
+}
+
+fn unmasked_outcome(task: &Run) -> Option<String> {
+    let detail = task.error_detail.as_deref().unwrap_or_default();
+    if let Some(why) = start_failure(detail) {
+        return Some(why);
+    }
+    // Standard error comes first, and says more about a failure.
+    let last_line = detail.split("[stdout]").find_map(last_line);
+    let last_line = last_line.map(|line| said(&line).unwrap_or(line));
+    match (task.status.as_str(), task.exit_code) {
+        ("failed", Some(code)) if code != 0 => {
+            let how =
+                if code < 0 { format!("signal {}", -code) } else { format!("exit code {code}") };
+            let line = last_line.filter(|line| !line.ends_with(&format!("exit code {code}")));
+            Some(line.map_or_else(|| how.clone(), |line| format!("{how}: {}", cut(&line, LINE))))
+        }
+        ("running", _) => None,
+        ("completed", _) => attention_of(task).map(|why| format!("needs attention: {why}")),
+        ("cancelled", _) if is_of_another(task) => task.status_reason_summary.clone(),
+        ("cancelled", _) if task.lease_attempts == 0 => Some("cancelled before it started".into()),
+        _ => {
+            let why = task.status_reason_summary.as_deref()?;
+            Some(why.strip_prefix(UNMET).unwrap_or(why).to_owned())
+        }
+    }
+}
+
+/// Marks an amount as a lower bound.
+pub fn at_least(is_partial: bool, amount: String) -> String {
+    if is_partial { format!("at least {amount}") } else { amount }
+}
+
+/// Such as `12 000 tokens in, 300 out`.
+pub fn tokens(input: i64, output: i64) -> String {
+    format!("{} tokens in, {} out", grouped(input), grouped(output))
+}
+
+/// Small amounts have a third digit.
+pub fn dollars(usd: f64) -> String {
+    let exact = format!("${usd:.3}");
+    if usd < 0.1 && !exact.ends_with('0') { exact } else { format!("${usd:.2}") }
+}
+
+/// Groups the digits of a large number: `12 345`.
+pub fn grouped(number: i64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push(' ');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// A number with its noun: `1 task`, `2 tasks`.
+pub(super) fn plural(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}

@@ -1,0 +1,185 @@
+//! An ended task in a report: its result, and why it needs attention.
+
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::ReportCost;
+use super::phrases::{attention_of, command_of, outcome_of};
+use crate::agents::compat::said;
+use crate::domain::ending::UNMET;
+use crate::domain::harmless::{Terminal, cut, last_redraw};
+use crate::domain::status::Status;
+use crate::domain::timestamp;
+use crate::domain::worktree::Worktree;
+use crate::store::Run;
+use crate::store::ops::TaskFacts;
+
+pub(crate) const MAX_ANSWER_CHARS: usize = 4000;
+const MAX_OUTPUT_LINES: usize = 10;
+/// The most columns of a command, a reason, and a line of output.
+const MAX_LINE: usize = 500;
+
+/// An ended task in a report.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ReportedTask {
+    /// Its id.
+    pub id: String,
+    /// Its name.
+    pub name: Option<String>,
+    /// Its name, or a prefix of its id. Both if other listed tasks have the same name.
+    pub label: String,
+    /// completed, failed, timed_out, skipped or cancelled.
+    pub status: String,
+    /// Its command or prompt, in one line.
+    pub command: String,
+    /// The id of the task that it is a retry of.
+    pub retry_of: Option<String>,
+    /// The id of the first task of the session that it continues.
+    pub reply_to: Option<String>,
+    /// When it ended.
+    #[serde(serialize_with = "timestamp::serialize")]
+    #[schemars(with = "String")]
+    pub ended_at: f64,
+    /// How long all of its attempts ran.
+    pub seconds: Option<f64>,
+    /// How often it was started.
+    pub attempts: u32,
+    /// Why it did not simply complete.
+    pub reason: Option<String>,
+    /// The last lines of output of a failure, or of its failed check.
+    pub output: Vec<String>,
+    /// The result of its completion check. Absent if it has none, or never got there.
+    pub check: Option<CheckResult>,
+    /// The final answer of a coding agent. It ends with `…` after 4000 characters.
+    pub answer: Option<String>,
+    /// The tools that the agent was not permitted to use.
+    pub denied_tools: Vec<String>,
+    /// The cost of all of its attempts.
+    pub cost: ReportCost,
+    /// What it left in its git worktree. Absent if it had none.
+    pub worktree: Option<ReportedBranch>,
+}
+
+/// The result of a completion check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum CheckResult {
+    /// The task met its contract.
+    Passed,
+    /// It did not.
+    Failed,
+}
+
+/// The branch of a task, and the size of its change. For a reply, that includes the earlier tasks of the session.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ReportedBranch {
+    /// The root of the checkout.
+    pub repository: String,
+    /// The branch. Absent if the task changed nothing.
+    pub branch: Option<String>,
+    /// Whether the work of the latest attempt is on the branch.
+    pub is_committed: bool,
+    /// The number of changed files.
+    pub files: u64,
+    /// The number of added lines.
+    pub insertions: u64,
+    /// The number of removed lines.
+    pub deletions: u64,
+}
+
+impl From<&Worktree> for ReportedBranch {
+    fn from(tree: &Worktree) -> ReportedBranch {
+        ReportedBranch {
+            repository: tree.repository.clone(),
+            branch: tree.branch.clone(),
+            is_committed: tree.is_committed,
+            files: tree.stat.files,
+            insertions: tree.stat.insertions,
+            deletions: tree.stat.deletions,
+        }
+    }
+}
+
+impl ReportedTask {
+    /// The secrets of `task` and of the answer must be masked already. The caller adds the name, the label and the worktree.
+    pub(crate) fn of(task: &Run, facts: TaskFacts) -> ReportedTask {
+        let is_completed = task.state() == Some(Status::Completed);
+        let unmet = task.status_reason_summary.as_deref().and_then(|why| why.strip_prefix(UNMET));
+        let unmet = unmet.filter(|_| task.state() == Some(Status::Failed));
+        let has_check = facts.settings.contract.as_ref().is_some_and(|contract| {
+            contract.check.is_some() || contract.json.is_some() || !contract.files.is_empty()
+        });
+        let output = output_of(task.error_detail.as_deref().unwrap_or_default());
+        let attempts = u32::try_from(task.lease_attempts).unwrap_or(0);
+        let answer = facts.answer.map(|answer| match answer.char_indices().nth(MAX_ANSWER_CHARS) {
+            Some((end, _)) => format!("{}…", &answer[..end]),
+            None => answer,
+        });
+        ReportedTask {
+            id: task.id.clone(),
+            status: task.status.clone(),
+            command: cut(&command_of(task), MAX_LINE),
+            retry_of: task.chain_parent_id.clone(),
+            reply_to: facts.settings.reply_to().map(str::to_owned),
+            ended_at: task.updated_at.unwrap_or(task.created_at),
+            seconds: facts.seconds,
+            attempts,
+            reason: reason_of(task, unmet, &output).map(|reason| cut(&reason, MAX_LINE)),
+            check: match unmet {
+                Some(_) => Some(CheckResult::Failed),
+                None => (is_completed && has_check).then_some(CheckResult::Passed),
+            },
+            output,
+            answer,
+            denied_tools: facts.denied,
+            cost: ReportCost::from(&facts.spent),
+            ..ReportedTask::default()
+        }
+    }
+}
+
+fn reason_of(task: &Run, unmet: Option<&str>, output: &[String]) -> Option<String> {
+    let attempts = match task.lease_attempts {
+        ..=1 => String::new(),
+        count => format!(" after {count} attempts"),
+    };
+    if let Some(problem) = unmet {
+        // The last line of a check says more than its exit code.
+        let last = output.last().filter(|_| problem.contains(" ended with exit code "));
+        return Some(format!(
+            "check failed{attempts}: {}",
+            last.map_or(problem, |line| line.trim())
+        ));
+    }
+    let status = match task.state()? {
+        Status::Completed => return attention_of(task).map(str::to_owned),
+        Status::Failed => "failed",
+        Status::TimedOut => "timed out",
+        _ => task.status.as_str(),
+    };
+    Some(match outcome_of(task) {
+        Some(why) if why.starts_with(status) => why,
+        // A crash's summary is its whole output.
+        Some(why) => format!("{status}{attempts}: {}", why.lines().next().unwrap_or_default()),
+        None => format!("{status}{attempts}"),
+    })
+}
+
+/// The last lines of a failure's details, as a terminal would show them. Standard error comes first there, and says more.
+fn output_of(detail: &str) -> Vec<String> {
+    let detail = match detail.starts_with(UNMET) {
+        true => detail.split_once('\n').map_or("", |(_, output)| output),
+        false => detail,
+    };
+    let text = detail.split("[stdout]").find(|part| !part.trim().is_empty()).unwrap_or_default();
+    let text = Terminal::default().plain(text.as_bytes());
+    let lines =
+        text.lines().map(|line| last_redraw(line).trim_end()).filter(|line| !line.is_empty());
+    let line = |line: &str| cut(said(line).as_deref().unwrap_or(line), MAX_LINE);
+    let mut lines: Vec<String> = lines.rev().take(MAX_OUTPUT_LINES).map(line).collect();
+    lines.reverse();
+    lines
+}

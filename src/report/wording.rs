@@ -1,0 +1,253 @@
+//! The sentences of a report. The text, the Markdown and the page differ only in their layout.
+
+use super::phrases::{at_least, dollars, grouped, plural};
+use super::{
+    CheckResult, ClosedLimit, KeptWorktree, Report, ReportCost, ReportedBranch, ReportedTask,
+    RunningTask, WaitingTasks,
+};
+use crate::domain::describe::quoted;
+use crate::domain::missed::MissedCause;
+use crate::domain::notation::{length_in_words, size_in_words};
+use crate::domain::timestamp;
+
+/// Something other than the outcome of a task that needs attention.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Notice {
+    /// What it is about.
+    pub subject: NoticeSubject,
+    /// The subject in words, such as `limit claude`.
+    pub label: String,
+    /// What is wrong and what to do. Commands are between backticks.
+    pub text: String,
+}
+
+/// What a [`Notice`] is about.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum NoticeSubject {
+    /// The task with this id.
+    Task(String),
+    /// A limit.
+    Limit,
+    /// A schedule.
+    Schedule,
+}
+
+impl Report {
+    pub(crate) fn with_headline(self) -> Report {
+        let (counts, attention) = (self.counts, self.attention_count());
+        let has_ended = counts.done + counts.attention + counts.cancelled + counts.superseded > 0;
+        let mut parts =
+            vec![if has_ended { format!("{} done", counts.done) } else { "no tasks ended".into() }];
+        let others = [
+            (attention, if attention == 1 { "needs attention" } else { "need attention" }),
+            (counts.cancelled, "cancelled"),
+            (counts.running, "running"),
+            (counts.waiting, "waiting"),
+        ];
+        parts.extend(
+            others
+                .iter()
+                .filter(|(count, _)| *count > 0)
+                .map(|(count, words)| format!("{count} {words}")),
+        );
+        let cost = self.cost.in_words().map(|cost| format!(" · {cost}")).unwrap_or_default();
+        Report {
+            headline: format!("Since {}: {}{cost}", self.time(self.since), parts.join(", ")),
+            ..self
+        }
+    }
+
+    /// How many things need attention: ended tasks, reasons that block tasks, closed limits, missed schedules and kept worktrees.
+    pub fn attention_count(&self) -> usize {
+        // A task whose commit failed counts once.
+        let counted =
+            |tree: &&KeptWorktree| self.attention.iter().any(|task| task.id == tree.task_id);
+        let trees = self
+            .counts
+            .kept_worktrees
+            .saturating_sub(self.kept_worktrees.iter().filter(counted).count());
+        self.counts.attention
+            + self.blocked.len()
+            + self.closed_limits.len()
+            + self.missed_runs.len()
+            + trees
+    }
+
+    /// Describes the blocked tasks, closed limits, missed runs and kept worktrees.
+    pub fn notices(&self) -> Vec<Notice> {
+        let blocked = self.blocked.iter().map(|tasks| Notice {
+            subject: NoticeSubject::Task(tasks.task_id.clone()),
+            label: plural(tasks.count, "task"),
+            text: format!("cannot start: {}", tasks.reason),
+        });
+        let missed = self.missed_runs.iter().map(|runs| Notice {
+            subject: NoticeSubject::Schedule,
+            label: format!("schedule {}", runs.schedule),
+            text: runs.in_words(self.until, &self.zone)
+                + &match runs.cause {
+                    MissedCause::Overdue => "; run `leasehold start`".into(),
+                    MissedCause::Overlap => String::new(),
+                    _ => {
+                        format!("; `leasehold schedule run {}` runs it now", quoted(&runs.schedule))
+                    }
+                },
+        });
+        let limits = self.closed_limits.iter().map(|limit| self.limit_notice(limit));
+        blocked
+            .chain(limits)
+            .chain(missed)
+            .chain(self.kept_worktrees.iter().map(worktree_notice))
+            .collect()
+    }
+
+    fn limit_notice(&self, limit: &ClosedLimit) -> Notice {
+        let mut text = "closed".to_owned();
+        text.extend(limit.opens_at.map(|at| format!(" until {}", self.time(at))));
+        text.extend(limit.reason.iter().map(|reason| format!(": {reason}")));
+        // The reason of an account problem has its own advice.
+        if !text.contains("`leasehold limit open") {
+            text += &format!("; `leasehold limit open {}` opens it now", quoted(&limit.name));
+        }
+        Notice { subject: NoticeSubject::Limit, label: format!("limit {}", limit.name), text }
+    }
+
+    /// Says what the lists of tasks that need attention and of kept worktrees leave out.
+    pub fn omitted_attention(&self) -> Option<String> {
+        let tasks = self.counts.attention.saturating_sub(self.attention.len());
+        let trees = self.counts.kept_worktrees.saturating_sub(self.kept_worktrees.len());
+        let parts = [(tasks, "more task"), (trees, "more kept worktree")];
+        let parts: Vec<String> = parts
+            .iter()
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, noun)| plural(*count, noun))
+            .collect();
+        (!parts.is_empty()).then(|| format!("and {}", parts.join(" and ")))
+    }
+
+    /// How many running or waiting tasks the lists leave out.
+    pub fn omitted_unfinished(&self) -> usize {
+        let listed =
+            self.running.len() + self.waiting.iter().map(|tasks| tasks.count).sum::<usize>();
+        (self.counts.running + self.counts.waiting).saturating_sub(listed)
+    }
+
+    /// Explains why some tasks are in no list.
+    pub fn superseded_in_words(&self) -> Option<String> {
+        match self.counts.superseded {
+            0 => None,
+            1 => Some("Not listed: 1 task that was retried or replied to.".into()),
+            count => Some(format!("Not listed: {count} tasks that were retried or replied to.")),
+        }
+    }
+
+    fn time(&self, at: f64) -> String {
+        timestamp::in_words(at, self.until, &self.zone)
+    }
+}
+
+fn worktree_notice(tree: &KeptWorktree) -> Notice {
+    let size = tree.bytes.map(|bytes| format!(" ({})", size_in_words(bytes))).unwrap_or_default();
+    let reason = tree.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
+    let id: String = tree.task_id.chars().take(8).collect();
+    Notice {
+        subject: NoticeSubject::Task(tree.task_id.clone()),
+        label: tree.label.clone(),
+        text: format!(
+            "worktree kept in {}{size}{reason}; `leasehold clean {id} --worktrees` deletes it",
+            tree.path
+        ),
+    }
+}
+
+impl ReportCost {
+    /// Such as `$0.84`, `at least $4.12`, or `12 300 tokens` without a price. Nothing if no agent ran.
+    pub fn in_words(&self) -> Option<String> {
+        let amount = match (self.usd, self.input_tokens.saturating_add(self.output_tokens)) {
+            (Some(usd), _) => dollars(usd),
+            (None, 0) => return self.is_partial.then(|| "cost unknown".into()),
+            (None, tokens) => format!("{} tokens", grouped(tokens)),
+        };
+        Some(at_least(self.is_partial, amount))
+    }
+}
+
+impl ReportedBranch {
+    /// Such as `+14 −3`, `no changes` or `not committed`.
+    pub fn change_in_words(&self) -> String {
+        match (self.is_committed, &self.branch, self.insertions + self.deletions) {
+            (false, ..) => "not committed".into(),
+            (true, None, _) => "no changes".into(),
+            // Binary files and renames have no lines.
+            (true, Some(_), 0) => plural(self.files as usize, "file"),
+            (true, Some(_), _) => format!("+{} −{}", self.insertions, self.deletions),
+        }
+    }
+}
+
+impl ReportedTask {
+    /// The reason, and the denied tools of a task that has other trouble too.
+    pub fn problem(&self) -> Option<String> {
+        let (reason, denied) = (self.reason.as_ref()?, self.denied_tools.join(", "));
+        Some(match denied.is_empty() || self.status == "completed" {
+            true => reason.clone(),
+            false => format!("{reason}; denied: {denied}"),
+        })
+    }
+
+    /// The duration, the cost, and notes such as `check passed`. Each may be empty.
+    pub fn facts(&self) -> [String; 3] {
+        let notes = [
+            (self.reply_to.is_some(), "reply"),
+            (self.retry_of.is_some(), "retry"),
+            (self.check == Some(CheckResult::Passed), "check passed"),
+        ];
+        let notes: Vec<&str> =
+            notes.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect();
+        [
+            self.seconds.map(duration).unwrap_or_default(),
+            self.cost.in_words().unwrap_or_default(),
+            notes.join(", "),
+        ]
+    }
+
+    /// The output, unless the reason already says all of it.
+    pub fn further_output(&self) -> &[String] {
+        match (&self.output[..], &self.reason) {
+            ([line], Some(reason))
+                if reason.contains(line.trim().trim_start_matches("SpawnError: ")) =>
+            {
+                &[]
+            }
+            (lines, _) => lines,
+        }
+    }
+
+    /// The command, if nothing else says what the task was.
+    pub fn unnamed_command(&self) -> Option<&str> {
+        self.name.is_none().then_some(&self.command)
+    }
+}
+
+impl RunningTask {
+    /// Such as `running for 12 min`.
+    pub fn in_words(&self) -> String {
+        self.seconds
+            .map_or("running".into(), |seconds| format!("running for {}", duration(seconds)))
+    }
+}
+
+impl WaitingTasks {
+    /// Such as `and 3 more: no worker is running`. It follows the label.
+    pub fn in_words(&self) -> String {
+        match self.count {
+            ..=1 => self.reason.clone(),
+            count => format!("and {} more: {}", count - 1, self.reason),
+        }
+    }
+}
+
+fn duration(seconds: f64) -> String {
+    if seconds < 1.0 { "<1 s".into() } else { length_in_words(seconds) }
+}

@@ -1,0 +1,272 @@
+//! The queries of a report. The database does the counting, so the number of statements and of returned rows is bounded.
+
+use std::collections::HashMap;
+
+use diesel::dsl::sql;
+use diesel::prelude::*;
+use diesel::sql_types::{BigInt, Double, Integer, Nullable, Text};
+
+use super::lineage::not_retried;
+use super::overview::LISTED;
+use crate::domain::ending::{ATTENTION, rounded_usd};
+use crate::domain::reason::ReasonCode;
+use crate::domain::settings::TaskSettings;
+use crate::domain::status::Status;
+use crate::domain::transition::Entity;
+use crate::store::columns::JsonText;
+use crate::store::engine::{AnyConn, Query, on, query};
+use crate::store::migrations::has_table;
+use crate::store::schema::{
+    leasehold_agent_runs, leasehold_attempts, leasehold_tasks, status_transitions,
+};
+
+/// A task that somebody has replied to after it had ended.
+const REPLIED_TO: &str = "EXISTS (
+  SELECT 1 FROM leasehold_replies JOIN schedule_runs AS reply ON reply.id = leasehold_replies.task_id
+  WHERE conversation = coalesce((SELECT conversation FROM leasehold_replies WHERE task_id = schedule_runs.id), schedule_runs.id)
+    AND reply.id <> schedule_runs.id AND reply.created_at >= schedule_runs.updated_at AND reply.status <> 'cancelled')";
+
+/// Where a report puts an ended task.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Section {
+    Done,
+    Attention,
+    Cancelled,
+    /// It did not end well, but a retry or a reply stands for it.
+    Superseded,
+}
+
+/// A task that is listed, with the size of its whole section.
+#[derive(Debug, QueryableByName)]
+pub(crate) struct Ended {
+    #[diesel(sql_type = Text)]
+    pub id: String,
+    #[diesel(sql_type = Integer)]
+    section: i32,
+    #[diesel(sql_type = BigInt)]
+    pub total: i64,
+    /// From 1, by preference.
+    #[diesel(sql_type = BigInt)]
+    pub place: i64,
+}
+
+impl Ended {
+    pub(crate) fn section(&self) -> Section {
+        match self.section {
+            0 => Section::Done,
+            1 => Section::Attention,
+            2 => Section::Cancelled,
+            _ => Section::Superseded,
+        }
+    }
+}
+
+/// Lists up to `limit` tasks of each section that ended at or after `since`. Tasks with an answer or a branch are preferred,
+/// so that a large batch of commands does not hide them. Then come those that ran, and then the newest.
+pub(crate) fn ended_since(since: f64, limit: usize) -> impl Query<Output = Vec<Ended>> {
+    query("read the tasks of a report", move |conn| {
+        let not_retried = not_retried(conn)?;
+        let replied_to = if has_table(conn, "leasehold_replies")? { REPLIED_TO } else { "1 = 0" };
+        let mut has_result = String::new();
+        for table in ["leasehold_agent_runs", "leasehold_worktrees"] {
+            if has_table(conn, table)? {
+                has_result += &format!(
+                    "WHEN EXISTS (SELECT 1 FROM {table} WHERE task_id = schedule_runs.id) THEN 0 "
+                );
+            }
+        }
+        let (prefix, dependency_failed) = (ATTENTION.len(), ReasonCode::AFTER_FAILED.as_str());
+        let statement = format!(
+            "SELECT id, section, total, place FROM (
+               SELECT id, section, count(*) OVER whole AS total, row_number() OVER whole AS place FROM (
+                 SELECT id, updated_at,
+                   CASE WHEN status = 'completed' AND coalesce(substr(status_reason_summary, 1, {prefix}), '') <> '{ATTENTION}' THEN 0
+                        WHEN NOT ({not_retried}) OR {replied_to} THEN 3
+                        WHEN status = 'cancelled' AND coalesce(status_reason_code, '') <> '{dependency_failed}' THEN 2
+                        ELSE 1 END AS section,
+                   CASE {has_result} WHEN status IN ('cancelled', 'skipped') THEN 2 ELSE 1 END AS preference
+                 FROM schedule_runs
+                 WHERE status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')
+                   AND status NOT IN ('queued', 'running') AND updated_at >= $1 AND {LISTED}) AS ended
+               WINDOW whole AS (PARTITION BY section ORDER BY preference, updated_at DESC, id
+                                ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)) AS placed
+             WHERE place <= {limit}"
+        );
+        on!(conn, c => diesel::sql_query(&statement).bind::<Double, _>(since).load(c))
+    })
+}
+
+/// Counts the tasks that are queued, or wait for a time or a dependency.
+pub(crate) fn count_waiting() -> impl Query<Output = i64> {
+    query("count the waiting tasks", |conn| {
+        sql::<BigInt>(&format!(
+            "SELECT (SELECT count(*) FROM schedule_runs WHERE status = 'queued' AND schedule_id IS NULL AND {LISTED})
+                  + (SELECT count(*) FROM schedule_runs WHERE status IN ('waiting_dependency', 'retry_wait') AND {LISTED})"
+        ))
+        .get_result(conn)
+    })
+}
+
+/// The sum of the costs of attempts.
+#[derive(Debug, Default, QueryableByName)]
+pub(crate) struct Spent {
+    #[diesel(sql_type = Nullable<Double>)]
+    pub usd: Option<f64>,
+    #[diesel(sql_type = BigInt)]
+    pub input_tokens: i64,
+    #[diesel(sql_type = BigInt)]
+    pub output_tokens: i64,
+    /// How many attempts reported tokens without a price.
+    #[diesel(sql_type = BigInt)]
+    pub unpriced: i64,
+    /// How many were killed before they reported.
+    #[diesel(sql_type = BigInt)]
+    pub unreported: i64,
+}
+
+impl Spent {
+    fn add(&mut self, input_tokens: i64, output_tokens: i64, usd: Option<f64>) {
+        self.input_tokens = self.input_tokens.saturating_add(input_tokens);
+        self.output_tokens = self.output_tokens.saturating_add(output_tokens);
+        match usd {
+            Some(usd) => self.usd = Some(rounded_usd(self.usd.unwrap_or(0.0) + usd)),
+            None => self.unpriced += 1,
+        }
+    }
+}
+
+/// Sums up the attempts that ended at or after `since`, also those of removed tasks.
+pub(crate) fn spent_since(since: f64) -> impl Query<Output = Spent> {
+    query("sum up the costs", move |conn| {
+        let costs = "SELECT input_tokens, output_tokens, cost_usd FROM";
+        let mut rows = format!(
+            "{costs} leasehold_attempts WHERE output_tokens IS NOT NULL AND ended_at >= $1"
+        );
+        if has_table(conn, "leasehold_removed_costs")? {
+            rows += &format!(" UNION ALL {costs} leasehold_removed_costs WHERE ended_at >= $1");
+        }
+        if has_table(conn, "leasehold_agent_runs")? {
+            rows += " UNION ALL SELECT NULL, NULL, NULL FROM leasehold_agent_runs LEFT JOIN leasehold_tasks USING (task_id)
+                      WHERE ended_at >= $1 AND (is_cut_short <> 0 OR lease_expiries > 0)";
+        }
+        // A task can print any number of tokens, and a sum of integers fails when it overflows.
+        let sum = |column| {
+            let sum = format!("coalesce(sum(CAST({column} AS DOUBLE PRECISION)), 0)");
+            format!("CAST(CASE WHEN {sum} < 9e18 THEN {sum} ELSE 9e18 END AS BIGINT) AS {column}")
+        };
+        let statement = format!(
+            "SELECT sum(cost_usd) AS usd, {}, {}, count(output_tokens) - count(cost_usd) AS unpriced,
+                    count(*) - count(output_tokens) AS unreported FROM ({rows}) AS costs",
+            sum("input_tokens"),
+            sum("output_tokens"),
+        );
+        on!(conn, c => diesel::sql_query(&statement).bind::<Double, _>(since).get_result(c))
+    })
+}
+
+/// What a report shows of a task besides its row.
+#[derive(Debug, Default)]
+pub(crate) struct TaskFacts {
+    pub settings: TaskSettings,
+    /// How long all attempts together ran, in seconds.
+    pub seconds: Option<f64>,
+    pub spent: Spent,
+    /// The beginning of the latest answer.
+    pub answer: Option<String>,
+    pub denied: Vec<String>,
+}
+
+/// Reads the facts of a few hundred tasks at most, with up to `answer_chars` characters of each answer.
+pub(crate) fn task_facts(
+    ids: Vec<String>,
+    answer_chars: usize,
+    is_complete: bool,
+) -> impl Query<Output = HashMap<String, TaskFacts>> {
+    query("read the results of tasks", move |conn| {
+        let mut facts = HashMap::new();
+        add_durations(conn, &ids, &mut facts)?;
+        if is_complete {
+            add_results(conn, &ids, answer_chars, &mut facts)?;
+        }
+        Ok(facts)
+    })
+}
+
+fn add_durations(
+    conn: &mut AnyConn,
+    ids: &[String],
+    facts: &mut HashMap<String, TaskFacts>,
+) -> QueryResult<()> {
+    use status_transitions::dsl;
+    let transitions: Vec<(String, String, f64)> = dsl::status_transitions
+        .select((dsl::entity_id, dsl::status, dsl::created_at))
+        .filter(dsl::entity_type.eq(Entity::ScheduleRun.as_str()))
+        .filter(dsl::entity_id.eq_any(ids))
+        .order((dsl::created_at.asc(), dsl::id.asc()))
+        .load(conn)?;
+    let mut starts = HashMap::new();
+    for (id, status, at) in transitions {
+        if status == Status::Running.as_str() {
+            starts.entry(id).or_insert(at);
+        } else if let Some(start) = starts.remove(&id) {
+            *facts.entry(id).or_default().seconds.get_or_insert(0.0) += at - start;
+        }
+    }
+    Ok(())
+}
+
+fn add_results(
+    conn: &mut AnyConn,
+    ids: &[String],
+    answer_chars: usize,
+    facts: &mut HashMap<String, TaskFacts>,
+) -> QueryResult<()> {
+    use leasehold_agent_runs::dsl as runs;
+    use leasehold_attempts::dsl as attempts;
+    use leasehold_tasks::dsl as tasks;
+    let mut lost_leases = HashMap::new();
+    let rows: Vec<(String, Option<JsonText>, i32)> = tasks::leasehold_tasks
+        .select((tasks::task_id, tasks::settings, tasks::lease_expiries))
+        .filter(tasks::task_id.eq_any(ids))
+        .load(conn)?;
+    for (id, settings, lease_expiries) in rows {
+        let settings = settings.and_then(|text| TaskSettings::parse(&text.0).ok());
+        lost_leases.insert(id.clone(), lease_expiries);
+        facts.entry(id).or_default().settings = settings.unwrap_or_default();
+    }
+    let rows = attempts::leasehold_attempts
+        .select((
+            attempts::task_id,
+            attempts::input_tokens,
+            attempts::output_tokens,
+            attempts::cost_usd,
+        ))
+        .filter(attempts::task_id.eq_any(ids))
+        .filter(attempts::output_tokens.is_not_null());
+    for (id, input, output, usd) in
+        rows.load::<(String, Option<i64>, Option<i64>, Option<f64>)>(conn)?
+    {
+        facts.entry(id).or_default().spent.add(input.unwrap_or(0), output.unwrap_or(0), usd);
+    }
+    if !has_table(conn, "leasehold_agent_runs")? {
+        return Ok(());
+    }
+    let answer = sql::<Nullable<Text>>(&format!("substr(answer, 1, {answer_chars})"));
+    let rows: Vec<(String, Option<String>, JsonText, i32)> = runs::leasehold_agent_runs
+        .select((runs::task_id, answer, runs::denied, runs::is_cut_short))
+        .filter(runs::task_id.eq_any(ids))
+        .order(runs::attempt.asc())
+        .load(conn)?;
+    for (id, answer, denied, is_cut_short) in rows {
+        // An attempt on a host that died has no row.
+        let is_unreported =
+            is_cut_short != 0 || lost_leases.get(&id).is_some_and(|count| *count > 0);
+        let facts = facts.entry(id).or_default();
+        facts.spent.unreported += i64::from(is_unreported);
+        facts.answer = answer.or(facts.answer.take());
+        let mut denied: Vec<String> = serde_json::from_str(&denied.0).unwrap_or_default();
+        denied.retain(|tool| !facts.denied.contains(tool));
+        facts.denied.extend(denied);
+    }
+    Ok(())
+}
