@@ -22,8 +22,8 @@ use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use args::store::StoreOption;
 use commands::{
     add, agent, background, backup, cancel, demo, doctor, edit, events, history, limit, list, log,
-    manual, notifications, overview, parallel, park, pause, prune, restore, retry, runs, schedule,
-    serve, service, show, steps, studio, submit, verify, wait, why, worker, workers,
+    manual, notifications, overview, parallel, park, pause, prune, report, restore, retry, runs,
+    schedule, serve, service, show, steps, studio, submit, verify, wait, why, worker, workers,
 };
 use output::failure::{self, Failure};
 use output::{help, out, usage};
@@ -49,6 +49,7 @@ enum Verb {
     Add(Box<add::Add>),
     Agent(Box<agent::Agent>),
     Reply(Box<agent::Reply>),
+    Report(report::Report),
     #[command(visible_alias = "ls")]
     List(list::List),
     Show(show::Show),
@@ -197,6 +198,7 @@ async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
         Verb::Verify(verb) => return verb.run(store).await,
         Verb::Retry(verb) => return verb.run(store).await,
         Verb::Overview(verb) => verb.run(store).await,
+        Verb::Report(verb) => verb.run(store).await,
         Verb::Edit(verb) => verb.run(store).await,
         Verb::Parallel(verb) => verb.run(store).await,
         Verb::Limit(verb) => verb.run(store).await,

@@ -3,6 +3,7 @@
 mod actions;
 mod diffs;
 mod logs;
+mod report;
 mod schedules;
 mod submits;
 mod tasks;
@@ -26,6 +27,8 @@ use crate::view::times::now;
 use actions::{cancel, reply, retry};
 use diffs::{diff, raw_diff};
 use logs::{live_log, log, raw_log};
+pub(crate) use report::Period;
+use report::report;
 use schedules::{
     add_schedule, edit_schedule, pause_schedule, remove_schedule, resume_schedule, run_schedule,
     schedules,
@@ -110,6 +113,12 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
             "Download the whole patch, as git apply takes it",
             "application/octet-stream",
             raw_diff,
+        ),
+        Endpoint::new(
+            get("/report"),
+            Read,
+            "Report what needs attention, and the results of a period",
+            report,
         ),
         Endpoint::new(get("/workers"), Read, "List the running workers", workers),
         Endpoint::new(get("/limits"), Read, "List the limits", limits),

@@ -11,6 +11,7 @@ use actix_web::web::{self, Bytes, Data, Payload, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
 use futures_util::StreamExt;
 use http_body_util::{BodyDataStream, Full};
+use leasehold::client::TextStyle;
 use leasehold::domain::agent_options::Access;
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::status::Status;
@@ -29,6 +30,7 @@ use serde_json::{Value, json};
 
 use super::access::Scope;
 use super::answers::{Task as Shown, Time};
+use super::api::Period;
 use super::endpoint::{MOST_BYTES, leave_unread, read_body};
 use super::forms::{AttemptNumber, Within, status};
 use super::live::watch;
@@ -55,6 +57,8 @@ const MOST_PATIENCE: u64 = 60;
 /// How often a client should ask for a task.
 const POLL: u64 = 2_000;
 const LISTED: u32 = 20;
+/// A model needs no wrapping, and wider lines have more of each answer.
+const REPORT_WIDTH: usize = 200;
 /// The checks that fail when no worker can take a task.
 const LACKS: [&str; 5] = ["worker", "adapter", "command", "capability", "target"];
 
@@ -291,6 +295,7 @@ impl Mcp {
             "log" => self.log(read(arguments)?).await?,
             "diff" => self.diff(read(arguments)?).await?,
             "list" => self.list(read(arguments)?).await?,
+            "report" => self.report(read(arguments)?).await?,
             "cancel" => {
                 self.need(Scope::Operate)?;
                 let id = self.web.find(&read::<Named>(arguments)?.task).await?.id;
@@ -391,6 +396,11 @@ impl Mcp {
             lines.push(format!("[only the first {shown} tasks: raise limit, or filter by status]"));
         }
         Ok(if lines.is_empty() { "no tasks".into() } else { lines.join("\n") })
+    }
+
+    async fn report(&self, period: Period) -> Told {
+        let report = self.web.report(period.since.as_deref()).await?;
+        Ok(report.to_text(&TextStyle::default().width(REPORT_WIDTH)))
     }
 
     /// The state of a task in the words of the protocol.
@@ -513,6 +523,11 @@ fn tools() -> Vec<Tool> {
             adds(),
         ),
         tool::<List>("list", "List tasks, newest first.", reads()),
+        tool::<Period>(
+            "report",
+            "Summarize a period: what needs attention, and each result with its branch and cost.",
+            reads(),
+        ),
     ]
 }
 

@@ -1,11 +1,16 @@
 //! `leasehold` alone: running, waiting and recently ended tasks.
 
+use std::collections::HashMap;
+
+use jiff::tz::TimeZone;
 use leasehold::Queue;
 use leasehold::client::{Overview as Seen, TaskGroup};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::build::Build;
+use leasehold::domain::missed::{MissedCause, MissedRuns};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
+use leasehold::domain::worktree::Worktree;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use unicode_width::UnicodeWidthStr;
@@ -19,13 +24,14 @@ use crate::view::harmless::harmless;
 use crate::view::outputs::last_line;
 use crate::view::reasons::reasons;
 use crate::view::tasks::{
-    Labels, attention_of, command_of, number, omitted, omitted_ended, omitted_waiting, outcome_of,
-    with_retried,
+    Labels, attention_of, change_of, command_of, number, omitted, omitted_ended, omitted_waiting,
+    outcome_of, with_retried,
 };
 
 /// How many running and ended tasks are shown.
 const MOST_RUNNING: usize = 20;
 const MOST_ENDED: u32 = 5;
+const MAX_MISSED: usize = 5;
 /// The columns before the last one, which takes the rest of the line.
 const NAME: usize = 16;
 const TIME: usize = 6;
@@ -62,6 +68,8 @@ struct Line {
     command: String,
     time: String,
     note: String,
+    /// The branch, which follows the note if there is room.
+    change: Option<String>,
 }
 
 impl Overview {
@@ -79,17 +87,22 @@ impl Overview {
         let shown = seen.running.iter().take(MOST_RUNNING).chain(waiting).chain(&seen.ended);
         let shown = shown.chain(seen.interrupted.iter().take(MOST_RUNNING));
         let labels = Labels::of(&queue, shown).await?;
+        let worktrees =
+            queue.worktrees(seen.ended.iter().map(|task| task.id.clone()).collect()).await?;
         let sections = [
             self.running(&queue, &seen, &labels).await?,
             interrupted(&seen, &labels),
             self.waiting(&seen, &labels),
-            ended(&seen, &labels),
+            ended(&seen, &labels, &worktrees),
         ];
         let layout = Layout::of(&sections);
         let mut text = summary(&seen);
         text.extend(sections.iter().map(|section| layout.section(section)));
+        let missed = queue.missed_runs(SystemClock.now() - TaskGroup::WINDOW).await?;
+        text += &missed_runs(&missed);
+        let overdue = missed.iter().filter(|runs| runs.cause == MissedCause::Overdue).count();
         if seen.workers.is_empty()
-            && seen.waiting_count + seen.running.len() + seen.interrupted.len() > 0
+            && seen.waiting_count + seen.running.len() + seen.interrupted.len() + overdue > 0
         {
             text += "\nNo worker is running: start one with `leasehold start`\n";
         }
@@ -169,6 +182,27 @@ fn more(group: TaskGroup, count: Option<String>) -> String {
     count.map(line).unwrap_or_default()
 }
 
+fn missed_runs(missed: &[MissedRuns]) -> String {
+    if missed.is_empty() {
+        return String::new();
+    }
+    let mut text = format!("\n{}\n", paint("SCHEDULES", Colour::Dim));
+    for runs in missed.iter().take(MAX_MISSED) {
+        let line = harmless(&format!(
+            "{} {}",
+            runs.schedule,
+            runs.in_words(SystemClock.now(), &TimeZone::system())
+        ));
+        let width = text::width().map_or(usize::MAX, |width| width.saturating_sub(2));
+        text += &format!("{} {}\n", paint("!", Colour::Yellow), text::cut(&line, width));
+    }
+    let more = omitted(missed.len(), MAX_MISSED);
+    text.extend(
+        more.map(|count| format!("… and {count} more: see `leasehold report --since 24h`\n")),
+    );
+    text
+}
+
 fn interrupted(seen: &Seen, labels: &Labels) -> Section {
     let line = |task: &Run| Line { mark: ("!", Colour::Yellow), ..Line::of(task, labels) };
     let lines = seen.interrupted.iter().take(MOST_RUNNING).map(line).collect();
@@ -178,7 +212,7 @@ fn interrupted(seen: &Seen, labels: &Labels) -> Section {
     Section { title: "INTERRUPTED", time: "", note: "", lines, footer }
 }
 
-fn ended(seen: &Seen, labels: &Labels) -> Section {
+fn ended(seen: &Seen, labels: &Labels, worktrees: &HashMap<String, Worktree>) -> Section {
     let now = SystemClock.now();
     let line = |task: &Run| {
         let ago = format!("{} ago", text::length(now - task.updated_at.unwrap_or(now)));
@@ -194,6 +228,7 @@ fn ended(seen: &Seen, labels: &Labels) -> Section {
             },
             time: labels.duration(task).map(text::length).unwrap_or_default(),
             note: harmless(&how.map_or_else(|| ago.clone(), |how| format!("{how}, {ago}"))),
+            change: worktrees.get(&task.id).map(|tree| harmless(&change_of(tree))),
             ..Line::of(task, labels)
         }
     };
@@ -203,6 +238,24 @@ fn ended(seen: &Seen, labels: &Labels) -> Section {
 }
 
 impl Line {
+    fn whole_note(&self) -> String {
+        self.change
+            .as_ref()
+            .map_or_else(|| self.note.clone(), |change| format!("{}, {change}", self.note))
+    }
+
+    /// A branch that is cut off would be of no use, so its diffstat goes first, and then all of it.
+    fn note_within(&self, width: usize) -> String {
+        let whole = self.whole_note();
+        let without_stat =
+            whole.rsplit_once(" +").filter(|_| self.change.is_some()).map(|(start, _)| start);
+        let fitting = [Some(whole.as_str()), without_stat]
+            .into_iter()
+            .flatten()
+            .find(|note| note.width() <= width && note.len() > self.note.len());
+        text::cut(fitting.unwrap_or(&self.note), width)
+    }
+
     fn of(task: &Run, labels: &Labels) -> Line {
         Line {
             mark: ("", Colour::Dim),
@@ -211,6 +264,7 @@ impl Line {
             command: harmless(&command_of(task)),
             time: String::new(),
             note: String::new(),
+            change: None,
         }
     }
 }
@@ -258,7 +312,8 @@ impl Layout {
         let fixed: usize = columns.map(|width| width + GAP.len()).sum();
         // The note gets three fifths of the rest, or more if the commands are short.
         let rest = text::width().unwrap_or(120).saturating_sub(fixed + GAP.len()).max(16);
-        let (command, note) = (widest(|line| &line.command), widest(|line| &line.note));
+        let command = widest(|line| &line.command);
+        let note = lines().map(|line| line.whole_note().width()).max().unwrap_or(0);
         let note = note.min((rest * 3 / 5).max(rest.saturating_sub(command)));
         Layout { id, name, command: command.min(rest - note), time, note }
     }
@@ -277,7 +332,7 @@ impl Layout {
                 padded(&line.name, self.name),
                 padded(&line.command, self.command),
                 padded(&line.time, self.time),
-                text::cut(&line.note, self.note),
+                line.note_within(self.note),
             ];
             let columns: Vec<String> = columns
                 .into_iter()

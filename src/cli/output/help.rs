@@ -16,7 +16,7 @@ leasehold runs coding agents and other long jobs, and loses none of them.
 
 Tasks     add  list  show  log  wait  why  cancel  retry  edit  history  steps
           submit  remove  prune
-Agents    agent  reply  diff
+Agents    agent  reply  diff  report
 Workers   start  stop  restart  parallel  worker  workers  runs  service
 Web       serve  mcp
 Queue     limit  schedule  pause  resume  park  events  notifications

@@ -5,6 +5,7 @@ mod life;
 mod lists;
 mod now;
 mod plot;
+mod report;
 mod result;
 mod task;
 
@@ -30,8 +31,9 @@ const STYLE: &str = include_str!("../assets/style.css");
 const SCRIPT: &str = include_str!("../assets/script.js");
 const ICON: &str = include_str!("../assets/icon.svg");
 
-const PAGES: [(&str, &str); 6] = [
+const PAGES: [(&str, &str); 7] = [
     ("/", "Now"),
+    (report::PATH, "Report"),
     ("/tasks", "Tasks"),
     ("/workers", "Workers"),
     ("/limits", "Limits"),
@@ -76,6 +78,7 @@ pub(super) fn routes(config: &mut ServiceConfig) {
         .route("/sign-in/{link}", web::get().to(redeem))
         .route("/sign-out", web::post().to(sign_out))
         .route("/", web::get().to(now::page))
+        .route(report::PATH, web::get().to(report::page))
         .route("/tasks", web::get().to(lists::tasks))
         .route("/tasks/{task}", web::get().to(task::page))
         .route("/workers", web::get().to(lists::workers))
@@ -110,7 +113,13 @@ async fn answer(
                     p { a href="/" { "Now" } " · " a href="/tasks" { "All tasks" } }
                 }
             };
-            let status = if is_missing { 404 } else { 503 };
+            let status = if is_missing {
+                404
+            } else if problem.code == "invalid" {
+                400
+            } else {
+                503
+            };
             (status, Page { title: "Error".into(), main })
         }
     };
@@ -169,7 +178,8 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
                                 a href=(address) aria-current=[(path == address).then_some("page")] { (name) }
                             }
                         }
-                        span.health.soft data-part="health" {
+                        // The script reloads a page with parts after each event. A report is read at leisure, and counts all tasks.
+                        span.health.soft data-part=[(path != report::PATH).then_some("health")] {
                             @match workers {
                                 Some(0) => { i.dot.none {} "no worker" },
                                 Some(1) => { i.dot {} "1 worker" },
@@ -323,11 +333,22 @@ fn seconds_of(time: Option<Time>) -> Option<f64> {
 
 /// One task of a list.
 fn row(task: &Task, last: Option<&str>, reader: &Reader) -> Markup {
+    row_with_change(task, last, None, reader)
+}
+
+/// As [`row`], with the branch that the task has left.
+fn row_with_change(
+    task: &Task,
+    last: Option<&str>,
+    change: Option<String>,
+    reader: &Reader,
+) -> Markup {
     let is_over = task.is_over();
     // The reason of a failure says more than its last line.
     let last = task.reason.as_deref().filter(|_| !task.is_running()).or(last);
     let last = if task.interrupted { Some(AFTER_INTERRUPTION) } else { last };
-    let last = with_retried(task.retried, last.map(str::to_owned)).unwrap_or_default();
+    let last = with_retried(task.retried, last.map(str::to_owned));
+    let last = change.into_iter().chain(last).collect::<Vec<_>>().join(" · ");
     let changed = seconds_of(task.changed_at.or(task.submitted_at));
     html! {
         div.row {

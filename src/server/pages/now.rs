@@ -2,23 +2,27 @@
 
 use actix_web::web::Data;
 use actix_web::{HttpRequest, HttpResponse};
+use jiff::tz::TimeZone;
 use leasehold::client::{MOST_COUNTED, Overview, TaskFilter, TaskGroup, Waiting};
 use leasehold::domain::limit::used;
+use leasehold::domain::missed::MissedRuns;
 use leasehold::domain::secret::masked;
 use leasehold::domain::why::{Finding, TASK};
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use maud::{Markup, html};
 
-use super::{Page, Reader, answer, button, counted, group_url, length, plot, row};
+use super::{Page, Reader, answer, button, counted, group_url, length, plot, row_with_change};
 use crate::server::Web;
 use crate::server::answers::{Limit, Task};
 use crate::server::problem::{Problem, without_advice};
 use crate::view::harmless::harmless;
 use crate::view::outputs::last_line;
 use crate::view::reasons::{LockLooks, needs_of, reasons};
-use crate::view::tasks::{Labels, command_of, number, omitted, omitted_ended, omitted_waiting};
-use crate::view::times::short_time;
+use crate::view::tasks::{
+    Labels, change_of, command_of, number, omitted, omitted_ended, omitted_waiting,
+};
+use crate::view::times::{now, short_time};
 
 /// How many running and ended tasks are shown.
 const MOST_RUNNING: usize = 30;
@@ -60,9 +64,18 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     )
     .await?;
     let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
+    let worktrees =
+        web.queue.worktrees(seen.ended.iter().map(|task| task.id.clone()).collect()).await?;
+    let missed = web.queue.missed_runs(now() - TaskGroup::WINDOW).await?;
     let shown = |task: &Run| {
         let last = last_line(&slots, task);
-        row(&Task::of(task, labels.summary(task), None), last.as_deref(), reader)
+        let change = worktrees.get(&task.id).map(change_of);
+        row_with_change(
+            &Task::of(task, labels.summary(task), None),
+            last.as_deref(),
+            change,
+            reader,
+        )
     };
     let groups = groups(web, &seen, &limits, &labels);
     let attention = web.queue.count(&TaskFilter::Group(TaskGroup::Attention), MOST_COUNTED).await?;
@@ -77,7 +90,7 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     Ok(html! {
         div data-part="head" {
             h1 { (headline(&seen)) }
-            p.soft { (needs(&seen, attention, &limits, &groups)) }
+            p.soft { (needs(&seen, attention, &limits, &groups, &missed)) }
         }
         @if is_new {
             section.card.first data-part="first" {
@@ -153,7 +166,13 @@ fn headline(seen: &Overview) -> Markup {
 }
 
 /// The answer to the only question at two in the morning.
-fn needs(seen: &Overview, attention: usize, limits: &[Limit], groups: &[Reason]) -> Markup {
+fn needs(
+    seen: &Overview,
+    attention: usize,
+    limits: &[Limit],
+    groups: &[Reason],
+    missed: &[MissedRuns],
+) -> Markup {
     let mut needs: Vec<String> = Vec::new();
     if seen.workers.is_empty() && seen.waiting_count + seen.interrupted.len() > 0 {
         needs.push("No worker is running, so no task can start.".into());
@@ -183,8 +202,14 @@ fn needs(seen: &Overview, attention: usize, limits: &[Limit], groups: &[Reason])
                 strong { (counted(attention, "completed task")) (if attention == 1 { " needs" } else { " need" }) " attention" }
             } ". "
         }
+        @for runs in missed.iter().take(MOST_NAMED) {
+            strong {
+                "The schedule " a href="/schedules" { (harmless(&runs.schedule)) } " " (harmless(&runs.in_words(now(), &TimeZone::system())))
+            } ". "
+        }
+        @if missed.len() > MOST_NAMED { a href="/report?since=24h" { "More schedules missed runs" } ". " }
         @if !needs.is_empty() { strong { (harmless(&needs.join(" "))) } }
-        @else if seen.failed_count + attention == 0 { "Nothing needs your attention." }
+        @else if seen.failed_count + attention + missed.len() == 0 { "Nothing needs your attention." }
         @if let Some(later) = later { " " (harmless(&later)) }
     }
 }
