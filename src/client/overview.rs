@@ -197,6 +197,10 @@ impl Queue {
 
     /// The first task of each class of queued tasks, with the size of the class.
     async fn classes(&self) -> Result<Vec<(usize, Run)>, Error> {
+        // A store of lionagi lacks the index of the classes.
+        if !self.is_complete() {
+            return self.each(Status::Queued).await;
+        }
         let mut firsts = Vec::new();
         let classes = self.read(ready_classes(String::new())).await?.rows;
         for class in classes.into_iter().take(MOST_LISTED as usize) {

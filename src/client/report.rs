@@ -7,6 +7,7 @@ use jiff::tz::TimeZone;
 use super::detail::Mask;
 use super::listing::ENDED;
 use super::{Overview, Queue, TaskSummary};
+use crate::config::host_name;
 use crate::domain::harmless::cut;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
@@ -89,6 +90,8 @@ impl Queue {
         report.kept_worktrees.extend(kept.into_iter().map(|tree| KeptWorktree {
             label: labels.of(&tree.task_id),
             task_id: tree.task_id,
+            is_committed: tree.is_committed,
+            is_on_other_host: tree.host != host_name(),
             host: tree.host,
             path: tree.path,
             bytes: tree.kept_bytes,

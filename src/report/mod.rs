@@ -152,6 +152,10 @@ pub struct KeptWorktree {
     pub bytes: Option<u64>,
     /// Why it was kept.
     pub reason: Option<String>,
+    /// False if the commit failed, so that the task's changes are only here.
+    pub is_committed: bool,
+    #[serde(skip)]
+    pub(crate) is_on_other_host: bool,
 }
 
 /// A running task in a report.

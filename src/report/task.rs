@@ -113,6 +113,8 @@ impl ReportedTask {
             contract.check.is_some() || contract.json.is_some() || !contract.files.is_empty()
         });
         let output = output_of(task.error_detail.as_deref().unwrap_or_default());
+        // What follows an agent's turn is the output of its check. The output of a command has no such boundary.
+        let of_check = output.last().filter(|_| facts.answer.is_some());
         let attempts = u32::try_from(task.lease_attempts).unwrap_or(0);
         let answer = facts.answer.map(|answer| match answer.char_indices().nth(MAX_ANSWER_CHARS) {
             Some((end, _)) => format!("{}…", &answer[..end]),
@@ -127,7 +129,7 @@ impl ReportedTask {
             ended_at: task.updated_at.unwrap_or(task.created_at),
             seconds: facts.seconds,
             attempts,
-            reason: reason_of(task, unmet, &output).map(|reason| cut(&reason, MAX_LINE)),
+            reason: reason_of(task, unmet, of_check).map(|reason| cut(&reason, MAX_LINE)),
             check: match unmet {
                 Some(_) => Some(CheckResult::Failed),
                 None => (is_completed && has_check).then_some(CheckResult::Passed),
@@ -141,18 +143,16 @@ impl ReportedTask {
     }
 }
 
-fn reason_of(task: &Run, unmet: Option<&str>, output: &[String]) -> Option<String> {
+fn reason_of(task: &Run, unmet: Option<&str>, check_line: Option<&String>) -> Option<String> {
     let attempts = match task.lease_attempts {
         ..=1 => String::new(),
         count => format!(" after {count} attempts"),
     };
     if let Some(problem) = unmet {
         // The last line of a check says more than its exit code.
-        let last = output.last().filter(|_| problem.contains(" ended with exit code "));
-        return Some(format!(
-            "check failed{attempts}: {}",
-            last.map_or(problem, |line| line.trim())
-        ));
+        let line = check_line.filter(|_| problem.contains(" ended with exit code "));
+        let why = line.map_or(problem.trim_start_matches("the check "), |line| line.trim());
+        return Some(format!("check failed{attempts}: {why}"));
     }
     let status = match task.state()? {
         Status::Completed => return attention_of(task).map(str::to_owned),
@@ -168,18 +168,28 @@ fn reason_of(task: &Run, unmet: Option<&str>, output: &[String]) -> Option<Strin
     })
 }
 
-/// The last lines of a failure's details, as a terminal would show them. Standard error comes first there, and says more.
+/// The last lines of a failure's details. Standard error comes first there, and says more, but a check may use either.
 fn output_of(detail: &str) -> Vec<String> {
-    let detail = match detail.starts_with(UNMET) {
-        true => detail.split_once('\n').map_or("", |(_, output)| output),
-        false => detail,
+    let (detail, streams) = match detail.starts_with(UNMET) {
+        true => (detail.split_once('\n').map_or("", |(_, output)| output), 2),
+        false => (detail, 1),
     };
-    let text = detail.split("[stdout]").find(|part| !part.trim().is_empty()).unwrap_or_default();
+    // This stands in for the output of a silent task.
+    if detail.strip_prefix("exit code ").is_some_and(|code| code.parse::<i32>().is_ok()) {
+        return Vec::new();
+    }
+    let parts = detail.splitn(2, "[stdout]").filter(|part| !part.trim().is_empty());
+    let parts: Vec<&str> = parts.take(streams).collect();
+    parts.iter().flat_map(|part| last_lines(part, MAX_OUTPUT_LINES / parts.len())).collect()
+}
+
+/// The last lines that are not empty, as a terminal would show them.
+fn last_lines(text: &str, count: usize) -> Vec<String> {
     let text = Terminal::default().plain(text.as_bytes());
     let lines =
         text.lines().map(|line| last_redraw(line).trim_end()).filter(|line| !line.is_empty());
     let line = |line: &str| cut(said(line).as_deref().unwrap_or(line), MAX_LINE);
-    let mut lines: Vec<String> = lines.rev().take(MAX_OUTPUT_LINES).map(line).collect();
+    let mut lines: Vec<String> = lines.rev().take(count).map(line).collect();
     lines.reverse();
     lines
 }

@@ -148,17 +148,18 @@ impl Report {
 }
 
 fn worktree_notice(tree: &KeptWorktree) -> Notice {
-    let size = tree.bytes.map(|bytes| format!(" ({})", size_in_words(bytes))).unwrap_or_default();
-    let reason = tree.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
+    let mut text = format!("worktree kept in {}", tree.path);
+    text.extend(tree.is_on_other_host.then(|| format!(" on {}", tree.host)));
+    text.extend(tree.bytes.map(|bytes| format!(" ({})", size_in_words(bytes))));
+    text.extend(tree.reason.iter().map(|reason| format!(": {reason}")));
     let id: String = tree.task_id.chars().take(8).collect();
-    Notice {
-        subject: NoticeSubject::Task(tree.task_id.clone()),
-        label: tree.label.clone(),
-        text: format!(
-            "worktree kept in {}{size}{reason}; `leasehold clean {id} --worktrees` deletes it",
-            tree.path
-        ),
-    }
+    let effect = if tree.is_committed {
+        "deletes it"
+    } else {
+        "tries the commit again, and then deletes it"
+    };
+    text += &format!("; `leasehold clean {id} --worktrees` {effect}");
+    Notice { subject: NoticeSubject::Task(tree.task_id.clone()), label: tree.label.clone(), text }
 }
 
 impl ReportCost {

@@ -59,6 +59,7 @@ const POLL: u64 = 2_000;
 const LISTED: u32 = 20;
 /// A model needs no wrapping, and wider lines have more of each answer.
 const REPORT_WIDTH: usize = 200;
+const MAX_REPORT: usize = 2 * LOG;
 /// The checks that fail when no worker can take a task.
 const LACKS: [&str; 5] = ["worker", "adapter", "command", "capability", "target"];
 
@@ -400,7 +401,15 @@ impl Mcp {
 
     async fn report(&self, period: Period) -> Told {
         let report = self.web.report(period.since.as_deref()).await?;
-        Ok(report.to_text(&TextStyle::default().width(REPORT_WIDTH)))
+        let mut text = report.to_text(&TextStyle::default().width(REPORT_WIDTH));
+        // What needs attention comes first, so the end is cut.
+        if let Some((end, _)) = text.match_indices('\n').find(|(at, _)| *at > MAX_REPORT) {
+            text.replace_range(
+                end..,
+                "\n[the rest is left out: give a shorter period, or call list]",
+            );
+        }
+        Ok(text)
     }
 
     /// The state of a task in the words of the protocol.

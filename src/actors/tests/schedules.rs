@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::support::{NOW, Plan, TestRuntime, wait};
+use crate::domain::missed::MissedCause;
 use crate::domain::schedule::Overlap;
 use crate::store::Schedule;
 use crate::store::ops::list_tasks;
@@ -152,4 +153,48 @@ fn a_queue_of_firings_has_an_end() {
     }
     assert_eq!(tick(&bench), 100);
     assert_eq!(schedule(&bench).note.as_deref(), Some("100 of its tasks have not ended"));
+}
+
+/// The cause, the count and the last hour of each entry.
+fn missed(bench: &TestRuntime, since: f64) -> Vec<(MissedCause, usize, f64)> {
+    let missed = wait(bench.runtime.handle().queue().missed_runs(since)).unwrap();
+    missed.iter().map(|runs| (runs.cause, runs.count, (runs.last_at - FULL) / HOUR)).collect()
+}
+
+#[test]
+fn runs_without_a_worker_stay_missed_after_later_ones_succeed() {
+    // The last of the nine times is half an hour late.
+    for (catch_up, count) in [(600, 9), (3600, 8)] {
+        let catch_up = Duration::from_secs(catch_up);
+        let bench = scheduled(FULL, "0 * * * *", |schedule| {
+            (schedule.catch_up, schedule.overlap) = (catch_up, Overlap::Queue);
+        });
+        bench.clock.advance(9.5 * HOUR);
+        assert_eq!(missed(&bench, FULL), [(MissedCause::Overdue, 9, 9.0)]);
+        tick(&bench);
+        bench.clock.advance(0.5 * HOUR);
+        tick(&bench);
+        assert_eq!(schedule(&bench).note, None);
+        assert_eq!(missed(&bench, FULL), [(MissedCause::NoWorker, count, count as f64)]);
+        assert_eq!(
+            missed(&bench, FULL + 5.5 * HOUR),
+            [(MissedCause::NoWorker, count - 5, count as f64)]
+        );
+        assert_eq!(missed(&bench, FULL + 9.5 * HOUR), []);
+    }
+}
+
+#[test]
+fn skipped_runs_are_missed_but_not_those_of_a_pause() {
+    let bench = scheduled(FULL, "0 * * * *", |_| {});
+    bench.tasks.plan("agent", Plan::Wait);
+    for _ in 0..3 {
+        bench.clock.set(HOUR);
+        tick(&bench);
+    }
+    let handle = bench.runtime.handle();
+    wait(handle.queue().run_schedule("s")).unwrap();
+    wait(handle.queue().pause_schedule("s")).unwrap();
+    bench.clock.set(5.0 * HOUR);
+    assert_eq!(missed(&bench, FULL), [(MissedCause::Overlap, 2, 3.0)]);
 }

@@ -318,9 +318,18 @@ const COLUMNS: &[Column<Stored>] = &[
 ];
 
 async fn list(queue: &Queue, as_json: bool) -> Result<(), Failure> {
-    let schedules = queue.schedules().await?;
+    let mut schedules = queue.schedules().await?;
     if schedules.is_empty() && !as_json {
         return out::print("no schedules; `leasehold schedule add --help` shows how to add one\n");
+    }
+    if !as_json {
+        // From now on, only overdue schedules have missed runs.
+        let missed = queue.missed_runs(SystemClock.now()).await?;
+        for schedule in &mut schedules {
+            let overdue = missed.iter().find(|runs| runs.schedule == schedule.name);
+            let note = overdue.map(|runs| &runs.reason).or(schedule.note.as_ref());
+            schedule.note = note.map(|note| format!("missed: {note}"));
+        }
     }
     text::print_rows(as_json, &schedules, COLUMNS)
 }
