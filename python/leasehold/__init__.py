@@ -7,7 +7,7 @@
 'completed'
 """
 
-from ._queue import Change, Diff, Error, Event, Finding, Queue, Task, Worktree
+from ._queue import Change, Diff, Error, Event, Finding, Queue, Report, Task, Worktree
 from ._worker import worker
 
-__all__ = ["Change", "Diff", "Error", "Event", "Finding", "Queue", "Task", "Worktree", "worker"]
+__all__ = ["Change", "Diff", "Error", "Event", "Finding", "Queue", "Report", "Task", "Worktree", "worker"]

@@ -10,7 +10,7 @@ import time
 import uuid
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from datetime import timedelta
+from datetime import datetime, timedelta
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from itertools import islice
 from pathlib import Path
@@ -129,6 +129,25 @@ class Finding(TypedDict):
     check: str
     blocks: bool
     what: str
+
+
+class Report(TypedDict):
+    """What needs attention, and the results of a period. The lists are bounded, and ``counts`` is exact."""
+
+    headline: str
+    since: str
+    until: str
+    counts: dict[str, int]
+    cost: dict[str, Any]
+    attention: list[dict[str, Any]]
+    blocked: list[dict[str, Any]]
+    closed_limits: list[dict[str, Any]]
+    missed_runs: list[dict[str, Any]]
+    kept_worktrees: list[dict[str, Any]]
+    done: list[dict[str, Any]]
+    cancelled: list[dict[str, Any]]
+    running: list[dict[str, Any]]
+    waiting: list[dict[str, Any]]
 
 
 # `from` is a keyword, so these two cannot use the class syntax.
@@ -303,6 +322,15 @@ class Queue:
     def patch(self, task: str | Task) -> bytes:
         """Returns the whole patch of a task, with binary files, as ``git apply`` takes it."""
         return self._read("GET", f"{_path(task)}/diff/raw")
+
+    def report(self, since: str | float | timedelta | datetime | None = None) -> Report:
+        """Reports on the period since a time or a duration ago. The default is noon of the previous weekday."""
+        if isinstance(since, (int, float)) and 0 <= since < 1e9:
+            # As text, 10.25 could also be a time of day. Larger numbers are Unix timestamps.
+            since = timedelta(seconds=since)
+        if isinstance(since, timedelta):
+            return self.report(f"{since.total_seconds():f}s")
+        return cast(Report, self._ask("GET", f"/report?{urlencode(_body({'since': since}))}"))
 
     def events(self, after: str = "newest") -> Iterator[Event]:
         """Yields each transition from now on, or after the event with this id. It never ends."""

@@ -71,6 +71,20 @@ class QueueTest(unittest.TestCase):
                 queue.agent("claude", "Fix it", access="full")
             self.assertEqual(refused.exception.code, "access_not_allowed")
 
+    def test_a_report_has_the_results_of_its_period(self) -> None:
+        with leasehold.worker("--allow-command=sh") as queue:
+            for name, code in (("good", 0), ("bad", 3)):
+                queue.wait(queue.submit(["sh", "-c", f"exit {code}"], name=name))
+            hour = timedelta(hours=1)
+            for since in (None, "1h", 3600, 1800.25, hour, datetime.now() - hour, time.time() - 3600):
+                report = queue.report(since)
+                names = [task["name"] for task in report["attention"] + report["done"]]
+                self.assertEqual(names, ["bad", "good"], since)
+            self.assertEqual(set(report), set(leasehold.Report.__annotations__))
+            self.assertEqual(queue.report(0)["counts"]["done"], 0)
+            with self.assertRaisesRegex(leasehold.Error, "in the future"):
+                queue.report(datetime.now() + hour)
+
     def test_a_task_runs_and_its_output_is_read(self) -> None:
         with leasehold.worker("--allow-command=sh") as queue:
             task = queue.submit("echo hello; exit 3", name="greeting/c++", timeout="1m")

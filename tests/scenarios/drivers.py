@@ -138,7 +138,8 @@ class Cli(CommandLine):
         return facts({**shown, "kind": shown["action_kind"], "retry_of": shown["chain_parent_id"]})
 
     def dump(self, task: str) -> dict[str, str]:
-        verbs = [[verb, task] for verb in ("show", "why", "history")] + [["list"], ["notifications"]]
+        verbs = [[verb, task] for verb in ("show", "why", "history")]
+        verbs += [["list"], ["report"], ["notifications"]]
         commands = [[], *verbs, *([*verb, "--json"] for verb in verbs)]
         return {" ".join(command): self.run(*command) for command in commands}
 
@@ -238,6 +239,7 @@ class Http(Driver):
         paths = [
             "/tasks",
             "/events",
+            "/report",
             *(f"/tasks/{task}{part}" for part in ("", "/why", "/history", "/attempts")),
         ]
         return {path: self.text("GET", path) for path in paths}
@@ -333,6 +335,7 @@ class Mcp(Driver):
             "status": self.tool("status", task=task),
             "wait": json.dumps(self.call("tools/call", name="wait", arguments={"task": task, "seconds": 0})),
             "list": self.tool("list"),
+            "report": self.tool("report"),
             "resource": self.resource(task),
             "resources": json.dumps(self.call("resources/list")),
         }
@@ -451,7 +454,7 @@ class Pages(Driver):
         return {**shown, "exit_code": exit_code and int(exit_code[1])} if status == "failed" else shown
 
     def dump(self, task: str) -> dict[str, str]:
-        return {path: self.html(path) for path in ("/", "/tasks", "/events", f"/tasks/{task}")}
+        return {path: self.html(path) for path in ("/", "/report", "/tasks", "/events", f"/tasks/{task}")}
 
     def log(self, task: str) -> str:
         lines = self.page(f"/tasks/{task}").one("[data-log]").one("pre").all("span")
@@ -534,6 +537,7 @@ class Python(Driver):
         methods = (self.queue.get, self.queue.why, self.queue.history)
         return {
             "list": repr([*self.queue.list(limit=20)]),
+            "report": repr(self.queue.report()),
             **{method.__name__: repr(method(task)) for method in methods},
         }
 

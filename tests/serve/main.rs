@@ -22,5 +22,6 @@ mod places;
 mod polling;
 #[path = "../support/replay.rs"]
 mod replay;
+mod report;
 #[path = "../support/skips.rs"]
 mod skips;

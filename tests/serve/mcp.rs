@@ -136,7 +136,7 @@ fn an_agent_without_tasks_submits_waits_and_reads() {
                 names,
                 [
                     "run", "submit", "wait", "status", "log", "diff", "cancel", "retry", "reply",
-                    "list"
+                    "list", "report"
                 ]
             );
             let script = "seq 100000; echo the end";
@@ -158,6 +158,8 @@ fn an_agent_without_tasks_submits_waits_and_reads() {
             assert!(
                 told(&client, "list", json!({ "status": "completed" })).await.0.contains("long")
             );
+            let (report, _) = told(&client, "report", json!({ "since": "1h" })).await;
+            assert!(report.contains(": 1 done\n") && report.contains("✓ long"), "{report}");
             // A refusal is for the agent, which can do better.
             let (refused, is_error) =
                 told(&client, "run", json!({ "command": ["curl", "x"] })).await;
