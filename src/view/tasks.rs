@@ -2,14 +2,11 @@
 
 use std::collections::HashMap;
 
-use leasehold::client::{
-    LinkedTask, MOST_COUNTED, Overview, ReportedBranch, TaskGroup, TaskSummary,
-};
+use leasehold::client::{LinkedTask, MOST_COUNTED, Overview, TaskGroup, TaskSummary};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::json::Value;
 use leasehold::domain::schedule::ScheduledTask;
 use leasehold::domain::status::Status;
-use leasehold::domain::worktree::Worktree;
 use leasehold::report::phrases::described;
 pub(crate) use leasehold::report::phrases::{attention_of, command_of, outcome_of};
 use leasehold::store::{Run, Schedule};
@@ -105,10 +102,4 @@ pub(crate) fn with_retried(is_retried: bool, note: Option<String>) -> Option<Str
 pub(crate) fn command_of_schedule(schedule: &Schedule) -> Option<String> {
     let task = serde_json::from_str::<ScheduledTask>(&schedule.task.0).ok()?;
     Some(described(&task.spec.action_kind, Value::Object(task.spec.args)))
-}
-
-/// Such as `leasehold/login +14 −3`, or `no changes`.
-pub(crate) fn change_of(tree: &Worktree) -> String {
-    let change = ReportedBranch::from(tree).change_in_words();
-    tree.branch.as_ref().map_or_else(|| change.clone(), |branch| format!("{branch} {change}"))
 }

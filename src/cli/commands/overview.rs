@@ -24,9 +24,10 @@ use crate::view::harmless::harmless;
 use crate::view::outputs::last_line;
 use crate::view::reasons::reasons;
 use crate::view::tasks::{
-    Labels, attention_of, change_of, command_of, number, omitted, omitted_ended, omitted_waiting,
-    outcome_of, with_retried,
+    Labels, attention_of, command_of, number, omitted, omitted_ended, omitted_waiting, outcome_of,
+    with_retried,
 };
+use crate::view::worktrees::{left_by, worktrees_of};
 
 /// How many running and ended tasks are shown.
 const MOST_RUNNING: usize = 20;
@@ -87,8 +88,7 @@ impl Overview {
         let shown = seen.running.iter().take(MOST_RUNNING).chain(waiting).chain(&seen.ended);
         let shown = shown.chain(seen.interrupted.iter().take(MOST_RUNNING));
         let labels = Labels::of(&queue, shown).await?;
-        let worktrees =
-            queue.worktrees(seen.ended.iter().map(|task| task.id.clone()).collect()).await?;
+        let worktrees = worktrees_of(&queue, &seen.ended).await?;
         let sections = [
             self.running(&queue, &seen, &labels).await?,
             interrupted(&seen, &labels),
@@ -228,7 +228,10 @@ fn ended(seen: &Seen, labels: &Labels, worktrees: &HashMap<String, Worktree>) ->
             },
             time: labels.duration(task).map(text::length).unwrap_or_default(),
             note: harmless(&how.map_or_else(|| ago.clone(), |how| format!("{how}, {ago}"))),
-            change: worktrees.get(&task.id).map(|tree| harmless(&change_of(tree))),
+            change: worktrees
+                .get(&task.id)
+                .and_then(|tree| left_by(task, tree))
+                .map(|left| harmless(&left)),
             ..Line::of(task, labels)
         }
     };

@@ -19,10 +19,9 @@ use crate::server::problem::{Problem, without_advice};
 use crate::view::harmless::harmless;
 use crate::view::outputs::last_line;
 use crate::view::reasons::{LockLooks, needs_of, reasons};
-use crate::view::tasks::{
-    Labels, change_of, command_of, number, omitted, omitted_ended, omitted_waiting,
-};
+use crate::view::tasks::{Labels, command_of, number, omitted, omitted_ended, omitted_waiting};
 use crate::view::times::{now, short_time};
+use crate::view::worktrees::{left_by, worktrees_of};
 
 /// How many running and ended tasks are shown.
 const MOST_RUNNING: usize = 30;
@@ -64,12 +63,11 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     )
     .await?;
     let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
-    let worktrees =
-        web.queue.worktrees(seen.ended.iter().map(|task| task.id.clone()).collect()).await?;
+    let worktrees = worktrees_of(&web.queue, &seen.ended).await?;
     let missed = web.queue.missed_runs(now() - TaskGroup::WINDOW).await?;
     let shown = |task: &Run| {
         let last = last_line(&slots, task);
-        let change = worktrees.get(&task.id).map(change_of);
+        let change = worktrees.get(&task.id).and_then(|tree| left_by(task, tree));
         row_with_change(
             &Task::of(task, labels.summary(task), None),
             last.as_deref(),
