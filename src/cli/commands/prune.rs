@@ -27,8 +27,8 @@ Examples:
   leasehold prune --older-than 30d --dry-run
   leasehold prune 'sweep.*' --keep-failed
   leasehold prune login --worktrees
-  leasehold prune --older-than 720h --keep-failed --history archive --archive /var/backups/history.jsonl
-  leasehold prune --older-than 24h --status completed --status skipped --history drop
+  leasehold prune --older-than 30d --history archive --archive history.jsonl
+  leasehold prune --older-than 24h --status completed --history drop
   leasehold prune --older-than 720h --events";
 
 /// Remove tasks that have ended, and print how many
@@ -69,9 +69,9 @@ pub(crate) struct Prune {
     /// Also remove events of that age, except the newest one
     #[arg(long, requires = "older_than")]
     events: bool,
-    /// Also delete the kept worktrees of these tasks, with their ignored files and submodule work
+    /// Also delete their kept worktrees
     ///
-    /// Branches always stay. Without this flag, a task stays as long as its worktree does.
+    /// Ignored files and work in submodules are lost. Branches always stay. Without this flag, a task stays as long as its worktree does.
     #[arg(long)]
     worktrees: bool,
     /// Only count the tasks
