@@ -2,8 +2,9 @@
 
 use std::fmt;
 
-use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
+use base64::{Engine, alphabet};
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 use thiserror::Error;
@@ -12,10 +13,21 @@ use thiserror::Error;
 const PREFIX: &str = "whsec_";
 /// A shorter key could be guessed.
 const SHORTEST: usize = 16;
+/// Decodes keys as the Standard Webhooks libraries do: with or without padding.
+const LENIENT: GeneralPurpose = GeneralPurpose::new(
+    &alphabet::STANDARD,
+    GeneralPurposeConfig::new()
+        .with_decode_padding_mode(DecodePaddingMode::Indifferent)
+        .with_decode_allow_trailing_bits(true),
+);
 
 /// A secret key that sender and receiver share.
 #[derive(Clone, PartialEq, Eq)]
-pub struct SigningKey(Vec<u8>);
+pub struct SigningKey {
+    key: Vec<u8>,
+    /// The decoded form of a key that is base64 without the prefix.
+    decoded: Option<Vec<u8>>,
+}
 
 /// Why a signing key is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
@@ -32,18 +44,26 @@ impl SigningKey {
     /// Reads a key. After `whsec_` it is base64, any other text is used as it is. White space around the key is
     /// ignored.
     ///
+    /// The Standard Webhooks libraries also decode a key without the prefix. So a key that is valid base64 signs twice: as
+    /// text, and decoded.
+    ///
     /// # Errors
     /// The key is too short or not valid base64.
     pub fn parse(text: &[u8]) -> Result<SigningKey, KeyRefusal> {
         let text = text.trim_ascii();
-        let key = match text.strip_prefix(PREFIX.as_bytes()) {
-            Some(encoded) => STANDARD.decode(encoded).map_err(|_| KeyRefusal::NotBase64)?,
-            None => text.to_vec(),
+        let (key, decoded) = match text.strip_prefix(PREFIX.as_bytes()) {
+            Some(encoded) => (decode(encoded).ok_or(KeyRefusal::NotBase64)?, None),
+            None => (text.to_vec(), decode(text)),
         };
-        if key.len() < SHORTEST { Err(KeyRefusal::TooShort) } else { Ok(SigningKey(key)) }
+        if key.len() < SHORTEST {
+            Err(KeyRefusal::TooShort)
+        } else {
+            Ok(SigningKey { key, decoded })
+        }
     }
 
-    /// Returns the value of the header `webhook-signature`. `timestamp` is the time of sending, in Unix seconds.
+    /// Returns the value of the header `webhook-signature`: one signature, or two with a space between them. `timestamp`
+    /// is the time of sending, in Unix seconds.
     ///
     /// ```
     /// use leasehold::domain::notification::SigningKey;
@@ -54,12 +74,21 @@ impl SigningKey {
     /// );
     /// ```
     pub fn sign(&self, id: &str, timestamp: i64, body: &[u8]) -> String {
-        // This never fails: HMAC accepts keys of any length.
-        let Ok(mut mac) = Hmac::<Sha256>::new_from_slice(&self.0) else { return String::new() };
-        mac.update(format!("{id}.{timestamp}.").as_bytes());
-        mac.update(body);
-        format!("v1,{}", STANDARD.encode(mac.finalize().into_bytes()))
+        let sign = |key: &Vec<u8>| {
+            // This never fails: HMAC accepts keys of any length.
+            let mut mac = Hmac::<Sha256>::new_from_slice(key).ok()?;
+            mac.update(format!("{id}.{timestamp}.").as_bytes());
+            mac.update(body);
+            Some(format!("v1,{}", STANDARD.encode(mac.finalize().into_bytes())))
+        };
+        [&self.key].into_iter().chain(&self.decoded).filter_map(sign).collect::<Vec<_>>().join(" ")
     }
+}
+
+/// Decodes base64 that may have line breaks, as `openssl rand` writes them in long keys.
+fn decode(text: &[u8]) -> Option<Vec<u8>> {
+    let line: Vec<u8> = text.iter().copied().filter(|byte| !b"\r\n".contains(byte)).collect();
+    LENIENT.decode(line).ok()
 }
 
 impl fmt::Debug for SigningKey {
@@ -96,6 +125,18 @@ mod tests {
             assert_ne!(signed, another);
         }
         assert_eq!(key, SigningKey::parse(b" 0123456789abcdef ").unwrap());
+    }
+
+    #[test]
+    fn a_base64_key_without_the_prefix_signs_as_text_and_decoded() {
+        let sign = |key: &str| SigningKey::parse(key.as_bytes()).unwrap().sign("e", 1, b"{}");
+        let padded = STANDARD.encode([7; 64]);
+        let wrapped = format!("{}\n{}", &padded[..64], &padded[64..]);
+        for key in [padded.as_str(), padded.trim_end_matches('='), &wrapped] {
+            let as_text = sign(&format!("whsec_{}", STANDARD.encode(key)));
+            assert_eq!(sign(key), format!("{as_text} {}", sign(&format!("whsec_{padded}"))));
+        }
+        assert!(!sign("this is no base64 text!").contains(' '));
     }
 
     #[test]
