@@ -15,6 +15,7 @@ pub use crate::{
         missed::{MissedCause, MissedRuns},
         notification::address::{Allowed, NotAllowable},
         notification::{AfterFailure, Backoff, Failed, KeyRefusal, Notify, SigningKey},
+        notification::{DefaultReceiver, NotifyOn, ReceiverRefusal},
         pause::{Pause, PauseRefusal, Scope},
         pruning::{PruneRefusal, Pruning},
         reason::{Reason, ReasonCode},

@@ -16,6 +16,7 @@
 mod abandoned;
 mod adopt;
 mod agent;
+pub(crate) mod announcer;
 mod awaited;
 pub(crate) mod claim;
 mod compat;

@@ -1,4 +1,4 @@
-//! Sends the notifications of ended tasks.
+//! Sends the stored notifications.
 //!
 //! Each is sent at least once: it is taken by a compare-and-swap for a limited time, sent, and the result is stored. If this
 //! worker dies in between, the next one sends it again. Tasks never wait for a notification.
@@ -14,11 +14,11 @@ use metrics::counter;
 use tokio::time::timeout;
 use tracing::{Instrument, Span, info, warn};
 
-use super::DeathWatch;
 use super::services::Services;
 use super::state::{Activity, Busy, State};
+use super::{DeathWatch, announcer};
 use crate::domain::dispatch::DispatchStatus;
-use crate::domain::notification::{Destination, Failed, moment};
+use crate::domain::notification::{DEFAULT_RECEIVER, Destination, Failed, moment};
 use crate::store::ops::{
     DueNotification, NotificationToSend, START, SettleNotification, TakeNotification, Taken,
     due_notifications, next_notification,
@@ -115,11 +115,16 @@ impl Actor for OutboxActor {
 
     fn started(&mut self, ctx: &mut Self::Context) {
         self.look(ctx);
+        let news = announcer::watch(Rc::clone(&self.state));
+        ctx.spawn(news.instrument(self.span.clone()).into_actor(self));
     }
 }
 
 /// The receiver, as far as slowness goes.
 fn receiver(deliver_to: &str) -> String {
+    if deliver_to == DEFAULT_RECEIVER {
+        return deliver_to.to_owned();
+    }
     Destination::parse(deliver_to).map_or_else(|_| String::new(), |to| to.shown())
 }
 
@@ -143,6 +148,9 @@ async fn look(
         pages += 1;
         next = page.next;
         for notification in page.rows {
+            if !services.sender.can_send(&notification.deliver_to) {
+                continue;
+            }
             let to = receiver(&notification.deliver_to);
             let busy = underway.values().filter(|other| **other == to).count();
             // A slow one may be due again while it is still being sent here.
@@ -166,7 +174,7 @@ fn pause(left: f64) -> Option<Duration> {
 async fn deliver(due: DueNotification, services: &Services) {
     let Some(notification) = take(due, services).await else { return };
     let result = services.sender.send(&notification, services.clock.now()).await;
-    settle(notification, result, services).await;
+    settle(notification, result.map(drop), services).await;
 }
 
 async fn take(due: DueNotification, services: &Services) -> Option<NotificationToSend> {

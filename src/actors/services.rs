@@ -12,6 +12,7 @@ use tracing::Span;
 use tracing::span::EnteredSpan;
 
 use super::li::Li;
+use crate::client::{Queue, Shared};
 use crate::clock::Clock;
 use crate::config::RuntimeConfig;
 use crate::domain::claim_plan::Offer;
@@ -40,6 +41,8 @@ pub(crate) struct Due {
     pub notifications: Notify,
     /// Whether there may be new notifications that nobody has looked for yet.
     pub may_have_to_notify: AtomicBool,
+    /// The default receiver may have to be notified.
+    pub news: Notify,
     pub renewal: Notify,
     pub lease_check: Notify,
 }
@@ -48,12 +51,18 @@ impl Due {
     /// There is room for another task.
     pub fn fill(&self) {
         self.tick.notify_one();
+        self.news.notify_one();
     }
 
     /// There may be room, or work.
     pub fn wake(&self) {
         self.must_look.store(true, Ordering::Relaxed);
-        self.tick.notify_one();
+        self.fill();
+        self.notify();
+    }
+
+    /// There may be notifications to send.
+    pub fn notify(&self) {
         self.may_have_to_notify.store(true, Ordering::Relaxed);
         self.notifications.notify_one();
     }
@@ -107,6 +116,22 @@ pub(super) fn has_attempt(slot: &Path, attempt: &Attempt) -> bool {
 }
 
 impl Services {
+    /// The queue that this worker serves. Its writes wake the worker.
+    pub fn queue(&self) -> Queue {
+        let due = Arc::clone(&self.due);
+        let shared = Shared {
+            config: self.config.queue.clone(),
+            url: self.config.store.clone(),
+            is_complete: true,
+            clock: Arc::clone(&self.clock),
+            ids: Arc::clone(&self.ids),
+            locks: self.locks.clone(),
+            wake: Some(Box::new(move || due.store_changed())),
+            blocking_store: Default::default(),
+        };
+        Queue::of_worker(shared, self.writer.clone(), self.reader.clone())
+    }
+
     /// What this worker can run now.
     pub fn current_offer(&self) -> Offer {
         let offer = self.offer.clone();

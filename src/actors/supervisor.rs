@@ -27,8 +27,8 @@ use super::reaper::ReaperActor;
 use super::scheduler::SchedulerActor;
 use super::state::{Activity, State, Ticked};
 use super::worker::{Steps, Tick, WorkerActor};
-use super::worktrees;
 use super::{Child, ChildDown, DeathWatch};
+use super::{announcer, worktrees};
 use crate::domain::restart::RestartBudget;
 use crate::domain::run::Attempt;
 use crate::store::{Store, StoreError};
@@ -315,6 +315,10 @@ impl Handler<Shutdown> for SupervisorActor {
         }
         if !state.is_stopping.replace(true) {
             self.actors.truncate(2);
+            if state.services.sender.receiver().is_some() {
+                let last = announcer::before_stop(Rc::clone(&state), state.begin(Activity::Notify));
+                actix::spawn(last.instrument(state.span.clone()));
+            }
         }
         // Tasks that are being stopped go back to the queue.
         if detach && !state.services.slots.is_empty() && state.stop_grace.get().is_none() {

@@ -154,19 +154,28 @@ pub(crate) fn apply(mut command: Command) -> Result<Command, Failure> {
     let Some(Settings { file, .. }) = SETTINGS.get() else { return Ok(command) };
     let worker = command.find_subcommand("worker").cloned().unwrap_or_default();
     let known: Vec<(String, &Arg)> = worker_settings(&worker).collect();
-    refuse_unknown(file, known.iter().map(|(name, _)| name.as_str()).chain(["allow"]).collect())?;
+    refuse_unknown(
+        file,
+        known.iter().map(|(name, _)| name.as_str()).chain(["allow", "notify"]).collect(),
+    )?;
     for (name, arg) in &known {
         let values = worker_values(file, &worker, name, arg)?;
         if values.is_empty() {
             continue;
         }
+        let with_defaults =
+            |verb: Command| verb.mut_arg(arg.get_id(), |arg| arg.default_values(values.clone()));
+        let test =
+            command.find_subcommand("notifications").and_then(|it| it.find_subcommand("test"));
+        if test.is_some_and(|test| test.get_arguments().any(|own| own.get_id() == arg.get_id())) {
+            command = command
+                .mut_subcommand("notifications", |verb| verb.mut_subcommand("test", with_defaults));
+        }
         let is_of_mcp = name.starts_with("client_");
         for verb in
             ["worker", "start", "restart", "serve"].into_iter().chain(is_of_mcp.then_some("mcp"))
         {
-            command = command.mut_subcommand(verb, |verb| {
-                verb.mut_arg(arg.get_id(), |arg| arg.default_values(values.clone()))
-            });
+            command = command.mut_subcommand(verb, with_defaults);
         }
     }
     Ok(command)

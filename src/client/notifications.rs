@@ -9,7 +9,7 @@ use crate::store::ops::{
 use crate::store::{HistoryEntry, Notification};
 
 impl Queue {
-    /// Lists up to `limit` notifications of ended tasks, oldest first. With a `status`, only those that have it.
+    /// Lists up to `limit` notifications, oldest first. With a `status`, only those that have it.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.

@@ -12,7 +12,7 @@ use crate::clock::Clock;
 use crate::config::Config;
 use crate::domain::allow::AllowList;
 use crate::domain::capability::{
-    AGENTS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours, is_derived, studio_token,
+    AGENTS, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours, is_derived, studio_token,
 };
 use crate::domain::contract::Check;
 use crate::domain::json::Value;
@@ -394,6 +394,9 @@ pub(crate) fn checked(
     }
     if settings.agent.is_some() || settings.account.is_some() {
         needs.push(AGENTS.into());
+    }
+    if settings.notify.as_ref().is_some_and(|notify| notify.names_format()) {
+        needs.push(FORMATS.into());
     }
     if settings.snapshot.is_some() {
         needs.push(SNAPSHOTS.into());

@@ -9,8 +9,8 @@ use serde::Serialize;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
 use crate::domain::scheduling::pause::Pause;
 use crate::domain::tasks::capability::{
-    AGENTS, CapabilityClass, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker, host_token,
-    is_derived, is_elsewhere, serves_target, studio_token,
+    AGENTS, CapabilityClass, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker,
+    host_token, is_derived, is_elsewhere, serves_target, studio_token,
 };
 use crate::domain::tasks::ending::start_failure;
 use crate::domain::tasks::kinds::need_li;
@@ -274,6 +274,10 @@ impl Findings {
             AGENTS | WORKTREES => {
                 let what = "the running workers are too old for its options, or have no guardians: run `leasehold restart`";
                 (what.into(), "needs a newer worker, with guardians")
+            }
+            FORMATS => {
+                let what = "the running workers are too old for the format of its notification: run `leasehold restart`";
+                (what.into(), "needs a newer worker")
             }
             SNAPSHOTS => {
                 let what = "the running workers are too old for its environment snapshot, or others can write to the store: run `leasehold restart`";

@@ -4,11 +4,10 @@ use std::time::Duration;
 
 use tokio::time::timeout;
 
-use super::Sender;
+use super::Delivery;
 use crate::domain::notification::Failed;
 use crate::process::direct::Running;
 use crate::process::{End, TaskCommand, TaskIdentity};
-use crate::store::ops::NotificationToSend;
 
 /// The time between TERM and KILL for a command that is too slow.
 const GRACE: Duration = Duration::from_secs(1);
@@ -17,13 +16,10 @@ const GRACE: Duration = Duration::from_secs(1);
 ///
 /// # Errors
 /// When the command is not allowed, cannot be started, is too slow or fails.
-pub(crate) async fn run(
-    name: &str,
-    notification: &NotificationToSend,
-    sender: &Sender,
-) -> Result<(), Failed> {
+pub(super) async fn run(name: &str, delivery: &Delivery<'_>) -> Result<String, Failed> {
+    let Delivery { sender, notification, receiver } = *delivery;
     // Try again: another worker may allow the command.
-    if !sender.allow_commands.allows(name) {
+    if receiver.is_none() && !sender.allow_commands.allows(name) {
         return Err(Failed::again(format!(
             "the command {name} is not allowed on this worker: allow it with --allow-command {name}"
         )));
@@ -51,7 +47,7 @@ pub(crate) async fn run(
         return Err(sender.too_slow());
     };
     let how = match ending.end {
-        End::Exited(0) => return Ok(()),
+        End::Exited(0) => return Ok("exit code 0".into()),
         End::Exited(code) => format!("exit code {code}"),
         End::Signalled { signal, .. } => format!("signal {signal}"),
         End::Unkillable | End::Lost => "no exit code".to_owned(),

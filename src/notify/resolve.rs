@@ -5,14 +5,14 @@
 use std::io;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 
-use super::Sender;
+use super::Delivery;
 use crate::domain::notification::{Failed, HttpTarget};
 use crate::off_thread::off_thread;
 
 /// Returns the addresses of a target that may be called, in the order of the lookup.
-pub(crate) async fn resolve(
+pub(super) async fn resolve(
     target: &HttpTarget,
-    sender: &Sender,
+    delivery: &Delivery<'_>,
 ) -> Result<Vec<SocketAddr>, Failed> {
     let host = &target.host;
     let found = match host.parse::<IpAddr>() {
@@ -28,7 +28,9 @@ pub(crate) async fn resolve(
                 })?
         }
     };
-    let may_be_called = |address: &SocketAddr| sender.config.allowed.admits(host, address.ip());
+    let may_be_called = |address: &SocketAddr| {
+        delivery.receiver.is_some() || delivery.sender.config.allowed.admits(host, address.ip())
+    };
     let (may, must_not): (Vec<_>, Vec<_>) = found.into_iter().partition(may_be_called);
     match (may.is_empty(), must_not.first()) {
         (false, _) => Ok(may),

@@ -6,12 +6,13 @@ use std::time::Duration;
 use actix::Addr;
 use tokio::sync::broadcast;
 
+use crate::actors::announcer;
 use crate::actors::services::Services;
 use crate::actors::state::{TaskEnded, Ticked};
 use crate::actors::supervisor::{
     AreYouThere, Shutdown, SupervisorActor, TickNow, WhenGone, WhenIdle,
 };
-use crate::client::{Queue, Shared, sleep};
+use crate::client::{Queue, sleep};
 use crate::error::Error;
 use crate::store::StoreError;
 use crate::store::ops::Outstanding;
@@ -37,18 +38,7 @@ impl Handle {
         services: Arc<Services>,
         endings: broadcast::Sender<TaskEnded>,
     ) -> Handle {
-        let due = Arc::clone(&services.due);
-        let shared = Shared {
-            config: services.config.queue.clone(),
-            url: services.config.store.clone(),
-            is_complete: true,
-            clock: Arc::clone(&services.clock),
-            ids: Arc::clone(&services.ids),
-            locks: services.locks.clone(),
-            wake: Some(Box::new(move || due.store_changed())),
-            blocking_store: Default::default(),
-        };
-        let queue = Queue::of_worker(shared, services.writer.clone(), services.reader.clone());
+        let queue = services.queue();
         Handle { supervisor, services, queue, endings }
     }
 
@@ -105,6 +95,17 @@ impl Handle {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn is_work_left(&self) -> Result<bool, Error> {
         self.queue.read(Outstanding { offer: self.services.current_offer() }).await
+    }
+
+    /// Sends the [default receiver](super::Runtime::start_notifying) what is due, such as the report of a drained queue. Call
+    /// this before stopping a worker that has finished its work.
+    ///
+    /// Waits about twice the timeout of a notification at most. Returns false if something is left for the next worker.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be used.
+    pub async fn flush_notifications(&self) -> Result<bool, Error> {
+        announcer::flush(&self.services, &self.queue).await
     }
 
     /// Stops the worker. Running tasks have the time of `drain` to end. The others are stopped and requeued.

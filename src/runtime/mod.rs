@@ -38,11 +38,13 @@ use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::RuntimeConfig;
 use crate::domain::capability::{
-    AGENTS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker, host_token, studio_token,
+    AGENTS, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker, host_token,
+    studio_token,
 };
 use crate::domain::claim_plan::Offer;
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::kinds::Kinds;
+use crate::domain::notification::DefaultReceiver;
 use crate::error::{Error, InvalidArgument};
 pub use crate::execution::{
     KillDeadline, LaunchFailure, Launched, Launcher, Orders, Stop, StopOrder, TaskEnd, TaskStart,
@@ -52,6 +54,7 @@ use crate::notify::Sender;
 use crate::process::Probes;
 use crate::process::machine_lock::LockDir;
 use crate::process::presence::Presence;
+use crate::store::ops::BeginAnnouncing;
 use crate::store::{Mode, Reader, Store, StoreUrl, TestHook, Writer};
 
 /// Endings that a slow listener may fall behind.
@@ -111,12 +114,32 @@ impl Runtime {
         Runtime::start_with(config, Outside::default())
     }
 
+    /// As [`Runtime::start`]. The worker also notifies `receiver` of what happens in the whole queue, whichever worker runs the
+    /// tasks. Each event is stored once, however many workers have a receiver.
+    ///
+    /// # Errors
+    /// As [`Runtime::start`].
+    pub fn start_notifying(
+        config: RuntimeConfig,
+        receiver: DefaultReceiver,
+    ) -> Result<Runtime, Error> {
+        Runtime::assemble(config, Outside::default(), Some(receiver))
+    }
+
     /// As [`Runtime::start`], with a clock, ids, a launcher or a test_hook of the caller's own.
     ///
     /// # Errors
     /// As [`Runtime::start`].
     #[doc(hidden)]
-    pub fn start_with(mut config: RuntimeConfig, outside: Outside) -> Result<Runtime, Error> {
+    pub fn start_with(config: RuntimeConfig, outside: Outside) -> Result<Runtime, Error> {
+        Runtime::assemble(config, outside, None)
+    }
+
+    fn assemble(
+        mut config: RuntimeConfig,
+        outside: Outside,
+        receiver: Option<DefaultReceiver>,
+    ) -> Result<Runtime, Error> {
         config.check()?;
         config.launch.run_permitted &= config.store.check_private().is_ok();
         supervision::check_kernel(&config.supervision)?;
@@ -132,6 +155,10 @@ impl Runtime {
         if let Some(test_hook) = outside.test_hook {
             store.set_test_hook(test_hook);
         }
+        if let Some(receiver) = &receiver {
+            // Before the first claim, so that no task can end unnoticed.
+            store.write(&BeginAnnouncing(receiver.clone()))?;
+        }
         // A reader may fall back to a standby that lags. The worker would not find its leases there, and would kill its tasks.
         let mode = if store.is_postgres() { Mode::Write } else { Mode::Read };
         let reader =
@@ -141,7 +168,7 @@ impl Runtime {
         let probes = Arc::<Probes>::default();
         let supervised = supervise(&config, &mut store, &ids, &probes)?;
         let adapters = &config.launch.adapters;
-        config.advertise.push(OURS.into());
+        config.advertise.extend([OURS.into(), FORMATS.into()]);
         if config.launch.run_permitted {
             config.advertise.push(PERMITTED.into());
         }
@@ -178,7 +205,12 @@ impl Runtime {
             due: Arc::default(),
             writer,
             reader,
-            sender: Sender::new(config.notify.clone(), launch.allow_commands, launch.inherit),
+            sender: Sender::new(
+                config.notify.clone(),
+                receiver,
+                launch.allow_commands,
+                launch.inherit,
+            ),
             worker_id: supervised.worker_id,
             slots: supervised.slots,
             trees: supervised.trees,

@@ -28,8 +28,8 @@ const WAKES: &str = "leasehold_wakes";
 const EXPIRIES: &str = "leasehold_expiries";
 const LISTING: &str = "leasehold_listing";
 pub const OUTBOX_KEY: &str = "the key of dispatch_outbox";
-const NOTIFICATIONS_DUE: &str = "leasehold_notifications_due";
-const NOTIFICATIONS: &str = "leasehold_notifications";
+const NOTIFICATIONS_DUE: &str = "leasehold_outbox_due";
+const NOTIFICATIONS: &str = "leasehold_outbox";
 
 pub struct Hot {
     pub name: &'static str,
@@ -341,8 +341,8 @@ pub const ALL: [Hot; 34] = [
     Hot {
         name: "store a notification, take it, and store its result",
         indexes: &[
-            RUNS_KEY, BESIDE_KEY, RUNS_KEY, OUTBOX_KEY, OUTBOX_KEY, OUTBOX_KEY, OUTBOX_KEY,
-            OUTBOX_KEY, OUTBOX_KEY, OUTBOX_KEY,
+            RUNS_KEY, BESIDE_KEY, RUNS_KEY, BESIDE_KEY, OUTBOX_KEY, OUTBOX_KEY, OUTBOX_KEY,
+            OUTBOX_KEY, OUTBOX_KEY, OUTBOX_KEY, OUTBOX_KEY,
         ],
         run: |on, tag| {
             let mut notifying = submit(&id(tag, 8));

@@ -167,6 +167,8 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
             "index leasehold_notifications",
             "index leasehold_notifications_due",
             "index leasehold_notifications_of_tasks",
+            "index leasehold_outbox",
+            "index leasehold_outbox_due",
             "index leasehold_queue",
             "index leasehold_ready",
             "index leasehold_replies_of",
@@ -205,6 +207,7 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
             "trigger leasehold_events_of_tasks",
             "trigger leasehold_events_of_transitions",
             "trigger leasehold_kept_lease",
+            "trigger leasehold_named_formats",
             "trigger leasehold_newest_event_stays",
             "trigger leasehold_variables_go",
         ]

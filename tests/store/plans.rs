@@ -147,7 +147,6 @@ pub fn check(place: &Place, tag: &str, state: &str, large: bool) {
                 Engine::Postgres => explain_postgres(&mut on, &statement, large),
             };
             plans.extend(plan.iter().cloned());
-            let plan = with_either_outbox_index(plan);
             // Pauses, limits, schedules and workers are few, so these tables may be scanned.
             let is_small = |line: &&String| {
                 let tables = ["pauses", "limits", "schedules", "workers"];
@@ -181,18 +180,6 @@ pub fn check(place: &Place, tag: &str, state: &str, large: bool) {
         }
     }
     assert!(problems.is_empty(), "{}", problems.join("\n\n"));
-}
-
-/// PostgreSQL 18 can skip the first column of lionagi's index of due notifications, and may prefer it to ours. It then reads and
-/// sorts only the due ones, which will do.
-fn with_either_outbox_index(plan: Vec<String>) -> Vec<String> {
-    const THEIRS: &str = "Index Scan using idx_dispatch_outbox_due";
-    let has = |text: &str| plan.iter().any(|line| line.contains(text));
-    if !has(THEIRS) || !has("Index Cond: ((next_attempt_at <=") {
-        return plan;
-    }
-    let ours = |line: &String| line.replace(THEIRS, "Index Scan using leasehold_notifications_due");
-    plan.iter().filter(|line| !line.contains("Sort")).map(ours).collect()
 }
 
 fn statements(events: Vec<Event>) -> impl Iterator<Item = String> {

@@ -31,7 +31,7 @@ impl Request {
 }
 
 /// Returns the answer to request N, counted from 0. After `None`, the connection stays open without an answer.
-type Answers = dyn Fn(usize) -> Option<String> + Send + Sync;
+type Answers = dyn Fn(usize, &Request) -> Option<String> + Send + Sync;
 
 pub(crate) struct Receiver {
     pub(crate) port: u16,
@@ -56,23 +56,30 @@ impl Receiver {
         Receiver::on(TcpListener::bind("127.0.0.1:0").unwrap(), answer)
     }
 
+    /// A server whose answer depends on the request.
+    pub(crate) fn judging(
+        answer: impl Fn(usize, &Request) -> Option<String> + Send + Sync + 'static,
+    ) -> Receiver {
+        Receiver::open(TcpListener::bind("127.0.0.1:0").unwrap(), None, answer)
+    }
+
     /// A server with TLS.
     pub(crate) fn secured(config: ServerConfig) -> Receiver {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        Receiver::open(listener, Some(Arc::new(config)), |_| status(204))
+        Receiver::open(listener, Some(Arc::new(config)), |_, _| status(204))
     }
 
     pub(crate) fn on(
         listener: TcpListener,
         answer: impl Fn(usize) -> Option<String> + Send + Sync + 'static,
     ) -> Receiver {
-        Receiver::open(listener, None, answer)
+        Receiver::open(listener, None, move |number, _| answer(number))
     }
 
     fn open(
         listener: TcpListener,
         tls: Option<Arc<ServerConfig>>,
-        answer: impl Fn(usize) -> Option<String> + Send + Sync + 'static,
+        answer: impl Fn(usize, &Request) -> Option<String> + Send + Sync + 'static,
     ) -> Receiver {
         let port = listener.local_addr().unwrap().port();
         let (requests, ends) = (Arc::<Mutex<Vec<Request>>>::default(), Arc::default());
@@ -117,10 +124,10 @@ fn serve(mut stream: impl Read + Write, requests: &Mutex<Vec<Request>>, answer: 
     let Some(request) = read(&mut stream) else { return };
     let number = {
         let mut requests = requests.lock().unwrap_or_else(PoisonError::into_inner);
-        requests.push(request);
+        requests.push(request.clone());
         requests.len() - 1
     };
-    match answer(number) {
+    match answer(number, &request) {
         Some(head) => drop(stream.write_all(head.as_bytes()).and_then(|()| stream.flush())),
         // Waits until the sender closes the connection.
         None => drop(stream.read(&mut [0])),

@@ -6,10 +6,14 @@
 
 mod adapters;
 mod agents;
+mod announcing;
 mod background;
 mod backups;
 #[path = "../support/bench.rs"]
 mod bench;
+#[path = "../support/chats.rs"]
+mod chats;
+mod chatting;
 mod clocks;
 mod continuing;
 mod contracts;

@@ -17,7 +17,7 @@ use leasehold::{Config, LeaseLoss, RuntimeConfig, Supervision};
 use super::allow::{AdapterOption, AllowOption};
 use super::kinds;
 use super::locks::LockOption;
-use super::notify::SendingOptions;
+use super::notify::OutboxOptions;
 use super::store::{StateOption, StoreOption, variable};
 use super::web::WebOptions;
 use crate::cli::output::failure::Failure;
@@ -127,7 +127,7 @@ pub(crate) struct WorkerOptions {
     #[command(flatten, next_help_heading = "Log")]
     pub(crate) logs: LogOptions,
     #[command(flatten, next_help_heading = "Notifications")]
-    sending: SendingOptions,
+    pub(crate) outbox: OutboxOptions,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -175,6 +175,7 @@ impl WorkerOptions {
     pub(crate) fn check(&self, store: &StoreOption) -> Result<(), Failure> {
         let config = self.config(store)?;
         config.check()?;
+        self.outbox.receiver()?;
         Ok(keeps_leases(&config).map(drop)?)
     }
 
@@ -214,7 +215,7 @@ impl WorkerOptions {
             config.launch.inherit = Inherit::only(self.env_allow.iter().map(String::as_str))
                 .map_err(|error| Failure::Refused(format!("--env-allow: {error}")))?;
         }
-        config.notify = self.sending.read()?;
+        config.notify = self.outbox.read()?;
         config.lock_dir = self.lock_dir()?;
         if self.supervision == Owner::Guardians {
             config.supervision = Supervision::Guardians {

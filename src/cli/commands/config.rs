@@ -3,6 +3,7 @@
 use clap::{Arg, Args, Command};
 use serde::Serialize;
 
+use super::notifications::shown;
 use super::worker::Worker;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::config::{self, KIND_KEYS, Kind, VARIABLES};
@@ -35,7 +36,7 @@ Example of a file:
 const ABOUT_LIMIT: &str =
     "How many tasks may use this limit at once. `leasehold limit` changes it later";
 /// The variables that have no key in the file, each with its flag, its default and its description.
-const WITHOUT_KEY: [[&str; 4]; 3] = [
+const WITHOUT_KEY: [[&str; 4]; 4] = [
     [config::VARIABLE, "--config", "~/.config/leasehold/config.toml", "The configuration file"],
     ["LEASEHOLD_ACCEPT_KINDS", "--accept-kind", "", "Custom kinds to accept, separated by commas"],
     [
@@ -43,6 +44,12 @@ const WITHOUT_KEY: [[&str; 4]; 3] = [
         "",
         "",
         "The key that signs notifications, unless notify_key_file is set",
+    ],
+    [
+        "LEASEHOLD_NOTIFY_TOKEN",
+        "",
+        "",
+        "The access token of the default receiver, unless notify_token_file is set",
     ],
 ];
 
@@ -97,6 +104,7 @@ fn settings(store: &StoreOption, command: &Command) -> Result<Vec<Setting<'stati
         let value = match (key.as_str(), config::variable(variable.name)) {
             ("store", _) => store.address()?.0.to_string(),
             ("state_dir", _) => StateOption::default().directory()?.display().to_string(),
+            ("worker.notify", Some(to)) => shown(&to.to_string_lossy()),
             (_, Some(value)) => value.to_string_lossy().into_owned(),
             ("lock_dir", None) => String::new(),
             (_, None) => variable.default.into(),

@@ -4,9 +4,12 @@ use std::fmt::Write;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leasehold::client::{DispatchStatus, Notification, Resent};
-use leasehold::domain::notification::Destination;
+use leasehold::domain::notification::{DEFAULT_RECEIVER, Destination};
+use leasehold::notify::{Tested, send_test};
 use leasehold::{Config, Queue};
 
+use crate::cli::args::allow::AllowOption;
+use crate::cli::args::notify::SendingOptions;
 use crate::cli::args::operator::operator;
 use crate::cli::args::store::StoreOption;
 use crate::cli::output::failure::Failure;
@@ -18,12 +21,13 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold notifications --status dead_letter
   leasehold notifications ID
-  leasehold notifications retry ID";
+  leasehold notifications retry ID
+  leasehold notifications test";
 
-/// List the notifications of ended tasks, oldest first, or show one with its history
+/// List notifications, oldest first, show one with its history, or send a test
 ///
-/// A task with --notify creates a notification when it ends. The list shows only the host of a URL, since the rest may be
-/// secret.
+/// A task with --notify creates a notification when it ends. A worker with a default receiver creates some about the whole
+/// queue. The list shows only the host of a URL, since the rest may be secret.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, args_conflicts_with_subcommands = true)]
 pub(crate) struct Notifications {
@@ -59,6 +63,45 @@ enum Verb {
         /// The notification, by its own id or by that of its task
         notification: String,
     },
+    Test(Test),
+}
+
+/// Send a test notification, and print the receiver's answer
+///
+/// It is sent once, from this process, with the notification settings of [worker] in the configuration file.
+#[derive(Debug, clap::Args)]
+struct Test {
+    /// A receiver as in the --notify of a task [default: the default receiver]
+    #[arg(value_name = "URL|command:NAME")]
+    to: Option<String>,
+    #[command(flatten)]
+    sending: SendingOptions,
+    #[command(flatten)]
+    allow: AllowOption,
+}
+
+impl Test {
+    async fn run(&self) -> Result<(), Failure> {
+        let (to, tested) = match (&self.to, self.sending.receiver(None)?) {
+            (given, Some(receiver)) if given.as_ref().is_none_or(|to| receiver.is_at(to)) => {
+                (receiver.shown(), Tested::Default(receiver))
+            }
+            (Some(to), _) => {
+                let invalid = |rule| Failure::Refused(format!("the receiver is not valid: {rule}"));
+                let destination = Destination::parse(to).map_err(invalid)?;
+                (destination.shown(), Tested::OfTask(to.clone(), self.allow.list()?))
+            }
+            (None, _) => return Err(Failure::Refused(
+                "no default receiver is set: give a URL, or set notify = \"URL\" below [worker] in the configuration file".into(),
+            )),
+        };
+        match send_test(self.sending.read()?, tested).await {
+            Ok(answer) => out::print(&format!("Delivered to {to} ({})\n", harmless(&answer))),
+            Err(failed) => {
+                Err(Failure::Refused(format!("cannot notify {to}: {}", harmless(&failed.error))))
+            }
+        }
+    }
 }
 
 const COLUMNS: &[Column<Notification>] = &[
@@ -80,6 +123,7 @@ impl Notifications {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         match (&self.verb, &self.id) {
             (Some(Verb::Retry { notification }), _) => retry(store, notification).await,
+            (Some(Verb::Test(test)), _) => test.run().await,
             (None, Some(id)) => self.show(store, id).await,
             (None, None) => self.list(store).await,
         }
@@ -109,6 +153,9 @@ impl Notifications {
 
 /// A destination without its secret parts.
 pub(crate) fn shown(deliver_to: &str) -> String {
+    if deliver_to == DEFAULT_RECEIVER {
+        return deliver_to.to_owned();
+    }
     Destination::parse(deliver_to).map_or_else(|_| text::NONE.to_owned(), |to| to.shown())
 }
 

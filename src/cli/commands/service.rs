@@ -29,11 +29,13 @@ const SETTINGS: &str = "/etc/leasehold/worker.env";
 /// What the worker of a user has from the shell that installs it, besides the settings.
 const SHELL: [&str; 4] = ["PATH", "VIRTUAL_ENV", "XDG_STATE_HOME", "XDG_CONFIG_HOME"];
 /// The settings that are variables.
-const VARIABLES: [&str; 5] = [
+const VARIABLES: [&str; 7] = [
     "LEASEHOLD_ALLOW_COMMANDS",
     "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST",
     "LEASEHOLD_ACCEPT_KINDS",
+    "LEASEHOLD_NOTIFY",
     "LEASEHOLD_NOTIFY_SECRET",
+    "LEASEHOLD_NOTIFY_TOKEN",
     "LEASEHOLD_LOCK_DIR",
 ];
 /// What only the service of a machine has.

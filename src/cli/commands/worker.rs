@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use leasehold::runtime::ExitReason;
 use leasehold::store::StoreUrl;
+use leasehold::types::DefaultReceiver;
 use leasehold::{Error, Handle, Runtime, RuntimeConfig};
 use tracing::field::display;
 use tracing::{info, warn};
@@ -109,7 +110,8 @@ async fn work_on(
         end_with_parent()?;
     }
     let lock_dir = config.lock_dir.clone();
-    let Some(runtime) = start(config, parallel, &mut signals).await else {
+    let Some(runtime) = start(config, options.outbox.receiver()?, parallel, &mut signals).await
+    else {
         info!("stopped before the store was open");
         return Ok(ExitCode::SUCCESS);
     };
@@ -217,6 +219,7 @@ async fn work(options: &WorkerOptions, handle: &Handle) -> Result<(), Error> {
         let ticked = handle.tick().await;
         // Tasks that have started may finish, even if the tick failed later.
         handle.idle().await?;
+        flush_notifications(handle).await;
         return ticked.map(drop);
     }
     if !options.until_empty {
@@ -225,7 +228,29 @@ async fn work(options: &WorkerOptions, handle: &Handle) -> Result<(), Error> {
     while work_may_be_left(handle).await {
         tokio::time::sleep(LOOK_EVERY).await;
     }
+    flush_notifications(handle).await;
     Ok(())
+}
+
+/// Sends the default receiver what is due. Like the check for remaining tasks, this waits for a store that does not answer.
+async fn flush_notifications(handle: &Handle) {
+    loop {
+        match handle.flush_notifications().await {
+            Ok(true) => return,
+            Ok(false) => {
+                return warn!(
+                    "a notification for the default receiver is left for the next worker"
+                );
+            }
+            Err(error) => {
+                warn!(%error, "cannot notify the default receiver");
+                if !error.is_retryable() {
+                    return;
+                }
+            }
+        }
+        tokio::time::sleep(LOOK_AGAIN).await;
+    }
 }
 
 /// Starts the worker. Returns `None` if it was told to stop while the store could not be opened yet: it has claimed
@@ -234,14 +259,19 @@ async fn work(options: &WorkerOptions, handle: &Handle) -> Result<(), Error> {
 /// The file `parallel` passes the setting of `leasehold parallel` from one background worker to the next.
 async fn start(
     mut config: RuntimeConfig,
+    receiver: Option<DefaultReceiver>,
     parallel: Option<PathBuf>,
     signals: &mut Signals,
 ) -> Option<Result<Runtime, Error>> {
     let mut starting = tokio::task::spawn_blocking(move || {
-        let Some(file) = parallel else { return Runtime::start(config) };
+        let start = |config| match receiver {
+            Some(receiver) => Runtime::start_notifying(config, receiver),
+            None => Runtime::start(config),
+        };
+        let Some(file) = parallel else { return start(config) };
         config.parallel = parallel::inherited(&file, &config)?;
         let (concurrency, parallel) = (config.concurrency, config.parallel);
-        let runtime = Runtime::start(config)?;
+        let runtime = start(config)?;
         let worker_id = runtime.handle().worker_id().to_owned();
         Predecessor { worker_id, concurrency, parallel }.save(&file);
         Ok(runtime)

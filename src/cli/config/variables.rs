@@ -32,7 +32,7 @@ enum Form {
     AllowList,
 }
 
-pub(crate) static VARIABLES: [Variable; 6] = [
+pub(crate) static VARIABLES: [Variable; 7] = [
     Variable {
         keys: &["store"],
         name: "LEASEHOLD_STORE",
@@ -80,6 +80,14 @@ pub(crate) static VARIABLES: [Variable; 6] = [
         default: "",
         description: "The commands that tasks may run, by name. On a private store, `leasehold add` needs none",
         form: Form::AllowList,
+    },
+    Variable {
+        keys: &["worker", "notify"],
+        name: "LEASEHOLD_NOTIFY",
+        flag: Some("--notify"),
+        default: "",
+        description: "The default receiver of notifications: a URL or command:NAME",
+        form: Form::Word,
     },
 ];
 

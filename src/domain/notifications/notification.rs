@@ -1,25 +1,42 @@
-//! Notifications: messages that are sent when a task ends.
+//! Notifications: messages about an ended task, or about the whole queue.
 //!
-//! A notification is stored in the transaction that ends its task. Sending it never changes the task.
+//! A task's own notification is stored in the transaction that ends the task. Sending it never changes the task.
 
 pub mod address;
 mod answer;
 mod destination;
+mod document;
+mod format;
+mod receiver;
 mod signature;
+mod text;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 pub use answer::judge;
+pub(crate) use answer::{Answer, BODY_BYTES};
 pub use destination::{Destination, HttpTarget};
+pub(crate) use document::{TaskFacts, limit_closed, queue_drained, task_ended, test};
+pub(crate) use format::{Format, Post};
+pub use receiver::{DEFAULT_RECEIVER, DefaultReceiver, NotifyOn, ReceiverRefusal};
 pub use signature::{KeyRefusal, SigningKey};
 
 use crate::domain::compat::with_both_ids;
 use crate::domain::tasks::reason::ReasonCode;
 use crate::domain::text::json;
 
-/// The `kind` of our rows in the outbox, and the `type` in their JSON. Rows of other kinds belong to lionagi.
+/// The `type` in the JSON about an ended task, and the `kind` of the rows in the outbox that every release can send.
 pub const KIND: &str = "leasehold.task_ended";
+/// The `kind` of our other rows, which earlier releases ignore: those in a service's format, and those for the default receiver.
+pub(crate) const MESSAGE: &str = "leasehold.message";
+/// Rows of other kinds belong to lionagi.
+pub(crate) const KINDS: [&str; 2] = [KIND, MESSAGE];
+
+/// The `kind` of a task's notification for the receiver `to`.
+pub(crate) fn kind_for(to: &str) -> &'static str {
+    if Format::split(to).0.is_none() && Format::of(to) == Format::Json { KIND } else { MESSAGE }
+}
 
 /// Our notifications are stored with a `next_attempt_at` that is this many seconds too late.
 ///
@@ -42,7 +59,7 @@ pub fn dedup_key(task_id: &str) -> String {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Notify {
-    /// `http://…`, `https://…` or `command:NAME`.
+    /// `http://…`, `https://…` or `command:NAME`. A URL may begin with a format, as in `ntfy+https://…`.
     pub to: String,
     /// Give up after this many attempts.
     #[serde(default = "default_attempts")]
@@ -78,6 +95,11 @@ impl Notify {
             Ok(Destination::Command(name)) => Some(name),
             _ => None,
         }
+    }
+
+    /// Whether the URL begins with a format, which earlier releases refuse.
+    pub(crate) fn names_format(&self) -> bool {
+        Format::split(&self.to).0.is_some()
     }
 
     /// The first setting that is not valid, its value, and what is allowed.
@@ -117,7 +139,7 @@ pub struct EndedTask<'a> {
     pub ended_at: f64,
 }
 
-/// The JSON text of a notification. `event` stays the same when the notification is sent again, so receivers can
+/// The fields that the JSON about an ended task has in every release. `event` stays the same when the notification is sent again, so receivers can
 /// recognize duplicates.
 ///
 /// ```
@@ -137,9 +159,7 @@ pub struct EndedTask<'a> {
 /// );
 /// ```
 pub fn payload(event: &str, task: &EndedTask<'_>) -> String {
-    // The cast saturates, and jiff refuses such a large value.
-    let timestamp = Timestamp::from_microsecond((task.ended_at * 1e6).round() as i64)
-        .map_or_else(|_| task.ended_at.to_string(), |moment| format!("{moment:.3}"));
+    let timestamp = timestamp(task.ended_at);
     #[derive(Serialize)]
     struct Payload<'a> {
         r#type: &'a str,
@@ -148,6 +168,12 @@ pub fn payload(event: &str, task: &EndedTask<'_>) -> String {
         data: &'a EndedTask<'a>,
     }
     with_both_ids(json::dumps(&Payload { r#type: KIND, event, timestamp, data: task }))
+}
+
+fn timestamp(at: f64) -> String {
+    // The cast saturates, and jiff refuses such a large value.
+    Timestamp::from_microsecond((at * 1e6).round() as i64)
+        .map_or_else(|_| at.to_string(), |moment| format!("{moment:.3}"))
 }
 
 /// The result of a failed attempt to send a notification.

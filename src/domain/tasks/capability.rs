@@ -41,6 +41,9 @@ pub const SNAPSHOTS: &str = "leasehold:env";
 /// last process of a task has gone.
 pub const WORKTREES: &str = "leasehold:worktrees";
 
+/// The token of tasks whose receiver names a format, as in `ntfy+https://…`. Older workers lack it.
+pub const FORMATS: &str = "leasehold:formats";
+
 /// The token of replies whose session is on this host.
 pub(crate) fn host_token(host: &str) -> String {
     format!("leasehold:host:{host}")
@@ -58,7 +61,7 @@ pub(crate) fn host_of_worker(worker_id: &str) -> &str {
 
 /// Whether a token follows from the settings of its task, and is added again whenever the task is stored.
 pub(crate) fn is_derived(token: &str) -> bool {
-    [AGENTS, SNAPSHOTS, WORKTREES].contains(&token)
+    [AGENTS, FORMATS, SNAPSHOTS, WORKTREES].contains(&token)
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
 }

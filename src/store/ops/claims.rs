@@ -546,7 +546,7 @@ impl Outstanding {
     }
 
     /// Looks at classes first, so that a long queue of tasks for other workers costs little.
-    fn any_queued(&self, conn: &mut AnyConn, pauses: &Pauses) -> QueryResult<bool> {
+    pub(super) fn any_queued(&self, conn: &mut AnyConn, pauses: &Pauses) -> QueryResult<bool> {
         let mut next = Some(String::new());
         while let Some(after) = next {
             let page = ready_classes(after).run(conn)?;

@@ -9,7 +9,8 @@ use diesel::dsl::sql;
 use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Text};
 
-use crate::domain::limit::{Limit, used};
+use super::new_notification::forget_closing;
+use crate::domain::limit::{Limit, UNTIL_OPENED, used};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
@@ -79,6 +80,9 @@ impl Operation for CloseLimit {
         if self.until.is_none() {
             wake_parked(conn, &self.name)?;
         }
+        if self.until.is_none_or(|until| until < UNTIL_OPENED) {
+            forget_closing(conn, &self.name)?;
+        }
         Ok(changed > 0)
     }
 }
@@ -118,7 +122,9 @@ impl Operation for RemoveLimit {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<bool> {
-        Ok(diesel::delete(leasehold_limits::table.find(&self.name)).execute(conn)? > 0)
+        let removed = diesel::delete(leasehold_limits::table.find(&self.name)).execute(conn)?;
+        forget_closing(conn, &self.name)?;
+        Ok(removed > 0)
     }
 }
 

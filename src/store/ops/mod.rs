@@ -1,6 +1,7 @@
 //! The reads and writes of a store, one file for each subject.
 
 mod agent_runs;
+mod announcements;
 mod cancelling;
 mod change;
 mod checks;
@@ -44,6 +45,10 @@ pub use crate::store::fragments::{Position, START};
 
 pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith};
 pub use agent_runs::{AgentResult, agent_result, list_partial_costs, needing_attention};
+pub(crate) use announcements::{
+    Announce, BeginAnnouncing, Drained, News, changed_limits, drained, new_failures,
+    next_announcement,
+};
 pub(crate) use cancelling::CancelTasks;
 pub use cancelling::{Cancel, Cancelled};
 #[cfg(feature = "postgres")]

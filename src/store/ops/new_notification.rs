@@ -1,13 +1,16 @@
-//! Stores the notification of a task that ends.
+//! Stores new notifications, and builds the document of a task that has ended.
 
+use super::overview::starts_of;
 use super::tasks::stored_settings;
+use super::worktrees::worktrees_of;
 use crate::domain::dispatch::DispatchStatus;
-use crate::domain::notification::{EndedTask, KIND, LATER, dedup_key, payload};
+use crate::domain::notification::{EndedTask, LATER, TaskFacts, dedup_key, kind_for, task_ended};
+use crate::domain::worktree::TARGET;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, on};
+use crate::store::engine::{AnyConn, Query, on};
 use crate::store::fragments::Kept;
 use crate::store::moment::Moment;
-use crate::store::schema::{dispatch_outbox, schedule_runs};
+use crate::store::schema::{dispatch_outbox, leasehold_tasks, schedule_runs};
 use diesel::prelude::*;
 
 #[derive(Queryable, Selectable)]
@@ -16,9 +19,58 @@ struct EndedRow {
     action_kind: String,
     status: String,
     status_reason_code: Option<String>,
+    status_reason_summary: Option<String>,
     exit_code: Option<i32>,
     lease_attempts: i32,
+    execution_target: Option<String>,
     created_at: f64,
+    ended_at: Option<f64>,
+    updated_at: Option<f64>,
+}
+
+/// A notification that is due at once.
+#[derive(Debug)]
+pub(super) struct NewNotification<'a> {
+    pub id: &'a str,
+    pub kind: &'static str,
+    pub to: &'a str,
+    pub document: String,
+    /// Only one notification has this key.
+    pub key: String,
+    pub task_id: Option<&'a str>,
+    pub attempts: u32,
+    /// It expires after this many seconds.
+    pub within: Option<f64>,
+    /// When, in Unix seconds.
+    pub at: f64,
+}
+
+impl NewNotification<'_> {
+    /// Stores the notification, unless its id or its key is taken.
+    pub fn insert(self, conn: &mut AnyConn) -> QueryResult<()> {
+        use dispatch_outbox::dsl;
+        let (at, now) = (self.at, due_in(conn, self.at, 0.0));
+        let row = (
+            dsl::id.eq(self.id),
+            dsl::kind.eq(self.kind),
+            dsl::deliver_to.eq(self.to),
+            dsl::payload.eq(JsonText(self.document)),
+            dsl::dedup_key.eq(self.key),
+            dsl::status.eq(DispatchStatus::Pending.as_str()),
+            dsl::attempt.eq(0),
+            dsl::max_attempts.eq(i32::try_from(self.attempts).unwrap_or(i32::MAX)),
+            dsl::next_attempt_at.eq(now.on(conn).assume_not_null()),
+            dsl::ack_required.eq(0),
+            dsl::schedule_run_id.eq(self.task_id),
+            dsl::created_at.eq(at),
+            dsl::expires_at.eq(self.within.map(|within| at + within)),
+            dsl::updated_at.eq(at),
+        );
+        on!(conn, c => {
+            let insert = diesel::insert_into(dsl::dispatch_outbox).values(row).on_conflict_do_nothing();
+            Kept(insert.returning(dsl::id)).get_result::<String>(c).optional().map(drop)
+        })
+    }
 }
 
 /// Stores the notification of a task that has just ended, if its settings ask for one. The notification has the id of
@@ -29,11 +81,32 @@ pub(crate) fn leave_notification(
     at: f64,
     transition_id: &str,
 ) -> QueryResult<()> {
-    use dispatch_outbox::dsl;
     let settings = stored_settings(conn, task_id)?;
     let Some(notify) = settings.and_then(|settings| settings.notify) else { return Ok(()) };
-    let ended: EndedRow =
-        schedule_runs::table.find(task_id).select(EndedRow::as_select()).first(conn)?;
+    let Some(document) = task_document(conn, task_id, transition_id)? else { return Ok(()) };
+    let notification = NewNotification {
+        id: transition_id,
+        kind: kind_for(&notify.to),
+        to: &notify.to,
+        document,
+        key: dedup_key(task_id),
+        task_id: Some(task_id),
+        attempts: notify.attempts,
+        within: notify.within,
+        at,
+    };
+    // A conflicting row can only come from another program. It must not keep the task from ending.
+    notification.insert(conn)
+}
+
+/// Builds the document of an ended task for the notification `event`. Returns nothing if the task was removed.
+pub(super) fn task_document(
+    conn: &mut AnyConn,
+    task_id: &str,
+    event: &str,
+) -> QueryResult<Option<String>> {
+    let row = schedule_runs::table.find(task_id).select(EndedRow::as_select());
+    let Some(ended) = row.first::<EndedRow>(conn).optional()? else { return Ok(None) };
     let task = EndedTask {
         task_id,
         kind: &ended.action_kind,
@@ -42,30 +115,34 @@ pub(crate) fn leave_notification(
         exit_code: ended.exit_code,
         attempts: ended.lease_attempts,
         created_at: ended.created_at,
-        ended_at: at,
+        // lionagi's own worker stores no `ended_at`.
+        ended_at: ended.ended_at.or(ended.updated_at).unwrap_or(ended.created_at),
     };
-    let now = due_in(conn, at, 0.0);
-    let row = (
-        dsl::id.eq(transition_id),
-        dsl::kind.eq(KIND),
-        dsl::deliver_to.eq(&notify.to),
-        dsl::payload.eq(JsonText(payload(transition_id, &task))),
-        dsl::dedup_key.eq(dedup_key(task_id)),
-        dsl::status.eq(DispatchStatus::Pending.as_str()),
-        dsl::attempt.eq(0),
-        dsl::max_attempts.eq(i32::try_from(notify.attempts).unwrap_or(i32::MAX)),
-        dsl::next_attempt_at.eq(now.on(conn).assume_not_null()),
-        dsl::ack_required.eq(0),
-        dsl::schedule_run_id.eq(task_id),
-        dsl::created_at.eq(at),
-        dsl::expires_at.eq(notify.within.map(|within| at + within)),
-        dsl::updated_at.eq(at),
-    );
-    // A conflicting row can only come from another program. It must not keep the task from ending.
-    on!(conn, c => {
-        let insert = diesel::insert_into(dsl::dispatch_outbox).values(row).on_conflict_do_nothing();
-        Kept(insert.returning(dsl::id)).get_result::<String>(c).optional().map(drop)
-    })
+    let name = leasehold_tasks::table.find(task_id).select(leasehold_tasks::name);
+    let mut facts = TaskFacts {
+        name: name.first::<Option<String>>(conn).optional()?.flatten(),
+        summary: ended.status_reason_summary.clone().unwrap_or_default(),
+        ..TaskFacts::default()
+    };
+    if ended.lease_attempts > 0 {
+        facts.started_at = starts_of(vec![task_id.to_owned()]).run(conn)?.remove(task_id);
+        if ended.execution_target.as_deref() == Some(TARGET) {
+            facts.worktree = worktrees_of(vec![task_id.to_owned()]).run(conn)?.pop();
+        }
+    }
+    Ok(Some(task_ended(event, &task, &facts)))
+}
+
+/// The key of the notification about a closed limit. The notification has it while the limit stays closed.
+pub(super) fn closing_key(limit: &str) -> String {
+    format!("leasehold.closed:{limit}")
+}
+
+/// Frees the key of a limit that is no longer closed, so that its next closing is announced.
+pub(super) fn forget_closing(conn: &mut AnyConn, limit: &str) -> QueryResult<()> {
+    use dispatch_outbox::dsl;
+    let announced = dsl::dispatch_outbox.filter(dsl::dedup_key.eq(closing_key(limit)));
+    diesel::update(announced).set(dsl::dedup_key.eq(None::<String>)).execute(conn).map(drop)
 }
 
 /// Returns the moment `seconds` from now as `next_attempt_at` stores it. `at` is now by this host's clock. On

@@ -1,4 +1,4 @@
-//! Notifications of ended tasks: storing, sending and giving up.
+//! Notifications: reading, sending and giving up.
 
 use super::change::{DispatchChange, swap_dispatch};
 use super::new_notification::due_in;
@@ -7,7 +7,7 @@ use super::{Page, Position, fraction};
 use crate::domain::compat::with_both_ids;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::ending::storable;
-use crate::domain::notification::{AfterFailure, Backoff, Failed, KIND, LATER, dedup_key, moment};
+use crate::domain::notification::{AfterFailure, Backoff, Failed, KINDS, LATER, dedup_key, moment};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::transition::{Entity, Principal};
 use crate::store::columns::JsonText;
@@ -22,11 +22,13 @@ use diesel::prelude::*;
 const PAGE_ROWS: i64 = 200;
 /// Longer errors are cut.
 const ERROR_CHARS: usize = 500;
-/// The notifications of ended tasks that are still to be sent.
-const UNSENT: Condition =
-    Condition("kind = 'leasehold.task_ended' AND status IN ('pending', 'delivering')");
-/// The notifications of ended tasks.
-const ALL: Condition = Condition("kind = 'leasehold.task_ended'");
+/// Our notifications that are still to be sent: the text of the index `leasehold_outbox_due`.
+pub(super) const UNSENT: Condition = Condition(
+    "kind IN ('leasehold.task_ended', 'leasehold.message') AND status NOT IN ('delivered', 'acked', 'dead_letter', 'expired')",
+);
+/// Our notifications: the text of the index `leasehold_outbox`.
+pub(super) const ALL: Condition =
+    Condition("kind BETWEEN 'leasehold.message' AND 'leasehold.task_ended'");
 
 /// A notification that is due.
 #[derive(Debug, Clone, PartialEq, Queryable)]
@@ -101,7 +103,7 @@ pub fn find_notification(id: String) -> impl Query<Output = Option<Notification>
         use dispatch_outbox::dsl;
         dsl::dispatch_outbox
             .find(&id)
-            .filter(dsl::kind.eq(KIND))
+            .filter(dsl::kind.eq_any(KINDS))
             .select(Notification::as_select())
             .first(conn)
             .optional()
@@ -109,7 +111,7 @@ pub fn find_notification(id: String) -> impl Query<Output = Option<Notification>
     })
 }
 
-/// Lists notifications of tasks, oldest first: all, or only those with this status.
+/// Lists notifications, oldest first: all, or only those with this status.
 pub fn list_notifications(
     status: Option<DispatchStatus>,
     limit: u32,
@@ -145,7 +147,7 @@ pub struct NotificationToSend {
     pub payload: String,
     /// The number of this attempt.
     pub attempt: i32,
-    /// The task that ended. Absent once the task was pruned.
+    /// The task that ended. Absent for the whole queue, and once the task was pruned.
     pub task_id: Option<String>,
 }
 
@@ -354,7 +356,7 @@ pub enum Resent {
     Yes,
     /// The notification was not given up. It has this status.
     NotGivenUp(DispatchStatus),
-    /// No task has a notification with this id.
+    /// No notification has this id.
     NotFound,
 }
 
@@ -372,7 +374,7 @@ impl Operation for RetryNotification {
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
         use dispatch_outbox::dsl;
-        let row = dsl::dispatch_outbox.find(&self.id).filter(dsl::kind.eq(KIND));
+        let row = dsl::dispatch_outbox.find(&self.id).filter(dsl::kind.eq_any(KINDS));
         let word: Option<String> = row.select(dsl::status).first(conn).optional()?;
         let Some(word) = word else { return Ok(Resent::NotFound) };
         let from = known_dispatch_status(&word)?;

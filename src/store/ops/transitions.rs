@@ -7,7 +7,7 @@ use super::tasks::locked_status;
 use crate::domain::dispatch::{DispatchStatus, check_edge};
 use crate::domain::event::EventId;
 use crate::domain::idempotency_key::IdempotencyKey;
-use crate::domain::notification::{KIND, LATER, moment};
+use crate::domain::notification::{KINDS, LATER, moment};
 use crate::domain::status::Status;
 use crate::domain::transition::{
     DispatchTransition, Transition, TransitionRefusal, TransitionResult,
@@ -255,7 +255,7 @@ impl ChangeDispatch {
             return Ok(Err(Rejected::Refused(TransitionRefusal::AckNotRequired)));
         }
         // Leasehold's own times are stored shifted by `LATER`.
-        let (shift, next) = match seen.kind == KIND {
+        let (shift, next) = match KINDS.contains(&seen.kind.as_str()) {
             true => (LATER, moment(seen.next_attempt_at)),
             false => (0.0, seen.next_attempt_at),
         };

@@ -2,6 +2,7 @@
 
 use http::Uri;
 
+use super::format::Format;
 use crate::domain::tasks::allow::is_program_name;
 
 /// Where a notification is sent.
@@ -31,9 +32,10 @@ pub struct HttpTarget {
 /// The longest address, in bytes.
 const LONGEST: usize = 2048;
 const FORM: &str = "give http://HOST/…, https://HOST/… or command:NAME";
+const FORMATS: &str = "give slack+, discord+, mattermost+, ntfy+ or json+ before https://HOST/…";
 
 impl Destination {
-    /// Reads a destination.
+    /// Reads a destination. A URL may begin with a format, as in `ntfy+https://…`.
     ///
     /// # Errors
     /// What to give instead.
@@ -62,10 +64,11 @@ impl Destination {
         if text.contains('#') {
             return Err("remove the part after #, which is never sent to a server");
         }
-        let address: Uri = text.parse().map_err(|_| FORM)?;
+        let address: Uri = Format::split(text).1.parse().map_err(|_| FORM)?;
         let is_secure = match address.scheme_str() {
             Some("http") => false,
             Some("https") => true,
+            Some(scheme) if scheme.contains('+') => return Err(FORMATS),
             _ => return Err(FORM),
         };
         let authority = address.authority().ok_or(FORM)?.as_str();

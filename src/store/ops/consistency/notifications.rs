@@ -11,7 +11,8 @@ use crate::domain::settings::TaskSettings;
 use crate::domain::transition::Entity;
 use crate::store::columns::JsonText;
 use crate::store::engine::AnyConn;
-use crate::store::fragments::{After, Condition, START};
+use crate::store::fragments::{After, START};
+use crate::store::ops::outbox::ALL;
 use crate::store::schema::{dispatch_outbox, leasehold_tasks, schedule_runs, status_transitions};
 
 #[derive(Queryable, Selectable)]
@@ -32,7 +33,7 @@ pub(crate) fn check_stored(conn: &mut AnyConn, verified: &mut Verified) -> Query
     loop {
         let rows: Vec<Row> = dsl::dispatch_outbox
             .select(Row::as_select())
-            .filter(Condition("kind = 'leasehold.task_ended'"))
+            .filter(ALL)
             .filter(After("(created_at, id)", after))
             .order((dsl::created_at.asc(), dsl::id.asc()))
             .limit(PAGE_ROWS)

@@ -1,0 +1,325 @@
+//! The JSON documents of notifications, each with a title and a text for people.
+
+use serde::Serialize;
+
+use super::text::{cut, neutralized, shortened};
+use super::{EndedTask, payload, timestamp};
+use crate::domain::scheduling::limit::Limit;
+use crate::domain::tasks::ending::ATTENTION;
+use crate::domain::tasks::reason::ReasonCode;
+use crate::domain::tasks::redrive::ended_in_words;
+use crate::domain::tasks::status::Status;
+use crate::domain::tasks::worktree::{DiffStat, Worktree};
+use crate::domain::text::json::{self, Value};
+use crate::domain::text::notation::length_in_words;
+use crate::domain::text::secret::{self, masked};
+
+const DRAINED: &str = "leasehold.queue_drained";
+const CLOSED: &str = "leasehold.limit_closed";
+const TEST: &str = "leasehold.test";
+/// The longest `text`. Chats that read this field of the document accept as much.
+const TEXT_BYTES: usize = 16_000;
+const REASON_CHARS: usize = 400;
+
+/// What a notification says about a task besides [`EndedTask`].
+#[derive(Debug, Clone, Default)]
+pub(crate) struct TaskFacts {
+    pub name: Option<String>,
+    /// The summary of its last transition, which may quote its output.
+    pub summary: String,
+    /// When its last attempt started, in Unix seconds.
+    pub started_at: Option<f64>,
+    pub worktree: Option<Worktree>,
+}
+
+/// The document about an ended task.
+pub(crate) fn task_ended(event: &str, task: &EndedTask<'_>, facts: &TaskFacts) -> String {
+    #[derive(Serialize)]
+    struct Added<'a> {
+        name: Option<&'a str>,
+        needs_attention: bool,
+        branch: Option<&'a str>,
+        diffstat: Option<DiffStat>,
+    }
+    let released = payload(event, task);
+    let Ok(Value::Object(mut fields)) = json::parse(&released) else { return released };
+    let title = title_of(facts.name.as_deref(), task.task_id, task.status);
+    let text = sentence(&title, task, facts);
+    let worktree = facts.worktree.as_ref();
+    let added = Value::of(&Added {
+        name: facts.name.as_deref(),
+        needs_attention: is_failure(task.status)
+            || task.status == Status::Completed.as_str() && facts.summary.starts_with(ATTENTION)
+            || worktree.is_some_and(|tree| !tree.is_committed),
+        branch: worktree.and_then(|tree| tree.branch.as_deref()),
+        diffstat: worktree.map(|tree| tree.stat),
+    });
+    if let (Some(Value::Object(data)), Ok(Value::Object(added))) = (fields.get_mut("data"), added) {
+        data.extend(added);
+    }
+    fields.insert("title".into(), Value::String(neutralized(&title)));
+    fields.insert("text".into(), Value::String(neutralized(&text)));
+    json::dumps(&fields)
+}
+
+fn is_failure(status: &str) -> bool {
+    matches!(Status::parse(status), Some(Status::Failed | Status::TimedOut))
+}
+
+fn title_of(name: Option<&str>, task_id: &str, status: &str) -> String {
+    let unnamed = || format!("Task {}", task_id.chars().take(8).collect::<String>());
+    format!("{} {}", name.map_or_else(unnamed, |name| shortened(name, 100)), ended_in_words(status))
+}
+
+fn sentence(title: &str, task: &EndedTask<'_>, facts: &TaskFacts) -> String {
+    let mut text = title.to_owned();
+    // A task that was cancelled while it waited has not run since its last start.
+    let has_just_run = task.exit_code.is_some() || task.status != Status::Cancelled.as_str();
+    if let Some(start) = facts.started_at.filter(|_| has_just_run) {
+        let word = if task.status == Status::Completed.as_str() { "in" } else { "after" };
+        text += &format!(" {word} {}", length_in_words(task.ended_at - start));
+    }
+    if task.attempts > 1 {
+        text += &format!(" (attempt {})", task.attempts);
+    }
+    if let Some(reason) = reason(task, &facts.summary) {
+        text += &format!(": {}", shortened(&masked(&reason), REASON_CHARS));
+    }
+    text.push('.');
+    match facts.worktree.as_ref().map(|tree| (tree.is_committed, &tree.branch, tree.stat)) {
+        Some((false, ..)) => text += " Its work is not committed.",
+        Some((true, None, _)) => text += " No changes.",
+        Some((true, Some(branch), DiffStat { files, insertions, deletions })) => {
+            let plural = if files == 1 { "" } else { "s" };
+            text += &format!(" Branch {branch}: {files} file{plural}, +{insertions} −{deletions}.");
+        }
+        None => {}
+    }
+    text
+}
+
+/// Why a task ended. Summaries that may quote its command or its output are not used.
+fn reason(task: &EndedTask<'_>, summary: &str) -> Option<String> {
+    let is = |code: ReasonCode| task.reason_code == code.as_str();
+    let own_words = [
+        ReasonCode::DEADLINE,
+        ReasonCode::AFTER_FAILED,
+        ReasonCode::EXPIRED,
+        ReasonCode::LEASE_ATTEMPTS_EXHAUSTED,
+    ];
+    Some(match task.exit_code {
+        _ if own_words.into_iter().any(is) => summary.to_owned(),
+        _ if is(ReasonCode::COMPLETED) => summary.strip_prefix(ATTENTION)?.to_owned(),
+        _ if is(ReasonCode::CONTRACT_UNMET) => "a check failed".into(),
+        _ if is(ReasonCode::NOT_RETRYABLE) => "an error that a retry would not fix".into(),
+        _ if is(ReasonCode::EXCEPTION) => "the worker could not run it".into(),
+        _ if is(ReasonCode::UNKILLABLE) => "its process could not be killed".into(),
+        Some(signal @ ..=-1) if is_failure(task.status) => {
+            format!("killed by signal {}", signal.unsigned_abs())
+        }
+        Some(code @ 1..) if is_failure(task.status) => format!("exit code {code}"),
+        _ => return None,
+    })
+}
+
+/// The document about a limit that stays closed until somebody opens it.
+pub(crate) fn limit_closed(event: &str, at: f64, limit: &Limit) -> String {
+    #[derive(Serialize)]
+    struct Data<'a> {
+        limit: &'a str,
+        reason: Option<&'a str>,
+        needs_attention: bool,
+    }
+    let name = &limit.name;
+    let reason = limit.reason.as_deref().map(|reason| shortened(&masked(reason), REASON_CHARS));
+    let title = format!("Limit {name} is closed");
+    let mut text = format!("{title}, and its tasks are waiting");
+    text.extend(reason.iter().map(|reason| format!(": {}", reason.trim_end_matches('.'))));
+    text.push('.');
+    if !text.contains("leasehold limit open") {
+        text += &format!(" Run `leasehold limit open {name}` to start them.");
+    }
+    let data = Data { limit: name, reason: reason.as_deref(), needs_attention: true };
+    document(CLOSED, event, at, &title, &text, &data)
+}
+
+/// The document about a drained queue. `text` is the report for people, with what needs attention first.
+pub(crate) fn queue_drained(
+    event: &str,
+    at: f64,
+    text: &str,
+    report: &impl Serialize,
+    needs_attention: bool,
+) -> String {
+    #[derive(Serialize)]
+    struct Data {
+        needs_attention: bool,
+        report: Value,
+    }
+    // Agents write their answers freely, and these leave the machine.
+    let mut report = Value::of(report).unwrap_or_default();
+    secret::mask(&mut report);
+    let text =
+        text.lines().map(|line| masked(&without_columns(line))).collect::<Vec<_>>().join("\n");
+    let text = format!("The queue has drained. {text}");
+    document(DRAINED, event, at, "Queue drained", &text, &Data { needs_attention, report })
+}
+
+/// Replaces the padding between columns, which do not line up in a chat's font.
+fn without_columns(line: &str) -> String {
+    let cells: Vec<&str> =
+        line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
+    format!("{}{}", if line.starts_with(' ') { "   " } else { "" }, cells.join(" · "))
+}
+
+/// The document of `leasehold notifications test`.
+pub(crate) fn test(event: &str, at: f64) -> String {
+    #[derive(Serialize)]
+    struct Data {
+        needs_attention: bool,
+    }
+    let text = "This is a test notification from leasehold.";
+    document(TEST, event, at, "Test notification", text, &Data { needs_attention: false })
+}
+
+fn document<D: Serialize>(
+    r#type: &str,
+    event: &str,
+    at: f64,
+    title: &str,
+    text: &str,
+    data: &D,
+) -> String {
+    #[derive(Serialize)]
+    struct Document<'a, D> {
+        r#type: &'a str,
+        event: &'a str,
+        timestamp: String,
+        data: &'a D,
+        title: String,
+        text: String,
+    }
+    let text = cut(&neutralized(text), TEXT_BYTES, str::len, str::to_owned);
+    let (timestamp, title) = (timestamp(at), neutralized(title));
+    json::dumps(&Document { r#type, event, timestamp, data, title, text })
+}
+
+/// What a chat shows of a document.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Message {
+    pub title: String,
+    pub text: String,
+    pub needs_attention: bool,
+    pub is_success: bool,
+}
+
+impl Message {
+    /// Reads a stored document. That of an earlier release has only the task's id and status.
+    pub fn of(document: &str) -> Message {
+        let document: serde_json::Value = serde_json::from_str(document).unwrap_or_default();
+        let data = &document["data"];
+        let status = data["status"].as_str();
+        let id = data["task_id"].as_str().or(data["run_id"].as_str()).unwrap_or_default();
+        let fallback = title_of(None, id, status.unwrap_or_default());
+        Message {
+            title: neutralized(document["title"].as_str().unwrap_or(&fallback)),
+            text: neutralized(document["text"].as_str().unwrap_or(&format!("{fallback}."))),
+            needs_attention: data["needs_attention"] == true || status.is_some_and(is_failure),
+            is_success: status.is_none_or(|status| status == Status::Completed.as_str()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::domain::tasks::worktree::TreeState;
+
+    fn said(status: &str, code: ReasonCode, exit_code: Option<i32>, facts: &TaskFacts) -> Message {
+        let task = EndedTask {
+            task_id: "bafca2ca-e59b",
+            kind: "command",
+            status,
+            reason_code: code.as_str(),
+            exit_code,
+            attempts: 1,
+            created_at: 0.0,
+            ended_at: 1400.0,
+        };
+        let document = task_ended("e", &task, facts);
+        assert!(!document.contains("hunter2"), "{document}");
+        Message::of(&document)
+    }
+
+    fn login(summary: &str) -> TaskFacts {
+        let (name, summary) = (Some("login".into()), summary.into());
+        TaskFacts { name, summary, started_at: Some(20.0), worktree: None }
+    }
+
+    #[test]
+    fn the_sentence_has_the_reason_but_no_output() {
+        let (exit, unmet) = (ReasonCode::EXIT_NONZERO, ReasonCode::CONTRACT_UNMET);
+        let (done, late) = (ReasonCode::COMPLETED, ReasonCode::DEADLINE);
+        let (denied, slow) = ("exit code 0, but denied: WebFetch", "it wrote nothing for 5 min");
+        for (status, code, exit_code, summary, text, needs_attention) in [
+            ("completed", done, Some(0), "hunter2", "completed in 23 min", false),
+            ("completed", done, Some(0), denied, "completed in 23 min: denied: WebFetch", true),
+            ("failed", exit, Some(7), "hunter2", "failed after 23 min: exit code 7", true),
+            ("failed", exit, Some(-9), "hunter2", "failed after 23 min: killed by signal 9", true),
+            ("failed", unmet, Some(0), "hunter2", "failed after 23 min: a check failed", true),
+            ("timed_out", late, None, slow, &format!("timed out after 23 min: {slow}"), true),
+            ("cancelled", ReasonCode::CANCELLED_OPERATOR, None, "hunter2", "was cancelled", false),
+        ] {
+            let message = said(status, code, exit_code, &login(summary));
+            assert_eq!(message.text, format!("login {text}."));
+            assert_eq!(message.needs_attention, needs_attention, "{text}");
+        }
+        let unnamed = said("failed", exit, Some(1), &TaskFacts::default());
+        assert_eq!(unnamed.text, "Task bafca2ca failed: exit code 1.");
+    }
+
+    #[test]
+    fn the_sentence_says_where_the_work_is() {
+        let text = |is_committed, branch: Option<&str>| {
+            let worktree = Worktree {
+                task_id: String::new(),
+                host: String::new(),
+                repository: "/hunter2".into(),
+                path: "/hunter2".into(),
+                base: String::new(),
+                base_name: String::new(),
+                branch: branch.map(Into::into),
+                head: String::new(),
+                is_committed,
+                stat: DiffStat { files: 2, insertions: 14, deletions: 3 },
+                state: TreeState::Removed,
+                kept_reason: None,
+                kept_bytes: None,
+                attempt: 1,
+                tree_id: String::new(),
+                host_id: String::new(),
+            };
+            let facts = TaskFacts { worktree: Some(worktree), ..login("") };
+            said("completed", ReasonCode::COMPLETED, Some(0), &facts).text
+        };
+        let done = "login completed in 23 min.";
+        let branch = "Branch leasehold/login: 2 files, +14 −3.";
+        assert_eq!(text(true, Some("leasehold/login")), format!("{done} {branch}"));
+        assert_eq!(text(true, None), format!("{done} No changes."));
+        assert_eq!(text(false, None), format!("{done} Its work is not committed."));
+    }
+
+    #[test]
+    fn secrets_in_reasons_and_reports_are_masked() {
+        let reason = Some("bad API_KEY=hunter2".into());
+        let limit = Limit { name: "work".into(), slots: None, closed_until: None, reason };
+        let closed = limit_closed("e", 0.0, &limit);
+        assert_eq!(
+            Message::of(&closed).text,
+            "Limit work is closed, and its tasks are waiting: bad API_KEY=***. Run `leasehold limit open work` to start them."
+        );
+        let drained = queue_drained("e", 0.0, "TOKEN=hunter2 @here", &["TOKEN=hunter2"], false);
+        assert!(!closed.contains("hunter2") && !drained.contains("hunter2"), "{closed} {drained}");
+        assert!(!drained.contains("@here"), "{drained}");
+    }
+}
