@@ -12,6 +12,7 @@ from pathlib import Path
 from real import RepositoryTest, committed, git, run, show
 
 SEED = 71
+WORKER = ["leasehold", "worker", "-j", "4", "--until-empty", "--log", "warn"]
 NAMES = [f"todo.{number}" for number in range(1, 11)]
 # Once per step and worktree, this waits until a worker has been killed.
 GATE = """#!/bin/sh
@@ -23,7 +24,9 @@ while test -e "$0.$1.$$"; do sleep 0.05; done
 
 class Receiver(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
-        self.server.received.append(json.loads(self.rfile.read(int(self.headers["content-length"]))))
+        # A worker that is killed after sending repeats the notification under the same id.
+        body = self.rfile.read(int(self.headers["content-length"]))
+        self.server.received[self.headers["webhook-id"]] = json.loads(body)["text"]
         self.send_response(200)
         self.end_headers()
 
@@ -39,7 +42,7 @@ def checkout():
 class MorningTest(RepositoryTest):
     def receiver(self):
         server = http.server.HTTPServer(("127.0.0.1", 0), Receiver)
-        server.received = []
+        server.received = {}
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
@@ -49,7 +52,7 @@ class MorningTest(RepositoryTest):
         """Kills workers until one finds the queue empty. Returns the steps during which one was killed."""
         chance, steps, end = random.Random(SEED), [], time.monotonic() + 400
         while time.monotonic() < end:
-            with subprocess.Popen(["leasehold", "worker", "-j", "4", "--until-empty", "--log", "warn"], env=env) as worker:
+            with subprocess.Popen(WORKER, env=env) as worker:
                 try:
                     self.assertEqual(worker.wait(chance.uniform(0.05, 3)), 0)
                 except subprocess.TimeoutExpired:
@@ -77,7 +80,8 @@ class MorningTest(RepositoryTest):
         Path("shared.txt").write_text("the user's unfinished edit\n")
         before, receiver = checkout(), self.receiver()
         config = self.root / "config.toml"
-        config.write_text("")
+        url = f"slack+http://127.0.0.1:{receiver.server_port}/services/T/B/x"
+        config.write_text(f'[worker]\nnotify = "{url}"\nnotify_timeout = "2s"\n')
 
         for name, agent in zip(NAMES, ["claude", "codex"] * 5, strict=True):
             prompt = f"script: write {name} ;; shell test -f .env && echo {name} >>shared.txt"
@@ -93,4 +97,8 @@ class MorningTest(RepositoryTest):
             self.assertEqual(git("show", f"leasehold/{name}:shared.txt"), f"start\n{name}")
         self.assertEqual(checkout(), before)
         self.assertEqual(list(self.root.glob("**/worktrees/*")), [])
+        [message] = receiver.received.values()
+        self.assertIn("10 done", message)
+        self.assertEqual([name for name in NAMES if f"leasehold/{name} " not in message], [])
+        self.assertEqual(len(json.loads(run("notifications", "--json"))), 1)
         run("verify")
