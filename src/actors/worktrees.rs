@@ -16,9 +16,7 @@ use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, ClaimedTask};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
-use crate::domain::worktree::{
-    Diff, Origin, TreeState, Worktree, WorktreeOptions, branch_stem, commit_subject,
-};
+use crate::domain::worktree::{Diff, Origin, TreeState, Worktree, WorktreeOptions, branch_stem};
 use crate::execution::LaunchFailure;
 use crate::launch::command::{TaskTree, failure};
 use crate::off_thread::off_thread;
@@ -26,7 +24,9 @@ use crate::store::ops::{
     Outcome, StoreWorktree, base_worktree, find_task, latest_worktree, worktrees_of,
 };
 use crate::store::{Lane, StoreError};
-use crate::worktree::{OriginError, Record, Request, Start, Tree, WorktreeError, find_origin};
+use crate::worktree::{
+    OriginError, Record, Request, Start, Tree, WorktreeError, commit_subject, find_origin,
+};
 
 /// How often trees are checked for tasks that ended while they were waiting.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(3);

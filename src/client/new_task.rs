@@ -7,13 +7,14 @@ use serde::{Deserialize, Deserializer};
 
 use super::sizes;
 use crate::clock::{Clock, SystemClock};
+use crate::domain::capability::DEFAULT_TARGET;
 use crate::domain::contract::Contract;
 use crate::domain::json::Value;
 use crate::domain::limit;
 use crate::domain::notification::Notify;
 use crate::domain::retry::RetryPolicy;
 use crate::domain::settings::{TaskSettings, is_traceparent};
-use crate::domain::spec::{DEFAULT_TARGET, NewTaskRefusal, Spec, Words};
+use crate::domain::spec::{NewTaskRefusal, Spec, Words};
 use crate::domain::task::{COMMAND, SubmitRules, TaskApplication, TaskSpec};
 use crate::store::ops::After;
 

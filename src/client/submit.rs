@@ -12,7 +12,8 @@ use crate::clock::Clock;
 use crate::config::Config;
 use crate::domain::allow::AllowList;
 use crate::domain::capability::{
-    AGENTS, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours, is_derived, studio_token,
+    AGENTS, DEFAULT_TARGET, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours, is_derived,
+    studio_token,
 };
 use crate::domain::contract::Check;
 use crate::domain::json::Value;
@@ -21,7 +22,6 @@ use crate::domain::limit;
 use crate::domain::payload;
 use crate::domain::programs::Programs;
 use crate::domain::settings::SettingsRefusal;
-use crate::domain::spec::DEFAULT_TARGET;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, TaskSpec, WORKFLOW};
 use crate::domain::worktree;

@@ -4,8 +4,8 @@ use std::fs;
 use std::path::Path;
 
 use super::Result;
-use super::commit::stage;
 use super::git::Git;
+use super::stage::stage;
 use super::tree::{Record, Stage};
 use crate::domain::worktree::{Diff, DiffStat, FileChange, Worktree};
 use crate::process::temp_file::OwnedFile;

@@ -18,11 +18,13 @@ mod open;
 mod origin;
 mod populate;
 mod remove;
+mod stage;
 mod tree;
 mod untracked;
 
 use std::io;
 
+pub(crate) use commit::commit_subject;
 pub(crate) use diff::{committed_diff, live_diff};
 pub(crate) use git::is_repository_variable;
 pub(crate) use open::{Request, Start};

@@ -46,7 +46,7 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "priority",
             "wait",
         ],
-        "agent" => &["access", "model", "budget", "name", "check", "in_place", "wait"],
+        "agent" => &["access", "model", "budget", "name", "check", "in_place", "timeout", "wait"],
         "reply" => &["access", "model", "budget", "name", "wait"],
         "submit" => &[
             "pairs",

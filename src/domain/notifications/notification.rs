@@ -16,9 +16,10 @@ use serde::{Deserialize, Serialize};
 
 pub use answer::judge;
 pub(crate) use answer::{Answer, BODY_BYTES};
+pub(crate) use destination::Format;
 pub use destination::{Destination, HttpTarget};
 pub(crate) use document::{TaskFacts, limit_closed, queue_drained, task_ended, test};
-pub(crate) use format::{Format, Post};
+pub(crate) use format::Post;
 pub use receiver::{DEFAULT_RECEIVER, DefaultReceiver, NotifyOn, ReceiverRefusal};
 pub use signature::{KeyRefusal, SigningKey};
 

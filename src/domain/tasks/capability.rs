@@ -4,7 +4,6 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use super::spec::DEFAULT_TARGET;
 use super::worktree;
 use crate::domain::scheduling::limit;
 
@@ -22,6 +21,9 @@ pub fn is_elsewhere(one: Option<&str>, other: Option<&str>) -> bool {
     let name = |machine: &str| machine.split(':').next().map(str::to_owned);
     one.zip(other).is_some_and(|(one, other)| name(one) != name(other))
 }
+
+/// The default execution target.
+pub(crate) const DEFAULT_TARGET: &str = "host";
 
 /// The token of tasks that lionagi's workers would run wrongly. Only leasehold's workers advertise it.
 pub const OURS: &str = "leasehold";

@@ -6,9 +6,8 @@ use serde::Serialize;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use super::capability::{OURS, is_derived};
+use super::capability::{DEFAULT_TARGET, OURS, is_derived};
 use super::settings::TaskSettings;
-use super::spec::DEFAULT_TARGET;
 use super::task::TaskSpec;
 use super::worktree::WorktreeOptions;
 use crate::domain::compat::normalize_exponents;

@@ -18,6 +18,7 @@ pub use refusal::{EditRefusal, NewTaskRefusal};
 pub use values::{Bytes, Exit, Input, Seconds, Time, Words};
 
 use super::agent_options::{Access, AgentOptions, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
+use super::capability::DEFAULT_TARGET;
 use super::contract::{CHECK_SECONDS, Check, Contract};
 use super::settings::{TaskLimits, TaskSettings};
 use super::task::{COMMAND, TaskApplication};
@@ -28,8 +29,6 @@ use crate::domain::scheduling::retry::RetryPolicy;
 use crate::domain::text::json::{Map, Value};
 use refusal::{alone, conflict, invalid};
 
-/// The default execution target.
-pub(crate) const DEFAULT_TARGET: &str = "host";
 /// The default timeout of a coding agent's check, in seconds. It is usually a build with tests.
 const AGENT_CHECK_SECONDS: f64 = 1800.0;
 

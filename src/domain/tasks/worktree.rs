@@ -2,18 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::describe::describe;
-use super::spec::prompt_name;
-use crate::domain::text::json::Map;
 use crate::domain::text::notation::excerpt;
-use crate::domain::text::secret;
 use crate::domain::text::stored_names::stored_names;
 
 /// The execution target of tasks with a worktree.
 pub const TARGET: &str = "local_worktree";
 /// File systems limit a name to 255 bytes, and git appends `.lock` to it.
 const MAX_BRANCH_BYTES: usize = 200;
-const MAX_SUBJECT_CHARS: usize = 72;
 
 /// The worktree options of a task.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -198,21 +193,6 @@ pub(crate) fn branch_stem(name: Option<&str>, task_id: &str) -> String {
         Some(start) => format!("{start}-lock"),
         None if stem.is_empty() => "task".into(),
         None => stem.into(),
-    }
-}
-
-/// The first line of a task's commit: the beginning of its prompt or command, without secrets.
-pub(crate) fn commit_subject(kind: &str, args: &Map) -> String {
-    let prompt = prompt_name(args).and_then(|name| args.get(name)?.as_str());
-    let text = prompt.map_or_else(|| describe(kind, args), str::to_owned);
-    let line = text
-        .lines()
-        .map(|line| line.trim_start_matches(['#', ' ']).trim())
-        .find(|line| !line.is_empty());
-    let line = secret::masked(line.unwrap_or(kind)).replace(char::is_control, " ");
-    match line.chars().count() > MAX_SUBJECT_CHARS {
-        true => line.chars().take(MAX_SUBJECT_CHARS - 1).chain(['…']).collect(),
-        false => line,
     }
 }
 

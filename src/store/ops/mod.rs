@@ -89,7 +89,7 @@ pub use outbox::{
 pub use outcomes::{AttemptEnd, Finish, Loss, Outcome};
 pub use overview::{
     Group, PartOfDay, are_unique, count_tasks, ids_beginning_with, names_of, newest_named,
-    newest_tasks, part_of_day, starts_of, task_page,
+    newest_tasks, part_of_day, task_page,
 };
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
 pub use prune::{
@@ -115,7 +115,7 @@ pub(crate) use submits::insert_together;
 pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
 pub use tasks::{
     AttemptCost, KeepHome, StoredSettings, StoredTask, find_settings, find_task, is_stored,
-    leased_attempts, list_attempts, list_costs, list_tasks, list_workers, stored_output,
+    leased_attempts, list_attempts, list_costs, list_tasks, list_workers, starts_of, stored_output,
     task_history,
 };
 pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};

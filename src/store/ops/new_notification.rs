@@ -1,7 +1,6 @@
 //! Stores new notifications, and builds the document of a task that has ended.
 
-use super::overview::starts_of;
-use super::tasks::stored_settings;
+use super::tasks::{starts_of, stored_settings};
 use super::worktrees::worktrees_of;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::{EndedTask, LATER, TaskFacts, dedup_key, kind_for, task_ended};

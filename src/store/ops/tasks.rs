@@ -416,3 +416,22 @@ impl SettingsRow {
         }
     }
 }
+
+/// Reads when the latest attempt of each of these tasks started, in Unix seconds.
+pub fn starts_of(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, f64>> {
+    query("read when tasks started", move |conn| {
+        use status_transitions::dsl;
+        let mut starts = HashMap::new();
+        for task_ids in task_ids.chunks(500) {
+            let rows: Vec<(String, f64)> = dsl::status_transitions
+                .select((dsl::entity_id, dsl::created_at))
+                .filter(dsl::entity_type.eq(Entity::ScheduleRun.as_str()))
+                .filter(dsl::entity_id.eq_any(task_ids))
+                .filter(dsl::status.eq(Status::Running.as_str()))
+                .order(dsl::created_at.asc())
+                .load(conn)?;
+            starts.extend(rows);
+        }
+        Ok(starts)
+    })
+}

@@ -2,7 +2,6 @@
 
 use http::Uri;
 
-use super::format::Format;
 use crate::domain::tasks::allow::is_program_name;
 
 /// Where a notification is sent.
@@ -12,6 +11,36 @@ pub enum Destination {
     Http(HttpTarget),
     /// The standard input of this program on the worker's machine.
     Command(String),
+}
+
+/// What a receiver expects.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Format {
+    /// The document as it is stored.
+    Json,
+    Slack,
+    Mattermost,
+    Discord,
+    Ntfy,
+}
+
+impl Format {
+    const PREFIXES: [(&str, Format); 5] = [
+        ("json+", Format::Json),
+        ("slack+", Format::Slack),
+        ("mattermost+", Format::Mattermost),
+        ("discord+", Format::Discord),
+        ("ntfy+", Format::Ntfy),
+    ];
+
+    /// Splits `ntfy+https://…` into the format that it names and the URL.
+    pub fn split(to: &str) -> (Option<Format>, &str) {
+        let split = |(prefix, format): (&str, Format)| {
+            let (start, url) = to.split_at_checked(prefix.len())?;
+            start.eq_ignore_ascii_case(prefix).then_some((Some(format), url))
+        };
+        Format::PREFIXES.into_iter().find_map(split).unwrap_or((None, to))
+    }
 }
 
 /// The parts of an HTTP address. Whether the worker may call the host is checked later, when the name is resolved.

@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::json;
 
-use super::destination::{Destination, HttpTarget};
+use super::destination::{Destination, Format, HttpTarget};
 use super::document::Message;
 use super::text::{cut, markdown_escaped, shortened};
 
@@ -20,17 +20,6 @@ const NTFY_TITLE_CHARS: usize = 120;
 const SUPPRESS_EMBEDS: u32 = 1 << 2;
 const JSON: &str = "application/json";
 
-/// What a receiver expects.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Format {
-    /// The document as it is stored.
-    Json,
-    Slack,
-    Mattermost,
-    Discord,
-    Ntfy,
-}
-
 /// The parts of a request that depend on the format.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Post {
@@ -41,23 +30,6 @@ pub(crate) struct Post {
 }
 
 impl Format {
-    const PREFIXES: [(&str, Format); 5] = [
-        ("json+", Format::Json),
-        ("slack+", Format::Slack),
-        ("mattermost+", Format::Mattermost),
-        ("discord+", Format::Discord),
-        ("ntfy+", Format::Ntfy),
-    ];
-
-    /// Splits `ntfy+https://…` into the format that it names and the URL.
-    pub fn split(to: &str) -> (Option<Format>, &str) {
-        let split = |(prefix, format): (&str, Format)| {
-            let (start, url) = to.split_at_checked(prefix.len())?;
-            start.eq_ignore_ascii_case(prefix).then_some((Some(format), url))
-        };
-        Format::PREFIXES.into_iter().find_map(split).unwrap_or((None, to))
-    }
-
     /// The format of a destination: the one that it names, or else that of its host.
     pub fn of(to: &str) -> Format {
         match (Format::split(to).0, Destination::parse(to)) {
