@@ -82,9 +82,15 @@ fn locate(git: &Git, directory: &Path) -> Result<(String, String), OriginError> 
         error.into()
     } else if !directory.is_dir() {
         OriginError::NoDirectory
-    } else if directory.ancestors().any(|parent| parent.join(".git").exists()) {
+    } else if directory.ancestors().any(is_checkout) {
         error.into()
     } else {
         OriginError::NoRepository
     })
+}
+
+/// A sandbox can leave an empty `.git` behind, as its mount point.
+fn is_checkout(directory: &Path) -> bool {
+    let git = directory.join(".git");
+    git.join("HEAD").exists() || git.metadata().is_ok_and(|file| file.is_file() && file.len() > 0)
 }

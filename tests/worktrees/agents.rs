@@ -1,7 +1,7 @@
 //! The default of `agent`, and replies.
 
 use crate::bench::on_postgres;
-use crate::support::{COMMIT, Repo, assert_has, in_repo, in_repo_on_engines};
+use crate::support::{COMMIT, Repo, assert_has, exits, in_repo, in_repo_on_engines};
 
 #[test]
 fn only_an_agent_that_may_edit_a_repository_gets_a_worktree() {
@@ -157,5 +157,21 @@ fn a_task_waits_for_a_host_that_has_the_commit_of_its_base() {
         repo.sh(swap);
         repo.work();
         assert_eq!(repo.changes("leasehold/second"), "A one A two");
+    });
+}
+
+#[test]
+fn without_git_an_agent_is_rejected_only_in_a_repository() {
+    in_repo(|repo| {
+        repo.sh("mkdir -p ~/plain/.git");
+        let agent = |code, cwd| {
+            let mut program = repo.program(&["agent", "claude", "--cwd", cwd, "true"]);
+            exits(
+                code,
+                program.env("PATH", concat!(env!("CARGO_MANIFEST_DIR"), "/tests/worktrees/bin")),
+            )
+        };
+        assert_has(agent(1, ".").1, "git is not installed");
+        assert_eq!(repo.bench.run(&agent(0, "../plain").0).execution_target.unwrap(), "host");
     });
 }
