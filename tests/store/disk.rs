@@ -17,11 +17,11 @@ use crate::skips::skip;
 /// The exit code of a child that is not allowed to mount a disk.
 const MOUNT_REFUSED: i32 = 77;
 
-/// Starts a child with `role` on a disk of one megabyte that only the child sees.
+/// Starts a child with `role` on a disk of two megabytes that only the child sees.
 fn on_a_small_disk(role: &str) {
     let place = Place::new(Engine::Sqlite);
     let mount = format!(
-        "mount -t tmpfs -o size=1m tmpfs {dir} || exit {MOUNT_REFUSED}; exec \"$0\" \"$@\"",
+        "mount -t tmpfs -o size=2m tmpfs {dir} || exit {MOUNT_REFUSED}; exec \"$0\" \"$@\"",
         dir = place.dir.path().display()
     );
     run_child(&["unshare", "-m", "sh", "-c", &mount], role, &place);

@@ -7,7 +7,9 @@ use super::{Page, Position, fraction};
 use crate::domain::compat::with_both_ids;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::ending::storable;
-use crate::domain::notification::{AfterFailure, Backoff, Failed, KINDS, LATER, dedup_key, moment};
+use crate::domain::notification::{
+    AfterFailure, Backoff, Failed, KIND, LATER, MESSAGE, dedup_key, moment,
+};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::transition::{Entity, Principal};
 use crate::store::columns::JsonText;
@@ -103,7 +105,7 @@ pub fn find_notification(id: String) -> impl Query<Output = Option<Notification>
         use dispatch_outbox::dsl;
         dsl::dispatch_outbox
             .find(&id)
-            .filter(dsl::kind.eq_any(KINDS))
+            .filter(dsl::kind.eq(KIND).or(dsl::kind.eq(MESSAGE)))
             .select(Notification::as_select())
             .first(conn)
             .optional()
@@ -374,7 +376,9 @@ impl Operation for RetryNotification {
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
         use dispatch_outbox::dsl;
-        let row = dsl::dispatch_outbox.find(&self.id).filter(dsl::kind.eq_any(KINDS));
+        let row = dsl::dispatch_outbox
+            .find(&self.id)
+            .filter(dsl::kind.eq(KIND).or(dsl::kind.eq(MESSAGE)));
         let word: Option<String> = row.select(dsl::status).first(conn).optional()?;
         let Some(word) = word else { return Ok(Resent::NotFound) };
         let from = known_dispatch_status(&word)?;
