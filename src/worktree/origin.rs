@@ -82,7 +82,7 @@ fn locate(git: &Git, directory: &Path) -> Result<(String, String), OriginError> 
         error.into()
     } else if !directory.is_dir() {
         OriginError::NoDirectory
-    } else if directory.ancestors().any(is_checkout) {
+    } else if directory.canonicalize().is_ok_and(|real| real.ancestors().any(is_checkout)) {
         error.into()
     } else {
         OriginError::NoRepository
