@@ -73,7 +73,7 @@ pub(super) enum Stage {
     Removing,
 }
 
-/// What is known about a tree. It lies outside the tree, where a sandboxed task cannot change it.
+/// The state of a tree. It is stored outside the tree, where a sandboxed task cannot change it.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Record {

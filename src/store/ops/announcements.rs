@@ -191,7 +191,7 @@ pub(crate) fn drained(offer: Offer, now: f64) -> impl Query<Output = Option<Drai
                 return Ok(None);
             }
             let rows = events.events(conn);
-            // Whoever cancels a task that never started knows about it.
+            // Cancelling a task that never started causes no report: the user already knows.
             let ended = "r.status IN ('completed', 'failed', 'timed_out', 'skipped')
                          OR r.status = 'cancelled' AND r.lease_attempts > 0";
             let since = match exists(conn, &format!("{rows} AND ({ended})"))? {
