@@ -23,7 +23,7 @@ use crate::domain::missed::MissedRuns;
 use crate::domain::timestamp;
 use crate::store::ops::Spent;
 
-/// What needs attention, what was done in a period, and what is left. Values that look secret are masked.
+/// The problems and results of a period, and the unfinished tasks. Values that look secret are masked.
 ///
 /// The lists are bounded, and `counts` has the exact numbers. Times are Unix seconds in Rust, and RFC 3339 in JSON.
 #[derive(Debug, Clone, Serialize, JsonSchema)]

@@ -14,7 +14,7 @@ use crate::domain::timestamp;
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Notice {
-    /// What it is about.
+    /// The subject of the notice.
     pub subject: NoticeSubject,
     /// The subject in words, such as `limit claude`.
     pub label: String,

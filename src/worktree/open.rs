@@ -1,4 +1,4 @@
-//! Gives an attempt its tree: the one that the last attempt left, or a new and empty one.
+//! Reopens the tree of the previous attempt, or creates an empty one.
 
 use std::ffi::OsStr;
 use std::fs;

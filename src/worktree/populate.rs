@@ -7,7 +7,7 @@ use super::git::submodules;
 use super::tree::{Stage, Tree};
 use super::{Result, include};
 
-/// The commit is in the name of whoever submitted the task.
+/// These give the commit the submitter's identity.
 const IDENTITY: [&str; 4] =
     ["GIT_AUTHOR_NAME", "GIT_AUTHOR_EMAIL", "GIT_COMMITTER_NAME", "GIT_COMMITTER_EMAIL"];
 /// These choose git's configuration, and so the programs that it runs.

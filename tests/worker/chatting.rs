@@ -67,7 +67,7 @@ fn each_service_shows_the_sentence_and_mentions_nobody() {
 #[test]
 fn earlier_workers_are_kept_from_what_they_cannot_send() {
     on_engines(|bench| {
-        // No worker runs, so nothing is sent.
+        // No worker is running, so nothing is sent.
         let receivers =
             ["https://example.com/a+b:c", "https://ntfy.sh/t", "ntfy+https://example.com/t"];
         let stored = receivers.map(|to| {

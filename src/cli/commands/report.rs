@@ -1,4 +1,4 @@
-//! `leasehold report`: what needs attention, and what was done.
+//! `leasehold report`: problems first, then results.
 
 use jiff::tz::TimeZone;
 use leasehold::client::{Report as Reported, TextStyle, Tone};

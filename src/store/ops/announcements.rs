@@ -204,7 +204,7 @@ pub(crate) fn drained(offer: Offer, now: f64) -> impl Query<Output = Option<Drai
     })
 }
 
-/// Whether a task is running, or will run without anybody's help. A task that waits for other tasks needs no check: either one
+/// Whether a task is running, or will run unattended. A task that waits for other tasks needs no check: either one
 /// of those counts, or it cannot run either.
 fn is_busy(conn: &mut AnyConn, own: &Offer, now: f64) -> QueryResult<bool> {
     let running = "schedule_runs WHERE status = 'running' AND coalesce(schedule_id, '') = ''";

@@ -30,7 +30,7 @@ pub(crate) struct Post {
 }
 
 impl Format {
-    /// The format of a destination: the one that it names, or else that of its host.
+    /// The format of a destination, from its prefix or else its host.
     pub fn of(to: &str) -> Format {
         match (Format::split(to).0, Destination::parse(to)) {
             (Some(format), _) => format,
