@@ -6,6 +6,7 @@ use thiserror::Error;
 
 pub use codes::ERROR_CODES;
 
+use crate::domain::batch::{BatchRefusal, task_name};
 use crate::domain::event::CursorRefusal;
 use crate::domain::idempotency_key::IdempotencyKey;
 use crate::domain::notation::{abridged, excerpt};
@@ -92,6 +93,15 @@ pub enum Error {
         refused: Vec<(usize, Error)>,
         /// The number of tasks in the batch.
         of: usize,
+    },
+    /// The parameters or the template of a batch are invalid. Nothing was written.
+    #[error(transparent)]
+    Template(#[from] BatchRefusal),
+    /// The operation needs one task, and got a batch.
+    #[error("{name} is a batch: name one of its tasks, such as {}", task_name(name, 1))]
+    IsBatch {
+        /// The name of the batch.
+        name: String,
     },
     /// The connection of the host program cannot be used to submit. Nothing was written.
     #[error(transparent)]
@@ -207,6 +217,8 @@ impl Error {
             | Error::Pause(_)
             | Error::Transition(_)
             | Error::Argument(_)
+            | Error::Template(_)
+            | Error::IsBatch { .. }
             | Error::Prune(_) => true,
             Error::Batch { refused, .. } => refused.iter().any(|(_, error)| error.is_invalid()),
             _ => false,
@@ -241,6 +253,8 @@ impl Error {
                 "idempotency_conflict"
             }
             Error::Batch { .. } => "batch_refused",
+            Error::Template(refusal) => refusal.code(),
+            Error::IsBatch { .. } => "is_batch",
             Error::Host(HostRefusal::NoTransaction) => "no_transaction",
             Error::Host(HostRefusal::OtherStore { .. }) => "other_store",
             Error::Retry(RedriveRefusal::NotEnded { .. }) => "not_ended",

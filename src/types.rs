@@ -5,6 +5,7 @@ pub use crate::{
     domain::{
         agent_options::{Access, AgentOptions},
         allow::AllowList,
+        batch::{Batch, BatchCounts, BatchRefusal, MAX_BATCH_TASKS, Parameters},
         build::Build,
         capability::{CapabilityClass, CapabilityClasses},
         contract::{Check, ExpectedFile, ExpectedJson, SeenFile},

@@ -4,6 +4,7 @@ use tracing::warn;
 
 use super::services::Services;
 use crate::agents::{Agent, Briefing, Circumstances, Summary, Verdict};
+use crate::domain::batch::is_batch_limit;
 use crate::domain::capability::host_of_worker;
 use crate::domain::ending::{Cost, Ending, UNMET, rounded_usd, storable};
 use crate::domain::json::{self, Value};
@@ -182,9 +183,9 @@ impl Ended<'_> {
     /// program, or else all that it uses.
     pub fn limits(&self) -> Vec<String> {
         let needs = self.task.required_capabilities.as_ref().map_or("", |needs| needs.0.as_str());
-        // Studio's caps are shared by all providers.
+        // The caps of Studio and of a batch stand for no account.
         let uses: Vec<String> = used(needs)
-            .filter(|name| !name.starts_with(studio::PREFIX))
+            .filter(|name| !name.starts_with(studio::PREFIX) && !is_batch_limit(name))
             .map(str::to_owned)
             .collect();
         let kind = self.task.action_kind.as_str();

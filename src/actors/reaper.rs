@@ -91,6 +91,7 @@ impl Handler<Reap> for ReaperActor {
             }
             let wait = pass.take_leases(&mut counts).await?;
             counts.requeued += pass.wake_due().await? + fire_due(&pass.state.services).await?;
+            pass.settle_batches().await?;
             let (services, now) = (&pass.state.services, pass.state.services.clock.now());
             pass.set_timer(services.reader.read(next_due(now)).await?, wait);
             Ok(counts)
@@ -240,6 +241,18 @@ impl Pass {
             self.announce_end(&lease.task_id, status).await;
         }
         Ok(status)
+    }
+
+    async fn settle_batches(&self) -> Result<(), StoreError> {
+        let services = &self.state.services;
+        let (cancelled, has_settled) = services.queue().settle_batches().await?;
+        if has_settled {
+            services.due.notify();
+        }
+        for task_id in cancelled {
+            self.state.announce(TaskEnded { task_id, status: Status::Cancelled, exit_code: None });
+        }
+        Ok(())
     }
 
     /// Wakes the tasks that are due. Returns how many are queued now.

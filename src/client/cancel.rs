@@ -9,10 +9,10 @@ use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::environment::cleanup;
 use crate::error::Error;
-use crate::store::ops::{Cancel, CancelTasks, Cancelled, waiting_dependents};
+use crate::store::ops::{Cancel, CancelTasks, Cancelled, members_among, waiting_dependents};
 
 /// How many tasks share a transaction.
-const BATCH: usize = 200;
+const CHUNK: usize = 200;
 
 /// What [`Queue::cancel_many`] did. Each list has the oldest task first.
 #[derive(Debug, Default)]
@@ -68,7 +68,7 @@ impl Queue {
         selection: &Selection,
         by: &Principal,
     ) -> Result<CancelReport, Error> {
-        let mut selection = selection.clone();
+        let mut selection = selection.in_batches(|status| !status.is_terminal());
         let statuses = selection.statuses.clone();
         if selection.words.is_none() && statuses.is_empty() {
             selection = selection.unfinished();
@@ -82,22 +82,37 @@ impl Queue {
             report.left_out.push(LeftOut::new(label, LeftOutReason::NotSelected(task.status)));
         }
         // Newest first: the end of a task would otherwise start or cancel its dependents before their turn.
-        tasks.sort_by(|a, b| b.task.created_at.total_cmp(&a.task.created_at));
+        tasks.sort_by(|Selected { task: a, .. }, Selected { task: b, .. }| {
+            b.created_at.total_cmp(&a.created_at).then_with(|| b.id.cmp(&a.id))
+        });
         // Read first, since a worker begins to cancel them at once.
-        let ids = tasks.iter().map(|selected| selected.task.id.clone()).collect();
-        let edges = self.read(waiting_dependents(ids)).await?;
-        for batch in tasks.chunks(BATCH) {
-            self.cancel_batch(batch, &statuses, by, &mut report).await?;
+        let ids: Vec<String> = tasks.iter().map(|selected| selected.task.id.clone()).collect();
+        let (members, batches) = self.read(members_among(ids.clone())).await?;
+        let batch_ids: HashSet<String> = batches.into_keys().collect();
+        let awaited = ids.into_iter().chain(batch_ids.iter().cloned()).collect();
+        let mut edges = self.read(waiting_dependents(awaited)).await?;
+        // A batch cannot complete without all of its tasks.
+        edges.extend(members.into_iter().map(|member| (member.batch_id, member.task_id)));
+        for chunk in tasks.chunks(CHUNK) {
+            self.cancel_chunk(chunk, &statuses, by, &mut report).await?;
+        }
+        // After an error, a worker's next tick or sweep does both.
+        let ended = report.cancelled.iter().map(|task| task.id.clone()).collect();
+        self.release_paths(self.snapshots(ended).await.unwrap_or_default()).await;
+        if !batch_ids.is_empty() {
+            let _ = self.settle_batches().await;
         }
         report.cancelled.reverse();
         report.stopping.reverse();
         report.left_out.reverse();
         report.skipped.reverse();
-        report.dependents = self.labels(taken_along(&report, &edges)).await;
+        let mut dependents = taken_along(&report, &edges);
+        dependents.retain(|id| !batch_ids.contains(id));
+        report.dependents = self.labels(dependents).await;
         Ok(report)
     }
 
-    async fn cancel_batch(
+    async fn cancel_chunk(
         &self,
         tasks: &[Selected],
         statuses: &[Status],
@@ -110,11 +125,9 @@ impl Queue {
         };
         let cancels = tasks.iter().map(cancel).collect::<Result<_, _>>()?;
         let results = self.write(CancelTasks { cancels, statuses: statuses.to_vec() }).await?;
-        let mut ended = Vec::new();
         for (Selected { label, is_named, .. }, result) in tasks.iter().zip(results) {
             let reason = match result {
                 Ok(Cancelled::Yes { .. }) => {
-                    ended.push(label.id.clone());
                     report.cancelled.push(label.clone());
                     continue;
                 }
@@ -133,8 +146,6 @@ impl Queue {
             let list = if *is_named { &mut report.left_out } else { &mut report.skipped };
             list.push(LeftOut::new(label.clone(), reason));
         }
-        // After an error, a worker's next sweep erases the secrets.
-        self.release_paths(self.snapshots(ended).await.unwrap_or_default()).await;
         Ok(())
     }
 }

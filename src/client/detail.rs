@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::Queue;
+use super::{BatchTask, Queue};
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::json::Value;
 use crate::domain::notification::Destination;
@@ -12,8 +12,8 @@ use crate::domain::status::Status;
 use crate::domain::worktree::Worktree;
 use crate::error::Error;
 use crate::store::ops::{
-    AgentResult, dependencies_of, find_settings, list_children, list_reports, notification_of,
-    retried_among, starts_of, tasks_with_ids,
+    AgentResult, batch_names, dependencies_of, find_settings, list_children, list_reports,
+    notification_of, retried_among, starts_of, tasks_with_ids,
 };
 use crate::store::{EndedAttempt, JsonText, Notification, Run};
 
@@ -52,6 +52,8 @@ pub struct TaskDetail {
     pub settings: Option<TaskSettings>,
     /// The capabilities and limits that it needs.
     pub needs: Vec<String>,
+    /// Its place in a batch, unless a retry has taken it.
+    pub batch: Option<BatchTask>,
     /// The dependencies that have not completed.
     pub dependencies: Vec<LinkedTask>,
     /// The task that this one is a retry of.
@@ -76,7 +78,7 @@ pub struct TaskDetail {
     pub notification: Option<Notification>,
 }
 
-/// Another task that a [`TaskDetail`] refers to.
+/// Another task that a [`TaskDetail`] refers to. A dependency may also be a batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LinkedTask {
@@ -128,6 +130,7 @@ impl Queue {
             summary: self.summaries([&task]).await?.remove(id).unwrap_or_default(),
             settings: settings.and_then(|settings| mask.settings(&settings)),
             needs: required_tokens(needs).unwrap_or_default(),
+            batch: self.batch_places(vec![id.to_owned()]).await?.remove(id),
             dependencies: self
                 .linked(after.into_iter().map(|after| after.task_id).collect())
                 .await?,
@@ -184,8 +187,13 @@ impl Queue {
         }
         let mut names = self.names(&ids).await?;
         let tasks = self.read(tasks_with_ids(ids.clone())).await?;
-        let statuses: HashMap<&str, Option<Status>> =
-            tasks.iter().map(|task| (task.id.as_str(), task.state())).collect();
+        let mut statuses: HashMap<String, Option<Status>> =
+            tasks.iter().map(|task| (task.id.clone(), task.state())).collect();
+        let others = ids.iter().filter(|id| !statuses.contains_key(*id)).cloned().collect();
+        for (id, name) in self.read(batch_names(others)).await? {
+            statuses.insert(id.clone(), Some(self.batch_with_id(id.clone()).await?.status()));
+            names.insert(id, name);
+        }
         let link = |id: String| LinkedTask {
             name: names.remove(&id),
             status: statuses.get(id.as_str()).copied().flatten(),

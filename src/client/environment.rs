@@ -31,7 +31,15 @@ pub struct Queued {
 pub(super) struct Renewed {
     /// Each with its contents, so that the tasks of a batch share one again.
     snapshots: Vec<(Environment, Snapshot)>,
+    /// The latest renewal: the old snapshot, the names of the task's own variables, and the new snapshot.
+    latest: Option<(String, Vec<String>, Option<String>)>,
     warnings: Vec<String>,
+}
+
+impl Renewed {
+    pub fn open_files(&self) -> usize {
+        self.snapshots.len()
+    }
 }
 
 impl Queue {
@@ -87,6 +95,11 @@ impl Queue {
         renewed: &mut Renewed,
     ) -> Result<(), Error> {
         let Some(old) = settings.snapshot.take() else { return Ok(()) };
+        let names: Vec<String> = settings.env.keys().cloned().collect();
+        if let Some((.., new)) = renewed.latest.as_ref().filter(|it| it.0 == old && it.1 == names) {
+            settings.snapshot.clone_from(new);
+            return Ok(());
+        }
         // Others could have written the path, to make this process save its secrets for them.
         let state_dir = state_dir_of(old.as_ref()).filter(|_| self.url().check_private().is_ok());
         let gone = |whose| {
@@ -121,6 +134,7 @@ impl Queue {
             settings.snapshot = Some(snapshot.path());
             renewed.snapshots.push((environment, snapshot));
         }
+        renewed.latest = Some((old, names, settings.snapshot.clone()));
         Ok(())
     }
 
@@ -129,7 +143,7 @@ impl Queue {
         id: Result<String, Error>,
         renewed: Renewed,
     ) -> Result<Queued, Error> {
-        let Renewed { snapshots, mut warnings } = renewed;
+        let Renewed { snapshots, mut warnings, .. } = renewed;
         let snapshots: Vec<Snapshot> =
             snapshots.into_iter().map(|(_, snapshot)| snapshot).collect();
         self.release(snapshots).await;

@@ -134,9 +134,9 @@ impl Queue {
         let around = self.surroundings(&circumstances);
         let mut view = View::of_task(&spec, &settings);
         for after in &after {
-            let other = self.awaited(after).await?;
-            if !status(&other).is_terminal() {
-                view.after.push((after.task_id.clone(), other.status));
+            let (_, status) = self.awaited(after).await?;
+            if let Some(status) = status.filter(|status| !status.is_terminal()) {
+                view.after.push((after.task_id.clone(), status.to_string()));
             }
         }
         view.key = spec.concurrency_key.map(|key| held(key, &circumstances));

@@ -1,11 +1,13 @@
 //! Finding tasks as people name them, and changing workers.
 
 use super::Queue;
+use crate::domain::batch::Batch;
 use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
-    SetConcurrency, are_unique, ids_beginning_with, names_of, newest_named, newest_tasks,
+    BatchName, SetConcurrency, are_unique, batch_beginning_with, batch_called, ids_beginning_with,
+    names_of, newest_named, newest_tasks,
 };
 
 /// The shortest prefix of an id that names a task.
@@ -14,6 +16,22 @@ pub(super) const MIN_PREFIX: usize = 4;
 const SHORT: [usize; 5] = [MIN_PREFIX, 6, 8, 13, 36];
 /// The most ids that an error names.
 const NAMED: u32 = 5;
+const SUGGESTED_BATCHES: u32 = 20;
+
+/// What a name or an id refers to.
+#[derive(Debug, Clone)]
+pub enum Found {
+    /// A task.
+    Task(Box<Run>),
+    /// A batch.
+    Batch(Box<Batch>),
+}
+
+/// As [`Found`], without the cost of counting the tasks of a batch.
+pub(super) enum Named {
+    Task(Box<Run>),
+    Batch(BatchName),
+}
 
 impl Queue {
     /// Returns the task that a person means: by its id, its name, or four or more characters that begin its id. If several
@@ -21,11 +39,29 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::NotFound`] when there is none. [`Error::Ambiguous`] when several ids begin so, or when it is the name of one
-    /// task and the short id of another.
+    /// task and the short id of another. [`Error::IsBatch`] when it refers to a batch.
     pub async fn find(&self, word: &str) -> Result<Run, Error> {
+        match self.named(word).await? {
+            Named::Task(task) => Ok(*task),
+            Named::Batch(batch) => Err(Error::IsBatch { name: batch.name }),
+        }
+    }
+
+    /// As [`Queue::find`], for a task or a batch. If both have the name, it is the newer.
+    ///
+    /// # Errors
+    /// [`Error::NotFound`] and [`Error::Ambiguous`] as in [`Queue::find`].
+    pub async fn lookup(&self, word: &str) -> Result<Found, Error> {
+        Ok(match self.named(word).await? {
+            Named::Task(task) => Found::Task(task),
+            Named::Batch(batch) => Found::Batch(Box::new(self.batch_with_id(batch.id).await?)),
+        })
+    }
+
+    pub(super) async fn named(&self, word: &str) -> Result<Named, Error> {
         let missing = match self.task(word).await {
             Err(missing) if missing.is_not_found() => missing,
-            found => return found,
+            found => return Ok(Named::Task(Box::new(found?))),
         };
         if word.is_empty() || word.contains('\0') {
             return Err(missing);
@@ -34,21 +70,35 @@ impl Queue {
             true => self.read(newest_named(word.to_owned())).await?,
             false => None,
         };
+        if let Some(batch) = self.read(batch_called(word.to_owned())).await? {
+            let task_time = match &named {
+                Some(id) => self.task(id).await?.created_at,
+                None => f64::NEG_INFINITY,
+            };
+            if batch.created_at >= task_time {
+                return Ok(Named::Batch(batch));
+            }
+        }
         // A number from another queue must not name a task by chance.
-        let mut ids = match word.len() < MIN_PREFIX {
-            true => Vec::new(),
-            false => self.read(ids_beginning_with(word.to_owned(), NAMED)).await?,
+        let is_prefix = word.len() >= MIN_PREFIX;
+        let mut ids = match is_prefix {
+            true => self.read(ids_beginning_with(word.to_owned(), NAMED)).await?,
+            false => Vec::new(),
         };
         if let Some(named) = named {
             // Lists show an id so short only if no other begins so.
             if ids.len() != 1 || ids[0] == named {
-                return self.task(&named).await;
+                ids.clear();
             }
             ids.push(named);
         }
         match &ids[..] {
+            [] if is_prefix => {
+                let batch = self.read(batch_beginning_with(word.to_owned())).await?;
+                batch.map(Named::Batch).ok_or(missing)
+            }
             [] => Err(missing),
-            [id] => self.task(id).await,
+            [id] => Ok(Named::Task(Box::new(self.task(id).await?))),
             _ => Err(Error::Ambiguous { start: word.to_owned(), ids }),
         }
     }
@@ -90,7 +140,7 @@ impl Queue {
         Ok(tasks)
     }
 
-    /// Returns the names of the newest tasks, for a suggestion.
+    /// Returns the names of the newest tasks and batches, for a suggestion.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
@@ -101,7 +151,8 @@ impl Queue {
         }
         let tasks = self.read(newest_tasks(None, limit)).await?;
         let names = self.read(names_of(tasks.into_iter().map(|task| task.id).collect())).await?;
-        Ok(names.into_values().collect())
+        let batches = self.batches(None, SUGGESTED_BATCHES).await?;
+        Ok(names.into_values().chain(batches.into_iter().map(|batch| batch.name)).collect())
     }
 
     /// Tells a running worker how many tasks to run at once. It obeys at once, and ends no task for it. Returns false for a

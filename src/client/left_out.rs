@@ -67,6 +67,8 @@ pub enum LeftOutReason {
     Ended(Status),
     /// It is waiting or running.
     Unfinished,
+    /// It belongs to a batch, and has ended with this status, which is no failure.
+    NoFailure(Status),
     /// It has this status, and does not meet the selection's conditions on status and time.
     NotSelected(String),
     /// It was removed meanwhile.
@@ -107,6 +109,12 @@ impl fmt::Display for LeftOutReason {
         match self {
             Self::Ended(status) => write!(f, "already ended ({status})"),
             Self::Unfinished => f.write_str("still waiting or running"),
+            Self::NoFailure(status) => {
+                write!(
+                    f,
+                    "{status}, not failed; select such tasks by their status (--status {status})"
+                )
+            }
             Self::NotSelected(status) => {
                 write!(f, "outside the selected status or time ({status})")
             }

@@ -1,5 +1,6 @@
 //! The [`Queue`], with the options and results of its operations. Every interface uses this one client.
 
+mod batches;
 mod cancel;
 mod changes;
 mod concurrency;
@@ -41,6 +42,7 @@ mod worktrees;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+pub use batches::{BatchTask, MAX_BATCH_BYTES, NewBatch};
 pub use cancel::CancelReport;
 pub use changes::{Changes, NoDiff};
 pub use detail::{LinkedTask, TaskDetail, TaskSummary};
@@ -48,6 +50,7 @@ pub use draft::Draft;
 pub use environment::Queued;
 pub use events::EventReader;
 pub use explain::WhatIf;
+pub use find::Found;
 pub use left_out::{LeftOut, LeftOutReason, TaskRef};
 pub use listing::{MOST_COUNTED, TaskCursor, TaskFilter, TaskGroup, TaskPage};
 pub use logs::{LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, Logs, last_output};

@@ -1,5 +1,6 @@
 //! Removing tasks that have ended.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::time::{Duration, Instant};
 
@@ -18,7 +19,15 @@ use crate::store::{HistoryEntry, Mode, Store, StoreError};
 /// The longest pause after a transaction.
 const LONGEST_PAUSE: Duration = Duration::from_millis(500);
 /// How many tasks of a list share a transaction.
-const BATCH: usize = 500;
+const CHUNK: usize = 500;
+
+/// What the transactions of one call have removed.
+#[derive(Default)]
+struct Removed {
+    counts: Pruned,
+    /// The environment snapshots of those tasks.
+    snapshots: BTreeSet<String>,
+}
 
 /// The tasks of a selection that can be removed.
 #[derive(Debug, Default)]
@@ -57,7 +66,7 @@ impl Queue {
         pruning: &Pruning,
         mut history: HistoryFate<'_>,
     ) -> Result<Pruned, Error> {
-        let mut removed = Pruned::default();
+        let mut removed = Removed::default();
         let statuses = pruning.chosen()?;
         let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
         let mut next = Some(START);
@@ -69,9 +78,9 @@ impl Queue {
             if task_ids.is_empty() {
                 break;
             }
-            self.prune_batch(task_ids, &mut history, next.is_some(), &mut removed).await?;
+            self.prune_chunk(task_ids, &mut history, next.is_some(), &mut removed).await?;
         }
-        Ok(removed)
+        Ok(self.released(removed).await)
     }
 
     /// Removes these tasks, if they have ended. Their history stays.
@@ -89,9 +98,9 @@ impl Queue {
     /// As [`Queue::select`]. [`Error::Argument`] if a task that is given by id or name has not ended.
     pub async fn removable(&self, selection: &Selection) -> Result<Removable, Error> {
         let mut removable = Removable::default();
-        let selected = self.select_labelled(selection).await?;
+        let selected = self.select_labelled(&selection.with_earlier_tries()).await?;
         let mut held = self.held(selected.iter().map(|one| one.task.id.clone()).collect()).await?;
-        for Selected { task, label, is_named, is_admitted } in selected {
+        for Selected { task, label, is_named, is_admitted, .. } in selected {
             let has_ended = task.state().is_some_and(Status::is_terminal);
             let reason = if !has_ended && is_named {
                 let given = format!("removed while it is {} ({label})", task.status);
@@ -124,20 +133,26 @@ impl Queue {
         tasks: &Removable,
         mut history: HistoryFate<'_>,
     ) -> Result<Pruned, Error> {
-        let mut removed = Pruned::default();
-        let mut batches = tasks.task_ids.chunks(BATCH);
-        while let Some(batch) = batches.next() {
-            self.prune_batch(batch.to_vec(), &mut history, batches.len() > 0, &mut removed).await?;
+        let mut removed = Removed::default();
+        let mut chunks = tasks.task_ids.chunks(CHUNK);
+        while let Some(chunk) = chunks.next() {
+            self.prune_chunk(chunk.to_vec(), &mut history, chunks.len() > 0, &mut removed).await?;
         }
-        Ok(removed)
+        Ok(self.released(removed).await)
     }
 
-    async fn prune_batch(
+    /// Checking a snapshot reads all of its tasks, so each is checked once. After an error, a worker's next sweep does it.
+    async fn released(&self, Removed { counts, snapshots }: Removed) -> Pruned {
+        self.release_paths(snapshots.into_iter().collect()).await;
+        counts
+    }
+
+    async fn prune_chunk(
         &self,
         mut task_ids: Vec<String>,
         history: &mut HistoryFate<'_>,
         has_more: bool,
-        removed: &mut Pruned,
+        removed: &mut Removed,
     ) -> Result<(), Error> {
         let held = self.held(task_ids.clone()).await?;
         task_ids.retain(|id| !held.contains_key(id));
@@ -152,10 +167,11 @@ impl Queue {
                 true
             }
         };
+        removed.snapshots.extend(self.snapshots(task_ids.clone()).await?);
         let began = Instant::now();
         let step = self.remove_rows(Prune { task_ids, notification_ids, with_history }).await?;
-        removed.tasks += step.tasks;
-        removed.history += step.history;
+        removed.counts.tasks += step.tasks;
+        removed.counts.history += step.history;
         if has_more {
             // Without a pause this loop would always get SQLite's lock first.
             sleep(began.elapsed().min(LONGEST_PAUSE)).await;
@@ -164,7 +180,6 @@ impl Queue {
     }
 
     async fn remove_rows(&self, prune: Prune) -> Result<Pruned, Error> {
-        let snapshots = self.snapshots(prune.task_ids.clone()).await?;
         let mut removed = Pruned::default();
         let (mut rest, mut size) = (&prune.task_ids[..], prune.task_ids.len());
         let mut is_log_restarted = false;
@@ -189,7 +204,6 @@ impl Queue {
                 Err(error) => return Err(error.into()),
             }
         }
-        self.release_paths(snapshots).await;
         Ok(removed)
     }
 

@@ -1,6 +1,6 @@
 //! Retrying ended tasks.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fmt;
 use std::sync::Arc;
 
@@ -10,6 +10,7 @@ use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
 use super::{Draft, Queue};
 use crate::domain::pruning::Pruning;
+use crate::domain::reason::ReasonCode;
 use crate::domain::redrive::{NewTry, REMOVED, RedriveRefusal};
 use crate::domain::settings::{TaskSettings, When};
 use crate::domain::status::Status;
@@ -17,12 +18,14 @@ use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, START, Submit, Submitted,
-    ended_tasks, find_task, retried_among, retry_candidates,
+    cancelled_after, ended_tasks, find_task, retried_among, retry_candidates,
 };
 use crate::store::{Run, StoreError};
 
 /// How many tasks that were selected by status or pattern share a transaction.
-const BATCH: usize = 200;
+const CHUNK: usize = 200;
+/// Each new environment snapshot holds a file descriptor until its tasks are stored.
+const MAX_OPEN_SNAPSHOTS: usize = 20;
 /// How often a retry starts over because new dependents were submitted meanwhile.
 const MAX_ROUNDS: usize = 20;
 
@@ -116,6 +119,19 @@ pub struct RetryReport {
     pub warnings: Vec<String>,
 }
 
+/// The state of one call of [`Queue::retry_many`].
+struct Retrying<'a> {
+    selection: &'a Selection,
+    options: &'a RetryOptions,
+    /// The ids of the selected tasks.
+    selected: HashSet<String>,
+    report: RetryReport,
+    /// Shared by all transactions, so that a batch has one snapshot again.
+    renewed: Renewed,
+    /// The batches with retried tasks, whose dependents are next.
+    batches: BTreeSet<String>,
+}
+
 /// The copies for one transaction.
 struct Prepared {
     operation: RetryTasks,
@@ -160,6 +176,7 @@ impl Queue {
     /// * New tasks keep the priority, and a start time and an expiry that are still ahead.
     /// * Tasks that are given by id or name are all retried, or none is.
     /// * A status or a pattern selects only the latest retry of a task. Completed tasks need [`Selection::status`].
+    /// * A batch selects its failures, and the tasks that were cancelled because of failures. Others need a status too.
     /// * An unchanged task needs no allow-list here. The worker applies its own.
     ///
     /// # Errors
@@ -177,7 +194,7 @@ impl Queue {
         let (env, when) = (options.env.clone(), options.when(When::default()));
         TaskSettings { env, when, ..TaskSettings::default() }.check()?;
         let mut report = RetryReport::default();
-        let (mut named, matched) = self.roots(selection, &mut report).await?;
+        let (named, matched) = self.roots(selection, &mut report).await?;
         if (options.key.is_some() || options.replacement.is_some())
             && (named.len(), matched.len()) != (1, 0)
         {
@@ -188,27 +205,61 @@ impl Queue {
         }
         let selected: HashSet<String> =
             named.iter().chain(&matched).map(|task| task.id.clone()).collect();
-        let mut rest = &matched[..];
-        while !(named.is_empty() && rest.is_empty()) {
-            let (batch, later) = rest.split_at(rest.len().min(BATCH));
-            let mut roots: HashMap<String, bool> =
-                batch.iter().map(|task| (task.id.clone(), false)).collect();
-            roots.extend(named.drain(..).map(|task| (task.id, true)));
-            match self.retry_batch(&roots, &selected, selection, options, &mut report).await {
-                Ok(()) => rest = later,
-                // The caller must still learn the ids of the tasks that are stored.
-                Err(Error::Store(error)) if !report.retried.is_empty() => {
-                    let refused = || LeftOutReason::Refused(error.clone().into());
-                    report
-                        .left_out
-                        .extend(rest.iter().map(|task| LeftOut::new(task.clone(), refused())));
-                    break;
+        let mut run = Retrying {
+            selected,
+            selection,
+            options,
+            report,
+            renewed: Renewed::default(),
+            batches: BTreeSet::new(),
+        };
+        let done = self.retry_all(named, matched, &mut run).await;
+        self.release_renewed(&mut run).await;
+        done?;
+        run.report.settle();
+        Ok(run.report)
+    }
+
+    /// Retries the selected tasks, and then the dependents of their batches.
+    async fn retry_all(
+        &self,
+        mut named: Vec<TaskRef>,
+        mut matched: Vec<TaskRef>,
+        run: &mut Retrying<'_>,
+    ) -> Result<(), Error> {
+        loop {
+            let mut rest = &matched[..];
+            while !(named.is_empty() && rest.is_empty()) {
+                let (chunk, later) = rest.split_at(rest.len().min(CHUNK));
+                let mut roots: HashMap<String, bool> =
+                    chunk.iter().map(|task| (task.id.clone(), false)).collect();
+                roots.extend(named.drain(..).map(|task| (task.id, true)));
+                match self.retry_chunk(&roots, run).await {
+                    Ok(()) => rest = later,
+                    // The caller must still learn the ids of the tasks that are stored.
+                    Err(Error::Store(error)) if !run.report.retried.is_empty() => {
+                        let refused = || LeftOutReason::Refused(error.clone().into());
+                        let left = rest.iter().map(|task| LeftOut::new(task.clone(), refused()));
+                        run.report.left_out.extend(left);
+                        return Ok(());
+                    }
+                    Err(error) => return Err(error),
                 }
-                Err(error) => return Err(error),
+                if run.renewed.open_files() > MAX_OPEN_SNAPSHOTS {
+                    self.release_renewed(run).await;
+                }
             }
+            let Some(batch) = run.batches.pop_first() else { return Ok(()) };
+            let mut ids = self.read(cancelled_after(batch)).await?;
+            let retried = self.read(retried_among(ids.clone())).await?;
+            ids.retain(|id| !retried.contains(id));
+            matched = self.labels(ids).await;
         }
-        report.settle();
-        Ok(report)
+    }
+
+    async fn release_renewed(&self, run: &mut Retrying<'_>) {
+        let queued = self.queued(Ok(String::new()), std::mem::take(&mut run.renewed)).await;
+        run.report.warnings.extend(queued.into_iter().flat_map(|queued| queued.warnings));
     }
 
     /// Returns the tasks to retry: those that are given by id or name, and the others.
@@ -218,8 +269,11 @@ impl Queue {
         report: &mut RetryReport,
     ) -> Result<(Vec<TaskRef>, Vec<TaskRef>), Error> {
         let (mut named, mut matched) = (Vec::new(), Vec::new());
-        for Selected { task, label, is_named, is_admitted } in
-            self.select_labelled(&selection.clone().without_retried()).await?
+        let selection = selection
+            .in_batches(|status| status.is_terminal() && status != Status::Completed)
+            .without_retried();
+        for Selected { task, label, is_named, is_of_batch, is_admitted } in
+            self.select_labelled(&selection).await?
         {
             let is_completed = task.status == Status::Completed.as_str();
             if !is_admitted {
@@ -233,6 +287,11 @@ impl Queue {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Unfinished));
             } else if is_completed && selection.statuses.is_empty() {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Ended(Status::Completed)));
+            } else if is_of_batch
+                && selection.statuses.is_empty()
+                && let Some(status) = task.state().filter(|_| !is_failure(&task))
+            {
+                report.skipped.push(LeftOut::new(label, LeftOutReason::NoFailure(status)));
             } else {
                 matched.push(label);
             }
@@ -241,23 +300,14 @@ impl Queue {
     }
 
     /// Retries tasks in one transaction. Each root comes with whether it was given by its id or name.
-    async fn retry_batch(
+    async fn retry_chunk(
         &self,
         roots: &HashMap<String, bool>,
-        selected: &HashSet<String>,
-        selection: &Selection,
-        options: &RetryOptions,
-        report: &mut RetryReport,
+        run: &mut Retrying<'_>,
     ) -> Result<(), Error> {
         for _ in 0..MAX_ROUNDS {
-            let mut renewed = Renewed::default();
-            let done = match self.prepare(roots, selected, selection, options, &mut renewed).await {
-                Ok(prepared) => self.store_copies(prepared, selected, report).await,
-                Err(error) => Err(error),
-            };
-            let warnings = self.queued(Ok(String::new()), renewed).await?.warnings;
-            if done? {
-                report.warnings.extend(warnings);
+            let prepared = self.prepare(roots, run).await?;
+            if self.store_copies(prepared, run).await? {
                 return Ok(());
             }
         }
@@ -267,10 +317,7 @@ impl Queue {
     async fn prepare(
         &self,
         roots: &HashMap<String, bool>,
-        selected: &HashSet<String>,
-        selection: &Selection,
-        options: &RetryOptions,
-        renewed: &mut Renewed,
+        Retrying { selection, options, selected, renewed, .. }: &mut Retrying<'_>,
     ) -> Result<Prepared, Error> {
         let candidates = self.read(retry_candidates(roots.keys().cloned().collect())).await?;
         let (mut copies, mut refusals) = (HashMap::new(), HashMap::new());
@@ -287,7 +334,7 @@ impl Queue {
                     selection.words.iter().flatten().any(|word| Some(word) == name.as_ref());
                 let may_repeat = is_named && !(is_by_name && candidate.is_latest_unfinished);
                 let latest_id = if may_repeat { &candidate.latest_id } else { &id };
-                let latest_id = options.key.is_none().then(|| latest_id.clone());
+                let latest_id = (options.key.is_none() || !is_named).then(|| latest_id.clone());
                 checked_roots.push(Root { id: id.clone(), is_required: is_named, latest_id });
             }
             match self.copy(candidate, selected.contains(&id), options, renewed).await {
@@ -352,8 +399,7 @@ impl Queue {
     async fn store_copies(
         &self,
         Prepared { operation, tasks, mut refusals }: Prepared,
-        selected: &HashSet<String>,
-        report: &mut RetryReport,
+        Retrying { selected, report, batches, .. }: &mut Retrying<'_>,
     ) -> Result<bool, Error> {
         let copies = &operation.copies;
         let ids: Vec<&str> = copies.values().flatten().map(|copy| copy.id.as_str()).collect();
@@ -375,6 +421,7 @@ impl Queue {
             let reason = match (fate, copies.get(&task.id).and_then(Option::as_ref)) {
                 (Fate::Copied(submitted), Some(copy)) => {
                     let new_id = Error::or_id(submitted, copy)?;
+                    batches.extend(copy.settings.batch.clone());
                     match selected.contains(&task.id) {
                         true => report.retried.push(RetriedTask { task, new_id }),
                         false => report.dependents.push(RetriedTask { task, new_id }),
@@ -517,6 +564,14 @@ impl RetryReport {
         let mut seen = HashSet::new();
         self.warnings.retain(|warning| seen.insert(warning.clone()));
     }
+}
+
+/// Whether a task has failed, or was cancelled because others did.
+fn is_failure(task: &Run) -> bool {
+    let is = |code: ReasonCode| task.status_reason_code.as_deref() == Some(code.as_str());
+    matches!(task.state(), Some(Status::Failed | Status::TimedOut))
+        || is(ReasonCode::HALTED)
+        || is(ReasonCode::AFTER_FAILED)
 }
 
 /// The error for a task that was given by its id or name.

@@ -3,11 +3,14 @@
 use std::collections::HashSet;
 
 use super::Queue;
+use super::find::Named;
 use super::left_out::TaskRef;
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::Run;
-use crate::store::ops::{names_of, retried_among, tasks_named, tasks_with};
+use crate::store::ops::{
+    batch_names, earlier_tries, names_of, retried_among, tasks_named, tasks_with,
+};
 
 /// The tasks that an operation applies to.
 ///
@@ -30,6 +33,10 @@ pub struct Selection {
     since: Option<f64>,
     older_than: Option<f64>,
     without_retried: bool,
+    /// The statuses that count in a batch if `statuses` is empty.
+    statuses_in_batches: Vec<Status>,
+    /// Whether a batch also stands for its tasks that were retried.
+    with_earlier_tries: bool,
 }
 
 impl Selection {
@@ -41,13 +48,15 @@ impl Selection {
             since: None,
             older_than: None,
             without_retried: false,
+            statuses_in_batches: Vec::new(),
+            with_earlier_tries: false,
         }
     }
 
     /// Selects tasks by id, id prefix, name, or a glob pattern on names (`*`, `?`, `[a-z]`, `[!a-z]`).
     ///
     /// An id, a prefix or a name selects one task, as in [`Queue::find`], and wins over a pattern. A pattern selects every
-    /// task whose name matches. An empty list selects nothing.
+    /// task whose name matches, and a batch the latest retry of each of its tasks. An empty list selects nothing.
     pub fn of(tasks: impl IntoIterator<Item = impl Into<String>>) -> Selection {
         Selection { words: Some(tasks.into_iter().map(Into::into).collect()), ..Selection::all() }
     }
@@ -83,6 +92,16 @@ impl Selection {
         Selection { without_retried: true, ..self }
     }
 
+    /// Narrows batches, but not the other words, unless statuses were given.
+    pub(super) fn in_batches(&self, is_wanted: fn(Status) -> bool) -> Selection {
+        let statuses_in_batches = Status::ALL.into_iter().filter(|it| is_wanted(*it)).collect();
+        Selection { statuses_in_batches, ..self.clone() }
+    }
+
+    pub(super) fn with_earlier_tries(&self) -> Selection {
+        Selection { with_earlier_tries: true, ..self.clone() }
+    }
+
     fn check(&self) -> Result<(), InvalidArgument> {
         for (what, seconds) in [("since", self.since), ("older_than", self.older_than)] {
             if let Some(seconds) = seconds.filter(|seconds| seconds.is_nan() || *seconds < 0.0) {
@@ -112,6 +131,8 @@ pub(super) struct Selected {
     pub label: TaskRef,
     /// Whether it was given by its id or name.
     pub is_named: bool,
+    /// Whether it was selected only as a part of its batch.
+    pub is_of_batch: bool,
     /// Whether it meets the conditions on status and time.
     pub is_admitted: bool,
 }
@@ -141,21 +162,27 @@ impl Queue {
 
     /// Adds the names to ids. A report is made after the change, so a failed read only costs it the names.
     pub(super) async fn labels(&self, ids: Vec<String>) -> Vec<TaskRef> {
-        let names = self.read(names_of(ids.clone())).await.unwrap_or_default();
+        let mut names = self.read(names_of(ids.clone())).await.unwrap_or_default();
+        let unnamed = ids.iter().filter(|id| !names.contains_key(*id)).cloned().collect();
+        names.extend(self.read(batch_names(unnamed)).await.unwrap_or_default());
         ids.into_iter().map(|id| TaskRef { name: names.get(&id).cloned(), id }).collect()
     }
 
     async fn candidates(&self, selection: &Selection) -> Result<Vec<Selected>, Error> {
         selection.check()?;
-        let (mut tasks, mut named) = (Vec::new(), HashSet::new());
+        let (mut tasks, mut named, mut matched) = (Vec::new(), HashSet::new(), HashSet::new());
         if selection.words.is_none() {
             tasks = self.read(tasks_with(selection.statuses.clone())).await?;
         }
         for word in selection.words.iter().flatten() {
-            let missing = match self.find(word).await {
-                Ok(task) => {
+            let missing = match self.named(word).await {
+                Ok(Named::Task(task)) => {
                     named.insert(task.id.clone());
-                    tasks.push(task);
+                    tasks.push(*task);
+                    continue;
+                }
+                Ok(Named::Batch(batch)) => {
+                    tasks.extend(self.selected_of_batch(batch.id, selection).await?);
                     continue;
                 }
                 Err(error) => error,
@@ -168,6 +195,7 @@ impl Queue {
             if matching.is_empty() {
                 return Err(missing);
             }
+            matched.extend(matching.iter().map(|task| task.id.clone()));
             tasks.extend(matching);
         }
         let (now, mut seen) = (self.shared.clock.now(), HashSet::new());
@@ -176,7 +204,9 @@ impl Queue {
             let (is_named, is_admitted) = (named.contains(&task.id), selection.admits(&task, now));
             if (is_named || is_admitted) && seen.insert(task.id.clone()) {
                 let label = TaskRef { id: task.id.clone(), name: None };
-                selected.push(Selected { task, label, is_named, is_admitted });
+                let is_of_batch =
+                    selection.words.is_some() && !is_named && !matched.contains(&task.id);
+                selected.push(Selected { task, label, is_named, is_of_batch, is_admitted });
             }
         }
         if selection.without_retried {
@@ -185,6 +215,23 @@ impl Queue {
             selected.retain(|selected| selected.is_named || !retried.contains(&selected.task.id));
         }
         Ok(selected)
+    }
+
+    async fn selected_of_batch(
+        &self,
+        id: String,
+        selection: &Selection,
+    ) -> Result<Vec<Run>, Error> {
+        if selection.with_earlier_tries {
+            let latest = self.tasks_of_batch(id, Vec::new()).await?;
+            let parents = latest.iter().filter_map(|task| task.chain_parent_id.clone()).collect();
+            let mut tasks = self.read(earlier_tries(parents)).await?;
+            tasks.extend(latest);
+            return Ok(tasks);
+        }
+        let Selection { statuses, statuses_in_batches, .. } = selection;
+        let statuses = if statuses.is_empty() { statuses_in_batches } else { statuses };
+        self.tasks_of_batch(id, statuses.clone()).await
     }
 }
 

@@ -7,13 +7,14 @@ use std::time::Duration;
 use futures_util::future::join;
 
 use super::worktrees::Origins;
-use super::{NewTask, Queue, Shared, graph, sizes, sleep};
+use super::{Found, NewTask, Queue, Shared, graph, sizes, sleep};
 use crate::clock::Clock;
 use crate::config::Config;
 use crate::domain::allow::AllowList;
+use crate::domain::batch::is_batch_limit;
 use crate::domain::capability::{
-    AGENTS, DEFAULT_TARGET, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours, is_derived,
-    studio_token,
+    AGENTS, BATCHES, DEFAULT_TARGET, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours,
+    is_derived, studio_token,
 };
 use crate::domain::contract::Check;
 use crate::domain::json::Value;
@@ -30,7 +31,7 @@ use crate::ids::IdSource;
 use crate::store::ops::{
     After, FindLinks, Missing, Submit, SubmitTasks, Submitted, find_key, is_stored, store_id,
 };
-use crate::store::{Evidence, HostConnection, Operation, Run, StoreError, write_in};
+use crate::store::{Evidence, HostConnection, Operation, StoreError, write_in};
 
 /// How often a write whose answer was lost is repeated, and the pause before.
 const TRIES: u32 = 50;
@@ -219,7 +220,7 @@ impl Queue {
                 continue;
             }
             match self.awaited(after).await {
-                Ok(other) => after.task_id = other.id,
+                Ok((id, _)) => after.task_id = id,
                 Err(error) => match &task.app.idempotency_key {
                     // The same task was submitted before, when the other one had not failed yet.
                     Some(key) if self.read(find_key(key.clone())).await?.is_some() => {}
@@ -233,6 +234,8 @@ impl Queue {
             .required_capabilities
             .iter()
             .filter_map(|token| limit::of_token(token))
+            // A retry creates the limit of its batch again.
+            .filter(|name| task.settings.batch.is_none() || !is_batch_limit(name))
             .collect();
         if uses.iter().any(|name| !known.contains(*name)) {
             self.check_limits(&uses).await?;
@@ -241,18 +244,20 @@ impl Queue {
         Ok(task)
     }
 
-    /// Finds a task that another one is to wait for.
-    pub(super) async fn awaited(&self, after: &After) -> Result<Run, Error> {
+    /// Returns the id and the status of a task or a batch that a task is to wait for.
+    pub(super) async fn awaited(&self, after: &After) -> Result<(String, Option<Status>), Error> {
         let After { task_id, must_complete } = after;
-        let other = self.find(task_id).await?;
-        let has_failed =
-            other.state().is_some_and(|status| status.is_terminal() && status != Status::Completed);
-        if *must_complete && has_failed {
-            let given = format!("queued after {task_id:?}, whose status is {}", other.status);
+        let (status, id) = match self.lookup(task_id).await? {
+            Found::Task(task) => (task.state(), task.id),
+            Found::Batch(batch) => (Some(batch.status()), batch.id),
+        };
+        let failure = status.filter(|status| status.is_terminal() && *status != Status::Completed);
+        if let Some(status) = failure.filter(|_| *must_complete) {
+            let given = format!("queued after {task_id:?}, whose status is {status}");
             let rule = "retry that task first, or depend on it with after_end (--after-end)";
             return Err(InvalidArgument { what: "a task", given, rule }.into());
         }
-        Ok(other)
+        Ok((id, status))
     }
 
     async fn store_one(&self, submit: &Arc<Submit>) -> Result<String, Error> {
@@ -397,6 +402,9 @@ pub(crate) fn checked(
     }
     if settings.notify.as_ref().is_some_and(|notify| notify.names_format()) {
         needs.push(FORMATS.into());
+    }
+    if settings.batch.is_some() {
+        needs.push(BATCHES.into());
     }
     if settings.snapshot.is_some() {
         needs.push(SNAPSHOTS.into());

@@ -9,6 +9,7 @@ use tokio::sync::watch;
 use super::reconnect::Reconnecting;
 use super::selection::Selection;
 use super::{Queue, sleep};
+use crate::domain::batch::Batch;
 use crate::domain::event::EventId;
 use crate::domain::pause::Scope;
 use crate::domain::reason::ReasonCode;
@@ -20,6 +21,8 @@ use crate::store::ops::{list_tasks, task_page};
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// With a feed of events, polling only covers events that are delayed.
 const FALLBACK_INTERVAL: Duration = Duration::from_secs(5);
+/// Counting a large batch takes time, so the pause after a poll is this many times as long as the poll.
+const BATCH_PAUSE_FACTOR: u32 = 10;
 const STALL_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// Unfinished tasks take turns, so that the load on the store does not grow with their number.
 const READS_PER_POLL: usize = 4;
@@ -63,9 +66,11 @@ impl WaitOptions {
 pub enum WaitEvent {
     /// A task has ended.
     Ended(Box<Run>),
+    /// The current state of the batch that [`Queue::wait_batch`] waits for.
+    Progress(Box<Batch>),
     /// An agent's account was rejected, so the task cannot continue until somebody acts. Its status reason has the details.
     AccountRejected(Box<Run>),
-    /// Tasks may be unable to start. Only [`Queue::wait_all`] reports this.
+    /// Tasks may be unable to start. Only [`Queue::wait_all`] and [`Queue::wait_batch`] report this.
     Stalled(Stall),
     /// The store is unavailable. The wait continues.
     StoreUnavailable(Error),
@@ -210,6 +215,34 @@ impl Queue {
                 return Ok(waiter.finish());
             }
             waiter.drain().await?;
+        }
+    }
+
+    /// Waits until all tasks of the batch with this id have ended, including retries that are submitted meanwhile. After a
+    /// timeout, the returned batch is unfinished.
+    ///
+    /// # Errors
+    /// As [`Queue::wait_with`].
+    pub async fn wait_batch(
+        &self,
+        id: &str,
+        options: WaitOptions,
+        on_event: impl FnMut(WaitEvent),
+    ) -> Result<Batch, Error> {
+        let mut waiter = Waiter::new(self, options, on_event);
+        waiter.next_stall_check = Some(Instant::now());
+        loop {
+            let (is_last, began) = (waiter.time_left().is_zero(), Instant::now());
+            let batch =
+                waiter.read(|queue| async move { queue.batch_with_id(id.into()).await }).await?;
+            let pause = (began.elapsed() * BATCH_PAUSE_FACTOR).min(STALL_CHECK_INTERVAL);
+            (waiter.report)(WaitEvent::Progress(Box::new(batch.clone())));
+            if batch.has_ended() || is_last {
+                return Ok(batch);
+            }
+            waiter.report_stalls().await?;
+            sleep(pause.min(waiter.time_left())).await;
+            waiter.pause().await;
         }
     }
 

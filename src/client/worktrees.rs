@@ -249,7 +249,7 @@ impl Queue {
     }
 
     /// The id of a task that another one can build on.
-    async fn base_task(&self, name: &str) -> Result<String, Error> {
+    pub(super) async fn base_task(&self, name: &str) -> Result<String, Error> {
         let base = self.find(name).await?;
         if self.stored_task(&base).await?.settings.worktree.is_some() {
             return Ok(base.id);

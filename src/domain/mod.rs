@@ -3,6 +3,7 @@
 //! Nothing here reads a clock, a database, an environment variable or a file. So a test needs only a function call.
 
 pub mod agent;
+pub mod batch;
 pub mod build;
 pub(crate) mod compat;
 pub mod consistency;

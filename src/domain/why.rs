@@ -9,8 +9,8 @@ use serde::Serialize;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
 use crate::domain::scheduling::pause::Pause;
 use crate::domain::tasks::capability::{
-    AGENTS, CapabilityClass, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker,
-    host_token, is_derived, is_elsewhere, serves_target, studio_token,
+    AGENTS, BATCHES, CapabilityClass, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES,
+    host_of_worker, host_token, is_derived, is_elsewhere, serves_target, studio_token,
 };
 use crate::domain::tasks::ending::start_failure;
 use crate::domain::tasks::kinds::need_li;
@@ -277,6 +277,10 @@ impl Findings {
             }
             FORMATS => {
                 let what = "the running workers are too old for the format of its notification: run `leasehold restart`";
+                (what.into(), "needs a newer worker")
+            }
+            BATCHES => {
+                let what = "the running workers are too old for batches: run `leasehold restart`";
                 (what.into(), "needs a newer worker")
             }
             SNAPSHOTS => {

@@ -38,7 +38,7 @@ use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::RuntimeConfig;
 use crate::domain::capability::{
-    AGENTS, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker, host_token,
+    AGENTS, BATCHES, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker, host_token,
     studio_token,
 };
 use crate::domain::claim_plan::Offer;
@@ -168,7 +168,7 @@ impl Runtime {
         let probes = Arc::<Probes>::default();
         let supervised = supervise(&config, &mut store, &ids, &probes)?;
         let adapters = &config.launch.adapters;
-        config.advertise.extend([OURS.into(), FORMATS.into()]);
+        config.advertise.extend([OURS.into(), FORMATS.into(), BATCHES.into()]);
         if config.launch.run_permitted {
             config.advertise.push(PERMITTED.into());
         }

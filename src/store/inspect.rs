@@ -37,7 +37,7 @@ fn names(columns: &impl QueryFragment<Sqlite>) -> Vec<String> {
 }
 
 /// The tables that the migrations create. In a new store none of them may exist.
-const OUR_TABLES: [&str; 30] = [
+const OUR_TABLES: [&str; 32] = [
     "schedules",
     "invocations",
     "schedule_runs",
@@ -66,6 +66,8 @@ const OUR_TABLES: [&str; 30] = [
     "leasehold_lineage",
     "leasehold_removed_costs",
     "leasehold_worktrees",
+    "leasehold_batches",
+    "leasehold_batch_tasks",
     "leasehold_missed_runs",
     migrations::APPLIED,
 ];

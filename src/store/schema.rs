@@ -375,6 +375,35 @@ diesel::table! {
     }
 }
 
+diesel::table! {
+    leasehold_batches (id) {
+        id -> Text,
+        name -> Text,
+        description -> Text,
+        column_names -> Json,
+        created_at -> Double,
+        limit_name -> Nullable<Text>,
+        max_parallel -> Nullable<Integer>,
+        halt_after -> Nullable<Integer>,
+        old_failures -> Integer,
+        is_halted -> Integer,
+        notify -> Nullable<Json>,
+        reopened -> Integer,
+        ended_at -> Nullable<Double>,
+        ended_as -> Nullable<Text>,
+    }
+}
+
+diesel::table! {
+    leasehold_batch_tasks (batch_id, number) {
+        batch_id -> Text,
+        number -> Integer,
+        task_id -> Text,
+        status -> Text,
+        parameters -> Json,
+    }
+}
+
 diesel::allow_tables_to_appear_in_same_query!(leasehold_workers, workers);
 diesel::allow_tables_to_appear_in_same_query!(
     leasehold_agent_runs,

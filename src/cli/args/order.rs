@@ -41,7 +41,7 @@ impl OrderOptions {
     /// As [`linked`](Self::linked), for a task that is submitted now. Makes the limits of the configuration file.
     pub(crate) async fn ordered(&self, task: NewTask, queue: &Queue) -> Result<NewTask, Failure> {
         for word in self.after_task.iter().chain(&self.after_end) {
-            tasks::find(queue, word).await?;
+            tasks::lookup(queue, word).await?;
         }
         limits::make_missing(queue, std::slice::from_ref(&task)).await?;
         Ok(self.linked(task))

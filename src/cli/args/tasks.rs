@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use leasehold::Queue;
+use leasehold::client::Found;
 use leasehold::domain::nearest::nearest;
 use leasehold::store::Run;
 
@@ -14,6 +15,14 @@ const SUGGESTED: u32 = 200;
 /// The task that `word` names: its id, the beginning of its id, or its name.
 pub(crate) async fn find(queue: &Queue, word: &str) -> Result<Run, Failure> {
     match queue.find(word).await {
+        Err(error) if error.is_not_found() => Err(missing(queue, word).await),
+        found => Ok(found?),
+    }
+}
+
+/// As [`find`], for a task or a batch.
+pub(crate) async fn lookup(queue: &Queue, word: &str) -> Result<Found, Failure> {
+    match queue.lookup(word).await {
         Err(error) if error.is_not_found() => Err(missing(queue, word).await),
         found => Ok(found?),
     }

@@ -18,7 +18,7 @@ pub use answer::judge;
 pub(crate) use answer::{Answer, BODY_BYTES};
 pub(crate) use destination::Format;
 pub use destination::{Destination, HttpTarget};
-pub(crate) use document::{TaskFacts, limit_closed, queue_drained, task_ended, test};
+pub(crate) use document::{TaskFacts, batch_ended, limit_closed, queue_drained, task_ended, test};
 pub(crate) use format::Post;
 pub use receiver::{DEFAULT_RECEIVER, DefaultReceiver, NotifyOn, ReceiverRefusal};
 pub use signature::{KeyRefusal, SigningKey};

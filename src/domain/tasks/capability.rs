@@ -46,6 +46,9 @@ pub const WORKTREES: &str = "leasehold:worktrees";
 /// The token of tasks whose receiver names a format, as in `ntfy+https://…`. Older workers lack it.
 pub const FORMATS: &str = "leasehold:formats";
 
+/// The token of the tasks of a batch. Older workers lack it. A trigger in `migrations/` searches for this text.
+pub const BATCHES: &str = "leasehold:batches";
+
 /// The token of replies whose session is on this host.
 pub(crate) fn host_token(host: &str) -> String {
     format!("leasehold:host:{host}")
@@ -63,7 +66,7 @@ pub(crate) fn host_of_worker(worker_id: &str) -> &str {
 
 /// Whether a token follows from the settings of its task, and is added again whenever the task is stored.
 pub(crate) fn is_derived(token: &str) -> bool {
-    [AGENTS, FORMATS, SNAPSHOTS, WORKTREES].contains(&token)
+    [AGENTS, BATCHES, FORMATS, SNAPSHOTS, WORKTREES].contains(&token)
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
 }

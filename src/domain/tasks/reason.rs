@@ -120,6 +120,8 @@ reason_codes! {
     AFTER_OVER = "run.queued.tasks_ended",
     /// A task that this one waited for has not completed.
     AFTER_FAILED = "run.cancelled.dependency",
+    /// Too many tasks of its batch have failed.
+    HALTED = "run.cancelled.halted",
     /// A usage limit of a provider ended the attempt, or the task asked for a pause.
     PARKED = "run.retry_wait.parked",
     /// The account of a coding agent cannot be used. The task waits for its limit to be opened.

@@ -93,6 +93,10 @@ pub struct TaskSettings {
     /// The file with the submitter's environment. It does not count when an idempotency key is compared.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<String>,
+    /// The id of the batch that the task belongs to.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub batch: Option<String>,
     /// The run of lionagi Studio that this task executes.
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -403,6 +407,7 @@ mod tests {
     fn stored_settings_read_back_the_same() {
         let settings = TaskSettings {
             studio: None,
+            batch: Some("b".into()),
             cwd: Some("/tmp/é".into()),
             env: [("A".to_string(), "b\n".to_string())].into(),
             timeout: Some(1.5),

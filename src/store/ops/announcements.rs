@@ -7,11 +7,12 @@ use diesel::dsl::sql;
 use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Bool, Double, Nullable, Text};
 
+use super::batches::{batch_row, due_batches};
 use super::claims::Outstanding;
 use super::events::newest_event;
 use super::limits::list_limits;
 use super::new_notification::{NewNotification, closing_key, forget_closing, task_document};
-use super::outbox::{ALL, UNSENT};
+use super::outbox::{ALL, UNSENT, remove_notifications};
 use super::pauses::list_pauses;
 use super::tasks::{list_workers, stored_settings};
 use super::workers::{WorkerReport, list_reports};
@@ -24,11 +25,10 @@ use crate::domain::limit::{Limit, UNTIL_OPENED};
 use crate::domain::notification::{
     DEFAULT_ATTEMPTS, DEFAULT_RECEIVER, DefaultReceiver, MESSAGE, NotifyOn, limit_closed, moment,
 };
-use crate::domain::transition::Entity;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Operation, Query, at_one_moment, on, query};
 use crate::store::rows::Worker;
-use crate::store::schema::{dispatch_outbox, leasehold_limits, leasehold_meta, status_transitions};
+use crate::store::schema::{dispatch_outbox, leasehold_limits, leasehold_meta};
 
 /// The rows of `leasehold_meta` with the cursors: the last event that was checked for failures, and the last event of the latest
 /// busy period.
@@ -213,7 +213,7 @@ fn is_busy(conn: &mut AnyConn, own: &Offer, now: f64) -> QueryResult<bool> {
          AND (r.status = 'retry_wait' OR r.status = 'waiting_dependency' AND t.wake_at <= {})",
         now + STARTS_SOON
     );
-    if exists(conn, running)? || exists(conn, &waking)? {
+    if exists(conn, running)? || exists(conn, &waking)? || !due_batches().run(conn)?.is_empty() {
         return Ok(true);
     }
     let pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
@@ -288,12 +288,9 @@ impl Operation for Announce {
                 (document.clone(), format!("leasehold.drained:{}", events.to), None)
             }
             News::Failure { task_id, receiver } => {
-                let own = stored_settings(conn, task_id)?.and_then(|settings| settings.notify);
-                if own.is_some_and(|own| receiver.is_at(&own.to)) {
-                    return Ok(());
-                }
+                let Some(key) = failure_key(conn, task_id, receiver)? else { return Ok(()) };
                 let Some(document) = task_document(conn, task_id, &self.id)? else { return Ok(()) };
-                (document, format!("{FAILURE_KEY}{task_id}"), Some(task_id.as_str()))
+                (document, key, Some(task_id.as_str()))
             }
             News::Limit(name) => match lock_closed(conn, name)? {
                 Some(limit) => (limit_closed(&self.id, self.at, &limit), closing_key(name), None),
@@ -314,6 +311,26 @@ impl Operation for Announce {
         notification.insert(conn)?;
         remove_settled(conn, self.at - RETENTION)
     }
+}
+
+/// The key of a failure's announcement, unless the receiver learns of it anyway. The tasks of a batch share one, so that only
+/// the first failure is announced.
+fn failure_key(
+    conn: &mut AnyConn,
+    task_id: &str,
+    receiver: &DefaultReceiver,
+) -> QueryResult<Option<String>> {
+    let settings = stored_settings(conn, task_id)?.unwrap_or_default();
+    let batch = settings.batch.map(|id| batch_row(conn, &id)).transpose()?.flatten();
+    let (subject, own) = match batch {
+        Some(batch) => {
+            let notify = batch.notify.and_then(|text| serde_json::from_str(&text.0).ok());
+            (format!("{}:{}", batch.id, batch.reopened), notify)
+        }
+        None => (task_id.to_owned(), settings.notify),
+    };
+    let is_notified = own.is_some_and(|own| receiver.is_at(&own.to));
+    Ok((!is_notified).then(|| format!("{FAILURE_KEY}{subject}")))
 }
 
 /// Returns a limit if it is closed until somebody opens it. Nobody can open it before this transaction ends.
@@ -340,14 +357,7 @@ fn remove_settled(conn: &mut AnyConn, before: f64) -> QueryResult<()> {
         .filter(dsl::dedup_key.is_null().or(dsl::dedup_key.not_like(closing_key("%"))))
         .limit(REMOVED_AT_ONCE)
         .load(conn)?;
-    if old.is_empty() {
-        return Ok(());
-    }
-    diesel::delete(status_transitions::table)
-        .filter(status_transitions::entity_type.eq(Entity::Dispatch.as_str()))
-        .filter(status_transitions::entity_id.eq_any(&old))
-        .execute(conn)?;
-    diesel::delete(dsl::dispatch_outbox).filter(dsl::id.eq_any(&old)).execute(conn).map(drop)
+    remove_notifications(conn, &old)
 }
 
 /// Returns when the first unsent announcement is due, in Unix seconds. One that is being sent counts as overdue.

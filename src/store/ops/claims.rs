@@ -7,6 +7,7 @@ use diesel::dsl::{exists, sql};
 use diesel::prelude::*;
 use diesel::sql_types::{Double, Nullable, Text};
 
+use super::batches::due_batches;
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, swap};
 use super::limits::{have_room, list_limits};
 use super::pauses::{is_paused, list_pauses};
@@ -506,7 +507,10 @@ impl Query for Outstanding {
     fn run(&self, conn: &mut AnyConn) -> QueryResult<bool> {
         // Otherwise a task that changes its status between two reads could be missed by both.
         at_one_moment(conn, |conn| {
-            if self.any(conn, NotPaused(RUNNING, &Pauses::default()))? {
+            // The end of a batch may still have to send its notification.
+            if self.any(conn, NotPaused(RUNNING, &Pauses::default()))?
+                || !due_batches().run(conn)?.is_empty()
+            {
                 return Ok(true);
             }
             let pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();

@@ -2,12 +2,13 @@
 //!
 //! When a task ends, a trigger stores its final status for each task that waits for it. This works even if lionagi ended the
 //! task. A waiting task that can still start keeps its start time, if it has one. All others get the wake time 0, so the next
-//! tick of any worker checks them.
+//! tick of any worker checks them. A task can also wait for a batch, whose id then takes the place of a task's.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 
 use diesel::prelude::*;
 
+use super::batches::{batch_called, batch_statuses, end_of_batch};
 use super::tasks::locked_status;
 use super::{grouped, is_stored, list_limits, newest_named};
 use crate::domain::status::Status;
@@ -53,7 +54,16 @@ impl Operation for FindLinks {
             if is_stored(Evidence::Run(&after.task_id)).run(conn)? {
                 continue;
             }
-            match newest_named(after.task_id.clone()).run(conn)? {
+            let task = newest_named(after.task_id.clone()).run(conn)?;
+            let named_at = match &task {
+                Some(id) => {
+                    schedule_runs::table.find(id).select(schedule_runs::created_at).first(conn)?
+                }
+                None => f64::NEG_INFINITY,
+            };
+            let batch = batch_called(after.task_id.clone()).run(conn)?;
+            match batch.filter(|batch| batch.created_at >= named_at).map(|batch| batch.id).or(task)
+            {
                 Some(id) => after.task_id = id,
                 None => return Ok(Err(Missing::Task(after.task_id.clone()))),
             }
@@ -113,7 +123,7 @@ fn end_of(conn: &mut AnyConn, task_id: &str) -> QueryResult<Option<String>> {
     Ok(match word {
         Some(word) if Status::parse(&word).is_some_and(Status::is_terminal) => Some(word),
         Some(_) => None,
-        None => Some("removed".into()),
+        None => end_of_batch(conn, task_id)?.unwrap_or_else(|| Some("removed".into())),
     })
 }
 
@@ -143,13 +153,18 @@ pub(super) fn open_dependencies(
     task_ids: &[String],
 ) -> QueryResult<HashMap<String, Vec<(String, String)>>> {
     use leasehold_dependencies::dsl;
-    let rows: Vec<(String, String, String)> = dsl::leasehold_dependencies
-        .inner_join(schedule_runs::table.on(schedule_runs::id.eq(dsl::after_id)))
+    let rows: Vec<(String, String, Option<String>)> = dsl::leasehold_dependencies
+        .left_join(schedule_runs::table.on(schedule_runs::id.eq(dsl::after_id)))
         .filter(dsl::task_id.eq_any(task_ids))
         .filter(dsl::ended_as.is_null())
-        .select((dsl::task_id, dsl::after_id, schedule_runs::status))
+        .select((dsl::task_id, dsl::after_id, schedule_runs::status.nullable()))
         .load(conn)?;
-    Ok(grouped(rows.into_iter().map(|(task_id, after_id, status)| (task_id, (after_id, status)))))
+    let others = rows.iter().filter(|(.., status)| status.is_none()).map(|(_, id, _)| id.clone());
+    let batches = batch_statuses(conn, others.collect())?;
+    Ok(grouped(rows.into_iter().filter_map(|(task_id, after_id, status)| {
+        let status = status.or_else(|| Some(batches.get(&after_id)?.to_string()))?;
+        Some((task_id, (after_id, status)))
+    })))
 }
 
 /// Returns the dependencies of a task that have not ended. The task itself may be cancelled already.

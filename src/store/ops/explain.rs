@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 use diesel::dsl::count_star;
 use diesel::prelude::*;
 
+use super::batches::batch_names;
 use super::claims::{QUEUED, RUNNING_WITH_KEY};
 use super::dependencies::open_dependencies;
 use super::grouped;
@@ -111,8 +112,10 @@ impl Query for SeeCircumstances {
                 seen.using = users_of_limits(conn)?;
             }
             let awaited = seen.awaited.values().flatten().map(|(id, _)| id);
+            let batches = batch_names(awaited.clone().cloned().collect()).run(conn)?;
             let named = awaited.chain(seen.using.iter().map(|(id, _)| id)).cloned().collect();
             seen.names = names_of(named).run(conn)?;
+            seen.names.extend(batches);
             seen.pauses = list_pauses().run(conn)?;
             seen.reports.extend(list_reports().run(conn)?);
         }

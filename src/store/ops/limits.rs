@@ -9,7 +9,9 @@ use diesel::dsl::sql;
 use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Text};
 
+use super::batches::has_halted;
 use super::new_notification::forget_closing;
+use crate::domain::batch::is_batch_limit;
 use crate::domain::limit::{Limit, UNTIL_OPENED, used};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
@@ -147,6 +149,11 @@ pub fn list_limits() -> impl Query<Output = Vec<(Limit, usize)>> {
 /// Whether a task with these limits may start. The caller must have locked the limits. A limit that does not exist blocks no
 /// task.
 pub(super) fn have_room(conn: &mut AnyConn, names: &[&str], now: f64) -> QueryResult<bool> {
+    for name in names.iter().filter(|name| is_batch_limit(name)) {
+        if has_halted(conn, name)? {
+            return Ok(false);
+        }
+    }
     let mut limits = all(conn)?;
     limits.retain(|limit| names.contains(&limit.name.as_str()));
     if limits.is_empty() {

@@ -2,6 +2,7 @@
 
 mod agent_runs;
 mod announcements;
+mod batches;
 mod cancelling;
 mod change;
 mod checks;
@@ -48,6 +49,11 @@ pub use agent_runs::{AgentResult, agent_result, list_partial_costs, needing_atte
 pub(crate) use announcements::{
     Announce, BeginAnnouncing, Drained, News, changed_limits, drained, new_failures,
     next_announcement,
+};
+pub(crate) use batches::{
+    BatchName, BatchRow, BatchedTask, Common, EndBatch, HaltBatch, Member, SubmitBatch,
+    batch_beginning_with, batch_called, batch_members, batch_names, due_batches, earlier_tries,
+    members_among, read_batch, recent_batches,
 };
 pub(crate) use cancelling::CancelTasks;
 pub use cancelling::{Cancel, Cancelled};
@@ -111,8 +117,8 @@ pub(crate) use snapshots::{LastUser, SnapshotUse, outer_snapshots, snapshot_use,
 pub use steps::{StepRecord, StoreSteps, list_steps};
 pub(crate) use studio::LinkInvocation;
 pub use studio::{BeginInvocation, has_invocations};
-pub(crate) use submits::insert_together;
 pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
+pub(crate) use submits::{insert_together, place_in_queue};
 pub use tasks::{
     AttemptCost, KeepHome, StoredSettings, StoredTask, find_settings, find_task, is_stored,
     leased_attempts, list_attempts, list_costs, list_tasks, list_workers, starts_of, stored_output,

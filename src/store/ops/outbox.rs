@@ -17,7 +17,7 @@ use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::fragments::{After, Condition};
 use crate::store::moment::Moment;
 use crate::store::rows::{HistoryEntry, Notification};
-use crate::store::schema::dispatch_outbox;
+use crate::store::schema::{dispatch_outbox, status_transitions};
 use crate::store::words::known_dispatch_status;
 use diesel::prelude::*;
 
@@ -415,4 +415,18 @@ fn for_readers(mut notification: Notification) -> Notification {
     notification.next_attempt_at = moment(notification.next_attempt_at);
     notification.payload.0 = with_both_ids(notification.payload.0);
     notification
+}
+
+/// Removes notifications with their history.
+pub(super) fn remove_notifications(conn: &mut AnyConn, ids: &[String]) -> QueryResult<()> {
+    if ids.is_empty() {
+        return Ok(());
+    }
+    diesel::delete(status_transitions::table)
+        .filter(status_transitions::entity_type.eq(Entity::Dispatch.as_str()))
+        .filter(status_transitions::entity_id.eq_any(ids))
+        .execute(conn)?;
+    diesel::delete(dispatch_outbox::table.filter(dispatch_outbox::id.eq_any(ids)))
+        .execute(conn)
+        .map(drop)
 }

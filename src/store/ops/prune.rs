@@ -1,7 +1,7 @@
 //! Finding and removing tasks that have ended.
 
 use super::{Page, Position};
-use super::{conversations, lineage, removed_costs};
+use super::{batches, conversations, lineage, removed_costs};
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::dedup_key;
 use crate::domain::status::Status;
@@ -132,6 +132,7 @@ impl Operation for Prune {
             .filter(schedule_runs::id.eq_any(ids()))
             .execute(conn)?;
         lineage::forget_unused(conn, related)?;
+        batches::forget_emptied(conn, &task_ids)?;
         Ok(Pruned { tasks, history })
     }
 }

@@ -6,7 +6,7 @@
 
 mod graph;
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use diesel::prelude::*;
@@ -14,6 +14,7 @@ use diesel::prelude::*;
 pub(crate) use graph::Obstacle;
 use graph::{Graph, Node, Step};
 
+use super::batches::reopen;
 use super::dependencies::{After, stranded_by, unended, wait_for_retry};
 use super::lineage::{latest, lineage};
 use super::schedules::open_tasks;
@@ -60,7 +61,10 @@ pub(crate) fn retry_candidates(task_ids: Vec<String>) -> impl Query<Output = Vec
                 task,
             });
         }
-        candidates.sort_by(|a, b| a.task.created_at.total_cmp(&b.task.created_at));
+        // The tasks of a batch have the same time, and their ids are in order.
+        candidates.sort_by(|Candidate { task: a, .. }, Candidate { task: b, .. }| {
+            a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id))
+        });
         Ok(candidates)
     })
 }
@@ -187,6 +191,10 @@ impl Operation for RetryTasks {
                 diesel::update(leasehold_schedules::table.find(name)).set(last).execute(conn)?;
             }
             fates.push((node.id.clone(), Fate::Copied(submitted)));
+        }
+        let batches = copied.iter().filter_map(|(_, copy, _)| copy.settings.batch.as_ref());
+        for batch in batches.collect::<BTreeSet<_>>() {
+            reopen(conn, batch, self.at)?;
         }
         for (node, copy, _) in &copied {
             for id in self.redirect(conn, node, &copy.id, may_cycle)? {

@@ -1,5 +1,6 @@
 //! Storing new tasks, and retries of ended tasks.
 
+use super::batches::{reopen, replace_task};
 use super::change::{Change, swap};
 use super::conversations;
 use super::dependencies::{After, Awaited, store_dependencies, stranded_by, wait_for_retry};
@@ -193,6 +194,9 @@ impl Operation for Retry {
         }
         let submitted = self.submit.retry_of(conn, &self.ended_id, &self.submit.after)?;
         if submitted == Submitted::New {
+            if let Some(batch) = &self.submit.settings.batch {
+                reopen(conn, batch, self.submit.at)?;
+            }
             for (task_id, _) in stranded_by(conn, &self.ended_id)? {
                 wait_for_retry(conn, &task_id, &self.ended_id, &self.submit.id, self.submit.at)?;
             }
@@ -206,7 +210,7 @@ impl Operation for Retry {
 
 /// The queue time as it is stored. lionagi reads only the first 5000 tasks of the queue. Tasks that it cannot run come last, or
 /// they would hide its own.
-pub(super) fn place_in_queue(place: f64, needs: &[String]) -> f64 {
+pub(crate) fn place_in_queue(place: f64, needs: &[String]) -> f64 {
     if are_ours(needs.iter()) { place + LATER } else { place }
 }
 
@@ -245,7 +249,9 @@ impl Submit {
         use schedule_runs::dsl;
         let spec = &self.spec;
         let when = self.settings.when;
-        let mut wake_at = when.not_before.filter(|moment| *moment > self.at);
+        if let Some(parent) = parent.filter(|_| self.settings.batch.is_some()) {
+            replace_task(conn, parent.id, &self.id)?;
+        }
         let task = (
             dsl::id.eq(&self.id),
             dsl::trigger_context.eq(JsonText("{}".into())),
@@ -268,16 +274,7 @@ impl Submit {
             Some(first) => &conversations::join(conn, first, &self.id, after)?,
             None => after,
         };
-        let awaited = store_dependencies(conn, &self.id, after)?;
-        if !matches!(awaited, Awaited::None | Awaited::Over) {
-            self.postpone(conn, ReasonCode::AFTER, "waiting for its dependencies")?;
-        } else if wake_at.is_some() {
-            self.postpone(conn, ReasonCode::NOT_BEFORE, "waiting for its start time")?;
-        }
-        if matches!(awaited, Awaited::Failed(..)) {
-            // The next tick cancels it.
-            wake_at = Some(0.0);
-        }
+        let wake_at = self.hold_back(conn, &self.id, after, &self.transition_id)?;
         if !self.has_settings() && after.is_empty() {
             return Ok(());
         }
@@ -290,7 +287,7 @@ impl Submit {
             leasehold_tasks::lease_expiries.eq(0),
             leasehold_tasks::wake_at.eq(wake_at),
             leasehold_tasks::expires_at.eq(when.expires),
-            leasehold_tasks::not_before.eq(when.not_before.filter(|start| *start > self.at)),
+            leasehold_tasks::not_before.eq(self.start_time()),
             leasehold_tasks::not_after.eq(when.expires),
             leasehold_tasks::failures.eq(0),
             leasehold_tasks::name.eq(&self.settings.name),
@@ -300,10 +297,13 @@ impl Submit {
     }
 
     /// Whether it waits for its time or for other tasks.
-    fn waits(&self) -> bool {
-        !self.after.is_empty()
-            || self.settings.reply_to().is_some()
-            || self.settings.when.not_before.is_some_and(|at| at > self.at)
+    pub(crate) fn waits(&self) -> bool {
+        !self.after.is_empty() || self.settings.reply_to().is_some() || self.start_time().is_some()
+    }
+
+    /// The start time, if it is still ahead.
+    pub(super) fn start_time(&self) -> Option<f64> {
+        self.settings.when.not_before.filter(|start| *start > self.at)
     }
 
     /// Whether it has a row in `leasehold_tasks`.
@@ -311,19 +311,35 @@ impl Submit {
         !self.settings.is_empty() || self.stdin.is_some() || !self.after.is_empty()
     }
 
-    fn variables(&self) -> Option<String> {
+    pub(crate) fn variables(&self) -> Option<String> {
         let env = &self.settings.env;
         (!env.is_empty()).then(|| json::dumps(env))
     }
 
-    /// Runs in the same transaction as the insert, so that no worker can claim the task too early, not even
-    /// lionagi's.
-    fn postpone(&self, conn: &mut AnyConn, code: ReasonCode, why: &str) -> QueryResult<()> {
-        let edge = (Status::Queued, Status::WaitingDependency);
-        let reason = Reason::new(code, why);
-        let by = Principal::operator("submit");
-        let change = Change::unleased(&self.id, edge, &reason, &by, self.at, &self.transition_id);
-        swap(conn, &change).map(drop)
+    /// Makes the new task `id` wait for `after` and for the start time, and returns its wake time. This runs in the same
+    /// transaction as the insert, so that no worker can claim the task too early, not even lionagi's.
+    pub(super) fn hold_back(
+        &self,
+        conn: &mut AnyConn,
+        id: &str,
+        after: &[After],
+        transition_id: &str,
+    ) -> QueryResult<Option<f64>> {
+        let awaited = store_dependencies(conn, id, after)?;
+        let reason = match awaited {
+            Awaited::Open | Awaited::Failed(..) => {
+                Reason::new(ReasonCode::AFTER, "waiting for its dependencies")
+            }
+            _ if self.start_time().is_some() => {
+                Reason::new(ReasonCode::NOT_BEFORE, "waiting for its start time")
+            }
+            _ => return Ok(None),
+        };
+        let (edge, by) =
+            ((Status::Queued, Status::WaitingDependency), Principal::operator("submit"));
+        swap(conn, &Change::unleased(id, edge, &reason, &by, self.at, transition_id))?;
+        // The next tick cancels a task whose dependency has failed.
+        Ok(if matches!(awaited, Awaited::Failed(..)) { Some(0.0) } else { self.start_time() })
     }
 
     /// Reserves the idempotency key for this task, or returns the task that has the key. Waits for any open
@@ -333,26 +349,12 @@ impl Submit {
         conn: &mut AnyConn,
         parent: Option<Parent<'_>>,
     ) -> QueryResult<Submitted> {
-        use leasehold_keys::dsl;
         let Some(key) = &self.spec.idempotency_key else { return Ok(Submitted::New) };
         let hash = payload::hash(&self.spec, &self.settings, self.stdin.as_deref());
         let hash = parent.map_or(hash.clone(), |parent| payload::hash_of_retry(&hash, parent.id));
-        let row = (
-            dsl::key.eq(key.as_str()),
-            dsl::payload_hash.eq(&hash),
-            dsl::task_id.eq(&self.id),
-            dsl::created_at.eq(self.at),
-        );
-        let taken = on!(&mut *conn, c => {
-            diesel::insert_into(dsl::leasehold_keys).values(row).on_conflict_do_nothing().execute(c)
-        })?;
-        if taken == 1 {
+        let Some((stored, task_id)) = reserve(conn, key.as_str(), &hash, &self.id, self.at)? else {
             return Ok(Submitted::New);
-        }
-        let (stored, task_id): (String, String) = dsl::leasehold_keys
-            .find(key.as_str())
-            .select((dsl::payload_hash, dsl::task_id))
-            .first(conn)?;
+        };
         let retry_of = parent.map(|parent| parent.id);
         let old_hash = || {
             payload::hash_of_format_1(&self.spec, &self.settings, self.stdin.as_deref(), retry_of)
@@ -370,6 +372,26 @@ impl Submit {
         let own = dsl::leasehold_keys.find(key.as_str()).filter(dsl::task_id.eq(&self.id));
         diesel::delete(own).execute(conn).map(drop)
     }
+}
+
+/// Reserves an idempotency key for a task or a batch. If it is taken, returns the stored hash and id.
+pub(super) fn reserve(
+    conn: &mut AnyConn,
+    key: &str,
+    hash: &str,
+    id: &str,
+    at: f64,
+) -> QueryResult<Option<(String, String)>> {
+    use leasehold_keys::dsl;
+    let row =
+        (dsl::key.eq(key), dsl::payload_hash.eq(hash), dsl::task_id.eq(id), dsl::created_at.eq(at));
+    let inserted = on!(&mut *conn, c => {
+        diesel::insert_into(dsl::leasehold_keys).values(row).on_conflict_do_nothing().execute(c)
+    })?;
+    if inserted == 1 {
+        return Ok(None);
+    }
+    dsl::leasehold_keys.find(key).select((dsl::payload_hash, dsl::task_id)).first(conn).map(Some)
 }
 
 /// Inserts tasks that wait for nothing: on PostgreSQL by one statement, on SQLite by two.

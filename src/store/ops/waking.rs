@@ -3,6 +3,7 @@
 use diesel::dsl::{exists, max, min};
 use diesel::prelude::*;
 
+use super::batches::{DUE, batch_row};
 use super::change::{Change, swap};
 use super::dependencies::{Awaited, awaited};
 use super::limits::next_opening;
@@ -17,7 +18,8 @@ use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::fragments::{Condition, Kept};
 use crate::store::moment::Moment;
 use crate::store::schema::{
-    leasehold_limits, leasehold_schedules, leasehold_tasks, leasehold_workers, schedule_runs,
+    leasehold_batches, leasehold_limits, leasehold_schedules, leasehold_tasks, leasehold_workers,
+    schedule_runs,
 };
 
 const PAGE_ROWS: i64 = 500;
@@ -75,6 +77,7 @@ pub struct Glance {
     has_closed_limits: bool,
     /// Whether a worker could not read a cron expression, and may have postponed a firing.
     has_unread_schedules: bool,
+    has_due_batches: bool,
 }
 
 impl Glance {
@@ -88,7 +91,8 @@ impl Glance {
             && self.last_firing.is_none_or(|fired_at| fired_at <= now + WRONG_CLOCK)
             && next.is_none_or(|next| next > now)
             && !self.has_closed_limits
-            && !self.has_unread_schedules;
+            && !self.has_unread_schedules
+            && !self.has_due_batches;
         is_quiet.then_some(next)
     }
 }
@@ -132,6 +136,7 @@ pub fn glance(worker_id: String) -> impl Query<Output = Glance> {
                     .filter(leasehold_schedules::paused_at.is_null())
                     .filter(Condition("note LIKE 'the % cannot be %'")),
             ),
+            exists(leasehold_batches::table.filter(DUE)),
         ));
         Kept(glance).get_result(conn)
     })
@@ -243,7 +248,11 @@ impl WakeTask {
     fn cancel(&self, conn: &mut AnyConn, after_id: &str, end: &str) -> QueryResult<Option<Status>> {
         let name = leasehold_tasks::table.find(after_id).select(leasehold_tasks::name);
         let name: Option<Option<String>> = name.first(conn).optional()?;
-        let name = name.flatten().unwrap_or_else(|| after_id.chars().take(8).collect());
+        let name = match name {
+            Some(name) => name,
+            None => batch_row(conn, after_id)?.map(|batch| batch.name),
+        };
+        let name = name.unwrap_or_else(|| after_id.chars().take(8).collect());
         let why = format!("dependency {name} {}", ended_in_words(end));
         let reason = Reason::new(ReasonCode::AFTER_FAILED, why);
         let (by, [transition_id, _]) = (Principal::system(WORKER), &self.transition_ids);

@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::text::{cut, neutralized, shortened};
 use super::{EndedTask, payload, timestamp};
+use crate::domain::batch::{Batch, BatchCounts};
 use crate::domain::scheduling::limit::Limit;
 use crate::domain::tasks::ending::ATTENTION;
 use crate::domain::tasks::reason::ReasonCode;
@@ -14,6 +15,7 @@ use crate::domain::text::json::{self, Value};
 use crate::domain::text::notation::length_in_words;
 use crate::domain::text::secret::{self, masked};
 
+const BATCH_ENDED: &str = "leasehold.batch_ended";
 const DRAINED: &str = "leasehold.queue_drained";
 const CLOSED: &str = "leasehold.limit_closed";
 const TEST: &str = "leasehold.test";
@@ -120,6 +122,45 @@ fn reason(task: &EndedTask<'_>, summary: &str) -> Option<String> {
         Some(code @ 1..) if is_failure(task.status) => format!("exit code {code}"),
         _ => return None,
     })
+}
+
+/// The document about a batch whose last task has ended. `failures` are the names of its first failed tasks.
+pub(crate) fn batch_ended(event: &str, at: f64, batch: &Batch, failures: &[String]) -> String {
+    #[derive(Serialize)]
+    struct Data<'a> {
+        batch_id: &'a str,
+        name: &'a str,
+        status: &'a str,
+        counts: BatchCounts,
+        halted: bool,
+        failures: &'a [String],
+        needs_attention: bool,
+    }
+    let (counts, status) = (batch.counts, batch.status());
+    let end = match status {
+        _ if batch.is_halted => "halted",
+        Status::Failed => "ended with failures",
+        Status::Completed => "completed",
+        _ => "ended",
+    };
+    let title = format!("Batch {} {end}", batch.name);
+    let length = length_in_words(at - batch.created_at);
+    let mut text = format!("{title} after {length}: {}.", counts.outcomes());
+    if !failures.is_empty() {
+        let more = counts.failed.saturating_sub(failures.len());
+        let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+        text += &format!(" Failed: {}{more}.", failures.join(", "));
+    }
+    let data = Data {
+        batch_id: &batch.id,
+        name: &batch.name,
+        status: status.as_str(),
+        counts,
+        halted: batch.is_halted,
+        failures,
+        needs_attention: counts.failed > 0,
+    };
+    document(BATCH_ENDED, event, at, &title, &text, &data)
 }
 
 /// The document about a limit that stays closed until somebody opens it.

@@ -7,6 +7,7 @@ use diesel::prelude::*;
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::engine::AnyConn;
+use crate::store::ops::batches::{batch_row, has_status};
 use crate::store::ops::dependencies::{After, dependents, unmet};
 use crate::store::ops::lineage::{Member, latest, lineage};
 use crate::store::schema::schedule_runs;
@@ -205,7 +206,7 @@ fn inside<'a>(
 /// Resolves a dependency that has not completed and is no node: its latest retry counts.
 fn awaited_outside(conn: &mut AnyConn, id: &str) -> QueryResult<Awaited> {
     let lineage = lineage(conn, id)?;
-    let Some(latest) = latest(&lineage) else { return Ok(Err(Obstacle::Failed(id.into(), None))) };
+    let Some(latest) = latest(&lineage) else { return awaited_batch(conn, id) };
     Ok(match Status::parse(&latest.status) {
         Some(Status::Completed) => Ok(None),
         Some(status) if status.is_terminal() && !latest.is_removed => {
@@ -214,6 +215,19 @@ fn awaited_outside(conn: &mut AnyConn, id: &str) -> QueryResult<Awaited> {
         _ if latest.is_removed => Err(Obstacle::Failed(latest.id.clone(), None)),
         _ => Ok(Some(latest.id.clone())),
     })
+}
+
+/// Resolves a dependency that is no task: it is a batch, or was removed.
+fn awaited_batch(conn: &mut AnyConn, id: &str) -> QueryResult<Awaited> {
+    if batch_row(conn, id)?.is_none() {
+        return Ok(Err(Obstacle::Failed(id.into(), None)));
+    }
+    for status in [Status::Failed, Status::TimedOut, Status::Cancelled, Status::Skipped] {
+        if has_status(conn, id, &[status])? {
+            return Ok(Err(Obstacle::Failed(id.into(), Some(status))));
+        }
+    }
+    Ok(Ok(Some(id.into())))
 }
 
 /// Returns whether a dependent still waits, or nothing if a retry of its dependency does not concern it.

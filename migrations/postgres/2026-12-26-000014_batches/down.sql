@@ -1,0 +1,4 @@
+DROP TRIGGER leasehold_batch_status ON schedule_runs;
+DROP FUNCTION leasehold_copy_batch_status();
+DROP TABLE leasehold_batch_tasks;
+DROP TABLE leasehold_batches;

@@ -1,0 +1,199 @@
+//! A batch to submit, and how its template becomes tasks.
+
+use crate::client::NewTask;
+use crate::domain::batch::{
+    BatchRefusal, INDEX, Parameters, Syntax, Template, shell_line_in, task_name,
+};
+use crate::domain::describe::describe;
+use crate::domain::json::{Map, Value};
+use crate::domain::settings::TaskSettings;
+
+/// A batch to submit: one task for each row of parameters.
+///
+/// `{column}` is replaced in the command or the prompt, and in the directory, the variables, the check, the expected files, the
+/// retry command, the model, the flags, the base and the setup. `{index}` is the number of the task. In the line of `sh -c`,
+/// values are quoted. The name, the key and the notification of the template belong to the whole batch.
+///
+/// ```
+/// use leasehold::NewTask;
+/// use leasehold::client::NewBatch;
+/// use leasehold::types::Parameters;
+///
+/// let template = NewTask::command("python").args(["train.py", "--lr", "{lr}"]).name("sweep");
+/// let sweep = NewBatch::new(template, Parameters::list("lr", ["0.1", "0.01"])?).max_parallel(4);
+/// assert_eq!(sweep.tasks()?.count(), 2);
+/// # Ok::<_, leasehold::types::BatchRefusal>(())
+/// ```
+#[derive(Debug, Clone)]
+#[must_use]
+pub struct NewBatch {
+    #[doc(hidden)]
+    pub template: NewTask,
+    pub(super) parameters: Parameters,
+    /// Whole commands, one for each row. The template's own is not used then.
+    commands: Option<Vec<Vec<String>>>,
+    pub(super) max_parallel: Option<u32>,
+    pub(super) halt_after: Option<u32>,
+}
+
+impl NewBatch {
+    /// A batch that fills the template with each row.
+    pub fn new(template: NewTask, parameters: Parameters) -> NewBatch {
+        NewBatch { template, parameters, commands: None, max_parallel: None, halt_after: None }
+    }
+
+    /// A batch with one task for each command, and the settings of `template`. Braces in the commands are no placeholders.
+    ///
+    /// # Errors
+    /// There are no commands or too many, or one of them is empty.
+    pub fn of_commands(
+        mut template: NewTask,
+        commands: Vec<Vec<String>>,
+    ) -> Result<NewBatch, BatchRefusal> {
+        if let Some(index) = commands.iter().position(Vec::is_empty) {
+            return Err(BatchRefusal::Parameters(format!("command {} is empty", index + 1)));
+        }
+        let mut line = |words: &Vec<String>| {
+            template.app.set_command(words);
+            describe(&template.app.action_kind, &template.app.args)
+        };
+        let parameters = Parameters::list("command", commands.iter().map(&mut line))?;
+        template.app.args.clear();
+        Ok(NewBatch { commands: Some(commands), ..NewBatch::new(template, parameters) })
+    }
+
+    /// Runs at most this many of its tasks at once, on all workers together.
+    pub fn max_parallel(self, tasks: impl Into<Option<u32>>) -> NewBatch {
+        NewBatch { max_parallel: tasks.into(), ..self }
+    }
+
+    /// Cancels its waiting tasks once this many have failed or timed out. Running tasks finish.
+    pub fn halt_after(self, failures: impl Into<Option<u32>>) -> NewBatch {
+        NewBatch { halt_after: failures.into(), ..self }
+    }
+
+    /// The parameters.
+    pub fn parameters(&self) -> &Parameters {
+        &self.parameters
+    }
+
+    /// Whether all tasks would do the same, because the template has no placeholder.
+    pub fn is_uniform(&self) -> bool {
+        let is_fixed = |fields: Vec<Template>| !fields.iter().any(Template::has_placeholders);
+        self.commands.is_none() && self.fields().is_ok_and(is_fixed)
+    }
+
+    /// Builds the tasks one by one. They are checked when the batch is submitted.
+    ///
+    /// # Errors
+    /// The template has an unknown placeholder. An item is an error if a value of its row cannot be quoted.
+    pub fn tasks(
+        &self,
+    ) -> Result<impl Iterator<Item = Result<NewTask, BatchRefusal>>, BatchRefusal> {
+        let fields = self.fields()?;
+        Ok((0..self.parameters.count()).map(move |index| self.task(&fields, index)))
+    }
+
+    pub(super) fn description(&self) -> String {
+        match &self.commands {
+            Some(commands) if commands.len() > 1 => format!("{} commands", commands.len()),
+            Some(_) => self.parameters.row(0).concat(),
+            None => describe(&self.template.app.action_kind, &self.template.app.args),
+        }
+    }
+
+    /// Parses the texts of the template, in the order of [`visit`].
+    fn fields(&self) -> Result<Vec<Template>, BatchRefusal> {
+        let mut columns = self.parameters.columns().to_vec();
+        if !columns.iter().any(|column| column == INDEX) {
+            columns.push(INDEX.into());
+        }
+        let name = self.template.settings.name.as_deref().unwrap_or_default();
+        if Template::parse(name, &columns, Syntax::default())?.has_placeholders() {
+            let why = "the name of a batch has no placeholders: its tasks are named NAME.1, NAME.2 and so on";
+            return Err(BatchRefusal::Parameters(why.into()));
+        }
+        let mut fields = Vec::new();
+        visit(&mut self.template.clone(), &mut |text, syntax| {
+            fields.push(Template::parse(text, &columns, syntax));
+        });
+        fields.into_iter().collect()
+    }
+
+    fn task(&self, fields: &[Template], index: usize) -> Result<NewTask, BatchRefusal> {
+        let (mut task, number) = (self.template.clone(), (index + 1).to_string());
+        let mut row = self.parameters.row(index);
+        row.push(&number);
+        let texts: Vec<String> =
+            fields.iter().map(|field| field.fill(&row)).collect::<Result<_, _>>()?;
+        let mut texts = texts.into_iter();
+        visit(&mut task, &mut |text, _| *text = texts.next().unwrap_or_default());
+        if let Some(commands) = &self.commands {
+            task.app.set_command(&commands[index]);
+        }
+        task.settings.name = task.settings.name.map(|name| task_name(&name, &number));
+        Ok(task)
+    }
+}
+
+type Visitor<'a> = dyn FnMut(&mut String, Syntax) + 'a;
+
+/// Visits each text of a task that may have placeholders, always in the same order.
+fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
+    let TaskSettings { cwd, env, retry_command, contract, agent, worktree, .. } =
+        &mut task.settings;
+    let is_filled_again = retry_command.is_some();
+    visit_arguments(&mut task.app.args, is_filled_again, each);
+    visit_command(retry_command.iter_mut().flatten().collect(), is_filled_again, each);
+    let mut texts: Vec<&mut String> = cwd.iter_mut().chain(env.values_mut()).collect();
+    if let Some(contract) = contract {
+        let check = contract.check.iter_mut().flat_map(|check| &mut check.argv);
+        visit_command(check.collect(), false, each);
+        texts.extend(contract.files.iter_mut().map(|file| &mut file.path));
+        texts.extend(contract.json.iter_mut().flat_map(|json| &mut json.path));
+    }
+    if let Some(worktree) = worktree {
+        visit_command(worktree.setup.iter_mut().flatten().collect(), false, each);
+        texts.extend(&mut worktree.base);
+    }
+    if let Some(agent) = agent {
+        texts.extend(agent.model.iter_mut().chain(&mut agent.flags));
+    }
+    texts.into_iter().for_each(|text| each(text, Syntax::default()));
+}
+
+fn visit_command(words: Vec<&mut String>, is_filled_again: bool, each: &mut Visitor<'_>) {
+    let line = shell_line_in(&words.iter().map(|word| word.as_str()).collect::<Vec<_>>());
+    for (index, word) in words.into_iter().enumerate() {
+        let shell = line.filter(|(at, _)| *at == index).map(|(_, shell)| shell);
+        each(word, Syntax { shell, is_filled_again });
+    }
+}
+
+/// The steps of a workflow have commands too, at any depth.
+fn visit_arguments(args: &mut Map, is_filled_again: bool, each: &mut Visitor<'_>) {
+    let (mut program, mut words) = (None, Vec::new());
+    for (name, value) in args.iter_mut() {
+        match (name.as_str(), value) {
+            ("action_command", Value::String(word)) => program = Some(word),
+            ("action_command_args", Value::Array(items)) => {
+                words.extend(items.iter_mut().filter_map(text_of));
+            }
+            (_, value) => visit_value(value, each),
+        }
+    }
+    visit_command(program.into_iter().chain(words).collect(), is_filled_again, each);
+}
+
+fn text_of(value: &mut Value) -> Option<&mut String> {
+    if let Value::String(text) = value { Some(text) } else { None }
+}
+
+fn visit_value(value: &mut Value, each: &mut Visitor<'_>) {
+    match value {
+        Value::String(text) => each(text, Syntax::default()),
+        Value::Array(items) => items.iter_mut().for_each(|item| visit_value(item, each)),
+        Value::Object(args) => visit_arguments(args, false, each),
+        _ => {}
+    }
+}

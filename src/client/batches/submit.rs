@@ -1,0 +1,217 @@
+//! Checking and storing a batch.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use super::NewBatch;
+use crate::client::worktrees::Origins;
+use crate::client::{NewTask, Queue};
+use crate::domain::batch::{BatchRefusal, is_batch_limit, limit_name};
+use crate::domain::idempotency_key::IdempotencyKey;
+use crate::domain::notation::excerpt;
+use crate::domain::settings::{SettingsRefusal, TaskSettings};
+use crate::domain::task::SubmitRefusal;
+use crate::domain::{json, limit, payload};
+use crate::error::Error;
+use crate::store::JsonText;
+use crate::store::ops::{
+    BatchRow, BatchedTask, Common, Submit, SubmitBatch, Submitted, place_in_queue,
+};
+
+/// The most bytes that the commands, prompts, variables and inputs of a batch may have together.
+pub const MAX_BATCH_BYTES: usize = 256 << 20;
+/// Leaves room for the number in the name of a task.
+const MAX_NAME_CHARS: usize = 93;
+
+/// The checked tasks of a batch.
+#[derive(Default)]
+struct Expansion {
+    first: Option<Submit>,
+    tasks: Vec<BatchedTask>,
+    /// The settings behind the [`Common`] of the latest task.
+    settings: TaskSettings,
+    bytes: usize,
+    /// The hash of all tasks so far, if the batch has a key.
+    hash: Option<String>,
+}
+
+impl Queue {
+    /// Stores all tasks of a batch or none, and returns the id of the batch. If its idempotency key already belongs to the
+    /// same batch, nothing is stored and the answer is that batch's id.
+    ///
+    /// # Errors
+    /// [`Error::Template`] for an unknown placeholder or too much text, and [`Error::Batch`] with the first refused task.
+    /// Otherwise as [`Queue::submit`].
+    pub async fn submit_batch(&self, batch: NewBatch) -> Result<String, Error> {
+        let operation = self.checked_batch(batch).await?;
+        let (id, key) = (operation.batch.id.clone(), operation.key.clone());
+        let first: Vec<String> =
+            operation.tasks.iter().take(1).map(|task| task.id.clone()).collect();
+        match self.insert(operation, &first.iter().map(String::as_str).collect::<Vec<_>>()).await? {
+            None | Some(Submitted::New) => Ok(id),
+            Some(Submitted::Again(existing)) => Ok(existing),
+            Some(Submitted::Taken(existing)) => {
+                Err(Error::KeyTaken { key: key.unwrap_or_default().0, existing })
+            }
+        }
+    }
+
+    async fn checked_batch(&self, mut batch: NewBatch) -> Result<SubmitBatch, Error> {
+        let template = batch.template.clone().after_base();
+        batch.template = self.resolved(template, &HashSet::new(), &mut HashSet::new()).await?;
+        let row = self.batch_row(&mut batch)?;
+        let key = batch.template.app.idempotency_key.take();
+        key.as_deref().map(IdempotencyKey::check).transpose().map_err(SubmitRefusal::from)?;
+        let after = std::mem::take(&mut batch.template.after);
+        let options = (&row.column_names.0, row.max_parallel, row.halt_after, &row.notify);
+        let hash = key.as_ref().map(|_| payload::canonical_hash(&options));
+        let Expansion { first, mut tasks, hash, .. } =
+            self.expand(batch, hash, row.created_at).await?;
+        let first =
+            first.ok_or_else(|| BatchRefusal::Parameters("the batch has no tasks".into()))?;
+        let first = Submit { after, ..first };
+
+        // All tasks have the same time, so their ids decide the order of the queue. Sorted ids also fill the indexes fastest.
+        let mut ids: Vec<String> =
+            tasks.iter_mut().map(|task| std::mem::take(&mut task.id)).collect();
+        ids.sort_unstable();
+        tasks.iter_mut().zip(ids).for_each(|(task, id)| task.id = id);
+        let waiting = if first.waits() { tasks.len() } else { 0 };
+        let transition_ids = (0..waiting).map(|_| self.shared.ids.transition_id()).collect();
+        Ok(SubmitBatch {
+            batch: row,
+            first: Arc::new(first),
+            tasks: Arc::new(tasks),
+            transition_ids: Arc::new(transition_ids),
+            key: key.zip(hash),
+        })
+    }
+
+    /// Moves what belongs to the whole batch out of its template.
+    fn batch_row(&self, batch: &mut NewBatch) -> Result<BatchRow, Error> {
+        let count = |setting, given: Option<u32>| {
+            let checked = |number: u32| {
+                let (given, rule) = (number.to_string(), "give a number from 1 to 2147483647");
+                let number = i32::try_from(number).ok().filter(|number| *number > 0);
+                number.ok_or(SettingsRefusal { setting, given, rule })
+            };
+            given.map(checked).transpose()
+        };
+        let max_parallel = count("max_parallel", batch.max_parallel)?;
+        let halt_after = count("halt_after", batch.halt_after)?;
+        let (id, description) = (self.shared.ids.task_id(), batch.description());
+        let NewTask { app, settings, .. } = &mut batch.template;
+        let name = settings.name.get_or_insert_with(|| format!("batch-{id:.6}")).clone();
+        if name.chars().count() > MAX_NAME_CHARS {
+            let (given, rule) =
+                (format!("{:?}", excerpt(&name)), "give a batch at most 93 characters");
+            return Err(SettingsRefusal { setting: "name", given, rule }.into());
+        }
+        let notify = settings.notify.take();
+        let own = TaskSettings { name: Some(name.clone()), notify, ..TaskSettings::default() };
+        own.check()?;
+        own.permit(&self.shared.config.allow_commands)?;
+        let limit_name = max_parallel.or(halt_after).map(|_| limit_name(&name, &id));
+        app.required_capabilities.extend(limit_name.as_deref().map(limit::token));
+        settings.batch = Some(id.clone());
+        Ok(BatchRow {
+            id,
+            name,
+            // PostgreSQL stores no NUL.
+            description: description.replace('\0', ""),
+            column_names: JsonText(json::dumps(batch.parameters.columns())),
+            created_at: self.shared.clock.now(),
+            limit_name,
+            max_parallel,
+            halt_after,
+            old_failures: 0,
+            is_halted: 0,
+            notify: own.notify.map(|notify| JsonText(json::dumps(&notify))),
+            reopened: 0,
+            ended_at: None,
+            ended_as: None,
+        })
+    }
+
+    async fn expand(
+        &self,
+        mut batch: NewBatch,
+        hash: Option<String>,
+        at: f64,
+    ) -> Result<Expansion, Error> {
+        let of = batch.parameters.count();
+        let mut bases = HashSet::new();
+        if let Some(base) =
+            batch.template.settings.worktree.as_mut().and_then(|tree| tree.base_task.as_mut())
+        {
+            *base = self.base_task(base).await?;
+            bases.insert(base.clone());
+        }
+        let mut origins = Origins::new();
+        let mut expansion =
+            Expansion { tasks: Vec::with_capacity(of), hash, ..Expansion::default() };
+        for (index, task) in batch.tasks()?.enumerate() {
+            let task = match task {
+                Ok(task) => self.with_base(task, &bases, &mut origins).await,
+                Err(refusal) => Err(refusal.into()),
+            };
+            let submit =
+                task.and_then(|task| self.shared.checked(task)).map_err(|error| match error {
+                    // A mistake in the first task is usually one of the template.
+                    error if index == 0 || matches!(error, Error::Store(_)) => error,
+                    error => Error::Batch { refused: vec![(index, error)], of },
+                })?;
+            expansion.add(Submit { at, ..submit }, &batch.parameters.row(index))?;
+        }
+        Ok(expansion)
+    }
+}
+
+impl Expansion {
+    fn add(&mut self, mut submit: Submit, row: &[&str]) -> Result<(), BatchRefusal> {
+        if let Some(hash) = &mut self.hash {
+            *hash = payload::canonical_hash(&(&*hash, hash_without_batch(&submit), row));
+        }
+        if self.first.is_none() {
+            self.first = Some(submit.clone());
+        }
+        let variables = submit.variables().map(String::into_boxed_str);
+        // These are stored apart from the settings.
+        submit.settings.name = None;
+        submit.settings.env.values_mut().for_each(String::clear);
+        let Submit { id, spec, settings, stdin, at, .. } = submit;
+        // The target and the capabilities follow from the settings.
+        let common = match self.tasks.last().filter(|_| settings == self.settings) {
+            Some(last) => Arc::clone(&last.common),
+            None => {
+                let common = Common {
+                    target: spec.execution_target,
+                    needs: json::dumps(&spec.required_capabilities),
+                    queued_at: place_in_queue(settings.when.place(at), &spec.required_capabilities),
+                    settings: settings.without_values().text(),
+                };
+                self.bytes += common.settings.len();
+                self.settings = settings;
+                Arc::new(common)
+            }
+        };
+        let (args, parameters) = (json::dumps(&spec.args), json::dumps(row));
+        self.bytes += args.len() + parameters.len();
+        self.bytes +=
+            variables.as_deref().map_or(0, str::len) + stdin.map_or(0, |bytes| bytes.len());
+        if self.bytes > MAX_BATCH_BYTES {
+            return Err(BatchRefusal::TooLarge(MAX_BATCH_BYTES));
+        }
+        let (args, parameters) = (args.into(), parameters.into());
+        self.tasks.push(BatchedTask { id, args, parameters, variables, common });
+        Ok(())
+    }
+}
+
+/// A repeated submit has another batch id, and so another limit.
+fn hash_without_batch(submit: &Submit) -> String {
+    let (mut spec, settings) =
+        (submit.spec.clone(), TaskSettings { batch: None, ..submit.settings.clone() });
+    spec.required_capabilities.retain(|token| !limit::of_token(token).is_some_and(is_batch_limit));
+    payload::hash(&spec, &settings, submit.stdin.as_deref())
+}

@@ -1,0 +1,35 @@
+//! Batches: tasks that are made from one template and a table of parameters.
+
+mod parameters;
+mod progress;
+mod refusal;
+mod shell;
+mod template;
+
+pub use parameters::{MAX_BATCH_TASKS, Parameters};
+pub(crate) use progress::seconds_left;
+pub use progress::{Batch, BatchCounts};
+pub use refusal::BatchRefusal;
+pub(crate) use shell::shell_line_in;
+pub(crate) use template::{INDEX, Syntax, Template};
+
+/// The names of the limits of batches begin with this.
+const LIMIT_PREFIX: &str = "batch:";
+
+/// The name of a task of a batch. Numbers start at 1.
+pub fn task_name(batch: &str, number: impl std::fmt::Display) -> String {
+    format!("{batch}.{number}")
+}
+
+/// The limit of a batch. It has a part of the id, since a name may be used again.
+pub(crate) fn limit_name(name: &str, id: &str) -> String {
+    let fits = |c: &char| c.is_ascii_alphanumeric() || "._-".contains(*c);
+    let name: String = name.chars().filter(fits).take(30).collect();
+    format!("{LIMIT_PREFIX}{name}:{id:.8}")
+}
+
+/// Whether a limit belongs to a batch. Users may have named their own limits `batch:…`, so the id must be there too.
+pub fn is_batch_limit(name: &str) -> bool {
+    let id = name.strip_prefix(LIMIT_PREFIX).and_then(|rest| rest.rsplit_once(':'));
+    id.is_some_and(|(_, id)| id.len() == 8 && id.bytes().all(|b| b.is_ascii_hexdigit()))
+}

@@ -1,0 +1,140 @@
+//! The state of a batch.
+
+use serde::Serialize;
+
+use crate::domain::tasks::status::Status;
+use crate::domain::text::notation::length_in_words;
+
+/// Tasks that were submitted together. Secrets in its description are masked.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Batch {
+    /// The id. No task has the same.
+    pub id: String,
+    /// The name. Its tasks are named `NAME.1`, `NAME.2` and so on.
+    pub name: String,
+    /// The command or the prompt, with its placeholders.
+    pub description: String,
+    /// The names of the parameters.
+    pub columns: Vec<String>,
+    /// How many of its tasks have each status. The latest retry of a task stands for it.
+    pub counts: BatchCounts,
+    /// How many of its tasks may run at once.
+    pub max_parallel: Option<u32>,
+    /// The limit that enforces `max_parallel`. Setting its slots changes that number.
+    pub limit: Option<String>,
+    /// After how many failures its waiting tasks are cancelled.
+    pub halt_after: Option<u32>,
+    /// Whether that has happened since its latest retry.
+    pub is_halted: bool,
+    /// When it was submitted, in Unix seconds.
+    pub created_at: f64,
+    /// When its end was recorded, in Unix seconds. That is a moment after the end of its last task.
+    pub ended_at: Option<f64>,
+    /// An estimate of the time until its end. There is none unless some tasks have ended and others are running.
+    pub seconds_left: Option<f64>,
+}
+
+/// The tasks of a batch by their status. Removed tasks still count.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct BatchCounts {
+    /// All tasks.
+    pub total: usize,
+    /// Queued, or waiting for a start time, a dependency or the next attempt.
+    pub waiting: usize,
+    /// Running.
+    pub running: usize,
+    /// Completed.
+    pub completed: usize,
+    /// Failed or timed out.
+    pub failed: usize,
+    /// Cancelled.
+    pub cancelled: usize,
+    /// Expired before they started.
+    pub skipped: usize,
+}
+
+impl BatchCounts {
+    pub(crate) fn add(&mut self, status: Option<Status>, count: usize) {
+        self.total += count;
+        *match status {
+            Some(Status::Running) => &mut self.running,
+            Some(Status::Completed) => &mut self.completed,
+            Some(Status::Failed | Status::TimedOut) => &mut self.failed,
+            Some(Status::Cancelled) => &mut self.cancelled,
+            Some(Status::Skipped) => &mut self.skipped,
+            _ => &mut self.waiting,
+        } += count;
+    }
+
+    /// How many tasks have ended, with any outcome.
+    pub fn ended(&self) -> usize {
+        self.total - self.waiting - self.running
+    }
+
+    /// The status of the whole: queued, running, or the worst outcome once all tasks have ended.
+    pub fn status(&self) -> Status {
+        let worst_first = [
+            (self.running, Status::Running),
+            (self.waiting, Status::Queued),
+            (self.failed, Status::Failed),
+            (self.cancelled, Status::Cancelled),
+            (self.skipped, Status::Skipped),
+        ];
+        let found = worst_first.into_iter().find(|(count, _)| *count > 0);
+        found.map_or(Status::Completed, |(_, status)| status)
+    }
+
+    fn problems(&self) -> [(usize, &'static str); 3] {
+        [(self.failed, "failed"), (self.cancelled, "cancelled"), (self.skipped, "skipped")]
+    }
+
+    /// Such as `58 completed, 2 failed`.
+    pub fn outcomes(&self) -> String {
+        let ended = [(self.completed, "completed")].into_iter().chain(self.problems());
+        let all = ended.chain([(self.running, "running"), (self.waiting, "waiting")]);
+        counted(all).collect::<Vec<_>>().join(", ")
+    }
+}
+
+fn counted(counts: impl Iterator<Item = (usize, &'static str)>) -> impl Iterator<Item = String> {
+    counts.filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}"))
+}
+
+impl Batch {
+    /// See [`BatchCounts::status`].
+    pub fn status(&self) -> Status {
+        self.counts.status()
+    }
+
+    /// Whether all of its tasks have ended.
+    pub fn has_ended(&self) -> bool {
+        self.status().is_terminal()
+    }
+
+    /// Such as `34/60 · 4 running · 2 failed · about 1 h 10 min left`.
+    pub fn progress(&self) -> String {
+        let counts = &self.counts;
+        let mut parts = vec![format!("{}/{}", counts.ended(), counts.total)];
+        parts.extend(counted([(counts.running, "running")].into_iter().chain(counts.problems())));
+        parts.extend(self.is_halted.then(|| "halted".to_owned()));
+        let left = self.seconds_left.map(|seconds| length_in_words(seconds.max(1.0)));
+        parts.extend(left.map(|left| format!("about {left} left")));
+        parts.join(" · ")
+    }
+}
+
+/// Estimates the time left from the `durations` of ended tasks, and from how long each running task has `elapsed`.
+pub(crate) fn seconds_left(durations: &[f64], elapsed: &[f64], waiting: usize) -> Option<f64> {
+    if durations.is_empty() || elapsed.is_empty() {
+        return None;
+    }
+    let mean =
+        durations.iter().map(|seconds| seconds.max(0.0)).sum::<f64>() / durations.len() as f64;
+    let mut free_in: Vec<f64> = elapsed.iter().map(|ran| (mean - ran.max(0.0)).max(0.0)).collect();
+    free_in.sort_by(f64::total_cmp);
+    // The waiting tasks take the places of the running ones in turn, so the last of them starts in this place and round.
+    let last = waiting + free_in.len() - 1;
+    Some(free_in[last % free_in.len()] + (last / free_in.len()) as f64 * mean)
+}

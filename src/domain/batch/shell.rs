@@ -1,0 +1,234 @@
+//! Puts a value into a shell line so that it stays text, whatever quotes surround its placeholder.
+//!
+//! A value is quoted in place only where nothing but quotes precede it. After anything else, such as a here-document or a command
+//! substitution, it goes into a variable. So if this file misreads a line, the shell still never parses the value.
+
+use super::BatchRefusal;
+
+/// The language of a shell.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Shell {
+    Posix,
+    Other,
+}
+
+const POSIX: [&str; 9] = ["sh", "bash", "dash", "zsh", "ksh", "mksh", "ash", "yash", "posh"];
+const OTHERS: [&str; 7] = ["fish", "csh", "tcsh", "nu", "pwsh", "xonsh", "elvish"];
+/// After any of these, quotes alone do not tell how the shell reads a line.
+const COMPLEX: [&str; 9] = ["`", "$(", "${", "$'", "$[", "<<", "#", "((", "[["];
+
+/// Finds the word that a shell runs as its command line, also behind a wrapper such as `timeout 60 bash -lc LINE`.
+pub(crate) fn shell_line_in(words: &[&str]) -> Option<(usize, Shell)> {
+    words.iter().enumerate().find_map(|(at, word)| {
+        let shell = match word.rsplit('/').next()? {
+            name if POSIX.contains(&name) => Shell::Posix,
+            name if OTHERS.contains(&name) => Shell::Other,
+            _ => return None,
+        };
+        let (mut rest, mut has_line) = (words.iter().enumerate().skip(at + 1), false);
+        while let Some((at, word)) = rest.next() {
+            if !word.starts_with(['-', '+']) {
+                return has_line.then_some((at, shell));
+            }
+            let is_short = !word.starts_with("--");
+            has_line |= is_short && word.contains('c') || *word == "--command";
+            if is_short && word.ends_with(['o', 'O']) {
+                rest.next();
+            }
+        }
+        None
+    })
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Context {
+    Unquoted,
+    Single,
+    /// `$'…'`.
+    DollarSingle,
+    Double,
+    Backticks,
+    Comment,
+    HereDocument,
+    /// Variables are not expanded here, or their values are evaluated. The text says where that is.
+    Unsafe(&'static str),
+}
+
+const ARITHMETIC: Context = Context::Unsafe("in an arithmetic expression");
+
+/// Where a placeholder is.
+#[derive(Debug, Clone, Copy)]
+struct Position {
+    context: Context,
+    /// Whether the context is certain.
+    is_simple: bool,
+    /// Whether a bare value would merge with its neighbours, as in `$dir{x}` and `{x}>file`.
+    is_tight: bool,
+}
+
+/// How to write each value of a line.
+#[derive(Debug, Clone)]
+pub(super) struct Quoting(Vec<Position>);
+
+impl Quoting {
+    /// `texts` are the parts of the line around its placeholders.
+    pub fn of(shell: Shell, texts: &[&str]) -> Quoting {
+        let (mut scanner, mut is_simple) = (Scanner::default(), true);
+        let position = |pair: &[&str]| {
+            scanner.read(pair[0]);
+            is_simple &= !COMPLEX.iter().any(|syntax| pair[0].contains(syntax));
+            let context = match shell {
+                Shell::Posix => scanner.at_placeholder(),
+                Shell::Other => Context::Unsafe("for this shell"),
+            };
+            let stem = pair[0].trim_end_matches(|c: char| c.is_ascii_alphanumeric() || c == '_');
+            let is_tight = stem.ends_with('$') || pair[1].starts_with(['<', '>']);
+            Position { context, is_simple, is_tight }
+        };
+        Quoting(texts.windows(2).map(position).collect())
+    }
+
+    /// Appends the value of a placeholder to `line`. `assignments` go before the line.
+    pub fn write(
+        &self,
+        index: usize,
+        value: &str,
+        line: &mut String,
+        assignments: &mut String,
+    ) -> Result<(), BatchRefusal> {
+        let Position { context, is_simple, is_tight } = self.0[index];
+        let is_plain = !value.is_empty()
+            && value.chars().all(|c| c.is_alphanumeric() || "_./:@%+-".contains(c));
+        let in_quotes = || value.replace('\'', r"'\''");
+        let (open, close) = match context {
+            _ if is_plain && (!is_tight || matches!(context, Context::Unsafe(_))) => {
+                line.push_str(value);
+                return Ok(());
+            }
+            Context::Unsafe(place) => {
+                return Err(BatchRefusal::Unquotable { value: value.into(), place });
+            }
+            Context::Unquoted | Context::Single | Context::Double if is_simple => {
+                let (open, close) = match context {
+                    Context::Unquoted => ("'", "'"),
+                    Context::Double => ("\"'", "'\""),
+                    _ => ("", ""),
+                };
+                line.extend([open, &in_quotes(), close]);
+                return Ok(());
+            }
+            Context::Unquoted | Context::Backticks | Context::Comment => ("\"", "\""),
+            Context::Single => ("'\"", "\"'"),
+            Context::DollarSingle => ("'\"", "\"$'"),
+            Context::Double | Context::HereDocument => ("", ""),
+        };
+        let variable = format!("_leasehold_{}", index + 1);
+        assignments.extend([&variable, "='", &in_quotes(), "'; "]);
+        line.extend([open, "${", &variable, "}", close]);
+        Ok(())
+    }
+}
+
+/// Follows the quotes and substitutions of a line.
+#[derive(Default)]
+struct Scanner {
+    open: Vec<Context>,
+    previous: Option<char>,
+    is_escaped: bool,
+    /// The here-documents that begin after this line: the delimiter of each, and whether it is quoted.
+    documents: Vec<(String, bool)>,
+    /// The current line of the first of them, once that has begun.
+    document_line: Option<String>,
+}
+
+impl Scanner {
+    fn context(&self) -> Context {
+        self.open.last().copied().unwrap_or(Context::Unquoted)
+    }
+
+    fn close(&mut self) {
+        self.open.pop();
+    }
+
+    fn at_placeholder(&mut self) -> Context {
+        self.previous = Some('_');
+        if std::mem::take(&mut self.is_escaped) {
+            return Context::Unsafe("after a backslash");
+        }
+        let Some(line) = &mut self.document_line else { return self.context() };
+        line.push('\0');
+        match self.documents.first() {
+            Some((_, true)) => Context::Unsafe("in a here-document with a quoted delimiter"),
+            _ if line.contains("$((") => ARITHMETIC,
+            _ => Context::HereDocument,
+        }
+    }
+
+    fn read(&mut self, mut text: &str) {
+        while let Some(c) = text.chars().next() {
+            text = &text[c.len_utf8()..];
+            if self.document_line.is_some() {
+                self.read_document(c);
+            } else if !std::mem::take(&mut self.is_escaped) {
+                text = self.read_code(c, text);
+            }
+            self.previous = Some(c);
+        }
+    }
+
+    fn read_document(&mut self, c: char) {
+        let Some(line) = &mut self.document_line else { return };
+        if c != '\n' {
+            return line.push(c);
+        }
+        if self.documents.first().is_some_and(|(end, _)| end == line.trim_start_matches('\t')) {
+            self.documents.remove(0);
+        }
+        self.begin_document();
+    }
+
+    fn begin_document(&mut self) {
+        self.document_line = (!self.documents.is_empty()).then(String::new);
+    }
+
+    /// Reads `c`, and returns what is left of `rest`.
+    fn read_code<'a>(&mut self, c: char, rest: &'a str) -> &'a str {
+        use Context::{Backticks, Comment, DollarSingle, Double, Single, Unquoted};
+        let begins_word = self.previous.is_none_or(|c| c.is_whitespace() || ";&|(".contains(c));
+        let follows_dollar = self.previous == Some('$');
+        match (self.context(), c) {
+            (Single | DollarSingle, '\'') | (Double, '"') | (Backticks, '`') => self.close(),
+            (Comment, '\n') => {
+                self.close();
+                self.begin_document();
+            }
+            (Single | Comment, _) => {}
+            (_, '\\') => self.is_escaped = true,
+            (DollarSingle, _) => {}
+            (_, '`') => self.open.push(Backticks),
+            (Double, c) if c != '(' || !follows_dollar => {}
+            (context, '(') => {
+                let is_arithmetic = context == ARITHMETIC || rest.starts_with('(');
+                self.open.push(if is_arithmetic { ARITHMETIC } else { Unquoted });
+            }
+            (Unquoted | ARITHMETIC, ')') => self.close(),
+            (ARITHMETIC, _) => {}
+            (_, '\'') => self.open.push(if follows_dollar { DollarSingle } else { Single }),
+            (_, '"') => self.open.push(Double),
+            (_, '#') if begins_word => self.open.push(Comment),
+            (_, '\n') => self.begin_document(),
+            (_, '<') if let Some(rest) = rest.strip_prefix("<<") => return rest,
+            (_, '<') if let Some(rest) = rest.strip_prefix('<') => {
+                let rest = rest.trim_start_matches(['-', ' ', '\t']);
+                let end = rest.find(|c: char| c.is_whitespace() || ";&|<>()".contains(c));
+                let (word, rest) = rest.split_at(end.unwrap_or(rest.len()));
+                let delimiter = word.replace(['\'', '"', '\\'], "");
+                let is_quoted = delimiter != word;
+                self.documents.push((delimiter, is_quoted));
+                return rest;
+            }
+            _ => {}
+        }
+        rest
+    }
+}

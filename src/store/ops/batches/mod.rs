@@ -1,0 +1,16 @@
+//! Batches. `leasehold_batch_tasks` has the status of each task, and everything else is derived from it.
+
+mod ending;
+mod reading;
+mod storing;
+
+pub(super) use ending::{
+    DUE, end_of_batch, forget_emptied, has_halted, has_status, reopen, replace_task,
+};
+pub(crate) use ending::{EndBatch, HaltBatch, due_batches};
+pub(crate) use reading::{
+    BatchName, Member, batch_beginning_with, batch_called, batch_members, batch_names,
+    earlier_tries, members_among, read_batch, recent_batches,
+};
+pub(super) use reading::{batch_row, batch_statuses};
+pub(crate) use storing::{BatchRow, BatchedTask, Common, SubmitBatch};

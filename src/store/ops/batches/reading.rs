@@ -1,0 +1,274 @@
+//! Finds batches, and reads their progress and their tasks.
+
+use std::collections::HashMap;
+
+use diesel::dsl::count_star;
+use diesel::prelude::*;
+
+use super::storing::BatchRow;
+use crate::domain::batch::{Batch, BatchCounts, seconds_left};
+use crate::domain::secret::masked;
+use crate::domain::status::Status;
+use crate::store::columns::JsonText;
+use crate::store::engine::{AnyConn, Query, at_one_moment, query};
+use crate::store::migrations::has_table;
+use crate::store::ops::listing::tasks_with_ids;
+use crate::store::ops::overview::LAST;
+use crate::store::ops::tasks::starts_of;
+use crate::store::rows::Run;
+use crate::store::schema::{
+    leasehold_batch_tasks as members, leasehold_batches as batches, leasehold_limits,
+};
+
+const IDS_PER_STATEMENT: usize = 500;
+/// The time left is estimated from this many ended tasks, and this many running ones at most.
+const ENDED_SAMPLE: u32 = 20;
+const RUNNING_SAMPLE: u32 = 1000;
+
+/// Readers do not migrate, so the tables may be missing.
+fn has_batches(conn: &mut AnyConn) -> QueryResult<bool> {
+    has_table(conn, "leasehold_batches")
+}
+
+/// What identifies a batch.
+#[derive(Debug, Clone, Queryable, Selectable)]
+#[diesel(table_name = batches)]
+pub(crate) struct BatchName {
+    pub id: String,
+    pub name: String,
+    pub created_at: f64,
+}
+
+/// One task of a batch.
+#[derive(Debug, Clone, Queryable)]
+pub(crate) struct Member {
+    pub batch_id: String,
+    pub number: i32,
+    pub task_id: String,
+    pub status: String,
+    pub parameters: JsonText,
+}
+
+/// Finds the batch with this id, or else the newest with this name.
+pub(crate) fn batch_called(word: String) -> impl Query<Output = Option<BatchName>> {
+    query("look up the name of a batch", move |conn| {
+        if !has_batches(conn)? {
+            return Ok(None);
+        }
+        let all = || batches::table.select(BatchName::as_select());
+        match all().find(&word).first(conn).optional()? {
+            Some(batch) => Ok(Some(batch)),
+            None => {
+                let named = all().filter(batches::name.eq(&word));
+                named.order(batches::created_at.desc()).first(conn).optional()
+            }
+        }
+    })
+}
+
+/// Finds the only batch whose id begins with `start`.
+pub(crate) fn batch_beginning_with(start: String) -> impl Query<Output = Option<BatchName>> {
+    query("look up the beginning of a batch's id", move |conn| {
+        if !has_batches(conn)? {
+            return Ok(None);
+        }
+        let mut found: Vec<BatchName> = batches::table
+            .select(BatchName::as_select())
+            .filter(batches::id.ge(&start))
+            .filter(batches::id.lt(format!("{start}{LAST}")))
+            .limit(2)
+            .load(conn)?;
+        Ok(found.pop().filter(|_| found.is_empty()))
+    })
+}
+
+/// Reads the names of those ids that belong to batches.
+pub(crate) fn batch_names(ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
+    query("read the names of batches", move |conn| {
+        let mut names = HashMap::new();
+        if !ids.is_empty() && has_batches(conn)? {
+            for ids in ids.chunks(IDS_PER_STATEMENT) {
+                let rows = batches::table.filter(batches::id.eq_any(ids));
+                names.extend(
+                    rows.select((batches::id, batches::name)).load::<(String, String)>(conn)?,
+                );
+            }
+        }
+        Ok(names)
+    })
+}
+
+/// Returns the status of each of these ids that belongs to a batch.
+pub(in crate::store::ops) fn batch_statuses(
+    conn: &mut AnyConn,
+    ids: Vec<String>,
+) -> QueryResult<HashMap<String, Status>> {
+    let found = batch_names(ids).run(conn)?.into_keys();
+    found.map(|id| Ok((id.clone(), counts(conn, &id)?.status()))).collect()
+}
+
+pub(in crate::store::ops) fn batch_row(
+    conn: &mut AnyConn,
+    id: &str,
+) -> QueryResult<Option<BatchRow>> {
+    batches::table.find(id).first(conn).optional()
+}
+
+fn counts(conn: &mut AnyConn, id: &str) -> QueryResult<BatchCounts> {
+    let rows: Vec<(String, i64)> = members::table
+        .filter(members::batch_id.eq(id))
+        .group_by(members::status)
+        .select((members::status, count_star()))
+        .load(conn)?;
+    let mut counts = BatchCounts::default();
+    for (status, count) in rows {
+        counts.add(Status::parse(&status), usize::try_from(count).unwrap_or(0));
+    }
+    Ok(counts)
+}
+
+/// Adds the counts to a row, and the time left at `now`.
+pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryResult<Batch> {
+    let counts = counts(conn, &row.id)?;
+    let slots = match row.limit_name.as_ref().filter(|_| row.ended_at.is_none()) {
+        Some(name) => slots_of(conn, name)?,
+        None => row.max_parallel,
+    };
+    let positive = |number: Option<i32>| number.and_then(|number| u32::try_from(number).ok());
+    Ok(Batch {
+        seconds_left: time_left(conn, &row.id, &counts, now)?,
+        description: masked(&row.description),
+        columns: serde_json::from_str(&row.column_names.0).unwrap_or_default(),
+        counts,
+        max_parallel: positive(slots),
+        limit: row.limit_name,
+        halt_after: positive(row.halt_after),
+        is_halted: row.is_halted != 0,
+        created_at: row.created_at,
+        ended_at: row.ended_at,
+        id: row.id,
+        name: row.name,
+    })
+}
+
+pub(super) fn slots_of(conn: &mut AnyConn, limit: &str) -> QueryResult<Option<i32>> {
+    let slots = leasehold_limits::table.find(limit).select(leasehold_limits::slots);
+    Ok(slots.first::<Option<i32>>(conn).optional()?.flatten())
+}
+
+fn time_left(
+    conn: &mut AnyConn,
+    id: &str,
+    counts: &BatchCounts,
+    now: f64,
+) -> QueryResult<Option<f64>> {
+    if counts.running == 0 || counts.completed + counts.failed == 0 {
+        return Ok(None);
+    }
+    let mut last = |status: Status, limit: u32| {
+        members::table
+            .filter(members::batch_id.eq(id))
+            .filter(members::status.eq(status.as_str()))
+            .order(members::number.desc())
+            .select(members::task_id)
+            .limit(limit.into())
+            .load::<String>(conn)
+    };
+    // Failures often come early, so they say little about the others.
+    let sample = if counts.completed > 0 { Status::Completed } else { Status::Failed };
+    let (ended, running) = (last(sample, ENDED_SAMPLE)?, last(Status::Running, RUNNING_SAMPLE)?);
+    let starts = starts_of([&ended[..], &running[..]].concat()).run(conn)?;
+    let duration = |task: Run| Some(task.ended_at? - starts.get(&task.id)?);
+    let durations: Vec<f64> =
+        tasks_with_ids(ended).run(conn)?.into_iter().filter_map(duration).collect();
+    let elapsed: Vec<f64> = running.iter().filter_map(|id| Some(now - starts.get(id)?)).collect();
+    Ok(seconds_left(&durations, &elapsed, counts.waiting))
+}
+
+/// Reads the batch with this id. `now` is in Unix seconds.
+pub(crate) fn read_batch(id: String, now: f64) -> impl Query<Output = Option<Batch>> {
+    query("read a batch", move |conn| {
+        if !has_batches(conn)? {
+            return Ok(None);
+        }
+        at_one_moment(conn, |conn| {
+            batch_row(conn, &id)?.map(|row| described(conn, row, now)).transpose()
+        })
+    })
+}
+
+/// Lists the open batches, oldest first, and then those that ended after `since`, newest first.
+pub(crate) fn recent_batches(since: f64, limit: u32, now: f64) -> impl Query<Output = Vec<Batch>> {
+    query("list the batches", move |conn| {
+        if !has_batches(conn)? {
+            return Ok(Vec::new());
+        }
+        at_one_moment(conn, |conn| {
+            let mut rows: Vec<BatchRow> =
+                batches::table.filter(batches::ended_at.is_null()).load(conn)?;
+            rows.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
+            let ended = batches::table.filter(batches::ended_at.ge(since));
+            let ended = ended.order(batches::ended_at.desc()).limit(limit.into());
+            rows.extend(ended.load::<BatchRow>(conn)?);
+            rows.into_iter().take(limit as usize).map(|row| described(conn, row, now)).collect()
+        })
+    })
+}
+
+/// Lists the tasks of a batch that follow the number `after`, in order. No status means any.
+pub(crate) fn batch_members(
+    id: String,
+    statuses: Vec<Status>,
+    after: i32,
+    limit: u32,
+) -> impl Query<Output = Vec<Member>> {
+    query("list the tasks of a batch", move |conn| {
+        let page = members::table
+            .filter(members::batch_id.eq(&id))
+            .filter(members::number.gt(after))
+            .order(members::number.asc())
+            .limit(limit.into());
+        match statuses.is_empty() {
+            true => page.load(conn),
+            // One statement, or a task that changes its status could be missed.
+            false => page
+                .filter(members::status.eq_any(statuses.iter().map(|status| status.as_str())))
+                .load(conn),
+        }
+    })
+}
+
+/// Reads the rows of those tasks that are the latest of their number in a batch, each with its batch.
+pub(crate) fn members_among(
+    task_ids: Vec<String>,
+) -> impl Query<Output = (Vec<Member>, HashMap<String, BatchRow>)> {
+    query("read the batches of tasks", move |conn| {
+        let (mut found, mut rows) = (Vec::<Member>::new(), HashMap::new());
+        if !task_ids.is_empty() && has_batches(conn)? {
+            for ids in task_ids.chunks(IDS_PER_STATEMENT) {
+                found.extend(
+                    members::table.filter(members::task_id.eq_any(ids)).load::<Member>(conn)?,
+                );
+            }
+        }
+        for Member { batch_id, .. } in &found {
+            if !rows.contains_key(batch_id) {
+                rows.extend(batch_row(conn, batch_id)?.map(|row| (batch_id.clone(), row)));
+            }
+        }
+        Ok((found, rows))
+    })
+}
+
+/// Reads the tasks that these are retries of, directly or through others.
+pub(crate) fn earlier_tries(parent_ids: Vec<String>) -> impl Query<Output = Vec<Run>> {
+    query("read the tasks that were retried", move |conn| {
+        let (mut tasks, mut ids) = (Vec::new(), parent_ids.clone());
+        while !ids.is_empty() {
+            let parents = tasks_with_ids(ids).run(conn)?;
+            ids = parents.iter().filter_map(|task| task.chain_parent_id.clone()).collect();
+            tasks.extend(parents);
+        }
+        Ok(tasks)
+    })
+}

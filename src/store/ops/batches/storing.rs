@@ -1,0 +1,257 @@
+//! Stores a batch with all of its tasks.
+
+use std::sync::Arc;
+
+use diesel::connection::SimpleConnection;
+use diesel::prelude::*;
+use diesel::sql_query;
+use diesel::sql_types::{Binary, Double, Nullable, Text};
+
+use crate::domain::batch::task_name;
+use crate::store::columns::JsonText;
+use crate::store::engine::{AnyConn, Evidence, Operation, on};
+use crate::store::fragments::Kept;
+use crate::store::ops::limits::SetLimit;
+use crate::store::ops::submits::{Submit, Submitted, reserve};
+use crate::store::schema::{leasehold_batches, leasehold_tasks};
+
+/// The tasks of one statement.
+const MAX_ROWS: usize = 1000;
+const MAX_BYTES: usize = 4 << 20;
+
+/// A row of `leasehold_batches`.
+#[derive(Debug, Clone, Queryable, Insertable)]
+#[diesel(table_name = leasehold_batches, treat_none_as_default_value = false)]
+pub(crate) struct BatchRow {
+    pub id: String,
+    pub name: String,
+    pub description: String,
+    pub column_names: JsonText,
+    pub created_at: f64,
+    pub limit_name: Option<String>,
+    pub max_parallel: Option<i32>,
+    pub halt_after: Option<i32>,
+    pub old_failures: i32,
+    pub is_halted: i32,
+    pub notify: Option<JsonText>,
+    pub reopened: i32,
+    pub ended_at: Option<f64>,
+    pub ended_as: Option<String>,
+}
+
+/// What is usually the same for all tasks of a batch, as it is stored.
+#[derive(Debug)]
+pub(crate) struct Common {
+    pub target: String,
+    pub needs: String,
+    pub queued_at: f64,
+    pub settings: String,
+}
+
+/// A task of a batch, as it is stored. Whole [`Submit`]s would take ten times the memory.
+#[derive(Debug)]
+pub(crate) struct BatchedTask {
+    pub id: String,
+    pub args: Box<str>,
+    pub parameters: Box<str>,
+    pub variables: Option<Box<str>>,
+    pub common: Arc<Common>,
+}
+
+/// Stores a batch whole, or not at all.
+#[derive(Debug, Clone)]
+pub(crate) struct SubmitBatch {
+    pub batch: BatchRow,
+    /// The first task. The others have its kind, times, input and dependencies.
+    pub first: Arc<Submit>,
+    pub tasks: Arc<Vec<BatchedTask>>,
+    /// One transition id for each task, if they must wait.
+    pub transition_ids: Arc<Vec<String>>,
+    /// The idempotency key, and the hash of the batch.
+    pub key: Option<(String, String)>,
+}
+
+impl Operation for SubmitBatch {
+    const NAME: &'static str = "submit a batch";
+    type Output = Submitted;
+
+    fn evidence(&self, output: &Submitted) -> Option<Evidence<'_>> {
+        self.tasks.first().filter(|_| *output == Submitted::New).map(|task| Evidence::Run(&task.id))
+    }
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<Submitted> {
+        let batch = &self.batch;
+        if let Some((key, hash)) = &self.key
+            && let Some((stored, id)) = reserve(conn, key, hash, &batch.id, batch.created_at)?
+        {
+            return Ok(if stored == *hash { Submitted::Again(id) } else { Submitted::Taken(id) });
+        }
+        on!(&mut *conn, c => diesel::insert_into(leasehold_batches::table).values(batch).execute(c))?;
+        if let Some(name) = batch.limit_name.clone() {
+            SetLimit { name, slots: batch.max_parallel, only_missing: false }.run(conn)?;
+        }
+        // With its default of 2 MiB, SQLite would write the same index pages many times.
+        set_cache(conn, 32_000)?;
+        let inserted = self.insert_tasks(conn);
+        let restored = set_cache(conn, 2000);
+        inserted.and(restored).map(|()| Submitted::New)
+    }
+}
+
+fn set_cache(conn: &mut AnyConn, kib: u32) -> QueryResult<()> {
+    match conn {
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(_) => Ok(()),
+        AnyConn::Sqlite(c) => c.batch_execute(&format!("PRAGMA cache_size = -{kib}")),
+    }
+}
+
+/// Tasks for one statement, which have the same target and capabilities.
+struct Chunk<'a> {
+    tasks: &'a [BatchedTask],
+    /// How many tasks of the batch come before them.
+    offset: usize,
+    common: &'a Common,
+}
+
+impl<'a> Chunk<'a> {
+    fn at(all: &'a [BatchedTask], offset: usize) -> Option<Chunk<'a>> {
+        let (common, mut bytes) = (&*all.get(offset)?.common, 0);
+        let fits = |task: &&BatchedTask| {
+            let has_room = bytes < MAX_BYTES;
+            bytes += task.args.len() + task.parameters.len();
+            has_room && task.common.target == common.target && task.common.needs == common.needs
+        };
+        let count = all[offset..].iter().take(MAX_ROWS).take_while(fits).count();
+        Some(Chunk { tasks: &all[offset..offset + count], offset, common })
+    }
+
+    /// The settings of a task, unless they are the common ones.
+    fn own_settings(&self, task: &'a BatchedTask) -> Option<&'a str> {
+        (!std::ptr::eq(&*task.common, self.common)).then_some(&task.common.settings)
+    }
+}
+
+impl SubmitBatch {
+    fn insert_tasks(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        let mut offset = 0;
+        while let Some(chunk) = Chunk::at(&self.tasks, offset) {
+            match conn {
+                #[cfg(feature = "postgres")]
+                AnyConn::Postgres(c) => self.insert_on_postgres(c, &chunk)?,
+                AnyConn::Sqlite(c) => self.insert_on_sqlite(c, &chunk)?,
+            }
+            offset += chunk.tasks.len();
+        }
+        for (task, transition_id) in self.tasks.iter().zip(self.transition_ids.iter()) {
+            let wake_at = self.first.hold_back(conn, &task.id, &self.first.after, transition_id)?;
+            if wake_at.is_some() {
+                let row = leasehold_tasks::table.find(&task.id);
+                diesel::update(row).set(leasehold_tasks::wake_at.eq(wake_at)).execute(conn)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Each statement reads its rows from one JSON array.
+    fn insert_on_sqlite(&self, conn: &mut SqliteConnection, chunk: &Chunk<'_>) -> QueryResult<()> {
+        use diesel::sql_types::BigInt;
+        const RUNS: &str = "INSERT INTO schedule_runs (trigger_context, status, chain_depth, action_kind, fired_at, created_at,
+  queued_at, concurrency_key, required_capabilities, execution_target, library_ref, library_content_hash, id, action_args)
+SELECT '{}', 'queued', 0, ?1, ?2, ?2, ?3, ?4, ?5, ?6, ?7, ?8, key, value FROM json_each(?9)";
+        const TASKS: &str = "INSERT INTO leasehold_tasks (lease_expiries, failures, stdin, expires_at, not_after, not_before,
+  named_at, name, task_id, settings, variables)
+SELECT 0, 0, ?1, ?2, ?2, ?3, ?4, ?5 || (?6 + key), value ->> 0, coalesce(value ->> 1, ?7), value ->> 2 FROM json_each(?8)";
+        const MEMBERS: &str =
+            "INSERT INTO leasehold_batch_tasks (batch_id, number, task_id, status, parameters)
+SELECT ?1, ?2 + key, value ->> 0, 'queued', value ->> 1 FROM json_each(?3)";
+        let Submit { spec, settings, stdin, at, .. } = &*self.first;
+        let (common, first_number) = (chunk.common, chunk.offset as i64 + 1);
+        let rows = || chunk.tasks.iter();
+        let args: indexmap::IndexMap<_, _> = rows().map(|task| (&task.id, &task.args)).collect();
+        let runs = sql_query(RUNS)
+            .bind::<Text, _>(&spec.action_kind)
+            .bind::<Double, _>(at)
+            .bind::<Double, _>(common.queued_at)
+            .bind::<Nullable<Text>, _>(&spec.concurrency_key)
+            .bind::<Text, _>(&common.needs)
+            .bind::<Text, _>(&common.target)
+            .bind::<Nullable<Text>, _>(&spec.library_ref)
+            .bind::<Nullable<Text>, _>(&spec.library_content_hash)
+            .bind::<Text, _>(json(&args)?);
+        Kept(runs).execute(conn)?;
+        let own = rows().map(|task| (&task.id, chunk.own_settings(task), &task.variables));
+        let tasks = sql_query(TASKS)
+            .bind::<Nullable<Binary>, _>(stdin)
+            .bind::<Nullable<Double>, _>(settings.when.expires)
+            .bind::<Nullable<Double>, _>(self.first.start_time())
+            .bind::<Double, _>(at)
+            .bind::<Text, _>(task_name(&self.batch.name, ""))
+            .bind::<BigInt, _>(first_number)
+            .bind::<Text, _>(&common.settings)
+            .bind::<Text, _>(json(&own.collect::<Vec<_>>())?);
+        Kept(tasks).execute(conn)?;
+        let parameters: Vec<_> = rows().map(|task| (&task.id, &task.parameters)).collect();
+        let members = sql_query(MEMBERS)
+            .bind::<Text, _>(&self.batch.id)
+            .bind::<BigInt, _>(first_number)
+            .bind::<Text, _>(json(&parameters)?);
+        Kept(members).execute(conn).map(drop)
+    }
+
+    #[cfg(feature = "postgres")]
+    fn insert_on_postgres(
+        &self,
+        conn: &mut diesel::PgConnection,
+        chunk: &Chunk<'_>,
+    ) -> QueryResult<()> {
+        use diesel::sql_types::{Array, BigInt};
+        const SQL: &str = "WITH new AS (
+  SELECT id, args, parameters, settings, variables, $6 + place AS number
+  FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[]) WITH ORDINALITY
+    AS n (id, args, parameters, settings, variables, place)
+), runs AS (
+  INSERT INTO schedule_runs (id, trigger_context, action_kind, action_args, status, chain_depth, fired_at, created_at, queued_at,
+    concurrency_key, required_capabilities, execution_target, library_ref, library_content_hash)
+  SELECT id, '{}', $7, args::json, 'queued', 0, $8, $8, $9, $10, $11::json, $12, $13, $14 FROM new
+), tasks AS (
+  INSERT INTO leasehold_tasks (task_id, settings, variables, stdin, expires_at, not_after, not_before, name, named_at)
+  SELECT id, coalesce(settings::json, $15::json), variables::json, $16, $17, $17, $18, $19 || number, $8 FROM new
+)
+INSERT INTO leasehold_batch_tasks (batch_id, number, task_id, status, parameters)
+SELECT $20, number, id, 'queued', parameters::json FROM new";
+        macro_rules! column {
+            ($value:expr) => {
+                chunk.tasks.iter().map($value).collect::<Vec<_>>()
+            };
+        }
+        let (Submit { spec, settings, stdin, at, .. }, common) = (&*self.first, chunk.common);
+        let insert = sql_query(SQL)
+            .bind::<Array<Text>, _>(column!(|task| task.id.as_str()))
+            .bind::<Array<Text>, _>(column!(|task| &*task.args))
+            .bind::<Array<Text>, _>(column!(|task| &*task.parameters))
+            .bind::<Array<Nullable<Text>>, _>(column!(|task| chunk.own_settings(task)))
+            .bind::<Array<Nullable<Text>>, _>(column!(|task| task.variables.as_deref()))
+            .bind::<BigInt, _>(chunk.offset as i64)
+            .bind::<Text, _>(&spec.action_kind)
+            .bind::<Double, _>(at)
+            .bind::<Double, _>(common.queued_at)
+            .bind::<Nullable<Text>, _>(&spec.concurrency_key)
+            .bind::<Text, _>(&common.needs)
+            .bind::<Text, _>(&common.target)
+            .bind::<Nullable<Text>, _>(&spec.library_ref)
+            .bind::<Nullable<Text>, _>(&spec.library_content_hash)
+            .bind::<Text, _>(&common.settings)
+            .bind::<Nullable<Binary>, _>(stdin)
+            .bind::<Nullable<Double>, _>(settings.when.expires)
+            .bind::<Nullable<Double>, _>(self.first.start_time())
+            .bind::<Text, _>(task_name(&self.batch.name, ""))
+            .bind::<Text, _>(&self.batch.id);
+        insert.execute(conn).map(drop)
+    }
+}
+
+fn json(rows: &impl serde::Serialize) -> QueryResult<String> {
+    serde_json::to_string(rows)
+        .map_err(|error| diesel::result::Error::SerializationError(error.into()))
+}
