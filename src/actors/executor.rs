@@ -21,7 +21,9 @@ use super::state::{Activity, Running, State};
 use super::studio::{begin_invocation, link_invocation};
 use super::{Child, DeathWatch, worktrees};
 use crate::agents::Briefing;
+use crate::domain::batch::is_batch_limit;
 use crate::domain::ending::EndedBy;
+use crate::domain::limit;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, QueuedTask};
 use crate::domain::status::Status;
@@ -65,6 +67,10 @@ struct Task {
     controls: Rc<Controls>,
     /// Whether somebody may have to hear of its end.
     notifies: Cell<bool>,
+    /// Whether its end may end a batch.
+    is_of_batch: Cell<bool>,
+    /// Whether its failure may halt a batch. The next claim must then wait for its outcome.
+    may_halt: Cell<bool>,
     /// Unknown for an adopted task, and before the settings are read.
     may_have_worktree: Cell<bool>,
 }
@@ -136,6 +142,8 @@ fn start(state: &Rc<State>, work: Work, attempt: Attempt, kill_deadline: BootTim
         attempt,
         controls,
         notifies: Cell::new(true),
+        is_of_batch: Cell::new(false),
+        may_halt: Cell::new(true),
         may_have_worktree: Cell::new(true),
     };
     let executed = async move {
@@ -160,7 +168,7 @@ impl Task {
             result = self.run(work, orders) => result,
             never = self.enforce(deadline, stop) => match never {},
         };
-        if result.is_ok() {
+        if result.is_ok() && !self.may_halt.get() {
             self.state.process_ended(&self.attempt);
         }
         self.store(result).await;
@@ -273,6 +281,9 @@ impl Task {
             settings = settings.or(defaults);
         }
         self.notifies.set(settings.notify.is_some());
+        self.is_of_batch.set(settings.batch.is_some());
+        let needs = task.required_capabilities.as_deref().unwrap_or_default();
+        self.may_halt.set(limit::used(needs).any(is_batch_limit));
         self.may_have_worktree.set(settings.worktree.is_some());
         if let Some(seconds) = settings.grace {
             self.controls.grace.set(Duration::from_secs_f64(seconds));
@@ -333,6 +344,9 @@ impl Task {
             // Nothing else is due because of this end, or it can wait until a slot is free.
             Some(_) => state.services.due.fill(),
             None => state.services.due.wake(),
+        }
+        if self.is_of_batch.get() {
+            state.check_batches_soon();
         }
         state.check_idle();
     }

@@ -117,6 +117,8 @@ pub(crate) struct State {
     pub unanswered_claims: RefCell<HashSet<String>>,
     /// Whether the worker knows tasks that it can claim without a look at the queue.
     pub knows_more: Cell<bool>,
+    /// When the tick of [`State::check_batches_soon`] comes, or came.
+    batch_check: Cell<Option<Instant>>,
     /// How often cancels and lost leases were looked for.
     pub lease_checks: Cell<u64>,
     /// Whether lionagi's Studio shares the store, as it was seen last. Once it does, it does for good.
@@ -162,6 +164,7 @@ impl State {
             claiming: RefCell::default(),
             unanswered_claims: RefCell::default(),
             knows_more: Cell::default(),
+            batch_check: Cell::default(),
             lease_checks: Cell::default(),
             studio: Cell::default(),
             kept_bytes: Cell::default(),
@@ -326,6 +329,16 @@ impl State {
     pub fn wake_after(&self, pause: Duration) -> JoinHandle<()> {
         let due = Arc::clone(&self.services.due);
         self.later(pause, async move { due.wake() })
+    }
+
+    /// Makes sure that a full tick follows, which finds a batch that has ended. Tasks that end close together share one.
+    pub fn check_batches_soon(&self) {
+        const DELAY: Duration = Duration::from_millis(200);
+        let now = Instant::now();
+        if self.batch_check.get().is_none_or(|at| at <= now) {
+            self.batch_check.set(Some(now + DELAY));
+            self.wake_after(DELAY);
+        }
     }
 
     /// Runs `work` after a while, on the thread of the actors.

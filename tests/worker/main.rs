@@ -9,6 +9,8 @@ mod agents;
 mod announcing;
 mod background;
 mod backups;
+mod batch_templates;
+mod batches;
 #[path = "../support/bench.rs"]
 mod bench;
 #[path = "../support/chats.rs"]

@@ -9,7 +9,7 @@ use diesel::sql_types::{Double, Nullable, Text};
 
 use super::batches::due_batches;
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, swap};
-use super::limits::{have_room, list_limits};
+use super::limits::{empty_halted, have_room, list_limits};
 use super::pauses::{is_paused, list_pauses};
 use super::tasks::{StoredTask, find_settings, is_stored};
 use super::waking::{has_expired, skip};
@@ -289,7 +289,11 @@ pub fn busy(
     machine: Option<String>,
 ) -> impl Query<Output = (HashSet<String>, Vec<(Limit, usize)>)> {
     let (keys, limits) = (busy_keys(machine), list_limits());
-    query("read what is busy", move |conn| Ok((keys.run(conn)?, limits.run(conn)?)))
+    query("read what is busy", move |conn| {
+        let mut limits = limits.run(conn)?;
+        empty_halted(conn, limits.iter_mut().map(|(limit, _)| limit))?;
+        Ok((keys.run(conn)?, limits))
+    })
 }
 
 /// Reads the concurrency keys that are busy on a machine. Scheduled tasks and tasks with an expired lease also hold their

@@ -9,7 +9,7 @@ use diesel::dsl::sql;
 use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Text};
 
-use super::batches::has_halted;
+use super::batches::halted_limits;
 use super::new_notification::forget_closing;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::limit::{Limit, UNTIL_OPENED, used};
@@ -149,20 +149,31 @@ pub fn list_limits() -> impl Query<Output = Vec<(Limit, usize)>> {
 /// Whether a task with these limits may start. The caller must have locked the limits. A limit that does not exist blocks no
 /// task.
 pub(super) fn have_room(conn: &mut AnyConn, names: &[&str], now: f64) -> QueryResult<bool> {
-    for name in names.iter().filter(|name| is_batch_limit(name)) {
-        if has_halted(conn, name)? {
-            return Ok(false);
-        }
-    }
     let mut limits = all(conn)?;
     limits.retain(|limit| names.contains(&limit.name.as_str()));
     if limits.is_empty() {
         return Ok(true);
     }
+    empty_halted(conn, limits.iter_mut())?;
     let running = running(conn)?;
     let has_room =
         |limit: &Limit| limit.room(running.get(&limit.name).copied().unwrap_or(0), now) > 0;
     Ok(limits.iter().all(has_room))
+}
+
+/// Takes the slots from the limits of halted batches.
+pub(super) fn empty_halted<'a>(
+    conn: &mut AnyConn,
+    limits: impl Iterator<Item = &'a mut Limit>,
+) -> QueryResult<()> {
+    let of_batches: Vec<_> = limits.filter(|limit| is_batch_limit(&limit.name)).collect();
+    if !of_batches.is_empty() {
+        let halted = halted_limits(conn)?;
+        for limit in of_batches.into_iter().filter(|limit| halted.contains(&limit.name)) {
+            limit.slots = Some(0);
+        }
+    }
+    Ok(())
 }
 
 /// Closes limits until a time, unless they are closed for longer. A missing one is made.

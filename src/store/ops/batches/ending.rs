@@ -92,11 +92,10 @@ pub(in crate::store::ops) fn has_status(
     Ok(false)
 }
 
-/// Whether the batch with this limit may start no more tasks. A claim can come before the next [`HaltBatch`].
-pub(in crate::store::ops) fn has_halted(conn: &mut AnyConn, limit: &str) -> QueryResult<bool> {
-    let open = batches::table.filter(batches::ended_at.is_null());
-    let halted = open.filter(batches::limit_name.eq(limit)).filter(MUST_HALT);
-    diesel::select(exists(halted)).get_result(conn)
+/// Lists the limits of the batches that may start no more tasks. A claim can come before the next [`HaltBatch`].
+pub(in crate::store::ops) fn halted_limits(conn: &mut AnyConn) -> QueryResult<Vec<String>> {
+    let halted = batches::table.filter(batches::ended_at.is_null()).filter(MUST_HALT);
+    halted.select(batches::limit_name.assume_not_null()).load(conn)
 }
 
 /// Locks a batch against its end, a retry and new dependents, and reads it.

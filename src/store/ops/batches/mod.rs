@@ -5,7 +5,7 @@ mod reading;
 mod storing;
 
 pub(super) use ending::{
-    DUE, end_of_batch, forget_emptied, has_halted, has_status, reopen, replace_task,
+    DUE, end_of_batch, forget_emptied, halted_limits, has_status, reopen, replace_task,
 };
 pub(crate) use ending::{EndBatch, HaltBatch, due_batches};
 pub(crate) use reading::{

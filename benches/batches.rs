@@ -1,0 +1,132 @@
+//! The cost of a large batch: its submit beside `submit --from`, and how submit, cancel and retry grow with its size.
+//!
+//! Each figure is the whole process on a new store. The sizes take turns, and the medians are printed. PostgreSQL takes part if
+//! `TEST_DATABASE_URL` names a server; the database `leasehold_bench` is created anew there.
+
+use std::error::Error;
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::time::Instant;
+
+use leasehold::diesel::connection::SimpleConnection;
+use leasehold::diesel::{Connection, PgConnection};
+
+type Measured<T> = Result<T, Box<dyn Error>>;
+
+const VERBS: [&str; 3] = ["add --each", "cancel", "retry"];
+/// The most that ten times as many tasks may cost, and the least share of the rate of `submit --from`.
+const GOAL_GROWTH: f64 = 12.0;
+const GOAL_RATE: f64 = 0.8;
+const GOAL_MIB: f64 = 150.0;
+
+#[derive(Clone, Copy)]
+struct Cost {
+    seconds: f64,
+    peak_mib: f64,
+}
+
+/// The costs of one size in one round.
+struct Round {
+    from_file: Cost,
+    verbs: [Cost; 3],
+}
+
+fn main() -> Measured<()> {
+    // `cargo bench` passes `--bench`. `cargo test` only checks that the benchmark runs.
+    let measures = std::env::args().any(|word| word == "--bench");
+    let (count, rounds) = if measures { (100_000, 3) } else { (20, 1) };
+    for server in [None].into_iter().chain(std::env::var("TEST_DATABASE_URL").ok().map(Some)) {
+        let both =
+            |_| Ok((round(server.as_deref(), count / 10)?, round(server.as_deref(), count)?));
+        let rounds: Vec<(Round, Round)> = (0..rounds).map(both).collect::<Measured<_>>()?;
+        let median = |figure: &dyn Fn(&Round, &Round) -> f64| {
+            let mut all: Vec<f64> = rounds.iter().map(|(few, many)| figure(few, many)).collect();
+            all.sort_by(f64::total_cmp);
+            all[all.len() / 2]
+        };
+        println!("{}, {count} tasks", if server.is_some() { "PostgreSQL" } else { "SQLite" });
+        println!("  {:14}{:7.2} s", "submit --from", median(&|_, many| many.from_file.seconds));
+        for (at, verb) in VERBS.iter().enumerate() {
+            println!(
+                "  {verb:14}{:7.2} s {:5.0} MiB  {:4.1} × the time for a tenth (goal: {GOAL_GROWTH})",
+                median(&|_, many| many.verbs[at].seconds),
+                median(&|_, many| many.verbs[at].peak_mib),
+                median(&|few, many| many.verbs[at].seconds / few.verbs[at].seconds),
+            );
+        }
+        let rate = median(&|_, many| many.from_file.seconds / many.verbs[0].seconds);
+        println!(
+            "  add --each has {rate:.2} × the rate of submit --from (goal: {GOAL_RATE}, in {GOAL_MIB} MiB)"
+        );
+    }
+    Ok(())
+}
+
+fn round(server: Option<&str>, count: usize) -> Measured<Round> {
+    let files = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR"))?;
+    let (jsonl, csv) = (files.path().join("runs.jsonl"), files.path().join("runs.csv"));
+    let task =
+        |seed| format!("{{\"command\": [\"true\", \"--lr\", \"0.01\", \"--seed\", \"{seed}\"]}}\n");
+    fs::write(&jsonl, (0..count).map(task).collect::<String>())?;
+    let rows: String = (0..count).map(|seed| format!("0.01,{seed}\n")).collect();
+    fs::write(&csv, format!("lr,seed\n{rows}"))?;
+
+    let plain = Store::new(files.path(), "plain", server)?;
+    let from_file = plain.run("submit --from runs.jsonl")?;
+    let store = Store::new(files.path(), "batch", server)?;
+    let add = store.run("add --name sweep --each runs.csv -- true --lr {lr} --seed {seed}")?;
+    let verbs = [add, store.run("cancel sweep")?, store.run("retry sweep --status cancelled")?];
+    Ok(Round { from_file, verbs })
+}
+
+struct Store<'a> {
+    directory: &'a Path,
+    url: String,
+}
+
+impl<'a> Store<'a> {
+    fn new(directory: &'a Path, name: &str, server: Option<&str>) -> Measured<Store<'a>> {
+        let url = match server {
+            None => format!("sqlite:{}.db", directory.join(name).display()),
+            Some(server) => {
+                let mut conn = PgConnection::establish(server)?;
+                conn.batch_execute("DROP DATABASE IF EXISTS leasehold_bench WITH (FORCE)")?;
+                conn.batch_execute("CREATE DATABASE leasehold_bench")?;
+                let (start, _) = server.rsplit_once('/').ok_or("the URL has no database")?;
+                format!("{start}/leasehold_bench")
+            }
+        };
+        let store = Store { directory, url };
+        store.run("submit command -- true")?;
+        Ok(store)
+    }
+
+    #[expect(
+        unsafe_code,
+        clippy::zombie_processes,
+        reason = "only wait4 reports the memory of one child"
+    )]
+    fn run(&self, line: &str) -> Measured<Cost> {
+        let errors = self.directory.join("stderr");
+        let mut command = Command::new(env!("CARGO_BIN_EXE_leasehold"));
+        command.args(line.split(' ')).current_dir(self.directory).env_clear();
+        command.env("HOME", self.directory).env("PATH", "/usr/local/bin:/usr/bin:/bin");
+        command.env("LEASEHOLD_STORE", &self.url).env("LEASEHOLD_ALLOW_COMMANDS", "true");
+        let began = Instant::now();
+        let child = command.stdout(Stdio::null()).stderr(fs::File::create(&errors)?).spawn()?;
+        let (pid, mut status) = (i32::try_from(child.id())?, 0);
+        // SAFETY: `rusage` has only integers, and both pointers are valid for the call.
+        let (waited, usage) = unsafe {
+            let mut usage: libc::rusage = std::mem::zeroed();
+            (libc::wait4(pid, &raw mut status, 0, &raw mut usage), usage)
+        };
+        if waited != pid || status != 0 {
+            return Err(format!("{line}: {}", fs::read_to_string(errors)?).into());
+        }
+        Ok(Cost {
+            seconds: began.elapsed().as_secs_f64(),
+            peak_mib: usage.ru_maxrss as f64 / 1024.0,
+        })
+    }
+}
