@@ -1,5 +1,6 @@
 //! A batch to submit, and how its template becomes tasks.
 
+use super::MAX_BATCH_BYTES;
 use crate::client::NewTask;
 use crate::domain::batch::{
     BatchRefusal, INDEX, Parameters, Syntax, Template, shell_line_in, task_name,
@@ -86,11 +87,18 @@ impl NewBatch {
     /// Builds the tasks one by one. They are checked when the batch is submitted.
     ///
     /// # Errors
-    /// The template has an unknown placeholder. An item is an error if a value of its row cannot be quoted.
+    /// The template has an unknown placeholder, or the values are too large. An item is an error if a value of its row cannot
+    /// be quoted.
     pub fn tasks(
         &self,
     ) -> Result<impl Iterator<Item = Result<NewTask, BatchRefusal>>, BatchRefusal> {
         let fields = self.fields()?;
+        // Many placeholders for one long value would exhaust the memory in the first task.
+        let sizes = self.parameters.column_bytes();
+        let filled = fields.iter().flat_map(Template::columns).filter_map(|at| sizes.get(at));
+        if filled.fold(0, |sum: usize, bytes| sum.saturating_add(*bytes)) > MAX_BATCH_BYTES {
+            return Err(BatchRefusal::TooLarge(MAX_BATCH_BYTES));
+        }
         Ok((0..self.parameters.count()).map(move |index| self.task(&fields, index)))
     }
 

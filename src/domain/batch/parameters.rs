@@ -125,6 +125,19 @@ impl Parameters {
         self.tables.iter().map(Table::height).product()
     }
 
+    /// The size of each column's values in all rows together.
+    pub(crate) fn column_bytes(&self) -> Vec<usize> {
+        let of_table = |table: &Table| {
+            let (mut bytes, repeats) = (vec![0_usize; table.width], self.count() / table.height());
+            for (index, value) in table.values.iter().enumerate() {
+                let sum = &mut bytes[index % table.width];
+                *sum = sum.saturating_add(value.len().saturating_mul(repeats));
+            }
+            bytes
+        };
+        self.tables.iter().flat_map(of_table).collect()
+    }
+
     /// The values of a row, counted from 0, in the order of the columns.
     pub fn row(&self, index: usize) -> Vec<&str> {
         let mut stride = self.count();

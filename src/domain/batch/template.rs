@@ -83,6 +83,11 @@ impl Template {
         !self.parts.is_empty()
     }
 
+    /// The column of each placeholder.
+    pub fn columns(&self) -> impl Iterator<Item = usize> {
+        self.parts.iter().map(|(_, column)| *column)
+    }
+
     /// # Errors
     /// A value would not stay text in a shell line.
     pub fn fill(&self, row: &[&str]) -> Result<String, BatchRefusal> {
