@@ -1,5 +1,7 @@
 //! The answers of the API.
 
+mod batch;
+
 use jiff::Timestamp;
 use leasehold::client::{TaskDetail, TaskSummary};
 use leasehold::domain::event::EventId;
@@ -19,6 +21,7 @@ use super::problem::without_advice;
 use crate::view::results::{Definition, Reported};
 use crate::view::tasks::{attention_of, command_of, duration_of, outcome_of};
 use crate::view::worktrees::left_by;
+pub(crate) use batch::{BatchPlace, OrBatch, ShownBatch};
 
 /// A time as text, such as `2026-12-17T14:05:07.123Z`.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -98,6 +101,8 @@ pub(crate) struct Task {
     pub retried: bool,
     /// The branch of a task with a worktree. null before it starts, and if it changed nothing.
     pub branch: Option<String>,
+    /// Its batch, with its number and parameters. null without a batch, and once a retry has taken its place.
+    pub batch: Option<BatchPlace>,
     /// What an ended task with a worktree has left, in a few words.
     #[serde(skip)]
     pub left: Option<String>,
@@ -143,6 +148,7 @@ impl Task {
             interrupted: summary.is_interrupted,
             retried: summary.is_retried,
             branch: None,
+            batch: None,
             left: None,
             warnings: Vec::new(),
         }
@@ -171,9 +177,10 @@ pub(crate) struct WholeTask {
 impl WholeTask {
     /// `reason` says why the task is waiting.
     pub(crate) fn of(detail: &TaskDetail, reason: Option<String>) -> WholeTask {
+        let task = Task::of(&detail.task, detail.summary.clone(), reason)
+            .with_worktree(&detail.task, detail.worktree.as_ref());
         WholeTask {
-            task: Task::of(&detail.task, detail.summary.clone(), reason)
-                .with_worktree(&detail.task, detail.worktree.as_ref()),
+            task: Task { batch: detail.batch.clone().map(BatchPlace::from), ..task },
             reported: detail.result.clone().into(),
             args: detail.task.action_args.value(),
             definition: detail.into(),

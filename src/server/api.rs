@@ -1,6 +1,7 @@
 //! The endpoints of the HTTP API. Each calls the library's client, which decides everything.
 
 mod actions;
+mod batches;
 mod diffs;
 mod logs;
 mod report;
@@ -25,6 +26,7 @@ use super::live;
 use super::problem::{Answer, Problem};
 use crate::view::times::now;
 use actions::{cancel, reply, retry};
+use batches::{batch, batch_tasks, batches, submit_batch};
 use diffs::{diff, raw_diff};
 use logs::{live_log, log, raw_log};
 pub(crate) use report::Period;
@@ -33,6 +35,7 @@ use schedules::{
     add_schedule, edit_schedule, pause_schedule, remove_schedule, resume_schedule, run_schedule,
     schedules,
 };
+pub(super) use submits::base_warning;
 use submits::{edit, submit, submit_many};
 use tasks::{attempts, history, task, tasks, why};
 
@@ -49,17 +52,22 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
             .keyed()
             .creates(),
         Endpoint::new(get("/tasks"), Read, "List tasks, newest first", tasks),
-        Endpoint::new(get("/tasks/{task}"), Read, "Get a task", task),
+        Endpoint::new(get("/tasks/{task}"), Read, "Get a task or a batch", task),
         Endpoint::new(patch("/tasks/{task}"), Operate, "Change a task that has not started", edit),
         Endpoint::new(
             post("/tasks/{task}/cancel"),
             Operate,
-            "Cancel a task, or stop it if it is running",
+            "Cancel a task or the unfinished tasks of a batch. Running tasks are stopped",
             cancel,
         ),
-        Endpoint::new(post("/tasks/{task}/retry"), Operate, "Retry an ended task", retry)
-            .keyed()
-            .creates(),
+        Endpoint::new(
+            post("/tasks/{task}/retry"),
+            Operate,
+            "Retry an ended task, or the failures of a batch",
+            retry,
+        )
+        .keyed()
+        .creates(),
         Endpoint::new(
             post("/tasks/{task}/reply"),
             Operate,
@@ -68,7 +76,12 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
         )
         .keyed()
         .creates(),
-        Endpoint::new(get("/tasks/{task}/why"), Read, "Explain the status of a task", why),
+        Endpoint::new(
+            get("/tasks/{task}/why"),
+            Read,
+            "Explain the status of a task or a batch",
+            why,
+        ),
         Endpoint::new(
             get("/tasks/{task}/history"),
             Read,
@@ -113,6 +126,27 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
             "Download the whole patch, as git apply takes it",
             "application/octet-stream",
             raw_diff,
+        ),
+        Endpoint::new(
+            post("/batches"),
+            Submit,
+            "Submit a batch: one task for each set of parameters",
+            submit_batch,
+        )
+        .keyed()
+        .creates(),
+        Endpoint::new(
+            get("/batches"),
+            Read,
+            "List the unfinished batches, and then the ended ones, newest first",
+            batches,
+        ),
+        Endpoint::new(get("/batches/{batch}"), Read, "Get a batch", batch),
+        Endpoint::new(
+            get("/batches/{batch}/tasks"),
+            Read,
+            "List the tasks of a batch by their numbers",
+            batch_tasks,
         ),
         Endpoint::new(
             get("/report"),

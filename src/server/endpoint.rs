@@ -322,7 +322,7 @@ pub(crate) fn document(endpoints: &[Endpoint]) -> Value {
         "info": {
             "title": "leasehold",
             "version": version,
-            "description": "A durable queue for coding agents and other long jobs. Times are in RFC 3339. A task is named by its id, the beginning of its id, or its name.",
+            "description": "A durable queue for coding agents and other long jobs. Times are in RFC 3339. A task is named by its id, the beginning of its id, or its name, and so is a batch.",
             "license": { "name": "MIT OR Apache-2.0", "identifier": "MIT OR Apache-2.0" },
         },
         "servers": [{ "url": ROOT }],

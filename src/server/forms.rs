@@ -32,6 +32,12 @@ impl<T: JsonSchema> JsonSchema for Unparsed<T> {
     }
 }
 
+impl<T> Unparsed<T> {
+    pub(crate) fn text(&self) -> &str {
+        self.0.get()
+    }
+}
+
 impl Unparsed<Spec> {
     pub(crate) fn task(&self) -> Answer<NewTask> {
         Ok(Spec::from_json(self.0.get())?.try_into()?)
@@ -97,6 +103,9 @@ pub(crate) struct ManyForm {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct RetryForm {
+    /// For a batch: retry its tasks with these statuses, instead of its failures.
+    #[serde(default)]
+    pub statuses: Vec<String>,
     /// The variables whose values were erased when the task ended.
     #[serde(default)]
     pub env: std::collections::BTreeMap<String, String>,

@@ -3,6 +3,8 @@
 //! A call of `run` becomes a task of the protocol's Tasks extension. It has the id of the queue's task, so it survives restarts
 //! of this server, of the agent and of the machine.
 
+mod batches;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,7 +13,7 @@ use actix_web::web::{self, Bytes, Data, Payload, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
 use futures_util::StreamExt;
 use http_body_util::{BodyDataStream, Full};
-use leasehold::client::TextStyle;
+use leasehold::client::{Found, TextStyle};
 use leasehold::domain::agent_options::Access;
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::status::Status;
@@ -23,16 +25,16 @@ use rmcp::service::{RequestContext, RoleServer};
 use rmcp::transport::streamable_http_server::session::never::NeverSessionManager;
 use rmcp::transport::streamable_http_server::{StreamableHttpServerConfig, StreamableHttpService};
 use rmcp::{ErrorData, ServerHandler, ServiceExt};
-use schemars::{JsonSchema, schema_for};
+use schemars::{JsonSchema, Schema, schema_for};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::access::Scope;
-use super::answers::{Task as Shown, Time};
+use super::answers::{OrBatch, ShownBatch, Task as Shown, Time};
 use super::api::Period;
 use super::endpoint::{MOST_BYTES, leave_unread, read_body};
-use super::forms::{AttemptNumber, Within, status};
+use super::forms::{AttemptNumber, RetryForm, Within, status};
 use super::live::watch;
 use super::logs::Wanted;
 use super::problem::{Problem, without_advice};
@@ -41,6 +43,7 @@ use crate::view::harmless::{Terminal, harmless, last_line};
 use crate::view::patch::harmless_code;
 use crate::view::results::Reported;
 use crate::view::worktrees::{NO_CHANGES, Stat, TaskWorktree, notes};
+use batches::changed;
 
 /// A log has about 4,000 tokens unless more is asked for.
 const LOG: usize = 12_000;
@@ -66,17 +69,28 @@ const LACKS: [&str; 5] = ["worker", "adapter", "command", "capability", "target"
 const INSTRUCTIONS: &str = "\
 A durable queue. Give it anything that takes longer than a minute: builds, test suites, training, other agents. A task keeps running if you, \
 the terminal or the queue's worker exit. `run` starts a command and returns its result; if it takes long, you get the task's id, \
-and `wait` or `status` report its progress. Refer to a task by id, id prefix or name.";
+and `wait` or `status` report its progress. Refer to a task by id, id prefix or name. `submit_batch` queues one command \
+for many parameters.";
 
 /// The principal in the history of changes.
 const MCP: &str = "mcp";
 
-/// A task.
+/// A task or a batch.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct Named {
     /// Its id, id prefix or name.
     task: String,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct Retry {
+    /// Its id, id prefix or name.
+    task: String,
+    /// For a batch: retry its tasks with these statuses, such as cancelled, instead of its failures.
+    #[serde(default)]
+    statuses: Vec<String>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -127,6 +141,8 @@ struct ReadDiff {
 struct List {
     /// queued, running, failed and so on. The default is all.
     status: Option<String>,
+    /// Only the tasks of this batch, by their numbers and with their parameters.
+    batch: Option<String>,
     /// The maximum number of tasks. The default is 20.
     limit: Option<u32>,
 }
@@ -160,18 +176,25 @@ impl Mcp {
         context: &RequestContext<RoleServer>,
     ) -> Result<Shown, Problem> {
         self.need(Scope::Submit)?;
-        let mut spec = Spec::from_json(&arguments.to_string())?;
+        let (spec, mut warnings) = (Spec::from_json(&arguments.to_string())?, Vec::new());
+        let mut shown = self.web.submit(self.task(spec, trace_of(context), &mut warnings)?).await?;
+        shown.warnings.extend(warnings);
+        Ok(shown)
+    }
+
+    /// Builds a task or a template with the defaults of this client.
+    fn task(
+        &self,
+        mut spec: Spec,
+        trace: Option<String>,
+        warnings: &mut Vec<String>,
+    ) -> Result<NewTask, Problem> {
         let is_cwd_implied = spec.cwd.is_none();
         spec.cwd = spec.cwd.or_else(|| self.cwd.clone());
-        let warning = self.default_access(&mut spec);
+        warnings.extend(self.default_access(&mut spec).map(str::to_owned));
         let mut task = NewTask::try_from(spec)?;
         task.settings.is_cwd_implied = is_cwd_implied && task.settings.cwd.is_some();
-        if let Some(trace) = context.meta.get_traceparent() {
-            task = task.traceparent(trace);
-        }
-        let mut shown = self.web.submit(task).await?;
-        shown.warnings.extend(warning.map(str::to_owned));
-        Ok(shown)
+        Ok(trace.iter().fold(task, |task, trace| task.traceparent(trace.as_str())))
     }
 
     /// Gives an agent without an access level the highest that the operator allows, up to edit. May return a warning.
@@ -196,10 +219,11 @@ impl Mcp {
 
     /// Waits for a task, and tells how it is.
     async fn wait(&self, task: &str, seconds: Option<u64>) -> Result<CallToolResult, Problem> {
-        let task = self.web.find(task).await?;
         let patience = Duration::from_secs(seconds.unwrap_or(PATIENCE).min(MOST_PATIENCE));
-        let task = self.web.wait(task, patience).await?;
-        self.result(&task).await
+        match self.web.queue.lookup(task).await? {
+            Found::Task(task) => self.result(&self.web.wait(*task, patience).await?).await,
+            Found::Batch(batch) => self.wait_batch(*batch, patience).await,
+        }
     }
 
     /// How a task is, with the end of its output. A task that has failed is an error of the tool.
@@ -249,14 +273,8 @@ impl Mcp {
         Ok(text)
     }
 
-    /// What a person has to do before the task can start. Waiting longer does not help.
     async fn lack(&self, task: &Run) -> Told {
-        let found = self.web.why(task).await?;
-        let lack = found.iter().find(|finding| finding.blocks && LACKS.contains(&finding.check));
-        let tell = |lack: &Finding| {
-            format!("\nNo worker can take it, so tell your user: {}.", without_advice(&lack.what))
-        };
-        Ok(lack.map(tell).unwrap_or_default())
+        Ok(lack_in(&self.web.why(task).await?))
     }
 
     async fn call(
@@ -292,6 +310,7 @@ impl Mcp {
                 let shown = self.submit(&arguments, context).await?;
                 line(&shown) + &self.lack(&self.web.queue.task(&shown.id).await?).await?
             }
+            "submit_batch" => self.submit_batch(&arguments, trace_of(context)).await?,
             "status" => self.status(read(arguments)?).await?,
             "log" => self.log(read(arguments)?).await?,
             "diff" => self.diff(read(arguments)?).await?,
@@ -299,13 +318,19 @@ impl Mcp {
             "report" => self.report(read(arguments)?).await?,
             "cancel" => {
                 self.need(Scope::Operate)?;
-                let id = self.web.find(&read::<Named>(arguments)?.task).await?.id;
-                line(&self.web.cancel(&id, MCP).await?)
+                match self.web.cancel_named(&read::<Named>(arguments)?.task, MCP).await? {
+                    OrBatch::Task(task) => line(&task),
+                    OrBatch::Batch(batch) => changed("cancelled", &batch),
+                }
             }
             "retry" => {
                 self.need(Scope::Operate)?;
-                let Named { task } = read(arguments)?;
-                line(&self.web.retry(&task, None, Default::default()).await?)
+                let Retry { task, statuses } = read(arguments)?;
+                let form = RetryForm { statuses, env: Default::default() };
+                match self.web.retry(&task, None, form).await? {
+                    OrBatch::Task(task) => line(&task),
+                    OrBatch::Batch(batch) => changed("retried", &batch),
+                }
             }
             "reply" => {
                 self.need(Scope::Operate)?;
@@ -323,13 +348,13 @@ impl Mcp {
     }
 
     async fn status(&self, named: Named) -> Told {
-        let task = self.web.find(&named.task).await?;
-        let mut text = self.headline(&task).await?;
-        for finding in self.web.why(&task).await? {
-            let mark = if finding.blocks { "!" } else { "-" };
-            text += &format!("\n{mark} {}", without_advice(&finding.what));
-        }
-        text += &self.lack(&task).await?;
+        let text = match self.web.queue.lookup(&named.task).await? {
+            Found::Task(task) => {
+                let found = self.web.why(&task).await?;
+                self.headline(&task).await? + &findings(&found) + &lack_in(&found)
+            }
+            Found::Batch(batch) => self.batch_status(&batch).await?,
+        };
         Ok(bounded(&text, LOG))
     }
 
@@ -383,7 +408,14 @@ impl Mcp {
 
     async fn list(&self, wanted: List) -> Told {
         let status = wanted.status.as_deref().map(status).transpose().map_err(Problem::invalid)?;
-        let page = self.web.page(status, None, wanted.limit.unwrap_or(LISTED).min(200)).await?;
+        let limit = wanted.limit.unwrap_or(LISTED).min(200);
+        let page = match &wanted.batch {
+            Some(batch) => {
+                let batch = self.web.queue.batch(batch).await?;
+                self.web.batch_page(&batch, status.as_slice(), None, limit).await?
+            }
+            None => self.web.page(status, None, limit).await?,
+        };
         let (mut lines, mut bytes) = (Vec::new(), 0);
         for line in page.tasks.iter().map(line) {
             bytes += line.len() + 1;
@@ -445,6 +477,28 @@ impl Mcp {
     }
 }
 
+fn trace_of(context: &RequestContext<RoleServer>) -> Option<String> {
+    context.meta.get_traceparent().map(str::to_owned)
+}
+
+/// Each finding on a new line.
+fn findings(found: &[Finding]) -> String {
+    let line = |finding: &Finding| {
+        let mark = if finding.blocks { "!" } else { "-" };
+        format!("\n{mark} {}", without_advice(&finding.what))
+    };
+    found.iter().map(line).collect()
+}
+
+/// What a person has to do before the task can start. Waiting longer does not help.
+fn lack_in(found: &[Finding]) -> String {
+    let lack = found.iter().find(|finding| finding.blocks && LACKS.contains(&finding.check));
+    let tell = |lack: &Finding| {
+        format!("\nNo worker can take it, so tell your user: {}.", without_advice(&lack.what))
+    };
+    lack.map(tell).unwrap_or_default()
+}
+
 /// The end of a text, cut between characters.
 fn bounded(text: &str, bytes: usize) -> String {
     if text.len() <= bytes {
@@ -464,7 +518,12 @@ fn line(task: &Shown) -> String {
     });
     let reason = task.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
     let left = task.left.as_deref().map_or(String::new(), |left| format!(" ({left})"));
-    let command: String = task.command.chars().take(200).collect();
+    let mut command: String = task.command.chars().take(200).collect();
+    if let Some(place) = &task.batch {
+        let pairs: Vec<_> =
+            place.parameters.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        command += &format!(" | {:.200}", harmless(&pairs.join(" ")));
+    }
     let warnings: String =
         task.warnings.iter().map(|warning| format!("\nwarning: {warning}")).collect();
     format!("{}{name} {}{took}{reason}{left} | {command}{warnings}", task.short_id, task.status)
@@ -479,7 +538,16 @@ fn tool<T: JsonSchema + 'static>(
     about: &'static str,
     annotations: ToolAnnotations,
 ) -> Tool {
-    let mut schema = schema_for!(T).to_value();
+    tool_with_schema(name, about, annotations, schema_for!(T))
+}
+
+fn tool_with_schema(
+    name: &'static str,
+    about: &'static str,
+    annotations: ToolAnnotations,
+    schema: Schema,
+) -> Tool {
+    let mut schema = schema.to_value();
     if let Some(members) = schema.as_object_mut() {
         members.remove("$schema");
         members.remove("title");
@@ -504,12 +572,17 @@ fn tools() -> Vec<Tool> {
             "Queue a command or an agent without waiting. Returns the id of the task.",
             adds(),
         ),
+        batches::submit_tool(adds()),
         tool::<Wait>(
             "wait",
-            "Wait until a task has ended. Returns its outcome and the end of its output.",
+            "Wait until a task or a batch has ended. Returns a task's outcome and the end of its output, or a batch's counts and first failures.",
             reads(),
         ),
-        tool::<Named>("status", "Show the status of a task, and why it is waiting.", reads()),
+        tool::<Named>(
+            "status",
+            "Show the status of a task or a batch, and why it is waiting.",
+            reads(),
+        ),
         tool::<ReadLog>("log", "Read the end of a task's output, or search it.", reads()),
         tool::<ReadDiff>(
             "diff",
@@ -518,12 +591,12 @@ fn tools() -> Vec<Tool> {
         ),
         tool::<Named>(
             "cancel",
-            "Cancel a task. Its whole process tree is stopped.",
+            "Cancel a task, or the unfinished tasks of a batch. Whole process trees are stopped.",
             ToolAnnotations::new().destructive(true),
         ),
-        tool::<Named>(
+        tool::<Retry>(
             "retry",
-            "Retry an ended task and its dependents. Returns the id of the new task.",
+            "Retry an ended task and its dependents, and get the id of the new task. For a batch, retry its failures.",
             adds(),
         ),
         tool::<Reply>(
@@ -543,7 +616,7 @@ fn tools() -> Vec<Tool> {
 const RESOURCE: &str = "leasehold://tasks/";
 
 fn internal(problem: Problem) -> ErrorData {
-    match problem.is_not_found() {
+    match problem.is_not_found() || problem.code == "is_batch" {
         true => ErrorData::invalid_params(problem.detail, None),
         false => ErrorData::internal_error(problem.detail, None),
     }
@@ -670,17 +743,20 @@ impl ServerHandler for Mcp {
             Some(word) => (word, true),
             None => (path, false),
         };
-        let run = match self.web.queue.find(word).await {
+        let found = match self.web.queue.lookup(word).await {
             Err(Error::NotFound { .. }) => return Err(unknown()),
-            run => run.map_err(|error| internal(error.into()))?,
+            found => found.map_err(|error| internal(error.into()))?,
         };
-        let text = match is_log {
-            true => {
-                let wanted =
-                    ReadLog { task: run.id, search: None, bytes: None, attempt: None, raw: false };
+        let text = match found {
+            _ if is_log => {
+                let task = word.to_owned();
+                let wanted = ReadLog { task, search: None, bytes: None, attempt: None, raw: false };
                 self.log(wanted).await.map_err(internal)?
             }
-            false => json!(self.web.whole_task(&run).await.map_err(internal)?).to_string(),
+            Found::Task(run) => {
+                json!(self.web.whole_task(&run).await.map_err(internal)?).to_string()
+            }
+            Found::Batch(batch) => json!(ShownBatch::from(*batch)).to_string(),
         };
         let media = if is_log { "text/plain" } else { "application/json" };
         let contents = ResourceContents::text(text, request.uri).with_mime_type(media);

@@ -6,6 +6,8 @@ mod access;
 mod agents;
 mod answers;
 mod api;
+mod batch_form;
+mod batches;
 mod day;
 mod endpoint;
 mod forms;

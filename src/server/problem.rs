@@ -7,6 +7,7 @@ use actix_web::http::{StatusCode, header};
 use leasehold::domain::notation::{abridged, excerpt};
 use leasehold::domain::redrive::RedriveRefusal;
 use leasehold::domain::schedule::ScheduleRefusal;
+use leasehold::types::BatchRefusal;
 use leasehold::{Error, NewTaskRefusal};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -43,6 +44,18 @@ impl Problem {
 
     pub(crate) fn invalid_task(cause: &'static str, detail: impl Display) -> Problem {
         Problem { cause: Some(cause), ..Problem::invalid(detail) }
+    }
+
+    pub(crate) fn invalid_cursor() -> Problem {
+        Problem::invalid("invalid cursor: pass the `next` of the previous page")
+    }
+
+    /// A key outlives its task or batch.
+    pub(crate) fn removed(entity: &str, id: &str) -> Problem {
+        let detail = format!(
+            "the key belongs to the {entity} {id}, which has ended and was removed; nothing was queued"
+        );
+        Problem::new(410, "removed", detail)
     }
 
     /// The body names something that does not exist. The status 404 would mean the address.
@@ -106,6 +119,7 @@ impl From<Error> for Problem {
             | Error::KeyTwice { .. }
             | Error::TransitionKeyTaken { .. }
             | Error::Ambiguous { .. }
+            | Error::IsBatch { .. }
             | Error::Retry(_)
             | Error::Edit(_)
             | Error::Schedule(ScheduleRefusal::Exists(_)) => 409,
@@ -120,6 +134,13 @@ impl From<Error> for Problem {
             Error::Spec(refusal) => refusal.clone().into(),
             Error::Retry(RedriveRefusal::VariablesRemoved { names, .. }) => {
                 let detail = format!("set these variables again in `env`: {}", names.join(", "));
+                Problem::new(status, error.code(), detail)
+            }
+            Error::Template(BatchRefusal::Unquotable { value, place }) => {
+                let value = excerpt(value);
+                let detail = format!(
+                    "the value {value:?} cannot be quoted {place}: pass it in `env`, or give the command as a list"
+                );
                 Problem::new(status, error.code(), detail)
             }
             Error::NotFound { entity, id } => {

@@ -6,6 +6,7 @@ mod abuse;
 mod access;
 mod agents;
 mod api;
+mod batches;
 #[path = "../support/bench.rs"]
 mod bench;
 mod bounds;

@@ -135,8 +135,18 @@ fn an_agent_without_tasks_submits_waits_and_reads() {
             assert_eq!(
                 names,
                 [
-                    "run", "submit", "wait", "status", "log", "diff", "cancel", "retry", "reply",
-                    "list", "report"
+                    "run",
+                    "submit",
+                    "submit_batch",
+                    "wait",
+                    "status",
+                    "log",
+                    "diff",
+                    "cancel",
+                    "retry",
+                    "reply",
+                    "list",
+                    "report"
                 ]
             );
             let script = "seq 100000; echo the end";
@@ -202,4 +212,53 @@ fn an_agent_gets_the_access_that_the_operator_allows() {
             });
         });
     }
+}
+
+#[test]
+fn an_agent_runs_a_batch_and_gets_summaries() {
+    on_sqlite(|bench| {
+        block_on(async {
+            let (_server, client) = connect(bench, false).await;
+            let tools = client.list_all_tools().await.unwrap();
+            let tool = json!(tools.iter().find(|tool| tool.name == "submit_batch")).to_string();
+            assert!(tool.contains("halt_after") && !tool.contains("$ref"), "{tool}");
+            let job = json!({ "command": "test {n} = 1 -o -e fixed", "each": { "n": [1, 2, 3, 4, 5, 6, 7, 8] }, "name": "sweep" });
+            let (queued, _) = told(&client, "submit_batch", job).await;
+            assert!(queued.starts_with("batch sweep queued: 0/8 | "), "{queued}");
+            assert!(queued.contains("No worker can take it"), "{queued}");
+            let sweep = || json!({ "task": "sweep" });
+            let (cancelled, _) = told(&client, "cancel", sweep()).await;
+            assert!(
+                cancelled.starts_with("cancelled 8 of 8 tasks\nbatch sweep cancelled"),
+                "{cancelled}"
+            );
+            let again = json!({ "task": "sweep", "statuses": ["cancelled"] });
+            assert!(told(&client, "retry", again).await.0.starts_with("retried 8 of 8"));
+
+            let _worker = bench.worker(&[]).ready();
+            let (ended, is_error) = told(&client, "wait", sweep()).await;
+            let lines: Vec<&str> = ended.lines().collect();
+            assert!(
+                is_error && lines[0].starts_with("batch sweep failed: 8/8 · 7 failed"),
+                "{ended}"
+            );
+            assert!(lines[1].contains("sweep.2 failed") && lines[1].ends_with("| n=2"), "{ended}");
+            assert!(lines.len() == 7 && lines[6].starts_with("[and 2 more failures"), "{ended}");
+            let (status, _) = told(&client, "status", sweep()).await;
+            assert_eq!(status, ended);
+            let (listed, _) =
+                told(&client, "list", json!({ "batch": "sweep", "status": "completed" })).await;
+            assert!(listed.lines().count() == 1 && listed.ends_with("| n=1"), "{listed}");
+            let (refused, is_error) = told(&client, "log", sweep()).await;
+            assert!(is_error && refused.contains("such as sweep.1"), "{refused}");
+            let resource = ReadResourceRequestParams::new("leasehold://tasks/sweep");
+            let read = format!("{:?}", client.read_resource(resource).await.unwrap());
+            assert!(read.contains("is_batch"), "{read}");
+
+            std::fs::write(bench.file("fixed"), "").unwrap();
+            assert!(told(&client, "retry", sweep()).await.0.starts_with("retried 7 of 8"));
+            let (ended, is_error) = told(&client, "wait", sweep()).await;
+            assert!(!is_error && ended.starts_with("batch sweep completed: 8/8 |"), "{ended}");
+        });
+    });
 }

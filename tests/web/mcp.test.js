@@ -46,7 +46,7 @@ test('the server says that it knows tasks', async () => {
   assert.equal((serverInfo ?? { name: 'leasehold' }).name, 'leasehold');
   const { tools } = await call('tools/list', {});
   tools.forEach(tool => schemas.ToolV2Schema.parse(tool));
-  assert.equal(tools.length, 11);
+  assert.equal(tools.length, 12);
 });
 
 test('a task goes on while the server is dead', async () => {

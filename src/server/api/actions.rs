@@ -1,16 +1,18 @@
 //! Endpoints that cancel, retry and reply to tasks.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use leasehold::client::{LeftOutReason, RetryOptions, Selection};
+use leasehold::client::{Found, LeftOutReason, RetryOptions, Selection};
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::transition::Principal;
 use leasehold::environment::Environment;
+use leasehold::store::Run;
 
 use crate::server::Web;
-use crate::server::answers::Task;
+use crate::server::answers::{OrBatch, Task};
 use crate::server::endpoint::{Input, Nothing};
-use crate::server::forms::{ReplyForm, RetryForm};
+use crate::server::forms::{ReplyForm, RetryForm, status};
 use crate::server::problem::{Answer, Problem};
 
 /// The principal in the history of changes that came by HTTP.
@@ -35,39 +37,76 @@ impl Web {
         }
     }
 
-    /// Retries the task with this id or name. The warnings name the dependents that were left out.
+    /// As [`Web::cancel`], for the task or the batch that a word names.
+    pub(crate) async fn cancel_named(
+        self: &Arc<Web>,
+        word: &str,
+        by: &'static str,
+    ) -> Answer<OrBatch<Task>> {
+        Ok(match self.queue.lookup(word).await? {
+            Found::Task(task) => OrBatch::Task(self.cancel(&task.id, by).await?),
+            Found::Batch(batch) => self.cancel_batch(*batch, by).await?.into(),
+        })
+    }
+
+    /// Retries the task or the batch with this id or name. The warnings name the tasks that were left out.
     pub(crate) async fn retry(
-        &self,
-        task: &str,
+        self: &Arc<Web>,
+        word: &str,
         key: Option<String>,
-        env: BTreeMap<String, String>,
-    ) -> Answer<Task> {
-        let old = self.queue.stored_task(&self.find(task).await?).await?;
+        RetryForm { statuses, env }: RetryForm,
+    ) -> Answer<OrBatch<Task>> {
+        let statuses: Result<Vec<_>, _> = statuses.iter().map(|word| status(word)).collect();
+        let statuses = statuses.map_err(Problem::invalid)?;
+        let task = match self.queue.lookup(word).await? {
+            Found::Task(task) if statuses.is_empty() => task,
+            Found::Task(_) => {
+                return Err(Problem::invalid("statuses applies only to a batch: leave it out"));
+            }
+            Found::Batch(batch) if key.is_none() => {
+                return Ok(self.retry_batch(*batch, statuses, env).await?.into());
+            }
+            Found::Batch(batch) => {
+                let detail =
+                    format!("{} is a batch: retry it without an Idempotency-Key", batch.name);
+                return Err(Problem::new(409, "is_batch", detail));
+            }
+        };
         self.allow_variables(env.keys())?;
+        self.check_known_variables(&task, &env).await?;
+        let mut options = RetryOptions::default();
+        (options.key, options.env) = (key, env);
+        let report = self.queue.retry_many(&Selection::of([word]), &options).await?;
+        Ok(OrBatch::Task(self.shown_queued(report.into_queued(word)?).await?))
+    }
+
+    /// A retry may set only the variables that the task had.
+    pub(crate) async fn check_known_variables(
+        &self,
+        task: &Run,
+        env: &BTreeMap<String, String>,
+    ) -> Answer<()> {
+        let old = self.queue.stored_task(task).await?;
         let saved = old.settings.snapshot.as_deref().and_then(|path| Environment::load(path).ok());
         let erased = saved.unwrap_or_default().erased();
         let is_unknown =
             |name: &&String| !old.settings.env.contains_key(*name) && !erased.contains(name);
-        if let Some(name) = env.keys().find(is_unknown) {
-            return Err(Problem::invalid(format!(
+        match env.keys().find(is_unknown) {
+            Some(name) => Err(Problem::invalid(format!(
                 "the task has no variable {name:?}: submit a new task instead"
-            )));
+            ))),
+            None => Ok(()),
         }
-        let mut options = RetryOptions::default();
-        (options.key, options.env) = (key, env);
-        let report = self.queue.retry_many(&Selection::of([task]), &options).await?;
-        self.shown_queued(report.into_queued(task)?).await
     }
 }
 
-pub(super) async fn cancel(input: Input<Nothing, Nothing>) -> Answer<Task> {
-    let id = input.web.find(&input.name).await?.id;
-    input.web.cancel(&id, HTTP).await
+pub(super) async fn cancel(input: Input<Nothing, Nothing>) -> Answer<OrBatch<Task>> {
+    input.web.cancel_named(&input.name, HTTP).await
 }
 
-pub(super) async fn retry(input: Input<Nothing, RetryForm>) -> Answer<Task> {
+pub(super) async fn retry(input: Input<Nothing, RetryForm>) -> Answer<OrBatch<Task>> {
     let key = input.key()?;
-    input.web.retry(&input.name, key, input.body.env).await
+    input.web.retry(&input.name, key, input.body).await
 }
 
 pub(super) async fn reply(input: Input<Nothing, ReplyForm>) -> Answer<Task> {

@@ -1,5 +1,6 @@
 //! Endpoints that submit and edit tasks.
 
+use actix_web::http::header::HeaderMap;
 use leasehold::domain::kinds::{need_li, without_alias};
 use leasehold::domain::limit::of_token;
 use leasehold::domain::programs::Programs;
@@ -10,6 +11,7 @@ use crate::server::answers::{Submitted, Task, WholeTask};
 use crate::server::endpoint::{Input, Nothing};
 use crate::server::forms::{ManyForm, Unparsed, keyed};
 use crate::server::problem::{Answer, Problem};
+use crate::view::worktrees::TaskWorktree;
 
 impl Web {
     /// Refuses variables that the operator has not named. With `PATH` or `LD_PRELOAD`, an allowed program runs anything.
@@ -30,7 +32,7 @@ impl Web {
     }
 
     /// Checks that the operator allows the variables and kinds of a task. Its commands are checked when it is submitted.
-    fn allow(&self, task: &NewTask) -> Answer<()> {
+    pub(crate) fn allow(&self, task: &NewTask) -> Answer<()> {
         self.allow_variables(task.settings.env.keys())?;
         self.allow_kind(task)
     }
@@ -63,12 +65,17 @@ impl Web {
     pub(super) async fn prepared(&self, task: NewTask) -> Answer<NewTask> {
         self.allow(&task)?;
         let task = (self.prepare)(task);
+        self.create_limits(&task).await?;
+        Ok(task)
+    }
+
+    pub(crate) async fn create_limits(&self, task: &NewTask) -> Answer<()> {
         let used: Vec<&str> =
             task.app.required_capabilities.iter().filter_map(|token| of_token(token)).collect();
         for (name, slots) in self.limits.iter().filter(|(name, _)| used.contains(&name.as_str())) {
             self.queue.make_limit(name, *slots).await?;
         }
-        Ok(task)
+        Ok(())
     }
 
     /// Submits a task with the limits of its kind.
@@ -79,27 +86,23 @@ impl Web {
         let id = id.map_err(|error| Problem::from(error).of_the_body())?;
         let whole = async { self.described(&self.queue.detail(&id).await?).await };
         match whole.await {
-            // A key outlives its task.
-            Err(problem) if problem.is_not_found() => {
-                let detail = format!(
-                    "the key belongs to the task {id}, which has ended and was removed; nothing was queued"
-                );
-                Err(Problem::new(410, "removed", detail))
-            }
+            Err(problem) if problem.is_not_found() => Err(Problem::removed("task", &id)),
             Err(problem) => Err(problem),
             Ok(WholeTask { task, definition, .. }) => {
-                if let Some(tree) = definition.worktree.filter(|tree| tree.base_lacks_changes) {
-                    let base = tree.base_name.unwrap_or_default();
-                    warnings.push(format!("the worktree starts from {base}, without the checkout's uncommitted changes"));
-                }
+                warnings.extend(base_warning(definition.worktree));
                 Ok(Task { warnings, ..task })
             }
         }
     }
 }
 
-fn traced<Q, B>(task: NewTask, input: &Input<Q, B>) -> NewTask {
-    match input.headers.get("traceparent").and_then(|context| context.to_str().ok()) {
+pub(crate) fn base_warning(tree: Option<TaskWorktree>) -> Option<String> {
+    let base = tree.filter(|tree| tree.base_lacks_changes)?.base_name.unwrap_or_default();
+    Some(format!("the worktree starts from {base}, without the checkout's uncommitted changes"))
+}
+
+pub(super) fn traced(task: NewTask, headers: &HeaderMap) -> NewTask {
+    match headers.get("traceparent").and_then(|context| context.to_str().ok()) {
         Some(context) => task.traceparent(context),
         None => task,
     }
@@ -107,7 +110,7 @@ fn traced<Q, B>(task: NewTask, input: &Input<Q, B>) -> NewTask {
 
 pub(super) async fn submit(input: Input<Nothing, Unparsed<Spec>>) -> Answer<Task> {
     let task = keyed(input.body.task()?, input.key()?.as_deref())?;
-    input.web.submit(traced(task, &input)).await
+    input.web.submit(traced(task, &input.headers)).await
 }
 
 pub(super) async fn submit_many(input: Input<Nothing, ManyForm>) -> Answer<Submitted> {
@@ -116,7 +119,7 @@ pub(super) async fn submit_many(input: Input<Nothing, ManyForm>) -> Answer<Submi
     for (index, spec) in input.body.tasks.iter().enumerate() {
         let key = key.as_ref().map(|key| format!("{key}/{index}"));
         let task = async {
-            input.web.prepared(traced(keyed(spec.task()?, key.as_deref())?, &input)).await
+            input.web.prepared(traced(keyed(spec.task()?, key.as_deref())?, &input.headers)).await
         };
         tasks.push(task.await.map_err(|problem| problem.at(format_args!("tasks[{index}]")))?);
     }

@@ -1,14 +1,18 @@
 //! Endpoints that list and describe tasks.
 
-use leasehold::client::{Queued, TaskCursor, TaskDetail, TaskFilter};
+use std::time::Duration;
+
+use leasehold::client::{Found, Queued, TaskCursor, TaskDetail, TaskFilter};
 use leasehold::domain::status::Status;
-use leasehold::domain::why::Finding as Found;
+use leasehold::domain::why::Finding as Checked;
 use leasehold::store::Run;
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer};
 
 use crate::server::Web;
-use crate::server::answers::{Attempt, Change, Finding, Task, Tasks, WholeTask};
+use crate::server::answers::{
+    Attempt, BatchPlace, Change, Finding, OrBatch, ShownBatch, Task, Tasks, WholeTask,
+};
 use crate::server::endpoint::{Input, Nothing};
 use crate::server::forms::{Within, status};
 use crate::server::problem::{Answer, Problem};
@@ -18,6 +22,8 @@ use crate::view::worktrees::worktrees_of;
 
 /// The most tasks of one answer.
 const MOST: u32 = 1000;
+pub(super) const STATUS_PATTERN: &str =
+    "^(queued|running|waiting_dependency|retry_wait|completed|failed|timed_out|skipped|cancelled)$";
 
 impl Web {
     /// Finds the task that a word names: its id, the beginning of its id, or its name.
@@ -30,8 +36,11 @@ impl Web {
         let reasons = self.reasons(tasks).await?;
         let labels = Labels::of(&self.queue, tasks).await?;
         let trees = worktrees_of(&self.queue, tasks).await?;
-        let shown = |(task, reason): (&Run, _)| {
-            Task::of(task, labels.summary(task), reason).with_worktree(task, trees.get(&task.id))
+        let ids = tasks.iter().map(|task| task.id.clone()).collect();
+        let mut places = self.queue.batch_places(ids).await?;
+        let shown = |(task, reason): (&Run, _)| Task {
+            batch: places.remove(&task.id).map(BatchPlace::from),
+            ..Task::of(task, labels.summary(task), reason).with_worktree(task, trees.get(&task.id))
         };
         Ok(tasks.iter().zip(reasons).map(shown).collect())
     }
@@ -49,7 +58,7 @@ impl Web {
         Ok(Task { warnings: queued.warnings, ..self.shown_one(&queued.id).await? })
     }
 
-    pub(crate) async fn why(&self, task: &Run) -> Answer<Vec<Found>> {
+    pub(crate) async fn why(&self, task: &Run) -> Answer<Vec<Checked>> {
         let mut found = self.queue.why(&task.id).await?;
         found.extend(LockLooks::new(self.locks.clone()).of(&needs_of(task)));
         Ok(found)
@@ -62,26 +71,31 @@ impl Web {
 pub(crate) struct TasksQuery {
     /// Only tasks with this status. Queued tasks are in queue order.
     #[serde(default, deserialize_with = "parsed")]
-    #[schemars(
-        with = "Option<String>",
-        regex(
-            pattern = "^(queued|running|waiting_dependency|retry_wait|completed|failed|timed_out|skipped|cancelled)$"
-        )
-    )]
+    #[schemars(with = "Option<String>", regex(pattern = STATUS_PATTERN))]
     status: Option<Status>,
+    /// Only the tasks of this batch, by their numbers.
+    batch: Option<String>,
     /// The maximum number of tasks. The default is 100.
     limit: Option<Within<1, 1000>>,
     /// The `next` of the previous page.
     cursor: Option<String>,
 }
 
-fn parsed<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Status>, D::Error> {
+pub(super) fn parsed<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<Status>, D::Error> {
     status(&String::deserialize(deserializer)?).map(Some).map_err(serde::de::Error::custom)
 }
 
 pub(super) async fn tasks(input: Input<TasksQuery, Nothing>) -> Answer<Tasks> {
-    let TasksQuery { status, limit, cursor } = input.query;
-    input.web.page(status, cursor.as_deref(), limit.map_or(100, Within::count)).await
+    let TasksQuery { status, batch, limit, cursor } = input.query;
+    let (web, cursor, limit) = (input.web, cursor.as_deref(), limit.map_or(100, Within::count));
+    match batch {
+        Some(batch) => {
+            web.batch_page(&web.queue.batch(&batch).await?, status.as_slice(), cursor, limit).await
+        }
+        None => web.page(status, cursor, limit).await,
+    }
 }
 
 impl Web {
@@ -101,9 +115,9 @@ impl Web {
         cursor: Option<&str>,
         limit: u32,
     ) -> Answer<Tasks> {
-        let invalid = || Problem::invalid("invalid cursor: pass the `next` of the previous page");
-        let cursor =
-            cursor.map(|cursor| TaskCursor::parse(cursor).ok_or_else(invalid)).transpose()?;
+        let cursor = cursor
+            .map(|cursor| TaskCursor::parse(cursor).ok_or_else(Problem::invalid_cursor))
+            .transpose()?;
         let page = self.queue.list(filter, cursor.as_ref(), limit.clamp(1, MOST)).await?;
         let next = page.next.map(|next| next.to_string());
         Ok(Tasks { tasks: self.shown(&page.tasks).await?, next })
@@ -120,25 +134,40 @@ impl Web {
     }
 }
 
-/// How long to wait for a task.
+/// How long to wait for a task or a batch.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TaskQuery {
-    /// Respond when the task has ended, or after this many seconds.
+    /// Respond when it has ended, or after this many seconds.
     wait: Option<Within<0, 60>>,
 }
 
-pub(super) async fn task(input: Input<TaskQuery, Nothing>) -> Answer<WholeTask> {
-    let run = input.web.find(&input.name).await?;
-    let patience =
-        std::time::Duration::from_secs(input.query.wait.map_or(0, |wait| wait.count().into()));
-    let run = input.web.wait(run, patience).await?;
-    input.web.whole_task(&run).await
+impl TaskQuery {
+    pub(super) fn patience(&self) -> Duration {
+        Duration::from_secs(self.wait.map_or(0, |wait| wait.count().into()))
+    }
+}
+
+pub(super) async fn task(input: Input<TaskQuery, Nothing>) -> Answer<OrBatch<WholeTask>> {
+    let (web, patience) = (input.web, input.query.patience());
+    Ok(match web.queue.lookup(&input.name).await? {
+        Found::Task(run) => OrBatch::Task(web.whole_task(&web.wait(*run, patience).await?).await?),
+        Found::Batch(batch) => ShownBatch::from(web.wait_batch(*batch, patience).await?).into(),
+    })
 }
 
 pub(super) async fn why(input: Input<Nothing, Nothing>) -> Answer<Vec<Finding>> {
-    let task = input.web.find(&input.name).await?;
-    Ok(input.web.why(&task).await?.into_iter().map(Finding::from).collect())
+    let (counts, findings) = match input.web.queue.lookup(&input.name).await? {
+        Found::Task(task) => (None, input.web.why(&task).await?),
+        Found::Batch(batch) => {
+            let what = format!("{} is a batch: {}", batch.name, batch.counts.outcomes());
+            (
+                Some(Finding { check: "batch", blocks: false, what }),
+                input.web.why_batch(&batch).await?,
+            )
+        }
+    };
+    Ok(counts.into_iter().chain(findings.into_iter().map(Finding::from)).collect())
 }
 
 pub(super) async fn history(input: Input<Nothing, Nothing>) -> Answer<Vec<Change>> {

@@ -1,0 +1,62 @@
+//! Endpoints that submit, list and describe batches.
+
+use leasehold::NewTask;
+use leasehold::domain::status::Status;
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use super::submits::traced;
+use super::tasks::{STATUS_PATTERN, TaskQuery, parsed};
+use crate::server::answers::{ShownBatch, Tasks};
+use crate::server::batch_form::BatchForm;
+use crate::server::endpoint::{Input, Nothing};
+use crate::server::forms::{Unparsed, Within, keyed};
+use crate::server::problem::Answer;
+
+pub(super) async fn submit_batch(input: Input<Nothing, Unparsed<BatchForm>>) -> Answer<ShownBatch> {
+    let (key, json) = (input.key()?, input.body.text().to_owned());
+    let Input { web, headers, .. } = input;
+    web.submit_batch(json, move |spec, _| {
+        Ok(traced(keyed(NewTask::try_from(spec)?, key.as_deref())?, &headers))
+    })
+    .await
+}
+
+/// Which batches to list.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct BatchesQuery {
+    /// The maximum number of batches. The default is 100.
+    limit: Option<Within<1, 1000>>,
+}
+
+pub(super) async fn batches(input: Input<BatchesQuery, Nothing>) -> Answer<Vec<ShownBatch>> {
+    let limit = input.query.limit.map_or(100, Within::count);
+    Ok(input.web.queue.batches(None, limit).await?.into_iter().map(ShownBatch::from).collect())
+}
+
+pub(super) async fn batch(input: Input<TaskQuery, Nothing>) -> Answer<ShownBatch> {
+    let batch = input.web.queue.batch(&input.name).await?;
+    Ok(input.web.wait_batch(batch, input.query.patience()).await?.into())
+}
+
+/// Which tasks of a batch to list.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct BatchTasksQuery {
+    /// Only tasks with this status.
+    #[serde(default, deserialize_with = "parsed")]
+    #[schemars(with = "Option<String>", regex(pattern = STATUS_PATTERN))]
+    status: Option<Status>,
+    /// The maximum number of tasks. The default is 100.
+    limit: Option<Within<1, 1000>>,
+    /// The `next` of the previous page.
+    cursor: Option<String>,
+}
+
+pub(super) async fn batch_tasks(input: Input<BatchTasksQuery, Nothing>) -> Answer<Tasks> {
+    let BatchTasksQuery { status, limit, cursor } = input.query;
+    let (batch, limit) =
+        (input.web.queue.batch(&input.name).await?, limit.map_or(100, Within::count));
+    input.web.batch_page(&batch, status.as_slice(), cursor.as_deref(), limit).await
+}

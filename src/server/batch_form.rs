@@ -1,0 +1,198 @@
+//! The JSON form of a batch: the fields of a task as its template, and three more.
+
+use std::borrow::Cow;
+
+use leasehold::client::{MAX_BATCH_BYTES, NewBatch};
+use leasehold::domain::json::{self, Map, Value};
+use leasehold::domain::nearest::hint;
+use leasehold::domain::notation::excerpt;
+use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters, SubmitRefusal};
+use leasehold::{Error, NewTask, NewTaskRefusal, Spec};
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use serde_json::json;
+
+use super::problem::{Answer, Problem};
+
+/// The fields that a task lacks.
+pub(crate) const BATCH_FIELDS: [&str; 3] = ["each", "max_parallel", "halt_after"];
+/// Each task costs time for each column, and the checks of a grid are quadratic.
+const MAX_COLUMNS: usize = 1000;
+
+/// A batch as a client describes it.
+pub(crate) struct BatchForm {
+    template: Spec,
+    parameters: Parameters,
+    max_parallel: Option<u32>,
+    halt_after: Option<u32>,
+}
+
+impl BatchForm {
+    /// Keeps the order of the columns and the digits of numbers, which serde would lose.
+    pub(crate) fn from_json(text: &str) -> Answer<BatchForm> {
+        let not_json = |error| Problem::invalid_task("not_json", format!("invalid JSON: {error}"));
+        let Value::Object(mut fields) = json::parse_unique(text).map_err(not_json)? else {
+            return Err(Problem::invalid_task("not_an_object", "a batch is a JSON object"));
+        };
+        let [each, max_parallel, halt_after] =
+            BATCH_FIELDS.map(|name| fields.shift_remove(name).unwrap_or_default());
+        let text = Value::Object(fields).to_string();
+        let template = Spec::from_json(&text).map_err(with_batch_fields)?;
+        let parameters = parameters(each).map_err(Error::from)?;
+        if text.len().saturating_mul(parameters.count()) > MAX_BATCH_BYTES {
+            return Err(Error::from(BatchRefusal::TooLarge(MAX_BATCH_BYTES)).into());
+        }
+        Ok(BatchForm {
+            template,
+            parameters,
+            max_parallel: count("max_parallel", &max_parallel)?,
+            halt_after: count("halt_after", &halt_after)?,
+        })
+    }
+
+    /// `build` turns the spec of the template into a task, with the defaults of the interface.
+    pub(crate) fn into_batch(
+        mut self,
+        build: impl FnOnce(Spec) -> Answer<NewTask>,
+    ) -> Answer<NewBatch> {
+        // Whether `{dir}` is absolute can only be checked in the filled tasks.
+        let cwd = self.template.cwd.take_if(|cwd| cwd.starts_with('{'));
+        if cwd.is_some() {
+            self.template.cwd = Some("/".into());
+        }
+        let mut template = build(self.template)?;
+        template.settings.cwd = cwd.or(template.settings.cwd);
+        let batch = NewBatch::new(template, self.parameters);
+        Ok(batch.max_parallel(self.max_parallel).halt_after(self.halt_after))
+    }
+}
+
+/// Lets the hint for a misspelt field suggest those of a batch too.
+fn with_batch_fields(refusal: NewTaskRefusal) -> Problem {
+    let NewTaskRefusal::Task(SubmitRefusal::UnknownField { field, known }) = &refusal else {
+        return refusal.into();
+    };
+    let hint = hint(field.trim_matches('\''), known.split(", ").chain(BATCH_FIELDS));
+    Problem::invalid_task(refusal.code(), format!("unknown field {field}: {hint}"))
+}
+
+fn count(field: &'static str, value: &Value) -> Answer<Option<u32>> {
+    match value.as_number::<i32>() {
+        Some(number) if number > 0 => Ok(Some(number.unsigned_abs())),
+        _ if value.is_null() => Ok(None),
+        _ => {
+            let detail = format!("{field} is invalid: give a whole number from 1 to {}", i32::MAX);
+            Err(Problem::invalid_task(field, detail))
+        }
+    }
+}
+
+fn invalid<T>(why: impl Into<String>) -> Result<T, BatchRefusal> {
+    Err(BatchRefusal::Parameters(why.into()))
+}
+
+fn parameters(each: Value) -> Result<Parameters, BatchRefusal> {
+    match each {
+        Value::Object(lists) => grid(lists),
+        Value::Array(items) => rows(items),
+        _ => invalid(
+            r#"a batch needs each: give an object of lists, such as {"seed": [1, 2]}, or a list of objects"#,
+        ),
+    }
+}
+
+fn check_width(columns: usize) -> Result<(), BatchRefusal> {
+    match columns {
+        1..=MAX_COLUMNS => Ok(()),
+        _ => invalid(format!("each has {columns} columns: give from 1 to {MAX_COLUMNS}")),
+    }
+}
+
+fn grid(lists: Map) -> Result<Parameters, BatchRefusal> {
+    check_width(lists.len())?;
+    let column = |(name, values): (String, Value)| {
+        let shown = excerpt(&name);
+        match values {
+            Value::Array(values) if !values.is_empty() => {
+                let text = |(index, value)| text(value, || format!("each[{shown:?}][{index}]"));
+                let texts: Result<Vec<_>, _> = values.into_iter().enumerate().map(text).collect();
+                Parameters::list(name.as_str(), texts?)
+            }
+            _ => invalid(format!("each[{shown:?}] is invalid: give a list of one or more values")),
+        }
+    };
+    let grid = lists.into_iter().map(column).reduce(|grid, column| grid?.times(column?));
+    grid.unwrap_or_else(|| invalid("each has no columns"))
+}
+
+fn rows(items: Vec<Value>) -> Result<Parameters, BatchRefusal> {
+    if items.len() > MAX_BATCH_TASKS {
+        return Err(BatchRefusal::TooMany(items.len() as u128));
+    }
+    let (mut columns, mut rows) = (Vec::new(), Vec::with_capacity(items.len()));
+    for (index, item) in items.into_iter().enumerate() {
+        let Value::Object(mut fields) = item else {
+            return invalid(format!(
+                r#"each[{index}] is invalid: give an object, such as {{"seed": 1}}"#
+            ));
+        };
+        if index == 0 {
+            check_width(fields.len())?;
+            columns.extend(fields.keys().cloned());
+        }
+        let differs = |how: &str, name: &str| {
+            let name = excerpt(name);
+            format!("each[{index}] {how} {name:?}: give all rows the same fields")
+        };
+        let value = |name: &String| match fields.swap_remove(name) {
+            Some(value) => text(value, || format!("each[{index}][{:?}]", excerpt(name))),
+            None => invalid(differs("lacks the field", name)),
+        };
+        rows.push(columns.iter().map(value).collect::<Result<Vec<_>, _>>()?);
+        if let Some(name) = fields.keys().next() {
+            return invalid(differs("has the extra field", name));
+        }
+    }
+    Parameters::table(columns, rows)
+}
+
+fn text(value: Value, path: impl FnOnce() -> String) -> Result<String, BatchRefusal> {
+    match value {
+        Value::String(text) => Ok(text),
+        Value::Number(number) => Ok(number.as_str().to_owned()),
+        Value::Bool(truth) => Ok(truth.to_string()),
+        _ => invalid(format!("{} is invalid: give a string, a number or a boolean", path())),
+    }
+}
+
+impl JsonSchema for BatchForm {
+    fn schema_name() -> Cow<'static, str> {
+        "NewBatch".into()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        let value =
+            json!({ "anyOf": [{ "type": "string" }, { "type": "number" }, { "type": "boolean" }] });
+        let list = |items| json!({ "type": "array", "items": items, "minItems": 1 });
+        let object = |values| json!({ "type": "object", "additionalProperties": values, "minProperties": 1 });
+        let each = json!({
+            "description": "The parameters, for at most 100000 tasks. An object of lists is a grid of all combinations. A list of objects has one task for each object.",
+            "anyOf": [object(list(value.clone())), list(object(value))],
+        });
+        let count = |about: &str| json!({ "description": about, "type": ["integer", "null"], "minimum": 1, "maximum": i32::MAX });
+        let schemas = [
+            each,
+            count("How many of its tasks may run at once."),
+            count("Cancel the waiting tasks after this many failures."),
+        ];
+        let mut schema = Spec::json_schema(generator);
+        if let Some(fields) = schema.get_mut("properties").and_then(|all| all.as_object_mut()) {
+            fields.extend(BATCH_FIELDS.map(String::from).into_iter().zip(schemas));
+        }
+        let about = "A batch. The fields of a task are its template, in which {column} and {index} are replaced. The name, the key and the notification belong to the whole batch.";
+        let example = json!({ "command": ["make", "SEED={seed}"], "each": { "seed": [1, 2, 3] }, "name": "sweep" });
+        schema.insert("description".into(), about.into());
+        schema.insert("examples".into(), json!([example]));
+        schema.insert("required".into(), json!(["each"]));
+        schema
+    }
+}

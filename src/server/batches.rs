@@ -1,0 +1,218 @@
+//! The operations on batches that HTTP and MCP share.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use leasehold::client::{LeftOutReason, NewBatch, RetryOptions, Selection, WaitOptions};
+use leasehold::domain::status::Status;
+use leasehold::domain::transition::Principal;
+use leasehold::domain::why::Finding;
+use leasehold::store::Run;
+use leasehold::types::Batch;
+use leasehold::{Error, NewTask, Spec};
+use tokio::runtime::Handle;
+use tokio::sync::Semaphore;
+
+use super::Web;
+use super::answers::{ShownBatch, Tasks};
+use super::batch_form::BatchForm;
+use super::problem::{Answer, Problem};
+
+/// An operation on a whole batch holds all of its tasks in memory, so the others wait for their turn.
+static BULK_OPERATIONS: Semaphore = Semaphore::const_new(2);
+/// How many tasks that a retry has left out are named.
+const MAX_LEFT_OUT: usize = 10;
+const WAITING: [Status; 3] = [Status::Queued, Status::RetryWait, Status::WaitingDependency];
+
+impl Web {
+    /// Runs an operation that may compute for seconds on a thread that serves no requests.
+    async fn in_bulk<T, F>(
+        self: &Arc<Web>,
+        operation: impl FnOnce(Arc<Web>) -> F + Send + 'static,
+    ) -> Answer<T>
+    where
+        T: Send + 'static,
+        F: Future<Output = Answer<T>>,
+    {
+        let (permit, web) = (BULK_OPERATIONS.acquire().await, Arc::clone(self));
+        let done = tokio::task::spawn_blocking(move || {
+            let _permit = permit;
+            Handle::current().block_on(operation(web))
+        });
+        done.await.map_err(|error| Problem::new(500, "interrupted", error))?
+    }
+
+    /// Submits a batch from its JSON form. `build` is as in [`BatchForm::into_batch`], and may add warnings.
+    pub(super) async fn submit_batch(
+        self: &Arc<Web>,
+        json: String,
+        build: impl FnOnce(Spec, &mut Vec<String>) -> Answer<NewTask> + Send + 'static,
+    ) -> Answer<ShownBatch> {
+        self.in_bulk(|web| async move {
+            let mut warnings = Vec::new();
+            let mut batch =
+                BatchForm::from_json(&json)?.into_batch(|spec| build(spec, &mut warnings))?;
+            batch.template = (web.prepare)(batch.template);
+            web.allow_each(&batch)?;
+            web.create_limits(&batch.template).await?;
+            warnings.extend(web.warnings(&batch.template).await);
+            let id = web.queue.submit_batch(batch).await.map_err(refusal)?;
+            let batch = match web.queue.batch(&id).await {
+                Err(error) if error.is_not_found() => return Err(Problem::removed("batch", &id)),
+                batch => batch?,
+            };
+            if let Some(first) = web.first_of(&batch, &[]).await? {
+                let tree = web.whole_task(&first).await?.definition.worktree;
+                warnings.extend(super::api::base_warning(tree));
+            }
+            Ok(ShownBatch { warnings, ..batch.into() })
+        })
+        .await
+    }
+
+    /// Checks the filled tasks, since a placeholder can become a flag, a kind or a program.
+    fn allow_each(&self, batch: &NewBatch) -> Answer<()> {
+        let needs = &batch.template.app.required_capabilities;
+        for (index, task) in batch.tasks().map_err(Error::from)?.enumerate() {
+            let check = || {
+                let task = task.map_err(Error::from)?;
+                self.allow(&task)?;
+                // All tasks get the limits of the template, so this one would escape its own.
+                if (self.prepare)(task).app.required_capabilities != *needs {
+                    let detail = "its program has limits of its own: write the program without a placeholder, in a separate batch";
+                    return Err(Problem::invalid_task("command", detail));
+                }
+                Ok(())
+            };
+            check().map_err(|problem| in_task(problem, index))?;
+        }
+        Ok(())
+    }
+
+    /// As [`Web::wait`].
+    pub(super) async fn wait_batch(&self, batch: Batch, timeout: Duration) -> Answer<Batch> {
+        let must_wait = !timeout.is_zero() && !batch.has_ended();
+        let Some(_permit) = self.waits.try_acquire().ok().filter(|_| must_wait) else {
+            return Ok(batch);
+        };
+        let options = WaitOptions::default().timeout(timeout).fail_on_outage();
+        let options = options.woken_by(self.newest.subscribe());
+        Ok(self.queue.wait_batch(&batch.id, options, drop).await?)
+    }
+
+    /// Lists a page of the tasks of a batch, by their numbers. No status means any.
+    pub(super) async fn batch_page(
+        &self,
+        batch: &Batch,
+        statuses: &[Status],
+        cursor: Option<&str>,
+        limit: u32,
+    ) -> Answer<Tasks> {
+        let after = cursor.map_or(Ok(0), str::parse).map_err(|_| Problem::invalid_cursor())?;
+        let limit = limit.max(1);
+        let mut members = self.queue.batch_tasks(batch, statuses, after, limit + 1).await?;
+        let has_more = members.len() > limit as usize;
+        members.truncate(limit as usize);
+        let next = members.last().filter(|_| has_more).map(|last| last.number.to_string());
+        let ids = members.into_iter().map(|member| member.task_id).collect();
+        Ok(Tasks { tasks: self.shown(&self.queue.tasks_by_id(ids).await?).await?, next })
+    }
+
+    async fn first_of(&self, batch: &Batch, statuses: &[Status]) -> Answer<Option<Run>> {
+        let first = self.queue.batch_tasks(batch, statuses, 0, 1).await?.into_iter();
+        Ok(self.queue.tasks_by_id(first.map(|member| member.task_id).collect()).await?.pop())
+    }
+
+    /// The findings for the first waiting task of a batch.
+    pub(super) async fn why_batch(&self, batch: &Batch) -> Answer<Vec<Finding>> {
+        match self.first_of(batch, &WAITING).await? {
+            Some(task) => self.why(&task).await,
+            None => Ok(Vec::new()),
+        }
+    }
+
+    /// Cancels the waiting tasks of a batch, and asks the workers to stop the running ones.
+    pub(super) async fn cancel_batch(
+        self: &Arc<Web>,
+        batch: Batch,
+        by: &'static str,
+    ) -> Answer<ShownBatch> {
+        if batch.has_ended() {
+            let detail =
+                format!("the batch has ended and cannot be cancelled: {}", batch.counts.outcomes());
+            return Err(Problem::new(409, "has_ended", detail));
+        }
+        self.in_bulk(move |web| async move {
+            let selection = Selection::of([&batch.id]);
+            let report = web.queue.cancel_many(&selection, &Principal::operator(by)).await?;
+            Ok(ShownBatch {
+                affected: Some(report.cancelled.len() + report.stopping.len()),
+                warnings: report.warning().into_iter().collect(),
+                ..web.queue.batch(&batch.id).await?.into()
+            })
+        })
+        .await
+    }
+
+    /// Retries the tasks of a batch that have these statuses, or else its failures.
+    pub(super) async fn retry_batch(
+        self: &Arc<Web>,
+        batch: Batch,
+        statuses: Vec<Status>,
+        env: BTreeMap<String, String>,
+    ) -> Answer<ShownBatch> {
+        self.allow_variables(env.keys())?;
+        self.in_bulk(|web| async move {
+            let selection = Selection::of([&batch.id]).statuses(statuses.clone());
+            if !env.is_empty() {
+                // An edit may have given one task a variable that the others must not get.
+                let may_be_retried = |status: &Status| match statuses.is_empty() {
+                    true => status.is_terminal() && *status != Status::Completed,
+                    false => statuses.contains(status),
+                };
+                let tasks =
+                    selection.clone().statuses(Status::ALL.into_iter().filter(may_be_retried));
+                for task in web.queue.select(&tasks).await? {
+                    web.check_known_variables(&task, &env).await?;
+                }
+            }
+            let mut options = RetryOptions::default();
+            options.env = env;
+            let mut report = web.queue.retry_many(&selection, &options).await?;
+            let mut warnings = std::mem::take(&mut report.warnings);
+            warnings.truncate(MAX_LEFT_OUT);
+            let named = report.left_out.iter().take(MAX_LEFT_OUT);
+            warnings.extend(named.map(|task| format!("not retried: {task}")));
+            let more = report.left_out.len().saturating_sub(MAX_LEFT_OUT);
+            warnings.extend((more > 0).then(|| format!("not retried: {more} more tasks")));
+            if report.retried.is_empty() {
+                let first = report.left_out.into_iter().next();
+                if let Some(LeftOutReason::Refused(error)) = first.map(|left| left.reason) {
+                    return Err(error.into());
+                }
+                if statuses.is_empty() && warnings.is_empty() {
+                    warnings.push("no task has failed: select other tasks with `statuses`".into());
+                }
+            }
+            let affected = Some(report.retried.len());
+            Ok(ShownBatch { affected, warnings, ..web.queue.batch(&batch.id).await?.into() })
+        })
+        .await
+    }
+}
+
+fn in_task(problem: Problem, index: usize) -> Problem {
+    problem.at(format_args!("task {}", index + 1))
+}
+
+/// A refused task has the same status and code as in a single submit.
+fn refusal(error: Error) -> Problem {
+    match error {
+        Error::Batch { mut refused, .. } if !refused.is_empty() => {
+            let (index, error) = refused.swap_remove(0);
+            in_task(refusal(error), index)
+        }
+        error => Problem::from(error).of_the_body(),
+    }
+}

@@ -1,0 +1,104 @@
+//! What the tools do for a batch. An answer is a summary, whatever the number of tasks.
+
+use std::fmt::Write as _;
+use std::sync::Arc;
+use std::time::Duration;
+
+use leasehold::domain::status::Status;
+use leasehold::types::Batch;
+use rmcp::model::{CallToolResult, ContentBlock, Tool, ToolAnnotations};
+use schemars::generate::SchemaSettings;
+use serde_json::Value;
+
+use super::{Mcp, Told, findings, lack_in, line, tool_with_schema};
+use crate::server::access::Scope;
+use crate::server::answers::ShownBatch;
+use crate::server::batch_form::{BATCH_FIELDS, BatchForm};
+use crate::server::problem::Answer;
+use crate::view::harmless::harmless;
+
+/// How many failed tasks a summary names.
+const MAX_FAILURES: u32 = 5;
+
+pub(super) fn submit_tool(annotations: ToolAnnotations) -> Tool {
+    let about = "Queue one task for each set of parameters, as a batch. The other fields are those of submit: {column} in the \
+command, the prompt, cwd or check is replaced by its value, and {index} by the task's number. Pass a value as a string to keep its \
+exact digits. wait, status, cancel, retry and list accept the name of the batch.";
+    let inlined = SchemaSettings::draft2020_12().with(|settings| settings.inline_subschemas = true);
+    let schema = inlined.into_generator().into_root_schema_for::<BatchForm>();
+    let mut tool = tool_with_schema("submit_batch", about, annotations, schema);
+    // `run` and `submit` describe the same fields, and a third copy would cost the model tokens.
+    let fields = Arc::make_mut(&mut tool.input_schema).get_mut("properties");
+    for (name, field) in fields.and_then(Value::as_object_mut).into_iter().flatten() {
+        if let Some(field) =
+            field.as_object_mut().filter(|_| !BATCH_FIELDS.contains(&name.as_str()))
+        {
+            field.remove("description");
+        }
+    }
+    tool
+}
+
+/// A batch in one line, and its warnings.
+fn batch_line(batch: &ShownBatch) -> String {
+    let ShownBatch { name, status, progress, command, .. } = batch;
+    let mut text = format!("batch {name} {status}: {progress} | {command:.200}");
+    text.extend(batch.warnings.iter().map(|warning| format!("\nwarning: {warning}")));
+    text
+}
+
+/// The answer to a cancel or a retry.
+pub(super) fn changed(verb: &str, batch: &ShownBatch) -> String {
+    let (affected, total) = (batch.affected.unwrap_or(0), batch.counts.total);
+    format!("{verb} {affected} of {total} tasks\n{}", batch_line(batch))
+}
+
+impl Mcp {
+    pub(super) async fn submit_batch(&self, arguments: &Value, trace: Option<String>) -> Told {
+        self.need(Scope::Submit)?;
+        let mcp = self.clone();
+        let build = move |spec, warnings: &mut Vec<String>| mcp.task(spec, trace, warnings);
+        let shown = self.web.submit_batch(arguments.to_string(), build).await?;
+        let found = self.web.why_batch(&self.web.queue.batch(&shown.id).await?).await?;
+        Ok(batch_line(&shown) + &lack_in(&found))
+    }
+
+    /// A batch that has ended without completing is an error of the tool.
+    pub(super) async fn wait_batch(
+        &self,
+        batch: Batch,
+        timeout: Duration,
+    ) -> Answer<CallToolResult> {
+        let batch = self.web.wait_batch(batch, timeout).await?;
+        let mut text = self.summary(&batch).await?;
+        if !batch.has_ended() {
+            text += "\n\nIt has not ended: call wait again, or continue with other work.";
+            text += &lack_in(&self.web.why_batch(&batch).await?);
+        }
+        let content = vec![ContentBlock::text(text)];
+        Ok(match batch.has_ended() && batch.status() != Status::Completed {
+            true => CallToolResult::error(content),
+            false => CallToolResult::success(content),
+        })
+    }
+
+    pub(super) async fn batch_status(&self, batch: &Batch) -> Told {
+        let found = self.web.why_batch(batch).await?;
+        Ok(self.summary(batch).await? + &findings(&found) + &lack_in(&found))
+    }
+
+    /// The counts and the first failures.
+    async fn summary(&self, batch: &Batch) -> Told {
+        let mut text = batch_line(&batch.clone().into());
+        let failed = [Status::Failed, Status::TimedOut];
+        let failures = self.web.batch_page(batch, &failed, None, MAX_FAILURES).await?.tasks;
+        for task in &failures {
+            let _ = write!(text, "\n{:.600}", harmless(&line(task)));
+        }
+        let more = batch.counts.failed.saturating_sub(failures.len());
+        if more > 0 {
+            let _ = write!(text, "\n[and {more} more failures: call list with batch and status]");
+        }
+        Ok(text)
+    }
+}
