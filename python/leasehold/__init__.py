@@ -7,7 +7,22 @@
 'completed'
 """
 
+from ._batch import Batch, BatchCounts, BatchPlace
 from ._queue import Change, Diff, Error, Event, Finding, Queue, Report, Task, Worktree
 from ._worker import worker
 
-__all__ = ["Change", "Diff", "Error", "Event", "Finding", "Queue", "Report", "Task", "Worktree", "worker"]
+__all__ = [
+    "Batch",
+    "BatchCounts",
+    "BatchPlace",
+    "Change",
+    "Diff",
+    "Error",
+    "Event",
+    "Finding",
+    "Queue",
+    "Report",
+    "Task",
+    "Worktree",
+    "worker",
+]

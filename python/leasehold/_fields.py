@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping
 from collections.abc import Set as AbstractSet
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
+from itertools import islice
 from numbers import Integral, Real
 from signal import Signals
 from typing import Any
@@ -22,6 +23,7 @@ COMMAND_LINES = ("command", "retry_command", "setup", "flags")
 CONTENTS = ("stdin", "prompt", "text")
 
 BYTES = (bytes, bytearray, memoryview)
+MAX_BATCH_TASKS = 100_000
 MILLISECOND = timedelta(milliseconds=1)
 
 
@@ -30,8 +32,17 @@ def encode(fields: Mapping[str, object]) -> dict[str, Any]:
     return {name: _field(name, value) for name, value in fields.items()}
 
 
+def parameters(each: Any) -> object:
+    """Returns the ``each`` of a batch: a grid or rows, with values as text."""
+    if isinstance(each, Mapping):
+        return {name: _column(f"each[{name!r}]", values) for name, values in each.items()}
+    if not _is_list(each):
+        raise _wrong_type("each", each, "a dict of iterables or an iterable of dicts")
+    return [_row(f"each[{index}]", row) for index, row in enumerate(_bounded("each", each))]
+
+
 def task_id(task: object) -> str:
-    """Returns the id of a task that the queue has returned, or the given id or name."""
+    """Returns the id of a task or a batch that the queue has returned, or the given id or name."""
     if isinstance(task, str):
         return task
     if isinstance(task, Mapping) and _is_task(task):
@@ -79,6 +90,26 @@ def _argument(name: str, value: object) -> str:
     return str(int(value) if isinstance(value, Integral) else value)
 
 
+def _column(name: str, values: object) -> list[str]:
+    if not _is_list(values):
+        raise _wrong_type(name, values, "a list, a range or another iterable of values")
+    return [_argument(f"{name}[{index}]", value) for index, value in enumerate(_bounded(name, values))]
+
+
+def _row(name: str, row: object) -> dict[str, str]:
+    if not isinstance(row, Mapping):
+        raise _wrong_type(name, row, "a dict")
+    return {column: _argument(f"{name}[{column!r}]", value) for column, value in row.items()}
+
+
+def _bounded(name: str, items: Any) -> list[object]:
+    """Stops reading an iterable that is too long, since it may never end."""
+    first = list(islice(_ordered(items) if isinstance(items, AbstractSet) else items, MAX_BATCH_TASKS + 1))
+    if len(first) > MAX_BATCH_TASKS:
+        raise ValueError(f"{name} must have at most {MAX_BATCH_TASKS} items; split the batch into several")
+    return first
+
+
 def _option(name: str, value: object) -> object:
     """Converts the value of a field, or an item of its list."""
     if isinstance(value, Mapping) and _is_task(value):
@@ -119,7 +150,7 @@ def _json(name: str, value: object) -> object:
 
 
 def _is_task(value: Mapping[Any, object]) -> bool:
-    return {"id", "short_id", "status"} <= value.keys()
+    return {"id", "status"} <= value.keys() and ("short_id" in value or "is_batch" in value)
 
 
 def _is_list(value: object) -> bool:

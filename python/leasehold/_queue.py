@@ -14,15 +14,19 @@ from datetime import datetime, timedelta
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from itertools import islice
 from pathlib import Path
-from typing import Any, TypeAlias, TypedDict, cast
+from typing import Any, TypeAlias, TypedDict, cast, overload
 from urllib.parse import quote, urlencode, urlsplit
 
-from ._fields import encode, seconds, task_id
+from ._batch import Batch, BatchPlace, Each
+from ._fields import encode, parameters, seconds, task_id
 
 ENDED = ("completed", "failed", "timed_out", "skipped", "cancelled")
 # In seconds: the length of one long poll, and the read timeout of a connection.
 WAIT = 30
 SILENCE = 60
+# These requests may write 100,000 tasks before they respond.
+BULK_REQUESTS = ("/batches", "/cancel", "/retry")
+BULK_SILENCE = 600
 PAGE_SIZE = 100
 
 Argument: TypeAlias = str | os.PathLike[str] | int | float
@@ -91,6 +95,7 @@ class _Details(TypedDict, total=False):
     after: list[str]
     retries: list[str]
     branch: str | None
+    batch: BatchPlace | None
     worktree: Worktree | None
     answer: str | None
     session_id: str | None
@@ -191,6 +196,7 @@ class Queue:
     each call retries for ``patience`` seconds, and never submits a task twice.
 
     Wherever a task is expected, pass a task that a call has returned, its id, a prefix of its id, or its name.
+    :meth:`get`, :meth:`wait`, :meth:`cancel` and :meth:`retry` also take a batch or its name, and then return a :class:`Batch`.
     """
 
     def __init__(
@@ -212,8 +218,37 @@ class Queue:
 
         Arguments and values of ``env`` may be paths and numbers, durations may be a ``timedelta``, and times a ``datetime``.
         """
+        if task.get("each") is not None:
+            raise TypeError("each queues a batch; call submit_batch with the same arguments")
         body = _body({**task, "command": command})
         return cast(Task, self._ask("POST", "/tasks", body, None if _has_key(body) else _new_key()))
+
+    def submit_batch(
+        self,
+        command: Command | None = None,
+        *,
+        each: Each,
+        max_parallel: int | None = None,
+        halt_after: int | None = None,
+        **task: Any,
+    ) -> Batch:
+        """Queues one task for each set of parameters, all or none.
+
+        ``each`` is a dict of iterables for a grid, such as ``{"lr": [0.1, 0.01], "seed": range(3)}``, or an iterable of dicts for
+        rows. The other arguments are those of :meth:`submit`, or ``agent`` and ``prompt``. In them, ``{lr}`` is replaced by its
+        value and ``{index}`` by the number of the task.
+        """
+        body = _body({**task, "command": command, "max_parallel": max_parallel, "halt_after": halt_after})
+        body["each"] = parameters(each)
+        return cast(Batch, self._ask("POST", "/batches", body, None if _has_key(body) else _new_key()))
+
+    def batch(self, batch: str | Batch) -> Batch:
+        """Returns the current state of a batch. ``list(batch=…)`` yields its tasks."""
+        return cast(Batch, self._ask("GET", f"/batches/{quote(task_id(batch), '')}"))
+
+    def batches(self, limit: int = 100) -> builtins.list[Batch]:
+        """Returns the unfinished batches, and then the ended ones, newest first."""
+        return cast("list[Batch]", self._ask("GET", f"/batches?{urlencode({'limit': limit})}"))
 
     def submit_many(self, tasks: Iterable[Mapping[str, Any]]) -> builtins.list[str]:
         """Queues all tasks or none, and returns their ids in order.
@@ -256,27 +291,51 @@ class Queue:
         body = encode({"text": text, "env": dict(env or {})})
         return cast(Task, self._ask("POST", f"{_path(task)}/reply", body, _new_key(key)))
 
-    def retry(self, task: str | Task, *, key: str | None = None, **options: Any) -> Task:
+    @overload
+    def retry(self, task: str | Task, *, key: str | None = None, **options: Any) -> Task: ...
+    @overload
+    def retry(self, task: Batch, **options: Any) -> Batch: ...
+    def retry(self, task: str | Task | Batch, *, key: str | None = None, **options: Any) -> Task | Batch:
         """Queues an ended task again, with the dependents that its failure cancelled, and returns the new task.
 
         ``options`` takes the fields of the HTTP API, such as ``env`` for the variables that were erased when the task ended.
+        For a batch, this retries its failures, or its tasks with the given ``statuses``.
         """
-        return cast(Task, self._ask("POST", f"{_path(task)}/retry", _body(options), _new_key(key)))
+        path, body = f"{_path(task)}/retry", _body(options)
+        try:
+            return cast(Task, self._ask("POST", path, body, _new_key(key)))
+        except Error as error:
+            if error.code != "is_batch" or key is not None:
+                raise
+        # Only the server knows that a name belongs to a batch, whose retry takes no key.
+        return cast(Batch, self._ask("POST", path, body))
 
     def edit(self, task: str | Task, **changes: Any) -> Task:
         """Changes the given fields of a task that has not started, such as ``command``, ``timeout`` or ``after``."""
         return cast(Task, self._ask("PATCH", _path(task), encode(changes)))
 
-    def cancel(self, task: str | Task) -> Task:
-        """Cancels a task. A running task is stopped asynchronously; :meth:`wait` returns when it has exited."""
+    @overload
+    def cancel(self, task: str | Task) -> Task: ...
+    @overload
+    def cancel(self, task: Batch) -> Batch: ...
+    def cancel(self, task: str | Task | Batch) -> Task | Batch:
+        """Cancels a task or a batch. A running task is stopped asynchronously; :meth:`wait` returns when it has exited."""
         return cast(Task, self._ask("POST", f"{_path(task)}/cancel"))
 
-    def get(self, task: str | Task) -> Task:
-        """Returns the current state of a task."""
+    @overload
+    def get(self, task: str | Task) -> Task: ...
+    @overload
+    def get(self, task: Batch) -> Batch: ...
+    def get(self, task: str | Task | Batch) -> Task | Batch:
+        """Returns the current state of a task or a batch."""
         return cast(Task, self._ask("GET", _path(task)))
 
-    def wait(self, task: str | Task, timeout: float | timedelta | None = None) -> Task:
-        """Returns a task when it has ended. Raises TimeoutError if that takes more than ``timeout`` seconds."""
+    @overload
+    def wait(self, task: str | Task, timeout: float | timedelta | None = None) -> Task: ...
+    @overload
+    def wait(self, task: Batch, timeout: float | timedelta | None = None) -> Batch: ...
+    def wait(self, task: str | Task | Batch, timeout: float | timedelta | None = None) -> Task | Batch:
+        """Returns a task or a batch when it has ended. Raises TimeoutError if that takes more than ``timeout`` seconds."""
         limit = math.inf if timeout is None else seconds(timeout)
         end = time.monotonic() + limit
         while True:
@@ -294,6 +353,7 @@ class Queue:
         """Yields all tasks, or the first ``limit``, newest first. Pages are fetched as needed.
 
         Queued tasks come in queue order if ``status`` is ``"queued"``. ``filters`` takes other query parameters of the HTTP API.
+        With ``batch``, the tasks of that batch come by their numbers.
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must not be negative")
@@ -302,8 +362,8 @@ class Queue:
         # The first page is fetched here, so that an invalid filter raises at the call.
         return islice(self._tasks(self._page(query), query), limit)
 
-    def why(self, task: str | Task) -> builtins.list[Finding]:
-        """Explains the status of a task, such as what keeps it from starting."""
+    def why(self, task: str | Task | Batch) -> builtins.list[Finding]:
+        """Explains the status of a task or a batch, such as what keeps it from starting."""
         return cast("list[Finding]", self._ask("GET", f"{_path(task)}/why"))
 
     def history(self, task: str | Task) -> builtins.list[Change]:
@@ -413,6 +473,8 @@ def _exchange(
 ) -> HTTPResponse:
     try:
         connection.connect()
+        if method == "POST" and path.endswith(BULK_REQUESTS):
+            connection.sock.settimeout(BULK_SILENCE)
         # The server rejects an oversized body without reading it, and its response says why.
         with suppress(BrokenPipeError, ConnectionResetError):
             connection.request(method, path, body, {name: text.encode() for name, text in headers.items()})

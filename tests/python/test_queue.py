@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import signal
 import subprocess
@@ -70,6 +71,32 @@ class QueueTest(unittest.TestCase):
             with self.assertRaises(leasehold.Error) as refused:
                 queue.agent("claude", "Fix it", access="full")
             self.assertEqual(refused.exception.code, "access_not_allowed")
+
+    def test_a_batch_works_wherever_a_task_does(self) -> None:
+        with leasehold.worker("--allow-command=sh") as queue:
+            each = {"word": ["it's $(x)", Decimal("0.10")], "n": range(60)}
+            batch = queue.submit_batch("echo {word} {n}", each=each, name="later", after="1h")
+            self.assertEqual({*batch, "affected", "warnings"}, set(leasehold.Batch.__annotations__))
+            tasks = list(queue.list(batch=batch))
+            self.assertEqual([task["name"] for task in tasks], [f"later.{n}" for n in range(1, 121)])
+            self.assertEqual(tasks[-1]["batch"]["parameters"], {"word": "0.10", "n": "59"})
+            with self.assertRaisesRegex(TimeoutError, "later is still queued"):
+                queue.wait(batch, timeout=0)
+            self.assertEqual(queue.cancel("later")["affected"], 120)
+
+            rows = ({"file": file} for file in (self.place, self.place / "a b"))
+            batch = queue.submit_batch("test -e {file}", each=rows, name="rows", max_parallel=1)
+            last = queue.submit("true", after_task=batch)
+            self.assertEqual(queue.wait(batch)["counts"]["failed"], 1)
+            self.assertEqual(queue.wait(last)["status"], "cancelled")
+            (self.place / "a b").touch()
+            self.assertEqual(queue.retry("rows")["affected"], 1)
+            self.assertEqual(queue.wait("rows")["status"], "completed")
+            self.assertEqual(queue.batch("rows")["counts"]["completed"], 2)
+            self.assertCountEqual([batch["name"] for batch in queue.batches()], ["rows", "later"])
+            with self.assertRaises(leasehold.Error) as refused:
+                queue.log(batch)
+            self.assertEqual(refused.exception.code, "is_batch")
 
     def test_a_report_has_the_results_of_its_period(self) -> None:
         with leasehold.worker("--allow-command=sh") as queue:
@@ -322,6 +349,11 @@ class RequestTest(unittest.TestCase):
             (TypeError, r"tasks\[1\]: command\[0\]", lambda: queue.submit_many([{}, {"command": [None]}])),
             (ValueError, "timeout .* negative", lambda: queue.edit("t", timeout=timedelta(seconds=-1))),
             (ValueError, "budget .* finite", lambda: queue.submit("a", budget=float("nan"))),
+            (TypeError, "call submit_batch", lambda: queue.submit("a", each={"n": [1]})),
+            (TypeError, r"each\['n'\] must be a list", lambda: queue.submit_batch("a", each={"n": "abc"})),
+            (TypeError, r"each\[0\] must be a dict", lambda: queue.submit_batch("a", each=[1])),
+            (TypeError, r"each\[0\]\['n'\] .*None", lambda: queue.submit_batch("a", each=[{"n": None}])),
+            (ValueError, "at most 100000", lambda: queue.submit_batch("a", each={"n": itertools.count()})),
             (ValueError, "limit .* negative", lambda: queue.list(limit=-1)),
         ]:
             with self.subTest(message), self.assertRaisesRegex(error, message):

@@ -1,0 +1,61 @@
+"""Batches, through the interfaces of remote clients."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from drivers import Driver, Http, Mcp, Python
+from scenario import ENDED, Scenario
+
+from server import until
+
+
+def submit_batch(via: Driver, **fields: Any) -> None:
+    if isinstance(via, Mcp):
+        via.tool("submit_batch", **fields)
+    elif isinstance(via, Python):
+        via.call(via.queue.submit_batch, **fields)
+    else:
+        assert isinstance(via, Http)
+        via.call("POST", "/batches", fields)
+
+
+class Batches(Scenario):
+    def remote(self) -> Iterator[Any]:
+        return (self.drivers[name] for name in ("http", "mcp", "mcp stdio", "python"))
+
+    def counts(self, batch: str) -> dict[str, int]:
+        until(lambda: self.http.call("GET", f"/tasks/{batch}")["status"] in ENDED, f"{batch} to end")
+        return self.http.call("GET", f"/tasks/{batch}")["counts"]
+
+    def test_values_stay_text_in_a_shell_line(self) -> None:
+        values = ["a b", "$(x)", "it's", "007"]
+        for number, via in enumerate(self.remote()):
+            with self.subTest(via=via.name):
+                name = f"text{number}"
+                submit_batch(via, name=name, command='printf "%s" "<{v}>"', each={"v": values})
+                self.assertEqual(self.counts(name)["completed"], 4)
+                logs = [self.http.log(f"{name}.{index}") for index in (1, 2, 3, 4)]
+                self.assertEqual(logs, [f"<{value}>" for value in values])
+
+    def test_its_name_cancels_it(self) -> None:
+        for number, via in enumerate(self.remote()):
+            with self.subTest(via=via.name):
+                name = f"later{number}"
+                submit_batch(via, name=name, command=["echo", "{n}"], each=[{"n": 1}, {"n": 2}], after="1h")
+                via.cancel(name)
+                self.assertEqual(self.counts(name)["cancelled"], 2)
+
+    def test_a_placeholder_gets_no_program_or_flag_past_the_operator(self) -> None:
+        agent = {"agent": "claude", "prompt": "hi", "flags": ["--max-turns", "{x}"]}
+        for via in self.remote():
+            for fields, values in [({"command": ["{x}"]}, ["true", "id"]), (agent, ["3", "--settings=x"])]:
+                with self.subTest(via=via.name, values=values):
+                    refused = self.rejected(submit_batch, via, each={"x": values}, **fields)
+                    self.assertRegex(str(refused), "^task 2: .*operator")
+
+    def test_the_tool_has_the_fields_of_the_route(self) -> None:
+        fields = self.http.fields("post", "/tasks") | {"each", "max_parallel", "halt_after"}
+        self.assertEqual(self.http.fields("post", "/batches"), fields)
+        self.assertEqual(self.drivers["mcp"].tools()["submit_batch"], fields)
