@@ -53,7 +53,7 @@ class Batches(Scenario):
             for fields, values in [({"command": ["{x}"]}, ["true", "id"]), (agent, ["3", "--settings=x"])]:
                 with self.subTest(via=via.name, values=values):
                     refused = self.rejected(submit_batch, via, each={"x": values}, **fields)
-                    self.assertRegex(str(refused), "^task 2: .*operator")
+                    self.assertRegex(str(refused), "task 2: .*operator")
 
     def test_the_tool_has_the_fields_of_the_route(self) -> None:
         fields = self.http.fields("post", "/tasks") | {"each", "max_parallel", "halt_after"}

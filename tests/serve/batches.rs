@@ -163,7 +163,8 @@ fn each_filled_task_must_be_allowed() {
         assert_eq!(bench.runs(), []);
 
         let mut body = agent;
-        (body["flags"], body["each"]) = (json!(["{x}"]), json!({ "x": ["--max-turns=3"] }));
+        (body["flags"], body["each"]) = (json!(["--{x}"]), json!({ "x": ["max-turns=3"] }));
+        body["model"] = json!("model-{index}");
         post(&server, "/batches", body).with(201);
     });
 }
