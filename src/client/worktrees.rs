@@ -213,38 +213,16 @@ impl Queue {
     /// Fixes the base of a task's worktree. `names` are those of the tasks in the same batch.
     pub(super) async fn with_base(
         &self,
-        mut task: NewTask,
+        task: NewTask,
         names: &HashSet<String>,
         origins: &mut Origins,
     ) -> Result<NewTask, Error> {
-        let settings = &mut task.settings;
-        let (Some(mut options), Some(cwd), None) =
-            (settings.worktree.clone(), settings.cwd.clone(), settings.reply_to())
-        else {
-            return Ok(task);
-        };
-        settings.check()?;
-        let key = (cwd, options.base.clone());
-        let found = match origins.get(&key) {
-            Some(found) => found.clone(),
-            None => {
-                let found = look_up(&key.0, key.1.clone()).await?;
-                origins.entry(key.clone()).or_insert(found).clone()
-            }
-        };
-        match found {
-            Ok(origin) => options.origin = Some(origin),
-            Err(Absent::Directory) => {}
-            Err(Absent::Repository) if options.is_default => {
-                settings.worktree = None;
-                return Ok(task);
-            }
-            Err(Absent::Repository) => return Err(refusal(&key.0, &OriginError::NoRepository)),
-        }
-        if let Some(base) = options.base_task.as_mut().filter(|base| !names.contains(*base)) {
+        let mut task = with_origin(task, origins).await?;
+        let is_new = task.settings.cwd.is_some() && task.settings.reply_to().is_none();
+        let base = task.settings.worktree.as_mut().and_then(|tree| tree.base_task.as_mut());
+        if let Some(base) = base.filter(|base| is_new && !names.contains(*base)) {
             *base = self.base_task(base).await?;
         }
-        settings.worktree = Some(options);
         Ok(task)
     }
 
@@ -258,6 +236,39 @@ impl Queue {
         let rule = "to wait for it without building on its branch, use after_task (--after-task)";
         Err(InvalidArgument { what: "the base task", given, rule }.into())
     }
+}
+
+/// Finds the commit from which a task's worktree starts. This needs no store.
+pub(super) async fn with_origin(
+    mut task: NewTask,
+    origins: &mut Origins,
+) -> Result<NewTask, Error> {
+    let settings = &mut task.settings;
+    let (Some(mut options), Some(cwd), None) =
+        (settings.worktree.clone(), settings.cwd.clone(), settings.reply_to())
+    else {
+        return Ok(task);
+    };
+    settings.check()?;
+    let key = (cwd, options.base.clone());
+    let found = match origins.get(&key) {
+        Some(found) => found.clone(),
+        None => {
+            let found = look_up(&key.0, key.1.clone()).await?;
+            origins.entry(key.clone()).or_insert(found).clone()
+        }
+    };
+    match found {
+        Ok(origin) => options.origin = Some(origin),
+        Err(Absent::Directory) => {}
+        Err(Absent::Repository) if options.is_default => {
+            settings.worktree = None;
+            return Ok(task);
+        }
+        Err(Absent::Repository) => return Err(refusal(&key.0, &OriginError::NoRepository)),
+    }
+    settings.worktree = Some(options);
+    Ok(task)
 }
 
 async fn look_up(cwd: &str, base: Option<String>) -> Result<Result<Origin, Absent>, Error> {

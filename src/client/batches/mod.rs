@@ -1,5 +1,6 @@
 //! Batches: submitting them, and reading their progress.
 
+mod dry_run;
 mod new_batch;
 mod settle;
 mod submit;

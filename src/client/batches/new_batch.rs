@@ -1,9 +1,12 @@
 //! A batch to submit, and how its template becomes tasks.
 
 use super::MAX_BATCH_BYTES;
+use std::fmt;
+use std::sync::Arc;
+
 use crate::client::NewTask;
 use crate::domain::batch::{
-    BatchRefusal, INDEX, Parameters, Syntax, Template, shell_line_in, task_name,
+    BatchRefusal, INDEX, Parameters, Syntax, Template, braced_in, shell_line_in, task_name,
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
@@ -35,12 +38,29 @@ pub struct NewBatch {
     commands: Option<Vec<Vec<String>>>,
     pub(super) max_parallel: Option<u32>,
     pub(super) halt_after: Option<u32>,
+    finish: Option<Finish>,
+}
+
+#[derive(Clone)]
+struct Finish(Arc<dyn Fn(NewTask) -> NewTask + Send + Sync>);
+
+impl fmt::Debug for Finish {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Finish")
+    }
 }
 
 impl NewBatch {
     /// A batch that fills the template with each row.
     pub fn new(template: NewTask, parameters: Parameters) -> NewBatch {
-        NewBatch { template, parameters, commands: None, max_parallel: None, halt_after: None }
+        NewBatch {
+            template,
+            parameters,
+            commands: None,
+            max_parallel: None,
+            halt_after: None,
+            finish: None,
+        }
     }
 
     /// A batch with one task for each command, and the settings of `template`. Braces in the commands are no placeholders.
@@ -71,6 +91,27 @@ impl NewBatch {
     /// Cancels its waiting tasks once this many have failed or timed out. Running tasks finish.
     pub fn halt_after(self, failures: impl Into<Option<u32>>) -> NewBatch {
         NewBatch { halt_after: failures.into(), ..self }
+    }
+
+    /// Changes each task after its placeholders are filled. Limits that `finish` adds must exist.
+    #[doc(hidden)]
+    pub fn finishing(
+        self,
+        finish: impl Fn(NewTask) -> NewTask + Send + Sync + 'static,
+    ) -> NewBatch {
+        NewBatch { finish: Some(Finish(Arc::new(finish))), ..self }
+    }
+
+    /// The texts in braces for which a template may expect a column. They help to find the header of a file.
+    #[doc(hidden)]
+    pub fn names_in(template: &NewTask) -> Vec<String> {
+        let mut names = Vec::new();
+        visit(&mut template.clone(), &mut |text, _| {
+            names.extend(braced_in(text).map(str::to_owned))
+        });
+        names.sort_unstable();
+        names.dedup();
+        names
     }
 
     /// The parameters.
@@ -140,7 +181,10 @@ impl NewBatch {
             task.app.set_command(&commands[index]);
         }
         task.settings.name = task.settings.name.map(|name| task_name(&name, &number));
-        Ok(task)
+        Ok(match &self.finish {
+            Some(Finish(finish)) => finish(task),
+            None => task,
+        })
     }
 }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::NewBatch;
 use crate::client::worktrees::Origins;
 use crate::client::{NewTask, Queue};
+use crate::config::Config;
 use crate::domain::batch::{BatchRefusal, is_batch_limit, limit_name};
 use crate::domain::idempotency_key::IdempotencyKey;
 use crate::domain::notation::excerpt;
@@ -25,11 +26,12 @@ const MAX_NAME_CHARS: usize = 93;
 
 /// The checked tasks of a batch.
 #[derive(Default)]
-struct Expansion {
+pub(super) struct Expansion {
     first: Option<Submit>,
     tasks: Vec<BatchedTask>,
-    /// The settings behind the [`Common`] of the latest task.
+    /// The settings and capabilities behind the [`Common`] of the latest task.
     settings: TaskSettings,
+    needs: Vec<String>,
     bytes: usize,
     /// The hash of all tasks so far, if the batch has a key.
     hash: Option<String>,
@@ -59,7 +61,8 @@ impl Queue {
     async fn checked_batch(&self, mut batch: NewBatch) -> Result<SubmitBatch, Error> {
         let template = batch.template.clone().after_base();
         batch.template = self.resolved(template, &HashSet::new(), &mut HashSet::new()).await?;
-        let row = self.batch_row(&mut batch)?;
+        let (id, now) = (self.shared.ids.task_id(), self.shared.clock.now());
+        let row = Queue::batch_row(&mut batch, &self.shared.config, id, now)?;
         let key = batch.template.app.idempotency_key.take();
         key.as_deref().map(IdempotencyKey::check).transpose().map_err(SubmitRefusal::from)?;
         let after = std::mem::take(&mut batch.template.after);
@@ -88,7 +91,12 @@ impl Queue {
     }
 
     /// Moves what belongs to the whole batch out of its template.
-    fn batch_row(&self, batch: &mut NewBatch) -> Result<BatchRow, Error> {
+    pub(super) fn batch_row(
+        batch: &mut NewBatch,
+        config: &Config,
+        id: String,
+        now: f64,
+    ) -> Result<BatchRow, Error> {
         let count = |setting, given: Option<u32>| {
             let checked = |number: u32| {
                 let (given, rule) = (number.to_string(), "give a number from 1 to 2147483647");
@@ -99,7 +107,7 @@ impl Queue {
         };
         let max_parallel = count("max_parallel", batch.max_parallel)?;
         let halt_after = count("halt_after", batch.halt_after)?;
-        let (id, description) = (self.shared.ids.task_id(), batch.description());
+        let description = batch.description();
         let NewTask { app, settings, .. } = &mut batch.template;
         let name = settings.name.get_or_insert_with(|| format!("batch-{id:.6}")).clone();
         if name.chars().count() > MAX_NAME_CHARS {
@@ -110,7 +118,7 @@ impl Queue {
         let notify = settings.notify.take();
         let own = TaskSettings { name: Some(name.clone()), notify, ..TaskSettings::default() };
         own.check()?;
-        own.permit(&self.shared.config.allow_commands)?;
+        own.permit(&config.allow_commands)?;
         let limit_name = max_parallel.or(halt_after).map(|_| limit_name(&name, &id));
         app.required_capabilities.extend(limit_name.as_deref().map(limit::token));
         settings.batch = Some(id.clone());
@@ -120,7 +128,7 @@ impl Queue {
             // PostgreSQL stores no NUL.
             description: description.replace('\0', ""),
             column_names: JsonText(json::dumps(batch.parameters.columns())),
-            created_at: self.shared.clock.now(),
+            created_at: now,
             limit_name,
             max_parallel,
             halt_after,
@@ -168,7 +176,7 @@ impl Queue {
 }
 
 impl Expansion {
-    fn add(&mut self, mut submit: Submit, row: &[&str]) -> Result<(), BatchRefusal> {
+    pub(super) fn add(&mut self, mut submit: Submit, row: &[&str]) -> Result<(), BatchRefusal> {
         if let Some(hash) = &mut self.hash {
             *hash = payload::canonical_hash(&(&*hash, hash_without_batch(&submit), row));
         }
@@ -180,8 +188,9 @@ impl Expansion {
         submit.settings.name = None;
         submit.settings.env.values_mut().for_each(String::clear);
         let Submit { id, spec, settings, stdin, at, .. } = submit;
-        // The target and the capabilities follow from the settings.
-        let common = match self.tasks.last().filter(|_| settings == self.settings) {
+        // The target follows from the settings.
+        let is_same = settings == self.settings && spec.required_capabilities == self.needs;
+        let common = match self.tasks.last().filter(|_| is_same) {
             Some(last) => Arc::clone(&last.common),
             None => {
                 let common = Common {
@@ -191,7 +200,7 @@ impl Expansion {
                     settings: settings.without_values().text(),
                 };
                 self.bytes += common.settings.len();
-                self.settings = settings;
+                (self.settings, self.needs) = (settings, spec.required_capabilities);
                 Arc::new(common)
             }
         };

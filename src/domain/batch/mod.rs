@@ -5,13 +5,15 @@ mod progress;
 mod refusal;
 mod shell;
 mod template;
+mod values;
 
 pub use parameters::{MAX_BATCH_TASKS, Parameters};
 pub(crate) use progress::seconds_left;
 pub use progress::{Batch, BatchCounts};
 pub use refusal::BatchRefusal;
 pub(crate) use shell::shell_line_in;
-pub(crate) use template::{INDEX, Syntax, Template};
+pub(crate) use template::{INDEX, Syntax, Template, braced_in};
+pub use values::parse_values;
 
 /// The names of the limits of batches begin with this.
 const LIMIT_PREFIX: &str = "batch:";

@@ -39,6 +39,15 @@ fn braced(text: &str) -> Option<(&str, &str)> {
     Some((&text[..end], text[end..].strip_prefix('}')?))
 }
 
+/// The texts in single braces, which are placeholders if they name a column.
+pub(crate) fn braced_in(text: &str) -> impl Iterator<Item = &str> {
+    text.match_indices('{').filter_map(|(at, _)| {
+        let (before, (name, after)) = (&text[..at], braced(&text[at + 1..])?);
+        let is_escaped = before.ends_with('{') && after.starts_with('}');
+        (!name.is_empty() && !is_escaped && !before.ends_with('$')).then_some(name)
+    })
+}
+
 impl Template {
     /// # Errors
     /// A placeholder is not in `columns`.
