@@ -2,6 +2,9 @@
 
 pub(crate) mod arguments;
 pub(crate) mod paths;
+pub(crate) mod rows;
+pub(crate) mod source;
+mod table;
 
 use std::fmt::Display;
 use std::fs::File;

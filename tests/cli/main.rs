@@ -10,6 +10,8 @@ mod cron;
 mod diffing;
 mod docs;
 mod doctoring;
+mod each;
+mod each_formats;
 mod editing;
 mod events;
 mod graphs;

@@ -175,3 +175,21 @@ fn without_git_an_agent_is_rejected_only_in_a_repository() {
         assert_eq!(repo.bench.run(&agent(0, "../plain").0).execution_target.unwrap(), "host");
     });
 }
+
+#[test]
+fn each_line_of_a_todo_list_gets_its_own_branch() {
+    in_repo(|repo| {
+        repo.sh(r"printf 'Fix a, then b\n\nExplain $(x) and {y}\n' >~/todo.txt; git branch other");
+        let agent = ["agent", "codex", "--name", "todo", "--each", "~/todo.txt", "{line}"];
+        for dry_run in [&["--dry-run"][..], &[]] {
+            let bases = ["--each", "base=other,absent", "--base", "{base}"];
+            let (_, error) = exits(1, &mut repo.program(&[&agent, &bases[..], dry_run].concat()));
+            assert_has(error, "row 2 (line=Fix a, then b, base=absent): ");
+        }
+        repo.run(&agent);
+        repo.work();
+        assert_eq!(repo.branches(), "leasehold/todo.1 leasehold/todo.2 other");
+        assert_eq!(repo.sh("git show leasehold/todo.1:done"), "Fix a, then b");
+        assert_eq!(repo.sh("git show leasehold/todo.2:done"), "Explain $(x) and {y}");
+    });
+}

@@ -3,6 +3,7 @@
 pub(crate) mod agent_kinds;
 pub(crate) mod allow;
 pub(crate) mod contract;
+pub(crate) mod each;
 pub(crate) mod editor;
 pub(crate) mod environment;
 pub(crate) mod kinds;

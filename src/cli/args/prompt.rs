@@ -27,6 +27,11 @@ fn has_text_with_hyphen() -> bool {
 }
 
 impl PromptArgument {
+    pub(crate) fn reads_stdin(&self) -> bool {
+        let is_file = |text: &str| text.strip_prefix('@').is_some_and(input::source::is_stdin);
+        self.prompt.as_deref().is_none_or(|text| text == "-" || is_file(text))
+    }
+
     pub(crate) fn read(&self) -> Result<String, Failure> {
         let (what, file) = match self.prompt.as_deref() {
             None if io::stdin().is_terminal() => {

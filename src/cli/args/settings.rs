@@ -21,6 +21,7 @@ use super::shell::ShellOption;
 use super::submitter::this_directory;
 use super::task_args::read_input;
 use super::worktree::WorktreeOptions;
+use crate::cli::input::source::is_stdin;
 use crate::cli::output::failure::{self, Failure};
 
 const LIMITS: &str = "Limits of each process";
@@ -104,7 +105,14 @@ impl SettingsOptions {
         &self,
         directory: fn() -> Result<Option<String>, Failure>,
     ) -> Result<(TaskSettings, Option<Vec<u8>>), Failure> {
-        let mut spec = self.spec()?;
+        self.settings_of(self.spec()?, directory)
+    }
+
+    pub(crate) fn settings_of(
+        &self,
+        mut spec: Spec,
+        directory: fn() -> Result<Option<String>, Failure>,
+    ) -> Result<(TaskSettings, Option<Vec<u8>>), Failure> {
         // A worktree needs a repository, and the worker's directory is rarely the right one.
         let directory = if self.worktree.is_requested() { this_directory } else { directory };
         spec.cwd = spec.cwd.map_or_else(directory, |given| Ok(Some(given)))?;
@@ -115,12 +123,42 @@ impl SettingsOptions {
 
     /// The fields that the flags set.
     pub(crate) fn spec(&self) -> Result<Spec, Failure> {
+        self.spec_in(self.cwd.as_deref())
+    }
+
+    /// The fields for the template of a batch. A directory with a placeholder is left out, since it does not exist as written.
+    pub(crate) fn template_spec(&self) -> Result<Spec, Failure> {
+        if let Some(file) =
+            self.stdin.as_ref().filter(|file| file.contains('{') && !Path::new(file).exists())
+        {
+            return Err(Failure::Refused(format!(
+                "--stdin has no placeholders, since all tasks share one input: write a command line such as 'CMD < {}'",
+                excerpt(file)
+            )));
+        }
+        self.spec_in(self.cwd.as_deref().filter(|_| self.directory_template().is_none()))
+    }
+
+    pub(crate) fn directory_template(&self) -> Option<&str> {
+        self.cwd.as_deref().filter(|cwd| cwd.contains('{'))
+    }
+
+    /// The variables whose values come from this shell.
+    pub(crate) fn copied_variables(&self) -> impl Iterator<Item = &str> {
+        self.variables.iter().map(String::as_str).filter(|given| !given.contains('='))
+    }
+
+    pub(crate) fn reads_stdin(&self) -> bool {
+        self.stdin.as_deref().is_some_and(is_stdin)
+    }
+
+    fn spec_in(&self, cwd: Option<&str>) -> Result<Spec, Failure> {
         if self.when.after.is_some_and(|start| start.moment.ahead < -1.0) {
             failure::say("--after is in the past, so the task can start at once");
         }
         let mut spec = Spec::from_json(&serde_json::to_string(self)?)?;
         // These flags depend on this shell, or differ from their JSON form.
-        spec.cwd = self.cwd.as_deref().map(|given| absolute("--cwd", given)).transpose()?;
+        spec.cwd = cwd.map(|given| absolute("--cwd", given)).transpose()?;
         spec.env = Some(variables(&self.variables)?).filter(|env| !env.is_empty());
         spec.after = self.when.after.map(|start| Time::At(start.moment.at));
         spec.expires = self.when.expires.map(|moment| Time::At(moment.at));

@@ -5,12 +5,15 @@ use std::env;
 use std::ffi::OsStr;
 use std::path::Path;
 
-use leasehold::NewTask;
+use leasehold::domain::allow::AllowList;
+use leasehold::domain::capability::OURS;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::worktree::WorktreeOptions;
 use leasehold::process::{SpawnFault, check_program};
 use leasehold::store::StoreUrl;
+use leasehold::{Config, NewTask};
 
+use super::store::StoreOption;
 use crate::cli::output::failure::Failure;
 
 /// The variables of the shell that a command needs to run as it would there.
@@ -26,6 +29,66 @@ const SHELL: [&str; 10] = [
     "LC_NUMERIC",
     "LC_TIME",
 ];
+
+/// Which commands of this shell a store accepts.
+pub(crate) struct Admission {
+    pub url: StoreUrl,
+    pub config: Config,
+    trust: Trust,
+}
+
+enum Trust {
+    Private,
+    /// Opening the store says what is wrong.
+    Unusable,
+    /// With the reason why it is not private.
+    Shared(String),
+}
+
+impl Admission {
+    /// Creates the directory of the default store, which is then private. A dry run assumes that.
+    pub(crate) fn new(
+        store: &StoreOption,
+        allow_commands: AllowList,
+        is_dry_run: bool,
+    ) -> Result<Admission, Failure> {
+        let url = if is_dry_run { store.address()?.0 } else { store.url_for_writing()? };
+        let trust = match url.check_private() {
+            Ok(()) => Trust::Private,
+            Err(why) if !is_own(&url) => Trust::Shared(why),
+            Err(_) if is_dry_run => Trust::Private,
+            Err(_) => Trust::Unusable,
+        };
+        Ok(Admission { url, config: Config { allow_commands, ..Config::default() }, trust })
+    }
+
+    pub(crate) fn is_private(&self) -> bool {
+        matches!(self.trust, Trust::Private)
+    }
+
+    pub(crate) fn check(&self, program: &str, settings: &TaskSettings) -> Result<(), Failure> {
+        match &self.trust {
+            Trust::Private => check(program, settings),
+            Trust::Shared(why) if !self.config.allow_commands.allows(program) => {
+                let advice = match program.contains('/') {
+                    true => "give the name of a program that is in the PATH of the workers, and allow it".into(),
+                    false => format!("set LEASEHOLD_ALLOW_COMMANDS={program} here and at the workers"),
+                };
+                let url = &self.url;
+                Err(Failure::Refused(format!(
+                    "the command {program:?} is not allowed, since the store {url} {why}: {advice}"
+                )))
+            }
+            Trust::Shared(_) | Trust::Unusable => Ok(()),
+        }
+    }
+
+    /// Records in a task why it may run.
+    pub(crate) fn mark(&self, mut task: NewTask) -> NewTask {
+        task.settings.permitted |= self.is_private();
+        if matches!(self.trust, Trust::Shared(_)) { task.needs(OURS) } else { task }
+    }
+}
 
 /// Hands the trace context of this process on to the task.
 pub(crate) fn traced(task: NewTask) -> NewTask {

@@ -4,30 +4,35 @@ use std::process::ExitCode;
 
 use clap::Args as _;
 use leasehold::agents::Agent;
-use leasehold::domain::capability::OURS;
+use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::describe::describe;
 use leasehold::domain::nearest::nearest;
 use leasehold::store::{Mode, StoreUrl};
-use leasehold::{Config, NewTask, Queue};
+use leasehold::{Config, NewTask, Queue, Spec};
 
 use super::wait;
 use crate::cli::args::allow::AllowOption;
+use crate::cli::args::each::BatchOptions;
+use crate::cli::args::each::plan::Plan;
 use crate::cli::args::environment;
 use crate::cli::args::limits;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::order::OrderOptions;
 use crate::cli::args::settings::SettingsOptions;
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::args::submitter::{check, in_directory, shell, this_directory, traced};
+use crate::cli::args::submitter::{Admission, shell, this_directory, traced};
+use crate::cli::input::source::is_stdin;
+use crate::cli::output::dry_run;
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::{print_id, say_base, say_why_it_waits};
+use crate::cli::output::queued::{print_batch, print_id, say_base, say_why_it_waits};
 use crate::cli::output::usage;
 
 const EXAMPLES: &str = "\
 Examples:
   leasehold add -- ./train.sh --epochs 3
   leasehold add --name review --timeout 2h -- claude -p 'review the diff'
-  leasehold add 'make && ./deploy'            a quoted command line runs in sh";
+  leasehold add 'make && ./deploy'            a quoted command line runs in sh
+  leasehold add --name sweep --each lr=0.1,0.01 -- ./train.sh --lr {lr}";
 
 /// Queue a command, and print the id of its task
 ///
@@ -37,12 +42,24 @@ Examples:
 /// In a store that only you can write to, such as the default one, every command is allowed. In any other store
 /// LEASEHOLD_ALLOW_COMMANDS must name the program, here and on the workers.
 #[derive(Debug, clap::Args)]
-#[command(after_help = EXAMPLES)]
+#[command(after_help = EXAMPLES, mut_args(with_optional_command))]
 pub(crate) struct Add {
     #[command(flatten)]
     queueing: QueueOptions,
+    /// Queue a batch of the commands in this file, one on each line
+    ///
+    /// Each line is read like a quoted command line. Blank lines and lines that begin with # are skipped.
+    #[arg(long, value_name = "FILE|-", conflicts_with = "each", help_heading = "Batches")]
+    from: Option<String>,
     #[command(flatten)]
     command: CommandOptions,
+}
+
+fn with_optional_command(arg: clap::Arg) -> clap::Arg {
+    match arg.get_id().as_str() {
+        "words" => arg.required(false).required_unless_present("from"),
+        _ => arg,
+    }
 }
 
 /// How a task of this shell enters the queue.
@@ -60,6 +77,8 @@ pub(crate) struct QueueOptions {
     state: StateOption,
     #[command(flatten)]
     locks: LockOption,
+    #[command(flatten)]
+    pub(crate) batch: BatchOptions,
 }
 
 /// A command of this shell, with its options.
@@ -84,7 +103,15 @@ pub(crate) struct CommandOptions {
 
 impl Add {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
-        let (url, config, task) = self.command.read::<Add>(store, "add")?;
+        let options = &self.queueing.batch;
+        if options.has_each() || self.from.is_some() {
+            return self.run_batch(store).await;
+        }
+        options.check_single("--each or --from")?;
+        let (url, config, task) = self.command.read_for::<Add>(store, "add", options.dry_run)?;
+        if options.dry_run {
+            return self.queueing.dry_run(&config, task).await;
+        }
         let agent = agent_in(&task);
         let (queue, id) = self.queueing.submit(&url, config, task).await?;
         print_id(&queue, &id).await?;
@@ -97,6 +124,30 @@ impl Add {
         say_why_it_waits(&queue, &id).await;
         if self.queueing.wait { wait::for_end(queue, &id).await } else { Ok(ExitCode::SUCCESS) }
     }
+
+    async fn run_batch(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
+        let (options, CommandOptions { settings, allow, words, .. }) =
+            (&self.queueing.batch, &self.command);
+        self.command.check_words::<Add>("add")?;
+        if self.from.is_some() && !words.is_empty() {
+            return Err(Failure::WrongWord(
+                "--from reads whole commands: leave the command out, or fill its placeholders with --each".into(),
+            ));
+        }
+        let from_stdin = self.from.as_deref().is_some_and(is_stdin);
+        options.check_stdin(&[("--from", from_stdin), ("--stdin", settings.reads_stdin())])?;
+        let (_, task) = self.command.task(settings.template_spec()?)?;
+        let admission = Admission::new(store, allow.list()?, options.dry_run)?;
+        let template = self.queueing.prepared(self.command.admitted(task, &admission));
+        let check = |program: &str, settings: &_| admission.check(program, settings);
+        let plan = match &self.from {
+            Some(file) => {
+                Plan::of_file(template, file, options, settings, &check, admission.is_private())?
+            }
+            None => Plan::of_each(template, options, settings, &check)?,
+        };
+        self.queueing.run_batch(&admission.url, admission.config, plan).await
+    }
 }
 
 /// The coding agent that a command or a shell line begins with.
@@ -106,6 +157,62 @@ fn agent_in(task: &NewTask) -> Option<&'static Agent> {
 }
 
 impl QueueOptions {
+    /// Adds the limits, the trace context and the key.
+    pub(crate) fn prepared(&self, task: NewTask) -> NewTask {
+        let mut task = traced(limits::of_kind(self.order.uses.limited(task)));
+        task.app.idempotency_key.clone_from(&self.key);
+        task
+    }
+
+    pub(crate) async fn dry_run(
+        &self,
+        config: &Config,
+        task: NewTask,
+    ) -> Result<ExitCode, Failure> {
+        let task = self.prepared(task);
+        task.clone().dry_run(config).await?;
+        dry_run::print_task(&task)?;
+        Ok(ExitCode::SUCCESS)
+    }
+
+    /// Stores a batch whose template is [prepared](Self::prepared), or prints it.
+    pub(crate) async fn run_batch(
+        &self,
+        url: &StoreUrl,
+        config: Config,
+        Plan { mut batch, limited, labels }: Plan,
+    ) -> Result<ExitCode, Failure> {
+        if self.batch.dry_run {
+            batch.clone().dry_run(&config).await.map_err(|error| labels.explain(error))?;
+            dry_run::print_batch(&batch)?;
+            return Ok(ExitCode::SUCCESS);
+        }
+        let queue = Queue::connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
+        batch.template = self.order.ordered(batch.template, &queue).await?;
+        limits::make_missing(&queue, &limited).await?;
+        let older = match &batch.template.settings.name {
+            Some(name) => queue.batch(name).await.ok().filter(|older| older.name == *name),
+            None => None,
+        };
+        let snapshot = environment::save(&queue, &self.state, &mut batch.template.settings)?;
+        let since = SystemClock.now();
+        let id = queue.submit_batch(batch).await;
+        queue.release(snapshot).await;
+        let id = id.map_err(|error| labels.explain(error))?;
+        let first = print_batch(&queue, &id, since).await?;
+        if let Some(older) = older.filter(|older| older.id != id && !older.has_ended()) {
+            failure::say(&format!(
+                "warning: an older batch named {} has not ended; the name now means the new one, and the older is {:.8}",
+                older.name, older.id
+            ));
+        }
+        if let Some(first) = first {
+            say_base(&queue, &first).await;
+            say_why_it_waits(&queue, &first).await;
+        }
+        if self.wait { wait::for_end(queue, &id).await } else { Ok(ExitCode::SUCCESS) }
+    }
+
     /// Stores a task with the environment of this shell, and returns its id.
     pub(crate) async fn submit(
         &self,
@@ -113,8 +220,7 @@ impl QueueOptions {
         config: Config,
         task: NewTask,
     ) -> Result<(Queue, String), Failure> {
-        let mut task = traced(limits::of_kind(self.order.uses.limited(task)));
-        task.app.idempotency_key.clone_from(&self.key);
+        let task = self.prepared(task);
         let queue = Queue::connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
         let mut task = self.order.ordered(task, &queue).await?;
         let snapshot = environment::save(&queue, &self.state, &mut task.settings)?;
@@ -131,12 +237,35 @@ impl CommandOptions {
         store: &StoreOption,
         verb: &str,
     ) -> Result<(StoreUrl, Config, NewTask), Failure> {
+        self.read_for::<V>(store, verb, false)
+    }
+
+    fn read_for<V: clap::Args>(
+        &self,
+        store: &StoreOption,
+        verb: &str,
+        is_dry_run: bool,
+    ) -> Result<(StoreUrl, Config, NewTask), Failure> {
+        self.check_words::<V>(verb)?;
+        store.address()?;
+        let (program, task) = self.task(self.settings.spec()?)?;
+        let admission = Admission::new(store, self.allow.list()?, is_dry_run)?;
+        admission.check(&program, &task.settings)?;
+        let task = self.admitted(task, &admission);
+        Ok((admission.url, admission.config, task))
+    }
+
+    fn check_words<V: clap::Args>(&self, verb: &str) -> Result<(), Failure> {
         self.refuse_unknown_option::<V>(verb)?;
-        if self.words[0].trim().is_empty() {
+        if self.words.first().is_some_and(|word| word.trim().is_empty()) {
             return Err(Failure::WrongWord("the command is empty: give a program to run".into()));
         }
-        let (url, _) = store.address()?;
-        let (mut settings, stdin) = self.settings.read_in(this_directory)?;
+        Ok(())
+    }
+
+    /// Returns the program and its task. With `--from` there is no program yet.
+    fn task(&self, spec: Spec) -> Result<(String, NewTask), Failure> {
+        let (mut settings, stdin) = self.settings.settings_of(spec, this_directory)?;
         // In pueue, the number would name a task.
         if let Some(seconds) = self.settings.unitless_delay() {
             failure::say(&format!(
@@ -144,34 +273,14 @@ impl CommandOptions {
             ));
         }
         settings.shell = shell();
-        let words = self.settings.shell.command_line(&self.words)?;
-        let mut task = NewTask::command(&words[0]).args(&words[1..]);
-        let config = Config { allow_commands: self.allow.list()?, ..Config::default() };
-        // The first task makes the directory of the store, which is then private.
-        store.url_for_writing()?;
-        match url.check_private() {
-            Ok(()) => {
-                check(&words[0], &settings)?;
-                settings.permitted = true;
-            }
-            // Opening it says what is wrong.
-            Err(_) if matches!(&url, StoreUrl::Sqlite(file) if !in_directory(file)) => {}
-            Err(why) => {
-                let program = &words[0];
-                if !config.allow_commands.allows(program) {
-                    let advice = match program.contains('/') {
-                        true => "give the name of a program that is in the PATH of the workers, and allow it".into(),
-                        false => format!("set LEASEHOLD_ALLOW_COMMANDS={program} here and at the workers"),
-                    };
-                    return Err(Failure::Refused(format!(
-                        "the command {program:?} is not allowed, since the store {url} {why}: {advice}"
-                    )));
-                }
-                task = task.needs(OURS);
-            }
-        }
-        task = self.needs.iter().fold(task, NewTask::needs);
-        Ok((url, config, NewTask { settings, stdin, ..task }))
+        let mut words = self.settings.shell.command_line(&self.words)?.into_iter();
+        let program = words.next().unwrap_or_default();
+        let task = NewTask::command(&program).args(words);
+        Ok((program, NewTask { settings, stdin, ..task }))
+    }
+
+    fn admitted(&self, task: NewTask, admission: &Admission) -> NewTask {
+        self.needs.iter().fold(admission.mark(task), NewTask::needs)
     }
 
     /// What looks like an option before the command is a misspelt one.

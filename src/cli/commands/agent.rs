@@ -7,6 +7,7 @@ use clap::builder::Resettable;
 use jiff::tz::TimeZone;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::agent_options::{Access, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
+use leasehold::domain::json::Value;
 use leasehold::domain::nearest::hint;
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::spec::Words;
@@ -15,6 +16,7 @@ use leasehold::{Config, NewTask, Queue, Spec};
 use super::add::QueueOptions;
 use super::wait;
 use crate::cli::args::allow::AllowOption;
+use crate::cli::args::each::plan::Plan;
 use crate::cli::args::prompt::PromptArgument;
 use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, variables};
 use crate::cli::args::store::StoreOption;
@@ -30,6 +32,7 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold agent claude --check 'cargo test' 'Fix the login test'
   leasehold agent codex --access read --wait @review.md
+  leasehold agent codex --name todo --each todo.txt '{line}'
   leasehold agent claude 'Update the docs' -- --max-turns 20";
 
 const REPLY_EXAMPLES: &str = "\
@@ -143,7 +146,17 @@ impl Agent {
                 hint(&self.kind, known)
             )));
         };
-        let mut spec = self.settings.spec()?;
+        let batch = &self.queueing.batch;
+        let mut spec = if batch.has_each() {
+            batch.check_stdin(&[
+                ("the prompt", self.prompt.reads_stdin()),
+                ("--stdin", self.settings.reads_stdin()),
+            ])?;
+            self.settings.template_spec()?
+        } else {
+            batch.check_single("--each")?;
+            self.settings.spec()?
+        };
         self.options.add_to(&mut spec);
         spec.cwd = spec.cwd.map_or_else(this_directory, |given| Ok(Some(given)))?;
         spec.needs = Some(Words::Many(self.needs.clone()));
@@ -151,15 +164,42 @@ impl Agent {
         let mut task = NewTask::try_from(spec)?;
         task.settings.shell = shell();
         agent_kinds::check(&task).map_err(Failure::Refused)?;
-        let url = store.url_for_writing()?;
-        if is_own(&url) {
-            check(&kind.command[0], &task.settings)?;
-            task.settings.permitted = true;
+        let url = if batch.dry_run { store.address()?.0 } else { store.url_for_writing()? };
+        let is_own = is_own(&url);
+        task.settings.permitted = is_own;
+        let check_agent =
+            |_: &str, settings: &_| if is_own { check(&kind.command[0], settings) } else { Ok(()) };
+        if batch.has_each() {
+            let plan =
+                Plan::of_each(self.queueing.prepared(task), batch, &self.settings, &check_agent)?;
+            plan.check_tasks(needs_each_checked(&plan), agent_kinds::check)?;
+            if let Some(warning) =
+                agent_kinds::sandbox_warning(&plan.batch.template).filter(|_| !batch.dry_run)
+            {
+                failure::say(&warning);
+            }
+            return self.queueing.run_batch(&url, rules(&self.allow)?, plan).await;
+        }
+        check_agent("", &task.settings)?;
+        if batch.dry_run {
+            return self.queueing.dry_run(&rules(&self.allow)?, task).await;
         }
         let warning = agent_kinds::sandbox_warning(&task);
         let (queue, id) = self.queueing.submit(&url, rules(&self.allow)?, task).await?;
         report(queue, &id, warning, self.queueing.wait).await
     }
+}
+
+/// Whether a value could leave a prompt empty, make it too long beside an input, or form an option that the agent lacks.
+fn needs_each_checked(plan: &Plan) -> bool {
+    let (template, parameters) = (&plan.batch.template, plan.batch.parameters());
+    let prompt = template.app.args.get("prompt").and_then(Value::as_str).unwrap_or_default();
+    let has_blank = |index| parameters.row(index).iter().any(|value| value.trim().is_empty());
+    let mut options =
+        template.settings.agent.iter().flat_map(|agent| agent.model.iter().chain(&agent.flags));
+    template.stdin.is_some()
+        || options.any(|text| text.contains('{'))
+        || prompt.trim_start().starts_with('{') && (0..parameters.count()).any(has_blank)
 }
 
 impl Reply {

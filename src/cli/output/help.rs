@@ -34,6 +34,7 @@ const TEMPLATE: &str = "{about}{after-help}\n\n{usage-heading} {usage}\n\n{all-a
 pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
     Some(match verb {
         "add" => &[
+            "each",
             "name",
             "cwd",
             "variables",
@@ -41,12 +42,13 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "after_task",
             "uses",
             "timeout",
-            "idle_timeout",
             "max_failures",
             "priority",
             "wait",
         ],
-        "agent" => &["access", "model", "budget", "name", "check", "in_place", "timeout", "wait"],
+        "agent" => {
+            &["each", "access", "model", "budget", "name", "check", "in_place", "timeout", "wait"]
+        }
         "reply" => &["access", "model", "budget", "name", "wait"],
         "submit" => &[
             "pairs",

@@ -2,6 +2,7 @@
 
 pub(crate) mod compat;
 pub(crate) mod cost;
+pub(crate) mod dry_run;
 pub(crate) mod failure;
 pub(crate) mod help;
 pub(crate) mod logging;

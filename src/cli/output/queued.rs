@@ -1,5 +1,8 @@
 //! Prints the id of a new task, its base, and why it is waiting.
 
+use std::fmt::Display;
+
+use leasehold::domain::batch::task_name;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{OWNER, STATUS, TASK};
 use leasehold::domain::worktree;
@@ -20,6 +23,31 @@ pub(crate) async fn print_id(queue: &Queue, id: &str) -> Result<(), Failure> {
     out::write(&format!("{shown}\n")).map_err(|error| {
         Failure::Refused(format!("the task {id} is stored, but its id cannot be written: {error}"))
     })
+}
+
+/// Prints the id of a batch for programs and its name for people, and reports its tasks. Returns the id of the first.
+pub(crate) async fn print_batch(
+    queue: &Queue,
+    id: &str,
+    since: f64,
+) -> Result<Option<String>, Failure> {
+    let unwritten = |error: &dyn Display| {
+        Failure::Refused(format!("the batch {id} is stored, but it cannot be reported: {error}"))
+    };
+    let batch = queue.batch(id).await.map_err(|error| unwritten(&error))?;
+    let shown = if out::is_terminal() { &batch.name } else { &batch.id };
+    out::write(&format!("{shown}\n")).map_err(|error| unwritten(&error))?;
+    let first = task_name(&batch.name, 1);
+    let tasks = match batch.counts.total {
+        1 => format!("1 task: {first}"),
+        total => format!("{total} tasks: {first} to {}", task_name(&batch.name, total)),
+    };
+    failure::say(&match batch.created_at < since {
+        true => format!("nothing was queued, since the key belongs to a batch of {tasks}"),
+        false => format!("queued {tasks}"),
+    });
+    let first = queue.batch_tasks(&batch, &[], 0, 1).await.unwrap_or_default().pop();
+    Ok(first.map(|task| task.task_id))
 }
 
 /// Shows the base of a task's worktree on a terminal, and warns of changes that it lacks.

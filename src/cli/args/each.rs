@@ -1,0 +1,97 @@
+//! The flags that turn `add` and `agent` into a batch.
+
+mod commands;
+pub(crate) mod plan;
+
+use leasehold::NewTask;
+use leasehold::client::NewBatch;
+use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
+
+use crate::cli::input::source::Source;
+use crate::cli::output::failure::Failure;
+
+const HEADING: &str = "Batches";
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct BatchOptions {
+    /// One task for each value or row; {NAME} is replaced
+    ///
+    /// Give NAME=a,b,c, NAME=1..60, a file, or - for standard input. A file is CSV or TSV with a header, JSON Lines, or plain
+    /// lines for {line}. csv:, tsv:, jsonl: or lines: before the file sets its format. Repeat the flag for a grid. {index} is
+    /// the number of the task. Values stay text, also in a quoted command line.
+    #[arg(long, value_name = "LIST|FILE", help_heading = HEADING)]
+    each: Vec<String>,
+    /// Run at most N tasks of the batch at once
+    #[arg(long, value_name = "N", help_heading = HEADING, value_parser = count)]
+    max_parallel: Option<u32>,
+    /// Cancel the waiting tasks of the batch after N failures
+    #[arg(long, value_name = "N", help_heading = HEADING, value_parser = count)]
+    halt_after: Option<u32>,
+    /// Check the tasks and print their commands or prompts, but queue nothing
+    #[arg(long, help_heading = HEADING)]
+    pub(crate) dry_run: bool,
+}
+
+fn count(text: &str) -> Result<u32, &'static str> {
+    let number = text.trim().parse::<i32>().ok().filter(|number| *number > 0);
+    number.map(i32::unsigned_abs).ok_or("give a whole number from 1 to 2147483647")
+}
+
+impl BatchOptions {
+    pub(crate) fn has_each(&self) -> bool {
+        !self.each.is_empty()
+    }
+
+    /// Refuses the flags that mean nothing for a single task. `needed` names the flags that make a batch.
+    pub(crate) fn check_single(&self, needed: &str) -> Result<(), Failure> {
+        let (flag, advice) = match (self.max_parallel, self.halt_after) {
+            (Some(_), _) => ("--max-parallel", "to cap separate tasks, use --uses LIMIT"),
+            (_, Some(_)) => ("--halt-after", "to retry one task, use --max-failures"),
+            _ => return Ok(()),
+        };
+        Err(Failure::WrongWord(format!("{flag} applies to a batch: add {needed}; {advice}")))
+    }
+
+    /// Refuses two readers of standard input, before the first has consumed it. `others` tell whether they read it.
+    pub(crate) fn check_stdin(&self, others: &[(&str, bool)]) -> Result<(), Failure> {
+        let sources = self.sources()?;
+        let own = sources.iter().map(|source| ("--each", source.is_stdin()));
+        let mut readers = own.chain(others.iter().copied()).filter(|(_, reads)| *reads);
+        match (readers.next(), readers.next()) {
+            (Some((first, _)), Some((second, _))) => Err(Failure::WrongWord(format!(
+                "{first} and {second} both read standard input: give one of them in another way"
+            ))),
+            _ => Ok(()),
+        }
+    }
+
+    fn sources(&self) -> Result<Vec<Source<'_>>, Failure> {
+        self.each.iter().map(|word| Source::parse(word)).collect()
+    }
+
+    /// Reads the grid of all `--each`.
+    fn parameters(&self, template: &NewTask) -> Result<Parameters, Failure> {
+        let mut wanted = NewBatch::names_in(template);
+        let mut sources: Vec<_> = self.sources()?.into_iter().enumerate().collect();
+        sources.sort_by_key(|(_, source)| source.is_detected());
+        let mut tables = Vec::new();
+        for (place, source) in sources {
+            let table = source.read(&wanted)?;
+            wanted.retain(|name| !table.columns().contains(name));
+            tables.push((place, table));
+        }
+        tables.sort_by_key(|(place, _)| *place);
+        let count = tables.iter().map(|(_, table)| table.count() as u128);
+        let count = count.fold(1, u128::saturating_mul);
+        if count > MAX_BATCH_TASKS as u128 {
+            return Err(BatchRefusal::TooMany(count).into());
+        }
+        let mut tables = tables.into_iter().map(|(_, table)| table);
+        let first = tables.next().ok_or_else(|| Failure::WrongWord("--each is missing".into()))?;
+        Ok(tables.try_fold(first, Parameters::times)?)
+    }
+
+    fn limited(&self, batch: NewBatch) -> NewBatch {
+        batch.max_parallel(self.max_parallel).halt_after(self.halt_after)
+    }
+}

@@ -1,0 +1,71 @@
+//! Reads the list of commands of `add --from`.
+
+use crate::cli::args::shell::ShellOption;
+use crate::cli::input::rows::{check_count, is_json};
+use crate::cli::input::source::{Format, read_file, shown};
+use crate::cli::output::failure::Failure;
+
+/// Words that some `sh` runs itself.
+const BUILT_IN: &str = "alias bg break builtin case cd chdir command continue coproc declare disown echo eval exec exit \
+    export false fc fg for function getopts hash if jobs kill let local mapfile popd printf pushd pwd read readarray readonly \
+    return select set shift shopt source test time times trap true type typeset ulimit umask unalias unset until wait while . :";
+
+pub(super) struct CommandList {
+    pub commands: Vec<Vec<String>>,
+    /// The line of each command.
+    pub lines: Vec<usize>,
+}
+
+pub(super) fn read(file: &str, shell: &ShellOption) -> Result<CommandList, Failure> {
+    let (text, shown) = (read_file(file)?, shown(file));
+    let refused = |why: &str| Failure::Refused(format!("{shown}: {why}"));
+    // Text from a chat or a README often keeps its code fence.
+    let is_skipped =
+        |line: &str| line.is_empty() || line.starts_with('#') || line.starts_with("```");
+    let lines = text.lines().map(trimmed).zip(1..).filter(|(line, _)| !is_skipped(line));
+    let Some((first, _)) = lines.clone().next() else {
+        return Err(refused("it has no commands: write one on each line"));
+    };
+    // `{ "$program" && x; }` begins like JSON, but does not parse as it.
+    let is_object = is_json(first) && (!first.starts_with("{ ") || first.contains("\":"));
+    if is_object || matches!(first, "[" | "{") {
+        return Err(refused(
+            "it has JSON, not commands: queue tasks with `leasehold submit --from`, or use its values with --each",
+        ));
+    }
+    if matches!(Format::of_file(file), Some(Format::Table(_))) {
+        return Err(refused(
+            "it is a table, not a list of commands: use --each, and a command with {COLUMN} placeholders",
+        ));
+    }
+    check_count(lines.clone().count()).map_err(|why| refused(&why))?;
+    let mut list = CommandList { commands: Vec::new(), lines: Vec::new() };
+    let mut reader = shell.reader();
+    for (line, number) in lines {
+        let at = |why: &str| refused(&format!("line {number}: {why}"));
+        if ends_with_escape(line) {
+            return Err(at("it ends with a backslash: write each command on one line"));
+        }
+        list.commands.push(reader.read(line).map_err(|failure| at(&failure.words()))?);
+        list.lines.push(number);
+    }
+    Ok(list)
+}
+
+fn ends_with_escape(line: &str) -> bool {
+    line.bytes().rev().take_while(|byte| *byte == b'\\').count() % 2 == 1
+}
+
+/// Keeps an escaped space at the end.
+fn trimmed(line: &str) -> &str {
+    if ends_with_escape(line.trim()) { line.trim_start() } else { line.trim() }
+}
+
+/// The program that a line for `sh` certainly needs, if it is one simple command.
+pub(super) fn program_in_line(command: &[String]) -> Option<&str> {
+    let [shell, _, line] = command else { return None };
+    let word = line.split([' ', '\t']).next()?;
+    let is_plain = word.chars().all(|c| c.is_alphanumeric() || "_./+-".contains(c));
+    let is_simple = shell == "sh" && !line.contains(['|', '&', ';', '(', '`']);
+    (is_plain && is_simple && !BUILT_IN.split(' ').any(|name| name == word)).then_some(word)
+}

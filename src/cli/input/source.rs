@@ -1,0 +1,178 @@
+//! What an argument of `--each` names, and which format that has.
+
+use std::path::Path;
+
+use leasehold::domain::batch::parse_values;
+use leasehold::domain::decode;
+use leasehold::domain::notation::excerpt;
+use leasehold::types::Parameters;
+
+use super::rows::{self, LINE, Rows};
+use super::{expand_home, read_bytes, table};
+use crate::cli::output::failure::{self, Failure};
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Format {
+    /// With the separator that wins if several fit.
+    Table(u8),
+    Json,
+    Lines,
+}
+
+impl Format {
+    fn named(name: &str) -> Option<Format> {
+        Some(match name.to_ascii_lowercase().as_str() {
+            "csv" => Format::Table(b','),
+            "tsv" => Format::Table(b'\t'),
+            "jsonl" | "ndjson" | "json" => Format::Json,
+            "lines" => Format::Lines,
+            _ => return None,
+        })
+    }
+
+    pub(crate) fn of_file(file: &str) -> Option<Format> {
+        Format::named(Path::new(file).extension()?.to_str()?)
+    }
+
+    /// Only the template tells a list of sentences with commas from a CSV file.
+    fn detect(text: &str, wanted: &[String]) -> Result<Format, String> {
+        let mut columns = wanted.to_vec();
+        columns.retain(|name| name != LINE && name != "index");
+        let wants_lines = wanted.iter().any(|name| name == LINE);
+        let is_name = |name: &String| name.chars().all(|c| c.is_alphanumeric() || "_-".contains(c));
+        let needs_columns = !wants_lines && columns.iter().any(is_name);
+        if rows::is_json(unfenced(text)) {
+            let has_key = columns.iter().any(|name| text.contains(&format!("\"{name}\"")));
+            return Ok(if needs_columns || has_key { Format::Json } else { Format::Lines });
+        }
+        if needs_columns || !columns.is_empty() && table::has_column(text, &columns) {
+            return Ok(Format::Table(b','));
+        }
+        match wants_lines && text.lines().next() == Some(LINE) {
+            true => {
+                Err("line 1 may be a header or a value: write csv: or lines: before the file"
+                    .into())
+            }
+            false => Ok(Format::Lines),
+        }
+    }
+}
+
+#[derive(Debug)]
+pub(crate) enum Source<'a> {
+    Values { name: &'a str, text: &'a str },
+    File { file: &'a str, format: Option<Format> },
+}
+
+/// Whether a file name stands for standard input.
+pub(crate) fn is_stdin(file: &str) -> bool {
+    matches!(file, "-" | "/dev/stdin" | "/dev/fd/0" | "/proc/self/fd/0")
+}
+
+/// How messages name a file.
+pub(crate) fn shown(file: &str) -> String {
+    if is_stdin(file) { "standard input".into() } else { excerpt(file) }
+}
+
+impl<'a> Source<'a> {
+    pub(crate) fn parse(word: &'a str) -> Result<Source<'a>, Failure> {
+        let path = expand_home(word)?;
+        // Sweeps often leave directories with names such as lr=0.1.
+        let is_file = path.exists() && !path.is_dir();
+        let format = Format::of_file(word);
+        let explicit =
+            word.split_once(':').and_then(|(name, file)| Some((Format::named(name)?, file)));
+        if let Some((format, file)) = explicit.filter(|_| !is_file) {
+            return Ok(Source::File { file, format: Some(format) });
+        }
+        let is_name = |name: &str| {
+            name.starts_with(|c: char| c.is_alphanumeric() || c == '_')
+                && name.chars().all(|c| c.is_alphanumeric() || "_-.".contains(c))
+        };
+        let shown = excerpt(word);
+        match word.split_once('=').filter(|(name, _)| is_name(name.trim())) {
+            Some((name, text)) if !is_file => Ok(Source::Values { name: name.trim(), text }),
+            Some(_) if format.is_none() && !word.ends_with(".txt") => {
+                Err(Failure::Refused(format!(
+                    "--each {shown} is both a list of values and a file: write ./{shown} for the file, or a space after = for the values"
+                )))
+            }
+            None if word != "-" && path.try_exists().is_ok_and(|exists| !exists) => {
+                Err(Failure::Refused(format!(
+                    "--each {shown:?}: there is no such file; give a file, - for standard input, NAME=a,b,c or NAME=1..60"
+                )))
+            }
+            _ => Ok(Source::File { file: word, format }),
+        }
+    }
+
+    pub(crate) fn is_stdin(&self) -> bool {
+        matches!(self, Source::File { file, .. } if is_stdin(file))
+    }
+
+    /// Whether its format depends on the placeholders that the other sources leave open.
+    pub(crate) fn is_detected(&self) -> bool {
+        matches!(self, Source::File { format: None, .. })
+    }
+
+    /// Reads the parameters. `wanted` are the placeholders that have no column yet.
+    pub(crate) fn read(&self, wanted: &[String]) -> Result<Parameters, Failure> {
+        let (file, format) = match *self {
+            Source::File { file, format } => (file, format),
+            Source::Values { name, text } => {
+                return parse_values(name, text)
+                    .map_err(|why| Failure::Refused(format!("--each {}: {why}", excerpt(name))));
+            }
+        };
+        let (text, shown) = (read_file(file)?, shown(file));
+        let refused = |why: String| Failure::Refused(format!("{shown}: {why}"));
+        let rows =
+            match format.map_or_else(|| Format::detect(&text, wanted), Ok).map_err(refused)? {
+                Format::Table(separator) => table::read(unfenced(&text), separator, wanted),
+                Format::Json => rows::of_json(unfenced(&text), wanted),
+                Format::Lines => rows::of_lines(&text),
+            };
+        let Rows { columns, values, notes, .. } = rows.map_err(refused)?;
+        if values.is_empty() {
+            return Err(refused(match text.trim().is_empty() || columns.is_empty() {
+                true => "it is empty, so the batch would have no tasks".into(),
+                false => format!(
+                    "it has a header ({}) but no rows: add rows, or use {{line}} for whole lines",
+                    excerpt(&columns.join(", "))
+                ),
+            }));
+        }
+        let parameters =
+            Parameters::table(columns, values).map_err(|why| refused(why.to_string()))?;
+        for note in notes {
+            failure::say(&format!("{shown}: {note}"));
+        }
+        Ok(parameters)
+    }
+}
+
+/// Text from a chat or a README often keeps its code fence. The lines keep their numbers.
+fn unfenced(text: &str) -> &str {
+    let inside = text.strip_prefix("```").and_then(|rest| rest.trim_end().strip_suffix("```"));
+    inside.and_then(|inside| inside.get(inside.find('\n')?..)).unwrap_or(text)
+}
+
+/// Reads a text file, or standard input for `-`.
+pub(crate) fn read_file(file: &str) -> Result<String, Failure> {
+    let shown = shown(file);
+    let bytes = read_bytes(&shown, (!is_stdin(file)).then(|| Path::new(file)))?;
+    let refused = |why: &str| Failure::Refused(format!("cannot read {shown}: {why}"));
+    if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
+        return Err(refused(
+            "it is a workbook (.xlsx, .xls or .ods) or a ZIP archive; save the sheet as \"CSV UTF-8\"",
+        ));
+    }
+    let text = decode::text(&bytes).map_err(|error| match bytes.contains(&0) {
+        true => refused(&error.to_string()),
+        false => refused(&format!(
+            "{error} (it may be Windows-1252; in a spreadsheet, choose \"CSV UTF-8\")"
+        )),
+    })?;
+    // Files that were joined keep their byte order marks, and DOS programs end a file with Ctrl-Z.
+    Ok(text.trim_start_matches('\u{feff}').trim_end_matches('\u{1a}').replace("\n\u{feff}", "\n"))
+}

@@ -1,0 +1,146 @@
+//! The lists and files that `--each` reads.
+
+use crate::each::Home;
+use crate::program::Answer;
+
+fn dry_run(home: &Home, each: &str, template: &str) -> Answer {
+    home.sh(&format!("leasehold add --dry-run --each {each} -- echo {template}"))
+}
+
+/// The arguments of all tasks.
+#[track_caller]
+fn printed(answer: &Answer) -> String {
+    assert_eq!(answer.code, Some(0), "{answer}");
+    answer.out.lines().map(|line| &line["echo ".len()..]).collect::<Vec<_>>().join(" / ")
+}
+
+#[test]
+fn lists_and_ranges() {
+    let home = Home::new();
+    for (each, values) in [
+        ("'x=007, 1e-3 ,a b'", "007 / 1e-3 / 'a b'"),
+        (r#"'x="a,b",""," c","d""e",f"g,"1..2"'"#, r#"a,b / '' / ' c' / 'd"e' / 'f"g' / 1..2"#),
+        ("x=1..3,7", "1 / 2 / 3 / 7"),
+        ("x=098..100", "098 / 099 / 100"),
+        ("x=1..-1", "1 / 0 / -1"),
+        ("x=0..25..10", "0 / 10 / 20"),
+        ("x=../a,v1..v2,..,a=b", "../a / v1..v2 / .. / a=b"),
+    ] {
+        assert_eq!(printed(&dry_run(&home, each, "{x}")), values);
+    }
+    let grid = dry_run(&home, "<(echo a; echo b) --each y=1,2", "{line}{y}");
+    assert_eq!(printed(&grid), "a1 / a2 / b1 / b2");
+    for (each, words) in [
+        ("x=", "value 1 is missing"),
+        ("x=a,,b", "value 2 is missing"),
+        ("'x=\"a'", "not closed"),
+        ("x=0.1..0.5", "a range has whole numbers"),
+        ("x=1...5", "write FIRST..LAST"),
+        ("x=1..", "write FIRST..LAST"),
+        ("x=1..5..0", "never reaches"),
+        ("x=0..10..100", "its step is larger"),
+        ("x=1..99999999999999", "at most 100000 tasks, not 99999999999999"),
+        ("x=1..1000 --each y=1..1000 --each z=1..10", "not 10000000"),
+        ("x=1 --each x=2", "two columns are named \"x\""),
+        ("a,b", "there is no such file"),
+    ] {
+        dry_run(&home, each, "{x}").refused(1, words);
+    }
+}
+
+#[test]
+fn tables_as_spreadsheets_save_them() {
+    let home = Home::new();
+    let utf16 = "\u{feff}a\tb\r\n007\tx y\r\n2\tz\r\n".encode_utf16().flat_map(u16::to_le_bytes);
+    let texts = [
+        "a,b\n007,x y\n2,z",
+        "\u{feff}a;b\r\n007;x y\r\n2;z\r\n",
+        "sep=;\ra;b\r007;\"x y\"\r2;z\r",
+        "\na,b\n\n007,x y\n,\n\"\",\"\"\n2,z\n\n",
+        ",a,b,,\n,007,x y,,\n,2,z,,\n",
+        ",a,b\n0,007,x y\n1,2,z\n",
+        "Runs, March\n\na;b\n007;x y\n2;z\n",
+        "Runs,,\n,,\na,b,c\n007,x y,\"two\nlines\"\n2,z,\n",
+        "```csv\nA,B\n007,x y\n2,z\n```\n",
+        "a , b\n007, x y\n2  , z\n",
+        "a,b\n007,x y\n\u{feff}a,b\n2,z\n",
+        "| a | b |\n|---|---|\n| 007 | x y |\n| 2 | z |\n",
+    ];
+    for bytes in texts.map(|text| text.as_bytes().to_vec()).into_iter().chain([utf16.collect()]) {
+        home.write("lr=1.csv", &bytes);
+        for each in ["lr=1.csv", "<(cat lr=1.csv)"] {
+            let answer = dry_run(&home, each, "{a} {b}");
+            assert_eq!(printed(&answer), "007 'x y' / 2 z", "{}", bytes.escape_ascii());
+        }
+    }
+    home.write("t.csv", "Title\na\n1\n\"2,5\"\n");
+    let single = dry_run(&home, "t.csv", "{a}");
+    assert_eq!(printed(&single), "1 / 2,5");
+    assert!(single.err.contains("the header is in line 2"), "{single}");
+    home.write("t.csv", "a,b\n,kg\nx,1\nTotal,1\n");
+    let notes = dry_run(&home, "t.csv", "{a}").err;
+    assert!(
+        notes.contains("{a} is empty in line 2") && notes.contains("line 4 looks like a total"),
+        "{notes}"
+    );
+    home.write("t.csv", "a;b\n0,1;2,5\n");
+    let decimal = dry_run(&home, "t.csv", "{a} {b}");
+    assert_eq!(printed(&decimal), "0,1 2,5");
+    assert!(decimal.err.contains("{a} has decimal commas"), "{decimal}");
+}
+
+#[test]
+fn json_and_plain_lines() {
+    let home = Home::new();
+    for (text, each, template, values) in [
+        (
+            "{\"a\":1.50,\"c\":1}\n\n{\"a\":null}\n{\"a\":[1e3,true]}",
+            "- <f",
+            "{a}",
+            "1.50 / '' / '[1e3,true]'",
+        ),
+        ("[\n{\"a\": \"x\"},\n{\"a\": 2}\n]", "/dev/stdin <f", "{a}", "x / 2"),
+        ("{\"a\":1}\n", "f", "{line}", "'{\"a\":1}'"),
+        ("a, b\n \nc\td\n# e\n", "f", "{line}", "'a, b' / 'c\td' / '# e'"),
+        ("file,line\nx,3\n", "f", "{file}:{line}", "x:3"),
+        ("line\n3\n", "csv:- <f", "{line}", "3"),
+        ("line\n3\n", "lines:f", "{line}", "line / 3"),
+        ("a\nb\n", "f", "{index}", "1 / 2"),
+        ("learning rate\n1\n", "f", "'{learning rate}'", "1"),
+    ] {
+        home.write("f", text);
+        assert_eq!(printed(&dry_run(&home, each, template)), values);
+    }
+}
+
+#[test]
+fn a_file_that_could_be_misread_is_refused_with_the_cause() {
+    let home = Home::new();
+    for (file, bytes, words) in [
+        (
+            "t.csv",
+            &b"a,b\n\"1\n\",2\n\n3\n"[..],
+            "line 5 has 1 cell, but the header in line 1 has 2",
+        ),
+        ("t.csv", b"a,b,\n1,2,3\n", "line 2 has 3 cells"),
+        ("t.csv", b"a\n0,5\n", "line 2 has 2 cells"),
+        ("t.csv", b"a,b\n1,\"2\n3,4\n", "line 2: a double quote is not closed"),
+        ("t.tsv", b"a\tb\n1\t\"Hi\" she said\n", "line 2: text follows a closing quote"),
+        ("t.csv", b"a,b,a\n1,2,3\n", "line 1: two columns are named \"a\""),
+        ("t.csv", b"0.1,x\n0.2,y\n", "instead of a header"),
+        ("t.csv", b"c;d\n0,1;2\n", "the columns are c, d"),
+        ("t.csv", b"a,b\n", "but no rows"),
+        ("t.csv", b"", "it is empty"),
+        ("t.csv", b"a,b\n1,caf\xe9\n", "line 2; save it as UTF-8 text (it may be Windows-1252"),
+        ("t.xlsx", b"PK\x03\x04\x14\0", "it is a workbook"),
+        ("t.txt", b"Fix this\nFix that\n", "or {line} for whole lines"),
+        ("t.jsonl", b"{\"a\":1}\n{\"b\":1}\n", "line 2: the key \"a\" is missing"),
+        ("t.jsonl", b"{\"b\":1}\n{\"a\":1}\n", "line 1: the key \"a\" is missing"),
+        ("t.jsonl", b"{\"a\":1}\n{'a':1}\n", "line 2 column 2; JSON strings need double quotes"),
+        ("t.jsonl", b"{\"a\":1}\n3\n", "line 2: 3 is not an object"),
+    ] {
+        home.write(file, bytes);
+        dry_run(&home, file, "{a}").refused(1, words);
+    }
+    dry_run(&home, "<(seq 100007)", "{line}").refused(1, "not 100007");
+}
