@@ -56,8 +56,10 @@ pub(super) fn copy_of(
     if task.settings.studio.take().is_some_and(|run| run.is_resume) {
         return Err(RedriveRefusal::StudioResume(id));
     }
+    task.settings.parameter_env.retain(|name, _| !new.env.contains_key(name));
     names.retain(|name| {
-        let value = caller.and_then(|caller| caller.get(OsStr::new(name))?.to_str());
+        let value = task.settings.parameter_env.get(name).map(String::as_str);
+        let value = value.or_else(|| caller?.get(OsStr::new(name))?.to_str());
         task.settings.env.extend(value.map(|value| (name.clone(), value.to_owned())));
         value.is_none()
     });

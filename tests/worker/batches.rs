@@ -325,3 +325,26 @@ fn the_time_left_follows_from_the_ended_tasks() {
         assert_eq!((batch(&queue, "s").seconds_left.unwrap() / 3600.0).round(), 4.0);
     });
 }
+
+#[test]
+fn a_retry_keeps_the_variables_that_come_from_parameters() {
+    on_engines(|bench| {
+        let queue = queue(bench);
+        let template = script("s", "echo $LR $API_KEY >>log; false")
+            .env("LR", "0.{n}")
+            .env("API_KEY", "hunter{n}");
+        submit(&queue, numbered(template, 2));
+        drain(bench);
+        let stored = bench.texts("SELECT CAST(settings AS TEXT) AS value FROM leasehold_tasks");
+        assert!(!stored.concat().contains("hunter"), "{stored:?}");
+        let mut options = RetryOptions::default();
+        options.caller = Some(
+            [("LR", "9"), ("API_KEY", "new")]
+                .map(|(name, value)| (name.into(), value.into()))
+                .into(),
+        );
+        wait(queue.retry_many(&Selection::of(["s"]), &options)).unwrap();
+        drain(bench);
+        assert_eq!(bench.lines("log"), ["0.1 hunter1", "0.2 hunter2", "0.1 new", "0.2 new"]);
+    });
+}

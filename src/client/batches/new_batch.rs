@@ -1,15 +1,16 @@
 //! A batch to submit, and how its template becomes tasks.
 
-use super::MAX_BATCH_BYTES;
 use std::fmt;
 use std::sync::Arc;
 
+use super::MAX_BATCH_BYTES;
 use crate::client::NewTask;
 use crate::domain::batch::{
     BatchRefusal, INDEX, Parameters, Syntax, Template, braced_in, shell_line_in, task_name,
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
+use crate::domain::secret::{is_secret, masked};
 use crate::domain::settings::TaskSettings;
 
 /// A batch to submit: one task for each row of parameters.
@@ -140,7 +141,26 @@ impl NewBatch {
         if filled.fold(0, |sum: usize, bytes| sum.saturating_add(*bytes)) > MAX_BATCH_BYTES {
             return Err(BatchRefusal::TooLarge(MAX_BATCH_BYTES));
         }
-        Ok((0..self.parameters.count()).map(move |index| self.task(&fields, index)))
+        let kept = self.parameter_variables();
+        Ok((0..self.parameters.count()).map(move |index| {
+            let mut task = self.task(&fields, index)?;
+            let TaskSettings { env, parameter_env, .. } = &mut task.settings;
+            parameter_env.extend(
+                kept.iter().filter_map(|name| Some((name.clone(), env.get(name)?.clone()))),
+            );
+            Ok(task)
+        }))
+    }
+
+    /// The names of the variables that are filled from parameters, and do not look secret.
+    fn parameter_variables(&self) -> Vec<String> {
+        let is_column = |name: &str| {
+            name == INDEX || self.parameters.columns().iter().any(|column| column == name)
+        };
+        let is_kept = |(name, value): &(&String, &String)| {
+            braced_in(value).any(is_column) && !is_secret(name) && masked(value) == **value
+        };
+        self.template.settings.env.iter().filter(is_kept).map(|(name, _)| name.clone()).collect()
     }
 
     pub(super) fn description(&self) -> String {

@@ -97,6 +97,10 @@ pub struct TaskSettings {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub batch: Option<String>,
+    /// The values in `env` that come from the parameters of a batch. They stay stored, since a retry has no other source for them.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub parameter_env: BTreeMap<String, String>,
     /// The run of lionagi Studio that this task executes.
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -343,7 +347,8 @@ impl TaskSettings {
     /// Takes over what `new` sets. The other settings stay, and so do the start times.
     #[must_use]
     pub fn changed_by(self, new: TaskSettings) -> TaskSettings {
-        let mut env = self.env;
+        let (mut env, mut parameter_env) = (self.env, self.parameter_env);
+        parameter_env.retain(|name, _| !new.env.contains_key(name));
         env.extend(new.env);
         TaskSettings {
             name: new.name.or(self.name),
@@ -357,6 +362,7 @@ impl TaskSettings {
             contract: new.contract.or(self.contract),
             notify: new.notify.or(self.notify),
             env,
+            parameter_env,
             when: new.when,
             ..self
         }
@@ -408,6 +414,7 @@ mod tests {
         let settings = TaskSettings {
             studio: None,
             batch: Some("b".into()),
+            parameter_env: [("LR".to_string(), "0.1".to_string())].into(),
             cwd: Some("/tmp/é".into()),
             env: [("A".to_string(), "b\n".to_string())].into(),
             timeout: Some(1.5),

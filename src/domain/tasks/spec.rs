@@ -205,6 +205,8 @@ impl Spec {
         let retry_command = self.retry_command.as_ref().filter(|words| !words.is_empty());
         set(&mut settings.retry_command, &retry_command.map(Words::argv));
         settings.env.extend(self.env.clone().unwrap_or_default());
+        let env = &settings.env;
+        settings.parameter_env.retain(|name, value| env.get(name) == Some(value));
 
         let at = |field, time: &Option<Time>| {
             time.as_ref().map(|time| time.resolve(field, now, zone)).transpose()
