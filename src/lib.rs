@@ -46,6 +46,7 @@ pub mod environment;
 #[doc(hidden)]
 pub mod error;
 mod execution;
+mod gpus;
 #[doc(hidden)]
 pub mod guardian;
 #[doc(hidden)]

@@ -5,6 +5,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::os::fd::OwnedFd;
 use std::path::PathBuf;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use actix::{Actor, AsyncContext, Context, Handler, Message, ResponseFuture, WrapFuture};
@@ -20,6 +21,7 @@ use super::state::{Activity, State, TaskEnded};
 use crate::clock::Clock;
 use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer, PAGE_ROWS, in_queue_order};
 use crate::domain::clocks::{self, Look};
+use crate::domain::gpus::{self, EXCLUSIVE};
 use crate::domain::lease;
 use crate::domain::limit::Limit;
 use crate::domain::pause::Pauses;
@@ -28,11 +30,12 @@ use crate::domain::run::{Attempt, QueuedTask};
 use crate::domain::status::Status;
 use crate::domain::task::WORKFLOW;
 use crate::domain::{limit, notification};
+use crate::gpus::{Assignment, Round};
 use crate::process::BootTime;
 use crate::process::machine_lock::LockDir;
 use crate::store::ops::{
-    Claim as ClaimOne, ClaimOutcome, Conditions, StartKeptTask, StartTask, busy, conditions,
-    find_args, list_pauses, ready_classes, ready_tasks,
+    Claim as ClaimOne, ClaimOutcome, Conditions, StartGpuTask, StartKeptTask, StartTask, busy,
+    conditions, find_args, list_pauses, ready_classes, ready_tasks,
 };
 use crate::store::{Lane, StoreError};
 
@@ -49,6 +52,8 @@ const MEMORY: Duration = Duration::from_secs(3600);
 pub(crate) struct Claim {
     /// At most this many tasks are claimed.
     pub limit: usize,
+    /// So many more may be claimed if they have GPUs.
+    pub gpu_slots: usize,
     /// The last class of the pass before; nothing for the first pass of a round.
     pub after: Option<String>,
 }
@@ -71,6 +76,8 @@ pub(crate) struct Claimed {
     pub lost: usize,
     /// Where the next pass of this round starts; nothing at the end of the round.
     pub next: Option<String>,
+    /// Whether some of the candidates need GPUs.
+    pub has_gpu_tasks: bool,
 }
 
 /// Claims tasks.
@@ -95,6 +102,17 @@ struct Pass {
     offer: Rc<Offer>,
     /// Workflows with a step that this worker cannot start. Only their arguments say so, and those are read once.
     elsewhere: Rc<RefCell<HashSet<String>>>,
+}
+
+/// The tasks that a pass can claim.
+struct Candidates {
+    pass: ClaimPass,
+    /// How many of them are the next in the queue.
+    known: usize,
+    /// Where the next pass of this round starts.
+    next: Option<String>,
+    /// Whether some need devices or `gpu-exclusive`.
+    has_gpu_tasks: bool,
 }
 
 /// Tasks that a pass has read and not claimed.
@@ -128,6 +146,10 @@ impl Actor for ClaimActor {
         if let Some(locks) = self.pass.state.services.locks.clone() {
             let watched = watch_locks(self.pass.clone(), locks);
             ctx.spawn(watched.instrument(self.span.clone()).into_actor(self));
+            let state = Rc::clone(&self.pass.state);
+            let watched =
+                async move { state.services.gpus.watch(|| state.services.due.wake()).await };
+            ctx.spawn(watched.instrument(self.span.clone()).into_actor(self));
         }
     }
 }
@@ -145,7 +167,11 @@ async fn watch_locks(pass: Pass, locks: LockDir) {
 impl Handler<Claim> for ClaimActor {
     type Result = ResponseFuture<Result<Claimed, StoreError>>;
 
-    fn handle(&mut self, Claim { limit, after }: Claim, _: &mut Self::Context) -> Self::Result {
+    fn handle(
+        &mut self,
+        Claim { limit, gpu_slots, after }: Claim,
+        _: &mut Self::Context,
+    ) -> Self::Result {
         let offer = self.pass.state.services.current_offer();
         // The kinds change when `li` is installed or removed, and with them the workflows that can start.
         if offer.kinds != self.pass.offer.kinds {
@@ -161,19 +187,29 @@ impl Handler<Claim> for ClaimActor {
             pass.ahead.take();
             pass.state.knows_more.set(false);
             let read_at = Instant::now();
+            // If the pass ends early, no task keeps its reservation.
+            let pool = Arc::clone(&pass.state.services.gpus);
+            let mut round = pool.round();
             let Some(seen) = pass.may_claim().await? else { return Ok(Claimed::default()) };
             let pauses = pass.pauses(&seen).await?;
             if pauses.are_of_all() {
                 return Ok(Claimed::default());
             }
-            let (mut candidates, count, next) = pass.plan(after, &seen, &pauses, limit).await?;
+            let Candidates { pass: mut candidates, known, next, has_gpu_tasks } =
+                pass.plan(after, &seen, &pauses, limit, gpu_slots).await?;
             if pass.state.is_stopping.get() {
                 return Ok(Claimed::default());
             }
             // Only now: a silent store must not keep the worker from ending.
             let _busy = pass.state.begin(Activity::Claim);
-            let claimed = pass.claim_all(&mut candidates).await;
-            if let Some(count) = count.checked_sub(limit).filter(|count| *count > 0) {
+            let chosen = pass.choose(&mut candidates, limit, &mut round);
+            drop(round);
+            pool.note_answer_used();
+            let claimed = pass.claim_all(chosen).await;
+            // A refill would let later tasks pass one that waits for GPUs.
+            if let Some(count) =
+                known.checked_sub(limit).filter(|count| *count > 0 && !has_gpu_tasks)
+            {
                 pass.ahead.replace(Some(Ahead { pass: candidates, count, read_at }));
                 pass.state.knows_more.set(true);
             }
@@ -182,7 +218,7 @@ impl Handler<Claim> for ClaimActor {
             if let Some(dir) = services.locks.as_ref().filter(|_| !services.config.own_ticks) {
                 pass.awaited.look(dir).await;
             }
-            claimed.map(|(won, lost)| Claimed { won, lost, next })
+            claimed.map(|(won, lost)| Claimed { won, lost, next, has_gpu_tasks })
         };
         Box::pin(claimed.instrument(self.span.clone()))
     }
@@ -200,14 +236,14 @@ impl Handler<Refill> for ClaimActor {
         let is_good = |ahead: &Ahead| ahead.count >= limit && ahead.read_at.elapsed() < GOOD_FOR;
         let mut ahead = pass.ahead.take().filter(is_good)?;
         ahead.pass.go_on(limit);
-        let chosen = pass.choose(&mut ahead.pass);
+        let chosen = pass.choose(&mut ahead.pass, limit, &mut pass.state.services.gpus.round());
         let count = chosen.len();
-        for (task, locks) in chosen {
+        for (task, held) in chosen {
             let (pass, busy) = (pass.clone(), pass.state.begin(Activity::Claim));
             pass.state.claiming.borrow_mut().insert(task.id.clone());
             let claim = async move {
                 let id = task.id.clone();
-                let won = pass.claim_one(task, locks).await;
+                let won = pass.claim_one(task, held).await;
                 pass.state.claiming.borrow_mut().remove(&id);
                 if !matches!(won, Ok(true)) {
                     pass.state.services.due.wake();
@@ -287,15 +323,15 @@ impl Pass {
         room
     }
 
-    /// Returns the tasks that can be claimed, oldest first, and how many of them are the next in the queue. Only classes are read
-    /// in which this worker can claim something.
+    /// Returns the tasks that can be claimed, oldest first. Only classes are read in which this worker can claim something.
     async fn plan(
         &mut self,
         after: Option<String>,
         seen: &Conditions,
         pauses: &Pauses,
-        limit: usize,
-    ) -> Result<(ClaimPass, usize, Option<String>), StoreError> {
+        slots: usize,
+        gpu_slots: usize,
+    ) -> Result<Candidates, StoreError> {
         let state = Rc::clone(&self.state);
         let services = &state.services;
         let (busy, limits) = match seen.has_limits || seen.has_busy_keys {
@@ -309,9 +345,17 @@ impl Pass {
             let page = services.reader.read(ready_classes(after)).await?;
             looked += page.rows.len();
             next = page.next;
+            if page.rows.iter().any(|class| gpus::are_mentioned(class.name())) {
+                services.gpus.note_demand();
+            }
             let is_claimable = |class: &ReadyClass| class.is_claimable(&self.offer, &busy, pauses);
             classes.extend(page.rows.into_iter().filter(is_claimable));
         }
+        let has_devices = |class: &ReadyClass| class.is_cut() || gpus::are_mentioned(class.name());
+        classes.retain(|class| slots > 0 || has_devices(class));
+        let has_gpu_tasks =
+            classes.iter().any(|class| has_devices(class) || class.name().contains(EXCLUSIVE));
+        let limit = if has_gpu_tasks { slots + gpu_slots } else { slots };
         // Their old processes may be alive.
         let mut adopting: HashSet<String> =
             self.state.adopting.borrow().keys().map(|attempt| attempt.task_id.clone()).collect();
@@ -341,7 +385,7 @@ impl Pass {
         }
         // Of each class at least this many were read, if there are so many.
         let known = if classes.len() <= limit && next.is_none() { PAGE_ROWS } else { limit };
-        Ok((plan.into_pass(), known, next))
+        Ok(Candidates { pass: plan.into_pass(), known, next, has_gpu_tasks })
     }
 
     async fn read_class(
@@ -394,9 +438,12 @@ impl Pass {
 
     /// Sends all claims at once, so that they share a transaction. A task whose locks are unavailable keeps its place in the
     /// queue and its attempts. Returns how many were won and lost.
-    async fn claim_all(&self, pass: &mut ClaimPass) -> Result<(usize, usize), StoreError> {
+    async fn claim_all(
+        &self,
+        chosen: Vec<(QueuedTask, Assignment)>,
+    ) -> Result<(usize, usize), StoreError> {
         let (mut won, mut lost) = (0, 0);
-        let claims = self.choose(pass).into_iter().map(|(task, locks)| self.claim_one(task, locks));
+        let claims = chosen.into_iter().map(|(task, held)| self.claim_one(task, held));
         for claim in join_all(claims).await {
             match claim? {
                 true => won += 1,
@@ -406,8 +453,13 @@ impl Pass {
         Ok((won, lost))
     }
 
-    /// Chooses the tasks to claim, and takes their locks.
-    fn choose(&self, pass: &mut ClaimPass) -> Vec<(QueuedTask, Vec<OwnedFd>)> {
+    /// Chooses the tasks to claim, and takes their devices and locks. At most `slots` of them have no GPUs.
+    fn choose(
+        &self,
+        pass: &mut ClaimPass,
+        mut slots: usize,
+        round: &mut Round<'_>,
+    ) -> Vec<(QueuedTask, Assignment)> {
         let (mut chosen, mut unavailable) = (Vec::new(), BTreeSet::new());
         let running = self.state.running();
         while let Some(task) = pass.next_candidate() {
@@ -422,12 +474,23 @@ impl Pass {
                 pass.put_off();
                 continue;
             }
+            let has_room = slots > 0 || gpus::needed(task.required_capabilities.as_deref()) > 0;
+            let Some(mut held) = has_room.then(|| round.assign(&task, &self.offer)).flatten()
+            else {
+                pass.put_off();
+                continue;
+            };
             match self.take_locks(&task, &unavailable) {
                 Ok(locks) => {
                     pass.claimed(&task);
-                    chosen.push((task, locks));
+                    slots -= usize::from(held.devices.is_empty());
+                    held.locks.extend(locks);
+                    chosen.push((task, held));
                 }
                 Err(lock) => {
+                    if matches!(&lock, Lock::Token(token) if token == EXCLUSIVE) {
+                        round.wait_for_exclusive(&task);
+                    }
                     self.awaited.meet(lock.clone(), &task.id);
                     unavailable.insert(lock);
                     pass.put_off();
@@ -470,7 +533,7 @@ impl Pass {
     }
 
     /// Claims a task and starts its executor. The locks are freed if the claim fails.
-    async fn claim_one(&self, task: QueuedTask, locks: Vec<OwnedFd>) -> Result<bool, StoreError> {
+    async fn claim_one(&self, task: QueuedTask, held: Assignment) -> Result<bool, StoreError> {
         let services = &self.state.services;
         // Each claim has its own time, so no lease starts expired.
         let (requested, now) = (BootTime::now(), services.clock.now());
@@ -486,15 +549,18 @@ impl Pass {
         };
         let checks = self.state.lease_checks.get();
         let start = StartTask(claim);
-        let (answer, kill_deadline) = match self.kept_in() {
-            Some(slot) => {
-                let start = StartKeptTask { start, slot };
-                (services.writer.write(start, Lane::Second).await, BootTime::NEVER)
+        let slot = self.kept_in();
+        let kill_deadline = match slot {
+            Some(_) => BootTime::NEVER,
+            None => requested.saturating_add(services.times.time_to_deadline()),
+        };
+        let answer = match slot {
+            slot if !held.devices.is_empty() => {
+                let start = StartGpuTask { start, devices: held.devices.clone(), slot };
+                services.writer.write(start, Lane::Second).await
             }
-            None => {
-                let kill_deadline = requested.saturating_add(services.times.time_to_deadline());
-                (services.writer.write(start, Lane::Second).await, kill_deadline)
-            }
+            Some(slot) => services.writer.write(StartKeptTask { start, slot }, Lane::Second).await,
+            None => services.writer.write(start, Lane::Second).await,
         };
         // On PostgreSQL a claim is sent again after a lost connection, so any error may hide a commit.
         if let Err(error) = &answer
@@ -507,7 +573,7 @@ impl Pass {
             ClaimOutcome::Won { attempt } => {
                 let attempt = Attempt { task_id: task.id.clone(), attempt };
                 task_span("claim", &attempt, &task.action_kind).in_scope(|| info!("claimed"));
-                executor::start_claimed(&self.state, task, stored, attempt, kill_deadline, locks);
+                executor::start_claimed(&self.state, task, stored, attempt, kill_deadline, held);
                 if self.state.lease_checks.get() != checks {
                     // That check did not know of this task, which may have been cancelled since its claim.
                     services.due.lease_check.notify_one();

@@ -3,7 +3,6 @@
 use std::cell::Cell;
 use std::convert::Infallible;
 use std::future::pending;
-use std::os::fd::OwnedFd;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -23,6 +22,7 @@ use super::{Child, DeathWatch, worktrees};
 use crate::agents::Briefing;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::ending::EndedBy;
+use crate::domain::gpus;
 use crate::domain::limit;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, QueuedTask};
@@ -32,6 +32,7 @@ use crate::execution::{
     Controls, KillDeadline, LaunchFailure, Launched, Orders, Stop, StopOrder, TaskEnd, TaskStart,
     in_process,
 };
+use crate::gpus::Assignment;
 use crate::guardian::Guardian;
 use crate::off_thread::off_thread;
 use crate::process::BootTime;
@@ -46,8 +47,8 @@ const LONGEST_LOOK: Duration = Duration::from_secs(10);
 
 /// What an executor starts with.
 enum Work {
-    /// A claimed task and the machine locks that were taken for it.
-    Claimed(QueuedTask, Box<StoredTask>, Vec<OwnedFd>),
+    /// A claimed task with its devices, and all machine locks that were taken for it.
+    Claimed(QueuedTask, Box<StoredTask>, Assignment),
     /// A running task whose guardian was adopted.
     Adopted(Box<Guardian>),
 }
@@ -73,6 +74,7 @@ struct Task {
     may_halt: Cell<bool>,
     /// Unknown for an adopted task, and before the settings are read.
     may_have_worktree: Cell<bool>,
+    has_gpus: bool,
 }
 
 /// Starts the executor of a claimed task.
@@ -82,7 +84,7 @@ pub(crate) fn start_claimed(
     stored: StoredTask,
     attempt: Attempt,
     kill_deadline: BootTime,
-    locks: Vec<OwnedFd>,
+    held: Assignment,
 ) {
     let can_detach = || {
         state.finishes_starts.get()
@@ -95,7 +97,7 @@ pub(crate) fn start_claimed(
     }
     state.note_launch(&attempt);
     counter!("leasehold_attempts_started_total").increment(1);
-    start(state, Work::Claimed(task, Box::new(stored), locks), attempt, kill_deadline);
+    start(state, Work::Claimed(task, Box::new(stored), held), attempt, kill_deadline);
 }
 
 /// Starts the executor of an adopted task.
@@ -130,11 +132,16 @@ fn start(state: &Rc<State>, work: Work, attempt: Attempt, kill_deadline: BootTim
     let child = Child::Executor(attempt.clone());
     let watch = DeathWatch { supervisor: state.supervisor.clone(), child };
     let is_starting = Cell::new(matches!(work, Work::Claimed(..)));
+    let has_gpus = match &work {
+        Work::Claimed(.., held) => !held.devices.is_empty(),
+        Work::Adopted(_) => state.services.gpus.are_held_by(&attempt.task_id),
+    };
     let running = Running {
         controls: Rc::clone(&controls),
         is_starting,
         dies_with_worker,
         is_over: Cell::default(),
+        has_gpus,
     };
     state.add_running(attempt.clone(), running);
     let task = Task {
@@ -145,6 +152,7 @@ fn start(state: &Rc<State>, work: Work, attempt: Attempt, kill_deadline: BootTim
         is_of_batch: Cell::new(false),
         may_halt: Cell::new(true),
         may_have_worktree: Cell::new(true),
+        has_gpus,
     };
     let executed = async move {
         drop(task.state.services.enter("executor", &Span::current()));
@@ -195,8 +203,8 @@ impl Task {
     }
 
     async fn run(&self, work: Work, orders: Orders) -> Result<TaskEnd, LaunchFailure> {
-        let (task, stored, locks) = match work {
-            Work::Claimed(task, stored, locks) => (task, stored, locks),
+        let (task, stored, held) = match work {
+            Work::Claimed(task, stored, held) => (task, stored, held),
             Work::Adopted(guardian) => {
                 info!("adopted");
                 counter!("leasehold_adoptions_total").increment(1);
@@ -212,7 +220,7 @@ impl Task {
         let start = tokio::select! {
             biased;
             order = stop.asked() => return Err(LaunchFailure::Stopped(order.ended_by)),
-            prepared = self.prepare(task, *stored, locks) => prepared?,
+            prepared = self.prepare(task, *stored, held) => prepared?,
         };
         info!("launch");
         let limit = start.settings.attempt_limit().map(Duration::from_secs_f64);
@@ -272,13 +280,20 @@ impl Task {
         &self,
         task: QueuedTask,
         stored: StoredTask,
-        locks: Vec<OwnedFd>,
+        Assignment { devices, locks }: Assignment,
     ) -> Result<TaskStart, LaunchFailure> {
         let services = &self.state.services;
         let (args, mut settings, stdin) = parts_of(stored)?;
         let task = task.claimed(self.attempt.attempt, args);
         if let Some(defaults) = services.config.defaults.get(&task.action_kind) {
             settings = settings.or(defaults);
+        }
+        if settings.gpus.unwrap_or(0) as usize != devices.len() {
+            return Err(LaunchFailure::NotHere("its number of GPUs was just changed".into()));
+        }
+        if !devices.is_empty() {
+            info!(gpus = devices.join(","), "assigned");
+            settings.env.extend(gpus::variables(&devices));
         }
         self.notifies.set(settings.notify.is_some());
         self.is_of_batch.set(settings.batch.is_some());
@@ -340,7 +355,8 @@ impl Task {
         if !state.services.slots.is_empty() {
             actix::spawn(retain_logs(Rc::clone(state), attempt.clone()));
         }
-        match ended.filter(|ended| ended.status == Status::Completed && !self.notifies.get()) {
+        let is_plain = !self.notifies.get() && !self.has_gpus;
+        match ended.filter(|ended| ended.status == Status::Completed && is_plain) {
             // Nothing else is due because of this end, or it can wait until a slot is free.
             Some(_) => state.services.due.fill(),
             None => state.services.due.wake(),

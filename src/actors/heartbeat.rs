@@ -15,11 +15,12 @@ use super::state::{StartTrouble, State, Trial};
 use crate::config::host_name;
 use crate::domain::allow::AllowList;
 use crate::domain::ending::EndedBy;
+use crate::domain::gpus::WorkerGpus;
 use crate::domain::json;
 use crate::domain::kinds::Kinds;
 use crate::process::BootTime;
 use crate::store::ops::{
-    ForgetWorkers, Heartbeat, LowerLeases, Renew, WorkerReport, leased_attempts,
+    ForgetWorkers, Heartbeat, LowerLeases, Renew, ReportGpus, WorkerReport, leased_attempts,
 };
 use crate::store::{JsonText, Lane, StoreError};
 
@@ -38,7 +39,8 @@ const RENEW_AGAIN: Duration = Duration::from_millis(250);
 pub(crate) struct Beat;
 
 /// The last heartbeat, and when it was written by this worker's clock.
-type LastBeat = RefCell<Option<(f64, WorkerReport)>>;
+type LastBeat = RefCell<Option<(f64, Report)>>;
+type Report = (WorkerReport, Option<WorkerGpus>);
 
 /// Keeps this worker and its leases alive.
 pub(crate) struct HeartbeatActor {
@@ -97,20 +99,31 @@ async fn beat(state: &State, last: &LastBeat) -> Result<(), StoreError> {
     if is_due && services.li.look().await {
         state.services.due.wake();
     }
-    let report = report(state);
+    services.gpus.start().await;
+    let report = (report(state), services.gpus.report());
     // A changed report is written at once.
     if !is_due && last.borrow().as_ref().is_some_and(|(_, reported)| *reported == report) {
         return Ok(());
     }
     let heartbeat = Heartbeat {
         worker_id: services.worker_id.clone(),
-        capabilities: services.config.advertise.clone(),
+        capabilities: services
+            .config
+            .advertise
+            .iter()
+            .cloned()
+            .chain(services.gpus.tokens())
+            .collect(),
         targets: services.config.targets.clone(),
-        report: Some(report.clone()),
+        report: Some(report.0.clone()),
         at,
     };
     let written = services.writer.write(heartbeat, Lane::First).await;
     written.inspect_err(|error| warn!(%error, "no heartbeat"))?;
+    if report.1.is_some() || last.borrow().as_ref().is_some_and(|(_, (_, gpus))| gpus.is_some()) {
+        let gpus = ReportGpus { worker_id: services.worker_id.clone(), gpus: report.1.clone() };
+        services.writer.write(gpus, Lane::First).await?;
+    }
     last.replace(Some((at, report)));
     Ok(())
 }
@@ -134,7 +147,7 @@ fn report(state: &State) -> WorkerReport {
             _ => None,
         },
         left_at: None,
-        concurrency: i32::try_from(state.concurrency.get()).ok(),
+        concurrency: i32::try_from(state.total_concurrency()).ok(),
         host: Some(host_name()),
     }
 }

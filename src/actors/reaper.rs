@@ -108,6 +108,9 @@ impl Pass {
         let read = glance(services.worker_id.clone());
         let (seen, look) = services.read_with_clock(read, |seen| seen.clock, steady).await?;
         // `leasehold parallel` is obeyed here, before the tick claims.
+        if seen.wanted_concurrency.is_some() {
+            state.concurrency_includes_gpus.set(true);
+        }
         if let Some(wanted) =
             seen.wanted_concurrency.and_then(|wanted| usize::try_from(wanted).ok())
             && state.concurrency.replace(wanted) != wanted

@@ -17,9 +17,11 @@ use crate::clock::Clock;
 use crate::config::RuntimeConfig;
 use crate::domain::claim_plan::Offer;
 use crate::domain::clocks::{Look, Owner};
+use crate::domain::gpus;
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::run::Attempt;
 use crate::execution::Launcher;
+use crate::gpus::Pool;
 use crate::guardian::{AttemptDir, Retention};
 use crate::ids::IdSource;
 use crate::notify::Sender;
@@ -89,6 +91,7 @@ pub(crate) struct Services {
     /// What this worker can run while `li` is installed.
     pub offer: Offer,
     pub li: Li,
+    pub gpus: Arc<Pool>,
     pub times: LeaseTimes,
     /// The machine locks, if this worker takes any.
     pub locks: Option<LockDir>,
@@ -134,7 +137,8 @@ impl Services {
 
     /// What this worker can run now.
     pub fn current_offer(&self) -> Offer {
-        let offer = self.offer.clone();
+        let mut offer = self.offer.clone();
+        offer.capabilities.extend(gpus::tokens_up_to(self.gpus.capacity()));
         match self.li.is_missing() {
             true => Offer { kinds: offer.kinds.without_li(), ..offer },
             false => offer,

@@ -54,6 +54,7 @@ pub(crate) struct Running {
     pub is_starting: Cell<bool>,
     /// Its process has ended, and its outcome is being stored. It takes no slot any more.
     pub is_over: Cell<bool>,
+    pub has_gpus: bool,
 }
 
 /// Present while this machine has no resources to start a task.
@@ -99,6 +100,8 @@ pub(crate) struct State {
     pub has_requeued_unstarted: Cell<bool>,
     /// How many tasks may run at once. `leasehold parallel` changes it.
     pub concurrency: Cell<usize>,
+    /// Whether tasks with GPUs count towards it. They do once a number was set.
+    pub concurrency_includes_gpus: Cell<bool>,
     busy: [Cell<usize>; 4],
     /// No more claims.
     pub is_stopping: Cell<bool>,
@@ -144,6 +147,9 @@ impl State {
         let may_tick = watch::Sender::new(services.slots.is_empty());
         let concurrency =
             Cell::new(services.config.parallel.unwrap_or(services.config.concurrency));
+        let concurrency_includes_gpus = Cell::new(
+            services.config.concurrency_includes_gpus || services.config.parallel.is_some(),
+        );
         let has_requeued_unstarted = Cell::new(services.slots.is_empty());
         Rc::new(State {
             services,
@@ -153,6 +159,7 @@ impl State {
             may_tick,
             has_requeued_unstarted,
             concurrency,
+            concurrency_includes_gpus,
             busy: Default::default(),
             is_stopping: Cell::default(),
             is_detaching: Cell::default(),
@@ -181,7 +188,9 @@ impl State {
             return 0;
         }
         let adopting = self.adopting.borrow().values().filter(|is_frozen| !**is_frozen).count();
-        let running = self.running.borrow().values().filter(|task| !task.is_over.get()).count();
+        let includes_gpus = self.concurrency_includes_gpus.get();
+        let has_slot = |task: &&Running| !task.is_over.get() && (includes_gpus || !task.has_gpus);
+        let running = self.running.borrow().values().filter(has_slot).count();
         let claiming = self.claiming.borrow().len();
         let taken = running + claiming + self.count(Activity::Finish) + adopting;
         let free = self.concurrency.get().saturating_sub(taken);
@@ -190,6 +199,23 @@ impl State {
             Some(trouble) if trouble.trial == Trial::Due => free.min(1),
             Some(_) => 0,
         }
+    }
+
+    /// How many tasks with GPUs a pass may try besides those that fit into the free slots.
+    pub fn gpu_slots(&self) -> usize {
+        let is_held_back = self.is_stopping.get() || self.trouble.borrow().is_some();
+        match self.services.gpus.capacity() {
+            _ if is_held_back || self.concurrency_includes_gpus.get() => 0,
+            0 => 0,
+            // One more, so that the pass reaches the first task that must wait.
+            devices => devices + 1,
+        }
+    }
+
+    /// How many tasks can run at once, with and without GPUs.
+    pub fn total_concurrency(&self) -> usize {
+        let devices = self.services.gpus.device_count();
+        self.concurrency.get() + if self.concurrency_includes_gpus.get() { 0 } else { devices }
     }
 
     /// The tasks that have an executor.

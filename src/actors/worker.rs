@@ -97,7 +97,12 @@ impl Steps {
         }
         self.heartbeat.send(Beat).await??;
         let reaped = self.reaper.send(Reap).await??;
-        Ok(Ticked { claimed: self.claim_rounds().await?, ..reaped })
+        let mut claimed = self.claim_rounds().await?;
+        // Without a timer of ticks, no later one would start the tasks that wait for `nvidia-smi`.
+        while !self.state.services.config.own_ticks && self.state.services.gpus.settle().await {
+            claimed += self.claim_rounds().await?;
+        }
+        Ok(Ticked { claimed, ..reaped })
     }
 
     /// Claims until the slots are full or a whole round finds nothing. A task that another worker claimed does not come
@@ -107,13 +112,17 @@ impl Steps {
         loop {
             let free = self.state.free_slots();
             let limit = self.state.services.config.limit.min(free);
-            if limit == 0 {
+            let gpu_slots = self.state.gpu_slots();
+            if limit + gpu_slots == 0 {
+                // This worker could not use the devices that it has reserved.
+                self.state.services.gpus.withdraw();
                 return Ok(claimed);
             }
-            let pass = self.claim.send(Claim { limit, after }).await??;
+            let pass = self.claim.send(Claim { limit, gpu_slots, after }).await??;
             claimed += pass.won;
             // The end of each task makes another tick.
-            if pass.won == free {
+            let may_have_gpu_tasks = gpu_slots > 0 && (pass.has_gpu_tasks || pass.next.is_some());
+            if pass.won == free && !may_have_gpu_tasks {
                 return Ok(claimed);
             }
             has_met |= pass.won + pass.lost > 0;

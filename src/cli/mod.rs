@@ -275,7 +275,7 @@ mod tests {
         for option in options {
             let value = match option.get_id().as_str() {
                 "priority" | "max_failures" | "open_files" | "address_space" | "cpu_seconds"
-                | "notify_attempts" => "1",
+                | "notify_attempts" | "gpus" => "1",
                 "timeout" | "idle_timeout" | "grace" | "check_timeout" | "after" | "expires"
                 | "backoff" | "backoff_cap" | "notify_within" => "1s",
                 "retry_on" | "never" => "75",

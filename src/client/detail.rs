@@ -54,6 +54,8 @@ pub struct TaskDetail {
     pub needs: Vec<String>,
     /// Its place in a batch, unless a retry has taken it.
     pub batch: Option<BatchTask>,
+    /// The GPUs of its latest attempt, as in `CUDA_VISIBLE_DEVICES`.
+    pub gpus: Vec<String>,
     /// The dependencies that have not completed.
     pub dependencies: Vec<LinkedTask>,
     /// The task that this one is a retry of.
@@ -125,12 +127,14 @@ impl Queue {
         let mask = Mask { webhook: notify.map(|notify| notify.to.clone()) };
         let needs = task.required_capabilities.as_ref().map(|needs| needs.0.as_str());
         let stored = stored.as_ref();
+        let has_gpus = settings.as_ref().is_some_and(|settings| settings.gpus.is_some());
         Ok(TaskDetail {
             status: task.state(),
             summary: self.summaries([&task]).await?.remove(id).unwrap_or_default(),
             settings: settings.and_then(|settings| mask.settings(&settings)),
             needs: required_tokens(needs).unwrap_or_default(),
             batch: self.batch_places(vec![id.to_owned()]).await?.remove(id),
+            gpus: if has_gpus { self.devices_of(id).await? } else { Vec::new() },
             dependencies: self
                 .linked(after.into_iter().map(|after| after.task_id).collect())
                 .await?,

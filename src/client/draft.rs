@@ -76,6 +76,7 @@ fn what_runs(task: &NewTask) -> NewTask {
         grace: None,
         retry: None,
         limits: None,
+        gpus: None,
         notify: settings.notify.filter(|notify| notify.command().is_some()),
         ..settings
     };

@@ -8,6 +8,7 @@ use crate::environment::Environment;
 use super::{NewTask, Queue};
 use crate::domain::capability::{SNAPSHOTS, are_permitted};
 use crate::domain::claim_plan::required_tokens;
+use crate::domain::gpus;
 use crate::domain::limit::{Limit, used};
 use crate::domain::payload;
 use crate::domain::programs::Programs;
@@ -66,7 +67,11 @@ impl Queue {
             is_complete: self.is_complete(),
         };
         let circumstances = self.read(query).await?;
-        let around = self.surroundings(&circumstances);
+        let mut around = self.surroundings(&circumstances);
+        let mut needs = queued().filter_map(|task| task.required_capabilities.as_ref());
+        if needs.any(|needs| gpus::are_mentioned(&needs.0)) {
+            around.gpus = self.gpus().await?;
+        }
         let has_snapshot = |task: &&Run| {
             task.required_capabilities.iter().any(|needs| needs.0.contains(SNAPSHOTS))
         };
@@ -89,7 +94,7 @@ impl Queue {
             let lost = lost.remove(&task.id);
             let is_interrupted = interrupted.contains(&task.id);
             let view = View { is_interrupted, ..view(task, &circumstances) };
-            lost.into_iter().chain(explain(&view, &around)).collect()
+            lost.into_iter().chain(explain(&view, &around)).chain(held_gpus(task)).collect()
         };
         Ok(tasks.iter().map(findings).collect())
     }
@@ -131,7 +136,10 @@ impl Queue {
             ..SeeCircumstances::default()
         };
         let circumstances = self.read(query).await?;
-        let around = self.surroundings(&circumstances);
+        let mut around = self.surroundings(&circumstances);
+        if settings.gpus.is_some() {
+            around.gpus = self.gpus().await?;
+        }
         let mut view = View::of_task(&spec, &settings);
         for after in &after {
             let (_, status) = self.awaited(after).await?;
@@ -164,6 +172,7 @@ impl Queue {
             now: self.shared.clock.now(),
             stale: self.shared.config.heartbeat_ttl,
             limits: seen.limits.iter().map(|(limit, _)| seen_limit(limit, seen)).collect(),
+            gpus: Default::default(),
         }
     }
 }
@@ -182,6 +191,14 @@ fn lost_snapshot(task_id: &str, path: &str) -> Option<Finding> {
         what,
         short: "its environment snapshot is missing".into(),
     })
+}
+
+fn held_gpus(task: &Run) -> Option<Finding> {
+    let evidence =
+        task.status_evidence_refs.as_ref().filter(|_| status(task) == Status::Running)?;
+    let devices = Some(gpus::assigned(&evidence.0)).filter(|devices| !devices.is_empty())?;
+    let what = format!("it holds GPU {}", devices.join(","));
+    Some(Finding { check: "gpus", blocks: false, what, short: Default::default() })
 }
 
 fn progress(run: &Run, begun: Vec<BegunStep>) -> Option<Progress> {

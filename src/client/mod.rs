@@ -13,6 +13,7 @@ mod environment;
 mod events;
 mod explain;
 mod find;
+mod gpus;
 mod graph;
 mod health;
 mod interrupted;

@@ -111,6 +111,14 @@ impl NewTask {
         self.needs(limit::token(limit))
     }
 
+    /// Gives the task this many whole GPUs, in `CUDA_VISIBLE_DEVICES`. A worker assigns those of its
+    /// [`gpus`](crate::RuntimeConfig::gpus).
+    #[must_use]
+    pub fn gpus(mut self, count: u32) -> NewTask {
+        self.settings.gpus = Some(count).filter(|count| *count > 0);
+        self
+    }
+
     /// Starts the task when another one has completed: its id, or its name. If the other one fails, this task is cancelled.
     #[must_use]
     pub fn after_task(self, task: impl Into<String>) -> NewTask {

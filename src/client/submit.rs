@@ -406,6 +406,7 @@ pub(crate) fn checked(
     if settings.batch.is_some() {
         needs.push(BATCHES.into());
     }
+    needs.extend(settings.gpus.map(crate::domain::gpus::token));
     if settings.snapshot.is_some() {
         needs.push(SNAPSHOTS.into());
     }

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use serde::Serialize;
 
 use super::Queue;
+use crate::domain::gpus::WorkerGpus;
 use crate::error::Error;
 use crate::store::Worker;
 use crate::store::ops::{WorkerReport, list_builds, list_reports, list_workers};
@@ -24,6 +25,8 @@ pub struct WorkerInfo {
     pub host: Option<String>,
     /// Its version of leasehold.
     pub version: Option<String>,
+    /// Its GPUs, and who holds them.
+    pub gpus: Option<WorkerGpus>,
 }
 
 impl Queue {
@@ -37,11 +40,13 @@ impl Queue {
             reports.extend(self.read(list_reports()).await?);
             builds = self.read(list_builds()).await?;
         }
+        let mut gpus = self.gpus().await?;
         let info = |worker: Worker| {
             let version = builds.remove(&worker.worker_id).map(|build| build.version);
             let WorkerReport { trouble, left_at, host, .. } =
                 reports.remove(&worker.worker_id).unwrap_or_default();
-            WorkerInfo { worker, trouble, left_at, host, version }
+            let gpus = gpus.remove(&worker.worker_id);
+            WorkerInfo { worker, trouble, left_at, host, version, gpus }
         };
         Ok(self.read(list_workers()).await?.into_iter().map(info).collect())
     }

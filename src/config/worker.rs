@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::Config;
 use crate::domain::allow::AllowList;
 use crate::domain::claim_plan::DEFAULT_LIMIT;
+use crate::domain::gpus::Gpus;
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::restart::RestartLimit;
 use crate::domain::settings::{KindDefaults, SettingsRefusal, TaskSettings};
@@ -87,6 +88,10 @@ pub struct RuntimeConfig {
     pub queue: Config,
     /// How many tasks run at once. The default is the number of processors.
     pub concurrency: usize,
+    /// The GPUs that the worker assigns to tasks. The default is none. GPUs need guardians or a `lock_dir`.
+    pub gpus: Gpus,
+    /// Whether tasks with GPUs count towards `concurrency`. By default only the devices limit them, so that none stays idle.
+    pub concurrency_includes_gpus: bool,
     /// How often the worker checks the whole queue when nothing happens.
     pub tick: Duration,
     /// Whether the worker ticks by itself. Otherwise only [`Handle::tick`](crate::Handle::tick) makes it claim.
@@ -145,6 +150,8 @@ impl RuntimeConfig {
             store: url,
             queue: Config::default(),
             concurrency: thread::available_parallelism().map_or(1, NonZero::get),
+            gpus: Gpus::None,
+            concurrency_includes_gpus: false,
             tick: Duration::from_secs(30),
             own_ticks: true,
             // This takes half a percent of a processor.
@@ -188,6 +195,12 @@ impl RuntimeConfig {
         )?;
         ensure(self.concurrency > 0, "the concurrency", "0".into(), "give 1 or more")?;
         ensure(self.limit > 0, "the limit", "0".into(), "give 1 or more")?;
+        if let Some(name) = self.gpus.invalid_name() {
+            ensure(false, "a GPU", format!("{name:?}"), "give an index, a UUID or a MIG id")?;
+        }
+        let can_lock = self.gpus == Gpus::None || self.lock_dir().is_some();
+        let rule = "use guardians, or name a lock directory";
+        ensure(can_lock, "GPUs", "assigned without machine locks".into(), rule)?;
         let has_ticks = !self.tick.is_zero() && !self.poll.is_zero();
         ensure(has_ticks, "the tick", "0 s".into(), "give a positive duration")?;
         for KindDefaults { timeout, grace } in self.defaults.values().copied() {

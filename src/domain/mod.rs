@@ -17,7 +17,7 @@ pub mod why;
 // The folders sort the files. Other layers name a module without its folder.
 pub use leases::{adoption, clocks, kept_lease, kill_deadline, lease, restart};
 pub use notifications::{dispatch, notification};
-pub use scheduling::{claim_plan, cron, limit, missed, pause, ready, retry, schedule};
+pub use scheduling::{claim_plan, cron, gpus, limit, missed, pause, ready, retry, schedule};
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,
     json_schema, kinds, payload, programs, pruning, reason, redrive, run, settings, spec, status,

@@ -1,11 +1,13 @@
 //! Explains why a task is waiting, running or ended.
 
+mod gpus;
 mod view;
 
 pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};
 
 use serde::Serialize;
 
+use crate::domain::scheduling::gpus::of_token as gpus_of;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
 use crate::domain::scheduling::pause::Pause;
 use crate::domain::tasks::capability::{
@@ -119,6 +121,9 @@ impl Findings {
         for name in view.needs.iter().flatten().filter_map(|token| limit::of_token(token)) {
             self.limit(name, around);
         }
+        if let Some(needed) = view.needs.iter().flatten().find_map(|token| gpus_of(token)) {
+            self.gpus(needed, view.ahead, &able, around);
+        }
         // Workers do not start the tasks of schedules, so these have no place in the queue.
         if !view.is_scheduled {
             self.place(view.ahead);
@@ -221,8 +226,10 @@ impl Findings {
                 continue;
             }
             if is_derived(token) {
-                if count == 0 {
-                    self.lacking(token, around);
+                match gpus_of(token) {
+                    _ if count > 0 => {}
+                    Some(needed) => self.too_few_gpus(needed, &live, around),
+                    None => self.lacking(token, around),
                 }
                 continue;
             }

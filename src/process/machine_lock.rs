@@ -9,8 +9,9 @@
 //! The lock files are never removed. Otherwise one process could lock the removed file and another one its successor.
 //!
 //! Each task and each worker also has a lock for its id, in the file `ids`. While the lock of a task is held, a process
-//! of that task may be alive on this machine.
+//! of that task may be alive on this machine. The locks of GPUs are in that file too.
 
+mod bytes;
 mod holder;
 pub(super) mod id_lock;
 mod name;
@@ -28,6 +29,7 @@ use rustix::fs::{
 };
 use rustix::io::Errno;
 
+pub(crate) use bytes::ByteLocks;
 pub use holder::Holder;
 
 use super::disk::{self, lock};
@@ -142,6 +144,16 @@ impl LockDir {
             lock(&file).ok()?.then_some(file)
         };
         tokens.iter().map(|token| take(token).ok_or_else(|| token.clone())).collect()
+    }
+
+    /// Takes a token's lock together with others, which excludes [`LockDir::take`]. Returns nothing if that has the lock.
+    pub(crate) fn share(&self, token: &str) -> io::Result<Option<OwnedFd>> {
+        let file = self.file(token)?;
+        match flock(&file, FlockOperation::NonBlockingLockShared) {
+            Ok(()) => Ok(Some(file)),
+            Err(Errno::WOULDBLOCK) => Ok(None),
+            Err(error) => Err(error.into()),
+        }
     }
 
     /// Returns the state of a lock. This takes a free lock for a moment.

@@ -22,6 +22,7 @@ pub mod damage;
 pub mod direct;
 
 pub(crate) mod boot_time;
+pub(crate) mod bounded;
 pub(crate) mod children;
 mod command;
 pub(crate) mod compat;

@@ -49,12 +49,13 @@ use crate::error::{Error, InvalidArgument};
 pub use crate::execution::{
     KillDeadline, LaunchFailure, Launched, Launcher, Orders, Stop, StopOrder, TaskEnd, TaskStart,
 };
+use crate::gpus::Pool;
 use crate::ids::{IdSource, RandomIds};
 use crate::notify::Sender;
 use crate::process::Probes;
 use crate::process::machine_lock::LockDir;
 use crate::process::presence::Presence;
-use crate::store::ops::BeginAnnouncing;
+use crate::store::ops::{BeginAnnouncing, store_id};
 use crate::store::{Mode, Reader, Store, StoreUrl, TestHook, Writer};
 
 /// Endings that a slow listener may fall behind.
@@ -201,6 +202,7 @@ impl Runtime {
         offer.commands = is_ours.then(|| config.queue.allow_commands.clone());
         let li = Li::new(is_ours.then(|| config.launch.li.clone()), &probes);
         let launch = config.launch_settings();
+        let gpus = Pool::new(config.gpus.clone(), locks.clone(), store.read(&store_id())?, &probes);
         let services = Arc::new(Services {
             due: Arc::default(),
             writer,
@@ -218,6 +220,7 @@ impl Runtime {
             launcher: outside.launcher.unwrap_or(supervised.launcher),
             offer,
             li,
+            gpus,
             times: LeaseTimes::of(config.queue.lease_ttl),
             machine: locks.as_ref().and_then(|locks| locks.machine().ok()),
             keeps_leases: keeps_leases && on_store.is_some(),
@@ -257,6 +260,7 @@ impl Runtime {
                 });
                 // The reason is in `exit`.
                 let _ = system.run();
+                services.gpus.close();
                 services.writer.close();
                 closing::leave(left, &services);
                 exit.get().copied().unwrap_or(ExitReason::SupervisorDied)

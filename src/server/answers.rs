@@ -5,6 +5,7 @@ mod batch;
 use jiff::Timestamp;
 use leasehold::client::{TaskDetail, TaskSummary};
 use leasehold::domain::event::EventId;
+use leasehold::domain::gpus::WorkerGpus;
 use leasehold::domain::json::Value;
 use leasehold::domain::limit::Limit as StoredLimit;
 use leasehold::domain::secret;
@@ -295,10 +296,12 @@ pub(crate) struct Worker {
     pub capabilities: Vec<String>,
     /// Why it cannot start tasks at the moment.
     pub trouble: Option<String>,
+    /// Its GPUs, and who holds them. null if it has none.
+    pub gpus: Option<WorkerGpus>,
 }
 
-impl From<SeenWorker> for Worker {
-    fn from(worker: SeenWorker) -> Worker {
+impl Worker {
+    pub(crate) fn of(worker: SeenWorker, gpus: Option<WorkerGpus>) -> Worker {
         let mut capabilities: Vec<String> = worker.capabilities.into_iter().collect();
         capabilities.sort_unstable();
         let seen_at = Time::of(worker.seen_at);
@@ -309,6 +312,7 @@ impl From<SeenWorker> for Worker {
             running: worker.running,
             capabilities,
             trouble: worker.trouble,
+            gpus,
         }
     }
 }

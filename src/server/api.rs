@@ -214,7 +214,13 @@ async fn version(_: Input<Nothing, Nothing>) -> Answer<Version> {
 }
 
 async fn workers(input: Input<Nothing, Nothing>) -> Answer<Vec<Worker>> {
-    Ok(input.web.queue.live_workers().await?.into_iter().map(Worker::from).collect())
+    let (queue, mut workers) = (&input.web.queue, Vec::new());
+    let mut gpus = queue.gpus().await?;
+    for worker in queue.live_workers().await? {
+        let gpus = gpus.remove(&worker.id);
+        workers.push(Worker::of(worker, gpus));
+    }
+    Ok(workers)
 }
 
 impl Web {

@@ -27,6 +27,8 @@ pub(crate) const AGENTS: &str = "20261225000007";
 pub(crate) const VERSIONS: &str = "20261225000008";
 /// The migration for git worktrees.
 pub(crate) const WORKTREES: &str = "20261226000011";
+/// The migration for the GPUs of workers.
+pub(crate) const GPUS: &str = "20261226000015";
 
 /// The versions of all migrations, oldest first. Both engines have the same ones.
 pub(crate) fn known() -> Vec<String> {

@@ -149,6 +149,7 @@ diesel::table! {
         host -> Nullable<Text>,
         version -> Nullable<Text>,
         committed_at -> Nullable<BigInt>,
+        gpus -> Nullable<Text>,
     }
 }
 

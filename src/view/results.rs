@@ -17,6 +17,8 @@ pub(crate) struct Definition {
     pub settings: Value,
     /// The capabilities and limits that it needs.
     pub needs: Vec<String>,
+    /// The GPUs of its latest attempt, as in CUDA_VISIBLE_DEVICES.
+    pub devices: Vec<String>,
     /// The ids of its dependencies that have not completed.
     pub after: Vec<String>,
     /// The ids of the retries of this task.
@@ -32,6 +34,7 @@ impl From<&TaskDetail> for Definition {
         Definition {
             settings: settings.unwrap_or_else(|| Value::Object(Map::new())),
             needs: detail.needs.clone(),
+            devices: detail.gpus.clone(),
             after: ids(&detail.dependencies),
             retries: ids(&detail.retries),
             worktree: TaskWorktree::of(detail),

@@ -46,6 +46,7 @@ def tasks(
             "after": Sample("2099-01-01T09:00:00+09:00", {"wake_at": 4070908800}),
             "expires": Sample("2099-01-02T00:00:00Z", {"expires_at": 4070995200}),
             "priority": Sample(-7, {"priority": -7}),
+            "gpus": Sample(2, {"gpus": 2}),
             "uses": Sample(["pool"], {"needs": ["limit:pool"]}),
             "notify": Sample(f"{webhook}/sample", {"notify.to": f"{webhook}/sample"}),
             "notify_attempts": Sample(2, {"notify.attempts": 2}),

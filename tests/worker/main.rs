@@ -28,6 +28,7 @@ mod dying;
 mod executing;
 mod following;
 mod full_disk;
+mod gpus;
 mod hanging_up;
 mod hazards;
 mod idling;
@@ -58,6 +59,8 @@ mod polling;
 #[path = "../support/proxy.rs"]
 mod proxy;
 mod pruning;
+#[path = "../support/random.rs"]
+mod random;
 mod reading;
 #[path = "../support/receiver.rs"]
 mod receiver;

@@ -1,6 +1,7 @@
 //! Hands the environment of this shell to new tasks.
 
 use leasehold::Queue;
+use leasehold::domain::gpus::VISIBLE_DEVICES;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::environment::{Environment, Snapshot, Variables, is_well_known};
 
@@ -27,7 +28,9 @@ pub(crate) fn capture(
     if queue.url().check_private().is_err() {
         let names =
             variables.keys().filter(|name| is_well_known(name)).filter_map(|name| name.to_str());
-        let names: Vec<&str> = names.filter(|name| !settings.env.contains_key(*name)).collect();
+        let is_assigned = |name: &str| settings.gpus.is_some() && name == VISIBLE_DEVICES;
+        let names = names.filter(|name| !settings.env.contains_key(*name) && !is_assigned(name));
+        let names: Vec<&str> = names.collect();
         if let [first, ..] = names[..] {
             let names = names.join(", ");
             failure::say(&format!(

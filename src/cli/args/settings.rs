@@ -31,6 +31,11 @@ pub(crate) struct SettingsOptions {
     /// A name for the task. It refers to the newest task that has it
     #[arg(long, short, alias = "label", value_name = "NAME")]
     name: Option<String>,
+    /// Give the task N whole GPUs
+    ///
+    /// The worker sets CUDA_VISIBLE_DEVICES to their indexes, and no other task gets them while this one is running.
+    #[arg(long, alias = "gpu", value_name = "N", value_parser = gpu_count)]
+    gpus: Option<u32>,
     /// Stop the task after this long, such as 90s or 2h
     ///
     /// Its status is then timed_out.
@@ -218,6 +223,12 @@ impl AgentOptions {
     pub(crate) fn add_to(&self, spec: &mut Spec) {
         (spec.access, spec.model, spec.budget) = (self.access, self.model.clone(), self.budget);
     }
+}
+
+fn gpu_count(text: &str) -> Result<u32, &'static str> {
+    text.trim()
+        .parse()
+        .map_err(|_| "give the number of GPUs, such as 1; the worker chooses the devices")
 }
 
 fn dollars(text: &str) -> Result<f64, &'static str> {

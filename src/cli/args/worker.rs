@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Command, FromArgMatches, ValueEnum};
+use leasehold::domain::gpus::{Gpus, VISIBLE_DEVICES};
 use leasehold::domain::notation;
 use leasehold::domain::notation::seconds;
 use leasehold::guardian::{DEFAULT_LOG_CAP, Retention};
@@ -20,9 +21,12 @@ use super::locks::LockOption;
 use super::notify::OutboxOptions;
 use super::store::{StateOption, StoreOption, variable};
 use super::web::WebOptions;
+use crate::cli::config;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::logging::LogOptions;
 use crate::cli::output::{systemd, usage};
+
+const GPUS: &str = "LEASEHOLD_GPUS";
 
 const ABOUT_SIGNALS: &str = "\
 After the first SIGINT or SIGTERM the worker stops claiming tasks, and running tasks have the --drain period to finish. \
@@ -59,9 +63,17 @@ pub(crate) struct WorkerOptions {
     /// How often to scan the whole queue while idle
     #[arg(long, value_name = "DURATION", default_value = "30s", value_parser = notation::length)]
     tick: Duration,
-    /// How many tasks run at once [default: CPUs]
+    /// How many tasks run at once [default: CPUs + GPUs]
+    ///
+    /// By default there is one slot per CPU, and tasks with GPUs need none. A given number counts all tasks.
     #[arg(long, short = 'j', value_name = "N")]
     concurrency: Option<usize>,
+    /// The GPUs for tasks: 0,1, UUIDs, all or none
+    ///
+    /// Indexes are those of nvidia-smi. [env: LEASEHOLD_GPUS] [default: CUDA_VISIBLE_DEVICES if it is set, else all that
+    /// nvidia-smi lists]
+    #[arg(long, value_name = "LIST", allow_negative_numbers = true)]
+    gpus: Option<Gpus>,
     /// Advertise a capability. Can be repeated
     #[arg(long, value_name = "TOKEN")]
     advertise: Vec<String>,
@@ -201,6 +213,7 @@ impl WorkerOptions {
         config.own_ticks = !self.once;
         config.limit = self.limit;
         config.concurrency = self.concurrency.unwrap_or(config.concurrency);
+        config.concurrency_includes_gpus = self.concurrency.is_some();
         config.advertise.clone_from(&self.advertise);
         config.targets.clone_from(&self.target);
         config.launch = launch_settings();
@@ -217,6 +230,7 @@ impl WorkerOptions {
         }
         config.notify = self.outbox.read()?;
         config.lock_dir = self.lock_dir()?;
+        config.gpus = self.gpus(config.lock_dir.is_some())?;
         if self.supervision == Owner::Guardians {
             config.supervision = Supervision::Guardians {
                 state_dir: self.state.directory()?,
@@ -229,6 +243,20 @@ impl WorkerOptions {
             };
         }
         Ok(config)
+    }
+
+    /// A worker without machine locks has no GPUs by default, since it could not assign them.
+    fn gpus(&self, has_locks: bool) -> Result<Gpus, Failure> {
+        match (&self.gpus, variable(GPUS), env::var_os(VISIBLE_DEVICES)) {
+            (Some(given), ..) => Ok(given.clone()),
+            (None, Some(setting), _) => setting.to_string_lossy().parse().map_err(|why| {
+                let name = if config::is_in_environment(GPUS) { GPUS } else { "gpus" };
+                config::blamed(GPUS, Failure::Refused(format!("{name}: {why}")))
+            }),
+            _ if !has_locks => Ok(Gpus::None),
+            (None, None, Some(visible)) => Ok(Gpus::visible(&visible.to_string_lossy())),
+            (None, None, None) => Ok(Gpus::All),
+        }
     }
 
     /// Returns the directory for machine locks. Only a worker without guardians can do without locks.

@@ -10,6 +10,8 @@ use std::process::{Command, ExitCode, Output};
 
 use rustix::process::{Pid, Signal, getuid, kill_process, test_kill_process};
 
+use leasehold::domain::gpus::VISIBLE_DEVICES;
+
 use super::parallel;
 use crate::cli::args::store::{StoreOption, home};
 use crate::cli::args::worker::WorkerOptions;
@@ -29,7 +31,7 @@ const SETTINGS: &str = "/etc/leasehold/worker.env";
 /// What the worker of a user has from the shell that installs it, besides the settings.
 const SHELL: [&str; 4] = ["PATH", "VIRTUAL_ENV", "XDG_STATE_HOME", "XDG_CONFIG_HOME"];
 /// The settings that are variables.
-const VARIABLES: [&str; 7] = [
+const VARIABLES: [&str; 8] = [
     "LEASEHOLD_ALLOW_COMMANDS",
     "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST",
     "LEASEHOLD_ACCEPT_KINDS",
@@ -37,6 +39,7 @@ const VARIABLES: [&str; 7] = [
     "LEASEHOLD_NOTIFY_SECRET",
     "LEASEHOLD_NOTIFY_TOKEN",
     "LEASEHOLD_LOCK_DIR",
+    "LEASEHOLD_GPUS",
 ];
 /// What only the service of a machine has.
 const OF_MACHINE: [&str; 10] = [
@@ -223,6 +226,9 @@ impl Install {
         let of_shell = if self.system { &[][..] } else { &SHELL };
         let mut variables: Vec<_> =
             VARIABLES.iter().chain(of_shell).copied().filter_map(value).collect();
+        // An empty value counts too: it hides all GPUs.
+        let visible = env::var_os(VISIBLE_DEVICES).filter(|_| !self.system);
+        variables.extend(visible.map(|devices| (VISIBLE_DEVICES, devices)));
         let named = store.environment()?;
         let is_store_named = named.iter().any(|(name, _)| *name == "LEASEHOLD_STORE");
         variables.extend(named);

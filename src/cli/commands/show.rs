@@ -197,6 +197,12 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("retried as", Some(linked(&detail.retries))),
         ("limits", Some(limits.join(", "))),
         ("needs", Some(needs.join(", "))),
+        (
+            "devices",
+            Some(detail.gpus.join(","))
+                .filter(|ids| !ids.is_empty())
+                .map(|ids| format!("GPU {ids}")),
+        ),
         ("key", task.concurrency_key.clone()),
         ("target", target),
         ("library", task.library_ref.clone()),

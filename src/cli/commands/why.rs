@@ -165,5 +165,6 @@ fn nobody(config: &Config) -> Surroundings {
         now: SystemClock.now(),
         stale: config.heartbeat_ttl,
         limits: Vec::new(),
+        gpus: Default::default(),
     }
 }

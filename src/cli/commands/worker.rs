@@ -34,7 +34,7 @@ const LOOK_AGAIN: Duration = Duration::from_millis(900);
 const EXAMPLES: &str = "\
 Examples:
   leasehold worker
-  leasehold worker --advertise gpu-exclusive --concurrency 4
+  leasehold worker --gpus 0,1 --concurrency 4
   leasehold worker --until-empty --allow-command make";
 
 /// Run a worker in the foreground

@@ -1,6 +1,8 @@
 //! `leasehold workers`.
 
 use leasehold::client::WorkerInfo;
+use leasehold::domain::gpus;
+use leasehold::domain::json::Value;
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
@@ -15,20 +17,43 @@ const COLUMNS: &[Column<WorkerInfo>] = &[
     ("LAST SEEN", |listed| text::time(listed.worker.last_heartbeat_at)),
     ("STOPPED", |listed| text::or_none(listed.left_at.map(text::time))),
     ("TARGETS", |listed| listed.worker.execution_targets.value().to_string()),
-    ("CAPABILITIES", |listed| listed.worker.advertised_capabilities.value().to_string()),
+    ("CAPABILITIES", capabilities),
+    ("GPUS", |listed| text::or_none(listed.gpus.as_ref().map(|gpus| gpus.devices.len()))),
     ("TASK", |listed| text::or_none(listed.worker.leased_run_id.as_ref())),
-    ("TROUBLE", |listed| text::or_none(listed.trouble.as_ref())),
+    ("TROUBLE", trouble),
 ];
+
+/// A device of a worker: the worker's id, the name of the device and its holder.
+const DEVICES: &[Column<[String; 3]>] = &[
+    ("WORKER", |row| row[0].clone()),
+    ("GPU", |row| row[1].clone()),
+    ("HELD BY", |row| row[2].clone()),
+];
+
+/// Without the tokens that the column GPUS stands for.
+fn capabilities(listed: &WorkerInfo) -> String {
+    let mut tokens = listed.worker.advertised_capabilities.value();
+    if let Value::Array(tokens) = &mut tokens {
+        tokens.retain(|token| token.as_str().and_then(gpus::of_token).is_none());
+    }
+    tokens.to_string()
+}
+
+fn trouble(listed: &WorkerInfo) -> String {
+    let of_gpus = || listed.gpus.as_ref()?.trouble.as_ref();
+    text::or_none(listed.trouble.as_ref().or_else(of_gpus))
+}
 
 /// List the workers, by name
 ///
 /// LAST SEEN is the time of the last heartbeat. TROUBLE shows why a worker cannot start tasks; it retries automatically.
+/// A second table shows who holds each GPU.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Workers {
     /// Include workers that have stopped or died
     #[arg(long)]
     all: bool,
-    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at and host
+    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at, host and gpus
     ///
     /// Times are in Unix seconds.
     #[arg(long)]
@@ -50,6 +75,15 @@ impl Workers {
         if workers.is_empty() && !self.json {
             return out::print("no worker is running: start one with `leasehold start`\n");
         }
-        text::print_rows(self.json, &workers, COLUMNS)
+        text::print_rows(self.json, &workers, COLUMNS)?;
+        let mut devices = Vec::new();
+        for WorkerInfo { worker, gpus, .. } in workers.iter().filter(|it| it.left_at.is_none()) {
+            let all = gpus.iter().flat_map(|gpus| &gpus.devices);
+            devices.extend(all.map(|gpu| [worker.worker_id.clone(), gpu.id.clone(), gpu.holder()]));
+        }
+        if self.json || devices.is_empty() {
+            return Ok(());
+        }
+        out::print(&format!("\n{}", text::table(&devices, DEVICES)))
     }
 }

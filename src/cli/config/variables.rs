@@ -28,11 +28,13 @@ enum Form {
     Directory,
     Program,
     Word,
+    /// Words with commas between them, or an array.
+    List,
     /// Taken as it is: a blank list must override the file, and allow nothing.
     AllowList,
 }
 
-pub(crate) static VARIABLES: [Variable; 7] = [
+pub(crate) static VARIABLES: [Variable; 8] = [
     Variable {
         keys: &["store"],
         name: "LEASEHOLD_STORE",
@@ -82,6 +84,14 @@ pub(crate) static VARIABLES: [Variable; 7] = [
         form: Form::AllowList,
     },
     Variable {
+        keys: &["worker", "gpus"],
+        name: "LEASEHOLD_GPUS",
+        flag: Some("--gpus"),
+        default: "CUDA_VISIBLE_DEVICES, else all",
+        description: "The GPUs that tasks get: indexes or UUIDs, all or none",
+        form: Form::List,
+    },
+    Variable {
         keys: &["worker", "notify"],
         name: "LEASEHOLD_NOTIFY",
         flag: Some("--notify"),
@@ -101,7 +111,7 @@ pub(super) struct Resolved {
 impl Variable {
     pub(super) fn resolve(&self, file: &File) -> Result<Option<Resolved>, Failure> {
         let words = file.words(self.keys)?;
-        if words.len() > 1 && self.form != Form::AllowList {
+        if words.len() > 1 && ![Form::AllowList, Form::List].contains(&self.form) {
             return Err(file.error(self.keys, format!("{} takes one value", self.keys.join("."))));
         }
         let in_environment = match self.form {
@@ -133,7 +143,7 @@ impl Variable {
             // A bare name is looked up on PATH.
             Form::Program if !value.as_bytes().contains(&b'/') => Ok(value),
             Form::Directory | Form::Program => Ok(setting_path(Path::new(&value), file)?.into()),
-            Form::Word | Form::AllowList => Ok(value),
+            Form::Word | Form::List | Form::AllowList => Ok(value),
         }
     }
 }

@@ -41,6 +41,7 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "after",
             "after_task",
             "uses",
+            "gpus",
             "timeout",
             "max_failures",
             "priority",
@@ -61,9 +62,15 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "max_failures",
             "wait",
         ],
-        "worker" | "start" | "restart" => {
-            &["concurrency", "allow_command", "advertise", "until_empty", "drain", "on_stop"]
-        }
+        "worker" | "start" | "restart" => &[
+            "concurrency",
+            "gpus",
+            "allow_command",
+            "advertise",
+            "until_empty",
+            "drain",
+            "on_stop",
+        ],
         "serve" => &["no_worker", "link", "listen", "host_name", "concurrency", "allow_command"],
         "why" => &["what_if", "json"],
         "retry" => &["edit", "statuses", "since", "after"],

@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use super::limit;
+use super::{gpus, limit};
 use crate::domain::notifications::notification;
 use crate::domain::tasks::allow::{AllowList, is_program_name};
 use crate::domain::tasks::capability::{CapabilityClasses, are_permitted, serves_target};
@@ -177,6 +177,10 @@ impl<'a> ClaimPlan<'a> {
         self.scanned += page.len();
         for task in page {
             if let Some(score) = self.offer.score(&task) {
+                // Devices go to the oldest task, so a preference must not move one ahead.
+                let has_gpus =
+                    task.required_capabilities.as_deref().is_some_and(gpus::are_mentioned);
+                let score = if has_gpus { 0 } else { score };
                 self.add(is_spare, score, task);
             }
         }

@@ -2,6 +2,7 @@
 
 pub mod claim_plan;
 pub mod cron;
+pub mod gpus;
 pub mod limit;
 pub mod missed;
 pub mod pause;

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use super::worktree;
-use crate::domain::scheduling::limit;
+use crate::domain::scheduling::{gpus, limit};
 
 /// Whether two workers are known to be on different machines.
 ///
@@ -69,6 +69,7 @@ pub(crate) fn is_derived(token: &str) -> bool {
     [AGENTS, BATCHES, FORMATS, SNAPSHOTS, WORKTREES].contains(&token)
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
+        || gpus::of_token(token).is_some()
 }
 
 /// Whether these stored tokens include [`PERMITTED`].

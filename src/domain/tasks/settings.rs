@@ -12,6 +12,7 @@ use super::contract::Contract;
 use super::task::SubmitRefusal;
 use super::worktree::WorktreeOptions;
 use crate::domain::notifications::notification::Notify;
+use crate::domain::scheduling::gpus::{MAX_GPUS, VISIBLE_DEVICES};
 use crate::domain::scheduling::retry::RetryPolicy;
 use crate::domain::text::json;
 use crate::domain::text::notation::{abridged, excerpt};
@@ -60,6 +61,9 @@ pub struct TaskSettings {
     /// The resource limits of each process.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limits: Option<TaskLimits>,
+    /// How many whole GPUs the task needs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub gpus: Option<u32>,
     /// What the task must produce, besides exit code 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contract: Option<Contract>,
@@ -249,6 +253,14 @@ impl TaskSettings {
                 return refused("env", format!("{}=…", excerpt(name)), rule);
             }
         }
+        if let Some(count) = self.gpus.filter(|count| !(1..=MAX_GPUS).contains(count)) {
+            return refused("gpus", count.to_string(), "give a number from 1 to 64");
+        }
+        if self.gpus.is_some() && self.env.contains_key(VISIBLE_DEVICES) {
+            let rule =
+                "the worker sets it to the assigned devices, so leave out the variable or gpus";
+            return refused("env", format!("{VISIBLE_DEVICES} for a task with gpus"), rule);
+        }
         let timeout = self.timeout.filter(|seconds| !(seconds.is_finite() && *seconds > 0.0));
         let grace = self.grace.filter(|seconds| !(seconds.is_finite() && *seconds >= 0.0));
         let idle = self.idle_timeout.filter(|seconds| !(seconds.is_finite() && *seconds > 0.0));
@@ -359,6 +371,7 @@ impl TaskSettings {
             grace: new.grace.or(self.grace),
             retry: new.retry.or(self.retry),
             limits: new.limits.or(self.limits),
+            gpus: new.gpus.or(self.gpus),
             contract: new.contract.or(self.contract),
             notify: new.notify.or(self.notify),
             env,
@@ -427,6 +440,7 @@ mod tests {
                 never: vec![1],
                 ..RetryPolicy::default()
             }),
+            gpus: Some(2),
             when: When::default(),
             contract: Some(Contract { no_leftovers: true, ..Contract::default() }),
             notify: Some(Notify { within: Some(60.0), ..Notify::to("https://example.com/hook") }),

@@ -74,6 +74,9 @@ pub struct Spec {
     pub required_capabilities: Option<Vec<String>>,
     /// The limits that the task uses.
     pub uses: Option<Words>,
+    /// How many whole GPUs the task needs. It gets their indexes in CUDA_VISIBLE_DEVICES.
+    #[schemars(range(max = 64))]
+    pub gpus: Option<u32>,
     /// An idempotency key. Submitting the same task with the same key again returns the existing task.
     pub key: Option<String>,
     /// The same as key.
@@ -199,6 +202,7 @@ impl Spec {
         }
         set(&mut settings.cwd, &self.cwd);
         set(&mut settings.account, &self.account);
+        settings.gpus = self.gpus.or(settings.gpus).filter(|count| *count > 0);
         set(&mut settings.timeout, &self.timeout.map(f64::from));
         set(&mut settings.idle_timeout, &self.idle_timeout.map(f64::from));
         set(&mut settings.grace, &self.grace.map(f64::from));

@@ -26,7 +26,15 @@ fn worker(id: &str, capabilities: &[&str], seen_at: f64) -> SeenWorker {
 
 fn around(workers: Vec<SeenWorker>) -> Surroundings {
     let classes = CapabilityClasses::default();
-    Surroundings { workers, pauses: Vec::new(), classes, now: NOW, stale: 90.0, limits: Vec::new() }
+    Surroundings {
+        workers,
+        pauses: Vec::new(),
+        classes,
+        now: NOW,
+        stale: 90.0,
+        limits: Vec::new(),
+        gpus: Default::default(),
+    }
 }
 
 /// One live worker without `gpu`, and two stale workers with it.

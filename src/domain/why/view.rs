@@ -1,8 +1,9 @@
 //! The input of the checks: a task, the workers and the pauses.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
 use crate::domain::leases::lease::is_live;
+use crate::domain::scheduling::gpus::WorkerGpus;
 use crate::domain::scheduling::limit::Limit;
 use crate::domain::scheduling::pause::Pause;
 use crate::domain::tasks::capability::CapabilityClasses;
@@ -74,6 +75,8 @@ pub struct Surroundings {
     pub stale: f64,
     /// All limits.
     pub limits: Vec<SeenLimit>,
+    /// The GPUs of the workers, by worker id. Empty if no task needs any.
+    pub gpus: BTreeMap<String, WorkerGpus>,
 }
 
 /// A limit, and the running tasks that use it.

@@ -176,12 +176,13 @@ fn url(filter: &TaskFilter, cursor: Option<&str>) -> String {
 pub(super) async fn workers(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     answer(&web, &request, async |_| {
         let workers = web.queue.live_workers().await?;
+        let (gpus, lacking) = (web.queue.gpus().await?, web.queue.tasks_lacking_gpus().await?);
         let main = html! {
             h1 { "Workers" }
             section.card data-part="workers" {
                 @if workers.is_empty() {
                     p.note { "No worker is running, so no task can start. Start one with " code { "leasehold start" } "." }
-                }
+                } @else { (super::gpus::unfit(&lacking)) }
                 @for worker in &workers {
                     div.line {
                         i.mark.{ (if worker.trouble.is_some() { "bad" } else { "good" }) } role="img"
@@ -194,6 +195,7 @@ pub(super) async fn workers(web: Data<Web>, request: HttpRequest) -> HttpRespons
                                     None => { "Last seen " (length((now() - worker.seen_at).max(0.0).round())) " ago" },
                                 }
                             }
+                            @if let Some(gpus) = gpus.get(&worker.id) { (super::gpus::devices(gpus)) }
                         }
                         span.num { "running " (counted(worker.running, "task")) }
                     }

@@ -1,6 +1,7 @@
 //! The dashboard. The server writes the pages; one style sheet and one small script come with them.
 
 mod diff;
+mod gpus;
 mod life;
 mod lists;
 mod now;

@@ -207,6 +207,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
             @if let Some(host) = &task.host { dt { "Host" } dd { (harmless(host)) } }
             @if let Some(cwd) = directory_of(detail) { dt { "Directory" } dd { code { (harmless(&cwd)) } } }
             @if !limits.is_empty() { dt { "Limits" } dd { (harmless(&limits.join(", "))) } }
+            @if !detail.gpus.is_empty() { dt { "GPUs" } dd { (harmless(&detail.gpus.join(", "))) } }
             @if !detail.dependencies.is_empty() { dt { "After" } dd { @for other in &detail.dependencies { (link(other)) } } }
             @if let Some(old) = &detail.retry_of { dt { "Retry of" } dd { (link(old)) } }
             @if !detail.retries.is_empty() { dt { "Retried as" } dd { @for retry in &detail.retries { (link(retry)) } } }

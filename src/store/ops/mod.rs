@@ -13,6 +13,7 @@ mod dependencies;
 mod edits;
 mod events;
 mod explain;
+mod gpus;
 mod kept_leases;
 mod leases;
 mod limits;
@@ -75,6 +76,7 @@ pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_
 pub use edits::{Edit, Edited};
 pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_event};
 pub use explain::{Beside, Circumstances, HoldingRun, SeeCircumstances, count_ahead, find_key};
+pub(crate) use gpus::{ReportGpus, StartGpuTask, list_gpus};
 pub(crate) use kept_leases::{HeldLease, StartKeptTask, held_leases};
 pub use leases::{
     Adopt, Counted, ExpiredLease, LowerLeases, Reap, Renew, expired_leases, running_of, see_task,

@@ -42,6 +42,7 @@ pub(super) async fn check_store(url: &StoreUrl, findings: &mut Vec<Finding>) -> 
         findings.push(finding("clock", clock(&queue).await));
     }
     findings.push(finding("workers", live_workers(&queue).await));
+    findings.extend(gpus(&queue).await.unwrap_or_default());
     if queue.is_complete() { queue.store_id().await.ok() } else { None }
 }
 
@@ -132,6 +133,28 @@ async fn clock(queue: &Queue) -> Result<String, Trouble> {
         true => Err(problem(what, "run NTP on both: a worker with a wrong clock claims no tasks")),
         false => Ok(what),
     }
+}
+
+/// One check for each live worker with GPUs, and one for tasks that fit on no worker.
+async fn gpus(queue: &Queue) -> Result<Vec<Finding>, Trouble> {
+    let (reports, mut checks) = (queue.gpus().await?, Vec::new());
+    let workers = queue.live_workers().await?;
+    for worker in &workers {
+        let Some(gpus) = reports.get(&worker.id) else { continue };
+        let what = format!("{}: {gpus}", worker.host.as_ref().unwrap_or(&worker.id));
+        checks.push(match gpus.trouble {
+            Some(_) => Err(warning(what, "check nvidia-smi there, and the worker's --gpus")),
+            None => Ok(what),
+        });
+    }
+    if !workers.is_empty() {
+        for (needed, tasks) in queue.tasks_lacking_gpus().await? {
+            let (gpus, tasks) = (plural(needed, "GPU"), plural(tasks, "queued task"));
+            let what = format!("no worker has {gpus}, so {tasks} cannot start");
+            checks.push(Err(warning(what, "start one that has, or use `leasehold edit --gpus`")));
+        }
+    }
+    Ok(checks.into_iter().map(|check| finding("gpus", check)).collect())
 }
 
 async fn live_workers(queue: &Queue) -> Result<String, Trouble> {

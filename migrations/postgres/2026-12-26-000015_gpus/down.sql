@@ -1,0 +1,1 @@
+ALTER TABLE leasehold_workers DROP COLUMN gpus;

@@ -1,0 +1,42 @@
+//! The GPUs of a worker, on the Workers page.
+
+use std::collections::BTreeMap;
+
+use leasehold::domain::gpus::in_words;
+use leasehold::types::{GpuState, WorkerGpus};
+use maud::{Markup, html};
+
+use crate::view::harmless::harmless;
+
+/// One line for each device, with its holder.
+pub(super) fn devices(gpus: &WorkerGpus) -> Markup {
+    html! {
+        @if !gpus.devices.is_empty() {
+            ul.gpus aria-label="GPUs" {
+                @for gpu in &gpus.devices {
+                    li.busy[gpu.state != GpuState::Free] {
+                        b title=[gpu.uuid.as_deref().map(harmless)] { "GPU " (harmless(&gpu.id)) } " "
+                        @match &gpu.task_id {
+                            Some(id) => a href={ "/tasks/" (id) } { (harmless(&gpu.holder())) },
+                            None => span.soft { (harmless(&gpu.holder())) },
+                        }
+                    }
+                }
+            }
+        }
+        @if gpus.is_detecting { small { "Detecting GPUs" } }
+        @if let Some(trouble) = &gpus.trouble { small { "GPUs: " (harmless(trouble)) } }
+    }
+}
+
+/// The waiting tasks that need more GPUs than any worker has: how many GPUs, and how many tasks.
+pub(super) fn unfit(counts: &BTreeMap<usize, usize>) -> Markup {
+    html! {
+        @for (needed, tasks) in counts {
+            p.note {
+                "No worker has " (in_words(*needed)) ", so "
+                a href="/tasks?status=queued" { (super::counted(*tasks, "queued task")) } " cannot start."
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+//! Claims with GPUs, and the reports of workers about their devices.
+
+use std::collections::{BTreeMap, HashMap};
+use std::path::PathBuf;
+
+use diesel::prelude::*;
+
+use super::claims::StartTask;
+use super::overview::names_of;
+use crate::domain::gpus::{self, GpuState, WorkerGpus};
+use crate::domain::{json, kept_lease};
+use crate::store::columns::JsonText;
+use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
+use crate::store::fragments::Condition;
+use crate::store::migrations;
+use crate::store::schema::{leasehold_workers, schedule_runs};
+
+/// As [`StartTask`], and records the task's devices in the transition.
+#[derive(Debug, Clone)]
+pub(crate) struct StartGpuTask {
+    pub start: StartTask,
+    pub devices: Vec<String>,
+    /// The slot of the worker, if the lease is kept.
+    pub slot: Option<PathBuf>,
+}
+
+impl Operation for StartGpuTask {
+    const NAME: &'static str = StartTask::NAME;
+    type Output = <StartTask as Operation>::Output;
+
+    fn subject(&self) -> Option<&str> {
+        self.start.subject()
+    }
+
+    fn exclusive_keys(&self) -> Vec<&str> {
+        self.start.exclusive_keys()
+    }
+
+    fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
+        self.start.evidence(output)
+    }
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
+        let kept = self.slot.as_deref().map(kept_lease::evidence);
+        self.start.run_with(conn, kept.into_iter().chain([gpus::evidence(&self.devices)]).collect())
+    }
+}
+
+/// Stores the state of a worker's GPUs, after its heartbeat.
+#[derive(Debug, Clone)]
+pub(crate) struct ReportGpus {
+    pub worker_id: String,
+    pub gpus: Option<WorkerGpus>,
+}
+
+impl Operation for ReportGpus {
+    const NAME: &'static str = "report GPUs";
+    type Output = ();
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        diesel::update(leasehold_workers::table.find(&self.worker_id))
+            .set(leasehold_workers::gpus.eq(self.gpus.as_ref().map(json::dumps)))
+            .execute(conn)
+            .map(drop)
+    }
+}
+
+/// Reads the GPUs of each worker that reports some, with the tasks that hold them.
+pub(crate) fn list_gpus() -> impl Query<Output = BTreeMap<String, WorkerGpus>> {
+    query("read the GPUs of workers", move |conn| {
+        use leasehold_workers::dsl;
+        if !migrations::has(conn, migrations::GPUS)? {
+            return Ok(BTreeMap::new());
+        }
+        type Row = (String, (Option<String>, Option<String>), Option<String>);
+        let rows: Vec<Row> = dsl::leasehold_workers
+            .select((dsl::worker_id, (dsl::machine, dsl::host), dsl::gpus))
+            .filter(dsl::gpus.is_not_null())
+            .load(conn)?;
+        if rows.is_empty() {
+            return Ok(BTreeMap::new());
+        }
+        // Reports lag behind claims, and a dead worker's tasks keep their devices. So the running tasks name the holders.
+        let running: Vec<(String, Option<String>, Option<JsonText>)> = schedule_runs::table
+            .select((
+                schedule_runs::id,
+                schedule_runs::leased_by,
+                schedule_runs::status_evidence_refs,
+            ))
+            .filter(Condition("status = 'running'"))
+            .order(schedule_runs::updated_at.asc())
+            .load(conn)?;
+        let mut holders = HashMap::new();
+        for (task_id, owner, evidence) in running {
+            let owner = rows.iter().find(|(worker_id, ..)| Some(worker_id) == owner.as_ref());
+            let (Some((_, place, _)), Some(evidence)) = (owner, evidence) else { continue };
+            for device in gpus::assigned(&evidence.0) {
+                holders.insert((place, device), task_id.clone());
+            }
+        }
+        let names = names_of(holders.values().cloned().collect()).run(conn)?;
+        let report = |(worker_id, place, text): &Row| {
+            let mut report: WorkerGpus = serde_json::from_str(text.as_deref()?).ok()?;
+            for gpu in &mut report.devices {
+                if let Some(task_id) = holders.get(&(place, gpu.id.clone())) {
+                    (gpu.state, gpu.pids) = (GpuState::Task, Vec::new());
+                    gpu.task_name = names.get(task_id).cloned();
+                    gpu.task_id = Some(task_id.clone());
+                }
+            }
+            Some((worker_id.clone(), report))
+        };
+        Ok(rows.iter().filter_map(report).collect())
+    })
+}
