@@ -1,5 +1,6 @@
 //! The [`Queue`], with the options and results of its operations. Every interface uses this one client.
 
+mod batch_overview;
 mod batches;
 mod cancel;
 mod changes;
@@ -43,6 +44,7 @@ mod worktrees;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+pub use batch_overview::{BatchOverview, BatchState};
 pub use batches::{BatchTask, MAX_BATCH_BYTES, NewBatch};
 pub use cancel::CancelReport;
 pub use changes::{Changes, NoDiff};

@@ -16,9 +16,9 @@ use crate::store::ops::{
 use crate::store::{JsonText, Run};
 
 /// A queue of so many tasks is listed task by task. A longer one is grouped by what the tasks need.
-const FEW: u32 = 8;
+pub(super) const FEW: u32 = 8;
 /// The most groups, and the most tasks of each other status.
-const MOST_LISTED: u32 = 20;
+pub(super) const MOST_LISTED: u32 = 20;
 
 /// The state of the queue. Each count is the size of a [`TaskGroup`], up to [`MOST_COUNTED`].
 #[derive(Debug, Clone)]
@@ -99,10 +99,7 @@ impl Queue {
         };
         firsts.extend(self.each(Status::WaitingDependency).await?);
         firsts.extend(self.each(Status::RetryWait).await?);
-        let (counts, tasks): (Vec<usize>, Vec<Run>) = firsts.into_iter().unzip();
-        let found = self.why_each(&tasks).await?;
-        let waiting = counts.into_iter().zip(tasks).zip(found);
-        let waiting = waiting.map(|((count, first), found)| Waiting { count, first, found });
+        let waiting = self.explained_groups(firsts).await?;
         let mut ends = Vec::new();
         for status in ENDED {
             ends.extend(self.read(newest_tasks(Some(status), ended)).await?);
@@ -127,7 +124,7 @@ impl Queue {
             workers: self.live_workers().await?,
             running,
             interrupted,
-            waiting: waiting.collect(),
+            waiting,
             waiting_count: self.count(&TaskFilter::Group(TaskGroup::Waiting), MOST_COUNTED).await?,
             ended: ends,
             ended_count: self.count(&TaskFilter::Group(TaskGroup::Ended), MOST_COUNTED).await?,
@@ -189,6 +186,17 @@ impl Queue {
         Ok(workers)
     }
 
+    /// Adds the findings to the size and the first task of each group.
+    pub(super) async fn explained_groups(
+        &self,
+        firsts: Vec<(usize, Run)>,
+    ) -> Result<Vec<Waiting>, Error> {
+        let (counts, tasks): (Vec<usize>, Vec<Run>) = firsts.into_iter().unzip();
+        let found = self.why_each(&tasks).await?;
+        let waiting = counts.into_iter().zip(tasks).zip(found);
+        Ok(waiting.map(|((count, first), found)| Waiting { count, first, found }).collect())
+    }
+
     /// Each task with this status, the oldest first.
     async fn each(&self, status: Status) -> Result<Vec<(usize, Run)>, Error> {
         let newest = self.read(newest_tasks(Some(status), MOST_LISTED)).await?;
@@ -197,13 +205,24 @@ impl Queue {
 
     /// The first task of each class of queued tasks, with the size of the class.
     async fn classes(&self) -> Result<Vec<(usize, Run)>, Error> {
+        self.classes_where(|_| true).await
+    }
+
+    /// The classes whose first task is wanted.
+    pub(super) async fn classes_where(
+        &self,
+        is_wanted: fn(&Run) -> bool,
+    ) -> Result<Vec<(usize, Run)>, Error> {
         // A store of lionagi lacks the index of the classes.
         if !self.is_complete() {
             return self.each(Status::Queued).await;
         }
         let mut firsts = Vec::new();
         let classes = self.read(ready_classes(String::new())).await?.rows;
-        for class in classes.into_iter().take(MOST_LISTED as usize) {
+        for class in classes {
+            if firsts.len() == MOST_LISTED as usize {
+                break;
+            }
             let page = self.read(ready_tasks(class.clone(), None)).await?;
             let count = match page.next {
                 None => page.rows.len(),
@@ -211,7 +230,7 @@ impl Queue {
             };
             if let Some(first) = page.rows.first() {
                 match self.task(&first.id).await {
-                    Ok(task) => firsts.push((count, task)),
+                    Ok(task) => firsts.extend(is_wanted(&task).then_some((count, task))),
                     // It was removed meanwhile.
                     Err(error) if error.is_not_found() => {}
                     Err(error) => return Err(error),

@@ -37,6 +37,7 @@ mod studio;
 mod submits;
 mod tasks;
 mod transitions;
+mod unbatched;
 mod waking;
 mod workers;
 mod worktrees;
@@ -127,6 +128,7 @@ pub use tasks::{
     task_history,
 };
 pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};
+pub(crate) use unbatched::{Unbatched, unbatched_ids};
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
 pub use workers::{
     ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_builds,

@@ -1,0 +1,171 @@
+//! The state of the queue, with one entry for each batch in place of its tasks.
+
+use super::listing::{MOST_COUNTED, TaskFilter, TaskGroup};
+use super::overview::{FEW, MOST_LISTED};
+use super::{Overview, Queue, Waiting};
+use crate::domain::batch::Batch;
+use crate::domain::capability::BATCHES;
+use crate::domain::status::Status;
+use crate::error::Error;
+use crate::store::Run;
+use crate::store::ops::{Unbatched, unbatched_ids};
+
+/// The result of [`Queue::overview_with_batches`]. The counts of tasks stop at [`MOST_COUNTED`].
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct BatchOverview {
+    /// The workers, and the lists and counts of the tasks outside batches. `interrupted` has those of batches too, last.
+    pub tasks: Overview,
+    /// The unfinished batches, oldest first, and then some that ended in the last 24 hours, newest first.
+    pub batches: Vec<BatchState>,
+    /// Whether some such batches are not listed.
+    pub has_more_batches: bool,
+    /// How many tasks are running, including those of batches.
+    pub running_count: usize,
+    /// As [`Overview::waiting_count`], including the tasks of batches.
+    pub waiting_count: usize,
+    /// As [`Overview::ended_count`], including the tasks of batches.
+    pub ended_count: usize,
+    /// As [`Overview::failed_count`], including the tasks of batches.
+    pub failed_count: usize,
+}
+
+/// A batch in a [`BatchOverview`].
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct BatchState {
+    /// The batch and its progress.
+    pub batch: Batch,
+    /// Its waiting tasks, and why the first of them is waiting.
+    pub waiting: Option<Waiting>,
+}
+
+impl Queue {
+    /// As [`Queue::overview`], with one entry for each batch in place of its tasks. However large a batch is, it pushes no
+    /// other task out of the lists. Up to `ended` ended batches are listed, and further ones if they have failures.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn overview_with_batches(&self, ended: u32) -> Result<BatchOverview, Error> {
+        let mut batches = self.batches(Some(TaskGroup::WINDOW), MOST_LISTED + 1).await?;
+        if batches.is_empty() {
+            let tasks = self.overview(ended).await?;
+            return Ok(BatchOverview {
+                batches: Vec::new(),
+                has_more_batches: false,
+                running_count: tasks.running.len(),
+                waiting_count: tasks.waiting_count,
+                ended_count: tasks.ended_count,
+                failed_count: tasks.failed_count,
+                tasks,
+            });
+        }
+        let (found, mut ended_batches) = (batches.len(), 0);
+        batches.truncate(MOST_LISTED as usize);
+        batches.retain(|batch| {
+            ended_batches += u32::from(batch.has_ended());
+            !batch.has_ended() || ended_batches <= ended || batch.counts.failed > 0
+        });
+        let (mut running, mut interrupted) = self.running_and_interrupted().await?;
+        let running_count = running.len();
+        running.retain(|task| !is_batched(task));
+        interrupted.sort_by_key(is_batched);
+        let count = async |group| self.count(&TaskFilter::Group(group), MOST_COUNTED).await;
+        Ok(BatchOverview {
+            has_more_batches: found > batches.len(),
+            batches: self.batch_states(batches).await?,
+            tasks: self.outside_batches(running, interrupted, ended).await?,
+            running_count,
+            waiting_count: count(TaskGroup::Waiting).await?,
+            ended_count: count(TaskGroup::Ended).await?,
+            failed_count: count(TaskGroup::Failed).await?,
+        })
+    }
+
+    /// Returns the first waiting task of a batch. Queued tasks come before those that wait for a time or a dependency.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn first_waiting(&self, batch: &Batch) -> Result<Option<Run>, Error> {
+        if batch.counts.waiting == 0 {
+            return Ok(None);
+        }
+        for status in [Status::Queued, Status::RetryWait, Status::WaitingDependency] {
+            if let Some(first) = self.batch_tasks(batch, &[status], 0, 1).await?.pop() {
+                return Ok(self.tasks_by_id(vec![first.task_id]).await?.pop());
+            }
+        }
+        Ok(None)
+    }
+
+    async fn batch_states(&self, batches: Vec<Batch>) -> Result<Vec<BatchState>, Error> {
+        let mut firsts = Vec::new();
+        for batch in &batches {
+            firsts.push(self.first_waiting(batch).await?);
+        }
+        let tasks: Vec<Run> = firsts.iter().flatten().cloned().collect();
+        let mut found = self.why_each(&tasks).await?.into_iter();
+        let state = |(batch, first): (Batch, Option<Run>)| BatchState {
+            waiting: first.map(|first| Waiting {
+                count: batch.counts.waiting,
+                first,
+                found: found.next().unwrap_or_default(),
+            }),
+            batch,
+        };
+        Ok(batches.into_iter().zip(firsts).map(state).collect())
+    }
+
+    async fn outside_batches(
+        &self,
+        mut running: Vec<Run>,
+        mut interrupted: Vec<Run>,
+        ended: u32,
+    ) -> Result<Overview, Error> {
+        let (mut waiting_count, queued) = self.unbatched(Unbatched::Queued, FEW).await?;
+        let mut firsts = match waiting_count <= FEW as usize {
+            true => queued.into_iter().map(|task| (1, task)).collect(),
+            false => self.classes_where(|first| !is_batched(first)).await?,
+        };
+        for status in [Status::WaitingDependency, Status::RetryWait] {
+            let (count, newest) = self.unbatched(Unbatched::With(status), MOST_LISTED).await?;
+            waiting_count += count;
+            firsts.extend(newest.into_iter().rev().map(|task| (1, task)));
+        }
+        let since = self.window_start();
+        let (ended_count, mut ends) = self.unbatched(Unbatched::EndedSince(since), ended).await?;
+        let (failed_count, failed) = self.unbatched(Unbatched::FailedSince(since), ended).await?;
+        ends.extend(failed);
+        ends.extend(self.unbatched(Unbatched::AttentionSince(since), ended).await?.1);
+        let end = |task: &Run| task.updated_at.unwrap_or(0.0);
+        ends.sort_by(|a, b| end(b).total_cmp(&end(a)).then_with(|| b.id.cmp(&a.id)));
+        ends.dedup_by(|a, b| a.id == b.id);
+        // A task may have ended since the first read.
+        for tasks in [&mut running, &mut interrupted] {
+            tasks.retain(|task| ends.iter().all(|ended| ended.id != task.id));
+        }
+        Ok(Overview {
+            workers: self.live_workers().await?,
+            running,
+            interrupted,
+            waiting: self.explained_groups(firsts).await?,
+            waiting_count: waiting_count.min(MOST_COUNTED as usize),
+            ended: ends,
+            ended_count,
+            failed_count,
+        })
+    }
+
+    /// Counts the tasks, and reads the first `limit` of them.
+    async fn unbatched(&self, tasks: Unbatched, limit: u32) -> Result<(usize, Vec<Run>), Error> {
+        let mut ids = self.read(unbatched_ids(tasks, MOST_COUNTED)).await?;
+        let count = ids.len();
+        ids.truncate(limit as usize);
+        Ok((count, self.tasks_by_id(ids).await?))
+    }
+}
+
+/// Also true of a task whose retry has taken its place.
+fn is_batched(task: &Run) -> bool {
+    task.required_capabilities.iter().any(|needs| needs.0.contains(&format!("\"{BATCHES}\"")))
+}
