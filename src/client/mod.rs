@@ -77,8 +77,8 @@ pub use crate::domain::spec::NewTaskRefusal;
 pub use crate::guardian::{GapCause, LogGap, LogStream};
 pub use crate::report::{
     BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, Notice, NoticeSubject, Report,
-    ReportCost, ReportCounts, ReportedBranch, ReportedTask, RunningTask, TextStyle, Tone,
-    WaitingTasks,
+    ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask, RunningTask, TextStyle,
+    Tone, WaitingTasks,
 };
 pub use crate::store::ops::{
     AttemptCost, Edited, EngineFacts, HeldBack, Paused, Resent, SchemaFacts, Verified,

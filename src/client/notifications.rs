@@ -4,7 +4,8 @@ use super::Queue;
 use crate::domain::dispatch::DispatchStatus;
 use crate::error::Error;
 use crate::store::ops::{
-    find_notification, list_notifications, notification_history, notification_of,
+    batch_called, batch_notification, find_notification, list_notifications, notification_history,
+    notification_of,
 };
 use crate::store::{HistoryEntry, Notification};
 
@@ -24,7 +25,7 @@ impl Queue {
         self.read(list_notifications(status, limit)).await
     }
 
-    /// Finds a notification by its own id or by the id of its task.
+    /// Finds a notification by its own id, by the id of its task, or by the id or name of its batch.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
@@ -33,9 +34,16 @@ impl Queue {
         if id.contains('\0') || !self.is_complete() {
             return Ok(None);
         }
-        match self.read(find_notification(id.to_owned())).await? {
-            None => self.read(notification_of(id.to_owned())).await,
-            found => Ok(found),
+        if let Some(found) = self.read(find_notification(id.to_owned())).await? {
+            return Ok(Some(found));
+        }
+        if let Some(found) = self.read(notification_of(id.to_owned())).await? {
+            return Ok(Some(found));
+        }
+        let Some(batch) = self.read(batch_called(id.to_owned())).await? else { return Ok(None) };
+        match self.read(batch_notification(batch.id)).await? {
+            Some(id) => self.read(find_notification(id)).await,
+            None => Ok(None),
         }
     }
 

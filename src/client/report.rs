@@ -1,12 +1,12 @@
 //! Reads the report on a period.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use jiff::tz::TimeZone;
 
 use super::detail::Mask;
 use super::listing::ENDED;
-use super::{Overview, Queue, TaskSummary};
+use super::{BatchOverview, BatchState, Overview, Queue, TaskSummary};
 use crate::config::host_name;
 use crate::domain::harmless::cut;
 use crate::domain::secret::masked;
@@ -16,18 +16,21 @@ use crate::domain::why::{Finding, Short};
 use crate::error::Error;
 use crate::report::phrases::command_of;
 use crate::report::{
-    BlockedTasks, ClosedLimit, KeptWorktree, MAX_ANSWER_CHARS, Report, ReportCost, ReportedBranch,
-    ReportedTask, RunningTask, WaitingTasks, period,
+    BlockedTasks, ClosedLimit, KeptWorktree, MAX_ANSWER_CHARS, Report, ReportCost, ReportCounts,
+    ReportedBatch, ReportedBranch, ReportedTask, RunningTask, WaitingTasks, period,
 };
 use crate::store::Run;
 use crate::store::ops::{
-    Section, count_waiting, ended_since, newest_tasks, spent_since, task_facts, tasks_with_ids,
+    Ended, Section, count_waiting, ended_since, newest_tasks, spent_since, task_facts,
+    tasks_with_ids,
 };
 
 /// The most tasks that are listed as done, and as needing attention.
 const MAX_RESULTS: usize = 50;
 /// The most entries of the other lists.
 const MAX_OTHERS: usize = 10;
+/// The most failures that are listed of each batch.
+const MAX_BATCH_FAILURES: usize = 3;
 const MAX_COMMAND: usize = 500;
 /// The checks that waiting alone does not pass. Closed limits are reported apart.
 const OBSTACLES: [&str; 9] = [
@@ -41,6 +44,14 @@ const OBSTACLES: [&str; 9] = [
     "pause",
     "environment",
 ];
+
+/// Where an ended task is listed.
+#[derive(Clone, Copy)]
+enum List {
+    Of(Section),
+    /// With the batch that has this index.
+    Failures(usize),
+}
 
 impl Queue {
     /// Reports on the tasks that ended since a time in Unix seconds, and on all that needs attention now.
@@ -63,13 +74,16 @@ impl Queue {
         let now = self.shared.clock.now();
         let mut report = Report::empty(Some(since), now);
         // A task that ends between these reads must not be missing from both.
-        let mut seen = self.overview(0).await?;
+        let BatchOverview { tasks: mut seen, mut batches, running_count, .. } =
+            self.overview_with_batches(0).await?;
+        batches.retain(|state| !state.batch.has_ended());
+        let running_in_batches = running_count.saturating_sub(seen.running.len());
         let waiting = usize::try_from(self.read(count_waiting()).await?).unwrap_or(0);
-        let ended = self.ended_tasks(&mut report).await?;
+        let ended = self.ended_tasks(&mut report, &batches).await?;
         let has_ended = |task: &Run| ended.iter().any(|(_, ended)| ended.id == task.id);
         seen.running.retain(|task| !has_ended(task));
         seen.waiting.retain(|waiting| waiting.count > 1 || !has_ended(&waiting.first));
-        report.counts.running = seen.running.len();
+        report.counts.running = seen.running.len() + running_in_batches;
         report.counts.waiting = waiting + seen.interrupted.len();
         seen.running.truncate(MAX_OTHERS);
 
@@ -86,6 +100,7 @@ impl Queue {
 
         self.add_results(&mut report, ended, &labels).await?;
         add_unfinished(&mut report, &seen, &labels);
+        seen.waiting.extend(batches.into_iter().filter_map(|state| state.waiting));
         report.blocked = blocked(&seen, report.counts.waiting);
         report.kept_worktrees.extend(kept.into_iter().map(|tree| KeptWorktree {
             label: labels.of(&tree.task_id),
@@ -132,32 +147,78 @@ impl Queue {
         ))
     }
 
-    /// Counts the ended tasks, and returns those to list, oldest first.
-    async fn ended_tasks(&self, report: &mut Report) -> Result<Vec<(Section, Run)>, Error> {
-        let mut sections = HashMap::new();
-        for ended in self.read(ended_since(report.since, MAX_RESULTS)).await? {
-            let (section, counts) = (ended.section(), &mut report.counts);
-            let (count, limit) = match section {
-                Section::Done => (&mut counts.done, MAX_RESULTS),
-                Section::Attention => (&mut counts.attention, MAX_RESULTS),
-                Section::Cancelled => (&mut counts.cancelled, MAX_OTHERS),
-                Section::Superseded => (&mut counts.superseded, 0),
-            };
-            *count = usize::try_from(ended.total).unwrap_or(0);
-            if usize::try_from(ended.place).is_ok_and(|place| place <= limit) {
-                sections.insert(ended.id, section);
+    /// Counts the ended tasks, adds the batches, and returns the tasks to list, oldest first.
+    async fn ended_tasks(
+        &self,
+        report: &mut Report,
+        unfinished: &[BatchState],
+    ) -> Result<Vec<(List, Run)>, Error> {
+        let rows = self.read(ended_since(report.since, MAX_RESULTS, MAX_BATCH_FAILURES)).await?;
+        let mut of_batches: BTreeMap<&String, ReportCounts> = BTreeMap::new();
+        for ended in rows.iter().filter(|ended| ended.place == 1) {
+            let of_batch = ended.batch.as_ref().map(|id| of_batches.entry(id).or_default());
+            for counts in of_batch.into_iter().chain([&mut report.counts]) {
+                *match ended.section() {
+                    Section::Done => &mut counts.done,
+                    Section::Attention => &mut counts.attention,
+                    Section::Cancelled => &mut counts.cancelled,
+                    Section::Superseded => &mut counts.superseded,
+                } += usize::try_from(ended.total).unwrap_or(0);
             }
         }
-        let mut tasks = self.read(tasks_with_ids(sections.keys().cloned().collect())).await?;
+        self.add_batches(report, of_batches, unfinished).await?;
+        let list_of = |ended: &Ended| match (&ended.batch, ended.section()) {
+            (Some(id), Section::Attention) => {
+                report.batches.iter().position(|batch| batch.id == *id).map(List::Failures)
+            }
+            (Some(_), _) | (None, Section::Superseded) => None,
+            (None, Section::Cancelled) if ended.place > MAX_OTHERS as i64 => None,
+            (None, section) => Some(List::Of(section)),
+        };
+        let lists: HashMap<String, List> =
+            rows.iter().filter_map(|ended| Some((ended.id.clone(), list_of(ended)?))).collect();
+        let mut tasks = self.read(tasks_with_ids(lists.keys().cloned().collect())).await?;
         let end = |task: &Run| task.updated_at.unwrap_or(0.0);
         tasks.sort_by(|a, b| end(a).total_cmp(&end(b)).then_with(|| a.id.cmp(&b.id)));
-        Ok(tasks.into_iter().filter_map(|task| Some((*sections.get(&task.id)?, task))).collect())
+        Ok(tasks.into_iter().filter_map(|task| Some((*lists.get(&task.id)?, task))).collect())
+    }
+
+    /// Adds the unfinished batches, and those with tasks that `ended` in the period.
+    async fn add_batches(
+        &self,
+        report: &mut Report,
+        mut ended: BTreeMap<&String, ReportCounts>,
+        unfinished: &[BatchState],
+    ) -> Result<(), Error> {
+        let mut batches = Vec::new();
+        for BatchState { batch, waiting } in unfinished {
+            let mut counts = ended.remove(&batch.id).unwrap_or_default();
+            (counts.running, counts.waiting) = (batch.counts.running, batch.counts.waiting);
+            let waiting_reason = waiting.as_ref().map(|waiting| reason_of(&waiting.found, report));
+            batches.push((
+                batch.created_at,
+                ReportedBatch { waiting_reason, ..ReportedBatch::of(batch, counts) },
+            ));
+        }
+        let mut ended = Vec::from_iter(ended);
+        ended.sort_by_key(|(_, counts)| counts.attention == 0);
+        for (id, counts) in ended.into_iter().take(MAX_RESULTS) {
+            match self.batch_with_id(id.clone()).await {
+                Ok(batch) => batches.push((batch.created_at, ReportedBatch::of(&batch, counts))),
+                // It was removed meanwhile.
+                Err(error) if error.is_not_found() => {}
+                Err(error) => return Err(error),
+            }
+        }
+        batches.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+        report.batches = batches.into_iter().map(|(_, batch)| batch).collect();
+        Ok(())
     }
 
     async fn add_results(
         &self,
         report: &mut Report,
-        ended: Vec<(Section, Run)>,
+        ended: Vec<(List, Run)>,
         labels: &Labels,
     ) -> Result<(), Error> {
         let ids: Vec<String> = ended.iter().map(|(_, task)| task.id.clone()).collect();
@@ -165,7 +226,7 @@ impl Queue {
         let mut facts =
             self.read(task_facts(ids.clone(), 2 * MAX_ANSWER_CHARS, self.is_complete())).await?;
         let worktrees = self.worktrees(ids).await?;
-        for (section, task) in ended {
+        for (list, task) in ended {
             let mut facts = facts.remove(&task.id).unwrap_or_default();
             let mask =
                 Mask { webhook: facts.settings.notify.as_ref().map(|notify| notify.to.clone()) };
@@ -176,10 +237,11 @@ impl Queue {
                 worktree: worktrees.get(&task.id).map(ReportedBranch::from),
                 ..ReportedTask::of(&mask.task(task), facts)
             };
-            match section {
-                Section::Attention => report.attention.push(task),
-                Section::Cancelled => report.cancelled.push(task),
-                _ => report.done.push(task),
+            match list {
+                List::Failures(index) => report.batches[index].failures.push(task),
+                List::Of(Section::Attention) => report.attention.push(task),
+                List::Of(Section::Cancelled) => report.cancelled.push(task),
+                List::Of(_) => report.done.push(task),
             }
         }
         Ok(())
@@ -202,6 +264,17 @@ impl Labels {
     }
 }
 
+/// Why a task is waiting, in a few words.
+fn reason_of(found: &[Finding], report: &Report) -> String {
+    match found.iter().find(|finding| finding.blocks).map(|finding| &finding.short) {
+        Some(Short { words, at: Some(at) }) => {
+            format!("{words} {}", timestamp::in_words(*at, report.until, &report.zone))
+        }
+        Some(Short { words, at: None }) => masked(words),
+        None => "waiting for a free worker slot".into(),
+    }
+}
+
 fn add_unfinished(report: &mut Report, seen: &Overview, labels: &Labels) {
     let now = report.until;
     report.running.extend(seen.running.iter().map(|task| {
@@ -216,17 +289,7 @@ fn add_unfinished(report: &mut Report, seen: &Overview, labels: &Labels) {
                 .map(|at| (now - at).max(0.0)),
         }
     }));
-    let reason = |found: &[Finding]| match found
-        .iter()
-        .find(|finding| finding.blocks)
-        .map(|finding| &finding.short)
-    {
-        Some(Short { words, at: Some(at) }) => {
-            format!("{words} {}", timestamp::in_words(*at, now, &report.zone))
-        }
-        Some(Short { words, at: None }) => masked(words),
-        None => "waiting for a free worker slot".into(),
-    };
+    let reason = |found: &[Finding]| reason_of(found, report);
     let waiting =
         seen.waiting.iter().map(|waiting| (&waiting.first, waiting.count, reason(&waiting.found)));
     let interrupted = seen

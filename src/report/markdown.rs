@@ -1,5 +1,6 @@
 //! A report as CommonMark. Text of tasks cannot become a link, an image, HTML or a block of its own.
 
+use super::batch::BatchSection;
 use super::{Report, ReportedTask};
 use crate::domain::harmless::{Terminal, harmless};
 
@@ -14,15 +15,28 @@ impl Report {
         let running = self.running.iter().map(|task| item(&task.label, &inline(&task.in_words())));
         let waiting =
             self.waiting.iter().map(|tasks| item(&tasks.label, &inline(&tasks.in_words())));
+        let with_batches = |section, others: Vec<String>| {
+            let batches =
+                self.batches_in(section).map(|batch| item(&batch.name, &inline(&batch.in_words())));
+            batches.chain(others).collect::<Vec<_>>()
+        };
         let sections = [
             ("Needs attention", attention, self.omitted_attention()),
-            ("Done", items(&self.done), more(self.counts.done.saturating_sub(self.done.len()))),
+            (
+                "Done",
+                with_batches(BatchSection::Done, items(&self.done)),
+                more(self.omitted_done()),
+            ),
             (
                 "Cancelled",
-                items(&self.cancelled),
-                more(self.counts.cancelled.saturating_sub(self.cancelled.len())),
+                with_batches(BatchSection::Cancelled, items(&self.cancelled)),
+                more(self.omitted_cancelled()),
             ),
-            ("Not finished", running.chain(waiting).collect(), more(self.omitted_unfinished())),
+            (
+                "Not finished",
+                with_batches(BatchSection::Unfinished, running.chain(waiting).collect()),
+                more(self.omitted_unfinished()),
+            ),
         ];
         let mut text = format!("# {}\n", self.headline);
         for (title, items, footer) in

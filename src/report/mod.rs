@@ -1,5 +1,6 @@
 //! The report on a period: its data, and its rendering as text and Markdown. [`Queue::report`](crate::Queue::report) reads it.
 
+mod batch;
 mod markdown;
 pub(crate) mod period;
 pub mod phrases;
@@ -13,6 +14,7 @@ use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+pub use batch::ReportedBatch;
 pub(crate) use task::MAX_ANSWER_CHARS;
 pub use task::{CheckResult, ReportedBranch, ReportedTask};
 pub use text::{TextStyle, Tone};
@@ -61,6 +63,8 @@ pub struct Report {
     pub running: Vec<RunningTask>,
     /// The tasks that are waiting now, grouped by reason.
     pub waiting: Vec<WaitingTasks>,
+    /// The batches, oldest first. Each stands for its tasks, except for ended ones with an answer or a branch.
+    pub batches: Vec<ReportedBatch>,
     #[serde(skip)]
     pub(crate) zone: TimeZone,
 }
@@ -205,6 +209,7 @@ impl Report {
             cancelled: Vec::new(),
             running: Vec::new(),
             waiting: Vec::new(),
+            batches: Vec::new(),
             zone,
         };
         report.with_headline()

@@ -29,7 +29,8 @@ pub fn described(kind: &str, mut args: Value) -> String {
 
 /// Whether the task was cancelled since another one had failed.
 fn is_of_another(task: &Run) -> bool {
-    task.status_reason_code.as_deref() == Some(ReasonCode::AFTER_FAILED.as_str())
+    let is = |code: ReasonCode| task.status_reason_code.as_deref() == Some(code.as_str());
+    is(ReasonCode::AFTER_FAILED) || is(ReasonCode::HALTED)
 }
 
 /// Why somebody should look at a task although it has completed.

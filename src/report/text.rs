@@ -2,7 +2,8 @@
 
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use super::{Report, ReportedTask};
+use super::batch::BatchSection;
+use super::{NoticeSubject, Report, ReportedBatch, ReportedTask};
 use crate::domain::harmless::{Terminal, cut, harmless};
 
 const GAP: &str = "  ";
@@ -90,6 +91,20 @@ impl Row {
         }
     }
 
+    fn of_batch(batch: &ReportedBatch, section: BatchSection) -> Row {
+        let mark = match section {
+            BatchSection::Attention if batch.failed > 0 => ("✗", Tone::Bad),
+            BatchSection::Done if batch.completed == batch.total => ("✓", Tone::Good),
+            BatchSection::Attention | BatchSection::Done => ("!", Tone::Warning),
+            BatchSection::Cancelled => ("–", Tone::Faint),
+            BatchSection::Unfinished if batch.counts.running > 0 => ("●", Tone::Active),
+            BatchSection::Unfinished => ("○", Tone::Warning),
+        };
+        let details =
+            batch.failures_in_words().map(|line| Detail::Output(one_line(&line))).collect();
+        Row { details, ..Row::new(mark, &batch.name, &batch.in_words()) }
+    }
+
     fn of(task: &ReportedTask) -> Row {
         let mark = match task.status.as_str() {
             "completed" if task.reason.is_none() => ("✓", Tone::Good),
@@ -137,10 +152,15 @@ impl Report {
         let more = |count: usize, option: &str| {
             (count > 0).then(|| format!("… and {count} more: see `leasehold list {option}`"))
         };
-        let mut attention = rows(&self.attention);
+        let with_batches = |section, others: Vec<Row>| {
+            let batches = self.batches_in(section).map(|batch| Row::of_batch(batch, section));
+            batches.chain(others).collect::<Vec<_>>()
+        };
+        let mut attention = with_batches(BatchSection::Attention, rows(&self.attention));
         attention.extend(
             self.notices()
                 .iter()
+                .filter(|notice| !matches!(notice.subject, NoticeSubject::Batch(_)))
                 .map(|notice| Row::new(("!", Tone::Warning), &notice.label, &notice.text)),
         );
         let running = self
@@ -159,20 +179,17 @@ impl Report {
             ),
             (
                 "DONE",
-                rows(&self.done),
-                more(self.counts.done.saturating_sub(self.done.len()), "--status completed"),
+                with_batches(BatchSection::Done, rows(&self.done)),
+                more(self.omitted_done(), "--status completed"),
             ),
             (
                 "CANCELLED",
-                rows(&self.cancelled),
-                more(
-                    self.counts.cancelled.saturating_sub(self.cancelled.len()),
-                    "--status cancelled",
-                ),
+                with_batches(BatchSection::Cancelled, rows(&self.cancelled)),
+                more(self.omitted_cancelled(), "--status cancelled"),
             ),
             (
                 "NOT FINISHED",
-                running.chain(waiting).collect(),
+                with_batches(BatchSection::Unfinished, running.chain(waiting).collect()),
                 more(self.omitted_unfinished(), "--group waiting"),
             ),
         ];

@@ -1,5 +1,6 @@
 //! The sentences of a report. The text, the Markdown and the page differ only in their layout.
 
+use super::batch::BatchSection;
 use super::phrases::{at_least, dollars, grouped, plural};
 use super::{
     CheckResult, ClosedLimit, KeptWorktree, Report, ReportCost, ReportedBranch, ReportedTask,
@@ -32,6 +33,8 @@ pub enum NoticeSubject {
     Limit,
     /// A schedule.
     Schedule,
+    /// The batch with this id.
+    Batch(String),
 }
 
 impl Report {
@@ -75,7 +78,7 @@ impl Report {
             + trees
     }
 
-    /// Describes the blocked tasks, closed limits, missed runs and kept worktrees.
+    /// Describes the batches with failures, and the blocked tasks, closed limits, missed runs and kept worktrees.
     pub fn notices(&self) -> Vec<Notice> {
         let blocked = self.blocked.iter().map(|tasks| Notice {
             subject: NoticeSubject::Task(tasks.task_id.clone()),
@@ -95,7 +98,15 @@ impl Report {
                 },
         });
         let limits = self.closed_limits.iter().map(|limit| self.limit_notice(limit));
-        blocked
+        let batches = self.batches_in(BatchSection::Attention).map(|batch| Notice {
+            subject: NoticeSubject::Batch(batch.id.clone()),
+            label: batch.name.clone(),
+            text: batch
+                .failures_in_words()
+                .fold(batch.in_words(), |text, failure| format!("{text} · {failure}")),
+        });
+        batches
+            .chain(blocked)
             .chain(limits)
             .chain(missed)
             .chain(self.kept_worktrees.iter().map(worktree_notice))
@@ -115,7 +126,8 @@ impl Report {
 
     /// Says what the lists of tasks that need attention and of kept worktrees leave out.
     pub fn omitted_attention(&self) -> Option<String> {
-        let tasks = self.counts.attention.saturating_sub(self.attention.len());
+        let tasks =
+            self.outside_batches(|counts| counts.attention).saturating_sub(self.attention.len());
         let trees = self.counts.kept_worktrees.saturating_sub(self.kept_worktrees.len());
         let parts = [(tasks, "more task"), (trees, "more kept worktree")];
         let parts: Vec<String> = parts
@@ -130,7 +142,7 @@ impl Report {
     pub fn omitted_unfinished(&self) -> usize {
         let listed =
             self.running.len() + self.waiting.iter().map(|tasks| tasks.count).sum::<usize>();
-        (self.counts.running + self.counts.waiting).saturating_sub(listed)
+        self.outside_batches(|counts| counts.running + counts.waiting).saturating_sub(listed)
     }
 
     /// Explains why some tasks are in no list.

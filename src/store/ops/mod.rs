@@ -54,8 +54,8 @@ pub(crate) use announcements::{
 };
 pub(crate) use batches::{
     BatchName, BatchRow, BatchedTask, Common, EndBatch, HaltBatch, Member, SubmitBatch,
-    batch_beginning_with, batch_called, batch_members, batch_names, due_batches, earlier_tries,
-    members_among, read_batch, recent_batches,
+    batch_beginning_with, batch_called, batch_members, batch_names, batch_notification,
+    due_batches, earlier_tries, members_among, read_batch, recent_batches,
 };
 pub(crate) use cancelling::CancelTasks;
 pub use cancelling::{Cancel, Cancelled};
@@ -106,7 +106,7 @@ pub use prune::{
 };
 pub(crate) use removed_costs::list_removed_costs;
 pub(crate) use report::{
-    Section, Spent, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
+    Ended, Section, Spent, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
 };
 pub(crate) use retries::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,

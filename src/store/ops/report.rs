@@ -36,11 +36,14 @@ pub(crate) enum Section {
     Superseded,
 }
 
-/// A task that is listed, with the size of its whole section.
+/// A task that is listed, with the size of its section. The tasks that a batch stands for have sections of their own.
 #[derive(Debug, QueryableByName)]
 pub(crate) struct Ended {
     #[diesel(sql_type = Text)]
     pub id: String,
+    /// The id of its batch, unless it has an answer or a branch.
+    #[diesel(sql_type = Nullable<Text>)]
+    pub batch: Option<String>,
     #[diesel(sql_type = Integer)]
     section: i32,
     #[diesel(sql_type = BigInt)]
@@ -62,8 +65,13 @@ impl Ended {
 }
 
 /// Lists up to `limit` tasks of each section that ended at or after `since`. Tasks with an answer or a branch are preferred,
-/// so that a large batch of commands does not hide them. Then come those that ran, and then the newest.
-pub(crate) fn ended_since(since: f64, limit: usize) -> impl Query<Output = Vec<Ended>> {
+/// so that many commands do not hide them. Then come those that ran, and then the newest. Of a batch, it lists the first
+/// `batch_limit` of each section.
+pub(crate) fn ended_since(
+    since: f64,
+    limit: usize,
+    batch_limit: usize,
+) -> impl Query<Output = Vec<Ended>> {
     query("read the tasks of a report", move |conn| {
         let not_retried = not_retried(conn)?;
         let replied_to = if has_table(conn, "leasehold_replies")? { REPLIED_TO } else { "1 = 0" };
@@ -75,10 +83,17 @@ pub(crate) fn ended_since(since: f64, limit: usize) -> impl Query<Output = Vec<E
                 );
             }
         }
+        let (mut batch, mut number, mut join) = ("CAST(NULL AS TEXT)", "0", "");
+        if has_table(conn, "leasehold_batch_tasks")? {
+            (batch, number) = ("batch_id", "number");
+            join = "LEFT JOIN (SELECT task_id AS member, batch_id, number FROM leasehold_batch_tasks) AS members ON member = id";
+        }
         let (prefix, dependency_failed) = (ATTENTION.len(), ReasonCode::AFTER_FAILED.as_str());
         let statement = format!(
-            "SELECT id, section, total, place FROM (
-               SELECT id, section, count(*) OVER whole AS total, row_number() OVER whole AS place FROM (
+            "SELECT id, batch, section, total, place FROM (
+               SELECT id, batch, section, count(*) OVER whole AS total, row_number() OVER whole AS place FROM (
+                SELECT ended.*, CASE WHEN preference > 0 THEN {batch} END AS batch,
+                       CASE WHEN preference > 0 THEN {number} END AS rank_in_batch FROM (
                  SELECT id, updated_at,
                    CASE WHEN status = 'completed' AND coalesce(substr(status_reason_summary, 1, {prefix}), '') <> '{ATTENTION}' THEN 0
                         WHEN NOT ({not_retried}) OR {replied_to} THEN 3
@@ -87,10 +102,10 @@ pub(crate) fn ended_since(since: f64, limit: usize) -> impl Query<Output = Vec<E
                    CASE {has_result} WHEN status IN ('cancelled', 'skipped') THEN 2 ELSE 1 END AS preference
                  FROM schedule_runs
                  WHERE status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')
-                   AND status NOT IN ('queued', 'running') AND updated_at >= $1 AND {LISTED}) AS ended
-               WINDOW whole AS (PARTITION BY section ORDER BY preference, updated_at DESC, id
+                   AND status NOT IN ('queued', 'running') AND updated_at >= $1 AND {LISTED}) AS ended {join}) AS grouped
+               WINDOW whole AS (PARTITION BY section, batch ORDER BY preference, rank_in_batch, updated_at DESC, id
                                 ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)) AS placed
-             WHERE place <= {limit}"
+             WHERE place <= CASE WHEN batch IS NULL THEN {limit} ELSE {batch_limit} END"
         );
         on!(conn, c => diesel::sql_query(&statement).bind::<Double, _>(since).load(c))
     })

@@ -68,6 +68,18 @@ fn notification_key(id: &str, reopened: i32) -> String {
     format!("leasehold.batch_ended:{id}:{reopened}")
 }
 
+/// Finds the id of the latest notification about the end of a batch.
+pub(crate) fn batch_notification(id: String) -> impl Query<Output = Option<String>> {
+    query("find the notification of a batch", move |conn| {
+        let Some(row) = batch_row(conn, &id)? else { return Ok(None) };
+        // A batch that is open again has the notification of its previous end.
+        let round = row.reopened - i32::from(row.ended_at.is_none());
+        let sent = dispatch_outbox::table
+            .filter(dispatch_outbox::dedup_key.eq(notification_key(&id, round)));
+        sent.select(dispatch_outbox::id).first(conn).optional()
+    })
+}
+
 /// Lists the batches that need [`HaltBatch`] or [`EndBatch`], each with whether it has waiting tasks to cancel.
 pub(crate) fn due_batches() -> impl Query<Output = Vec<(String, bool)>> {
     query("find the batches that are due", |conn| {

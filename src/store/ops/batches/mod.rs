@@ -7,7 +7,7 @@ mod storing;
 pub(super) use ending::{
     DUE, end_of_batch, forget_emptied, halted_limits, has_status, reopen, replace_task,
 };
-pub(crate) use ending::{EndBatch, HaltBatch, due_batches};
+pub(crate) use ending::{EndBatch, HaltBatch, batch_notification, due_batches};
 pub(crate) use reading::{
     BatchName, Member, batch_beginning_with, batch_called, batch_members, batch_names,
     earlier_tries, members_among, read_batch, recent_batches,
