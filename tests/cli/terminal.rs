@@ -3,9 +3,13 @@
 use std::path::Path;
 use std::process::{Command, Output};
 
+use leasehold::client::NewBatch;
+use leasehold::types::Parameters;
 use tempfile::TempDir;
 
+use crate::places::wait;
 use crate::polling::{check, until};
+use crate::program::{leasehold, run};
 use crate::skips::skip;
 
 /// A terminal of 70 columns. It closes with the test.
@@ -120,4 +124,30 @@ fn prune_asks_before_it_takes_a_bare_number_as_seconds() {
         terminal.type_in(answer);
         terminal.shows(result);
     }
+}
+
+#[test]
+fn the_progress_line_of_a_batch_is_redrawn_and_erased() {
+    let Some(terminal) = Terminal::open() else { return };
+    let store = format!("sqlite:{}", terminal.home.path().join("queue.db").display());
+    let template = leasehold::NewTask::agent("say {n}").name("talk");
+    let batch = NewBatch::new(template, Parameters::list("n", 1..=4).unwrap());
+    let queue = leasehold::Queue::open(&store).unwrap();
+    wait(queue.submit_batch(batch)).unwrap();
+    let cancel = |task| {
+        let mut cancel = leasehold();
+        cancel.env("LEASEHOLD_STORE", &store).env("HOME", terminal.home.path());
+        run(cancel.args(["cancel", task])).done()
+    };
+    terminal.type_in(&format!("export LEASEHOLD_STORE={store}; clear; leasehold wait talk"));
+    terminal.shows("`leasehold start`\ntalk  ────────────────────  0/4\n");
+    cancel("talk.1");
+    terminal.shows("`leasehold start`\ntalk  ━━━━━───────────────  1/4 · 1 cancelled\n");
+    terminal.tmux(&["send-keys", "C-c"]);
+    terminal.shows("`leasehold start`\nleasehold: the wait was interrupted");
+    terminal.type_in("clear; LANG=C leasehold wait talk; echo end-$?");
+    terminal.shows("talk  =====---------------  1/4 | 1 cancelled\n");
+    cancel("talk");
+    let screen = terminal.shows("end-3");
+    assert!(screen.contains("talk: 4 cancelled") && !screen.contains("/4"), "{screen}");
 }

@@ -10,6 +10,9 @@ use leasehold::{Error, Queue};
 use super::tasks;
 use crate::cli::output::failure::{self, Failure};
 
+/// Further tasks that were left out are only counted.
+const MAX_LINES: usize = 20;
+
 /// The selection of the `TASK` arguments and `--status`. Without a `TASK`, all tasks are meant.
 pub(crate) fn of(words: &[String], statuses: &[Status]) -> Selection {
     let tasks = if words.is_empty() { Selection::all() } else { Selection::of(words) };
@@ -27,17 +30,29 @@ pub(crate) async fn explained<T>(queue: &Queue, result: Result<T, Error>) -> Res
 /// Names the tasks that were not `done`, and returns the exit code.
 pub(crate) fn report(done: &str, skipped: &[LeftOut], left_out: &[LeftOut]) -> ExitCode {
     report_skipped(skipped);
-    left_out.iter().for_each(|task| failure::say(&format!("not {done}: {task}")));
+    match left_out.len() <= MAX_LINES {
+        true => left_out.iter().for_each(|task| failure::say(&format!("not {done}: {task}"))),
+        false => report_by_reason(&format!("not {done}:"), left_out),
+    }
     if left_out.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Prints one line for each reason, since a pattern may skip thousands of tasks.
 pub(crate) fn report_skipped(skipped: &[LeftOut]) {
+    report_by_reason("skipped", skipped);
+}
+
+/// Prints one line for each reason, since a pattern or a batch may have thousands of tasks.
+fn report_by_reason(label: &str, tasks: &[LeftOut]) {
     let mut by_reason: BTreeMap<String, Vec<&TaskRef>> = BTreeMap::new();
-    for LeftOut { task, reason, .. } in skipped {
+    for LeftOut { task, reason, .. } in tasks {
         by_reason.entry(reason.to_string()).or_default().push(task);
     }
-    for (reason, tasks) in by_reason {
-        failure::say(&format!("skipped {}: {reason}", TaskRef::list(tasks).unwrap_or_default()));
+    let mut groups = by_reason.into_iter();
+    for (reason, tasks) in groups.by_ref().take(MAX_LINES) {
+        failure::say(&format!("{label} {}: {reason}", TaskRef::list(tasks).unwrap_or_default()));
+    }
+    let more: usize = groups.map(|(_, tasks)| tasks.len()).sum();
+    if more > 0 {
+        failure::say(&format!("{label} {more} more, for other reasons"));
     }
 }

@@ -2,10 +2,11 @@
 
 use std::fmt::Display;
 
-use leasehold::Queue;
 use leasehold::client::Found;
 use leasehold::domain::nearest::nearest;
 use leasehold::store::Run;
+use leasehold::types::Batch;
+use leasehold::{Error, Queue};
 
 use crate::cli::output::failure::Failure;
 
@@ -26,6 +27,24 @@ pub(crate) async fn lookup(queue: &Queue, word: &str) -> Result<Found, Failure> 
         Err(error) if error.is_not_found() => Err(missing(queue, word).await),
         found => Ok(found?),
     }
+}
+
+/// The batch that `word` names. A word that names nothing may be a pattern, so its error is left to the selection.
+pub(crate) async fn batch(queue: &Queue, word: &str) -> Result<Option<Batch>, Failure> {
+    match queue.lookup(word).await {
+        Ok(Found::Batch(batch)) => Ok(Some(*batch)),
+        Err(error @ Error::Store(_)) => Err(error.into()),
+        _ => Ok(None),
+    }
+}
+
+/// The batches among the `TASK` arguments.
+pub(crate) async fn batches(queue: &Queue, words: &[String]) -> Result<Vec<Batch>, Failure> {
+    let mut batches = Vec::new();
+    for word in words {
+        batches.extend(batch(queue, word).await?);
+    }
+    Ok(batches)
 }
 
 /// The error for a word that names no task, with a suggestion.

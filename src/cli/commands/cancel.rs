@@ -19,17 +19,17 @@ use crate::view::harmless::harmless;
 const EXAMPLES: &str = "\
 Examples:
   leasehold cancel train
-  leasehold cancel 'sweep.*'
+  leasehold cancel sweep 'plot-*'
   leasehold cancel --status queued";
 
 /// Cancel tasks
 ///
 /// A waiting task is cancelled at once. A running task is stopped by its worker, on any machine; if it exits first, its own
-/// result counts. Tasks that need it to complete are cancelled too. Exit code 1 means that a task had already ended.
+/// result counts. Tasks that need it to complete are cancelled too. Exit code 1 means that a task or a batch had already ended.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Cancel {
-    /// An id, an id prefix, a name, or a pattern such as 'sweep.*'
+    /// A task or batch: an id, an id prefix, a name, or a pattern such as 'plot-*'
     #[arg(value_name = "TASK", required_unless_present = "statuses")]
     tasks: Vec<String>,
     /// Only tasks that are queued, running, retry_wait or waiting_dependency. Can be repeated
@@ -47,12 +47,13 @@ impl Cancel {
         if let Some(status) = self.statuses.iter().find(|status| status.is_terminal()) {
             return Err(Failure::WrongWord(format!("{status} tasks have already ended")));
         }
+        let batches = tasks::batches(&queue, &self.tasks).await?;
         let tasks = selection::of(&self.tasks, &self.statuses);
         let report =
             selection::explained(&queue, queue.cancel_many(&tasks, &operator()).await).await?;
-        // One line for each TASK, unless a status or a pattern stands for any number of them.
+        // One line for each TASK, unless a status, a pattern or a batch stands for any number of them.
         let count = report.cancelled.len() + report.stopping.len() + report.left_out.len();
-        if self.statuses.is_empty() && count == self.tasks.len() {
+        if self.statuses.is_empty() && batches.is_empty() && count == self.tasks.len() {
             out::print(&"cancelled\n".repeat(report.cancelled.len()))?;
             for task in &report.stopping {
                 out::print(&(harmless(&self.stopping(store, task).await?) + "\n"))?;
@@ -61,7 +62,16 @@ impl Cancel {
             out::print(&summary(&report))?;
         }
         report.warning().iter().for_each(|warning| failure::say(warning));
-        Ok(selection::report("cancelled", &report.skipped, &report.left_out))
+        let mut code = selection::report("cancelled", &report.skipped, &report.left_out);
+        for batch in batches.iter().filter(|batch| batch.has_ended() && self.statuses.is_empty()) {
+            failure::say(&format!(
+                "not cancelled: {}: already ended ({})",
+                batch.name,
+                batch.counts.outcomes()
+            ));
+            code = ExitCode::FAILURE;
+        }
+        Ok(code)
     }
 
     /// Describes who stops a running task.

@@ -1,18 +1,23 @@
 //! `leasehold list`.
 
+mod batches;
+mod export;
+
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use leasehold::client::{MOST_COUNTED, Selection, TaskFilter, TaskGroup, TaskSummary};
+use leasehold::client::{BatchTask, MOST_COUNTED, Selection, TaskFilter, TaskGroup, TaskSummary};
 use leasehold::domain::json::Value;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::worktree::Worktree;
 use leasehold::store::Run;
+use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::args::tasks::missing;
-use crate::cli::output::failure::Failure;
+use crate::cli::args::tasks::{self, missing};
+use crate::cli::output::batch::PlaceJson;
+use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::text::{self, Column};
 use crate::cli::output::{cost, out};
 use crate::view::reasons::reasons;
@@ -25,17 +30,20 @@ use crate::view::worktrees::{left_by, worktrees_of};
 const EXAMPLES: &str = "\
 Examples:
   leasehold list
-  leasehold list 'sweep.*' --status failed
+  leasehold list sweep --status failed
+  leasehold list sweep --csv > results.csv
   leasehold list --group waiting
   leasehold list --limit 1000 --json";
 
 /// List the running tasks and the newest others
 ///
 /// NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
+///
+/// The tasks of a batch are listed in their order, with their parameters.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct List {
-    /// Only these tasks: ids, id prefixes, names, or patterns such as 'sweep.*'
+    /// Only these tasks or batches: ids, id prefixes, names, or patterns such as 'plot-*'
     #[arg(value_name = "TASK")]
     tasks: Vec<String>,
     /// Only tasks with this status. Can be repeated
@@ -46,21 +54,23 @@ pub(crate) struct List {
     /// ended, failed and attention cover the last 24 hours. failed includes timed-out tasks and leaves out retried ones.
     #[arg(long, value_name = "GROUP", value_parser = group(), conflicts_with_all = ["statuses", "tasks"])]
     group: Option<TaskGroup>,
-    /// List at most COUNT tasks
-    #[arg(
-        long,
-        short = 'n',
-        value_name = "COUNT",
-        default_value_t = 100,
-        allow_negative_numbers = true
-    )]
-    limit: u32,
+    /// List at most COUNT tasks [default: 100, or all with --csv]
+    #[arg(long, short = 'n', value_name = "COUNT", allow_negative_numbers = true)]
+    limit: Option<u32>,
     /// Print a JSON array of rows, with the columns of the table schedule_runs, name, why, branch and cost_usd
     ///
     /// Times are in Unix seconds. Only `show --json` has the columns trigger_context, action_args, error_detail and
     /// status_reason_summary, since they may hold secrets.
     #[arg(long)]
     json: bool,
+    /// Print CSV with parameters, status and duration, safe to open in a spreadsheet
+    ///
+    /// Text that would be a formula gets an apostrophe in front. Times are in UTC.
+    #[arg(long, conflicts_with_all = ["json", "cost"])]
+    csv: bool,
+    /// List batches instead of tasks
+    #[arg(long, conflicts_with_all = ["statuses", "group", "tasks", "cost", "csv"])]
+    batches: bool,
     /// Sum the tokens and costs of agents, by name and day
     ///
     /// Claude Code reports them with --output-format stream-json, Codex with --json. Removed tasks count too.
@@ -78,6 +88,7 @@ struct Row {
     summary: TaskSummary,
     why: Option<String>,
     worktree: Option<Worktree>,
+    place: Option<BatchTask>,
 }
 
 const COLUMNS: &[Column<Row>] = &[
@@ -98,6 +109,7 @@ const COLUMNS: &[Column<Row>] = &[
     }),
 ];
 
+const DEFAULT_LIMIT: u32 = 100;
 /// A narrower terminal has no room for the time of the submit.
 const NARROW: usize = 80;
 /// These columns may hold secrets of a task.
@@ -120,10 +132,19 @@ fn group() -> impl TypedValueParser<Value = TaskGroup> {
 impl List {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         if self.cost {
-            return cost::list(&store.read()?, self.limit as usize, self.json).await;
+            return cost::list(&store.read()?, self.limit() as usize, self.json).await;
         }
         let queue = store.read_with(self.locks.if_usable(&self.state))?;
-        let (tasks, omitted) = self.read(&queue).await?;
+        if self.batches {
+            return batches::print(&queue, self.limit(), self.json).await;
+        }
+        let batches = tasks::batches(&queue, &self.tasks).await?;
+        let (tasks, omitted) = self.read(&queue, &batches).await?;
+        if self.csv {
+            return export::print(&queue, &tasks, &batches).await;
+        }
+        let mut places =
+            queue.batch_places(tasks.iter().map(|task| task.id.clone()).collect()).await?;
         let found = queue.why_each(&tasks).await?;
         let reasons = reasons(self.locks.if_usable(&self.state), &tasks, found);
         let labels = Labels::of(&queue, &tasks).await?;
@@ -132,6 +153,7 @@ impl List {
             summary: labels.summary(&task),
             why: why.map(|why| masked(&why)),
             worktree: worktrees.remove(&task.id),
+            place: places.remove(&task.id),
             task,
         };
         let rows: Vec<Row> = tasks.into_iter().zip(reasons).map(row).collect();
@@ -142,6 +164,12 @@ impl List {
                 as_json(row, &results.remove(&row.task.id).map(Reported::from).unwrap_or_default())
             };
             let rows = rows.iter().map(json).collect::<Result<Vec<_>, _>>()?;
+            if omitted > 0 && !batches.is_empty() && self.limit.is_none() {
+                failure::say(&format!(
+                    "{} not listed: raise --limit, or use --csv",
+                    tasks::counted(omitted)
+                ));
+            }
             return out::print(&text::json_array(&rows)?);
         }
         if rows.is_empty() && omitted == 0 {
@@ -151,6 +179,12 @@ impl List {
                 (None, false) => "no task has this status\n",
             });
         }
+        if !batches.is_empty() {
+            let more = format!("… and {omitted} more: see --limit, --status and --csv\n");
+            return out::print(
+                &(with_parameters(&rows, &batches) + if omitted > 0 { &more } else { "" }),
+            );
+        }
         let is_narrow = text::width().is_some_and(|width| width < NARROW);
         let columns = COLUMNS.iter().filter(|(heading, _)| !is_narrow || *heading != "ADDED");
         out::print(
@@ -158,11 +192,15 @@ impl List {
         )
     }
 
+    fn limit(&self) -> u32 {
+        self.limit.unwrap_or(if self.csv { u32::MAX } else { DEFAULT_LIMIT })
+    }
+
     /// The tasks to list, oldest first, and how many others match. JSON has no place for that number, so it is not counted.
-    async fn read(&self, queue: &Queue) -> Result<(Vec<Run>, usize), Failure> {
+    async fn read(&self, queue: &Queue, batches: &[Batch]) -> Result<(Vec<Run>, usize), Failure> {
         let (mut tasks, filters) = match (self.group.map(TaskFilter::Group), &self.tasks[..]) {
-            (Some(group), _) => (queue.list(&group, None, self.limit).await?.tasks, vec![group]),
-            (None, []) => (queue.newest(&self.statuses, self.limit).await?, self.filters()),
+            (Some(group), _) => (queue.list(&group, None, self.limit()).await?.tasks, vec![group]),
+            (None, []) => (queue.newest(&self.statuses, self.limit()).await?, self.filters()),
             (None, words) => {
                 let selection = Selection::of(words).statuses(self.statuses.iter().copied());
                 match queue.select(&selection).await {
@@ -171,13 +209,19 @@ impl List {
                 }
             }
         };
+        // A batch keeps its order, in which a retry has the place of its original.
+        if !batches.is_empty() {
+            let omitted = tasks.len().saturating_sub(self.limit() as usize);
+            tasks.truncate(self.limit() as usize);
+            return Ok((tasks, omitted));
+        }
         tasks.sort_by(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
         let mut count = 0;
-        for filter in filters.iter().filter(|_| !self.json) {
-            count += queue.count(filter, MOST_COUNTED.saturating_add(self.limit)).await?;
+        for filter in filters.iter().filter(|_| !self.json && !self.csv) {
+            count += queue.count(filter, MOST_COUNTED.saturating_add(self.limit())).await?;
         }
         let count = count.max(tasks.len());
-        let tasks = tasks.split_off(tasks.len().saturating_sub(self.limit as usize));
+        let tasks = tasks.split_off(tasks.len().saturating_sub(self.limit() as usize));
         let omitted = count - tasks.len();
         Ok((tasks, omitted))
     }
@@ -208,6 +252,29 @@ impl List {
     }
 }
 
+/// A table with a column for each parameter. Only tasks outside a batch need their command.
+fn with_parameters(rows: &[Row], batches: &[Batch]) -> String {
+    let needs_command = rows.iter().any(|row| row.place.is_none());
+    let names: indexmap::IndexSet<&String> =
+        batches.iter().flat_map(|batch| &batch.columns).collect();
+    let mut columns = Vec::new();
+    for (heading, value) in COLUMNS {
+        if *heading == "ADDED" {
+            columns.extend(names.iter().map(|name| {
+                ((*name).clone(), rows.iter().map(|row| parameter(row, name)).collect())
+            }));
+        } else if *heading != "COMMAND" || needs_command {
+            columns.push(((*heading).to_owned(), rows.iter().map(value).collect()));
+        }
+    }
+    text::table_of(columns.into_iter())
+}
+
+fn parameter(row: &Row, name: &str) -> String {
+    let mut parameters = row.place.iter().flat_map(|place| &place.parameters);
+    text::or_none(parameters.find(|(other, _)| other == name).map(|(_, value)| value))
+}
+
 fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
     let mut value = Value::of(&row.task)?;
     if let (Value::Object(columns), Value::Object(result)) = (&mut value, Value::of(reported)?) {
@@ -220,6 +287,9 @@ fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
         columns.insert("retried".into(), Value::Bool(row.summary.is_retried));
         let branch = row.worktree.as_ref().and_then(|tree| tree.branch.clone());
         columns.insert("branch".into(), text(&branch));
+        if let Some(place) = &row.place {
+            columns.insert("batch".into(), Value::of(&PlaceJson::of(place))?);
+        }
         columns.extend(result.into_iter().filter(|(name, _)| COST.contains(&name.as_str())));
     }
     Ok(value)

@@ -3,14 +3,18 @@
 use std::time::{Duration, Instant};
 
 use leasehold::Queue;
-use leasehold::client::{LogChunk, LogEntry, LogGap, LogNote, LogOptions, LogStart, LogStream};
+use leasehold::client::{
+    Found, LogChunk, LogEntry, LogGap, LogNote, LogOptions, LogStart, LogStream,
+};
 use leasehold::domain::status::Status;
 use leasehold::store::Run;
+use leasehold::types::Batch;
 
 use super::wait::say_end;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::tasks;
+use crate::cli::output::batch::{FAILED, first_task};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::say_why_it_waits;
@@ -44,6 +48,8 @@ Examples:
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Log {
     /// The task: its id, an id prefix, or its name [default: the newest running task, or else the newest]
+    ///
+    /// A batch stands for its first running task, or else for its first failure, or else for its first task.
     #[arg(value_name = "TASK")]
     task: Option<String>,
     /// Wait for the task to start, and follow it until it ends
@@ -89,7 +95,10 @@ impl Log {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let queue = store.read_with(self.locks.if_usable(&self.state))?;
         let task = match &self.task {
-            Some(word) => tasks::find(&queue, word).await?,
+            Some(word) => match tasks::lookup(&queue, word).await? {
+                Found::Task(task) => *task,
+                Found::Batch(batch) => of_batch(&queue, &batch).await?,
+            },
             None => newest(&queue).await?,
         };
         let mut logs = queue.logs(&task.id, self.options()?).await?;
@@ -244,6 +253,22 @@ impl Printer {
             self.reported_at = Some(Instant::now());
         }
     }
+}
+
+/// The first running task of a batch, or else its first failure, or else its first task.
+async fn of_batch(queue: &Queue, batch: &Batch) -> Result<Run, Failure> {
+    for statuses in [&[Status::Running][..], &FAILED, &[]] {
+        if let Some(task) = first_task(queue, batch, statuses).await? {
+            let names = queue.names(std::slice::from_ref(&task.id)).await?;
+            let name = names.get(&task.id).unwrap_or(&task.id);
+            failure::say(&format!("{} is a batch; this is the output of {name}", batch.name));
+            return Ok(task);
+        }
+    }
+    Err(Failure::Refused(format!(
+        "{} is a batch: name one of its tasks; see `leasehold list`",
+        batch.name
+    )))
 }
 
 /// The newest running task, or else the newest.

@@ -26,12 +26,12 @@ Examples:
 
 /// List notifications, oldest first, show one with its history, or send a test
 ///
-/// A task with --notify creates a notification when it ends. A worker with a default receiver creates some about the whole
+/// A task or a batch with --notify creates a notification when it ends. A worker with a default receiver creates some about the whole
 /// queue. The list shows only the host of a URL, since the rest may be secret.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, args_conflicts_with_subcommands = true)]
 pub(crate) struct Notifications {
-    /// One notification, by its own id or by that of its task
+    /// One notification: its id, the id of its task, or its batch
     id: Option<String>,
     /// Only notifications with this status
     #[arg(long, value_name = "STATUS", value_parser = status(), conflicts_with = "id")]
@@ -60,7 +60,7 @@ enum Verb {
     ///
     /// It gets all its attempts again, and does not expire.
     Retry {
-        /// The notification, by its own id or by that of its task
+        /// The notification: its id, the id of its task, or its batch
         notification: String,
     },
     Test(Test),

@@ -1,10 +1,12 @@
 //! `leasehold` alone: running, waiting and recently ended tasks.
 
+mod batches;
+
 use std::collections::HashMap;
 
 use jiff::tz::TimeZone;
 use leasehold::Queue;
-use leasehold::client::{Overview as Seen, TaskGroup};
+use leasehold::client::{BatchOverview, Overview as Seen, TaskGroup};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::build::Build;
 use leasehold::domain::missed::{MissedCause, MissedRuns};
@@ -83,36 +85,38 @@ impl Overview {
                 "no tasks yet in {store}\n\n  leasehold add -- CMD   queue a command\n  leasehold start        run tasks in the background\n  leasehold --help       everything else\n"
             ));
         };
-        let seen = queue.overview(MOST_ENDED).await?;
+        let whole = queue.overview_with_batches(MOST_ENDED).await?;
+        let seen = &whole.tasks;
         let waiting = seen.waiting.iter().map(|waiting| &waiting.first);
         let shown = seen.running.iter().take(MOST_RUNNING).chain(waiting).chain(&seen.ended);
         let shown = shown.chain(seen.interrupted.iter().take(MOST_RUNNING));
         let labels = Labels::of(&queue, shown).await?;
         let worktrees = worktrees_of(&queue, &seen.ended).await?;
         let sections = [
-            self.running(&queue, &seen, &labels).await?,
-            interrupted(&seen, &labels),
-            self.waiting(&seen, &labels),
-            ended(&seen, &labels, &worktrees),
+            self.running(&queue, seen, &labels).await?,
+            interrupted(seen, &labels),
+            self.waiting(seen, &labels),
+            ended(seen, &labels, &worktrees),
         ];
         let layout = Layout::of(&sections);
-        let mut text = summary(&seen);
+        let mut text = summary(&whole);
+        text += &batches::section(&whole, self.locks.if_usable(&self.state).as_ref());
         text.extend(sections.iter().map(|section| layout.section(section)));
         let missed = queue.missed_runs(SystemClock.now() - TaskGroup::WINDOW).await?;
         text += &missed_runs(&missed);
         let overdue = missed.iter().filter(|runs| runs.cause == MissedCause::Overdue).count();
         if seen.workers.is_empty()
-            && seen.waiting_count + seen.running.len() + seen.interrupted.len() + overdue > 0
+            && whole.waiting_count + whole.running_count + seen.interrupted.len() + overdue > 0
         {
             text += "\nNo worker is running: start one with `leasehold start`\n";
         }
-        text += &older_workers(&queue, &seen).await?;
+        text += &older_workers(&queue, seen).await?;
         for (limit, _) in queue.limits().await? {
             // Nothing else ends this wait, and the column of reasons is too narrow for the advice.
             if let Some(reason) = limit
                 .reason
                 .as_ref()
-                .filter(|_| limit.is_closed_for_good() && seen.waiting_count > 0)
+                .filter(|_| limit.is_closed_for_good() && whole.waiting_count > 0)
             {
                 text += &format!("\nThe limit {} is closed: {}\n", limit.name, harmless(reason));
             }
@@ -273,12 +277,13 @@ impl Line {
 }
 
 /// `3 running · 214 waiting · 61 ended in 24 h · 2 workers`.
-fn summary(seen: &Seen) -> String {
+fn summary(whole: &BatchOverview) -> String {
+    let seen = &whole.tasks;
     let workers = match seen.workers.len() {
         1 => "1 worker".to_owned(),
         count => format!("{count} workers"),
     };
-    let failed = match seen.failed_count {
+    let failed = match whole.failed_count {
         0 => String::new(),
         count => format!(", {} failed", number(count)),
     };
@@ -287,9 +292,9 @@ fn summary(seen: &Seen) -> String {
         count => format!(" · {} interrupted", number(count)),
     };
     let counts = [
-        format!("{} running{interrupted}", number(seen.running.len())),
-        format!("{} waiting", number(seen.waiting_count)),
-        format!("{} ended in 24 h{failed}", number(seen.ended_count)),
+        format!("{} running{interrupted}", number(whole.running_count)),
+        format!("{} waiting", number(whole.waiting_count)),
+        format!("{} ended in 24 h{failed}", number(whole.ended_count)),
         workers,
     ];
     paint(&counts.join(" · "), Colour::Bold) + "\n"

@@ -25,7 +25,7 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold prune
   leasehold prune --older-than 30d --dry-run
-  leasehold prune 'sweep.*' --keep-failed
+  leasehold prune sweep --keep-failed
   leasehold prune login --worktrees
   leasehold prune --older-than 30d --history archive --archive history.jsonl
   leasehold prune --older-than 24h --status completed --history drop
@@ -38,7 +38,7 @@ Examples:
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Prune {
-    /// Only these tasks: an id, an id prefix, a name, or a pattern such as 'sweep.*'
+    /// Only these tasks or batches: ids, id prefixes, names, or patterns such as 'plot-*'
     #[arg(value_name = "TASK")]
     tasks: Vec<String>,
     /// Only tasks that ended longer ago than this, such as 30d [default: all that have ended]
@@ -88,7 +88,7 @@ pub(crate) struct Prune {
     after_help = "Examples:\n  leasehold remove train\n  leasehold remove 8f3a b312\n  leasehold remove 'sweep.*'"
 )]
 pub(crate) struct Remove {
-    /// An id, an id prefix, a name, or a pattern such as 'sweep.*'
+    /// A task or batch: an id, an id prefix, a name, or a pattern such as 'plot-*'
     #[arg(value_name = "TASK", required = true)]
     tasks: Vec<String>,
 }

@@ -2,9 +2,12 @@
 
 use std::process::ExitCode;
 
-use leasehold::client::{RetriedTask, RetryOptions, RetryReport, Selection, TaskRef};
+use leasehold::client::{
+    LeftOut, LeftOutReason, RetriedTask, RetryOptions, RetryReport, Selection, TaskRef,
+};
 use leasehold::domain::notation::seconds;
 use leasehold::domain::status::Status;
+use leasehold::types::Batch;
 use leasehold::{Config, Queue};
 
 use super::list;
@@ -15,13 +18,13 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::{editor, selection, tasks};
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::out;
+use crate::cli::output::{batch, out};
 
 const EXAMPLES: &str = "\
 Examples:
   leasehold retry train
   leasehold retry --edit train
-  leasehold retry 'sweep.*'
+  leasehold retry sweep
   leasehold retry --status failed --status timed_out --since 1h
   leasehold retry train --key report:2026-11-30:again --after 10m";
 
@@ -35,9 +38,10 @@ Examples:
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Retry {
-    /// An id, an id prefix, a name, or a pattern such as 'sweep.*'
+    /// A task or batch: an id, an id prefix, a name, or a pattern such as 'plot-*'
     ///
-    /// A pattern skips tasks that completed, are unfinished or were retried already.
+    /// A pattern skips tasks that completed, are unfinished or were retried already. A batch stands for its failures, and
+    /// for the tasks that were cancelled because of them.
     #[arg(value_name = "TASK", required_unless_present = "statuses")]
     ids: Vec<String>,
     /// Change the command or prompt in $VISUAL or $EDITOR first. Takes one task
@@ -82,14 +86,43 @@ impl Retry {
         };
         let options = self.options()?;
         let queue = store.write_existing(config)?;
+        let batches = tasks::batches(&queue, &self.ids).await?;
         let report = if self.edit {
             self.edited(&queue, options).await?
         } else {
             let tasks = selection::of(&self.ids, &self.statuses).since(self.since);
             selection::explained(&queue, queue.retry_many(&tasks, &options).await).await?
         };
-        print(&report)?;
-        Ok(selection::report("retried", &report.skipped, &report.left_out))
+        // People have no use for thousands of ids.
+        print(&report, batches.is_empty() || !out::is_terminal())?;
+        let code = selection::report("retried", &report.skipped, &report.left_out);
+        if batches.is_empty() || (report.retried.is_empty() && !report.left_out.is_empty()) {
+            return Ok(code);
+        }
+        if report.retried.is_empty() {
+            return Ok(self.nothing_to_retry(&queue, &batches, &report).await);
+        }
+        failure::say(&format!("{} retried", tasks::counted(report.retried.len())));
+        Ok(code)
+    }
+
+    /// Explains why batches had no task to retry. That is a failure if they have tasks that need `--status`.
+    async fn nothing_to_retry(
+        &self,
+        queue: &Queue,
+        batches: &[Batch],
+        report: &RetryReport,
+    ) -> ExitCode {
+        let is_narrowed = !self.statuses.is_empty() || self.since.is_some();
+        for found in batches {
+            let what = if is_narrowed { "no matching tasks" } else { "no failures" };
+            failure::say(&format!("{what} to retry in {}", batch::summary(found)));
+            for (command, purpose) in batch::remedies(queue, found, &[]).await {
+                failure::say(&format!("`{command}` {purpose}"));
+            }
+        }
+        let needs_status = |task: &LeftOut| matches!(task.reason, LeftOutReason::NoFailure(_));
+        if report.skipped.iter().any(needs_status) { ExitCode::FAILURE } else { ExitCode::SUCCESS }
     }
 
     async fn edited(
@@ -124,9 +157,9 @@ impl Retry {
     }
 }
 
-fn print(report: &RetryReport) -> Result<(), Failure> {
+fn print(report: &RetryReport, with_ids: bool) -> Result<(), Failure> {
     report.warnings.iter().for_each(|warning| failure::say(warning));
-    for RetriedTask { task, new_id, .. } in &report.retried {
+    for RetriedTask { task, new_id, .. } in report.retried.iter().filter(|_| with_ids) {
         out::write(&format!("{new_id}\n")).map_err(|error| {
             Failure::Refused(format!(
                 "{task} was retried as {new_id}, but the id cannot be written: {error}"

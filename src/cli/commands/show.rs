@@ -1,7 +1,11 @@
 //! `leasehold show`.
 
-use leasehold::client::{LinkedTask, TaskDetail};
+mod batch;
+
+use leasehold::client::{Found, LinkedTask, TaskDetail};
+use leasehold::domain::batch::is_batch_limit;
 use leasehold::domain::capability::OURS;
+use leasehold::domain::describe::quoted;
 use leasehold::domain::ending::Usage;
 use leasehold::domain::json::{Map, Value, dumps};
 use leasehold::domain::limit;
@@ -14,6 +18,7 @@ use serde::Serialize;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;
+use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{cost, out, text};
 use crate::view::harmless::{Terminal, harmless, last_redraw};
@@ -28,10 +33,12 @@ use crate::view::worktrees::{NO_CHANGES, NOT_COMMITTED, TaskWorktree, directory_
 
 /// Show one task: its result, settings, dependencies, attempts and latest transitions
 ///
+/// For a batch, it shows the template, the progress and the first failures.
+///
 /// Values of variables, values that look secret and the path of a webhook URL are shown as ***.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Show {
-    /// The task: its id, a prefix of its id, or its name
+    /// The task or batch: its id, a prefix of its id, or its name
     #[arg(value_name = "TASK")]
     id: String,
     /// Print a JSON object with the columns of the table schedule_runs, the name and the result
@@ -46,8 +53,8 @@ pub(crate) struct Show {
 /// How many transitions are shown.
 const LATEST: usize = 5;
 /// Settings that have a line of their own, or that the user has not chosen.
-const UNLISTED_SETTINGS: [&str; 6] =
-    ["cwd", "shell", "permitted", "snapshot", "traceparent", "worktree"];
+const UNLISTED_SETTINGS: [&str; 7] =
+    ["batch", "cwd", "shell", "permitted", "snapshot", "traceparent", "worktree"];
 
 /// The released columns are as stored. Everything else is masked.
 #[derive(Serialize)]
@@ -62,6 +69,8 @@ struct Json<'a> {
     command: String,
     retried: bool,
     branch: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    batch: Option<PlaceJson<'a>>,
     #[serde(flatten)]
     definition: Definition,
 }
@@ -71,7 +80,10 @@ impl Show {
         let locks = LockOption::default_if_usable();
         let queue = store.read_with(locks.clone())?;
         // Read before the detail, so that a terminal status in the JSON implies a complete result.
-        let stored = tasks::find(&queue, &self.id).await?;
+        let stored = match tasks::lookup(&queue, &self.id).await? {
+            Found::Task(task) => *task,
+            Found::Batch(batch) => return batch::show(&queue, &batch, locks, self.json).await,
+        };
         let detail = queue.detail(&stored.id).await?;
         let (task, reported) = (&detail.task, Reported::from(detail.result.clone()));
         if self.json {
@@ -84,6 +96,7 @@ impl Show {
                 command: command_of(task),
                 retried: detail.summary.is_retried,
                 branch: detail.worktree.as_ref().and_then(|tree| tree.branch.as_deref()),
+                batch: detail.batch.as_ref().map(PlaceJson::of),
                 definition: Definition::from(&detail),
             })?);
         }
@@ -164,12 +177,6 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
     let is_running = detail.status == Some(Status::Running);
     let outcome = || outcome_of(task).filter(|_| detail.status != Some(Status::Completed));
     let duration = duration_of(task, summary).filter(|_| is_running || task.has_ended());
-    let is_chosen = |need: &&String| {
-        let is_internal = need.split(':').next() == Some(OURS);
-        !is_internal && limit::of_token(need).is_none()
-    };
-    let needs: Vec<&str> = detail.needs.iter().filter(is_chosen).map(String::as_str).collect();
-    let limits: Vec<&str> = detail.needs.iter().filter_map(|need| limit::of_token(need)).collect();
     // A worktree implies its target.
     let has_worktree = detail.settings.as_ref().is_some_and(|settings| settings.worktree.is_some());
     let target = task.execution_target.clone().filter(|target| target != "host" && !has_worktree);
@@ -179,6 +186,11 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("status", Some(task.status.clone())),
         ("reason", waits_for.or_else(outcome)),
         ("command", Some(command_of(task))),
+        (
+            "batch",
+            detail.batch.as_ref().map(|place| format!("{}, task {}", place.batch, place.number)),
+        ),
+        ("parameters", parameters(detail)),
         ("arguments", arguments(task)),
         ("directory", directory_of(detail)),
         ("id", Some(task.id.clone())),
@@ -195,8 +207,8 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("after", Some(linked(&detail.dependencies))),
         ("retry of", Some(linked(detail.retry_of.as_slice()))),
         ("retried as", Some(linked(&detail.retries))),
-        ("limits", Some(limits.join(", "))),
-        ("needs", Some(needs.join(", "))),
+        ("limits", Some(chosen_limits(detail))),
+        ("needs", Some(chosen_needs(detail))),
         (
             "devices",
             Some(detail.gpus.join(","))
@@ -214,6 +226,31 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("failures", (detail.failures > 0).then(|| detail.failures.to_string())),
         ("notification", detail.notification.as_ref().map(notification)),
     ])
+}
+
+/// The capabilities that the user has asked for.
+fn chosen_needs(detail: &TaskDetail) -> String {
+    let is_chosen = |need: &&String| {
+        let is_internal = need.split(':').next() == Some(OURS);
+        !is_internal && limit::of_token(need).is_none()
+    };
+    detail.needs.iter().filter(is_chosen).map(String::as_str).collect::<Vec<_>>().join(", ")
+}
+
+/// The limits, without that of the task's batch.
+fn chosen_limits(detail: &TaskDetail) -> String {
+    let limits = detail.needs.iter().filter_map(|need| limit::of_token(need));
+    limits.filter(|name| !is_batch_limit(name)).collect::<Vec<_>>().join(", ")
+}
+
+fn parameters(detail: &TaskDetail) -> Option<String> {
+    let parameters = detail.batch.as_ref()?.parameters.iter();
+    Some(
+        parameters
+            .map(|(name, value)| format!("{name}={}", quoted(value)))
+            .collect::<Vec<_>>()
+            .join(" "),
+    )
 }
 
 /// The arguments, unless the command line shows them exactly.

@@ -1,13 +1,15 @@
 //! `leasehold wait`, and `--wait` of the verbs that submit.
 
+mod batch;
+
 use std::collections::HashMap;
 use std::future::{Future, poll_fn};
 use std::io;
 use std::process::ExitCode;
 use std::task::Poll;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use leasehold::client::{Selection, Stall, WaitEvent, WaitOptions, Waited};
+use leasehold::client::{Found, Selection, Stall, WaitEvent, WaitOptions, Waited};
 use leasehold::domain::notation;
 use leasehold::domain::status::Status;
 use leasehold::process::signals::is_ignored;
@@ -18,10 +20,10 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::args::tasks;
+use crate::cli::args::{selection, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::say_why_it_waits;
-use crate::cli::watch::report_outage;
+use crate::cli::watch::{Watch, report_outage};
 use crate::view::tasks::{attention_of, outcome_of};
 use crate::view::worktrees::{sentence, worktrees_of};
 
@@ -30,12 +32,13 @@ const NOT_FINISHED: u8 = 4;
 /// Further tasks that did not succeed are only counted.
 const MAX_REPORTED: usize = 10;
 const NO_TASKS: &str = "no tasks running or waiting";
+const TIMED_OUT: &str = "the wait timed out, and nothing was cancelled";
 
 const EXAMPLES: &str = "\
 Examples:
   leasehold wait train && echo good
   leasehold wait 7f3a b04e
-  leasehold wait 'sweep.*'
+  leasehold wait sweep 'plot-*'
   leasehold wait --all --timeout 8h
 
 Exit codes:
@@ -48,10 +51,12 @@ Exit codes:
 ///
 /// With several tasks, the exit code is that of the first one that did not complete: in the order of the command line, or else
 /// the oldest. The reason, and the branch of a task with a worktree, go to standard error. The wait survives outages of the store.
+///
+/// For a batch, a terminal shows a progress bar with the time left.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Wait {
-    /// Each task: its id, an id prefix, its name, or a name pattern such as 'sweep.*'
+    /// Each task or batch: its id, an id prefix, its name, or a pattern such as 'plot-*'
     #[arg(value_name = "TASK")]
     tasks: Vec<String>,
     /// Wait until no task is running or waiting, including tasks added meanwhile
@@ -71,13 +76,17 @@ pub(crate) struct Wait {
 impl Wait {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let locks = self.locks.if_usable(&self.state);
-        let options = WaitOptions::default().timeout(self.timeout);
         if self.all {
             let Some(queue) = store.read_if_there(Config::default(), locks)? else {
                 failure::say(NO_TASKS);
                 return Ok(ExitCode::SUCCESS);
             };
-            return conclude(&queue, queue.wait_all(options, reporter()), None).await;
+            let options = WaitOptions::default().timeout(self.timeout);
+            return interruptible(
+                conclude(&queue, queue.wait_all(options, reporter()), None),
+                &advice(None),
+            )
+            .await;
         }
         if self.tasks.is_empty() {
             return Err(Failure::WrongWord(
@@ -85,37 +94,113 @@ impl Wait {
             ));
         }
         let queue = store.read_with(locks)?;
-        let tasks = self.selected(&queue).await?;
-        let is_over = |task: &&Run| task.has_ended();
-        let is_running = |task: &&Run| task.status == Status::Running.as_str();
-        // One reason is enough.
-        let waiting = tasks.iter().filter(|task| !is_over(task)).min_by_key(is_running);
-        if let Some(task) = waiting {
-            say_why_it_waits(&queue, &task.id).await;
+        // Every argument is checked before the wait begins.
+        let (mut parts, mut words) = (Vec::new(), Vec::new());
+        for word in &self.tasks {
+            let Some(batch) = tasks::batch(&queue, word).await? else {
+                words.push(word);
+                continue;
+            };
+            parts.extend(selected(&queue, std::mem::take(&mut words)).await?);
+            batch::say_why_it_is_idle(&queue, &batch).await;
+            parts.push(Part::Batch(batch.id));
         }
-        let ids: Vec<String> = tasks.into_iter().map(|task| task.id).collect();
-        let only = ids.first().filter(|_| ids.len() == 1).cloned();
-        conclude(&queue, queue.wait_ids(ids, options, reporter()), only.as_deref()).await
-    }
-
-    async fn selected(&self, queue: &Queue) -> Result<Vec<Run>, Failure> {
-        // The retry of a task stands in for it.
-        let error = match queue.select(&Selection::of(&self.tasks).without_retried()).await {
-            Ok(tasks) => return Ok(tasks),
-            Err(error) => error,
-        };
-        if let Error::NotFound { id: word, .. } = &error {
-            // Its error suggests a similar name.
-            tasks::find(queue, word).await?;
-        }
-        Err(error.into())
+        parts.extend(selected(&queue, words).await?);
+        wait_for(&queue, parts, self.timeout).await
     }
 }
 
-/// Waits until the task has ended, also through outages of the store, and returns its exit code.
+/// Arguments that are waited for together.
+enum Part {
+    Tasks(Vec<String>),
+    Batch(String),
+}
+
+/// Selects the tasks of these arguments, and says why they are waiting.
+async fn selected(queue: &Queue, words: Vec<&String>) -> Result<Option<Part>, Failure> {
+    if words.is_empty() {
+        return Ok(None);
+    }
+    // The retry of a task stands in for it.
+    let tasks = queue.select(&Selection::of(words).without_retried()).await;
+    let tasks = selection::explained(queue, tasks).await?;
+    let is_running = |task: &&Run| task.status == Status::Running.as_str();
+    // One reason is enough.
+    if let Some(task) = tasks.iter().filter(|task| !task.has_ended()).min_by_key(is_running) {
+        say_why_it_waits(queue, &task.id).await;
+    }
+    Ok(Some(Part::Tasks(tasks.into_iter().map(|task| task.id).collect())))
+}
+
+/// Waits until the task or the batch has ended, also through outages of the store, and returns its exit code.
 pub(crate) async fn for_end(queue: Queue, id: &str) -> Result<ExitCode, Failure> {
-    conclude(&queue, queue.wait_ids(vec![id.into()], WaitOptions::default(), reporter()), Some(id))
-        .await
+    let lookup = async {
+        match Watch::new(queue.clone()).read(async |queue| queue.lookup(id).await).await {
+            Ok(Found::Batch(_)) => batch::wait(&queue, id, WaitOptions::default()).await,
+            _ => {
+                conclude(
+                    &queue,
+                    queue.wait_ids(vec![id.into()], WaitOptions::default(), reporter()),
+                    Some(id),
+                )
+                .await
+            }
+        }
+    };
+    interruptible(lookup, &advice(Some(id))).await
+}
+
+/// Waits for one part after the other. After the timeout, the remaining parts only report their state.
+async fn wait_for(
+    queue: &Queue,
+    parts: Vec<Part>,
+    timeout: Option<Duration>,
+) -> Result<ExitCode, Failure> {
+    let only = match &parts[..] {
+        [Part::Tasks(ids)] if ids.len() == 1 => Some(ids[0].as_str()),
+        _ => None,
+    };
+    let began = Instant::now();
+    let wait = async {
+        let mut results = Vec::new();
+        for part in &parts {
+            let options = WaitOptions::default()
+                .timeout(timeout.map(|timeout| timeout.saturating_sub(began.elapsed())));
+            results.push(match part {
+                Part::Batch(id) => batch::wait(queue, id, options).await,
+                Part::Tasks(ids) => {
+                    conclude(queue, queue.wait_ids(ids.clone(), options, reporter()), only).await
+                }
+            });
+        }
+        let codes: Vec<u8> = results.into_iter().collect::<Result<_, _>>()?;
+        Ok(codes.into_iter().find(|code| *code != 0).unwrap_or(0))
+    };
+    interruptible(wait, &advice(only)).await
+}
+
+/// What to type when the outcome is unknown. `only` is the id if there is just one task.
+fn advice(only: Option<&str>) -> String {
+    match only {
+        Some(id) => format!("run `leasehold show {id}` for the task's status"),
+        None => "run `leasehold list` for the status of the tasks".into(),
+    }
+}
+
+fn outcome_unknown(error: Error) -> Failure {
+    Failure::Unknown(format!("the outcome is unknown: {error}"))
+}
+
+/// Runs a wait until it returns an exit code, or a signal arrives.
+async fn interruptible(
+    wait: impl Future<Output = Result<u8, Failure>>,
+    advice: &str,
+) -> Result<ExitCode, Failure> {
+    let interrupted = interrupted()?;
+    tokio::select! {
+        code = wait => code.map(ExitCode::from),
+        () = interrupted => Err(Failure::Unknown(format!("the wait was interrupted, and nothing was cancelled; {advice}"))),
+    }
 }
 
 /// Runs a wait, reports its result and returns the exit code. `only` is the id if there is just one task.
@@ -123,31 +208,21 @@ async fn conclude(
     queue: &Queue,
     wait: impl Future<Output = Result<Waited, Error>>,
     only: Option<&str>,
-) -> Result<ExitCode, Failure> {
-    let unknown = |why: &str| {
-        Failure::Unknown(match only {
-            Some(id) => format!("{why}; run `leasehold show {id}` for the task's status"),
-            None => format!("{why}; run `leasehold list` for the status of the tasks"),
-        })
-    };
-    let interrupted = interrupted()?;
-    let waited = tokio::select! {
-        waited = wait => waited.map_err(|error| Failure::Unknown(format!("the outcome is unknown: {error}")))?,
-        () = interrupted => return Err(unknown("the wait was interrupted, and nothing was cancelled")),
-    };
+) -> Result<u8, Failure> {
+    let waited = wait.await.map_err(outcome_unknown)?;
     say_branches(queue, &waited.ended, only.is_none()).await;
     if only.is_none() {
         failure::say(&summary(&waited));
     }
     if !waited.unfinished.is_empty() {
-        return Err(unknown("the wait timed out, and nothing was cancelled"));
+        return Err(Failure::Unknown(format!("{TIMED_OUT}; {}", advice(only))));
     }
     match (waited.ended.iter().map(exit_code).find(|code| *code != 0), waited.removed.first()) {
-        (Some(code), _) => Ok(ExitCode::from(code)),
+        (Some(code), _) => Ok(code),
         (None, Some(id)) => {
             Err(Failure::Unknown(format!("task {id} was removed, so its outcome is unknown")))
         }
-        (None, None) => Ok(ExitCode::SUCCESS),
+        (None, None) => Ok(0),
     }
 }
 

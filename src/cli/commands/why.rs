@@ -1,20 +1,22 @@
 //! `leasehold why`.
 
 use clap::Arg;
-use leasehold::Config;
-use leasehold::client::WhatIf;
+use leasehold::client::{Found, WhatIf};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::status::Status;
 use leasehold::domain::task::TaskSpec;
 use leasehold::domain::why::{Finding, Short, Surroundings, View, explain, start};
 use leasehold::process::machine_lock::LockState;
+use leasehold::store::Run;
+use leasehold::types::Batch;
+use leasehold::{Config, Queue};
 
 use super::submit::TaskOptions;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::tasks;
 use crate::cli::output::failure::Failure;
-use crate::cli::output::{compat, out, text};
+use crate::cli::output::{batch, compat, out, text};
 use crate::view::harmless::harmless;
 use crate::view::outputs::{activity, attempt_dir};
 use crate::view::reasons::{LockLooks, needs_of};
@@ -30,7 +32,7 @@ leasehold why [--json] TASK
 
 /// Explain why a task is not running, or what a new task would wait for
 ///
-/// A line marked `!` blocks the task.
+/// A line marked `!` blocks the task. For a batch, it explains the first waiting task.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, override_usage = USAGE, mut_args(of_why))]
 pub(crate) struct Why {
@@ -79,10 +81,28 @@ impl Why {
 
     async fn of_task(&self, store: &StoreOption) -> Result<Vec<Finding>, Failure> {
         let queue = store.read_with(self.locks.if_usable(&self.state))?;
-        let run = tasks::find(&queue, self.task.kind()).await?;
+        match tasks::lookup(&queue, self.task.kind()).await? {
+            Found::Task(run) => self.of_run(&queue, &run).await,
+            Found::Batch(batch) => self.of_batch(&queue, &batch).await,
+        }
+    }
+
+    async fn of_batch(&self, queue: &Queue, batch: &Batch) -> Result<Vec<Finding>, Failure> {
+        let (mut what, mut found) = (batch::summary(batch), Vec::new());
+        if let Some(run) = queue.first_waiting(batch).await? {
+            let names = queue.names(std::slice::from_ref(&run.id)).await?;
+            what +=
+                &format!("; the first waiting task is {}", names.get(&run.id).unwrap_or(&run.id));
+            found = self.of_run(queue, &run).await?;
+        }
+        found.insert(0, Finding { check: "batch", blocks: false, what, short: Short::default() });
+        Ok(found)
+    }
+
+    async fn of_run(&self, queue: &Queue, run: &Run) -> Result<Vec<Finding>, Failure> {
         let mut found = queue.why(&run.id).await?;
         if run.state() == Some(Status::Queued) {
-            found.extend(self.locks_of(&needs_of(&run))?);
+            found.extend(self.locks_of(&needs_of(run))?);
             found.extend(self.older_copy(&run.id));
         }
         if run.state() == Some(Status::Running) && queue.is_complete() {

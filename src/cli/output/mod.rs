@@ -1,5 +1,6 @@
 //! What the program prints: results, errors, help and logs.
 
+pub(crate) mod batch;
 pub(crate) mod compat;
 pub(crate) mod cost;
 pub(crate) mod dry_run;
@@ -7,7 +8,9 @@ pub(crate) mod failure;
 pub(crate) mod help;
 pub(crate) mod logging;
 pub(crate) mod out;
+pub(crate) mod progress;
 pub(crate) mod queued;
+pub(crate) mod spreadsheet;
 pub(crate) mod systemd;
 pub(crate) mod text;
 pub(crate) mod usage;

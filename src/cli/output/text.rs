@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 use std::fmt::Write;
-use std::io::{IsTerminal, stdout};
+use std::io::{IsTerminal, stderr, stdout};
 use std::sync::LazyLock;
 
 use leasehold::domain::json::Value;
@@ -26,7 +26,7 @@ const NARROW: [usize; 2] = [8, 3];
 const GAP: &str = "  ";
 
 /// An empty variable counts as unset.
-fn variable(name: &str) -> Option<OsString> {
+pub(super) fn variable(name: &str) -> Option<OsString> {
     std::env::var_os(name).filter(|value| !value.is_empty())
 }
 
@@ -53,12 +53,27 @@ pub(crate) enum Colour {
 
 /// Colours a text, if people read it on a terminal and want colours (no-color.org).
 pub(crate) fn paint(text: &str, colour: Colour) -> String {
-    static IS_ON: LazyLock<bool> = LazyLock::new(|| {
-        let is_dumb = variable("TERM").is_none_or(|term| term == "dumb");
-        let is_wanted = stdout().is_terminal() && !is_dumb && variable("NO_COLOR").is_none();
-        is_wanted || variable("CLICOLOR_FORCE").is_some_and(|force| force != "0")
-    });
-    match *IS_ON && !text.is_empty() {
+    static IS_ON: LazyLock<bool> = LazyLock::new(|| wants_colours(&stdout()));
+    painted(text, colour, *IS_ON)
+}
+
+/// As [`paint`], for standard error.
+pub(crate) fn paint_stderr(text: &str, colour: Colour) -> String {
+    painted(text, colour, wants_colours(&stderr()))
+}
+
+/// Whether the terminal lacks control sequences.
+pub(crate) fn is_dumb_terminal() -> bool {
+    variable("TERM").is_none_or(|term| term == "dumb")
+}
+
+fn wants_colours(stream: &impl IsTerminal) -> bool {
+    let is_wanted = stream.is_terminal() && !is_dumb_terminal() && variable("NO_COLOR").is_none();
+    is_wanted || variable("CLICOLOR_FORCE").is_some_and(|force| force != "0")
+}
+
+fn painted(text: &str, colour: Colour, is_on: bool) -> String {
+    match is_on && !text.is_empty() {
         true => format!("\u{1b}[{}m{text}\u{1b}[0m", colour as u8),
         false => text.to_owned(),
     }
@@ -108,12 +123,21 @@ pub(crate) fn print_rows<T: Serialize>(
 
 /// Formats a table with one row per line, as wide as the terminal at the most. Columns without values are left out.
 pub(crate) fn table<T>(rows: &[T], columns: &[Column<T>]) -> String {
-    let cells = |(heading, value): &Column<T>| {
-        let values: Vec<String> = rows.iter().map(|row| cell(value(row).trim_end())).collect();
-        let is_used = rows.is_empty() || values.iter().any(|value| value != NONE);
-        is_used.then(|| [vec![(*heading).to_owned()], values].concat())
+    table_of(
+        columns
+            .iter()
+            .map(|(heading, value)| ((*heading).to_owned(), rows.iter().map(value).collect())),
+    )
+}
+
+/// As [`table`], from the heading and the values of each column.
+pub(crate) fn table_of(columns: impl Iterator<Item = (String, Vec<String>)>) -> String {
+    let cells = |(heading, values): (String, Vec<String>)| {
+        let values: Vec<String> = values.iter().map(|value| cell(value.trim_end())).collect();
+        let is_used = values.is_empty() || values.iter().any(|value| value != NONE);
+        is_used.then(|| [vec![cell(&heading)], values].concat())
     };
-    aligned(&columns.iter().filter_map(cells).collect::<Vec<_>>())
+    aligned(&columns.filter_map(cells).collect::<Vec<_>>())
 }
 
 /// Puts columns of equal length beside each other. The first row is a heading.

@@ -1,0 +1,38 @@
+//! `leasehold list --batches`.
+
+use leasehold::Queue;
+use leasehold::types::Batch;
+
+use crate::cli::output::batch::BatchJson;
+use crate::cli::output::failure::Failure;
+use crate::cli::output::out;
+use crate::cli::output::text::{self, Column};
+
+const COLUMNS: &[Column<Batch>] = &[
+    ("ID", |batch| format!("{:.8}", batch.id)),
+    ("STATUS", |batch| batch.status().to_string()),
+    ("NAME", |batch| batch.name.clone()),
+    ("COMMAND", |batch| batch.description.clone()),
+    ("ADDED", |batch| text::short_time(batch.created_at)),
+    ("PROGRESS", Batch::progress),
+];
+
+/// Prints the unfinished batches and the newest others, oldest first.
+pub(super) async fn print(queue: &Queue, limit: u32, as_json: bool) -> Result<(), Failure> {
+    let mut batches = queue.batches(None, limit.saturating_add(1)).await?;
+    let has_more = batches.len() > limit as usize;
+    batches.truncate(limit as usize);
+    batches.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
+    if as_json {
+        return out::print(&text::json_array(
+            &batches.iter().map(BatchJson::of).collect::<Vec<_>>(),
+        )?);
+    }
+    if batches.is_empty() && !has_more {
+        return out::print(
+            "no batches; queue one with `leasehold add --each n=1..3 -- echo {n}`\n",
+        );
+    }
+    let more = if has_more { "… and more batches: raise --limit\n" } else { "" };
+    out::print(&(text::table(&batches, COLUMNS) + more))
+}

@@ -1,0 +1,63 @@
+//! The batches of the overview.
+
+use leasehold::client::{BatchOverview, BatchState};
+use leasehold::domain::secret::masked;
+use leasehold::domain::status::Status;
+use leasehold::process::machine_lock::LockDir;
+use unicode_width::UnicodeWidthStr;
+
+use crate::cli::output::progress::Layout;
+use crate::cli::output::text::{self, Colour, paint};
+use crate::view::harmless::harmless;
+use crate::view::reasons::reasons;
+use crate::view::times::now;
+
+const DEFAULT_WIDTH: usize = 120;
+
+/// One line for each batch. A note that does not fit goes below it.
+pub(super) fn section(seen: &BatchOverview, locks: Option<&LockDir>) -> String {
+    if seen.batches.is_empty() {
+        return String::new();
+    }
+    let width = text::width().unwrap_or(DEFAULT_WIDTH).saturating_sub(2);
+    let layout =
+        Layout::of(&seen.batches.iter().map(|state| &state.batch).collect::<Vec<_>>(), width);
+    let mut lines = format!("\n{}\n", paint("BATCHES", Colour::Dim));
+    for state in &seen.batches {
+        let (mark, colour) = match state.batch.status() {
+            Status::Running => ("●", Colour::Cyan),
+            Status::Queued => ("○", Colour::Yellow),
+            Status::Completed => ("✓", Colour::Green),
+            Status::Failed => ("✗", Colour::Red),
+            _ => ("–", Colour::Dim),
+        };
+        lines += &format!("{} {}", paint(mark, colour), layout.line(&state.batch, paint));
+        if let Some(note) = note(state, locks) {
+            let plain = layout.line(&state.batch, |text, _| text.to_owned());
+            lines += &match format!("{plain} · {note}").width() <= width {
+                true => format!(" · {note}"),
+                false => format!("\n  {}", text::cut(&note, width)),
+            };
+        }
+        lines.push('\n');
+    }
+    lines.extend(seen.has_more_batches.then_some("… and more: see `leasehold list --batches`\n"));
+    lines
+}
+
+/// When the batch ended, or why it is waiting.
+fn note(BatchState { batch, waiting, .. }: &BatchState, locks: Option<&LockDir>) -> Option<String> {
+    let Some(waiting) = waiting else {
+        return batch.ended_at.map(|at| format!("{} ago", text::length((now() - at).max(0.0))));
+    };
+    let mut found = waiting.found.clone();
+    if batch.counts.running > 0 {
+        // It is no news that its tasks wait for each other.
+        let is_own_limit =
+            |what: &str| batch.limit.as_ref().is_some_and(|limit| what.contains(limit));
+        let is_full =
+            batch.max_parallel.is_some_and(|slots| batch.counts.running >= slots as usize);
+        found.retain(|finding| finding.blocks && !(is_full && is_own_limit(&finding.what)));
+    }
+    reasons(locks.cloned(), [&waiting.first], vec![found]).pop()?.map(|why| harmless(&masked(&why)))
+}

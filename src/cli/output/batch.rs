@@ -1,0 +1,140 @@
+//! The first failures of a batch, and the commands to type next.
+
+use leasehold::client::{BatchTask, Found};
+use leasehold::domain::describe::quoted;
+use leasehold::domain::status::Status;
+use leasehold::store::Run;
+use leasehold::types::Batch;
+use leasehold::{Error, Queue};
+use serde::Serialize;
+
+use crate::view::tasks::outcome_of;
+
+pub(crate) const FAILED: [Status; 2] = [Status::Failed, Status::TimedOut];
+/// Further failures are only counted.
+const MAX_FAILURES: u32 = 5;
+
+/// A task of a batch that failed or timed out.
+#[derive(Serialize)]
+pub(crate) struct Failed {
+    id: String,
+    name: String,
+    status: &'static str,
+    reason: String,
+}
+
+impl Failed {
+    /// Such as `sweep.17 failed: exit code 1`.
+    pub(crate) fn in_words(&self) -> String {
+        format!("{} {}: {}", self.name, self.status.replace('_', " "), self.reason)
+    }
+}
+
+pub(crate) async fn first_failures(queue: &Queue, batch: &Batch) -> Result<Vec<Failed>, Error> {
+    let places = queue.batch_tasks(batch, &FAILED, 0, MAX_FAILURES).await?;
+    let tasks =
+        queue.tasks_by_id(places.iter().map(|place| place.task_id.clone()).collect()).await?;
+    let failed = |place: BatchTask| Failed {
+        name: place.name(),
+        status: place.status.unwrap_or(Status::Failed).as_str(),
+        reason: match tasks.iter().find(|task| task.id == place.task_id) {
+            Some(task) => outcome_of(task).unwrap_or_default(),
+            None => "the task was removed".into(),
+        },
+        id: place.task_id,
+    };
+    Ok(places.into_iter().map(failed).collect())
+}
+
+/// The first task with one of these statuses, unless it was removed. No status means any.
+pub(crate) async fn first_task(
+    queue: &Queue,
+    batch: &Batch,
+    statuses: &[Status],
+) -> Result<Option<Run>, Error> {
+    let first = queue.batch_tasks(batch, statuses, 0, 1).await?.pop();
+    Ok(queue.tasks_by_id(first.into_iter().map(|place| place.task_id).collect()).await?.pop())
+}
+
+/// The argument that names a task or a batch in a command: its name, unless that now refers to a newer one.
+pub(crate) async fn argument(queue: &Queue, id: &str, name: &str) -> String {
+    let is_same = match queue.lookup(name).await {
+        Ok(Found::Task(task)) => task.id == id,
+        Ok(Found::Batch(batch)) => batch.id == id,
+        Err(_) => false,
+    };
+    if is_same && !name.starts_with('-') { quoted(name) } else { id.to_owned() }
+}
+
+/// The commands that deal with the tasks that did not complete, each with its purpose.
+pub(crate) async fn remedies(
+    queue: &Queue,
+    batch: &Batch,
+    failures: &[Failed],
+) -> Vec<(String, &'static str)> {
+    let (name, mut commands) = (argument(queue, &batch.id, &batch.name).await, Vec::new());
+    if let Some(first) = failures.first() {
+        let task = argument(queue, &first.id, &first.name).await;
+        commands.push((format!("leasehold log {task}"), "shows the output of the first failure"));
+        if batch.counts.failed > failures.len() {
+            let list = format!("leasehold list {name} --status failed --status timed_out");
+            commands.push((list, "lists all failures"));
+        }
+        commands.push((
+            format!("leasehold retry {name}"),
+            match batch.is_halted {
+                true => "retries the failures, and the tasks that the halt cancelled",
+                false => "retries the failures",
+            },
+        ));
+    }
+    if batch.counts.cancelled > 0 && !batch.is_halted {
+        commands.push((
+            format!("leasehold retry {name} --status cancelled"),
+            "retries the cancelled tasks",
+        ));
+    }
+    if batch.counts.skipped > 0 {
+        commands.push((
+            format!("leasehold retry {name} --status skipped"),
+            "retries the skipped tasks",
+        ));
+    }
+    commands
+}
+
+/// Such as `sweep: 58 completed, 2 failed`.
+pub(crate) fn summary(batch: &Batch) -> String {
+    let halted = if batch.is_halted { "; halted by --halt-after" } else { "" };
+    format!("{}: {}{halted}", batch.name, batch.counts.outcomes())
+}
+
+/// A batch in JSON.
+#[derive(Serialize)]
+pub(crate) struct BatchJson<'a> {
+    #[serde(flatten)]
+    batch: &'a Batch,
+    status: &'static str,
+}
+
+impl BatchJson<'_> {
+    pub(crate) fn of(batch: &Batch) -> BatchJson<'_> {
+        BatchJson { batch, status: batch.status().as_str() }
+    }
+}
+
+/// The place of a task in its batch, in JSON.
+#[derive(Serialize)]
+pub(crate) struct PlaceJson<'a> {
+    id: &'a str,
+    name: &'a str,
+    number: u32,
+    parameters: indexmap::IndexMap<&'a String, &'a String>,
+}
+
+impl PlaceJson<'_> {
+    pub(crate) fn of(place: &BatchTask) -> PlaceJson<'_> {
+        let parameters = place.parameters.iter().map(|(name, value)| (name, value)).collect();
+        PlaceJson { id: &place.batch_id, name: &place.batch, number: place.number, parameters }
+    }
+}
