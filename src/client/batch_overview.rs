@@ -6,6 +6,7 @@ use super::{Overview, Queue, Waiting};
 use crate::domain::batch::Batch;
 use crate::domain::capability::BATCHES;
 use crate::domain::status::Status;
+use crate::domain::why::Finding;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{Unbatched, unbatched_ids};
@@ -38,6 +39,20 @@ pub struct BatchState {
     pub batch: Batch,
     /// Its waiting tasks, and why the first of them is waiting.
     pub waiting: Option<Waiting>,
+}
+
+impl BatchState {
+    /// The findings that are worth showing beside its progress. While it has running tasks, those are the obstacles other than
+    /// its own limit.
+    pub fn findings(&self) -> Vec<Finding> {
+        let is_own = |finding: &Finding| {
+            self.batch.limit.as_ref().is_some_and(|limit| finding.what.contains(limit))
+        };
+        let is_shown = |finding: &&Finding| {
+            self.batch.counts.running == 0 || (finding.blocks && !is_own(finding))
+        };
+        self.waiting.iter().flat_map(|waiting| &waiting.found).filter(is_shown).cloned().collect()
+    }
 }
 
 impl Queue {

@@ -185,6 +185,15 @@ impl Queue {
         Ok(tasks.into_iter().map(|task| (task.id.clone(), summary(task))).collect())
     }
 
+    /// Returns when the latest attempt of each of these tasks started, in Unix seconds. For many tasks this is much cheaper
+    /// than [`Queue::summaries`].
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn start_times(&self, ids: Vec<String>) -> Result<HashMap<String, f64>, Error> {
+        self.read(starts_of(ids)).await
+    }
+
     async fn linked(&self, ids: Vec<String>) -> Result<Vec<LinkedTask>, Error> {
         if ids.is_empty() {
             return Ok(Vec::new());

@@ -191,10 +191,11 @@ impl Queue {
         unfinished: &[BatchState],
     ) -> Result<(), Error> {
         let mut batches = Vec::new();
-        for BatchState { batch, waiting } in unfinished {
+        for state in unfinished {
+            let (batch, found) = (&state.batch, state.findings());
             let mut counts = ended.remove(&batch.id).unwrap_or_default();
             (counts.running, counts.waiting) = (batch.counts.running, batch.counts.waiting);
-            let waiting_reason = waiting.as_ref().map(|waiting| reason_of(&waiting.found, report));
+            let waiting_reason = (!found.is_empty()).then(|| reason_of(&found, report));
             batches.push((
                 batch.created_at,
                 ReportedBatch { waiting_reason, ..ReportedBatch::of(batch, counts) },

@@ -11,10 +11,7 @@ use leasehold::types::Batch;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::spreadsheet::Spreadsheet;
 use crate::cli::output::text::exact_time;
-use crate::view::tasks::{Labels, command_of, duration_of, outcome_of};
-
-/// How many tasks are described at a time.
-const CHUNK: usize = 2000;
+use crate::view::tasks::{command_of, duration_of, outcome_of};
 
 type Column = (&'static str, fn(&Run, &TaskSummary) -> Option<String>);
 
@@ -40,7 +37,10 @@ const COMMAND: Column = ("command", |task, _| Some(command_of(task)));
 
 /// Prints the tasks with their parameters. The `batches` that were named have their columns even without tasks.
 pub(super) async fn print(queue: &Queue, tasks: &[Run], batches: &[Batch]) -> Result<(), Failure> {
-    let places = queue.batch_places(tasks.iter().map(|task| task.id.clone()).collect()).await?;
+    let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
+    let mut task_names = queue.names(&ids).await?;
+    let starts = queue.start_times(ids.clone()).await?;
+    let places = queue.batch_places(ids).await?;
     let parameters_of =
         |task: &Run| places.get(&task.id).map_or(&[][..], |place| &place.parameters[..]);
     let mut names: IndexSet<&String> = batches.iter().flat_map(|batch| &batch.columns).collect();
@@ -51,19 +51,18 @@ pub(super) async fn print(queue: &Queue, tasks: &[Run], batches: &[Batch]) -> Re
 
     let mut sheet = Spreadsheet::new();
     sheet.add_row(headings(&names, &columns).into_iter())?;
-    for tasks in tasks.chunks(CHUNK) {
-        let labels = Labels::of(queue, tasks).await?;
-        for task in tasks {
-            let summary = labels.summary(task);
-            let values = names.iter().map(|name| {
-                parameters_of(task)
-                    .iter()
-                    .find(|(other, _)| other == *name)
-                    .map(|(_, value)| value.clone())
-            });
-            let facts = columns.iter().map(|(_, value)| value(task, &summary));
-            sheet.add_row(values.chain(facts).map(Option::unwrap_or_default))?;
-        }
+    for task in tasks {
+        let mut summary = TaskSummary::default();
+        summary.name = task_names.remove(&task.id);
+        summary.started_at = starts.get(&task.id).copied();
+        let values = names.iter().map(|name| {
+            parameters_of(task)
+                .iter()
+                .find(|(other, _)| other == *name)
+                .map(|(_, value)| value.clone())
+        });
+        let facts = columns.iter().map(|(_, value)| value(task, &summary));
+        sheet.add_row(values.chain(facts).map(Option::unwrap_or_default))?;
     }
     sheet.print()
 }

@@ -46,18 +46,13 @@ pub(super) fn section(seen: &BatchOverview, locks: Option<&LockDir>) -> String {
 }
 
 /// When the batch ended, or why it is waiting.
-fn note(BatchState { batch, waiting, .. }: &BatchState, locks: Option<&LockDir>) -> Option<String> {
-    let Some(waiting) = waiting else {
-        return batch.ended_at.map(|at| format!("{} ago", text::length((now() - at).max(0.0))));
+fn note(state: &BatchState, locks: Option<&LockDir>) -> Option<String> {
+    let Some(waiting) = &state.waiting else {
+        return state
+            .batch
+            .ended_at
+            .map(|at| format!("{} ago", text::length((now() - at).max(0.0))));
     };
-    let mut found = waiting.found.clone();
-    if batch.counts.running > 0 {
-        // It is no news that its tasks wait for each other.
-        let is_own_limit =
-            |what: &str| batch.limit.as_ref().is_some_and(|limit| what.contains(limit));
-        let is_full =
-            batch.max_parallel.is_some_and(|slots| batch.counts.running >= slots as usize);
-        found.retain(|finding| finding.blocks && !(is_full && is_own_limit(&finding.what)));
-    }
-    reasons(locks.cloned(), [&waiting.first], vec![found]).pop()?.map(|why| harmless(&masked(&why)))
+    let why = reasons(locks.cloned(), [&waiting.first], vec![state.findings()]).pop()??;
+    Some(harmless(&masked(&why)))
 }
