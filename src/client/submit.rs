@@ -17,6 +17,7 @@ use crate::domain::capability::{
     is_derived, studio_token,
 };
 use crate::domain::contract::Check;
+use crate::domain::gpus;
 use crate::domain::json::Value;
 use crate::domain::kinds::{ACTION_KINDS, without_alias};
 use crate::domain::limit;
@@ -406,7 +407,7 @@ pub(crate) fn checked(
     if settings.batch.is_some() {
         needs.push(BATCHES.into());
     }
-    needs.extend(settings.gpus.map(crate::domain::gpus::token));
+    needs.extend(settings.gpus.map(gpus::token));
     if settings.snapshot.is_some() {
         needs.push(SNAPSHOTS.into());
     }

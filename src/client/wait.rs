@@ -231,6 +231,7 @@ impl Queue {
     ) -> Result<Batch, Error> {
         let mut waiter = Waiter::new(self, options, on_event);
         waiter.next_stall_check = Some(Instant::now());
+        let mut rejected = HashSet::new();
         loop {
             let (is_last, began) = (waiter.time_left().is_zero(), Instant::now());
             let batch =
@@ -241,9 +242,28 @@ impl Queue {
                 return Ok(batch);
             }
             waiter.report_stalls().await?;
+            if batch.counts.running == 0 {
+                let batch = &batch;
+                let task =
+                    waiter.read(|queue| async move { queue.rejected_in(batch).await }).await?;
+                if let Some(task) =
+                    task.filter(|task| rejected.insert((task.id.clone(), task.lease_attempts)))
+                {
+                    (waiter.report)(WaitEvent::AccountRejected(Box::new(task)));
+                }
+            }
             sleep(pause.min(waiter.time_left())).await;
             waiter.pause().await;
         }
+    }
+
+    /// The first waiting task of a batch whose account was rejected. Tasks start in order, so it is the first of its status.
+    async fn rejected_in(&self, batch: &Batch) -> Result<Option<Run>, Error> {
+        let mut ids = Vec::new();
+        for status in [Status::Queued, Status::RetryWait] {
+            ids.extend(self.batch_tasks(batch, &[status], 0, 1).await?.pop().map(|it| it.task_id));
+        }
+        Ok(self.tasks_by_id(ids).await?.into_iter().find(is_rejected))
     }
 
     async fn newest_submit(&self) -> Result<f64, Error> {
@@ -277,6 +297,10 @@ impl Queue {
         let pauses = self.pauses().await?.into_iter().map(|pause| Stall::Paused(pause.scope));
         Ok(of_workers.into_iter().chain(pauses).collect())
     }
+}
+
+fn is_rejected(task: &Run) -> bool {
+    task.status_reason_code.as_deref() == Some(ReasonCode::ACCOUNT.as_str())
 }
 
 /// One wait. The number beside a task is its rank in the result.
@@ -346,9 +370,7 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
 
     /// Returns whether the task is unfinished.
     fn record(&mut self, rank: usize, task: Run, mut reported_attempt: i32) -> bool {
-        if task.status_reason_code.as_deref() == Some(ReasonCode::ACCOUNT.as_str())
-            && task.lease_attempts > reported_attempt
-        {
+        if is_rejected(&task) && task.lease_attempts > reported_attempt {
             reported_attempt = task.lease_attempts;
             (self.report)(WaitEvent::AccountRejected(Box::new(task.clone())));
         }

@@ -40,7 +40,6 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "variables",
             "after",
             "after_task",
-            "uses",
             "gpus",
             "timeout",
             "max_failures",
