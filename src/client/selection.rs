@@ -29,6 +29,8 @@ use crate::store::ops::{
 pub struct Selection {
     /// `None` is every task. An empty list is no task, so that an empty input never selects the whole queue.
     pub(super) words: Option<Vec<String>>,
+    /// Whole ids, which count like the matches of a pattern.
+    ids: Vec<String>,
     pub(super) statuses: Vec<Status>,
     since: Option<f64>,
     older_than: Option<f64>,
@@ -44,6 +46,7 @@ impl Selection {
     pub fn all() -> Selection {
         Selection {
             words: None,
+            ids: Vec::new(),
             statuses: Vec::new(),
             since: None,
             older_than: None,
@@ -59,6 +62,13 @@ impl Selection {
     /// task whose name matches, and a batch the latest retry of each of its tasks. An empty list selects nothing.
     pub fn of(tasks: impl IntoIterator<Item = impl Into<String>>) -> Selection {
         Selection { words: Some(tasks.into_iter().map(Into::into).collect()), ..Selection::all() }
+    }
+
+    /// Selects tasks by their whole ids, as a pattern would: a task that is missing or does not suit the operation is left
+    /// out, and the others proceed. An empty list selects nothing.
+    pub fn of_ids(ids: impl IntoIterator<Item = impl Into<String>>) -> Selection {
+        let ids = ids.into_iter().map(Into::into).filter(|id: &String| !id.contains('\0'));
+        Selection { words: Some(Vec::new()), ids: ids.collect(), ..Selection::all() }
     }
 
     /// Keeps only tasks with this status, or with another one that was given.
@@ -173,6 +183,10 @@ impl Queue {
         let (mut tasks, mut named, mut matched) = (Vec::new(), HashSet::new(), HashSet::new());
         if selection.words.is_none() {
             tasks = self.read(tasks_with(selection.statuses.clone())).await?;
+        }
+        if !selection.ids.is_empty() {
+            tasks = self.tasks_by_id(selection.ids.clone()).await?;
+            matched.extend(selection.ids.iter().cloned());
         }
         for word in selection.words.iter().flatten() {
             let missing = match self.named(word).await {
