@@ -92,6 +92,9 @@ pub enum TaskFilter {
     /// Tasks whose name contains this text in any letter case, or whose id starts with it if it has at least four
     /// characters. The text has no wildcards.
     Search(String),
+    /// As [`TaskFilter::Search`], and recent tasks whose masked command or error contains this text in any letter case.
+    /// See [`Queue::matches`] for the bounds.
+    Text(String),
 }
 
 /// One page of a list.
@@ -107,9 +110,9 @@ pub struct TaskPage {
 /// A position in a list. It has a meaning only for the filter that returned it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct TaskCursor {
-    position: Position,
+    pub(super) position: Position,
     /// Whether the list of waiting tasks has passed the queued ones.
-    is_past_queue: bool,
+    pub(super) is_past_queue: bool,
 }
 
 impl TaskCursor {
@@ -168,6 +171,9 @@ impl Queue {
                 Some(search) => self.read(search_page(search, before, limit)).await?,
                 None => return Ok(TaskPage::default()),
             },
+            TaskFilter::Text(text) => {
+                return self.page_of_matches(&self.matches(text).await?, cursor, limit).await;
+            }
             TaskFilter::Group(TaskGroup::Waiting) => return self.waiting_page(cursor, limit).await,
             TaskFilter::Group(TaskGroup::Ended) => {
                 let tasks = Settled { statuses: &ENDED, since, without_retried: false };
@@ -212,6 +218,7 @@ impl Queue {
                 Some(search) => self.read(count_matches(search, max)).await?,
                 None => 0,
             },
+            TaskFilter::Text(text) => self.matches(text).await?.ids().len(),
             TaskFilter::Group(TaskGroup::Running) => self.running_and_interrupted().await?.0.len(),
             TaskFilter::Group(TaskGroup::Interrupted) => {
                 self.running_and_interrupted().await?.1.len()
@@ -263,7 +270,7 @@ impl Queue {
     }
 
     /// `None` if no task can match.
-    fn search(&self, text: &str) -> Option<Search> {
+    pub(super) fn search(&self, text: &str) -> Option<Search> {
         let can_match = !text.contains('\0') && text.chars().count() <= MAX_SEARCH;
         let id_prefix = (text.len() >= MIN_PREFIX).then(|| text.to_owned());
         (can_match && self.is_complete()).then(|| Search { text: text.to_owned(), id_prefix })

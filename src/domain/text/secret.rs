@@ -11,6 +11,8 @@ pub const HIDDEN: &str = "***";
 
 /// The name of a secret, also inside of a longer name. `max_tokens` is none.
 const NAME: &str = r#"[\w.-]*(?:passw(?:or)?d|passphrase|secret|token|credentials?|authorization|(?:api|access|private)[_-]?key)(?:[_.-][\w.-]*)?"#;
+/// Each match of `NAME` and of `VALUES` contains one of these.
+const HINTS: [&str; 7] = ["pass", "secret", "token", "credential", "authorization", "key", "://"];
 /// A word of a command line.
 const WORD: &str = r#"(?:(?:"[^"]*"|'[^']*')(?:\\.|"[^"]*"|'[^']*'|[^\s"'])*|[^\s"']+)"#;
 
@@ -44,6 +46,12 @@ static VALUES: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
     patterns.filter_map(|(pattern, left)| Some((Regex::new(&pattern).ok()?, left))).collect()
 });
 
+/// A quick test that spares most texts the patterns, which are slow.
+pub(crate) fn may_have_secret(text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    HINTS.iter().any(|hint| text.contains(hint))
+}
+
 /// Whether a variable, an option or an argument with this name holds a secret.
 ///
 /// ```
@@ -52,7 +60,7 @@ static VALUES: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
 /// assert!(!["PATH", "max_tokens", "idempotency_key", "monkey"].into_iter().any(is_secret));
 /// ```
 pub fn is_secret(name: &str) -> bool {
-    NAMES.as_ref().is_some_and(|names| names.is_match(name))
+    may_have_secret(name) && NAMES.as_ref().is_some_and(|names| names.is_match(name))
 }
 
 /// Hides the secrets in a text such as a command line.
@@ -63,6 +71,9 @@ pub fn is_secret(name: &str) -> bool {
 /// assert_eq!(masked("psql postgres://me:pw@db/x"), "psql postgres://me:***@db/x");
 /// ```
 pub fn masked(text: &str) -> String {
+    if !may_have_secret(text) {
+        return text.to_owned();
+    }
     let hide = |text: String, (pattern, left): &(Regex, &str)| {
         pattern.replace_all(&text, *left).into_owned()
     };

@@ -131,6 +131,15 @@ pub(crate) fn count_matches(search: Search, max: u32) -> impl Query<Output = usi
     })
 }
 
+/// Lists the submit times and ids of the newest matching tasks.
+pub(crate) fn matching_positions(search: Search, max: u32) -> impl Query<Output = Vec<Position>> {
+    query("search the names and ids of tasks", move |conn| {
+        use schedule_runs::dsl;
+        let tasks = search.tasks().select((dsl::created_at, dsl::id));
+        tasks.order((dsl::created_at.desc(), dsl::id.desc())).limit(max.into()).load(conn)
+    })
+}
+
 /// Reads those of these tasks that exist.
 pub(crate) fn tasks_with_ids(ids: Vec<String>) -> impl Query<Output = Vec<Run>> {
     query("read tasks", move |conn| {

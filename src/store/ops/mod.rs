@@ -20,6 +20,7 @@ mod limits;
 mod lineage;
 mod listing;
 mod missed_runs;
+mod neighbours;
 mod new_notification;
 mod outbox;
 mod outcomes;
@@ -86,10 +87,11 @@ pub use leases::{
 pub use limits::{CloseLimit, RemoveLimit, SetLimit, list_limits};
 pub(crate) use lineage::retried_among;
 pub(crate) use listing::{
-    Search, Settled, agent_results, count_matches, search_page, settled_page, tasks_with_ids,
-    waiting_needs,
+    Search, Settled, agent_results, count_matches, matching_positions, search_page, settled_page,
+    tasks_with_ids, waiting_needs,
 };
 pub(crate) use missed_runs::missed_spans;
+pub(crate) use neighbours::{Side, neighbours};
 pub use outbox::{
     DueNotification, NotificationToSend, Resent, RetryNotification, SettleNotification,
     TakeNotification, Taken, due_notifications, find_notification, list_notifications,
