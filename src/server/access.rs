@@ -299,7 +299,7 @@ fn sign(token: &str, purpose: &str, words: &str) -> String {
     URL_SAFE_NO_PAD.encode(mac.finalize().into_bytes())
 }
 
-fn random() -> io::Result<String> {
+pub(super) fn random() -> io::Result<String> {
     let mut bytes = [0; 24];
     let mut filled = 0;
     while filled < bytes.len() {

@@ -22,7 +22,10 @@ async function send(method, path, body) {
 
 /* --- Fresh parts ------------------------------------------------------------------------------------------------- */
 
-const isInUse = part => part.contains(document.activeElement) && /INPUT|SELECT|TEXTAREA/.test(document.activeElement.tagName)
+const isTyping = part => part.contains(document.activeElement) && document.activeElement.matches('input:not([type=checkbox]), select, textarea');
+// A list with a selection stands still, so that the buttons act on the rows that the reader saw.
+const hasInput = part => [...part.querySelectorAll('input')].some(input => input.checked || input.value !== input.defaultValue);
+const isInUse = part => isTyping(part) || hasInput(part)
   || part.querySelector('.armed') || !getSelection().isCollapsed && part.contains(getSelection().anchorNode);
 
 // What the reader has opened or closed stays so.
@@ -36,9 +39,11 @@ function focusedIn(old, part) {
   const { activeElement } = document;
   if (!old.contains(activeElement)) return null;
   if (activeElement.matches('[id] > summary')) return part.querySelector(`#${CSS.escape(activeElement.parentElement.id)} > summary`);
-  const name = ['href', 'data-post', 'data-open'].find(name => activeElement.hasAttribute(name));
+  const name = ['href', 'data-post', 'data-open', 'aria-label', 'name'].find(name => activeElement.hasAttribute(name));
   return name && part.querySelector(`[${name}="${CSS.escape(activeElement.getAttribute(name))}"]`);
 }
+
+const scrollers = part => [part, ...part.querySelectorAll('[data-scroll]')];
 
 function replace(fresh) {
   const known = new Map([...document.querySelectorAll('[data-part]')].map(part => [part.dataset.part, part]));
@@ -47,11 +52,14 @@ function replace(fresh) {
     const old = known.get(part.dataset.part);
     known.delete(part.dataset.part);
     if (old) keepDetails(old, part);
+    part.querySelectorAll('[data-select]').forEach(showSelection);
     if (old && (old.isEqualNode(part) || isInUse(old))) {
       before = old;
     } else if (old) {
       const focused = focusedIn(old, part);
+      const scrolled = scrollers(old).map(({ scrollLeft }) => scrollLeft);
       old.replaceWith(part);
+      scrollers(part).forEach((scroller, index) => { scroller.scrollLeft = scrolled[index] ?? 0; });
       focused?.focus({ preventScroll: true });
       before = part;
     } else if (before && before.parentElement.id === 'main') {
@@ -206,10 +214,34 @@ if (log) {
   if ('live' in log.dataset) follow(log);
 }
 
+/* --- Selecting tasks --------------------------------------------------------------------------------------------- */
+
+function showSelection(form) {
+  const count = Number(form.querySelector('[name=all]:checked')?.dataset.total ?? form.querySelectorAll('[name=id]:checked').length);
+  form.querySelector('[data-selected]').textContent = count ? `${count} selected` : '';
+  form.querySelectorAll('[name=verb]').forEach(button => { button.disabled = !count; });
+}
+
+document.addEventListener('change', ({ target }) => {
+  const form = target.closest('[data-select]');
+  if (!form) return;
+  const [page, all] = ['page', 'all'].map(name => form.querySelector(`[name=${name}]`));
+  const rows = [...form.querySelectorAll('[name=id]')];
+  if (target === page || target === all) rows.forEach(row => { row.checked = target.checked; });
+  if (all && !target.checked) all.checked = false;
+  page.checked = rows.length > 0 && rows.every(row => row.checked);
+  showSelection(form);
+  // The list has stood still until now.
+  if (!form.querySelector(':checked')) refresh();
+});
+
+document.querySelectorAll('[data-select]').forEach(showSelection);
+
 /* --- Buttons and forms ------------------------------------------------------------------------------------------- */
 
 const done = { open: 'Opened', close: 'Closed', cancel: 'Cancelled', pause: 'Paused', resume: 'Resumed' };
 let armedAt = 0;
+let sentAt = -Infinity;
 
 // A result with warnings looks like an error, so that it is read.
 function report(words, warnings = []) {
@@ -291,7 +323,12 @@ const forms = {
 document.addEventListener('submit', async event => {
   const form = event.target;
   const kind = Object.keys(forms).find(name => name in form.dataset);
-  if (!kind) return;
+  if (!kind) {
+    // The response to a second click would replace the result of the first.
+    if (form.getAttribute('method') === 'post' && event.timeStamp - sentAt < 1000) event.preventDefault();
+    sentAt = event.timeStamp;
+    return;
+  }
   event.preventDefault();
   form.querySelector('.problem')?.replaceChildren();
   try {
@@ -306,4 +343,8 @@ document.addEventListener('submit', async event => {
 });
 
 document.querySelector('.tabs [aria-current]')?.scrollIntoView({ inline: 'center', block: 'nearest' });
+for (const own of document.querySelectorAll('.graph .own')) {
+  const [graph, { x, width }] = [own.closest('.graph'), own.getBoundingClientRect()];
+  graph.scrollLeft = x + width / 2 - innerWidth / 2;
+}
 document.querySelectorAll('[data-go]').forEach(link => location.replace(link.href));

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use actix_web::web::{Data, Query};
 use actix_web::{HttpRequest, HttpResponse};
+use leasehold::Error;
 use leasehold::client::{MOST_COUNTED, TaskCursor, TaskFilter, TaskGroup};
 use leasehold::domain::nearest::nearest;
 use leasehold::domain::status::Status;
@@ -12,7 +13,8 @@ use leasehold::store::Run;
 use maud::{Markup, html};
 use serde::Deserialize;
 
-use super::{Page, Reader, answer, button, counted, mark, moment, row, words};
+use super::post::Fields;
+use super::{Page, Reader, answer, batches, button, counted, mark, moment, row, selecting, words};
 use crate::server::Web;
 use crate::server::answers::{Schedule, Task, Time};
 use crate::server::problem::Problem;
@@ -46,12 +48,39 @@ pub(super) struct Wanted {
 }
 
 impl Wanted {
-    fn filter(&self) -> TaskFilter {
+    /// Reads the list of a form. An unknown filter is an error, since it would select all tasks.
+    pub(super) fn of(fields: &Fields) -> Result<Wanted, Problem> {
+        let field = |name| fields.get(name).map(str::to_owned);
+        let (status, group, find) = (field("status"), field("group"), field("find"));
+        let is_narrowed = status.is_some() || group.is_some();
+        let wanted = Wanted { status, group, find, cursor: None };
+        match is_narrowed && wanted.filter() == TaskFilter::All {
+            true => Err(Problem::invalid("unknown status or group: reload the list")),
+            false => Ok(wanted),
+        }
+    }
+
+    pub(super) fn filter(&self) -> TaskFilter {
         let text = self.find.as_deref().map(str::trim).filter(|text| !text.is_empty());
         let group = || self.group.as_deref().and_then(TaskGroup::parse).map(TaskFilter::Group);
         let status = || self.status.as_deref().and_then(Status::parse).map(TaskFilter::Status);
-        let search = text.map(|text| TaskFilter::Search(text.to_owned()));
+        let search = text.map(|text| TaskFilter::Text(text.to_owned()));
         search.or_else(group).or_else(status).unwrap_or(TaskFilter::All)
+    }
+}
+
+/// The statuses that the tasks of a list can have. Empty for any.
+pub(super) fn statuses_of(filter: &TaskFilter) -> &'static [Status] {
+    use Status::{Cancelled, Completed, Failed, Running, Skipped, TimedOut};
+    static ALL: [Status; 9] = Status::ALL;
+    match filter {
+        TaskFilter::Status(status) => ALL.chunks(1).find(|one| one[0] == *status).unwrap_or(&[]),
+        TaskFilter::Group(TaskGroup::Running | TaskGroup::Interrupted) => &[Running],
+        TaskFilter::Group(TaskGroup::Waiting) => batches::WAITING,
+        TaskFilter::Group(TaskGroup::Failed) => &[Failed, TimedOut],
+        TaskFilter::Group(TaskGroup::Attention) => &[Completed],
+        TaskFilter::Group(TaskGroup::Ended) => &[Completed, Failed, TimedOut, Cancelled, Skipped],
+        _ => &[],
     }
 }
 
@@ -61,10 +90,11 @@ pub(super) async fn tasks(
     wanted: Query<Wanted>,
 ) -> HttpResponse {
     let filter = wanted.filter();
-    // A redirect to the task with this exact name would hide the other matches.
-    if let TaskFilter::Search(text) = &filter
+    // A redirect to the task with this exact name would hide the other matches. The page of a batch lists its tasks.
+    if let TaskFilter::Text(text) = &filter
         && let Some(found) = super::found(&web, &request, text).await
-        && web.queue.count(&filter, 2).await.is_ok_and(|count| count < 2)
+        && (matches!(web.queue.find(text).await, Err(Error::IsBatch { .. }))
+            || web.queue.count(&filter, 2).await.is_ok_and(|count| count < 2))
     {
         return found;
     }
@@ -75,12 +105,26 @@ pub(super) async fn tasks(
     .await
 }
 
-async fn task_list(
-    web: &Web,
-    filter: &TaskFilter,
-    cursor: Option<&str>,
-    reader: &Reader,
-) -> Result<Markup, Problem> {
+/// One page of a list.
+struct Listed {
+    tasks: Vec<Task>,
+    /// The cursor of the next page, if that has tasks.
+    next: Option<String>,
+    count: usize,
+    /// How many tasks a search has read, if it stopped early.
+    stopped_after: Option<usize>,
+}
+
+async fn listed(web: &Web, filter: &TaskFilter, cursor: Option<&str>) -> Result<Listed, Problem> {
+    if let TaskFilter::Text(text) = filter {
+        let invalid = || Problem::invalid("invalid cursor: search again");
+        let cursor = cursor.map(|text| TaskCursor::parse(text).ok_or_else(invalid)).transpose()?;
+        let matches = web.queue.matches(text).await?;
+        let page = web.queue.page_of_matches(&matches, cursor.as_ref(), PAGE).await?;
+        let count = matches.ids().len();
+        let (tasks, next) = (web.shown(&page.tasks).await?, page.next.map(|at| at.to_string()));
+        return Ok(Listed { tasks, next, count, stopped_after: matches.stopped_after() });
+    }
     let page = web.list(filter, cursor, PAGE).await?;
     let count = web.queue.count(filter, MOST_COUNTED).await?;
     // A full page has a cursor even if nothing follows.
@@ -88,7 +132,19 @@ async fn task_list(
         Some(next) => !web.queue.list(filter, Some(&next), 1).await?.tasks.is_empty(),
         None => false,
     };
-    let search = if let TaskFilter::Search(text) = filter { Some(text) } else { None };
+    let next = page.next.filter(|_| has_next);
+    Ok(Listed { tasks: page.tasks, next, count, stopped_after: None })
+}
+
+async fn task_list(
+    web: &Web,
+    filter: &TaskFilter,
+    cursor: Option<&str>,
+    reader: &Reader,
+) -> Result<Markup, Problem> {
+    let page = listed(web, filter, cursor).await?;
+    let count = page.count;
+    let search = if let TaskFilter::Text(text) = filter { Some(text) } else { None };
     let names = match search.is_some() && count == 0 {
         true => web.queue.newest_names(NAMES).await?,
         false => Vec::new(),
@@ -103,6 +159,16 @@ async fn task_list(
         filter,
         TaskFilter::Status(Status::Queued) | TaskFilter::Group(TaskGroup::Waiting)
     );
+    let rows = html! {
+        div.card {
+            @for task in &page.tasks {
+                div.pick {
+                    @if reader.may_operate() { (selecting::checkbox(task)) }
+                    (row(task, last(task).as_deref(), reader))
+                }
+            }
+        }
+    };
     Ok(html! {
         h1 { "Tasks" }
         @if search.is_none() {
@@ -117,13 +183,16 @@ async fn task_list(
                 (harmless(&caption(filter, count)))
                 @if count > page.tasks.len() { ", " (page.tasks.len()) " on this page" }
                 @if let Some(near) = near {
-                    ". Did you mean " a href=(url(&TaskFilter::Search(near.to_string()), None)) { (harmless(near)) } "?"
+                    ". Did you mean " a href=(url(&TaskFilter::Text(near.to_string()), None)) { (harmless(near)) } "?"
                 }
             }
-            @if !page.tasks.is_empty() {
-                div.card { @for task in &page.tasks { (row(task, last(task).as_deref(), reader)) } }
+            @if let Some(searched) = page.stopped_after {
+                p.count.cut { "The search stopped early: it covers all names and ids, but only the commands and errors of the newest " (searched) " tasks." }
             }
-            @if has_next {
+            @if !page.tasks.is_empty() {
+                (selecting::form(field_of(filter).as_slice(), &page.tasks, count, statuses_of(filter), &rows, reader))
+            }
+            @if page.next.is_some() {
                 p.more { a rel="next" href=(url(filter, page.next.as_deref())) { (if is_queue { "Later tasks" } else { "Older tasks" }) } }
             }
         }
@@ -134,9 +203,9 @@ async fn task_list(
 fn caption(filter: &TaskFilter, count: usize) -> String {
     let tasks = if count == 0 { "No tasks".into() } else { counted(count, "task") };
     match filter {
-        TaskFilter::Search(text) if count == 0 => format!("No task matches \"{text}\""),
-        TaskFilter::Search(text) if count == 1 => format!("{tasks} matches \"{text}\""),
-        TaskFilter::Search(text) => format!("{tasks} match \"{text}\""),
+        TaskFilter::Text(text) if count == 0 => format!("No task matches \"{text}\""),
+        TaskFilter::Text(text) if count == 1 => format!("{tasks} matches \"{text}\""),
+        TaskFilter::Text(text) => format!("{tasks} match \"{text}\""),
         TaskFilter::Status(Status::WaitingDependency) => {
             format!("{tasks} waiting for a start time or a dependency")
         }
@@ -153,14 +222,19 @@ fn caption(filter: &TaskFilter, count: usize) -> String {
     }
 }
 
-/// The URL of one page of a list.
-fn url(filter: &TaskFilter, cursor: Option<&str>) -> String {
-    let filter = match filter {
+/// A filter as a field of a URL or a form.
+fn field_of(filter: &TaskFilter) -> Option<(&str, &str)> {
+    match filter {
         TaskFilter::Status(status) => Some(("status", status.as_str())),
         TaskFilter::Group(group) => Some(("group", group.as_str())),
-        TaskFilter::Search(text) => Some(("find", text.as_str())),
+        TaskFilter::Text(text) => Some(("find", text.as_str())),
         _ => None,
-    };
+    }
+}
+
+/// The URL of one page of a list.
+pub(super) fn url(filter: &TaskFilter, cursor: Option<&str>) -> String {
+    let filter = field_of(filter);
     let encoded = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._".contains(&byte) {
         true => char::from(byte).to_string(),
         false => format!("%{byte:02X}"),

@@ -1,19 +1,26 @@
 //! The dashboard. The server writes the pages; one style sheet and one small script come with them.
 
+mod batches;
+mod bulk;
 mod diff;
 mod gpus;
+mod graph;
 mod life;
 mod lists;
+mod new_task;
 mod now;
+mod pauses;
 mod plot;
+mod post;
 mod report;
 mod result;
+mod selecting;
 mod task;
 
-use actix_web::http::header;
+use actix_web::http::{Method, header};
 use actix_web::web::{self, Data, Path, Payload, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::client::TaskGroup;
+use leasehold::client::{Found, TaskGroup};
 use leasehold::domain::event::EventId;
 use maud::{DOCTYPE, Markup, html};
 use serde::Deserialize;
@@ -32,10 +39,11 @@ const STYLE: &str = include_str!("../assets/style.css");
 const SCRIPT: &str = include_str!("../assets/script.js");
 const ICON: &str = include_str!("../assets/icon.svg");
 
-const PAGES: [(&str, &str); 7] = [
+const PAGES: [(&str, &str); 8] = [
     ("/", "Now"),
     (report::PATH, "Report"),
     ("/tasks", "Tasks"),
+    ("/batches", "Batches"),
     ("/workers", "Workers"),
     ("/limits", "Limits"),
     ("/schedules", "Schedules"),
@@ -57,6 +65,10 @@ pub(super) struct Reader {
 }
 
 impl Reader {
+    fn may_submit(&self) -> bool {
+        self.scope >= Scope::Submit
+    }
+
     fn may_operate(&self) -> bool {
         self.scope >= Scope::Operate
     }
@@ -82,6 +94,12 @@ pub(super) fn routes(config: &mut ServiceConfig) {
         .route(report::PATH, web::get().to(report::page))
         .route("/tasks", web::get().to(lists::tasks))
         .route("/tasks/{task}", web::get().to(task::page))
+        .route("/batches", web::get().to(batches::list))
+        .route("/batches/{batch}", web::get().to(batches::page))
+        .service(web::resource(new_task::PATH).get(new_task::page).post(new_task::post))
+        .service(web::resource(selecting::PATH).get(async || see_other("/tasks")).post(bulk::post))
+        .route("/pause", web::post().to(pauses::pause))
+        .route("/resume", web::post().to(pauses::resume))
         .route("/workers", web::get().to(lists::workers))
         .route("/limits", web::get().to(lists::limits))
         .route("/schedules", web::get().to(lists::schedules))
@@ -96,9 +114,7 @@ async fn answer(
 ) -> HttpResponse {
     let scope = match allowed(web, request, Scope::Read) {
         Ok(scope) => scope,
-        Err(_) => {
-            return HttpResponse::SeeOther().insert_header((header::LOCATION, "/sign-in")).finish();
-        }
+        Err(_) => return see_other("/sign-in"),
     };
     let reader = Reader { scope };
     // Read before the page, so that the script misses nothing that happens meanwhile.
@@ -124,9 +140,29 @@ async fn answer(
             (status, Page { title: "Error".into(), main })
         }
     };
+    respond(web, request, &reader, status, &page, newest).await
+}
+
+fn see_other(url: &str) -> HttpResponse {
+    HttpResponse::SeeOther().insert_header((header::LOCATION, url)).finish()
+}
+
+/// Responds with a page and its head.
+async fn respond(
+    web: &Web,
+    request: &HttpRequest,
+    reader: &Reader,
+    status: u16,
+    page: &Page,
+    newest: Option<EventId>,
+) -> HttpResponse {
     let workers = web.queue.live_workers().await.map(|workers| workers.len()).ok();
     let status = actix_web::http::StatusCode::from_u16(status).unwrap_or_default();
-    let text = whole(&page, Some(Place { path: request.path(), workers, newest })).into_string();
+    let path = request.path();
+    // A report is read at leisure, and counts all tasks. The response to a form cannot be fetched again.
+    let is_live = path != report::PATH && request.method() == Method::GET;
+    let place = Place { path, workers, newest, is_live, may_submit: reader.may_submit() };
+    let text = whole(page, Some(place)).into_string();
     HttpResponse::build(status).content_type("text/html; charset=utf-8").body(text)
 }
 
@@ -141,12 +177,13 @@ pub(super) async fn missing(web: Data<Web>, request: HttpRequest) -> HttpRespons
     }
 }
 
-/// Redirects from a name or the beginning of an id to the page with the whole id.
+/// Redirects from a name or the beginning of an id to the page with the whole id, and from a batch to its page.
 async fn found(web: &Web, request: &HttpRequest, word: &str) -> Option<HttpResponse> {
     allowed(web, request, Scope::Read).ok()?;
-    let id = web.find(word).await.ok()?.id;
-    let place = (header::LOCATION, format!("/tasks/{id}"));
-    (id != word).then(|| HttpResponse::SeeOther().insert_header(place).finish())
+    match web.queue.lookup(word).await.ok()? {
+        Found::Task(task) => (task.id != word).then(|| see_other(&format!("/tasks/{}", task.id))),
+        Found::Batch(batch) => Some(see_other(&format!("/batches/{}", batch.id))),
+    }
 }
 
 /// What the head of a page tells.
@@ -154,6 +191,9 @@ struct Place<'a> {
     path: &'a str,
     workers: Option<usize>,
     newest: Option<EventId>,
+    /// Whether the script reloads the page after each event.
+    is_live: bool,
+    may_submit: bool,
 }
 
 /// A page with its head. Without a place it is for people who are not signed in.
@@ -164,13 +204,15 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
             head {
                 meta charset="utf-8";
                 meta name="viewport" content="width=device-width, initial-scale=1";
+                // Under the header's `no-referrer`, a browser sends forms with the origin `null`, which is refused.
+                @if place.is_some() { meta name="referrer" content="same-origin"; }
                 title { (harmless(&page.title)) " · leasehold" }
                 link rel="stylesheet" href="/assets/style.css";
                 link rel="icon" href="/assets/icon.svg";
                 script src="/assets/script.js" defer {}
             }
             body data-after=[place.as_ref().and_then(|place| place.newest)] {
-                @if let Some(Place { path, workers, .. }) = place {
+                @if let Some(Place { path, workers, is_live, may_submit, .. }) = place {
                     a.skip href="#main" { "Skip to content" }
                     header {
                         a.brand href="/" { "leasehold" }
@@ -179,8 +221,7 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
                                 a href=(address) aria-current=[(path == address).then_some("page")] { (name) }
                             }
                         }
-                        // The script reloads a page with parts after each event. A report is read at leisure, and counts all tasks.
-                        span.health.soft data-part=[(path != report::PATH).then_some("health")] {
+                        span.health.soft data-part=[is_live.then_some("health")] {
                             @match workers {
                                 Some(0) => { i.dot.none {} "no worker" },
                                 Some(1) => { i.dot {} "1 worker" },
@@ -188,8 +229,9 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
                                 None => { i.dot.none {} "store unavailable" },
                             }
                         }
+                        @if may_submit { a.button href=(new_task::PATH) { "New task" } }
                         form action="/tasks" role="search" {
-                            input type="search" name="find" aria-label="Find a task" placeholder="Name or id";
+                            input type="search" name="find" aria-label="Find a task" placeholder="Name, id, command, error";
                         }
                     }
                 }

@@ -6,13 +6,16 @@ use jiff::tz::TimeZone;
 use leasehold::client::{MOST_COUNTED, Overview, TaskFilter, TaskGroup, Waiting};
 use leasehold::domain::limit::used;
 use leasehold::domain::missed::MissedRuns;
+use leasehold::domain::pause::Pause;
 use leasehold::domain::secret::masked;
 use leasehold::domain::why::{Finding, TASK};
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use maud::{Markup, html};
 
-use super::{Page, Reader, answer, button, counted, group_url, length, plot, row_with_change};
+use super::{
+    Page, Reader, answer, button, counted, group_url, length, pauses, plot, row_with_change,
+};
 use crate::server::Web;
 use crate::server::answers::{Limit, Task};
 use crate::server::problem::{Problem, without_advice};
@@ -51,6 +54,7 @@ struct Reason {
 async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     let seen = web.queue.overview(MOST_ENDED).await?;
     let limits = web.limits().await?;
+    let paused = web.queue.pauses().await?;
     let running = &seen.running[..seen.running.len().min(MOST_RUNNING)];
     let interrupted = &seen.interrupted[..seen.interrupted.len().min(MOST_RUNNING)];
     let labels = Labels::of(
@@ -86,10 +90,14 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
         && seen.waiting.is_empty()
         && seen.ended.is_empty();
     Ok(html! {
-        div data-part="head" {
-            h1 { (headline(&seen)) }
-            p.soft { (needs(&seen, attention, &limits, &groups, &missed)) }
+        div.head {
+            div data-part="head" {
+                h1 { (headline(&seen)) }
+                p.soft { (needs(&seen, attention, &limits, &groups, &missed, &paused)) }
+            }
+            (pauses::form(&paused, reader))
         }
+        (pauses::list(&paused, reader))
         @if is_new {
             section.card.first data-part="first" {
                 p { "Queue a command in a terminal. It runs in that directory, even after you close the terminal." }
@@ -170,11 +178,17 @@ fn needs(
     limits: &[Limit],
     groups: &[Reason],
     missed: &[MissedRuns],
+    paused: &[Pause],
 ) -> Markup {
     let mut needs: Vec<String> = Vec::new();
     if seen.workers.is_empty() && seen.waiting_count + seen.interrupted.len() > 0 {
         needs.push("No worker is running, so no task can start.".into());
     }
+    needs.extend(
+        paused
+            .iter()
+            .map(|pause| format!("No task of {} starts until you resume it.", pause.scope)),
+    );
     for worker in &seen.workers {
         needs.extend(
             worker.trouble.iter().map(|trouble| format!("A worker cannot start tasks: {trouble}.")),

@@ -11,7 +11,7 @@ use maud::{Markup, html};
 use serde::Deserialize;
 
 use super::{
-    DAY, Page, Reader, answer, button, diff, length, life, mark_of, result, shown_status,
+    DAY, Page, Reader, answer, button, diff, graph, length, life, mark_of, result, shown_status,
     task_mark, words,
 };
 use crate::server::Web;
@@ -99,6 +99,7 @@ async fn main(
         }
         section.card.life data-part="life" tabindex="0" aria-label="Timeline" { (life::line(run, &history)) }
         @if (waits || task.interrupted) && !found.is_empty() { (why(&found)) }
+        (graph::picture(&web.queue.dependency_graph(&run.id).await?))
         div.two {
             (output(task, &log, attempt))
             aside {
@@ -203,6 +204,13 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
     html! {
         dl {
             dt { "Id" } dd { code { (task.short_id) } }
+            @if let Some(place) = &detail.batch {
+                dt { "Batch" } dd { a href={ "/batches/" (place.batch_id) } { (harmless(&place.batch)) } ", task " (place.number) }
+                dt { "Parameters" }
+                dd { @for (column, value) in &place.parameters { div { code { (harmless(column)) " = " (harmless(value)) } } } }
+            } @else if let Some(batch) = settings.and_then(|settings| settings.batch.as_ref()) {
+                dt { "Batch" } dd { a href={ "/batches/" (batch) } { "before a retry" } }
+            }
             dt { "Kind" } dd { (harmless(&task.kind)) }
             @if let Some(host) = &task.host { dt { "Host" } dd { (harmless(host)) } }
             @if let Some(cwd) = directory_of(detail) { dt { "Directory" } dd { code { (harmless(&cwd)) } } }

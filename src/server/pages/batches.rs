@@ -1,0 +1,258 @@
+//! The list of batches, and the page of one.
+
+use std::collections::HashMap;
+
+use actix_web::web::{Data, Path};
+use actix_web::{HttpRequest, HttpResponse};
+use leasehold::client::BatchTask;
+use leasehold::domain::batch::{Batch, BatchCounts};
+use leasehold::domain::status::Status;
+use maud::{Markup, html};
+
+use super::post::Fields;
+use super::selecting::{self, Action};
+use super::{
+    Page, Reader, answer, graph, length, mark, moment, see_other, shown_status, task_mark, words,
+};
+use crate::server::access::Scope;
+use crate::server::answers::{Task, Time};
+use crate::server::problem::{Answer, Problem};
+use crate::server::{Web, allowed};
+use crate::view::harmless::harmless;
+
+const PAGE: u32 = 50;
+const MAX_LISTED: u32 = 100;
+/// A longer value is cut in the table, in characters. The task's page has all of it.
+const MAX_VALUE: usize = 120;
+
+/// The tasks of a batch that have one of some statuses.
+pub(super) struct Tab {
+    /// The value of `status` in a URL.
+    pub key: &'static str,
+    title: &'static str,
+    /// Empty for all.
+    pub statuses: &'static [Status],
+    count: fn(&BatchCounts) -> usize,
+}
+
+pub(super) const WAITING: &[Status] =
+    &[Status::Queued, Status::WaitingDependency, Status::RetryWait];
+
+static TABS: [Tab; 7] = [
+    Tab { key: "", title: "All", statuses: &[], count: |n| n.total },
+    Tab { key: "running", title: "Running", statuses: &[Status::Running], count: |n| n.running },
+    Tab { key: "waiting", title: "Waiting", statuses: WAITING, count: |n| n.waiting },
+    Tab {
+        key: "completed",
+        title: "Completed",
+        statuses: &[Status::Completed],
+        count: |n| n.completed,
+    },
+    Tab {
+        key: "failed",
+        title: "Failed",
+        statuses: &[Status::Failed, Status::TimedOut],
+        count: |n| n.failed,
+    },
+    Tab {
+        key: "cancelled",
+        title: "Cancelled",
+        statuses: &[Status::Cancelled],
+        count: |n| n.cancelled,
+    },
+    Tab { key: "skipped", title: "Skipped", statuses: &[Status::Skipped], count: |n| n.skipped },
+];
+
+impl Tab {
+    pub(super) fn of(fields: &Fields) -> Answer<&'static Tab> {
+        let known = "running, waiting, completed, failed, cancelled or skipped";
+        let tab = TABS.iter().find(|tab| tab.key == fields.text("status"));
+        tab.ok_or_else(|| Problem::invalid(format!("unknown status: choose {known}")))
+    }
+
+    /// The URL of the page that follows the task with the number `after`.
+    pub(super) fn url(&self, batch_id: &str, after: u32) -> String {
+        match (self.key, after) {
+            ("", 0) => format!("/batches/{batch_id}"),
+            (key, 0) => format!("/batches/{batch_id}?status={key}"),
+            (key, _) => format!("/batches/{batch_id}?status={key}&after={after}"),
+        }
+    }
+}
+
+pub(super) async fn list(web: Data<Web>, request: HttpRequest) -> HttpResponse {
+    answer(&web, &request, async |_| {
+        let batches = web.queue.batches(None, MAX_LISTED + 1).await?;
+        let main = html! {
+            h1 { "Batches" }
+            section.card data-part="batches" {
+                @if batches.is_empty() {
+                    p.note { "No batches yet. Queue one with " code { "leasehold add --name sweep --each lr=0.1,0.2 -- ./train.sh {lr}" } "." }
+                }
+                @for batch in batches.iter().take(MAX_LISTED as usize) { (line(batch)) }
+                @if batches.len() > MAX_LISTED as usize {
+                    p.note.soft { "Only " (MAX_LISTED) " batches are listed. Search for a name to open another." }
+                }
+            }
+        };
+        Ok(Page { title: "Batches".into(), main })
+    })
+    .await
+}
+
+/// One batch of a list.
+pub(super) fn line(batch: &Batch) -> Markup {
+    html! {
+        div.batch {
+            (mark(batch.status().as_str()))
+            div.what {
+                a href={ "/batches/" (batch.id) } { b { (harmless(&batch.name)) } } " "
+                code.soft { (shortened(&batch.description)) }
+            }
+            (bar(&batch.counts))
+            small.num { (batch.progress()) @if let Some(at) = batch.ended_at { " · ended " (moment(Time::of(at), at)) } }
+        }
+    }
+}
+
+fn bar(counts: &BatchCounts) -> Markup {
+    let parts = [
+        ("good", counts.completed),
+        ("bad", counts.failed),
+        ("off", counts.cancelled + counts.skipped),
+        ("run", counts.running),
+    ];
+    let starts = parts.iter().scan(0, |end, (_, count)| Some(std::mem::replace(end, *end + count)));
+    html! {
+        svg.progress viewBox={ "0 0 " (counts.total.max(1)) " 1" } preserveAspectRatio="none" role="progressbar" aria-label="Ended tasks"
+            aria-valuemin="0" aria-valuemax=(counts.total) aria-valuenow=(counts.ended()) aria-valuetext=(counts.outcomes()) {
+            @for ((class, count), start) in parts.iter().zip(starts) { rect class=(class) x=(start) width=(count) height="1" {} }
+        }
+    }
+}
+
+fn shortened(text: &str) -> String {
+    let start: String = text.chars().take(MAX_VALUE).collect();
+    harmless(&start) + if start.len() < text.len() { "…" } else { "" }
+}
+
+pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String>) -> HttpResponse {
+    let batch = match allowed(&web, &request, Scope::Read) {
+        Ok(_) => web.queue.batch(&word).await.map_err(Problem::from),
+        Err(problem) => Err(problem),
+    };
+    // A name may soon mean another batch.
+    if let Some(batch) = batch.as_ref().ok().filter(|batch| batch.id != *word) {
+        let query = request.uri().query().map(|query| format!("?{query}")).unwrap_or_default();
+        return see_other(&format!("/batches/{}{query}", batch.id));
+    }
+    answer(&web, &request, async |reader| {
+        let (batch, query) = (batch?, Fields::parse(request.query_string())?);
+        let after = query.get("after").map_or(Ok(0), str::parse);
+        let after = after.map_err(|_| Problem::invalid("invalid `after`: give a task's number"))?;
+        let tab = Tab::of(&query)?;
+        let main = html! {
+            (head(&batch, reader))
+            (graph::picture(&web.queue.dependency_graph(&batch.id).await?))
+            nav.tabs aria-label="Status" data-part="tabs" data-scroll {
+                @for other in TABS.iter().filter(|other| other.key == tab.key || (other.count)(&batch.counts) > 0) {
+                    a href=(other.url(&batch.id, 0)) aria-current=[(other.key == tab.key).then_some("page")] {
+                        (other.title) " " span.num { ((other.count)(&batch.counts)) }
+                    }
+                }
+            }
+            div data-part="tasks" { (tasks(&web, &batch, tab, after, reader).await?) }
+        };
+        Ok(Page { title: batch.name, main })
+    })
+    .await
+}
+
+fn head(batch: &Batch, reader: &Reader) -> Markup {
+    let (counts, status) = (&batch.counts, batch.status().as_str());
+    html! {
+        div.head data-part="head" {
+            div {
+                h1 { (harmless(&batch.name)) span.pill.{ "is-" (status) } { (mark(status)) (words(status)) } }
+                details #command { summary { code { (harmless(&batch.description)) } } }
+            }
+            @if reader.may_operate() {
+                form.buttons method="post" action=(selecting::PATH) {
+                    input type="hidden" name="batch" value=(batch.id);
+                    input type="hidden" name="all" value="1";
+                    @if counts.failed > 0 || batch.is_halted { (Action::Retry.button("Retry failures")) }
+                    @if batch.has_ended() { (Action::Remove.button("Remove the batch")) }
+                    @else { (Action::Cancel.button("Cancel the rest")) }
+                }
+            }
+        }
+        section.card.summary data-part="progress" data-settling[batch.has_ended() && batch.ended_at.is_none()] {
+            p.num { (batch.progress()) }
+            (bar(counts))
+            p.soft {
+                "Submitted " (moment(Time::of(batch.created_at), batch.created_at))
+                @if let Some(at) = batch.ended_at { " · ended " (moment(Time::of(at), at)) }
+                @if let Some(tasks) = batch.max_parallel { " · at most " (tasks) " at once" }
+                @if let Some(failures) = batch.halt_after { " · halts after " (super::counted(failures as usize, "failure")) }
+            }
+        }
+    }
+}
+
+async fn tasks(web: &Web, batch: &Batch, tab: &Tab, after: u32, reader: &Reader) -> Answer<Markup> {
+    let mut places = web.queue.batch_tasks(batch, tab.statuses, after, PAGE + 1).await?;
+    let has_next = places.len() > PAGE as usize;
+    places.truncate(PAGE as usize);
+    let ids = places.iter().map(|place| place.task_id.clone()).collect();
+    let shown = web.shown(&web.queue.tasks_by_id(ids).await?).await?;
+    let by_id: HashMap<&String, &Task> = shown.iter().map(|task| (&task.id, task)).collect();
+    let table = html! {
+        div.card.table tabindex="0" role="group" aria-label="Tasks of the batch" data-scroll {
+            table {
+                thead { tr {
+                    @if reader.may_operate() { td {} }
+                    th scope="col" { "Task" }
+                    th scope="col" { "Status" }
+                    @for column in &batch.columns { th scope="col" { (harmless(column)) } }
+                    th.end scope="col" { "Duration" }
+                } }
+                tbody { @for place in &places { (row(place, by_id.get(&place.task_id).copied(), reader)) } }
+            }
+        }
+    };
+    let list = [("batch", batch.id.as_str()), ("status", tab.key)];
+    let last = places.last().filter(|_| has_next);
+    Ok(html! {
+        @if places.is_empty() { p.count.soft { "No tasks" } }
+        @else { (selecting::form(&list, &shown, (tab.count)(&batch.counts), tab.statuses, &table, reader)) }
+        @if after > 0 || has_next {
+            p.more {
+                @if after > 0 { a href=(tab.url(&batch.id, 0)) { "First page" } }
+                @if after > 0 && has_next { " · " }
+                @if let Some(last) = last { a rel="next" href=(tab.url(&batch.id, last.number)) { "Next page" } }
+            }
+        }
+    })
+}
+
+/// `task` is missing if it was removed.
+fn row(place: &BatchTask, task: Option<&Task>, reader: &Reader) -> Markup {
+    let name = harmless(&task.and_then(|task| task.name.clone()).unwrap_or_else(|| place.name()));
+    html! {
+        tr {
+            @if reader.may_operate() { td.tick { @if let Some(task) = task { (selecting::checkbox(task)) } } }
+            @if let Some(task) = task {
+                th scope="row" { a href={ "/tasks/" (task.id) } { (name) } }
+                td {
+                    span.state { (task_mark(task)) (words(if task.interrupted { "interrupted" } else { shown_status(task) })) }
+                    @if let Some(reason) = task.reason.as_ref().filter(|_| task.is_over()) { small { (shortened(reason)) } }
+                }
+            } @else {
+                th.soft scope="row" { (name) }
+                td.soft { (words(place.status.map_or("unknown", Status::as_str))) ", removed" }
+            }
+            @for (_, value) in &place.parameters { td { code { (shortened(value)) } } }
+            td.num.end { @if let Some(seconds) = task.and_then(|task| task.seconds) { (length(seconds)) } }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! Pausing and resuming the queue.
+
+use actix_web::web::{Data, Payload};
+use actix_web::{HttpRequest, HttpResponse};
+use leasehold::domain::pause::{Pause, Scope as Paused};
+use leasehold::domain::transition::Principal;
+use maud::{Markup, html};
+
+use super::post::{ACTOR, Reply, receive};
+use super::{Reader, moment};
+use crate::server::Web;
+use crate::server::access::Scope;
+use crate::server::answers::Time;
+use crate::server::problem::Problem;
+use crate::view::harmless::harmless;
+
+pub(super) async fn pause(web: Data<Web>, request: HttpRequest, body: Payload) -> HttpResponse {
+    receive(&web, &request, body, Scope::Operate, async |fields| {
+        let reason = fields.get("reason").map(str::to_owned);
+        web.queue.pause(Paused::Queue, Principal::operator(ACTOR), reason).await?;
+        Ok(Reply::Redirect("/".into()))
+    })
+    .await
+}
+
+pub(super) async fn resume(web: Data<Web>, request: HttpRequest, body: Payload) -> HttpResponse {
+    receive(&web, &request, body, Scope::Operate, async |fields| {
+        let scope = Paused::parse(fields.text("scope"), fields.text("value"));
+        let scope = scope.filter(|scope| !scope.value().contains('\0'));
+        let unknown = || Problem::invalid("unknown pause: reload the page and try again");
+        web.queue.resume(&scope.ok_or_else(unknown)?).await?;
+        Ok(Reply::Redirect("/".into()))
+    })
+    .await
+}
+
+/// The form that pauses the whole queue, unless it is paused.
+pub(super) fn form(pauses: &[Pause], reader: &Reader) -> Markup {
+    html! {
+        div data-part="pause" {
+            @if reader.may_operate() && pauses.iter().all(|pause| pause.scope != Paused::Queue) {
+                form.pause method="post" action="/pause" {
+                    input name="reason" aria-label="Reason for the pause" placeholder="Reason (optional)" autocomplete="off";
+                    button { "Pause the queue" }
+                }
+            }
+        }
+    }
+}
+
+pub(super) fn list(pauses: &[Pause], reader: &Reader) -> Markup {
+    html! {
+        section.card.paused data-part="pauses" hidden[pauses.is_empty()] {
+            @for pause in pauses {
+                @let scope = harmless(&pause.scope.to_string());
+                form.line method="post" action="/resume" {
+                    i.mark.wait role="img" aria-label="paused" {}
+                    div {
+                        b { "Paused: " (scope) }
+                        small {
+                            "Since " (moment(Time::of(pause.since), pause.since)) ", by " (harmless(&pause.by.id))
+                            @if let Some(reason) = &pause.reason { ": " (harmless(reason)) }
+                        }
+                        small { "Running tasks continue, and waiting tasks do not start." }
+                    }
+                    @if reader.may_operate() {
+                        input type="hidden" name="scope" value=(pause.scope.word());
+                        input type="hidden" name="value" value=(pause.scope.value());
+                        button.main aria-label={ "Resume " (scope) } { "Resume" }
+                    }
+                }
+            }
+        }
+    }
+}
