@@ -89,7 +89,7 @@ pub(super) async fn list(web: Data<Web>, request: HttpRequest) -> HttpResponse {
                 @if batches.is_empty() {
                     p.note { "No batches yet. Queue one with " code { "leasehold add --name sweep --each lr=0.1,0.2 -- ./train.sh {lr}" } "." }
                 }
-                @for batch in batches.iter().take(MAX_LISTED as usize) { (line(batch)) }
+                @for batch in batches.iter().take(MAX_LISTED as usize) { (line(batch, None)) }
                 @if batches.len() > MAX_LISTED as usize {
                     p.note.soft { "Only " (MAX_LISTED) " batches are listed. Search for a name to open another." }
                 }
@@ -100,8 +100,8 @@ pub(super) async fn list(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     .await
 }
 
-/// One batch of a list.
-pub(super) fn line(batch: &Batch) -> Markup {
+/// One batch of a list, with the reason why it is waiting.
+pub(super) fn line(batch: &Batch, reason: Option<&str>) -> Markup {
     html! {
         div.batch {
             (mark(batch.status().as_str()))
@@ -110,7 +110,11 @@ pub(super) fn line(batch: &Batch) -> Markup {
                 code.soft { (shortened(&batch.description)) }
             }
             (bar(&batch.counts))
-            small.num { (batch.progress()) @if let Some(at) = batch.ended_at { " · ended " (moment(Time::of(at), at)) } }
+            small.num {
+                (batch.progress())
+                @if let Some(at) = batch.ended_at { " · ended " (moment(Time::of(at), at)) }
+                @if let Some(reason) = reason { " · " (harmless(reason)) }
+            }
         }
     }
 }

@@ -3,7 +3,9 @@
 use actix_web::web::Data;
 use actix_web::{HttpRequest, HttpResponse};
 use jiff::tz::TimeZone;
-use leasehold::client::{MOST_COUNTED, Overview, TaskFilter, TaskGroup, Waiting};
+use leasehold::client::{
+    BatchOverview, BatchState, MOST_COUNTED, Overview, TaskFilter, TaskGroup, Waiting,
+};
 use leasehold::domain::limit::used;
 use leasehold::domain::missed::MissedRuns;
 use leasehold::domain::pause::Pause;
@@ -14,7 +16,8 @@ use leasehold::store::Run;
 use maud::{Markup, html};
 
 use super::{
-    Page, Reader, answer, button, counted, group_url, length, pauses, plot, row_with_change,
+    Page, Reader, answer, batches, button, counted, group_url, length, pauses, plot,
+    row_with_change,
 };
 use crate::server::Web;
 use crate::server::answers::{Limit, Task};
@@ -52,7 +55,8 @@ struct Reason {
 }
 
 async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
-    let seen = web.queue.overview(MOST_ENDED).await?;
+    let all = web.queue.overview_with_batches(MOST_ENDED).await?;
+    let seen = &all.tasks;
     let limits = web.limits().await?;
     let paused = web.queue.pauses().await?;
     let running = &seen.running[..seen.running.len().min(MOST_RUNNING)];
@@ -79,21 +83,22 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
             reader,
         )
     };
-    let groups = groups(web, &seen, &limits, &labels);
+    let groups = groups(web, seen, &limits, &labels);
     let attention = web.queue.count(&TaskFilter::Group(TaskGroup::Attention), MOST_COUNTED).await?;
-    let [(_, omitted_ended), _] = omitted_ended(&seen, &labels);
+    let [(_, omitted_ended), _] = omitted_ended(seen, &labels);
     let plots = web.day.plots(&web.queue).await?;
     let last = |values: &[f64]| values.last().copied().unwrap_or(0.0);
     let (ended, waited) = (last(&plots.ended), last(&plots.waited));
     let is_new = seen.running.is_empty()
         && interrupted.is_empty()
         && seen.waiting.is_empty()
+        && all.batches.is_empty()
         && seen.ended.is_empty();
     Ok(html! {
         div.head {
             div data-part="head" {
-                h1 { (headline(&seen)) }
-                p.soft { (needs(&seen, attention, &limits, &groups, &missed, &paused)) }
+                h1 { (headline(&all)) }
+                p.soft { (needs(&all, attention, &limits, &groups, &missed, &paused)) }
             }
             (pauses::form(&paused, reader))
         }
@@ -114,6 +119,13 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
                     (plot::area(&plots.waited, "wait", &format!("median time in the queue in the last day, {} in the last hour", length(waited))))
                 }
             }
+            @if !all.batches.is_empty() {
+                section data-part="batches" {
+                    h2 { "Batches" }
+                    div.card { @for state in &all.batches { (batch(web, state, &limits)) } }
+                    @if all.has_more_batches { p.more { a href="/batches" { "All batches" } } }
+                }
+            }
             @if !running.is_empty() {
                 section data-part="running" {
                     h2 { "Running " span { (counted(seen.running.len(), "task")) " on " (counted(seen.workers.len(), "worker")) } }
@@ -132,7 +144,7 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
                 section data-part="waiting" {
                     h2 { "Waiting " span { (counted(seen.waiting_count, "task")) ", grouped by reason" } }
                     div.card { @for group in &groups { (waiting(group, reader)) } }
-                    (more(TaskGroup::Waiting, omitted_waiting(&seen)))
+                    (more(TaskGroup::Waiting, omitted_waiting(seen)))
                 }
             }
             @if !seen.ended.is_empty() {
@@ -147,20 +159,34 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     })
 }
 
+/// A batch that waits says why, unless some of its tasks are running.
+fn batch(web: &Web, state: &BatchState, limits: &[Limit]) -> Markup {
+    let waiting = state.waiting.as_ref().filter(|_| state.batch.counts.running == 0);
+    let reason = waiting.map(|waiting| {
+        let locks = LockLooks::new(web.locks.clone()).of(&needs_of(&waiting.first));
+        let found = [waiting.found.clone(), locks].concat();
+        let reason = reasons(None, [&waiting.first], vec![found.clone()]).pop().flatten();
+        let blocks = found.iter().find(|finding| finding.blocks);
+        group(waiting, blocks, &masked(&reason.unwrap_or_default()), limits).reason
+    });
+    batches::line(&state.batch, reason.as_deref())
+}
+
 /// The link to the tasks that a section leaves out.
 fn more(group: TaskGroup, count: Option<String>) -> Markup {
     html! { @if let Some(count) = count { p.more { a href=(group_url(group)) { "and " (count) " more" } } } }
 }
 
 /// Each count links to the tasks that it counts.
-fn headline(seen: &Overview) -> Markup {
+fn headline(all: &BatchOverview) -> Markup {
+    let seen = &all.tasks;
     let counts = [
-        (TaskGroup::Running, seen.running.len(), "running"),
+        (TaskGroup::Running, all.running_count, "running"),
         (TaskGroup::Interrupted, seen.interrupted.len(), "interrupted"),
-        (TaskGroup::Waiting, seen.waiting_count, "waiting"),
-        (TaskGroup::Ended, seen.ended_count, "ended in 24 h"),
+        (TaskGroup::Waiting, all.waiting_count, "waiting"),
+        (TaskGroup::Ended, all.ended_count, "ended in 24 h"),
     ];
-    let is_idle = seen.running.len() + seen.interrupted.len() + seen.waiting_count == 0;
+    let is_idle = all.running_count + seen.interrupted.len() + all.waiting_count == 0;
     let counts = counts.into_iter().filter(|(_, count, _)| *count > 0);
     html! {
         @if is_idle { "No tasks running or waiting" }
@@ -173,15 +199,16 @@ fn headline(seen: &Overview) -> Markup {
 
 /// The answer to the only question at two in the morning.
 fn needs(
-    seen: &Overview,
+    all: &BatchOverview,
     attention: usize,
     limits: &[Limit],
     groups: &[Reason],
     missed: &[MissedRuns],
     paused: &[Pause],
 ) -> Markup {
+    let seen = &all.tasks;
     let mut needs: Vec<String> = Vec::new();
-    if seen.workers.is_empty() && seen.waiting_count + seen.interrupted.len() > 0 {
+    if seen.workers.is_empty() && all.waiting_count + seen.interrupted.len() > 0 {
         needs.push("No worker is running, so no task can start.".into());
     }
     needs.extend(
@@ -195,7 +222,7 @@ fn needs(
         );
     }
     let stays_closed = |limit: &&Limit| limit.reason.is_some() && limit.opens_at.is_none();
-    for limit in limits.iter().filter(stays_closed).filter(|_| seen.waiting_count > 0) {
+    for limit in limits.iter().filter(stays_closed).filter(|_| all.waiting_count > 0) {
         needs.push(format!("The limit {} is closed until you open it.", limit.name));
     }
     let opening = |group: &&Reason| {
@@ -206,8 +233,8 @@ fn needs(
     };
     let later = groups.iter().find_map(|group| opening(&group));
     html! {
-        @if seen.failed_count > 0 {
-            a.bad href=(group_url(TaskGroup::Failed)) { (counted(seen.failed_count, "task")) " failed in the last 24 hours" } ". "
+        @if all.failed_count > 0 {
+            a.bad href=(group_url(TaskGroup::Failed)) { (counted(all.failed_count, "task")) " failed in the last 24 hours" } ". "
         }
         @if attention > 0 {
             a href=(group_url(TaskGroup::Attention)) {
@@ -221,7 +248,7 @@ fn needs(
         }
         @if missed.len() > MOST_NAMED { a href="/report?since=24h" { "More schedules missed runs" } ". " }
         @if !needs.is_empty() { strong { (harmless(&needs.join(" "))) } }
-        @else if seen.failed_count + attention + missed.len() == 0 { "Nothing needs your attention." }
+        @else if all.failed_count + attention + missed.len() == 0 { "Nothing needs your attention." }
         @if let Some(later) = later { " " (harmless(&later)) }
     }
 }
