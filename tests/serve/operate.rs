@@ -320,7 +320,8 @@ fn the_picture_has_several_levels_collapses_batches_and_is_bounded() {
         assert_has(
             &page(&server, &format!("/tasks/{plot}")),
             &[
-                &format!("href=\"/tasks/{fetch}\" aria-label=\"fetch: completed\""),
+                &format!("href=\"/tasks/{fetch}\""),
+                "<title>fetch: completed</title>",
                 &format!("href=\"/batches/{sweep}\""),
                 "batch · 0/30",
                 "and 3 more",

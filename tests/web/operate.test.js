@@ -71,7 +71,7 @@ test('the new pages suit everybody, also in the dark and on a phone', async () =
 
 test('a selection survives a refresh, and is retried', async () => {
   await page.goto(`${server.url}/tasks/plot`);
-  await page.getByRole('link', { name: 'sweep: running' }).click();
+  await page.locator('.graph').getByRole('link', { name: 'sweep' }).click();
   assert.equal(await button('Retry selected').isDisabled(), true);
   await page.getByLabel('All on this page').check();
   await page.getByText('4 selected').waitFor();

@@ -342,9 +342,8 @@ document.addEventListener('submit', async event => {
   }
 });
 
-document.querySelector('.tabs [aria-current]')?.scrollIntoView({ inline: 'center', block: 'nearest' });
-for (const own of document.querySelectorAll('.graph .own')) {
-  const [graph, { x, width }] = [own.closest('.graph'), own.getBoundingClientRect()];
-  graph.scrollLeft = x + width / 2 - innerWidth / 2;
+for (const current of document.querySelectorAll('.tabs [aria-current], .graph .own')) {
+  const { x, width } = current.getBoundingClientRect();
+  current.closest('.tabs, .graph').scrollLeft = x + width / 2 - innerWidth / 2;
 }
 document.querySelectorAll('[data-go]').forEach(link => location.replace(link.href));

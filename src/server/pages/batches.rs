@@ -157,7 +157,6 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
         let tab = Tab::of(&query)?;
         let main = html! {
             (head(&batch, reader))
-            (graph::picture(&web.queue.dependency_graph(&batch.id).await?))
             nav.tabs aria-label="Status" data-part="tabs" data-scroll {
                 @for other in TABS.iter().filter(|other| other.key == tab.key || (other.count)(&batch.counts) > 0) {
                     a href=(other.url(&batch.id, 0)) aria-current=[(other.key == tab.key).then_some("page")] {
@@ -166,6 +165,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
                 }
             }
             div data-part="tasks" { (tasks(&web, &batch, tab, after, reader).await?) }
+            (graph::picture(&web.queue.dependency_graph(&batch.id).await?))
         };
         Ok(Page { title: batch.name, main })
     })

@@ -44,7 +44,7 @@ pub(super) fn picture(graph: &DependencyGraph) -> Markup {
             @if !graph.edges.is_empty() {
                 h2 {
                     "Dependencies"
-                    span { "left to right" @if graph.edges.iter().any(|edge| !edge.must_complete) { "; dashed: any outcome will do" } }
+                    span { @if graph.edges.iter().any(|edge| !edge.must_complete) { "dashed: any outcome will do" } }
                 }
                 div.card.graph tabindex="0" role="group" aria-label="Dependencies" data-scroll {
                     svg width=(width) height=(height) viewBox={ "0 0 " (width) " " (height) } {
@@ -80,15 +80,25 @@ fn layout(levels: impl Iterator<Item = i32>) -> (Vec<Point>, Point) {
             2 + row * ROW + (rows - sizes[&level]) * ROW / 2,
         )
     };
-    let size = (4 + sizes.len().saturating_sub(1) * COLUMN + WIDTH, 4 + (rows - 1) * ROW + HEIGHT);
+    let size = (4 + sizes.len().saturating_sub(1) * COLUMN + WIDTH, rows * ROW);
     (places.into_iter().map(point).collect(), size)
 }
 
 fn arrow(from: Point, to: Point, is_solid: bool) -> Markup {
     let (x1, y1, x2, y2) = (from.0 + WIDTH, from.1 + HEIGHT / 2, to.0, to.1 + HEIGHT / 2);
     let (bend, end) = (x2.saturating_sub(24), x2.saturating_sub(6));
+    let gap = COLUMN - WIDTH;
+    // An arrow that skips a column runs between two rows, or it would hide the arrows on its way.
+    let (start, y) = match x2 > x1 + gap {
+        true => {
+            let (lane, turn) = (y1 + ROW / 2, x1 + gap / 2);
+            let out = format!("C{turn} {y1} {turn} {lane} {} {lane}", x1 + gap);
+            (format!("{out}H{}", x2 - gap), lane)
+        }
+        false => (String::new(), y1),
+    };
     html! {
-        path.edge.dashed[!is_solid] d=(format!("M{x1} {y1}C{} {y1} {bend} {y2} {end} {y2}", x1 + 20)) {}
+        path.edge.dashed[!is_solid] d=(format!("M{x1} {y1}{start}C{bend} {y} {bend} {y2} {end} {y2}")) {}
         path.tip d=(format!("M{x2} {y2}l-7 -4v8z")) {}
     }
 }
@@ -123,7 +133,7 @@ fn node(node: &GraphNode, (x, y): Point, is_own: bool) -> Markup {
     let pages = if node.batch.is_some() { "/batches/" } else { "/tasks/" };
     html! {
         @if is_own || node.status.is_none() { (shape) }
-        @else { a href={ (pages) (node.id) } aria-label=(about) { (shape) } }
+        @else { a href={ (pages) (node.id) } { (shape) } }
     }
 }
 

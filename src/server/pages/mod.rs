@@ -231,7 +231,7 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
                         }
                         @if may_submit { a.button href=(new_task::PATH) { "New task" } }
                         form action="/tasks" role="search" {
-                            input type="search" name="find" aria-label="Find a task" placeholder="Name, id, command, error";
+                            input type="search" name="find" aria-label="Find a task" placeholder="Name, command, error";
                         }
                     }
                 }

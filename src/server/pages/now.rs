@@ -212,9 +212,7 @@ fn needs(
         needs.push("No worker is running, so no task can start.".into());
     }
     needs.extend(
-        paused
-            .iter()
-            .map(|pause| format!("No task of {} starts until you resume it.", pause.scope)),
+        paused.iter().map(|pause| format!("Resume {} to let its tasks start.", pause.scope)),
     );
     for worker in &seen.workers {
         needs.extend(

@@ -99,7 +99,6 @@ async fn main(
         }
         section.card.life data-part="life" tabindex="0" aria-label="Timeline" { (life::line(run, &history)) }
         @if (waits || task.interrupted) && !found.is_empty() { (why(&found)) }
-        (graph::picture(&web.queue.dependency_graph(&run.id).await?))
         div.two {
             (output(task, &log, attempt))
             aside {
@@ -107,6 +106,7 @@ async fn main(
                 section.card data-part="history" { (changes(task, &history)) }
             }
         }
+        (graph::picture(&web.queue.dependency_graph(&run.id).await?))
         @if reader.may_operate() && !task.is_over() { (edit(detail, &found)) }
     })
 }
