@@ -114,6 +114,7 @@ fn a_batch_has_a_page_and_is_retried_cancelled_and_removed_there() {
             post(&server, "/bulk", &fields).body
         };
         assert_has(&whole("retry", ""), &["Retried 2 tasks"]);
+        assert_has(&page(&server, "/report"), &[&url, "2 completed, 58 waiting"]);
         assert_has(&whole("cancel", ""), &["Cancel 58 tasks?"]);
         assert_eq!(count(bench, "queued"), 59);
         assert_has(&whole("cancel", "1"), &["Cancelled 58 tasks"]);

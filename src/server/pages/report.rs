@@ -44,17 +44,21 @@ fn main(report: &Report, since: Option<&str>) -> Markup {
             @if count > 0 { p.more { a href=(url) { "and " (count) " more" } } }
         }
     };
-    let results = |title: &str, tasks: &[ReportedTask], count: usize, url: &str| {
+    let results = |title: &str, tasks: &[ReportedTask], omitted: usize, url: &str| {
         html! {
             @if !tasks.is_empty() {
                 section {
-                    h2 { (title) " " span { (count) } }
+                    h2 { (title) " " span { (tasks.len() + omitted) } }
                     div.card { @for task in tasks { (result(task)) } }
-                    (more(count.saturating_sub(tasks.len()), url))
+                    (more(omitted, url))
                 }
             }
         }
     };
+    // The others are among the notices.
+    let batches: Vec<_> = report.batches.iter().filter(|it| it.counts.attention == 0).collect();
+    let batched = report.batches.iter().map(|batch| batch.counts.running + batch.counts.waiting);
+    let unfinished = (counts.running + counts.waiting).saturating_sub(batched.sum());
     html! {
         div {
             h1 { (report.headline) }
@@ -75,11 +79,21 @@ fn main(report: &Report, since: Option<&str>) -> Markup {
                 @if let Some(words) = report.omitted_attention() { p.more { a href="/tasks" { (words) } } }
             }
         }
-        (results("Done", &report.done, counts.done, "/tasks?status=completed"))
-        (results("Cancelled", &report.cancelled, counts.cancelled, "/tasks?status=cancelled"))
-        @if counts.running + counts.waiting > 0 {
+        @if !batches.is_empty() {
             section {
-                h2 { "Not finished " span { (counts.running + counts.waiting) } }
+                h2 { "Batches " span { (batches.len()) } }
+                div.card {
+                    @for batch in batches {
+                        (entry(&batch.status, &format!("/batches/{}", batch.id), &batch.name, html! { p.soft { (harmless(&batch.in_words())) } }))
+                    }
+                }
+            }
+        }
+        (results("Done", &report.done, report.omitted_done(), "/tasks?status=completed"))
+        (results("Cancelled", &report.cancelled, report.omitted_cancelled(), "/tasks?status=cancelled"))
+        @if unfinished > 0 {
+            section {
+                h2 { "Not finished " span { (unfinished) } }
                 div.card {
                     @for task in &report.running {
                         (entry("running", &task_url(&task.id), &task.label, html! { p.soft { (task.in_words()) } }))
@@ -132,6 +146,7 @@ fn result(task: &ReportedTask) -> Markup {
 fn notice(notice: &Notice) -> Markup {
     let url = match &notice.subject {
         NoticeSubject::Task(id) => task_url(id),
+        NoticeSubject::Batch(id) => format!("/batches/{id}"),
         NoticeSubject::Limit => "/limits".into(),
         NoticeSubject::Schedule => "/schedules".into(),
         _ => "/".into(),
