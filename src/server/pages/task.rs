@@ -178,7 +178,7 @@ fn output(task: &Task, log: &LogPart, earlier: Option<i32>) -> Markup {
             }
             p.note { @if let Some(note) = &log.note { (harmless(note)) } }
             // The script goes on in an open line.
-            pre tabindex="0" aria-label="Output" data-open=[is_open.then_some("")] {
+            pre tabindex="0" role="group" aria-label="Output" data-open=[is_open.then_some("")] {
                 @for piece in &log.pieces {
                     @for line in piece.text.split_inclusive('\n') {
                         span class=[(piece.output == "stderr").then_some("err")] { (last_redraw(line)) }
@@ -247,7 +247,7 @@ fn changes(task: &Task, history: &[HistoryEntry]) -> Markup {
                     (words(&change.status))
                     // The host is shown above already.
                     @if let Some(reason) = change.reason_summary.as_ref().filter(|_| change.status != "running") {
-                        div.soft { (harmless(reason)) }
+                        div.soft { (harmless(reason.trim_end())) }
                     }
                 }
             }
