@@ -132,9 +132,25 @@ pub(crate) fn seconds_left(durations: &[f64], elapsed: &[f64], waiting: usize) -
     }
     let mean =
         durations.iter().map(|seconds| seconds.max(0.0)).sum::<f64>() / durations.len() as f64;
-    let mut free_in: Vec<f64> = elapsed.iter().map(|ran| (mean - ran.max(0.0)).max(0.0)).collect();
+    // A task that has outlasted the mean gets a tenth more, so that the estimate does not stay at zero.
+    let left = |ran: f64| (mean - ran).max(ran / 10.0);
+    let mut free_in: Vec<f64> = elapsed.iter().map(|ran| left(ran.max(0.0))).collect();
     free_in.sort_by(f64::total_cmp);
     // The waiting tasks take the places of the running ones in turn, so the last of them starts in this place and round.
     let last = waiting + free_in.len() - 1;
-    Some(free_in[last % free_in.len()] + (last / free_in.len()) as f64 * mean)
+    let end = free_in[last % free_in.len()] + (last / free_in.len()) as f64 * mean;
+    Some(end.max(free_in[free_in.len() - 1]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::seconds_left;
+
+    #[test]
+    fn waiting_tasks_follow_the_running_ones_in_rounds() {
+        assert_eq!(seconds_left(&[50.0, 70.0], &[10.0, 40.0], 0), Some(50.0));
+        assert_eq!(seconds_left(&[60.0], &[10.0, 40.0], 3), Some(140.0));
+        assert_eq!(seconds_left(&[60.0], &[3000.0, 40.0], 1), Some(300.0));
+        assert_eq!((seconds_left(&[], &[1.0], 1), seconds_left(&[1.0], &[], 1)), (None, None));
+    }
 }

@@ -33,6 +33,7 @@ const OPTIONS: &[(&str, Form, &str, &str)] = &[
     ("cwd", Form::Text, "Directory", "/absolute/path"),
     ("timeout", Form::Text, "Time limit", "2h"),
     ("after_task", Form::List, "After these tasks or batches", "prepare, sweep"),
+    ("gpus", Form::Number, "GPUs", "0"),
     ("priority", Form::Number, "Priority, from -100 to 100", "0"),
     ("max_failures", Form::Number, "Retry until this many failures", ""),
 ];
@@ -79,7 +80,7 @@ pub(super) async fn post(web: Data<Web>, request: HttpRequest, body: Payload) ->
 }
 
 fn new_key() -> Answer<String> {
-    Ok(format!("form:{}", random().map_err(|error| Problem::new(503, "no_random", error))?))
+    Ok(format!("form:{}", random().map_err(|error| Problem::new(503, "interrupted", error))?))
 }
 
 fn task(fields: &Fields, is_agent: bool) -> Answer<NewTask> {
