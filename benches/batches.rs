@@ -1,7 +1,8 @@
 //! The cost of a large batch: its submit beside `submit --from`, and how submit, cancel and retry grow with its size.
 //!
 //! Each figure is the whole process on a new store. The sizes take turns, and the medians are printed. PostgreSQL takes part if
-//! `TEST_DATABASE_URL` names a server; the database `leasehold_bench` is created anew there.
+//! `TEST_DATABASE_URL` names a server; the database `leasehold_bench` is created anew there. `LEASEHOLD` names another
+//! program to measure.
 
 use std::error::Error;
 use std::fs;
@@ -35,8 +36,10 @@ struct Round {
 fn main() -> Measured<()> {
     // `cargo bench` passes `--bench`. `cargo test` only checks that the benchmark runs.
     let measures = std::env::args().any(|word| word == "--bench");
-    let (count, rounds) = if measures { (100_000, 3) } else { (20, 1) };
+    let count = if measures { 100_000 } else { 20 };
     for server in [None].into_iter().chain(std::env::var("TEST_DATABASE_URL").ok().map(Some)) {
+        // A round on PostgreSQL takes minutes.
+        let rounds = if measures && server.is_none() { 3 } else { 1 };
         let both =
             |_| Ok((round(server.as_deref(), count / 10)?, round(server.as_deref(), count)?));
         let rounds: Vec<(Round, Round)> = (0..rounds).map(both).collect::<Measured<_>>()?;
@@ -109,7 +112,9 @@ impl<'a> Store<'a> {
     )]
     fn run(&self, line: &str) -> Measured<Cost> {
         let errors = self.directory.join("stderr");
-        let mut command = Command::new(env!("CARGO_BIN_EXE_leasehold"));
+        let program = std::env::var_os("LEASEHOLD");
+        let mut command =
+            Command::new(program.unwrap_or_else(|| env!("CARGO_BIN_EXE_leasehold").into()));
         command.args(line.split(' ')).current_dir(self.directory).env_clear();
         command.env("HOME", self.directory).env("PATH", "/usr/local/bin:/usr/bin:/bin");
         command.env("LEASEHOLD_STORE", &self.url).env("LEASEHOLD_ALLOW_COMMANDS", "true");

@@ -9,7 +9,9 @@ use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::environment::cleanup;
 use crate::error::Error;
-use crate::store::ops::{Cancel, CancelTasks, Cancelled, members_among, waiting_dependents};
+use crate::store::ops::{
+    Cancel, CancelOutcome, CancelTasks, Cancelled, members_among, waiting_dependents,
+};
 
 /// How many tasks share a transaction.
 const CHUNK: usize = 200;
@@ -127,11 +129,11 @@ impl Queue {
         let results = self.write(CancelTasks { cancels, statuses: statuses.to_vec() }).await?;
         for (Selected { label, is_named, .. }, result) in tasks.iter().zip(results) {
             let reason = match result {
-                Ok(Cancelled::Yes { .. }) => {
+                CancelOutcome::Cancelled => {
                     report.cancelled.push(label.clone());
                     continue;
                 }
-                Ok(Cancelled::Requested) => {
+                CancelOutcome::Requested => {
                     if self.url().file().is_some() {
                         // The request is stored, whatever happens here.
                         let _ = self.stop_unattended(&label.id).await;
@@ -139,9 +141,9 @@ impl Queue {
                     report.stopping.push(label.clone());
                     continue;
                 }
-                Ok(Cancelled::TooLate(status)) => LeftOutReason::Ended(status),
-                Ok(Cancelled::NotFound) => LeftOutReason::Removed,
-                Err(status) => LeftOutReason::NotSelected(status.to_string()),
+                CancelOutcome::Left(status) if status.is_terminal() => LeftOutReason::Ended(status),
+                CancelOutcome::NotFound => LeftOutReason::Removed,
+                CancelOutcome::Left(status) => LeftOutReason::NotSelected(status.to_string()),
             };
             let list = if *is_named { &mut report.left_out } else { &mut report.skipped };
             list.push(LeftOut::new(label.clone(), reason));

@@ -5,6 +5,7 @@ use std::io;
 use std::path::Path;
 
 use super::Queue;
+use super::submit::Privacy;
 use crate::agents::Agent;
 use crate::domain::limit::used;
 use crate::domain::settings::TaskSettings;
@@ -34,6 +35,7 @@ pub(super) struct Renewed {
     /// The latest renewal: the old snapshot, the names of the task's own variables, and the new snapshot.
     latest: Option<(String, Vec<String>, Option<String>)>,
     warnings: Vec<String>,
+    pub privacy: Privacy,
 }
 
 impl Renewed {

@@ -128,6 +128,8 @@ struct Retrying<'a> {
     report: RetryReport,
     /// Shared by all transactions, so that a batch has one snapshot again.
     renewed: Renewed,
+    /// Ids for the copies, the next one last. In order, they touch far fewer pages of the indexes than random ones.
+    new_ids: Vec<String>,
     /// The batches with retried tasks, whose dependents are next.
     batches: BTreeSet<String>,
 }
@@ -211,6 +213,7 @@ impl Queue {
             options,
             report,
             renewed: Renewed::default(),
+            new_ids: Vec::new(),
             batches: BTreeSet::new(),
         };
         let done = self.retry_all(named, matched, &mut run).await;
@@ -228,6 +231,10 @@ impl Queue {
         run: &mut Retrying<'_>,
     ) -> Result<(), Error> {
         loop {
+            if matched.len() > CHUNK {
+                run.new_ids = matched.iter().map(|_| self.shared.ids.task_id()).collect();
+                run.new_ids.sort_unstable_by(|a, b| b.cmp(a));
+            }
             let mut rest = &matched[..];
             while !(named.is_empty() && rest.is_empty()) {
                 let (chunk, later) = rest.split_at(rest.len().min(CHUNK));
@@ -317,7 +324,7 @@ impl Queue {
     async fn prepare(
         &self,
         roots: &HashMap<String, bool>,
-        Retrying { selection, options, selected, renewed, .. }: &mut Retrying<'_>,
+        Retrying { selection, options, selected, renewed, new_ids, .. }: &mut Retrying<'_>,
     ) -> Result<Prepared, Error> {
         let candidates = self.read(retry_candidates(roots.keys().cloned().collect())).await?;
         let (mut copies, mut refusals) = (HashMap::new(), HashMap::new());
@@ -338,7 +345,10 @@ impl Queue {
                 checked_roots.push(Root { id: id.clone(), is_required: is_named, latest_id });
             }
             match self.copy(candidate, selected.contains(&id), options, renewed).await {
-                Ok(copy) => drop(copies.insert(id.clone(), Some(copy))),
+                Ok(copy) => {
+                    let copy = Submit { id: new_ids.pop().unwrap_or(copy.id), ..copy };
+                    copies.insert(id.clone(), Some(copy));
+                }
                 Err(LeftOutReason::Refused(error)) if is_named => return Err(error),
                 Err(reason) => {
                     refusals.insert(id.clone(), reason);
@@ -388,7 +398,8 @@ impl Queue {
                     true => options.new_try(options.key.clone(), options.when(old)),
                     false => options.new_try(None, RetryOptions::default().when(old)),
                 };
-                self.shared.rechecked(copy_of(task, stored, &new, caller).map_err(Error::from)?)?
+                let copy = copy_of(task, stored, &new, caller).map_err(Error::from)?;
+                self.shared.rechecked_among(copy, &renewed.privacy)?
             }
         };
         self.renew(&mut submit.settings, caller, renewed)?;

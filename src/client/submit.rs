@@ -1,7 +1,7 @@
 //! Submitting tasks: one, many, or inside of a host's own transaction.
 
 use std::collections::{HashMap, HashSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures_util::future::join;
@@ -42,6 +42,9 @@ pub const MOST_TOGETHER: usize = 10_000;
 /// The most tasks that share a transaction otherwise. In a worker the renewals of leases wait for it.
 const SHARED: usize = 1000;
 const SHARED_IN_WORKER: usize = 250;
+
+/// Whether the store is private. Finding that out costs more than all other checks of a task, so one call does it once.
+pub(super) type Privacy = OnceLock<Result<(), String>>;
 
 /// What the earlier tasks of one call have looked up.
 #[derive(Default)]
@@ -342,23 +345,42 @@ impl Queue {
 
 impl Shared {
     pub(super) fn checked(&self, task: NewTask) -> Result<Submit, Error> {
-        self.checked_with(task, &self.config)
+        self.checked_among(task, &Privacy::new())
+    }
+
+    /// As [`Shared::checked`], for one of many tasks.
+    pub(super) fn checked_among(&self, task: NewTask, privacy: &Privacy) -> Result<Submit, Error> {
+        self.checked_with(task, &self.config, privacy)
     }
 
     /// Checks a task that the store has accepted before. Its kinds and programs need no allow-list here; workers apply theirs.
     pub(super) fn rechecked(&self, task: NewTask) -> Result<Submit, Error> {
+        self.rechecked_among(task, &Privacy::new())
+    }
+
+    /// As [`Shared::rechecked`], for one of many tasks.
+    pub(super) fn rechecked_among(
+        &self,
+        task: NewTask,
+        privacy: &Privacy,
+    ) -> Result<Submit, Error> {
         let Programs { mut kinds, commands } = Programs::of(&task.app.action_kind, &task.app.args);
         kinds.retain(|kind| kind != COMMAND && !ACTION_KINDS.contains(&without_alias(kind)));
         let commands = commands.into_iter().chain(task.settings.programs()).collect::<Vec<_>>();
         let mut config = self.config.clone();
         config.own_kinds.extend(kinds);
         config.allow_commands = AllowList::of(commands.iter().map(String::as_str));
-        self.checked_with(task, &config)
+        self.checked_with(task, &config, privacy)
     }
 
-    fn checked_with(&self, task: NewTask, config: &Config) -> Result<Submit, Error> {
+    fn checked_with(
+        &self,
+        task: NewTask,
+        config: &Config,
+        privacy: &Privacy,
+    ) -> Result<Submit, Error> {
         if task.settings.permitted
-            && let Err(why) = self.url.check_private()
+            && let Err(why) = privacy.get_or_init(|| self.url.check_private())
         {
             let what = "a command without an allow-list";
             let given = format!("submitted here, since the store {why}");

@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use super::NewBatch;
+use crate::client::submit::Privacy;
 use crate::client::worktrees::Origins;
 use crate::client::{NewTask, Queue};
 use crate::config::Config;
@@ -155,7 +156,7 @@ impl Queue {
             *base = self.base_task(base).await?;
             bases.insert(base.clone());
         }
-        let mut origins = Origins::new();
+        let (mut origins, privacy) = (Origins::new(), Privacy::new());
         let mut expansion =
             Expansion { tasks: Vec::with_capacity(of), hash, ..Expansion::default() };
         for (index, task) in batch.tasks()?.enumerate() {
@@ -163,12 +164,13 @@ impl Queue {
                 Ok(task) => self.with_base(task, &bases, &mut origins).await,
                 Err(refusal) => Err(refusal.into()),
             };
-            let submit =
-                task.and_then(|task| self.shared.checked(task)).map_err(|error| match error {
+            let submit = task.and_then(|task| self.shared.checked_among(task, &privacy)).map_err(
+                |error| match error {
                     // A mistake in the first task is usually one of the template.
                     error if index == 0 || matches!(error, Error::Store(_)) => error,
                     error => Error::Batch { refused: vec![(index, error)], of },
-                })?;
+                },
+            )?;
             expansion.add(Submit { at, ..submit }, &batch.parameters.row(index))?;
         }
         Ok(expansion)

@@ -81,20 +81,38 @@ impl Operation for Cancel {
         if status.is_terminal() {
             return Ok(Cancelled::TooLate(status));
         }
+        self.apply(conn, status)?;
         if status == Status::Running {
-            record_cancel(conn, &self.task_id, &self.by, self.at)?;
             return Ok(Cancelled::Requested);
+        }
+        let event_id = event_of(conn, &self.transition_id)?;
+        Ok(Cancelled::Yes { transition_id: self.transition_id.clone(), event_id })
+    }
+}
+
+impl Cancel {
+    /// Cancels an unfinished task. Its row is locked, so it still has this status.
+    fn apply(&self, conn: &mut AnyConn, status: Status) -> QueryResult<()> {
+        if status == Status::Running {
+            return record_cancel(conn, &self.task_id, &self.by, self.at);
         }
         let summary = "task application cancelled before lease";
         let reason = Reason::new(ReasonCode::CANCELLED_ORCHESTRATOR, summary);
         let edge = (status, Status::Cancelled);
         let change =
             Change::unleased(&self.task_id, edge, &reason, &self.by, self.at, &self.transition_id);
-        // The row is locked, so it still has this status.
-        swap(conn, &change)?;
-        let event_id = event_of(conn, &self.transition_id)?;
-        Ok(Cancelled::Yes { transition_id: self.transition_id.clone(), event_id })
+        swap(conn, &change).map(drop)
     }
+}
+
+/// What [`CancelTasks`] did with a task. Unlike [`Cancelled`] it has no event, which PostgreSQL may search the whole feed for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CancelOutcome {
+    Cancelled,
+    Requested,
+    /// It has ended, or no longer has a selected status.
+    Left(Status),
+    NotFound,
 }
 
 /// Cancels those tasks that still have one of the statuses.
@@ -108,24 +126,31 @@ pub(crate) struct CancelTasks {
 impl Operation for CancelTasks {
     const NAME: &'static str = "cancel tasks";
 
-    /// One result for each task. The error is the status of an unfinished task that no longer matches.
-    type Output = Vec<Result<Cancelled, Status>>;
+    /// One result for each task.
+    type Output = Vec<CancelOutcome>;
 
     fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
         let mut results = self.cancels.iter().zip(output);
-        results.find_map(|(cancel, result)| cancel.evidence(result.as_ref().ok()?))
+        let (cancel, _) = results.find(|(_, outcome)| **outcome == CancelOutcome::Cancelled)?;
+        Some(Evidence::HistoryEntry(&cancel.transition_id))
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        let is_other = |status: &Status| !status.is_terminal() && !self.statuses.contains(status);
+        let is_selected = |status| self.statuses.is_empty() || self.statuses.contains(&status);
         let cancel = |cancel: &Cancel| {
             // The row stays locked, so no worker can claim the task between the check and the cancel.
-            if !self.statuses.is_empty()
-                && let Some(status) = locked_status(conn, &cancel.task_id)?.filter(is_other)
-            {
-                return Ok(Err(status));
+            let Some(status) = locked_status(conn, &cancel.task_id)? else {
+                return Ok(CancelOutcome::NotFound);
+            };
+            if status.is_terminal() || !is_selected(status) {
+                return Ok(CancelOutcome::Left(status));
             }
-            cancel.run(conn).map(Ok)
+            cancel.apply(conn, status)?;
+            Ok(if status == Status::Running {
+                CancelOutcome::Requested
+            } else {
+                CancelOutcome::Cancelled
+            })
         };
         self.cancels.iter().map(cancel).collect()
     }

@@ -58,8 +58,8 @@ pub(crate) use batches::{
     batch_beginning_with, batch_called, batch_members, batch_names, batch_notification,
     due_batches, earlier_tries, members_among, read_batch, recent_batches,
 };
-pub(crate) use cancelling::CancelTasks;
 pub use cancelling::{Cancel, Cancelled};
+pub(crate) use cancelling::{CancelOutcome, CancelTasks};
 #[cfg(feature = "postgres")]
 pub(crate) use change::make_plain_changes;
 pub use change::{Made, PlainChange, PlainKind};
