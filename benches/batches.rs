@@ -105,11 +105,7 @@ impl<'a> Store<'a> {
         Ok(store)
     }
 
-    #[expect(
-        unsafe_code,
-        clippy::zombie_processes,
-        reason = "only wait4 reports the memory of one child"
-    )]
+    #[expect(unsafe_code, reason = "only wait4 reports the memory of one child")]
     fn run(&self, line: &str) -> Measured<Cost> {
         let errors = self.directory.join("stderr");
         let program = std::env::var_os("LEASEHOLD");

@@ -12,8 +12,7 @@ use crate::places::wait;
 const FORM: &str = "content-type: application/x-www-form-urlencoded\r\n";
 
 fn queue(bench: &Bench) -> Queue {
-    let mut config = Config::default();
-    config.allow_commands = AllowList::parse("sh,python");
+    let config = Config { allow_commands: AllowList::parse("sh,python"), ..Config::default() };
     Queue::open_with(&bench.place.url, config).unwrap()
 }
 
