@@ -106,7 +106,7 @@ impl Pool {
             survey.running_since = Some(Instant::now());
         }
         let Some(pool) = self.this.upgrade() else { return };
-        actix::spawn(async move { pool.locate().await });
+        tokio::task::spawn_local(async move { pool.locate().await });
         let _ = timeout(START_PATIENCE, self.answered()).await;
     }
 
@@ -147,7 +147,7 @@ impl Pool {
         (survey.running_since, survey.is_demanded) = (Some(Instant::now()), false);
         let query = off_thread(move || pool.query(&program, is_demanded));
         let pool = self.this.clone();
-        actix::spawn(async move {
+        tokio::task::spawn_local(async move {
             if let (Err(error), Some(pool)) = (query.await, pool.upgrade()) {
                 let failure = format!("cannot run {}: {error}", smi::PROGRAM);
                 pool.survey().set_answer(Err(failure), &HashSet::new());

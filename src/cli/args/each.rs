@@ -1,6 +1,6 @@
 //! The flags that turn `add` and `agent` into a batch.
 
-mod commands;
+mod command_list;
 pub(crate) mod plan;
 
 use leasehold::NewTask;

@@ -3,12 +3,14 @@
 //!
 //! [`swap`] changes a task, [`swap_dispatch`] changes a notification. Both run in the caller's transaction.
 
+mod batch;
 mod dispatch;
 mod plain;
 
 use diesel::dsl::not;
 use diesel::prelude::*;
 
+pub(crate) use batch::swap_member;
 pub(crate) use dispatch::{DispatchChange, swap_dispatch};
 #[cfg(feature = "postgres")]
 pub(crate) use plain::make_plain_changes;

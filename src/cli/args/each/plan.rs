@@ -13,7 +13,7 @@ use leasehold::types::{BatchRefusal, Parameters};
 use leasehold::{Error, NewTask};
 
 use super::BatchOptions;
-use super::commands::{self, CommandList, program_in_line};
+use super::command_list::{self, CommandList, program_in_line};
 use crate::cli::args::limits;
 use crate::cli::args::settings::SettingsOptions;
 use crate::cli::input::rows::LINE;
@@ -108,7 +108,7 @@ impl Plan {
         is_local: bool,
     ) -> Result<Plan, Failure> {
         let mut context = Context::take(&mut template, settings);
-        let CommandList { commands, lines } = commands::read(file, &settings.shell)?;
+        let CommandList { commands, lines } = command_list::read(file, &settings.shell)?;
         context.has_programs = commands.iter().any(|words| words.len() == 1);
         let (mut seen, mut programs) = (HashSet::new(), Vec::new());
         for (index, words) in commands.iter().enumerate() {

@@ -16,7 +16,7 @@ use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
 use crate::store::fragments::Condition;
-use crate::store::ops::change::{Change, swap};
+use crate::store::ops::change::{Change, swap, swap_member};
 use crate::store::ops::limits::{RemoveLimit, SetLimit};
 use crate::store::ops::lineage::lineage;
 use crate::store::ops::new_notification::NewNotification;
@@ -169,10 +169,7 @@ impl Operation for HaltBatch {
                     cancelled.push(task.task_id);
                 } else if locked_status(conn, &task.task_id)?.is_none() {
                     // Another program has deleted it. The batch would stay due for good.
-                    let row = members::table.find((&self.id, task.number));
-                    diesel::update(row)
-                        .set(members::status.eq(Status::Cancelled.as_str()))
-                        .execute(conn)?;
+                    swap_member(conn, &task.task_id, (&task.task_id, Status::Cancelled))?;
                 }
             }
         }
@@ -254,14 +251,11 @@ pub(in crate::store::ops) fn replace_task(
     ended_id: &str,
     retry_id: &str,
 ) -> QueryResult<()> {
-    let replace = |conn: &mut AnyConn, id: &str| {
-        let new = (members::task_id.eq(retry_id), members::status.eq(Status::Queued.as_str()));
-        diesel::update(members::table.filter(members::task_id.eq(id))).set(new).execute(conn)
-    };
-    if replace(conn, ended_id)? == 0 {
+    let retry = (retry_id, Status::Queued);
+    if !swap_member(conn, ended_id, retry)? {
         // The task was retried before.
         for other in lineage(conn, ended_id)? {
-            replace(conn, &other.id)?;
+            swap_member(conn, &other.id, retry)?;
         }
     }
     Ok(())
