@@ -227,7 +227,7 @@ mod tests {
     #[test]
     fn codes_are_complete_and_unique() {
         let all: BTreeSet<_> = USED.iter().chain(OTHERS).collect();
-        assert_eq!((USED.len(), OTHERS.len(), all.len()), (32, 62, 94));
+        assert_eq!((USED.len(), OTHERS.len(), all.len()), (33, 62, 95));
     }
 
     #[test]
