@@ -9,7 +9,6 @@ pub use report::{Gpu, GpuState, WorkerGpus};
 pub use selection::Gpus;
 pub(crate) use selection::{Device, Listed};
 
-use super::claim_plan::required_tokens;
 use crate::domain::text::json::{self, Map, Value};
 
 /// The most GPUs of a task or a worker.
@@ -50,7 +49,8 @@ pub(crate) fn are_mentioned(text: &str) -> bool {
 
 /// The number of GPUs that these stored capabilities ask for.
 pub(crate) fn needed(needs: Option<&str>) -> usize {
-    let tokens = needs.filter(|needs| are_mentioned(needs)).and_then(|_| required_tokens(needs));
+    let needs = needs.filter(|needs| are_mentioned(needs));
+    let tokens = needs.and_then(|needs| serde_json::from_str::<Vec<String>>(needs).ok());
     tokens.iter().flatten().find_map(|token| of_token(token)).unwrap_or(0)
 }
 
