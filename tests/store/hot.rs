@@ -26,6 +26,7 @@ const READY: &str = "leasehold_ready";
 const LEASES: &str = "leasehold_leases";
 const WAKES: &str = "leasehold_wakes";
 const EXPIRIES: &str = "leasehold_expiries";
+const BATCH_STATUSES: &str = "leasehold_batch_statuses";
 const LISTING: &str = "leasehold_listing";
 pub const OUTBOX_KEY: &str = "the key of dispatch_outbox";
 const NOTIFICATIONS_DUE: &str = "leasehold_outbox_due";
@@ -267,7 +268,18 @@ pub const ALL: [Hot; 34] = [
     },
     Hot {
         name: "what a tick looks at first",
-        indexes: &[WORKERS_KEY, "leasehold_busy_keys", LEASES, LEASES, WAKES, EXPIRIES],
+        indexes: &[
+            WORKERS_KEY,
+            "leasehold_busy_keys",
+            LEASES,
+            LEASES,
+            WAKES,
+            EXPIRIES,
+            "leasehold_batch_ends",
+            BATCH_STATUSES,
+            BATCH_STATUSES,
+            BATCH_STATUSES,
+        ],
         run: |on, tag| {
             on.read(&ops::conditions(id(tag, 1)));
             on.read(&ops::glance(id(tag, 1)));

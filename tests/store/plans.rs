@@ -107,6 +107,18 @@ fn fill(raw: &mut Raw) {
          SELECT id, '{}', CASE WHEN id LIKE '%7' THEN fired_at END, CASE WHEN id LIKE '%9' THEN fired_at END
          FROM schedule_runs WHERE id NOT IN (SELECT task_id FROM leasehold_tasks)",
     );
+    // A thousand batches, of which ten are open.
+    raw.run(&format!(
+        "INSERT INTO leasehold_batches (id, name, description, column_names, created_at, old_failures, is_halted, reopened, ended_at)
+         {} SELECT 'batch-' || n, 'b', '', '[]', n, 0, 0, 0, CASE WHEN n > 10 THEN n END FROM numbers",
+        numbers.replace("{count}", "1000")
+    ));
+    raw.run(&format!(
+        "INSERT INTO leasehold_batch_tasks
+         {} SELECT 'batch-' || (n % 1000 + 1), n, 'member-' || n, CASE WHEN n % 1000 < 10 THEN 'queued' ELSE 'completed' END, '[]'
+         FROM numbers",
+        numbers.replace("{count}", "20000")
+    ));
     // Pending and delivered notifications, and some of lionagi's.
     raw.run(
         "INSERT INTO dispatch_outbox (id, kind, deliver_to, payload, dedup_key, status, attempt, max_attempts,
