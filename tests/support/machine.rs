@@ -14,9 +14,9 @@ pub(crate) fn state(pid: u32) -> Option<char> {
     fields(pid)?.first()?.chars().next()
 }
 
-/// The state letters of the threads of a process.
+/// The state letters of the threads of a process. Empty once it is reaped.
 pub(crate) fn thread_states(pid: u32) -> Vec<char> {
-    let threads = fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
     let stats = threads.filter_map(|thread| fs::read_to_string(thread.path().join("stat")).ok());
     stats.filter_map(|stat| stat.rsplit_once(") ")?.1.chars().next()).collect()
 }
@@ -37,7 +37,10 @@ pub(crate) fn stop(pid: u32) {
     signal(pid, Signal::STOP);
     until(|| {
         let states = thread_states(pid);
-        check(states.iter().all(|state| *state == 'T'), format!("{pid}: {states:?}"))
+        check(
+            !states.is_empty() && states.iter().all(|state| *state == 'T'),
+            format!("{pid}: {states:?}"),
+        )
     });
 }
 
@@ -144,7 +147,7 @@ pub(crate) fn thread_wakeups(thread: u32) -> u64 {
 
 /// The sum of [`thread_wakeups`] over the live threads of a process.
 pub(crate) fn wakeups(pid: u32) -> u64 {
-    let threads = fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
     threads
         .map(|thread| thread_wakeups(thread.file_name().to_str().unwrap().parse().unwrap()))
         .sum()
