@@ -153,6 +153,7 @@ class Report(TypedDict):
     cancelled: list[dict[str, Any]]
     running: list[dict[str, Any]]
     waiting: list[dict[str, Any]]
+    batches: list[dict[str, Any]]
 
 
 # `from` is a keyword, so these two cannot use the class syntax.

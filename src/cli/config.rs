@@ -154,9 +154,13 @@ pub(crate) fn apply(mut command: Command) -> Result<Command, Failure> {
     let Some(Settings { file, .. }) = SETTINGS.get() else { return Ok(command) };
     let worker = command.find_subcommand("worker").cloned().unwrap_or_default();
     let known: Vec<(String, &Arg)> = worker_settings(&worker).collect();
+    let of_variables = VARIABLES.iter().filter_map(|variable| match variable.keys {
+        ["worker", name] => Some(*name),
+        _ => None,
+    });
     refuse_unknown(
         file,
-        known.iter().map(|(name, _)| name.as_str()).chain(["allow", "notify"]).collect(),
+        known.iter().map(|(name, _)| name.as_str()).chain(of_variables).collect(),
     )?;
     for (name, arg) in &known {
         let values = worker_values(file, &worker, name, arg)?;

@@ -22,7 +22,7 @@ use super::problem::without_advice;
 use crate::view::results::{Definition, Reported};
 use crate::view::tasks::{attention_of, command_of, duration_of, outcome_of};
 use crate::view::worktrees::left_by;
-pub(crate) use batch::{BatchPlace, OrBatch, ShownBatch};
+pub(crate) use batch::{BATCH_MEDIA, BatchPlace, OrBatch, ShownBatch, media_of};
 
 /// A time as text, such as `2026-12-17T14:05:07.123Z`.
 #[derive(Debug, Clone, Copy, PartialEq)]

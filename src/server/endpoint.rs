@@ -17,6 +17,7 @@ use serde_json::{Map, Value, json};
 
 use super::Web;
 use super::access::Scope;
+use super::answers::{BATCH_MEDIA, media_of};
 use super::problem::Problem;
 
 /// The beginning of all paths.
@@ -88,8 +89,9 @@ impl Endpoint {
         let respond = move |input| {
             let answered = call(input);
             async move {
-                let text = serde_json::to_string(&answered.await?).map_err(Problem::invalid)?;
-                Ok(HttpResponse::Ok().content_type("application/json").body(text))
+                let answer = answered.await?;
+                let text = serde_json::to_string(&answer).map_err(Problem::invalid)?;
+                Ok(HttpResponse::Ok().content_type(media_of(&answer)).body(text))
             }
         };
         let endpoint =
@@ -225,7 +227,13 @@ impl Endpoint {
             }));
         }
         let problem = json!({ "$ref": "#/components/responses/Problem" });
-        let content = json!({ self.media: { "schema": answer } });
+        let name = answer.get("$ref").and_then(Value::as_str).unwrap_or_default();
+        let content = if name.ends_with("OrBatch") {
+            let shapes = &resolved(&answer, schemas)["anyOf"];
+            json!({ self.media: { "schema": shapes[0] }, BATCH_MEDIA: { "schema": shapes[1] } })
+        } else {
+            json!({ self.media: { "schema": answer } })
+        };
         let status = self.status.as_str();
         let mut described = json!({
             "operationId": operation_id(&self.method, self.path),

@@ -112,10 +112,6 @@ def resolved(value: Any, root: Any = None, open_references: tuple[str, ...] = ()
 def breaks(old: Any, new: Any, path: str = "") -> Iterator[str]:
     """Yields everything that `new` has lost or changed, and each input that has become required."""
     if isinstance(old, dict) and isinstance(new, dict):
-        if re.search(r"responses\..*\.schema$", path) and "anyOf" in new and "anyOf" not in old:
-            # A route that accepts a new kind of name, such as a batch's, answers it with another shape.
-            yield from breaks(old, new["anyOf"][0], path)
-            return
         ignored = set() if path.endswith(".properties") else set(PROSE)
         if ignored and re.search("inputSchema|requestBody|parameters", path):
             ignored.add("required")

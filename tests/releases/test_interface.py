@@ -50,12 +50,6 @@ class InterfaceTest(unittest.TestCase):
         ]:
             self.assertEqual(any(breaks(old, resolved(new), "inputSchema")), is_break, new)
 
-    def test_a_response_may_gain_an_alternative_but_must_keep_its_fields(self):
-        old, other = {"properties": {"id": {}}}, {"properties": {"counts": {}}}
-        path = "responses.200.content.application/json.schema"
-        self.assertFalse(any(breaks(old, {"anyOf": [old, other]}, path)))
-        self.assertTrue(any(breaks(old, {"anyOf": [other, other]}, path)))
-
     def test_this_release_can_be_recorded(self):
         with tempfile.TemporaryDirectory() as directory:
             record(os.environ["LEASEHOLD"], Path(directory))

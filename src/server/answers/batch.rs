@@ -19,6 +19,16 @@ pub(crate) enum OrBatch<T> {
     Batch(Box<ShownBatch>),
 }
 
+/// A batch in place of a task has its own media type, so that the released schema of `application/json` stays true.
+pub(crate) const BATCH_MEDIA: &str = "application/vnd.leasehold.batch+json";
+
+/// The media type of any JSON answer.
+pub(crate) fn media_of(answer: &dyn std::any::Any) -> &'static str {
+    let is_batch = matches!(answer.downcast_ref(), Some(OrBatch::<super::Task>::Batch(_)))
+        || matches!(answer.downcast_ref(), Some(OrBatch::<super::WholeTask>::Batch(_)));
+    if is_batch { BATCH_MEDIA } else { "application/json" }
+}
+
 impl<T> From<ShownBatch> for OrBatch<T> {
     fn from(batch: ShownBatch) -> OrBatch<T> {
         OrBatch::Batch(Box::new(batch))
