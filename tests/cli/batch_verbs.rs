@@ -156,7 +156,7 @@ fn a_halted_batch_exits_as_its_failure_did() {
 fn a_cancelled_batch_says_how_to_retry_it_and_has_a_notification() {
     for engine in engines() {
         let cli = Cli::new(engine);
-        // No worker runs, so nothing is sent.
+        // No worker is running, so nothing is sent.
         let template =
             NewTask::agent("say {n}").name("talk").notify("https://hooks.invalid/secret");
         submit(&cli, NewBatch::new(template, Parameters::list("n", 1..=30).unwrap()));

@@ -107,7 +107,7 @@ fn fill(raw: &mut Raw) {
          SELECT id, '{}', CASE WHEN id LIKE '%7' THEN fired_at END, CASE WHEN id LIKE '%9' THEN fired_at END
          FROM schedule_runs WHERE id NOT IN (SELECT task_id FROM leasehold_tasks)",
     );
-    // A thousand batches, of which ten are open.
+    // 1000 batches, 10 of them open.
     raw.run(&format!(
         "INSERT INTO leasehold_batches (id, name, description, column_names, created_at, old_failures, is_halted, reopened, ended_at)
          {} SELECT 'batch-' || n, 'b', '', '[]', n, 0, 0, 0, CASE WHEN n > 10 THEN n END FROM numbers",

@@ -39,7 +39,7 @@ pub(crate) struct Admission {
 
 enum Trust {
     Private,
-    /// Opening the store says what is wrong.
+    /// Opening the store reports the error.
     Unusable,
     /// With the reason why it is not private.
     Shared(String),

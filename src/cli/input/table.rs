@@ -31,7 +31,7 @@ impl Cell {
 struct Record {
     line: usize,
     cells: Vec<Cell>,
-    /// What is wrong with its quotes.
+    /// The quoting error in this record, if any.
     fault: Option<&'static str>,
 }
 

@@ -191,7 +191,7 @@ impl Scanner {
         self.document_line = (!self.documents.is_empty()).then(String::new);
     }
 
-    /// Reads `c`, and returns what is left of `rest`.
+    /// Consumes `c`, and returns the unread part of `rest`.
     fn read_code<'a>(&mut self, c: char, rest: &'a str) -> &'a str {
         use Context::{Backticks, Comment, DollarSingle, Double, Single, Unquoted};
         let begins_word = self.previous.is_none_or(|c| c.is_whitespace() || ";&|(".contains(c));

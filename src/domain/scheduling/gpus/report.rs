@@ -14,7 +14,7 @@ pub struct WorkerGpus {
     pub devices: Vec<Gpu>,
     /// Whether it is still waiting for nvidia-smi to list them.
     pub is_detecting: bool,
-    /// What is wrong with nvidia-smi, or with the devices that the worker was given.
+    /// A problem with nvidia-smi or with the worker's configured devices.
     pub trouble: Option<String>,
 }
 

@@ -1,6 +1,6 @@
 //! Halts batches, ends them, and reopens them for a retry.
 //!
-//! A worker finds what is due from the statuses of the tasks. So it does not matter which program ended them.
+//! Workers detect a halt or an end from the task statuses, so it does not matter which program ended the tasks.
 
 use diesel::dsl::exists;
 use diesel::prelude::*;

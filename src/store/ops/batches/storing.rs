@@ -39,7 +39,7 @@ pub(crate) struct BatchRow {
     pub ended_as: Option<String>,
 }
 
-/// What is usually the same for all tasks of a batch, as it is stored.
+/// The column values that the tasks of a batch usually share.
 #[derive(Debug)]
 pub(crate) struct Common {
     pub target: String,
