@@ -53,6 +53,6 @@ fn an_idle_worker_wakes_only_to_poll() {
             woken <= WAKEUPS_PER_POLL * (POLLS_PER_SECOND * seconds + 1.0),
             "{woken} wake-ups in {seconds} s"
         );
-        assert!(memory < 60, "{memory} MiB");
+        assert!(memory < 30, "{memory} MiB");
     });
 }

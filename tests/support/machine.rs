@@ -49,14 +49,16 @@ pub(crate) fn kill(pid: u32) {
     let _ = kill_process(Pid::from_raw(pid.cast_signed()).unwrap(), Signal::KILL);
 }
 
-/// The resident memory of a process.
+/// The resident heap and stacks of a process. Mapped files are left out: their share depends on the size of the debug build
+/// and on the page cache.
 pub(crate) fn resident_kib(pid: u32) -> u64 {
-    memory_field(pid, "VmRSS:")
+    memory_field(pid, "RssAnon:")
 }
 
-/// The largest resident memory that a process ever had.
+/// The peak resident memory of a process, without the files that it has mapped now.
 pub(crate) fn peak_kib(pid: u32) -> u64 {
-    memory_field(pid, "VmHWM:")
+    // In this order, pages that are mapped between the two reads can only lower the result.
+    memory_field(pid, "VmHWM:").saturating_sub(memory_field(pid, "RssFile:"))
 }
 
 fn memory_field(pid: u32, name: &str) -> u64 {

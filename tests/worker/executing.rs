@@ -58,7 +58,7 @@ fn a_flood_of_output_is_read_and_its_end_is_kept() {
             assert!(detail(&run).len() < 12 * 1024, "{}", detail(&run).len());
         }
         println!("{}: {} KiB after 100 MB of output", bench.engine(), memory);
-        assert!(memory < 100 * 1024, "{memory} KiB");
+        assert!(memory < 50 * 1024, "{memory} KiB");
     });
 }
 

@@ -74,6 +74,6 @@ fn a_worker_loads_the_arguments_of_the_tasks_that_it_runs_and_of_no_others() {
         bench.until_status(&first, "running");
         let peak = peak_kib(worker.pid()) / 1024;
         println!("{}: {peak} MiB at most, with 20 queued tasks of 4 MiB", bench.engine());
-        assert!(peak < 80, "{peak} MiB");
+        assert!(peak < 50, "{peak} MiB");
     });
 }
