@@ -36,10 +36,8 @@ struct Round {
 fn main() -> Measured<()> {
     // `cargo bench` passes `--bench`. `cargo test` only checks that the benchmark runs.
     let measures = std::env::args().any(|word| word == "--bench");
-    let count = if measures { 100_000 } else { 20 };
+    let (count, rounds) = if measures { (100_000, 3) } else { (20, 1) };
     for server in [None].into_iter().chain(std::env::var("TEST_DATABASE_URL").ok().map(Some)) {
-        // A round on PostgreSQL takes minutes.
-        let rounds = if measures && server.is_none() { 3 } else { 1 };
         let both =
             |_| Ok((round(server.as_deref(), count / 10)?, round(server.as_deref(), count)?));
         let rounds: Vec<(Round, Round)> = (0..rounds).map(both).collect::<Measured<_>>()?;

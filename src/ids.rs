@@ -2,12 +2,19 @@
 
 use std::fmt;
 
-use uuid::Uuid;
+use uuid::{Builder, Uuid};
 
 /// Creates ids.
 pub trait IdSource: fmt::Debug + Send + Sync {
     /// The id of a task: a version 4 UUID, 36 lower-case characters with hyphens (ADR-0071 D2).
     fn task_id(&self) -> String;
+
+    /// The ids of `count` tasks, in ascending order.
+    fn sorted_task_ids(&self, count: usize) -> Vec<String> {
+        let mut ids: Vec<String> = (0..count).map(|_| self.task_id()).collect();
+        ids.sort_unstable();
+        ids
+    }
 
     /// The id of a transition: 32 lower-case hex digits.
     fn transition_id(&self) -> String;
@@ -29,6 +36,19 @@ impl IdSource for RandomIds {
         Uuid::new_v4().to_string()
     }
 
+    fn sorted_task_ids(&self, count: usize) -> Vec<String> {
+        // `new_v4` makes a system call for each id.
+        let mut random = vec![[0; 16]; count];
+        let mut ids: Vec<Uuid> = match getrandom::fill(random.as_flattened_mut()) {
+            Ok(()) => {
+                random.into_iter().map(|it| Builder::from_random_bytes(it).into_uuid()).collect()
+            }
+            Err(_) => (0..count).map(|_| Uuid::new_v4()).collect(),
+        };
+        ids.sort_unstable_by_key(Uuid::as_u128);
+        ids.iter().map(Uuid::to_string).collect()
+    }
+
     fn transition_id(&self) -> String {
         Uuid::now_v7().simple().to_string()
     }
@@ -39,5 +59,24 @@ impl IdSource for RandomIds {
 
     fn invocation_id(&self) -> String {
         Uuid::new_v4().simple().to_string()[..12].to_owned()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sorted_ids_are_distinct_and_have_the_form_of_single_ones() {
+        for count in [0, 1, 1000] {
+            let ids = RandomIds.sorted_task_ids(count);
+            assert_eq!(ids.len(), count);
+            assert!(ids.is_sorted_by(|a, b| a < b), "{ids:?}");
+            for id in ids {
+                let parsed = Uuid::parse_str(&id).unwrap();
+                assert_eq!(parsed.get_version_num(), 4);
+                assert_eq!(parsed.hyphenated().to_string(), id);
+            }
+        }
     }
 }

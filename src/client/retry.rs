@@ -232,8 +232,8 @@ impl Queue {
     ) -> Result<(), Error> {
         loop {
             if matched.len() > CHUNK {
-                run.new_ids = matched.iter().map(|_| self.shared.ids.task_id()).collect();
-                run.new_ids.sort_unstable_by(|a, b| b.cmp(a));
+                run.new_ids = self.shared.ids.sorted_task_ids(matched.len());
+                run.new_ids.reverse();
             }
             let mut rest = &matched[..];
             while !(named.is_empty() && rest.is_empty()) {

@@ -1,5 +1,6 @@
 //! Submitting tasks: one, many, or inside of a host's own transaction.
 
+use std::borrow::Cow;
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -25,7 +26,7 @@ use crate::domain::payload;
 use crate::domain::programs::Programs;
 use crate::domain::settings::SettingsRefusal;
 use crate::domain::status::Status;
-use crate::domain::task::{COMMAND, TaskSpec, WORKFLOW};
+use crate::domain::task::{COMMAND, SubmitRules, TaskSpec, WORKFLOW};
 use crate::domain::worktree;
 use crate::error::{Error, InvalidArgument};
 use crate::ids::IdSource;
@@ -345,12 +346,7 @@ impl Queue {
 
 impl Shared {
     pub(super) fn checked(&self, task: NewTask) -> Result<Submit, Error> {
-        self.checked_among(task, &Privacy::new())
-    }
-
-    /// As [`Shared::checked`], for one of many tasks.
-    pub(super) fn checked_among(&self, task: NewTask, privacy: &Privacy) -> Result<Submit, Error> {
-        self.checked_with(task, &self.config, privacy)
+        self.checked_with(task, &self.config, &Privacy::new())
     }
 
     /// Checks a task that the store has accepted before. Its kinds and programs need no allow-list here; workers apply theirs.
@@ -379,6 +375,12 @@ impl Shared {
         config: &Config,
         privacy: &Privacy,
     ) -> Result<Submit, Error> {
+        self.check_privacy(&task, privacy)?;
+        checked(task, config, &*self.clock, &*self.ids)
+    }
+
+    /// Refuses a task that skips the allow-list, unless the store is private.
+    pub(super) fn check_privacy(&self, task: &NewTask, privacy: &Privacy) -> Result<(), Error> {
         if task.settings.permitted
             && let Err(why) = privacy.get_or_init(|| self.url.check_private())
         {
@@ -387,7 +389,7 @@ impl Shared {
             let rule = "or allow the command, such as LEASEHOLD_ALLOW_COMMANDS=make";
             return Err(InvalidArgument { what, given, rule }.into());
         }
-        checked(task, config, &*self.clock, &*self.ids)
+        Ok(())
     }
 }
 
@@ -398,8 +400,18 @@ pub(crate) fn checked(
     clock: &dyn Clock,
     ids: &dyn IdSource,
 ) -> Result<Submit, Error> {
+    let submit = checked_without_ids(task, &config.submit_rules(), clock.now())?;
+    Ok(Submit { id: ids.task_id(), transition_id: ids.transition_id(), ..submit })
+}
+
+/// As [`checked`], with empty ids. A batch builds its rules and its ids once, since they cost more than the checks.
+pub(super) fn checked_without_ids(
+    task: NewTask,
+    rules: &SubmitRules,
+    at: f64,
+) -> Result<Submit, Error> {
     let NewTask { mut app, settings, stdin, after } = task;
-    let mut rules = config.submit_rules();
+    let mut rules = Cow::Borrowed(rules);
     let needs = &mut app.required_capabilities;
     let mut limits = HashSet::new();
     // A limit that is named twice is used once.
@@ -415,7 +427,7 @@ pub(crate) fn checked(
     let is_unknown =
         |kind: &str| rules.own_kinds.contains(kind) || [COMMAND, WORKFLOW].contains(&kind);
     if !is_ours
-        && config.check_plans
+        && rules.plans
         && (settings.need_leasehold() || stdin.is_some() || is_unknown(&app.action_kind))
     {
         needs.insert(0, OURS.into());
@@ -451,7 +463,7 @@ pub(crate) fn checked(
         let others = retried.chain(settings.setup().and_then(<[String]>::first));
         let named =
             command.into_iter().chain(check.map(Check::program)).chain(others.map(String::as_str));
-        rules.allow_commands = rules.allow_commands.union(&AllowList::of(named));
+        rules.to_mut().allow_commands = rules.allow_commands.union(&AllowList::of(named));
     }
     let spec = TaskSpec::check(&app, &rules)?;
     if settings.retry_command.is_some() && spec.action_kind != COMMAND {
@@ -469,8 +481,7 @@ pub(crate) fn checked(
     if rules.plans {
         sizes::check(&spec, &settings, stdin.as_deref(), &rules)?;
     }
-    let (id, transition_id) = (ids.task_id(), ids.transition_id());
-    Ok(Submit { spec, settings, stdin, id, at: clock.now(), transition_id, after })
+    Ok(Submit { spec, settings, stdin, id: String::new(), at, transition_id: String::new(), after })
 }
 
 /// Merges entries that name the same task.

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use super::NewBatch;
-use crate::client::submit::Privacy;
+use crate::client::submit::{Privacy, checked_without_ids};
 use crate::client::worktrees::Origins;
 use crate::client::{NewTask, Queue};
 use crate::config::Config;
@@ -76,9 +76,7 @@ impl Queue {
         let first = Submit { after, ..first };
 
         // All tasks have the same time, so their ids decide the order of the queue. Sorted ids also fill the indexes fastest.
-        let mut ids: Vec<String> =
-            tasks.iter_mut().map(|task| std::mem::take(&mut task.id)).collect();
-        ids.sort_unstable();
+        let ids = self.shared.ids.sorted_task_ids(tasks.len());
         tasks.iter_mut().zip(ids).for_each(|(task, id)| task.id = id);
         let waiting = if first.waits() { tasks.len() } else { 0 };
         let transition_ids = (0..waiting).map(|_| self.shared.ids.transition_id()).collect();
@@ -157,6 +155,11 @@ impl Queue {
             bases.insert(base.clone());
         }
         let (mut origins, privacy) = (Origins::new(), Privacy::new());
+        let rules = self.shared.config.submit_rules();
+        let checked = |task| {
+            self.shared.check_privacy(&task, &privacy)?;
+            checked_without_ids(task, &rules, at)
+        };
         let mut expansion =
             Expansion { tasks: Vec::with_capacity(of), hash, ..Expansion::default() };
         for (index, task) in batch.tasks()?.enumerate() {
@@ -164,14 +167,12 @@ impl Queue {
                 Ok(task) => self.with_base(task, &bases, &mut origins).await,
                 Err(refusal) => Err(refusal.into()),
             };
-            let submit = task.and_then(|task| self.shared.checked_among(task, &privacy)).map_err(
-                |error| match error {
-                    // A mistake in the first task is usually one of the template.
-                    error if index == 0 || matches!(error, Error::Store(_)) => error,
-                    error => Error::Batch { refused: vec![(index, error)], of },
-                },
-            )?;
-            expansion.add(Submit { at, ..submit }, &batch.parameters.row(index))?;
+            let submit = task.and_then(checked).map_err(|error| match error {
+                // A mistake in the first task is usually one of the template.
+                error if index == 0 || matches!(error, Error::Store(_)) => error,
+                error => Error::Batch { refused: vec![(index, error)], of },
+            })?;
+            expansion.add(submit, &batch.parameters.row(index))?;
         }
         Ok(expansion)
     }

@@ -62,7 +62,7 @@ pub(crate) struct BatchedTask {
 #[derive(Debug, Clone)]
 pub(crate) struct SubmitBatch {
     pub batch: BatchRow,
-    /// The first task. The others have its kind, times, input and dependencies.
+    /// The first task, without its ids. The others have its kind, times, input and dependencies.
     pub first: Arc<Submit>,
     pub tasks: Arc<Vec<BatchedTask>>,
     /// One transition id for each task, if they must wait.
