@@ -236,4 +236,14 @@ test('everybody can use the pages, also in the dark and on a phone', async () =>
   }
 });
 
+test('the search box stays in the first row of the header on tablets and laptops', async () => {
+  await page.goto(server.url);
+  for (const width of [768, 1024, 1161, 1200, 1280]) {
+    await page.setViewportSize({ width, height: 800 });
+    const [brand, search] = [await page.locator('.brand').boundingBox(), await page.getByLabel('Find a task').boundingBox()];
+    assert.ok(search.y < brand.y + brand.height && search.width > 150, `at ${width}: ${JSON.stringify(search)}`);
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
+  }
+});
+
 test('nothing went wrong behind the scenes', () => assert.deepEqual(faults, []));
