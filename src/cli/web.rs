@@ -19,7 +19,7 @@ use crate::cli::args::web::{ADDRESS, ClientOptions, WebOptions};
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::server::{Access, AgentRules, Server, Settings, Web, record};
+use crate::server::{Access, AgentRules, Server, Settings, Site, Web, record};
 
 /// How long a running server may take to accept a connection.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -43,7 +43,7 @@ pub(crate) fn check(
     if options.listen != old.listen {
         listener(options)?;
     }
-    tokens(&state.directory()?, Vec::new()).map(drop)
+    tokens(&state.directory()?).map(drop)
 }
 
 fn listener(options: &WebOptions) -> Result<Option<TcpListener>, Failure> {
@@ -94,13 +94,14 @@ pub(crate) fn settings(
     });
     let own_kinds = kinds.map(|kind| kind.name.clone()).collect();
     let state_dir = state.directory()?;
-    let access = tokens(&state_dir, hosts)?;
+    let access = tokens(&state_dir)?;
     Ok(Settings {
         store: store.clone(),
         queue: Config { allow_commands, own_kinds, ..Config::default() },
         state_dir,
         locks,
         access,
+        site: Site::new(hosts),
         variables: agents.client_env.clone(),
         agents: rules(agents),
         prepare: Box::new(limits::of_kind),
@@ -120,8 +121,8 @@ fn rules(agents: &ClientOptions) -> AgentRules {
 }
 
 /// Reads the tokens, or makes them.
-fn tokens(state_dir: &Path, hosts: Vec<String>) -> Result<Access, Failure> {
-    Access::load(state_dir, hosts).map_err(|error| {
+fn tokens(state_dir: &Path) -> Result<Access, Failure> {
+    Access::load(state_dir).map_err(|error| {
         let file = Access::file(state_dir);
         let advice = "remove the file to get new ones, or name another --state-dir";
         Failure::Refused(format!("cannot use the tokens in {}: {error}; {advice}", file.display()))
@@ -140,7 +141,7 @@ impl Opened {
         }
         let link = shown(address, &server.link()?);
         if is_child {
-            let ready = json!({ "url": format!("http://{address}"), "token": server.token(), "link": link });
+            let ready = json!({ "url": format!("http://{address}"), "token": server.token()?, "link": link });
             out::print(&format!("{ready}\n"))?;
         } else {
             failure::say(&format!("the dashboard is at {link} (this link signs you in once)"));
@@ -172,6 +173,6 @@ pub(crate) fn link(state_dir: &Path, listen: Option<SocketAddr>) -> Result<Strin
                 "no server is listening at {address} ({error}): start one with `leasehold serve`, or with `leasehold restart --listen {ADDRESS}` in the background"
             ))
         })?;
-    let access = tokens(state_dir, Vec::new())?;
+    let access = tokens(state_dir)?;
     Ok(shown(address, &access.link()?))
 }

@@ -795,7 +795,7 @@ pub(super) fn routes(config: &mut ServiceConfig, services: Vec<(Scope, Service)>
         let services = services.clone();
         async move {
             let served = async {
-                let scope = allowed(&web, &request, Scope::Read)?;
+                let scope = allowed(&web, &request, Scope::Read)?.scope;
                 let service =
                     services.iter().find(|(of, _)| *of == scope).map(|(_, service)| service);
                 let service = service

@@ -17,6 +17,7 @@ mod mcp;
 mod metrics;
 mod pages;
 mod problem;
+mod site;
 
 use std::any::Any;
 use std::io;
@@ -46,12 +47,13 @@ use rustix::net::sockopt::set_tcp_user_timeout;
 use tokio::sync::{Semaphore, oneshot, watch};
 
 pub(crate) use access::Access;
-use access::Scope;
+use access::{Caller, Scope};
 pub(crate) use agents::AgentRules;
 use endpoint::{Endpoint, ROOT, leave_unread};
 pub(crate) use mcp::on_stdio;
 pub(crate) use metrics::record;
 use problem::Problem;
+pub(crate) use site::Site;
 
 /// Threads for requests, and how many connections each serves. More wait in the kernel.
 const THREADS: usize = 2;
@@ -76,6 +78,7 @@ pub(crate) struct Settings {
     pub state_dir: PathBuf,
     pub locks: Option<LockDir>,
     pub access: Access,
+    pub site: Site,
     /// The variables that clients may set for their tasks.
     pub variables: Vec<String>,
     pub agents: AgentRules,
@@ -93,6 +96,7 @@ pub(crate) struct Web {
     store_id: String,
     locks: Option<LockDir>,
     access: Access,
+    site: Site,
     allow: AllowList,
     agents: AgentRules,
     variables: Vec<String>,
@@ -118,6 +122,7 @@ impl Web {
             state_dir,
             locks,
             access,
+            site,
             agents,
             variables,
             prepare,
@@ -133,6 +138,7 @@ impl Web {
             store_id,
             locks,
             access,
+            site,
             allow,
             variables,
             agents,
@@ -188,8 +194,8 @@ impl Server {
     }
 
     /// A token that allows everything.
-    pub(crate) fn token(&self) -> &str {
-        self.web.access.strongest().1
+    pub(crate) fn token(&self) -> io::Result<String> {
+        self.web.access.strongest_secret()
     }
 
     /// Waits until each thread has answered. If one hangs, this never returns, and the watchdog notices. It needs no connection,
@@ -275,7 +281,7 @@ async fn guard<B: MessageBody + 'static>(
 ) -> Result<ServiceResponse<EitherBody<B>>, actix_web::Error> {
     let web = request.app_data::<Data<Web>>().cloned();
     if let Some(web) = web
-        && let Err(problem) = web.access.check_origin(request.request())
+        && let Err(problem) = web.site.check_origin(request.request())
     {
         return Ok(request.into_response(problem.response()).map_into_right_body());
     }
@@ -283,14 +289,14 @@ async fn guard<B: MessageBody + 'static>(
 }
 
 /// Checks what the sender may do.
-pub(crate) fn allowed(web: &Web, request: &HttpRequest, needed: Scope) -> Result<Scope, Problem> {
+pub(crate) fn allowed(web: &Web, request: &HttpRequest, needed: Scope) -> Result<Caller, Problem> {
     let advice = match request.headers().contains_key(header::AUTHORIZATION) {
         true => "unknown token: use one from the file `tokens` in the server's state directory",
         false => "send a token of this server as `Authorization: Bearer TOKEN`",
     };
-    match web.access.scope(request) {
+    match web.access.caller(request) {
         None => Err(Problem::new(401, "not_signed_in", advice)),
-        Some(scope) if scope < needed => {
+        Some(Caller { scope, .. }) if scope < needed => {
             let detail = format!(
                 "the token has the scope {}, but this request needs {}",
                 scope.as_str(),
@@ -298,7 +304,7 @@ pub(crate) fn allowed(web: &Web, request: &HttpRequest, needed: Scope) -> Result
             );
             Err(Problem::new(403, "scope", detail))
         }
-        Some(scope) => Ok(scope),
+        Some(caller) => Ok(caller),
     }
 }
 

@@ -15,20 +15,19 @@ mod post;
 mod report;
 mod result;
 mod selecting;
+mod sign_in;
 mod task;
 
 use actix_web::http::{Method, header};
-use actix_web::web::{self, Data, Path, Payload, ServiceConfig};
+use actix_web::web::{self, Data, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{Found, TaskGroup};
 use leasehold::domain::event::EventId;
 use maud::{DOCTYPE, Markup, html};
-use serde::Deserialize;
 use serde_json::json;
 
-use super::access::{COOKIE_AGE, Scope, cookie_name};
+use super::access::Scope;
 use super::answers::{Task, Time};
-use super::endpoint::{leave_unread, read_body};
 use super::problem::Problem;
 use super::{ROOT, Web, allowed};
 use crate::view::harmless::harmless;
@@ -87,9 +86,9 @@ pub(super) fn routes(config: &mut ServiceConfig) {
         .route("/assets/style.css", file("text/css; charset=utf-8", STYLE))
         .route("/assets/script.js", file("text/javascript; charset=utf-8", SCRIPT))
         .route("/assets/icon.svg", file("image/svg+xml", ICON))
-        .service(web::resource("/sign-in").get(sign_in_page).post(sign_in))
-        .route("/sign-in/{link}", web::get().to(redeem))
-        .route("/sign-out", web::post().to(sign_out))
+        .service(web::resource("/sign-in").get(sign_in::page).post(sign_in::post))
+        .route("/sign-in/{link}", web::get().to(sign_in::redeem))
+        .route("/sign-out", web::post().to(sign_in::sign_out))
         .route("/", web::get().to(now::page))
         .route(report::PATH, web::get().to(report::page))
         .route("/tasks", web::get().to(lists::tasks))
@@ -113,7 +112,7 @@ async fn answer(
     page: impl AsyncFnOnce(&Reader) -> Result<Page, Problem>,
 ) -> HttpResponse {
     let scope = match allowed(web, request, Scope::Read) {
-        Ok(scope) => scope,
+        Ok(caller) => caller.scope,
         Err(_) => return see_other("/sign-in"),
     };
     let reader = Reader { scope };
@@ -240,84 +239,6 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
             }
         }
     }
-}
-
-async fn sign_in_page(web: Data<Web>, request: HttpRequest) -> HttpResponse {
-    sign_in_with(
-        &web,
-        &request,
-        "Run this command on the server and open the link that it prints, or paste one of the server's tokens.",
-    )
-}
-
-fn sign_in_with(web: &Web, request: &HttpRequest, words: &str) -> HttpResponse {
-    if allowed(web, request, Scope::Read).is_ok() {
-        return HttpResponse::SeeOther().insert_header((header::LOCATION, "/")).finish();
-    }
-    let main = html! {
-        form.sign-in data-sign-in {
-            h1 { "leasehold" }
-            p.soft { (words) }
-            pre { code { "leasehold serve --link" } }
-            label { "Token" input type="password" name="token" autocomplete="current-password" required; }
-            p.problem role="alert" {}
-            button.main { "Sign in" }
-        }
-    };
-    let text = whole(&Page { title: "Sign in".into(), main }, None).into_string();
-    HttpResponse::Ok().content_type("text/html; charset=utf-8").body(text)
-}
-
-/// The longest request to sign in, in bytes.
-const LONGEST_TOKEN: usize = 4096;
-
-#[derive(Deserialize)]
-struct Token {
-    token: String,
-}
-
-fn cookie(request: &HttpRequest, value: &str, age: i64) -> String {
-    format!("{}={value}; Path=/; Max-Age={age}; HttpOnly; SameSite=Strict", cookie_name(request))
-}
-
-async fn sign_in(web: Data<Web>, request: HttpRequest, mut payload: Payload) -> HttpResponse {
-    let session = async {
-        let body = read_body(&request, &mut payload, LONGEST_TOKEN).await?;
-        let given: Token = serde_json::from_slice(&body).map_err(Problem::invalid)?;
-        let wrong = || Problem::new(401, "wrong_token", "unknown token");
-        web.access.exchange(given.token.trim()).ok_or_else(wrong)
-    };
-    let response = match session.await {
-        Ok(session) => HttpResponse::Ok()
-            .insert_header((header::SET_COOKIE, cookie(&request, &session, COOKIE_AGE)))
-            .json(json!({ "signed_in": true })),
-        Err(problem) => problem.response(),
-    };
-    leave_unread(payload, &response);
-    response
-}
-
-/// A browser sends its strict cookie only from our own pages on, so the answer is a page that goes on by itself.
-async fn redeem(web: Data<Web>, request: HttpRequest, link: Path<String>) -> HttpResponse {
-    let Some(session) = web.access.redeem(&link) else {
-        return sign_in_with(
-            &web,
-            &request,
-            "This link has expired or was already used. Run this command on the server for a new one.",
-        );
-    };
-    let main = html! { div { h1 { "You are signed in" } p { a href="/" data-go { "Continue" } } } };
-    let text = whole(&Page { title: "Signed in".into(), main }, None).into_string();
-    HttpResponse::Ok()
-        .insert_header((header::SET_COOKIE, cookie(&request, &session, COOKIE_AGE)))
-        .content_type("text/html; charset=utf-8")
-        .body(text)
-}
-
-async fn sign_out(request: HttpRequest) -> HttpResponse {
-    HttpResponse::Ok()
-        .insert_header((header::SET_COOKIE, cookie(&request, "", 0)))
-        .json(json!({ "signed_in": false }))
 }
 
 /// The sign of a status. Its shape says the same as its colour.
