@@ -27,6 +27,7 @@ pub use crate::{
         schedule::{Overlap, ScheduleRefusal},
         settings::{KindDefaults, SettingsRefusal, TaskLimits, TaskSettings, When},
         spec::{Bytes, EditRefusal, Exit, Input, Seconds, Time, Words},
+        submitter::SubmitterFilter,
         task::{SubmitRefusal, SubmitRules, TaskApplication},
         transition::{
             DispatchPatch, DispatchPrecondition, DispatchTransition, Precondition, Principal,

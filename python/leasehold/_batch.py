@@ -43,6 +43,7 @@ class Batch(_Changes):
     limit: str | None
     halt_after: int | None
     is_halted: bool
+    submitter: str | None
     submitted_at: str | None
     ended_at: str | None
 

@@ -113,6 +113,7 @@ class Task(_Details):
     id: str
     short_id: str
     name: str | None
+    submitter: str | None
     status: str
     kind: str
     command: str
@@ -354,7 +355,7 @@ class Queue:
         """Yields all tasks, or the first ``limit``, newest first. Pages are fetched as needed.
 
         Queued tasks come in queue order if ``status`` is ``"queued"``. ``filters`` takes other query parameters of the HTTP API.
-        With ``batch``, the tasks of that batch come by their numbers.
+        With ``batch``, the tasks of that batch come by their numbers. ``submitter="ada"`` and ``mine=True`` filter by submitter.
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must not be negative")

@@ -14,6 +14,7 @@ use serde_json::json;
 use crate::cli::args::agent_kinds;
 use crate::cli::args::allow::AllowOption;
 use crate::cli::args::limits;
+use crate::cli::args::operator::identity;
 use crate::cli::args::store::StateOption;
 use crate::cli::args::web::{ADDRESS, ClientOptions, WebOptions};
 use crate::cli::config;
@@ -97,6 +98,7 @@ pub(crate) fn settings(
     let access = tokens(&state_dir)?;
     Ok(Settings {
         store: store.clone(),
+        identity: identity(),
         queue: Config { allow_commands, own_kinds, ..Config::default() },
         state_dir,
         locks,

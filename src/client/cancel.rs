@@ -1,6 +1,6 @@
 //! Cancelling tasks.
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 
 use super::Queue;
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
@@ -28,8 +28,10 @@ pub struct CancelReport {
     pub dependents: Vec<TaskRef>,
     /// The tasks that were given by id or name, and were not cancelled.
     pub left_out: Vec<LeftOut>,
-    /// The tasks that matched a status or a pattern, but had changed their status when their turn came.
+    /// The tasks that matched a status or a pattern, but have another submitter, or had changed their status by their turn.
     pub skipped: Vec<LeftOut>,
+    /// The cancelled and stopping tasks of other users and tokens, by their submitter.
+    pub foreign: BTreeMap<String, Vec<TaskRef>>,
 }
 
 impl CancelReport {
@@ -37,6 +39,14 @@ impl CancelReport {
     pub fn warning(&self) -> Option<String> {
         let names = TaskRef::list(&self.dependents)?;
         Some(format!("dependents that will be cancelled too: {names}"))
+    }
+
+    /// Returns a sentence for each other submitter whose tasks were cancelled, and [`CancelReport::warning`].
+    pub fn warnings(&self) -> Vec<String> {
+        let foreign = self.foreign.iter().filter_map(|(submitter, tasks)| {
+            Some(format!("submitted by {submitter}: {}", TaskRef::list(tasks)?))
+        });
+        foreign.chain(self.warning()).collect()
     }
 }
 
@@ -83,6 +93,13 @@ impl Queue {
         for Selected { task, label, .. } in tasks.extract_if(.., |selected| !selected.is_admitted) {
             report.left_out.push(LeftOut::new(label, LeftOutReason::NotSelected(task.status)));
         }
+        for Selected { label, passed_over, .. } in
+            tasks.extract_if(.., |selected| selected.passed_over.is_some())
+        {
+            report.skipped.extend(passed_over.map(|reason| LeftOut::new(label, reason)));
+        }
+        // The lists are reversed below.
+        report.skipped.reverse();
         // Newest first: the end of a task would otherwise start or cancel its dependents before their turn.
         tasks.sort_by(|Selected { task: a, .. }, Selected { task: b, .. }| {
             b.created_at.total_cmp(&a.created_at).then_with(|| b.id.cmp(&a.id))
@@ -108,6 +125,7 @@ impl Queue {
         report.stopping.reverse();
         report.left_out.reverse();
         report.skipped.reverse();
+        report.foreign = self.foreign(report.cancelled.iter().chain(&report.stopping)).await;
         let mut dependents = taken_along(&report, &edges);
         dependents.retain(|id| !batch_ids.contains(id));
         report.dependents = self.labels(dependents).await;

@@ -25,6 +25,10 @@ pub struct TaskSummary {
     pub short_id: String,
     /// The name.
     pub name: Option<String>,
+    /// `USER@HOST` or the name of a token, if it was recorded.
+    pub submitter: Option<String>,
+    /// Whether the submitter is another user or token. See [`Queue::is_foreign`].
+    pub is_foreign: bool,
     /// When the latest attempt started, in Unix seconds.
     pub started_at: Option<f64>,
     /// The host of the worker that has the task, or had it last.
@@ -169,6 +173,7 @@ impl Queue {
         let interrupted = self.interrupted(tasks.clone()).await?;
         let length = self.short_length(&ids).await?;
         let names = self.names(&ids).await?;
+        let submitters = self.submitters(ids.clone()).await?;
         let starts = self.read(starts_of(ids)).await?;
         let mut reports = HashMap::new();
         if self.is_complete() && tasks.iter().any(|task| task.leased_by.is_some()) {
@@ -177,6 +182,8 @@ impl Queue {
         let summary = |task: &Run| TaskSummary {
             short_id: task.id.chars().take(length).collect(),
             name: names.get(&task.id).cloned(),
+            submitter: submitters.get(&task.id).cloned(),
+            is_foreign: self.is_foreign(submitters.get(&task.id).map(String::as_str)),
             started_at: starts.get(&task.id).copied(),
             host: task.leased_by.as_ref().and_then(|owner| reports.get(owner)?.host.clone()),
             is_interrupted: interrupted.contains(&task.id),

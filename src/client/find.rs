@@ -6,8 +6,8 @@ use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
-    BatchName, SetConcurrency, are_unique, batch_beginning_with, batch_called, ids_beginning_with,
-    names_of, newest_named, newest_tasks,
+    BatchName, Called, Preference, SetConcurrency, are_unique, batch_beginning_with, called,
+    ids_beginning_with, names_of, newest_tasks,
 };
 
 /// The shortest prefix of an id that names a task.
@@ -35,7 +35,7 @@ pub(super) enum Named {
 
 impl Queue {
     /// Returns the task that a person means: by its id, its name, or four or more characters that begin its id. If several
-    /// tasks have the name, it is the newest.
+    /// tasks have the name, it is one's own newest (see [`Queue::acting_as`]), and otherwise the newest of all.
     ///
     /// # Errors
     /// [`Error::NotFound`] when there is none. [`Error::Ambiguous`] when several ids begin so, or when it is the name of one
@@ -59,6 +59,15 @@ impl Queue {
     }
 
     pub(super) async fn named(&self, word: &str) -> Result<Named, Error> {
+        self.named_among(word, || self.preference()).await
+    }
+
+    /// `preference` is called only for a name, since it may read the permissions of the store.
+    pub(super) async fn named_among(
+        &self,
+        word: &str,
+        preference: impl FnOnce() -> Preference,
+    ) -> Result<Named, Error> {
         let missing = match self.task(word).await {
             Err(missing) if missing.is_not_found() => missing,
             found => return Ok(Named::Task(Box::new(found?))),
@@ -67,18 +76,14 @@ impl Queue {
             return Err(missing);
         }
         let named = match self.is_complete() {
-            true => self.read(newest_named(word.to_owned())).await?,
+            true => self.read(called(word.to_owned(), preference())).await?,
             false => None,
         };
-        if let Some(batch) = self.read(batch_called(word.to_owned())).await? {
-            let task_time = match &named {
-                Some(id) => self.task(id).await?.created_at,
-                None => f64::NEG_INFINITY,
-            };
-            if batch.created_at >= task_time {
-                return Ok(Named::Batch(batch));
-            }
-        }
+        let named = match named {
+            Some(Called::Batch(batch)) => return Ok(Named::Batch(batch)),
+            Some(Called::Task(id)) => Some(id),
+            None => None,
+        };
         // A number from another queue must not name a task by chance.
         let is_prefix = word.len() >= MIN_PREFIX;
         let mut ids = match is_prefix {

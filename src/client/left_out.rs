@@ -71,6 +71,8 @@ pub enum LeftOutReason {
     NoFailure(Status),
     /// It has this status, and does not meet the selection's conditions on status and time.
     NotSelected(String),
+    /// It matches a pattern that also matches one's own tasks, and has this submitter. `None` if none was recorded.
+    OtherSubmitter(Option<String>),
     /// It was removed meanwhile.
     Removed,
     /// It belongs to a schedule of lionagi.
@@ -117,6 +119,12 @@ impl fmt::Display for LeftOutReason {
             }
             Self::NotSelected(status) => {
                 write!(f, "outside the selected status or time ({status})")
+            }
+            Self::OtherSubmitter(Some(name)) => {
+                write!(f, "submitted by {name}; select them with --submitter {name}")
+            }
+            Self::OtherSubmitter(None) => {
+                f.write_str("the submitter is unknown; include them with --submitter '*'")
             }
             Self::Removed => f.write_str("removed a moment ago"),
             Self::Scheduled => f.write_str("belongs to a schedule of lionagi"),

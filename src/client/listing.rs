@@ -5,11 +5,12 @@ use std::fmt;
 use super::Queue;
 use super::find::MIN_PREFIX;
 use crate::domain::status::Status;
+use crate::domain::submitter::SubmitterFilter;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
     Group, Page, Position, Search, Settled, count_matches, count_tasks, needing_attention,
-    newest_tasks, search_page, settled_page, task_page, tasks_with_ids,
+    newest_tasks, search_page, settled_page, submitted_by, task_page, tasks_with_ids,
 };
 
 /// The counts of an [`Overview`](super::Overview) stop here.
@@ -95,6 +96,20 @@ pub enum TaskFilter {
     /// As [`TaskFilter::Search`], and recent tasks whose masked command or error contains this text in any letter case.
     /// See [`Queue::matches`] for the bounds.
     Text(String),
+    /// The tasks of the other filter that have this submitter, newest first. Of a search, and of a group other than
+    /// [`TaskGroup::Waiting`], only the first 10,000 tasks are considered.
+    Submitter(SubmitterFilter, Box<TaskFilter>),
+}
+
+impl TaskFilter {
+    /// Narrows this filter to a submitter, if there is one.
+    #[must_use]
+    pub fn submitted_by(self, submitter: Option<SubmitterFilter>) -> TaskFilter {
+        match submitter {
+            Some(submitter) => TaskFilter::Submitter(submitter, Box::new(self)),
+            None => self,
+        }
+    }
 }
 
 /// One page of a list.
@@ -174,6 +189,12 @@ impl Queue {
             TaskFilter::Text(text) => {
                 return self.page_of_matches(&self.matches(text).await?, cursor, limit).await;
             }
+            TaskFilter::Submitter(submitter, filter) => {
+                let found = self.positions_of(submitter, filter, before, limit).await?;
+                let next = found.last().filter(|_| found.len() == limit as usize).cloned();
+                let ids = found.into_iter().map(|(_, id)| id).collect();
+                Page { rows: self.tasks_by_id(ids).await?, next }
+            }
             TaskFilter::Group(TaskGroup::Waiting) => return self.waiting_page(cursor, limit).await,
             TaskFilter::Group(TaskGroup::Ended) => {
                 let tasks = Settled { statuses: &ENDED, since, without_retried: false };
@@ -219,6 +240,9 @@ impl Queue {
                 None => 0,
             },
             TaskFilter::Text(text) => self.matches(text).await?.ids().len(),
+            TaskFilter::Submitter(submitter, filter) => {
+                self.positions_of(submitter, filter, None, max).await?.len()
+            }
             TaskFilter::Group(TaskGroup::Running) => self.running_and_interrupted().await?.0.len(),
             TaskFilter::Group(TaskGroup::Interrupted) => {
                 self.running_and_interrupted().await?.1.len()
@@ -233,6 +257,31 @@ impl Queue {
             }
         };
         Ok(count.min(max as usize))
+    }
+
+    /// The submit times and ids of the newest tasks of a filter that have this submitter.
+    async fn positions_of(
+        &self,
+        submitter: &SubmitterFilter,
+        filter: &TaskFilter,
+        before: Option<Position>,
+        limit: u32,
+    ) -> Result<Vec<Position>, Error> {
+        let statuses = match filter {
+            TaskFilter::All => Vec::new(),
+            TaskFilter::Status(status) => vec![*status],
+            TaskFilter::Group(TaskGroup::Waiting) => [&DELAYED[..], &[Status::Queued]].concat(),
+            _ => {
+                let mut tasks = Box::pin(self.list(filter, None, MOST_COUNTED)).await?.tasks;
+                let ids = tasks.iter().map(|task| task.id.clone()).collect();
+                let submitters = self.submitters(ids).await?;
+                tasks
+                    .retain(|task| submitter.matches(submitters.get(&task.id).map(String::as_str)));
+                let tasks = page_of(tasks, |task| task.created_at, before, limit).rows;
+                return Ok(tasks.into_iter().map(|task| (task.created_at, task.id)).collect());
+            }
+        };
+        self.read(submitted_by(submitter.clone(), statuses, before, limit)).await
     }
 
     /// Splits the tasks with the status `running`. Both parts are oldest first.

@@ -38,6 +38,7 @@ mod search;
 mod selection;
 mod sizes;
 mod submit;
+mod submitters;
 mod tasks;
 mod wait;
 mod workers;
@@ -117,6 +118,7 @@ pub struct Queue {
     pub(crate) shared: Arc<Shared>,
     writer: Writer,
     reader: Reader,
+    identity: Option<Arc<str>>,
 }
 
 /// What all clones of a queue share.
@@ -191,7 +193,7 @@ impl Queue {
             wake: None,
             blocking_store: Mutex::default(),
         };
-        Ok(Queue { shared: Arc::new(shared), writer, reader })
+        Ok(Queue { shared: Arc::new(shared), writer, reader, identity: None })
     }
 
     /// Gives the reads a connection of their own, so that they do not wait for writes.
@@ -206,7 +208,7 @@ impl Queue {
 
     /// The queue of a worker in this process, whose threads it uses.
     pub(crate) fn of_worker(shared: Shared, writer: Writer, reader: Reader) -> Queue {
-        Queue { shared: Arc::new(shared), writer, reader }
+        Queue { shared: Arc::new(shared), writer, reader, identity: None }
     }
 
     /// The settings.

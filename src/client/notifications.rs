@@ -4,8 +4,8 @@ use super::Queue;
 use crate::domain::dispatch::DispatchStatus;
 use crate::error::Error;
 use crate::store::ops::{
-    batch_called, batch_notification, find_notification, list_notifications, notification_history,
-    notification_of,
+    batch_notification, find_notification, list_notifications, notification_history,
+    notification_of, preferred_batch,
 };
 use crate::store::{HistoryEntry, Notification};
 
@@ -40,7 +40,10 @@ impl Queue {
         if let Some(found) = self.read(notification_of(id.to_owned())).await? {
             return Ok(Some(found));
         }
-        let Some(batch) = self.read(batch_called(id.to_owned())).await? else { return Ok(None) };
+        let Some(batch) = self.read(preferred_batch(id.to_owned(), self.preference())).await?
+        else {
+            return Ok(None);
+        };
         match self.read(batch_notification(batch.id)).await? {
             Some(id) => self.read(find_notification(id)).await,
             None => Ok(None),

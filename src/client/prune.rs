@@ -100,13 +100,15 @@ impl Queue {
         let mut removable = Removable::default();
         let selected = self.select_labelled(&selection.with_earlier_tries()).await?;
         let mut held = self.held(selected.iter().map(|one| one.task.id.clone()).collect()).await?;
-        for Selected { task, label, is_named, is_admitted, .. } in selected {
+        for Selected { task, label, is_named, is_admitted, passed_over, .. } in selected {
             let has_ended = task.state().is_some_and(Status::is_terminal);
             let reason = if !has_ended && is_named {
                 let given = format!("removed while it is {} ({label})", task.status);
                 return Err(
                     InvalidArgument { what: "a task", given, rule: "cancel it first" }.into()
                 );
+            } else if let Some(reason) = passed_over {
+                reason
             } else if !has_ended {
                 LeftOutReason::Unfinished
             } else if !is_admitted {

@@ -20,6 +20,7 @@ type FileId = (u64, u64);
 #[derive(Debug)]
 pub struct Reconnecting {
     shared: Arc<Shared>,
+    identity: Option<Arc<str>>,
     queue: Option<Queue>,
     file: Option<FileId>,
 }
@@ -28,7 +29,7 @@ impl Reconnecting {
     /// Starts with a queue that is open.
     pub fn new(queue: Queue) -> Reconnecting {
         let (shared, file) = (Arc::clone(&queue.shared), file_id(queue.url()));
-        Reconnecting { shared, queue: Some(queue), file }
+        Reconnecting { shared, identity: queue.identity.clone(), queue: Some(queue), file }
     }
 
     /// Repeats `read` while the store is unavailable. `on_outage` gets the error when an outage begins, and `None` when it ends.
@@ -79,7 +80,8 @@ impl Reconnecting {
                     let (config, locks) = (shared.config.clone(), shared.locks.clone());
                     Queue::connect(&shared.url, Mode::Read, config, locks)
                 });
-                opened.await.map_err(|_| StoreError::Interrupted)??
+                let queue = opened.await.map_err(|_| StoreError::Interrupted)??;
+                Queue { identity: self.identity.clone(), ..queue }
             }
         };
         self.file = file;

@@ -39,6 +39,7 @@ impl Queue {
     ) -> Result<NewTask, Error> {
         let mut task = copy_of(to.clone(), self.settings_of(to).await?, new, caller)?;
         task.leave_batch();
+        task.settings.submitter = self.submitters(vec![to.id.clone()]).await?.remove(&to.id);
         let first =
             task.settings.agent.get_or_insert_default().reply_to.get_or_insert(to.id.clone());
         let has_ended = to.has_ended();

@@ -279,12 +279,14 @@ impl Queue {
         let selection = selection
             .in_batches(|status| status.is_terminal() && status != Status::Completed)
             .without_retried();
-        for Selected { task, label, is_named, is_of_batch, is_admitted } in
+        for Selected { task, label, is_named, is_of_batch, is_admitted, passed_over } in
             self.select_labelled(&selection).await?
         {
             let is_completed = task.status == Status::Completed.as_str();
             if !is_admitted {
                 report.left_out.push(LeftOut::new(label, LeftOutReason::NotSelected(task.status)));
+            } else if let Some(reason) = passed_over {
+                report.skipped.push(LeftOut::new(label, reason));
             } else if is_named {
                 check_retryable(&task)?;
                 named.push(label);
@@ -327,6 +329,8 @@ impl Queue {
         Retrying { selection, options, selected, renewed, new_ids, .. }: &mut Retrying<'_>,
     ) -> Result<Prepared, Error> {
         let candidates = self.read(retry_candidates(roots.keys().cloned().collect())).await?;
+        let ids = candidates.iter().map(|candidate| candidate.task.id.clone()).collect();
+        let mut submitters = self.submitters(ids).await?;
         let (mut copies, mut refusals) = (HashMap::new(), HashMap::new());
         let (mut tasks, mut checked_roots) = (Vec::new(), Vec::new());
         for candidate in candidates {
@@ -346,7 +350,13 @@ impl Queue {
             }
             match self.copy(candidate, selected.contains(&id), options, renewed).await {
                 Ok(copy) => {
-                    let copy = Submit { id: new_ids.pop().unwrap_or(copy.id), ..copy };
+                    let mut copy = Submit { id: new_ids.pop().unwrap_or(copy.id), ..copy };
+                    // The name must lead the original submitter to the retry. A new command belongs to its author.
+                    let is_new = selected.contains(&id)
+                        && options.replacement.as_ref().is_some_and(Draft::changes_what_runs);
+                    let original = submitters.remove(&id).filter(|_| !is_new);
+                    copy.settings.submitter =
+                        original.or_else(|| self.identity().map(str::to_owned));
                     copies.insert(id.clone(), Some(copy));
                 }
                 Err(LeftOutReason::Refused(error)) if is_named => return Err(error),

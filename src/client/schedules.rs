@@ -162,6 +162,7 @@ impl Queue {
             spec: submit.spec,
             name: name.clone(),
             priority: settings.when.priority,
+            submitter: settings.submitter.clone(),
             settings: settings.without_values(),
         };
         let now = self.shared.clock.now();

@@ -1,11 +1,12 @@
-//! Selecting tasks by id, name, pattern, status and time.
+//! Selecting tasks by id, name, pattern, submitter, status and time.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use super::Queue;
 use super::find::Named;
-use super::left_out::TaskRef;
+use super::left_out::{LeftOutReason, TaskRef};
 use crate::domain::status::Status;
+use crate::domain::submitter::SubmitterFilter;
 use crate::error::{Error, InvalidArgument};
 use crate::store::Run;
 use crate::store::ops::{
@@ -39,6 +40,9 @@ pub struct Selection {
     statuses_in_batches: Vec<Status>,
     /// Whether a batch also stands for its tasks that were retried.
     with_earlier_tries: bool,
+    submitter: Option<SubmitterFilter>,
+    /// Whether a change by pattern passes over the tasks of others if one's own match.
+    prefers_own: bool,
 }
 
 impl Selection {
@@ -53,6 +57,8 @@ impl Selection {
             without_retried: false,
             statuses_in_batches: Vec::new(),
             with_earlier_tries: false,
+            submitter: None,
+            prefers_own: true,
         }
     }
 
@@ -60,6 +66,8 @@ impl Selection {
     ///
     /// An id, a prefix or a name selects one task, as in [`Queue::find`], and wins over a pattern. A pattern selects every
     /// task whose name matches, and a batch the latest retry of each of its tasks. An empty list selects nothing.
+    ///
+    /// If a pattern matches one's own tasks (see [`Queue::acting_as`]), cancelling, retrying and removing skip those of others.
     pub fn of(tasks: impl IntoIterator<Item = impl Into<String>>) -> Selection {
         Selection { words: Some(tasks.into_iter().map(Into::into).collect()), ..Selection::all() }
     }
@@ -80,6 +88,16 @@ impl Selection {
     pub fn statuses(mut self, statuses: impl IntoIterator<Item = Status>) -> Selection {
         self.statuses.extend(statuses);
         self
+    }
+
+    /// Keeps only the tasks of this submitter. A name then refers to that submitter's newest task.
+    pub fn submitter(self, submitter: SubmitterFilter) -> Selection {
+        Selection { submitter: Some(submitter), prefers_own: false, ..self }
+    }
+
+    /// Lets a pattern stand for the tasks of all submitters, also in a change.
+    pub fn any_submitter(self) -> Selection {
+        Selection { submitter: None, prefers_own: false, ..self }
     }
 
     /// Keeps only tasks that are waiting or running.
@@ -145,6 +163,8 @@ pub(super) struct Selected {
     pub is_of_batch: bool,
     /// Whether it meets the conditions on status and time.
     pub is_admitted: bool,
+    /// Why a change must skip it.
+    pub passed_over: Option<LeftOutReason>,
 }
 
 impl Queue {
@@ -152,7 +172,8 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::NotFound`] for an id, name or pattern that matches no task of any status, and [`Error::Ambiguous`] as in
-    /// [`Queue::find`]. [`Error::Argument`] for a negative duration.
+    /// [`Queue::find`]. [`Error::Argument`] for a negative duration, and for the id of a task that has another submitter than
+    /// the selection.
     pub async fn select(&self, selection: &Selection) -> Result<Vec<Run>, Error> {
         let tasks = self.candidates(selection).await?.into_iter();
         Ok(tasks.filter(|task| task.is_admitted).map(|selected| selected.task).collect())
@@ -181,6 +202,11 @@ impl Queue {
     async fn candidates(&self, selection: &Selection) -> Result<Vec<Selected>, Error> {
         selection.check()?;
         let (mut tasks, mut named, mut matched) = (Vec::new(), HashSet::new(), HashSet::new());
+        let (mut wanted, mut passed_over) = (HashSet::new(), HashMap::new());
+        let preference = || match &selection.submitter {
+            Some(submitter) => vec![Some(submitter.clone())],
+            None => self.preference(),
+        };
         if selection.words.is_none() {
             tasks = self.read(tasks_with(selection.statuses.clone())).await?;
         }
@@ -189,14 +215,16 @@ impl Queue {
             matched.extend(selection.ids.iter().cloned());
         }
         for word in selection.words.iter().flatten() {
-            let missing = match self.named(word).await {
+            let missing = match self.named_among(word, preference).await {
                 Ok(Named::Task(task)) => {
                     named.insert(task.id.clone());
                     tasks.push(*task);
                     continue;
                 }
                 Ok(Named::Batch(batch)) => {
-                    tasks.extend(self.selected_of_batch(batch.id, selection).await?);
+                    let members = self.selected_of_batch(batch.id, selection).await?;
+                    wanted.extend(members.iter().map(|task| task.id.clone()));
+                    tasks.extend(members);
                     continue;
                 }
                 Err(error) => error,
@@ -209,8 +237,16 @@ impl Queue {
             if matching.is_empty() {
                 return Err(missing);
             }
-            matched.extend(matching.iter().map(|task| task.id.clone()));
+            let ids: Vec<String> = matching.iter().map(|task| task.id.clone()).collect();
+            let others =
+                if selection.prefers_own { self.passed_over(&ids).await? } else { HashMap::new() };
+            wanted.extend(ids.iter().filter(|id| !others.contains_key(*id)).cloned());
+            passed_over.extend(others);
+            matched.extend(ids);
             tasks.extend(matching);
+        }
+        if let Some(submitter) = &selection.submitter {
+            self.keep_submitted(&mut tasks, submitter, &named).await?;
         }
         let (now, mut seen) = (self.shared.clock.now(), HashSet::new());
         let mut selected = Vec::new();
@@ -220,7 +256,17 @@ impl Queue {
                 let label = TaskRef { id: task.id.clone(), name: None };
                 let is_of_batch =
                     selection.words.is_some() && !is_named && !matched.contains(&task.id);
-                selected.push(Selected { task, label, is_named, is_of_batch, is_admitted });
+                let is_wanted = is_named || wanted.contains(&task.id);
+                let passed_over = passed_over.remove(&task.id).filter(|_| !is_wanted);
+                let passed_over = passed_over.map(LeftOutReason::OtherSubmitter);
+                selected.push(Selected {
+                    task,
+                    label,
+                    is_named,
+                    is_of_batch,
+                    is_admitted,
+                    passed_over,
+                });
             }
         }
         if selection.without_retried {

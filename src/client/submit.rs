@@ -31,7 +31,8 @@ use crate::domain::worktree;
 use crate::error::{Error, InvalidArgument};
 use crate::ids::IdSource;
 use crate::store::ops::{
-    After, FindLinks, Missing, Submit, SubmitTasks, Submitted, find_key, is_stored, store_id,
+    After, FindLinks, FindOwnLinks, Missing, Submit, SubmitTasks, Submitted, find_key, is_stored,
+    store_id,
 };
 use crate::store::{Evidence, HostConnection, Operation, StoreError, write_in};
 
@@ -211,7 +212,7 @@ impl Queue {
         self.resolved(task, names, &mut known.limits).await
     }
 
-    /// Replaces the names of the tasks that this task waits for by their ids, and checks that its limits exist. Names of tasks
+    /// Adds the submitter, replaces the names of dependencies by their ids, and checks that the limits exist. Names of tasks
     /// in the same batch, listed in `names`, do not change. `known` collects the limits that were found.
     pub(super) async fn resolved(
         &self,
@@ -220,6 +221,7 @@ impl Queue {
         known: &mut HashSet<String>,
     ) -> Result<NewTask, Error> {
         sizes::check_labels(&task.app.required_capabilities)?;
+        self.sign(&mut task);
         for after in &mut task.after {
             if names.contains(&after.task_id) {
                 continue;
@@ -247,6 +249,12 @@ impl Queue {
             known.extend(uses.into_iter().map(str::to_owned));
         }
         Ok(task)
+    }
+
+    /// Records this identity as the submitter, unless the task has one.
+    fn sign(&self, task: &mut NewTask) {
+        let submitter = &mut task.settings.submitter;
+        *submitter = submitter.take().or_else(|| self.identity().map(str::to_owned));
     }
 
     /// Returns the id and the status of a task or a batch that a task is to wait for.
@@ -559,13 +567,16 @@ impl Submitter {
         task: impl Into<NewTask>,
     ) -> Result<String, Error> {
         let shared = &self.queue.shared;
-        let mut submit = shared.checked(task.into().after_base())?;
+        let mut task = task.into().after_base();
+        self.queue.sign(&mut task);
+        let mut submit = shared.checked(task)?;
         let limits = submit.spec.required_capabilities.iter();
         let limits: Vec<String> =
             limits.filter_map(|token| limit::of_token(token)).map(str::to_owned).collect();
         if !submit.after.is_empty() || !limits.is_empty() {
             // Only this connection sees what the host's transaction has written.
-            let links = FindLinks { after: submit.after, limits };
+            let links =
+                FindOwnLinks(FindLinks { after: submit.after, limits }, self.queue.preference());
             let found: Result<_, Error> = write_in(conn, &shared.url, &self.store_id, &links);
             let found = found?.map_err(|missing| match missing {
                 Missing::Task(id) => Error::NotFound { entity: "task", id },

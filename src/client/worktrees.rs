@@ -112,7 +112,9 @@ impl Queue {
     pub async fn removable_worktrees(&self, selection: &Selection) -> Result<Vec<Worktree>, Error> {
         let mut trees = self.worktrees_on_disk().await?;
         if !trees.is_empty() {
-            let tasks = self.select(selection).await?.into_iter().filter(Run::has_ended);
+            let tasks = self.select_labelled(selection).await?.into_iter();
+            let tasks = tasks.filter(|one| one.is_admitted && one.passed_over.is_none());
+            let tasks = tasks.map(|one| one.task).filter(Run::has_ended);
             let ended: HashSet<String> = tasks.map(|task| task.id).collect();
             trees.retain(|tree| ended.contains(&tree.task_id));
         }

@@ -21,7 +21,7 @@ pub use scheduling::{claim_plan, cron, gpus, limit, missed, pause, ready, retry,
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,
     json_schema, kinds, payload, programs, pruning, reason, redrive, run, settings, spec, status,
-    task, transition, workflow, worktree,
+    submitter, task, transition, workflow, worktree,
 };
 pub use text::{bashism, decode, harmless, json, nearest, notation, secret};
 pub(crate) use text::{stored_names, timestamp};

@@ -68,6 +68,10 @@ pub(crate) struct Task {
     /// A prefix of the id that no other task has.
     pub short_id: String,
     pub name: Option<String>,
+    /// USER@HOST or the name of a token. null if none was recorded.
+    pub submitter: Option<String>,
+    #[serde(skip)]
+    pub is_foreign: bool,
     /// queued, running, waiting_dependency, retry_wait, completed, failed, timed_out, skipped or cancelled.
     pub status: String,
     #[serde(skip)]
@@ -118,6 +122,11 @@ impl Task {
         self.state.is_none_or(Status::is_terminal)
     }
 
+    /// The submitter, unless the task is the caller's own.
+    pub(crate) fn foreign_submitter(&self) -> Option<&str> {
+        self.submitter.as_deref().filter(|_| self.is_foreign)
+    }
+
     pub(crate) fn is_running(&self) -> bool {
         self.state == Some(Status::Running)
     }
@@ -129,6 +138,8 @@ impl Task {
             id: task.id.clone(),
             short_id: summary.short_id,
             name: summary.name,
+            submitter: summary.submitter,
+            is_foreign: summary.is_foreign,
             state: task.state(),
             status: task.status.clone(),
             kind: task.action_kind.clone(),

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use leasehold::client::{LeftOutReason, NewBatch, RetryOptions, Selection, WaitOptions};
 use leasehold::domain::status::Status;
-use leasehold::domain::transition::Principal;
 use leasehold::domain::why::Finding;
 use leasehold::store::Run;
 use leasehold::types::Batch;
@@ -133,11 +132,7 @@ impl Web {
     }
 
     /// Cancels the waiting tasks of a batch, and asks the workers to stop the running ones.
-    pub(super) async fn cancel_batch(
-        self: &Arc<Web>,
-        batch: Batch,
-        by: &'static str,
-    ) -> Answer<ShownBatch> {
+    pub(super) async fn cancel_batch(self: &Arc<Web>, batch: Batch) -> Answer<ShownBatch> {
         if batch.has_ended() {
             let detail =
                 format!("the batch has ended and cannot be cancelled: {}", batch.counts.outcomes());
@@ -145,10 +140,10 @@ impl Web {
         }
         self.in_bulk(move |web| async move {
             let selection = Selection::of([&batch.id]);
-            let report = web.queue.cancel_many(&selection, &Principal::operator(by)).await?;
+            let report = web.queue.cancel_many(&selection, &super::actor(&web.queue)).await?;
             Ok(ShownBatch {
                 affected: Some(report.cancelled.len() + report.stopping.len()),
-                warnings: report.warning().into_iter().collect(),
+                warnings: report.warnings(),
                 ..web.queue.batch(&batch.id).await?.into()
             })
         })

@@ -72,9 +72,6 @@ the terminal or the queue's worker exit. `run` starts a command and returns its 
 and `wait` or `status` report its progress. Refer to a task by id, id prefix or name. `submit_batch` queues one command \
 for many parameters.";
 
-/// The principal in the history of changes.
-const MCP: &str = "mcp";
-
 /// A task or a batch.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -143,6 +140,11 @@ struct List {
     status: Option<String>,
     /// Only the tasks of this batch, by their numbers and with their parameters.
     batch: Option<String>,
+    /// Only the tasks of this USER, USER@HOST or token.
+    submitter: Option<String>,
+    /// Only your own tasks.
+    #[serde(default)]
+    mine: bool,
     /// The maximum number of tasks. The default is 20.
     limit: Option<u32>,
 }
@@ -318,7 +320,7 @@ impl Mcp {
             "report" => self.report(read(arguments)?).await?,
             "cancel" => {
                 self.need(Scope::Operate)?;
-                match self.web.cancel_named(&read::<Named>(arguments)?.task, MCP).await? {
+                match self.web.cancel_named(&read::<Named>(arguments)?.task).await? {
                     OrBatch::Task(task) => line(&task),
                     OrBatch::Batch(batch) => changed("cancelled", &batch),
                 }
@@ -409,13 +411,8 @@ impl Mcp {
     async fn list(&self, wanted: List) -> Told {
         let status = wanted.status.as_deref().map(status).transpose().map_err(Problem::invalid)?;
         let limit = wanted.limit.unwrap_or(LISTED).min(200);
-        let page = match &wanted.batch {
-            Some(batch) => {
-                let batch = self.web.queue.batch(batch).await?;
-                self.web.batch_page(&batch, status.as_slice(), None, limit).await?
-            }
-            None => self.web.page(status, None, limit).await?,
-        };
+        let submitter = self.web.submitter(wanted.submitter.as_deref(), wanted.mine)?;
+        let page = self.web.tasks(wanted.batch.as_deref(), status, submitter, None, limit).await?;
         let (mut lines, mut bytes) = (Vec::new(), 0);
         for line in page.tasks.iter().map(line) {
             bytes += line.len() + 1;
@@ -513,6 +510,7 @@ fn bounded(text: &str, bytes: usize) -> String {
 /// A task in one line.
 fn line(task: &Shown) -> String {
     let name = task.name.as_deref().map_or(String::new(), |name| format!(" {name}"));
+    let name = name + &task.foreign_submitter().map_or(String::new(), |by| format!(" (by {by})"));
     let took = task.seconds.map_or(String::new(), |seconds| {
         format!(", {}", crate::view::times::length(seconds.round()))
     });
@@ -696,7 +694,7 @@ impl ServerHandler for Mcp {
         _: RequestContext<RoleServer>,
     ) -> Result<(), ErrorData> {
         self.need(Scope::Operate).map_err(internal)?;
-        match self.web.cancel(&request.task_id, MCP).await {
+        match self.web.cancel(&request.task_id).await {
             // A task that has just ended needs no cancel.
             Err(problem) if problem.code != "has_ended" => Err(internal(problem)),
             _ => Ok(()),
@@ -708,7 +706,7 @@ impl ServerHandler for Mcp {
         _: Option<PaginatedRequestParams>,
         _: RequestContext<RoleServer>,
     ) -> Result<ListResourcesResult, ErrorData> {
-        let page = self.web.page(None, None, LISTED).await.map_err(internal)?;
+        let page = self.web.tasks(None, None, None, None, LISTED).await.map_err(internal)?;
         let resource = |task: &Shown| {
             let name = task.name.clone().unwrap_or_else(|| task.short_id.clone());
             let about =
@@ -774,38 +772,27 @@ pub(crate) async fn on_stdio(web: Web, cwd: Option<String>) -> Result<(), String
 
 type Service = StreamableHttpService<Mcp, NeverSessionManager>;
 
-/// The service for each scope. No client has a session here, so that none is lost in a restart.
-pub(super) fn services(web: &Arc<Web>) -> Vec<(Scope, Service)> {
-    let service = |scope| {
-        let web = Arc::clone(web);
-        let mcp = move || Ok(Mcp { web: Arc::clone(&web), scope, cwd: None });
-        // This server has checked the host and the origin already.
-        let config = StreamableHttpServerConfig::default()
-            .with_legacy_session_mode(false)
-            .with_json_response(true)
-            .with_max_request_body_bytes(MOST_BYTES)
-            .disable_allowed_hosts();
-        (scope, Service::new(mcp, Arc::default(), config))
-    };
-    [Scope::Read, Scope::Submit, Scope::Operate].map(service).into()
+/// The service for one request. No client has a session here, so that none is lost in a restart.
+fn service(web: Arc<Web>, scope: Scope) -> Service {
+    let mcp = move || Ok(Mcp { web: Arc::clone(&web), scope, cwd: None });
+    // This server has checked the host and the origin already.
+    let config = StreamableHttpServerConfig::default()
+        .with_legacy_session_mode(false)
+        .with_json_response(true)
+        .with_max_request_body_bytes(MOST_BYTES)
+        .disable_allowed_hosts();
+    Service::new(mcp, Arc::default(), config)
 }
 
-pub(super) fn routes(config: &mut ServiceConfig, services: Vec<(Scope, Service)>) {
-    let handler = move |web: Data<Web>, request: HttpRequest, mut payload: Payload| {
-        let services = services.clone();
-        async move {
-            let served = async {
-                let scope = allowed(&web, &request, Scope::Read)?.scope;
-                let service =
-                    services.iter().find(|(of, _)| *of == scope).map(|(_, service)| service);
-                let service = service
-                    .ok_or_else(|| Problem::new(500, "scope", "no service for this scope"))?;
-                forward(service, &request, &mut payload).await
-            };
-            let response = served.await.unwrap_or_else(|problem: Problem| problem.response());
-            leave_unread(payload, &response);
-            response
-        }
+pub(super) fn routes(config: &mut ServiceConfig) {
+    let handler = async |web: Data<Web>, request: HttpRequest, mut payload: Payload| {
+        let served = async {
+            let scope = allowed(&web, &request, Scope::Read)?.scope;
+            forward(&service(web.into_inner(), scope), &request, &mut payload).await
+        };
+        let response = served.await.unwrap_or_else(|problem: Problem| problem.response());
+        leave_unread(payload, &response);
+        response
     };
     config.service(web::resource("/mcp").to(handler));
 }

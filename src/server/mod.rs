@@ -22,14 +22,16 @@ mod site;
 use std::any::Any;
 use std::io;
 use std::net::TcpListener;
+use std::ops::Deref;
 use std::path::PathBuf;
+use std::rc::Rc;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use actix::{Arbiter, ArbiterHandle};
 use actix_web::body::{EitherBody, MessageBody};
-use actix_web::dev::{ServerHandle, ServiceRequest, ServiceResponse};
+use actix_web::dev::{Extensions, ServerHandle, ServiceRequest, ServiceResponse};
 use actix_web::http::header;
 use actix_web::middleware::{DefaultHeaders, Next, from_fn};
 use actix_web::rt::System;
@@ -39,6 +41,7 @@ use actix_web::{App, HttpRequest, HttpResponse, HttpServer};
 use leasehold::client::WaitOptions;
 use leasehold::domain::allow::AllowList;
 use leasehold::domain::event::EventId;
+use leasehold::domain::transition::Principal;
 use leasehold::process::machine_lock::LockDir;
 use leasehold::store::{Mode, Run, StoreUrl};
 use leasehold::{Config, Error, NewTask, Queue};
@@ -73,6 +76,8 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; c
 /// What the server needs.
 pub(crate) struct Settings {
     pub store: StoreUrl,
+    /// The user who runs the server. Tokens without a name act as this user.
+    pub identity: String,
     /// The rules for new tasks.
     pub queue: Config,
     pub state_dir: PathBuf,
@@ -89,9 +94,23 @@ pub(crate) struct Settings {
     pub metrics: Option<PrometheusHandle>,
 }
 
-/// What all requests share.
+/// The server as one caller uses it.
 pub(crate) struct Web {
+    /// It acts as the caller.
     queue: Queue,
+    common: Arc<Common>,
+}
+
+impl Deref for Web {
+    type Target = Common;
+
+    fn deref(&self) -> &Common {
+        &self.common
+    }
+}
+
+/// What all requests share.
+pub(crate) struct Common {
     state_dir: PathBuf,
     store_id: String,
     locks: Option<LockDir>,
@@ -118,6 +137,7 @@ impl Web {
     pub(crate) async fn open(settings: Settings) -> Result<Web, Error> {
         let Settings {
             store,
+            identity,
             queue,
             state_dir,
             locks,
@@ -132,8 +152,7 @@ impl Web {
         let allow = queue.allow_commands.clone();
         let queue = Queue::connect(&store, Mode::Write, queue, locks.clone())?.reading_apart()?;
         let store_id = queue.store_id().await?;
-        Ok(Web {
-            queue,
+        let common = Common {
             state_dir,
             store_id,
             locks,
@@ -149,7 +168,12 @@ impl Web {
             listeners: Arc::new(Semaphore::new(live::MOST_LISTENERS)),
             waits: Semaphore::new(MOST_WAITS),
             day: day::Day::default(),
-        })
+        };
+        Ok(Web { queue: queue.acting_as(&identity)?, common: Arc::new(common) })
+    }
+
+    fn acting_as(&self, name: &str) -> Result<Web, Error> {
+        Ok(Web { queue: self.queue.acting_as(name)?, common: Arc::clone(&self.common) })
     }
 
     /// Waits until a task has ended for good, but no longer than this. If too many wait already, it returns at once.
@@ -230,19 +254,18 @@ async fn serve(
     started: oneshot::Sender<ServerHandle>,
 ) -> io::Result<()> {
     let endpoints: Arc<Vec<Endpoint>> = Arc::new(api::endpoints());
-    let services = mcp::services(&web);
     let shared = Arc::clone(&web);
     let app = move || {
         threads.lock().unwrap_or_else(PoisonError::into_inner).push(Arbiter::current());
-        let (web, endpoints, services) =
-            (Arc::clone(&shared), Arc::clone(&endpoints), services.clone());
+        let (web, endpoints) = (Arc::clone(&shared), Arc::clone(&endpoints));
         App::new()
             .app_data(Data::from(web))
             .configure(|config| routes(config, &endpoints))
             .configure(pages::routes)
-            .configure(|config| mcp::routes(config, services))
+            .configure(mcp::routes)
             .route("/metrics", web::get().to(metrics::render))
             .default_service(web::to(pages::missing))
+            .wrap(from_fn(identify))
             .wrap(from_fn(guard))
             .wrap(
                 DefaultHeaders::new()
@@ -286,6 +309,32 @@ async fn guard<B: MessageBody + 'static>(
         return Ok(request.into_response(problem.response()).map_into_right_body());
     }
     next.call(request).await.map(ServiceResponse::map_into_left_body)
+}
+
+/// Gives every handler a [`Web`] that acts as the named token of the request.
+async fn identify<B: MessageBody + 'static>(
+    mut request: ServiceRequest,
+    next: Next<B>,
+) -> Result<ServiceResponse<EitherBody<B>>, actix_web::Error> {
+    if let Some(web) = request.app_data::<Data<Web>>()
+        && let Some(name) = web.access.caller(request.request()).and_then(|caller| caller.name)
+    {
+        let mut data = Extensions::new();
+        match web.acting_as(&name) {
+            Ok(web) => data.insert(Data::new(web)),
+            Err(error) => {
+                let response = Problem::from(error).response();
+                return Ok(request.into_response(response).map_into_right_body());
+            }
+        };
+        request.add_data_container(Rc::new(data));
+    }
+    next.call(request).await.map(ServiceResponse::map_into_left_body)
+}
+
+/// The caller of a queue as the actor in the history.
+fn actor(queue: &Queue) -> Principal {
+    Principal::operator(queue.identity().unwrap_or("http"))
 }
 
 /// Checks what the sender may do.

@@ -29,6 +29,8 @@ pub(crate) const VERSIONS: &str = "20261225000008";
 pub(crate) const WORKTREES: &str = "20261226000011";
 /// The migration for the GPUs of workers.
 pub(crate) const GPUS: &str = "20261226000015";
+/// The migration for the submitters of tasks and batches.
+pub(crate) const SUBMITTERS: &str = "20261226000016";
 
 /// The versions of all migrations, oldest first. Both engines have the same ones.
 pub(crate) fn known() -> Vec<String> {

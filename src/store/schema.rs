@@ -92,6 +92,7 @@ diesel::table! {
         home_until -> Nullable<Double>,
         not_before -> Nullable<Double>,
         not_after -> Nullable<Double>,
+        submitter -> Nullable<Text>,
     }
 }
 
@@ -392,6 +393,7 @@ diesel::table! {
         reopened -> Integer,
         ended_at -> Nullable<Double>,
         ended_as -> Nullable<Text>,
+        submitter -> Nullable<Text>,
     }
 }
 

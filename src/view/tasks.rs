@@ -41,6 +41,13 @@ impl Labels {
         duration_of(task, self.0.get(&task.id)?)
     }
 
+    /// `train`, or `train (ada@gpu1)` for a task of another submitter.
+    pub(crate) fn name_with_submitter(&self, task: &Run) -> String {
+        let TaskSummary { name, submitter, is_foreign, .. } = self.summary(task);
+        let submitter = submitter.filter(|_| is_foreign).map(|submitter| format!("({submitter})"));
+        name.into_iter().chain(submitter).collect::<Vec<_>>().join(" ")
+    }
+
     pub(crate) fn name(&self, task: &Run) -> Option<&str> {
         self.0.get(&task.id)?.name.as_deref()
     }

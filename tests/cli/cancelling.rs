@@ -7,14 +7,16 @@ use crate::program::{Cli, run};
 
 #[test]
 fn a_queued_task_is_cancelled_once_and_its_history_names_the_user() {
+    let account = run(std::process::Command::new("id").arg("-un")).done();
     for engine in engines() {
         let cli = Cli::new(engine);
         for (variables, actor) in [
             (&[("USER", "ada"), ("LOGNAME", "bob")][..], "ada"),
             (&[("USER", ""), ("LOGNAME", "bob")], "bob"),
-            (&[], &*rustix::process::getuid().as_raw().to_string()),
+            (&[], account.trim()),
         ] {
-            let id = cli.submit(&["agent"]);
+            let id = run(cli.command(["submit", "agent"]).envs(variables.iter().copied())).done();
+            let id = id.trim_end().to_owned();
             let mut cancel = cli.command(["cancel", &id]);
             cancel.envs(variables.iter().copied());
             assert_eq!(run(&mut cancel).done(), "cancelled\n");
@@ -22,7 +24,7 @@ fn a_queued_task_is_cancelled_once_and_its_history_names_the_user() {
             let history = cli.json(&["history", &id, "--json"]);
             assert_eq!(history.as_array().unwrap().len(), 1);
             assert_eq!(history[0]["source"], json!("operator"));
-            assert_eq!(history[0]["actor"], json!(actor));
+            assert_eq!(history[0]["actor"], json!(format!("{actor}@{}", leasehold::host_name())));
             assert_eq!(history[0]["reason_code"], json!("run.cancelled.orchestrator"));
         }
     }

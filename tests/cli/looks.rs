@@ -10,6 +10,8 @@ const WIDTHS: [u32; 2] = [80, 60];
 
 fn ask(cli: &Cli, columns: u32, line: &str) -> String {
     let mut command = cli.command(line.split(' ').filter(|word| !word.is_empty()));
+    // The width of a column must not depend on the name of this machine.
+    command.env("LEASEHOLD_SUBMITTER", "me@host");
     let answer = Answer::of(command.env("COLUMNS", columns.to_string()).output().unwrap());
     let code = answer.code.filter(|code| *code != 0).map(|code| format!("[exit code {code}]\n"));
     format!("$ leasehold {line}\n{}{}{}\n", answer.out, answer.err, code.unwrap_or_default())

@@ -45,6 +45,7 @@ mod sizes;
 #[path = "../support/skips.rs"]
 mod skips;
 mod strangers;
+mod submitters;
 mod submitting;
 mod supposing;
 mod terminal;

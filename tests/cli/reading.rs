@@ -113,7 +113,7 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "devices",
         ];
         let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial"];
-        let summary = ["name", "needs_attention", "interrupted", "retried", "branch"];
+        let summary = ["name", "submitter", "needs_attention", "interrupted", "retried", "branch"];
         let mut expected = cli.columns_of("schedule_runs");
         expected.extend(only_shown.into_iter().chain(cost).chain(summary).map(String::from));
         assert_eq!(keys(&run), expected);
@@ -217,7 +217,7 @@ fn a_long_history_is_counted_and_its_latest_transitions_are_shown() {
             "{shown}"
         );
         assert!(!shown.contains(" r1 by") && shown.contains(" r2 by") && shown.contains(" r6 by"));
-        assert_eq!(cli.run(&["history", &id]).done().lines().count(), 1 + 7);
+        assert_eq!(cli.run(&["history", &id]).done().lines().count(), 1 + 1 + 7, "with the submit");
     }
 }
 

@@ -27,3 +27,4 @@ mod replay;
 mod report;
 #[path = "../support/skips.rs"]
 mod skips;
+mod submitters;

@@ -1,11 +1,35 @@
-//! Who a change is recorded for.
+//! Who runs this program: the submitter of new tasks, and the actor of changes.
 
+use leasehold::domain::submitter::user_on_host;
 use leasehold::domain::transition::Principal;
+use leasehold::process::machine_lock::LockDir;
+use leasehold::store::{Mode, StoreUrl};
+use leasehold::{Config, Error, Queue, host_name};
 
-use super::store::variable;
+use crate::cli::config::variable;
 
-/// The user who runs this program.
+/// `USER@HOST`, unless the setting `submitter` replaces it.
+pub(crate) fn identity() -> String {
+    let text = |name| Some(variable(name)?.to_string_lossy().into_owned());
+    text("LEASEHOLD_SUBMITTER").unwrap_or_else(|| {
+        // Services, cron jobs and containers often have neither variable.
+        let account = || Some(uzers::get_current_username()?.to_string_lossy().into_owned());
+        let user = ["USER", "LOGNAME"].into_iter().find_map(text).or_else(account);
+        let user = user.unwrap_or_else(|| format!("uid{}", uzers::get_current_uid()));
+        user_on_host(&user, &host_name())
+    })
+}
+
 pub(crate) fn operator() -> Principal {
-    let name = ["USER", "LOGNAME"].into_iter().find_map(|name| variable(name)?.into_string().ok());
-    Principal::operator(name.unwrap_or_else(|| rustix::process::getuid().as_raw().to_string()))
+    Principal::operator(identity())
+}
+
+/// Opens a store as the user who runs this program.
+pub(crate) fn connect(
+    url: &StoreUrl,
+    mode: Mode,
+    config: Config,
+    locks: Option<LockDir>,
+) -> Result<Queue, Error> {
+    Queue::connect(url, mode, config, locks)?.acting_as(&identity())
 }

@@ -3,8 +3,11 @@
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
+use clap::builder::NonEmptyStringValueParser;
 use leasehold::client::{LeftOut, Selection, TaskRef};
+use leasehold::domain::describe::quoted;
 use leasehold::domain::status::Status;
+use leasehold::types::{Batch, SubmitterFilter};
 use leasehold::{Error, Queue};
 
 use super::tasks;
@@ -12,6 +15,52 @@ use crate::cli::output::failure::{self, Failure};
 
 /// Further tasks that were left out are only counted.
 const MAX_LINES: usize = 20;
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct SubmitterOption {
+    /// Only your own tasks
+    #[arg(long, conflicts_with = "submitter")]
+    mine: bool,
+    /// Only tasks of this USER, USER@HOST or token
+    ///
+    /// '*' selects all submitters, also for a pattern that matches your own tasks.
+    #[arg(long, alias = "user", value_name = "NAME", value_parser = NonEmptyStringValueParser::new())]
+    submitter: Option<String>,
+}
+
+impl SubmitterOption {
+    pub(crate) fn is_given(&self) -> bool {
+        self.mine || self.submitter.is_some()
+    }
+
+    /// `None` means all submitters.
+    pub(crate) fn filter(&self, queue: &Queue) -> Option<SubmitterFilter> {
+        let name = self.submitter.as_deref().filter(|name| *name != "*");
+        if self.mine { queue.mine() } else { name.map(SubmitterFilter::new) }
+    }
+
+    pub(crate) fn narrow(&self, tasks: Selection, queue: &Queue) -> Selection {
+        match self.filter(queue) {
+            Some(submitter) => tasks.submitter(submitter),
+            None if self.is_given() => tasks.any_submitter(),
+            None => tasks,
+        }
+    }
+
+    /// The batches among the `TASK` arguments.
+    pub(crate) async fn batches(
+        &self,
+        queue: &Queue,
+        words: &[String],
+    ) -> Result<Vec<Batch>, Failure> {
+        let Some(filter) = self.filter(queue) else { return tasks::batches(queue, words).await };
+        // A name means the batch of that submitter.
+        let theirs = queue.acting_as(filter.name()).unwrap_or_else(|_| queue.clone());
+        let mut batches = tasks::batches(&theirs, words).await?;
+        batches.retain(|batch| filter.matches(batch.submitter.as_deref()));
+        Ok(batches)
+    }
+}
 
 /// The selection of the `TASK` arguments and `--status`. Without a `TASK`, all tasks are meant.
 pub(crate) fn of(words: &[String], statuses: &[Status]) -> Selection {
@@ -22,7 +71,12 @@ pub(crate) fn of(words: &[String], statuses: &[Status]) -> Selection {
 /// Adds a suggestion to the error for a `TASK` that matches nothing.
 pub(crate) async fn explained<T>(queue: &Queue, result: Result<T, Error>) -> Result<T, Failure> {
     if let Err(Error::NotFound { id, .. }) = &result {
-        tasks::find(queue, id).await?;
+        tasks::lookup(queue, id).await?;
+        // It exists, so only the filter can have hidden it.
+        return Err(Failure::Refused(format!(
+            "no task of this submitter matches {id:?}: see `leasehold list {}`",
+            quoted(id)
+        )));
     }
     Ok(result?)
 }

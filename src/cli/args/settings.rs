@@ -28,7 +28,7 @@ const LIMITS: &str = "Limits of each process";
 
 #[derive(Debug, clap::Args, Serialize)]
 pub(crate) struct SettingsOptions {
-    /// A name for the task. It refers to the newest task that has it
+    /// A name for the task. It refers to your newest task that has it
     #[arg(long, short, alias = "label", value_name = "NAME")]
     name: Option<String>,
     /// Give the task N whole GPUs

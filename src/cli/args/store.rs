@@ -10,6 +10,7 @@ use leasehold::store::{Mode, StoreError, StoreUrl};
 use leasehold::studio::url::{ASYNCPG, for_libpq};
 use leasehold::{Config, Error, Queue};
 
+use super::operator::connect;
 use crate::cli::config;
 pub(crate) use crate::cli::config::variable;
 use crate::cli::input::expand_home;
@@ -91,7 +92,7 @@ impl StoreOption {
 
     /// As [`StoreOption::read`]. With `locks` the queue also knows which workers of this machine live.
     pub(crate) fn read_with(&self, locks: Option<LockDir>) -> Result<Queue, Failure> {
-        Ok(Queue::connect(&self.address()?.0, Mode::Read, Config::default(), locks)?)
+        Ok(connect(&self.address()?.0, Mode::Read, Config::default(), locks)?)
     }
 
     /// Opens a store that may be missing.
@@ -100,7 +101,7 @@ impl StoreOption {
         config: Config,
         locks: Option<LockDir>,
     ) -> Result<Option<Queue>, Failure> {
-        match Queue::connect(&self.address()?.0, Mode::Read, config, locks) {
+        match connect(&self.address()?.0, Mode::Read, config, locks) {
             Err(Error::Store(StoreError::Missing { .. })) => Ok(None),
             opened => Ok(Some(opened?)),
         }
@@ -108,7 +109,7 @@ impl StoreOption {
 
     /// Opens the store for writing, and makes it if it does not exist.
     pub(crate) fn write(&self, config: Config) -> Result<Queue, Failure> {
-        Ok(Queue::connect(&self.url_for_writing()?, Mode::Write, config, None)?)
+        Ok(connect(&self.url_for_writing()?, Mode::Write, config, None)?)
     }
 
     /// Opens an existing store for writing. A missing store is most likely a wrong address.
@@ -174,7 +175,7 @@ pub(crate) fn names_in(name: &str) -> Result<Option<String>, Failure> {
 
 /// Opens an existing store, and changes nothing.
 pub(crate) fn open_for_reading(url: &StoreUrl) -> Result<Queue, Error> {
-    Queue::connect(url, Mode::Read, Config::default(), None)
+    connect(url, Mode::Read, Config::default(), None)
 }
 
 /// A path from the environment may hold any bytes.

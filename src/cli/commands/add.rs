@@ -17,6 +17,7 @@ use crate::cli::args::each::plan::Plan;
 use crate::cli::args::environment;
 use crate::cli::args::limits;
 use crate::cli::args::locks::LockOption;
+use crate::cli::args::operator::connect;
 use crate::cli::args::order::OrderOptions;
 use crate::cli::args::settings::SettingsOptions;
 use crate::cli::args::store::{StateOption, StoreOption};
@@ -187,7 +188,7 @@ impl QueueOptions {
             dry_run::print_batch(&batch)?;
             return Ok(ExitCode::SUCCESS);
         }
-        let queue = Queue::connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
+        let queue = connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
         batch.template = self.order.ordered(batch.template, &queue).await?;
         limits::make_missing(&queue, &limited).await?;
         let older = match &batch.template.settings.name {
@@ -221,7 +222,7 @@ impl QueueOptions {
         task: NewTask,
     ) -> Result<(Queue, String), Failure> {
         let task = self.prepared(task);
-        let queue = Queue::connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
+        let queue = connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
         let mut task = self.order.ordered(task, &queue).await?;
         let snapshot = environment::save(&queue, &self.state, &mut task.settings)?;
         let id = queue.submit(task).await;

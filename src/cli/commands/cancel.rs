@@ -10,6 +10,7 @@ use leasehold::domain::why::{Finding, OWNER};
 use super::list;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::operator::operator;
+use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{selection, tasks};
 use crate::cli::output::failure::{self, Failure};
@@ -20,7 +21,7 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold cancel train
   leasehold cancel sweep 'plot-*'
-  leasehold cancel --status queued";
+  leasehold cancel --mine --status queued";
 
 /// Cancel tasks
 ///
@@ -30,11 +31,15 @@ Examples:
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Cancel {
     /// A task or batch: an id, an id prefix, a name, or a pattern such as 'plot-*'
+    ///
+    /// A name or a pattern means your own tasks, if you have any that match.
     #[arg(value_name = "TASK", required_unless_present = "statuses")]
     tasks: Vec<String>,
     /// Only tasks that are queued, running, retry_wait or waiting_dependency. Can be repeated
     #[arg(long = "status", value_name = "STATUS", value_parser = list::status(), hide_possible_values = true)]
     statuses: Vec<Status>,
+    #[command(flatten)]
+    submitter: SubmitterOption,
     #[command(flatten)]
     locks: LockOption,
     #[command(flatten)]
@@ -47,8 +52,8 @@ impl Cancel {
         if let Some(status) = self.statuses.iter().find(|status| status.is_terminal()) {
             return Err(Failure::WrongWord(format!("{status} tasks have already ended")));
         }
-        let batches = tasks::batches(&queue, &self.tasks).await?;
-        let tasks = selection::of(&self.tasks, &self.statuses);
+        let batches = self.submitter.batches(&queue, &self.tasks).await?;
+        let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), &queue);
         let report =
             selection::explained(&queue, queue.cancel_many(&tasks, &operator()).await).await?;
         // One line for each TASK, unless a status, a pattern or a batch stands for any number of them.
@@ -61,7 +66,7 @@ impl Cancel {
         } else {
             out::print(&summary(&report))?;
         }
-        report.warning().iter().for_each(|warning| failure::say(warning));
+        report.warnings().iter().for_each(|warning| failure::say(warning));
         let mut code = selection::report("cancelled", &report.skipped, &report.left_out);
         for batch in batches.iter().filter(|batch| batch.has_ended() && self.statuses.is_empty()) {
             failure::say(&format!(

@@ -1,6 +1,7 @@
 //! `leasehold history`.
 
-use leasehold::store::HistoryEntry;
+use leasehold::domain::status::Status;
+use leasehold::store::{HistoryEntry, Run};
 
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;
@@ -19,7 +20,7 @@ pub(crate) const COLUMNS: &[Column<HistoryEntry>] = &[
 
 /// List the transitions of one task, oldest first
 ///
-/// A task that has been queued since its submit has none.
+/// The table begins with the submit and the submitter. That is no transition, so --json leaves it out.
 #[derive(Debug, clap::Args)]
 pub(crate) struct History {
     /// The task: its id, a prefix of its id, or its name
@@ -37,10 +38,34 @@ impl History {
         let queue = store.read()?;
         // The history of a task may outlive the task.
         let mut history = queue.history(&self.id).await?;
+        let mut id = self.id.clone();
         if history.is_empty() {
-            let task = tasks::find(&queue, &self.id).await?;
-            history = queue.history(&task.id).await?;
+            id = tasks::find(&queue, &self.id).await?.id;
+            history = queue.history(&id).await?;
+        }
+        if !self.json
+            && let Some(submitter) = queue.submitters(vec![id.clone()]).await?.remove(&id)
+        {
+            history.insert(0, submit(&queue.task(&id).await?, submitter));
         }
         text::print_rows(self.json, &history, COLUMNS)
+    }
+}
+
+/// ADR-0071 stores no transition for a submit.
+fn submit(task: &Run, submitter: String) -> HistoryEntry {
+    HistoryEntry {
+        created_at: task.created_at,
+        status: Status::Queued.to_string(),
+        reason_code: "submitted".into(),
+        source: "operator".into(),
+        actor: Some(submitter),
+        id: String::new(),
+        entity_type: String::new(),
+        entity_id: task.id.clone(),
+        previous_status: None,
+        reason_summary: None,
+        evidence_refs: None,
+        metadata: None,
     }
 }

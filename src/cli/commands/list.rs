@@ -3,19 +3,22 @@
 mod batches;
 mod export;
 
+use std::collections::HashSet;
+
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use leasehold::client::{BatchTask, MOST_COUNTED, Selection, TaskFilter, TaskGroup, TaskSummary};
+use leasehold::Queue;
+use leasehold::client::{BatchTask, MOST_COUNTED, TaskFilter, TaskGroup, TaskSummary};
 use leasehold::domain::json::Value;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::worktree::Worktree;
 use leasehold::store::Run;
 use leasehold::types::Batch;
-use leasehold::{Error, Queue};
 
 use crate::cli::args::locks::LockOption;
+use crate::cli::args::selection::{self, SubmitterOption};
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::args::tasks::{self, missing};
+use crate::cli::args::tasks;
 use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::text::{self, Column};
@@ -29,7 +32,7 @@ use crate::view::worktrees::{left_by, worktrees_of};
 
 const EXAMPLES: &str = "\
 Examples:
-  leasehold list
+  leasehold list --mine
   leasehold list sweep --status failed
   leasehold list sweep --csv > results.csv
   leasehold list --group waiting
@@ -38,6 +41,7 @@ Examples:
 /// List the running tasks and the newest others
 ///
 /// NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
+/// SUBMITTER appears if a listed task is not your own.
 ///
 /// The tasks of a batch are listed in their order, with their parameters.
 #[derive(Debug, clap::Args)]
@@ -54,10 +58,12 @@ pub(crate) struct List {
     /// ended, failed and attention cover the last 24 hours. failed includes timed-out tasks and leaves out retried ones.
     #[arg(long, value_name = "GROUP", value_parser = group(), conflicts_with_all = ["statuses", "tasks"])]
     group: Option<TaskGroup>,
+    #[command(flatten)]
+    submitter: SubmitterOption,
     /// List at most COUNT tasks [default: 100, or all with --csv]
     #[arg(long, short = 'n', value_name = "COUNT", allow_negative_numbers = true)]
     limit: Option<u32>,
-    /// Print a JSON array of rows, with the columns of the table schedule_runs, name, why, branch and cost_usd
+    /// Print a JSON array of rows, with the columns of the table schedule_runs, name, submitter, why, branch and cost_usd
     ///
     /// Times are in Unix seconds. Only `show --json` has the columns trigger_context, action_args, error_detail and
     /// status_reason_summary, since they may hold secrets.
@@ -74,7 +80,7 @@ pub(crate) struct List {
     /// Sum the tokens and costs of agents, by name and day
     ///
     /// Claude Code reports them with --output-format stream-json, Codex with --json. Removed tasks count too.
-    #[arg(long, conflicts_with_all = ["statuses", "group", "tasks"])]
+    #[arg(long, conflicts_with_all = ["statuses", "group", "tasks", "mine", "submitter"])]
     cost: bool,
     #[command(flatten)]
     locks: LockOption,
@@ -98,6 +104,7 @@ const COLUMNS: &[Column<Row>] = &[
         false => row.task.status.clone(),
     }),
     ("NAME", |row| text::or_none(row.summary.name.as_ref())),
+    (SUBMITTER, |row| text::or_none(row.summary.submitter.as_ref())),
     ("COMMAND", |row| command_of(&row.task)),
     ("ADDED", |row| text::short_time(row.task.created_at)),
     ("TOOK", |row| text::or_none(duration_of(&row.task, &row.summary).map(text::length))),
@@ -109,6 +116,7 @@ const COLUMNS: &[Column<Row>] = &[
     }),
 ];
 
+const SUBMITTER: &str = "SUBMITTER";
 const DEFAULT_LIMIT: u32 = 100;
 /// A narrower terminal has no room for the time of the submit.
 const NARROW: usize = 80;
@@ -136,9 +144,10 @@ impl List {
         }
         let queue = store.read_with(self.locks.if_usable(&self.state))?;
         if self.batches {
-            return batches::print(&queue, self.limit(), self.json).await;
+            return batches::print(&queue, self.submitter.filter(&queue), self.limit(), self.json)
+                .await;
         }
-        let batches = tasks::batches(&queue, &self.tasks).await?;
+        let batches = self.submitter.batches(&queue, &self.tasks).await?;
         let (tasks, omitted) = self.read(&queue, &batches).await?;
         if self.csv {
             return export::print(&queue, &tasks, &batches).await;
@@ -174,6 +183,7 @@ impl List {
         }
         if rows.is_empty() && omitted == 0 {
             return out::print(match (self.group, self.statuses.is_empty()) {
+                _ if self.submitter.is_given() => "no task of this submitter matches\n",
                 (Some(_), _) => "no task is in this group\n",
                 (None, true) => "no tasks; queue one with `leasehold add -- CMD`\n",
                 (None, false) => "no task has this status\n",
@@ -186,7 +196,7 @@ impl List {
             );
         }
         let is_narrow = text::width().is_some_and(|width| width < NARROW);
-        let columns = COLUMNS.iter().filter(|(heading, _)| !is_narrow || *heading != "ADDED");
+        let columns = columns(&rows).filter(|(heading, _)| !is_narrow || *heading != "ADDED");
         out::print(
             &(text::table(&rows, &columns.copied().collect::<Vec<_>>()) + &self.more(omitted)),
         )
@@ -198,17 +208,29 @@ impl List {
 
     /// The tasks to list, oldest first, and how many others match. JSON has no place for that number, so it is not counted.
     async fn read(&self, queue: &Queue, batches: &[Batch]) -> Result<(Vec<Run>, usize), Failure> {
-        let (mut tasks, filters) = match (self.group.map(TaskFilter::Group), &self.tasks[..]) {
-            (Some(group), _) => (queue.list(&group, None, self.limit()).await?.tasks, vec![group]),
-            (None, []) => (queue.newest(&self.statuses, self.limit()).await?, self.filters()),
-            (None, words) => {
-                let selection = Selection::of(words).statuses(self.statuses.iter().copied());
-                match queue.select(&selection).await {
-                    Err(Error::NotFound { id, .. }) => return Err(missing(queue, &id).await),
-                    selected => (selected?, Vec::new()),
-                }
+        let submitter = self.submitter.filter(queue);
+        let narrowed = |filter: TaskFilter| filter.submitted_by(submitter.clone());
+        let filters: Vec<TaskFilter> = self.filters().into_iter().map(narrowed).collect();
+        let mut tasks = Vec::new();
+        if !self.tasks.is_empty() {
+            let selection =
+                self.submitter.narrow(selection::of(&self.tasks, &self.statuses), queue);
+            tasks = selection::explained(queue, queue.select(&selection).await).await?;
+        } else if self.group.is_none() && submitter.is_none() {
+            tasks = queue.newest(&self.statuses, self.limit()).await?;
+        } else {
+            let is_all = self.group.is_none() && self.statuses.is_empty();
+            let running = is_all.then(|| narrowed(TaskFilter::Status(Status::Running)));
+            for filter in running.iter().chain(&filters) {
+                tasks.extend(queue.list(filter, None, self.limit()).await?.tasks);
             }
-        };
+            if is_all {
+                // As without a submitter, newer tasks do not push out the running ones.
+                let mut seen = HashSet::new();
+                tasks.retain(|task| seen.insert(task.id.clone()));
+                tasks.truncate(self.limit() as usize);
+            }
+        }
         // A batch keeps its order, in which a retry has the place of its original.
         if !batches.is_empty() {
             let omitted = tasks.len().saturating_sub(self.limit() as usize);
@@ -227,8 +249,11 @@ impl List {
     }
 
     fn filters(&self) -> Vec<TaskFilter> {
+        if !self.tasks.is_empty() {
+            return Vec::new();
+        }
         if self.statuses.is_empty() {
-            return vec![TaskFilter::All];
+            return vec![self.group.map_or(TaskFilter::All, TaskFilter::Group)];
         }
         let statuses = Status::ALL.into_iter().filter(|status| self.statuses.contains(status));
         statuses.map(TaskFilter::Status).collect()
@@ -252,13 +277,20 @@ impl List {
     }
 }
 
+/// The submitter would only take up room in a list of one's own tasks.
+fn columns(rows: &[Row]) -> impl Iterator<Item = &'static Column<Row>> {
+    let has_foreign = rows.iter().any(|row| row.summary.is_foreign);
+    COLUMNS.iter().filter(move |(heading, _)| has_foreign || *heading != SUBMITTER)
+}
+
 /// A table with a column for each parameter. Only tasks outside a batch need their command.
 fn with_parameters(rows: &[Row], batches: &[Batch]) -> String {
     let needs_command = rows.iter().any(|row| row.place.is_none());
     let names: indexmap::IndexSet<&String> =
         batches.iter().flat_map(|batch| &batch.columns).collect();
+    let shown = columns(rows);
     let mut columns = Vec::new();
-    for (heading, value) in COLUMNS {
+    for (heading, value) in shown {
         if *heading == "ADDED" {
             columns.extend(names.iter().map(|name| {
                 ((*name).clone(), rows.iter().map(|row| parameter(row, name)).collect())
@@ -281,6 +313,7 @@ fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
         columns.retain(|name, _| !UNLISTED.contains(&name.as_str()));
         let text = |text: &Option<String>| text.clone().map_or(Value::Null, Value::String);
         columns.insert("name".into(), text(&row.summary.name));
+        columns.insert("submitter".into(), text(&row.summary.submitter));
         columns.insert(INTERRUPTED.into(), Value::Bool(row.summary.is_interrupted));
         columns.insert("why".into(), text(&row.why));
         columns.insert("needs_attention".into(), Value::Bool(attention_of(&row.task).is_some()));

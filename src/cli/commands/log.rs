@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use leasehold::Queue;
 use leasehold::client::{
-    Found, LogChunk, LogEntry, LogGap, LogNote, LogOptions, LogStart, LogStream,
+    Found, LogChunk, LogEntry, LogGap, LogNote, LogOptions, LogStart, LogStream, TaskFilter,
 };
 use leasehold::domain::status::Status;
 use leasehold::store::Run;
@@ -25,8 +25,6 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const CHUNK_BYTES: usize = 256 << 10;
 /// How often `--follow` reports a gap that keeps growing.
 const GAP_INTERVAL: Duration = Duration::from_secs(10);
-/// How many running tasks are read to find the newest.
-const MAX_RUNNING: u32 = 100;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -47,7 +45,7 @@ Examples:
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Log {
-    /// The task: its id, an id prefix, or its name [default: the newest running task, or else the newest]
+    /// The task: its id, an id prefix, or its name [default: your newest running task, or else your newest]
     ///
     /// A batch stands for its first running task, or else for its first failure, or else for its first task.
     #[arg(value_name = "TASK")]
@@ -271,11 +269,15 @@ async fn of_batch(queue: &Queue, batch: &Batch) -> Result<Run, Failure> {
     )))
 }
 
-/// The newest running task, or else the newest.
+/// The newest running task, or else the newest. One's own come first.
 async fn newest(queue: &Queue) -> Result<Run, Failure> {
-    let mut tasks = queue.newest(&[Status::Running], MAX_RUNNING).await?;
-    if tasks.is_empty() {
-        tasks = queue.newest(&[], 1).await?;
+    let mut tasks = Vec::new();
+    for submitter in [queue.mine(), None] {
+        for filter in [TaskFilter::Status(Status::Running), TaskFilter::All] {
+            if tasks.is_empty() {
+                tasks = queue.list(&filter.submitted_by(submitter.clone()), None, 1).await?.tasks;
+            }
+        }
     }
     let Some(task) = tasks.into_iter().next() else {
         return Err(Failure::Refused("no tasks; queue one with `leasehold add -- CMD`".into()));

@@ -267,7 +267,7 @@ impl Line {
         Line {
             mark: ("", Colour::Dim),
             id: labels.id(task),
-            name: harmless(labels.name(task).unwrap_or_default()),
+            name: harmless(&labels.name_with_submitter(task)),
             command: harmless(&command_of(task)),
             time: String::new(),
             note: String::new(),

@@ -14,6 +14,7 @@ use leasehold::{Config, Queue, Selection};
 
 use super::list;
 use crate::cli::archive::Archive;
+use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::{selection, tasks};
 use crate::cli::full_disk::FullDisk;
@@ -46,9 +47,11 @@ pub(crate) struct Prune {
     /// A number without a unit means seconds.
     #[arg(long, value_name = "DURATION", value_parser = age)]
     older_than: Option<Age>,
-    /// Only tasks that ended with this status. Can be repeated [default: all five final statuses]
-    #[arg(long = "status", value_name = "STATUS", value_parser = list::status())]
+    /// Only tasks that are completed, failed, timed_out, skipped or cancelled. Can be repeated
+    #[arg(long = "status", value_name = "STATUS", value_parser = list::status(), hide_possible_values = true)]
     statuses: Vec<Status>,
+    #[command(flatten)]
+    submitter: SubmitterOption,
     /// Keep tasks that failed or timed out
     #[arg(long)]
     keep_failed: bool,
@@ -67,7 +70,7 @@ pub(crate) struct Prune {
     #[arg(long, value_name = "FILE", required_if_eq("history", "archive"))]
     archive: Option<PathBuf>,
     /// Also remove events of that age, except the newest one
-    #[arg(long, requires = "older_than")]
+    #[arg(long, requires = "older_than", conflicts_with_all = ["mine", "submitter"])]
     events: bool,
     /// Also delete their kept worktrees
     ///
@@ -91,6 +94,8 @@ pub(crate) struct Remove {
     /// A task or batch: an id, an id prefix, a name, or a pattern such as 'plot-*'
     #[arg(value_name = "TASK", required = true)]
     tasks: Vec<String>,
+    #[command(flatten)]
+    submitter: SubmitterOption,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -118,7 +123,7 @@ impl Remove {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let full_disk = FullDisk::detect();
         let queue = store.write_existing(Config::default())?;
-        let tasks = selection::of(&self.tasks, &[]);
+        let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
         let removable = selection::explained(&queue, queue.removable(&tasks).await).await?;
         if let Some(disk) = &full_disk {
             disk.free(&queue, &removable.task_ids).await?;
@@ -147,11 +152,12 @@ impl Prune {
         let queue = store.read()?;
         let tasks = selection::of(&self.tasks, &statuses)
             .older_than(self.older_than.map(|age| age.seconds));
+        let tasks = self.submitter.narrow(tasks, &queue);
         if self.worktrees {
             self.remove_worktrees(store, &queue, &tasks).await?;
         }
         let mut removable = None;
-        if !self.tasks.is_empty() {
+        if !self.tasks.is_empty() || self.submitter.filter(&queue).is_some() {
             let found = selection::explained(&queue, queue.removable(&tasks).await).await?;
             selection::report_skipped(&found.skipped);
             removable = Some(found);

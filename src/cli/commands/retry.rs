@@ -13,6 +13,7 @@ use leasehold::{Config, Queue};
 use super::list;
 use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::environment::caller;
+use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::settings::{WhenOptions, variables};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StoreOption;
@@ -45,7 +46,7 @@ pub(crate) struct Retry {
     #[arg(value_name = "TASK", required_unless_present = "statuses")]
     ids: Vec<String>,
     /// Change the command or prompt in $VISUAL or $EDITOR first. Takes one task
-    #[arg(long, short, conflicts_with_all = ["statuses", "since"])]
+    #[arg(long, short, conflicts_with_all = ["statuses", "since", "mine", "submitter"])]
     edit: bool,
     /// Only tasks with this status that were not retried yet. Can be repeated
     #[arg(long = "status", value_name = "STATUS", value_parser = list::status())]
@@ -61,6 +62,8 @@ pub(crate) struct Retry {
     /// Values that were erased when the task ended are taken from this shell. NAME alone takes the value from there too.
     #[arg(long = "env", value_name = "NAME=VALUE|NAME")]
     variables: Vec<String>,
+    #[command(flatten)]
+    submitter: SubmitterOption,
     #[command(flatten)]
     when: WhenOptions,
     #[command(flatten)]
@@ -86,11 +89,12 @@ impl Retry {
         };
         let options = self.options()?;
         let queue = store.write_existing(config)?;
-        let batches = tasks::batches(&queue, &self.ids).await?;
+        let batches = self.submitter.batches(&queue, &self.ids).await?;
         let report = if self.edit {
             self.edited(&queue, options).await?
         } else {
             let tasks = selection::of(&self.ids, &self.statuses).since(self.since);
+            let tasks = self.submitter.narrow(tasks, &queue);
             selection::explained(&queue, queue.retry_many(&tasks, &options).await).await?
         };
         // People have no use for thousands of ids.

@@ -14,6 +14,7 @@ use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::editor::{self, Changes};
 use crate::cli::args::environment;
 use crate::cli::args::limits::{make_missing, of_kind};
+use crate::cli::args::operator::connect;
 use crate::cli::args::order::UsesOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::failure::{self, Failure};
@@ -215,7 +216,7 @@ impl Add {
         // Before the store is created.
         Times::parse(&schedule.cron, &schedule.zone).map_err(Failure::Refused)?;
         let (url, config, task) = self.command.read::<Add>(store, "schedule add")?;
-        let queue = Queue::connect(&url, Mode::Write, config, None)?;
+        let queue = connect(&url, Mode::Write, config, None)?;
         let (catch_up, overlap, jitter) = (self.catch_up, self.overlap, self.jitter);
         let schedule = NewSchedule { catch_up, overlap, jitter, ..schedule };
         let mut task = of_kind(self.uses.limited(task));

@@ -44,7 +44,7 @@ pub(crate) struct Show {
     /// Print a JSON object with the columns of the table schedule_runs, the name and the result
     ///
     /// The columns are as stored, so action_args and error_detail may hold secrets. Times are in Unix seconds. The other
-    /// fields are those of the HTTP API: name, command, settings, needs, answer, cost_usd, branch, worktree and so on.
+    /// fields are those of the HTTP API: name, submitter, command, settings, needs, answer, cost_usd, branch, worktree and so on.
     /// For the history, run `leasehold history TASK --json`.
     #[arg(long)]
     json: bool,
@@ -66,6 +66,7 @@ struct Json<'a> {
     interrupted: bool,
     needs_attention: bool,
     name: Option<&'a str>,
+    submitter: Option<&'a str>,
     command: String,
     retried: bool,
     branch: Option<&'a str>,
@@ -93,6 +94,7 @@ impl Show {
                 interrupted: detail.summary.is_interrupted,
                 needs_attention: attention_of(&stored).is_some(),
                 name: detail.summary.name.as_deref(),
+                submitter: detail.summary.submitter.as_deref(),
                 command: command_of(task),
                 retried: detail.summary.is_retried,
                 branch: detail.worktree.as_ref().and_then(|tree| tree.branch.as_deref()),
@@ -196,6 +198,7 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("id", Some(task.id.clone())),
         ("kind", Some(task.action_kind.clone()).filter(|kind| kind != COMMAND)),
         ("steps", steps),
+        ("submitter", summary.submitter.clone()),
         ("submitted", time(Some(task.created_at))),
         ("started", time(summary.started_at)),
         ("ended", time(task.ended_at.or(task.updated_at).filter(|_| task.has_ended()))),

@@ -34,7 +34,7 @@ enum Form {
     AllowList,
 }
 
-pub(crate) static VARIABLES: [Variable; 8] = [
+pub(crate) static VARIABLES: [Variable; 9] = [
     Variable {
         keys: &["store"],
         name: "LEASEHOLD_STORE",
@@ -73,6 +73,14 @@ pub(crate) static VARIABLES: [Variable; 8] = [
         flag: None,
         default: "true",
         description: "Whether tasks get the environment of the shell that queued them",
+        form: Form::Word,
+    },
+    Variable {
+        keys: &["submitter"],
+        name: "LEASEHOLD_SUBMITTER",
+        flag: None,
+        default: "USER@HOST",
+        description: "The name under which your tasks and changes are recorded",
         form: Form::Word,
     },
     Variable {

@@ -18,7 +18,8 @@ use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
-    Member, batch_called, batch_members, members_among, read_batch, recent_batches, tasks_with_ids,
+    Member, batch_members, members_among, preferred_batch, read_batch, recent_batches,
+    tasks_with_ids,
 };
 
 /// The place of a task in its batch.
@@ -62,7 +63,7 @@ impl BatchTask {
 }
 
 impl Queue {
-    /// Returns the batch with this id or id prefix, or the newest with this name.
+    /// Returns the batch with this id or id prefix, or the newest with this name, one's own first.
     ///
     /// # Errors
     /// [`Error::NotFound`] if there is none.
@@ -71,7 +72,7 @@ impl Queue {
         if word.contains('\0') {
             return Err(missing());
         }
-        if let Some(found) = self.read(batch_called(word.to_owned())).await? {
+        if let Some(found) = self.read(preferred_batch(word.to_owned(), self.preference())).await? {
             return self.batch_with_id(found.id).await;
         }
         match self.lookup(word).await {

@@ -27,6 +27,8 @@ pub struct Batch {
     pub halt_after: Option<u32>,
     /// Whether that has happened since its latest retry.
     pub is_halted: bool,
+    /// `USER@HOST` or the name of a token, if it was recorded.
+    pub submitter: Option<String>,
     /// When it was submitted, in Unix seconds.
     pub created_at: f64,
     /// When its end was recorded, in Unix seconds. That is a moment after the end of its last task.

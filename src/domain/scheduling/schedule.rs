@@ -59,6 +59,9 @@ pub struct ScheduledTask {
     pub name: String,
     /// Its priority.
     pub priority: i32,
+    /// Who added the schedule. Earlier releases ignore it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub submitter: Option<String>,
 }
 
 /// Why a schedule cannot be added or found. Nothing was written.
@@ -176,7 +179,7 @@ fn seconds(at: Timestamp) -> f64 {
 }
 
 impl ScheduledTask {
-    /// Reads a stored task. Its settings get the variables, the name and the priority, which are stored apart from them.
+    /// Reads a stored task. Its settings get the variables, the name, the priority and the submitter, which are stored apart from them.
     pub(crate) fn read(text: &str, variables: Option<&str>) -> Result<ScheduledTask, String> {
         let unreadable = |_| "its task was written by a later version of leasehold".to_owned();
         let mut task: ScheduledTask = serde_json::from_str(text).map_err(unreadable)?;
@@ -185,6 +188,7 @@ impl ScheduledTask {
         }
         task.settings.name = Some(task.name.clone());
         task.settings.when.priority = task.priority;
+        task.settings.submitter.clone_from(&task.submitter);
         Ok(task)
     }
 

@@ -19,6 +19,7 @@ pub mod run;
 pub mod settings;
 pub mod spec;
 pub mod status;
+pub mod submitter;
 pub mod task;
 pub mod transition;
 pub mod workflow;

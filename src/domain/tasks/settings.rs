@@ -85,6 +85,10 @@ pub struct TaskSettings {
     /// The name of the task. It has its own column, and does not count when an idempotency key is compared.
     #[serde(skip)]
     pub name: Option<String>,
+    /// The submitter of a new task. [`Queue::acting_as`](crate::Queue::acting_as) sets it, and it has its own column.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub submitter: Option<String>,
     /// The options of a coding agent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub agent: Option<AgentOptions>,
@@ -214,7 +218,15 @@ impl TaskSettings {
         let When { not_before, priority, .. } = self.when;
         let harmless = When { not_before, priority, expires: None };
         let (name, traceparent) = (self.name.clone(), self.traceparent.clone());
-        *self != TaskSettings { name, traceparent, when: harmless, ..TaskSettings::default() }
+        let submitter = self.submitter.clone();
+        *self
+            != TaskSettings {
+                name,
+                submitter,
+                traceparent,
+                when: harmless,
+                ..TaskSettings::default()
+            }
     }
 
     /// For a reply, the id of the first task of its conversation.
@@ -448,6 +460,7 @@ mod tests {
             permitted: true,
             traceparent: Some("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01".into()),
             name: None,
+            submitter: None,
             agent: Some(AgentOptions { budget: Some(1.5), ..AgentOptions::default() }),
             account: Some("work".into()),
             worktree: Some(WorktreeOptions { base: Some("main".into()), ..Default::default() }),

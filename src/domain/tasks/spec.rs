@@ -85,7 +85,7 @@ pub struct Spec {
     pub library_ref: Option<String>,
     /// The hash of that definition. Stored as given.
     pub library_content_hash: Option<String>,
-    /// A name. It refers to the newest task that has it.
+    /// A name. It refers to your newest task that has it.
     pub name: Option<String>,
     /// The working directory, as an absolute path.
     pub cwd: Option<String>,

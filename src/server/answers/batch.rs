@@ -62,6 +62,8 @@ pub(crate) struct ShownBatch {
     pub halt_after: Option<u32>,
     /// Whether `halt_after` has cancelled its waiting tasks.
     pub is_halted: bool,
+    /// USER@HOST or the name of a token. null if none was recorded.
+    pub submitter: Option<String>,
     pub submitted_at: Option<Time>,
     /// When its end was recorded, which is a moment after the end of its last task.
     pub ended_at: Option<Time>,
@@ -82,6 +84,7 @@ impl From<Batch> for ShownBatch {
             progress: batch.progress(),
             id: batch.id,
             name: batch.name,
+            submitter: batch.submitter,
             is_batch: true,
             command: batch.description,
             columns: batch.columns,

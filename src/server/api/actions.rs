@@ -5,29 +5,22 @@ use std::sync::Arc;
 
 use leasehold::client::{Found, LeftOutReason, RetryOptions, Selection};
 use leasehold::domain::redrive::NewTry;
-use leasehold::domain::transition::Principal;
 use leasehold::environment::Environment;
 use leasehold::store::Run;
 
-use crate::server::Web;
 use crate::server::answers::{OrBatch, Task};
 use crate::server::endpoint::{Input, Nothing};
 use crate::server::forms::{ReplyForm, RetryForm, status};
 use crate::server::problem::{Answer, Problem};
-
-/// The principal in the history of changes that came by HTTP.
-const HTTP: &str = "http";
+use crate::server::{Web, actor};
 
 impl Web {
-    /// Cancels the task with this id, or asks its worker to stop it. The warnings name the dependents that go with it.
-    pub(crate) async fn cancel(&self, id: &str, by: &str) -> Answer<Task> {
+    /// Cancels the task with this id, or asks its worker to stop it. The warnings name its dependents, and another submitter.
+    pub(crate) async fn cancel(&self, id: &str) -> Answer<Task> {
         let selection = Selection::of([self.queue.task(id).await?.id]);
-        let report = self.queue.cancel_many(&selection, &Principal::operator(by)).await?;
+        let report = self.queue.cancel_many(&selection, &actor(&self.queue)).await?;
         match report.left_out.first().map(|left| &left.reason) {
-            None => Ok(Task {
-                warnings: report.warning().into_iter().collect(),
-                ..self.shown_one(id).await?
-            }),
+            None => Ok(Task { warnings: report.warnings(), ..self.shown_one(id).await? }),
             Some(LeftOutReason::Ended(status)) => {
                 let detail =
                     format!("the task is {status}: a task that has ended cannot be cancelled");
@@ -38,14 +31,10 @@ impl Web {
     }
 
     /// As [`Web::cancel`], for the task or the batch that a word names.
-    pub(crate) async fn cancel_named(
-        self: &Arc<Web>,
-        word: &str,
-        by: &'static str,
-    ) -> Answer<OrBatch<Task>> {
+    pub(crate) async fn cancel_named(self: &Arc<Web>, word: &str) -> Answer<OrBatch<Task>> {
         Ok(match self.queue.lookup(word).await? {
-            Found::Task(task) => OrBatch::Task(self.cancel(&task.id, by).await?),
-            Found::Batch(batch) => self.cancel_batch(*batch, by).await?.into(),
+            Found::Task(task) => OrBatch::Task(self.cancel(&task.id).await?),
+            Found::Batch(batch) => self.cancel_batch(*batch).await?.into(),
         })
     }
 
@@ -101,7 +90,7 @@ impl Web {
 }
 
 pub(super) async fn cancel(input: Input<Nothing, Nothing>) -> Answer<OrBatch<Task>> {
-    input.web.cancel_named(&input.name, HTTP).await
+    input.web.cancel_named(&input.name).await
 }
 
 pub(super) async fn retry(input: Input<Nothing, RetryForm>) -> Answer<OrBatch<Task>> {

@@ -6,6 +6,7 @@ use leasehold::client::{Found, Queued, TaskCursor, TaskDetail, TaskFilter};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::Finding as Checked;
 use leasehold::store::Run;
+use leasehold::types::SubmitterFilter;
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer};
 
@@ -75,6 +76,10 @@ pub(crate) struct TasksQuery {
     status: Option<Status>,
     /// Only the tasks of this batch, by their numbers.
     batch: Option<String>,
+    /// Only the tasks of this USER, USER@HOST or token, newest first.
+    submitter: Option<String>,
+    /// Only the tasks of the caller, newest first.
+    mine: Option<bool>,
     /// The maximum number of tasks. The default is 100.
     limit: Option<Within<1, 1000>>,
     /// The `next` of the previous page.
@@ -88,25 +93,46 @@ pub(super) fn parsed<'de, D: Deserializer<'de>>(
 }
 
 pub(super) async fn tasks(input: Input<TasksQuery, Nothing>) -> Answer<Tasks> {
-    let TasksQuery { status, batch, limit, cursor } = input.query;
+    let TasksQuery { status, batch, submitter, mine, limit, cursor } = input.query;
     let (web, cursor, limit) = (input.web, cursor.as_deref(), limit.map_or(100, Within::count));
-    match batch {
-        Some(batch) => {
-            web.batch_page(&web.queue.batch(&batch).await?, status.as_slice(), cursor, limit).await
-        }
-        None => web.page(status, cursor, limit).await,
-    }
+    let submitter = web.submitter(submitter.as_deref(), mine == Some(true))?;
+    web.tasks(batch.as_deref(), status, submitter, cursor, limit).await
 }
 
 impl Web {
-    /// Lists a page of tasks.
-    pub(crate) async fn page(
+    /// The filter for the parameters `submitter` and `mine`.
+    pub(crate) fn submitter(
         &self,
+        name: Option<&str>,
+        mine: bool,
+    ) -> Answer<Option<SubmitterFilter>> {
+        match (name, mine) {
+            (Some(_), true) => Err(Problem::invalid("give either submitter or mine")),
+            (None, true) => Ok(self.queue.mine()),
+            (name, false) => Ok(name.filter(|name| *name != "*").map(SubmitterFilter::new)),
+        }
+    }
+
+    /// Lists a page of tasks.
+    pub(crate) async fn tasks(
+        &self,
+        batch: Option<&str>,
         status: Option<Status>,
+        submitter: Option<SubmitterFilter>,
         cursor: Option<&str>,
         limit: u32,
     ) -> Answer<Tasks> {
-        self.list(&status.map_or(TaskFilter::All, TaskFilter::Status), cursor, limit).await
+        let filter = status.map_or(TaskFilter::All, TaskFilter::Status);
+        match (batch, submitter) {
+            (None, submitter) => self.list(&filter.submitted_by(submitter), cursor, limit).await,
+            (Some(_), Some(_)) => {
+                Err(Problem::invalid("a batch has one submitter: leave out submitter and mine"))
+            }
+            (Some(batch), None) => {
+                let batch = self.queue.batch(batch).await?;
+                self.batch_page(&batch, status.as_slice(), cursor, limit).await
+            }
+        }
     }
 
     pub(crate) async fn list(

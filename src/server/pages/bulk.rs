@@ -10,19 +10,18 @@ use leasehold::client::{
 use leasehold::domain::redrive::RedriveRefusal;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
-use leasehold::domain::transition::Principal;
 use leasehold::{Error, Queue};
 use maud::{Markup, html};
 use tokio::sync::Mutex;
 
 use super::batches::Tab;
 use super::lists::{Wanted, statuses_of, url};
-use super::post::{ACTOR, Fields, Reply, receive};
+use super::post::{Fields, Reply, receive};
 use super::selecting::{Action, PATH};
 use super::{Page, words};
-use crate::server::Web;
 use crate::server::access::Scope;
 use crate::server::problem::{Answer, Problem, without_advice};
+use crate::server::{Web, actor};
 use crate::view::harmless::harmless;
 use crate::view::tasks::command_of;
 
@@ -30,7 +29,7 @@ use crate::view::tasks::command_of;
 const MAX_NAMED: usize = 10;
 const MAX_REASONS: usize = 20;
 /// The fields that identify the list from which tasks were selected.
-const LIST: [&str; 4] = ["batch", "status", "group", "find"];
+const LIST: [&str; 5] = ["batch", "status", "group", "find", "submitter"];
 
 /// The second request of a double click must see the retries of the first.
 static RETRYING: Mutex<()> = Mutex::const_new(());
@@ -333,11 +332,15 @@ async fn retry(queue: &Queue, chosen: &Chosen) -> Answer<Outcome> {
 }
 
 async fn cancel(queue: &Queue, chosen: &Chosen) -> Answer<Outcome> {
-    let report = queue.cancel_many(&chosen.selection(), &Principal::operator(ACTOR)).await?;
+    let report = queue.cancel_many(&chosen.selection(), &actor(queue)).await?;
     let count = report.cancelled.len() + report.stopping.len();
     let verb = if report.stopping.is_empty() { "Cancelled" } else { "Cancelling" };
     let title = format!("{verb} {}", tasks_counted(count));
-    let mut outcome = Outcome { title, ..Outcome::default() };
+    let foreign = |(by, tasks): (&String, &Vec<_>)| {
+        format!("{} submitted by {by}", tasks_counted(tasks.len()))
+    };
+    let notes = report.foreign.iter().take(MAX_REASONS).map(foreign).collect();
+    let mut outcome = Outcome { title, notes, ..Outcome::default() };
     for (title, tasks) in [
         ("cancelled", &report.cancelled),
         ("running; waiting for them to exit", &report.stopping),

@@ -10,6 +10,7 @@ use leasehold::domain::nearest::nearest;
 use leasehold::domain::status::Status;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
+use leasehold::types::SubmitterFilter;
 use maud::{Markup, html};
 use serde::Deserialize;
 
@@ -45,6 +46,7 @@ pub(super) struct Wanted {
     group: Option<String>,
     cursor: Option<String>,
     find: Option<String>,
+    submitter: Option<String>,
 }
 
 impl Wanted {
@@ -53,8 +55,8 @@ impl Wanted {
         let field = |name| fields.get(name).map(str::to_owned);
         let (status, group, find) = (field("status"), field("group"), field("find"));
         let is_narrowed = status.is_some() || group.is_some();
-        let wanted = Wanted { status, group, find, cursor: None };
-        match is_narrowed && wanted.filter() == TaskFilter::All {
+        let wanted = Wanted { status, group, find, submitter: field("submitter"), cursor: None };
+        match is_narrowed && *split(&wanted.filter()).0 == TaskFilter::All {
             true => Err(Problem::invalid("unknown status or group: reload the list")),
             false => Ok(wanted),
         }
@@ -65,15 +67,31 @@ impl Wanted {
         let group = || self.group.as_deref().and_then(TaskGroup::parse).map(TaskFilter::Group);
         let status = || self.status.as_deref().and_then(Status::parse).map(TaskFilter::Status);
         let search = text.map(|text| TaskFilter::Text(text.to_owned()));
-        search.or_else(group).or_else(status).unwrap_or(TaskFilter::All)
+        let submitter = self.submitter.as_deref().filter(|name| !["", "*"].contains(name));
+        let filter = search.or_else(group).or_else(status).unwrap_or(TaskFilter::All);
+        filter.submitted_by(submitter.map(SubmitterFilter::new))
     }
+}
+
+/// A filter without its submitter, and the submitter.
+fn split(filter: &TaskFilter) -> (&TaskFilter, Option<&SubmitterFilter>) {
+    match filter {
+        TaskFilter::Submitter(submitter, filter) => (filter, Some(submitter)),
+        _ => (filter, None),
+    }
+}
+
+/// A link to the tasks of a submitter.
+pub(super) fn submitter_link(name: &str) -> Markup {
+    let filter = TaskFilter::All.submitted_by(Some(SubmitterFilter::new(name)));
+    html! { a href=(url(&filter, None)) { (harmless(name)) } }
 }
 
 /// The statuses that the tasks of a list can have. Empty for any.
 pub(super) fn statuses_of(filter: &TaskFilter) -> &'static [Status] {
     use Status::{Cancelled, Completed, Failed, Running, Skipped, TimedOut};
     static ALL: [Status; 9] = Status::ALL;
-    match filter {
+    match split(filter).0 {
         TaskFilter::Status(status) => ALL.chunks(1).find(|one| one[0] == *status).unwrap_or(&[]),
         TaskFilter::Group(TaskGroup::Running | TaskGroup::Interrupted) => &[Running],
         TaskFilter::Group(TaskGroup::Waiting) => batches::WAITING,
@@ -144,7 +162,10 @@ async fn task_list(
 ) -> Result<Markup, Problem> {
     let page = listed(web, filter, cursor).await?;
     let count = page.count;
-    let search = if let TaskFilter::Text(text) = filter { Some(text) } else { None };
+    let (unnarrowed, submitter) = split(filter);
+    let has_foreign = page.tasks.iter().any(|task| task.is_foreign);
+    let own = web.queue.identity().filter(|_| has_foreign).map(SubmitterFilter::new);
+    let search = if let TaskFilter::Text(text) = unnarrowed { Some(text) } else { None };
     let names = match search.is_some() && count == 0 {
         true => web.queue.newest_names(NAMES).await?,
         false => Vec::new(),
@@ -174,14 +195,17 @@ async fn task_list(
         @if search.is_none() {
             nav.tabs aria-label="Status" {
                 @for (tab, name) in TABS {
-                    a href=(url(&tab, None)) aria-current=[(tab == *filter).then_some("page")] { (name) }
+                    a href=(url(&tab.clone().submitted_by(submitter.cloned()), None)) aria-current=[(tab == *unnarrowed).then_some("page")] { (name) }
                 }
             }
         }
         div data-part="tasks" {
             p.count.soft {
-                (harmless(&caption(filter, count)))
+                (harmless(&caption(unnarrowed, count)))
+                @if let Some(submitter) = submitter { ", submitted by " (harmless(submitter.name())) }
                 @if count > page.tasks.len() { ", " (page.tasks.len()) " on this page" }
+                @if submitter.is_some() { " · " a href=(url(unnarrowed, None)) { "All submitters" } }
+                @else if own.is_some() { " · " a href=(url(&filter.clone().submitted_by(own), None)) { "Only mine" } }
                 @if let Some(near) = near {
                     ". Did you mean " a href=(url(&TaskFilter::Text(near.to_string()), None)) { (harmless(near)) } "?"
                 }
@@ -190,7 +214,7 @@ async fn task_list(
                 p.count.cut { "The search stopped early: it covers all names and ids, but only the commands and errors of the newest " (searched) " tasks." }
             }
             @if !page.tasks.is_empty() {
-                (selecting::form(field_of(filter).as_slice(), &page.tasks, count, statuses_of(filter), &rows, reader))
+                (selecting::form(&fields_of(filter), &page.tasks, count, statuses_of(filter), &rows, reader))
             }
             @if page.next.is_some() {
                 p.more { a rel="next" href=(url(filter, page.next.as_deref())) { (if is_queue { "Later tasks" } else { "Older tasks" }) } }
@@ -222,26 +246,29 @@ fn caption(filter: &TaskFilter, count: usize) -> String {
     }
 }
 
-/// A filter as a field of a URL or a form.
-fn field_of(filter: &TaskFilter) -> Option<(&str, &str)> {
+/// A filter as the fields of a URL or a form.
+fn fields_of(filter: &TaskFilter) -> Vec<(&str, &str)> {
     match filter {
-        TaskFilter::Status(status) => Some(("status", status.as_str())),
-        TaskFilter::Group(group) => Some(("group", group.as_str())),
-        TaskFilter::Text(text) => Some(("find", text.as_str())),
-        _ => None,
+        TaskFilter::Status(status) => vec![("status", status.as_str())],
+        TaskFilter::Group(group) => vec![("group", group.as_str())],
+        TaskFilter::Text(text) => vec![("find", text.as_str())],
+        TaskFilter::Submitter(submitter, filter) => {
+            [fields_of(filter), vec![("submitter", submitter.name())]].concat()
+        }
+        _ => Vec::new(),
     }
 }
 
 /// The URL of one page of a list.
 pub(super) fn url(filter: &TaskFilter, cursor: Option<&str>) -> String {
-    let filter = field_of(filter);
+    let filter = fields_of(filter);
     let encoded = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._".contains(&byte) {
         true => char::from(byte).to_string(),
         false => format!("%{byte:02X}"),
     };
     let mut url = "/tasks".to_owned();
     let fields = filter.into_iter().chain(cursor.map(|cursor| ("cursor", cursor)));
-    for (separator, (name, value)) in ['?', '&'].into_iter().zip(fields) {
+    for (separator, (name, value)) in ['?', '&', '&'].into_iter().zip(fields) {
         url += &format!("{separator}{name}={}", value.bytes().map(encoded).collect::<String>());
     }
     url

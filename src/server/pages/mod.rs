@@ -324,6 +324,7 @@ fn row_with_change(
                         None => code.title { (harmless(&task.command)) },
                     }
                 }
+                @if let Some(by) = task.foreign_submitter() { span.by { (lists::submitter_link(by)) } }
                 @if task.name.is_some() { code { (harmless(&task.command)) } }
                 span.last { (harmless(&last)) }
             }

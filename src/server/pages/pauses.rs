@@ -3,21 +3,20 @@
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::domain::pause::{Pause, Scope as Paused};
-use leasehold::domain::transition::Principal;
 use maud::{Markup, html};
 
-use super::post::{ACTOR, Reply, receive};
+use super::post::{Reply, receive};
 use super::{Reader, moment};
-use crate::server::Web;
 use crate::server::access::Scope;
 use crate::server::answers::Time;
 use crate::server::problem::Problem;
+use crate::server::{Web, actor};
 use crate::view::harmless::harmless;
 
 pub(super) async fn pause(web: Data<Web>, request: HttpRequest, body: Payload) -> HttpResponse {
     receive(&web, &request, body, Scope::Operate, async |fields| {
         let reason = fields.get("reason").map(str::to_owned);
-        web.queue.pause(Paused::Queue, Principal::operator(ACTOR), reason).await?;
+        web.queue.pause(Paused::Queue, actor(&web.queue), reason).await?;
         Ok(Reply::Redirect("/".into()))
     })
     .await

@@ -19,9 +19,6 @@ use crate::view::harmless::harmless;
 const MAX_BYTES: usize = 1 << 20;
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// The principal in the history, as for the API.
-pub(super) const ACTOR: &str = "http";
-
 /// The fields of a form or of a query. A name may be repeated.
 #[derive(Debug, Default)]
 pub(super) struct Fields(Vec<(String, String)>);

@@ -8,9 +8,9 @@ use std::collections::{HashMap, HashSet, VecDeque};
 
 use diesel::prelude::*;
 
-use super::batches::{batch_called, batch_statuses, end_of_batch};
+use super::batches::{BatchName, batch_statuses, end_of_batch};
 use super::tasks::locked_status;
-use super::{grouped, is_stored, list_limits, newest_named};
+use super::{Called, Preference, called, grouped, is_stored, list_limits};
 use crate::domain::status::Status;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::schema::{leasehold_dependencies, leasehold_tasks, schedule_runs};
@@ -49,22 +49,36 @@ impl Operation for FindLinks {
     type Output = Result<Vec<After>, Missing>;
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
+        self.find(conn, &vec![None])
+    }
+}
+
+/// [`FindLinks`] for a client with an identity.
+#[derive(Debug)]
+pub(crate) struct FindOwnLinks(pub FindLinks, pub Preference);
+
+impl Operation for FindOwnLinks {
+    const NAME: &'static str = FindLinks::NAME;
+    type Output = Result<Vec<After>, Missing>;
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
+        self.0.find(conn, &self.1)
+    }
+}
+
+impl FindLinks {
+    fn find(
+        &self,
+        conn: &mut AnyConn,
+        preference: &Preference,
+    ) -> QueryResult<Result<Vec<After>, Missing>> {
         let mut found = self.after.clone();
         for after in &mut found {
             if is_stored(Evidence::Run(&after.task_id)).run(conn)? {
                 continue;
             }
-            let task = newest_named(after.task_id.clone()).run(conn)?;
-            let named_at = match &task {
-                Some(id) => {
-                    schedule_runs::table.find(id).select(schedule_runs::created_at).first(conn)?
-                }
-                None => f64::NEG_INFINITY,
-            };
-            let batch = batch_called(after.task_id.clone()).run(conn)?;
-            match batch.filter(|batch| batch.created_at >= named_at).map(|batch| batch.id).or(task)
-            {
-                Some(id) => after.task_id = id,
+            match called(after.task_id.clone(), preference.clone()).run(conn)? {
+                Some(Called::Task(id) | Called::Batch(BatchName { id, .. })) => after.task_id = id,
                 None => return Ok(Err(Missing::Task(after.task_id.clone()))),
             }
         }

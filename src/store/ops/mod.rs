@@ -36,6 +36,7 @@ mod snapshots;
 mod steps;
 mod studio;
 mod submits;
+mod submitters;
 mod tasks;
 mod transitions;
 mod unbatched;
@@ -55,8 +56,8 @@ pub(crate) use announcements::{
 };
 pub(crate) use batches::{
     BatchName, BatchRow, BatchedTask, Common, EndBatch, HaltBatch, Member, SubmitBatch,
-    batch_beginning_with, batch_called, batch_members, batch_names, batch_notification,
-    due_batches, earlier_tries, members_among, read_batch, recent_batches,
+    batch_beginning_with, batch_members, batch_names, batch_notification, due_batches,
+    earlier_tries, members_among, read_batch, recent_batches,
 };
 pub use cancelling::{Cancel, Cancelled};
 pub(crate) use cancelling::{CancelOutcome, CancelTasks};
@@ -73,8 +74,8 @@ pub use claims::{
 };
 pub use consistency::{Verified, Verify};
 pub(crate) use conversations::{Conversation, find_conversation};
-pub(crate) use dependencies::waiting_dependents;
 pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_of};
+pub(crate) use dependencies::{FindOwnLinks, waiting_dependents};
 pub use edits::{Edit, Edited};
 pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_event};
 pub use explain::{Beside, Circumstances, HoldingRun, SeeCircumstances, count_ahead, find_key};
@@ -124,6 +125,9 @@ pub(crate) use studio::LinkInvocation;
 pub use studio::{BeginInvocation, has_invocations};
 pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
 pub(crate) use submits::{insert_together, place_in_queue};
+pub(crate) use submitters::{
+    Called, Preference, called, preferred_batch, submitted_by, submitters_of,
+};
 pub use tasks::{
     AttemptCost, KeepHome, StoredSettings, StoredTask, find_settings, find_task, is_stored,
     leased_attempts, list_attempts, list_costs, list_tasks, list_workers, starts_of, stored_output,

@@ -292,6 +292,7 @@ impl Submit {
             leasehold_tasks::failures.eq(0),
             leasehold_tasks::name.eq(&self.settings.name),
             leasehold_tasks::named_at.eq(self.settings.name.as_ref().map(|_| self.at)),
+            leasehold_tasks::submitter.eq(&self.settings.submitter),
         );
         on!(conn, c => diesel::insert_into(leasehold_tasks::table).values(more).execute(c).map(drop))
     }
@@ -335,8 +336,8 @@ impl Submit {
             }
             _ => return Ok(None),
         };
-        let (edge, by) =
-            ((Status::Queued, Status::WaitingDependency), Principal::operator("submit"));
+        let edge = (Status::Queued, Status::WaitingDependency);
+        let by = Principal::operator(self.settings.submitter.as_deref().unwrap_or("submit"));
         swap(conn, &Change::unleased(id, edge, &reason, &by, self.at, transition_id))?;
         // The next tick cancels a task whose dependency has failed.
         Ok(if matches!(awaited, Awaited::Failed(..)) { Some(0.0) } else { self.start_time() })
@@ -419,8 +420,8 @@ fn insert_on_sqlite(conn: &mut SqliteConnection, submits: &[&Submit]) -> QueryRe
 SELECT '{}', 'queued', 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 3, value ->> 4, value ->> 5, value ->> 6,
   value ->> 7, value ->> 8, value ->> 9 FROM json_each(?)";
     const SETTINGS: &str = "INSERT INTO leasehold_tasks (lease_expiries, failures, task_id, settings, variables, expires_at, name,
-  named_at, not_after)
-SELECT 0, 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, value ->> 5, value ->> 3 FROM json_each(?)";
+  named_at, not_after, submitter)
+SELECT 0, 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, value ->> 5, value ->> 3, value ->> 6 FROM json_each(?)";
     let task = |submit: &&Submit| {
         let Submit { spec, settings, id, at, .. } = submit;
         let needs = &spec.required_capabilities;
@@ -435,7 +436,8 @@ SELECT 0, 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, va
         let Submit { settings, id, at, .. } = submit;
         let text = settings.without_values().text();
         let named_at = settings.name.as_ref().map(|_| at);
-        json!([id, text, submit.variables(), settings.when.expires, settings.name, named_at])
+        let TaskSettings { when, name, submitter, .. } = settings;
+        json!([id, text, submit.variables(), when.expires, name, named_at, submitter])
     };
     let tasks: serde_json::Value = submits.iter().map(task).collect();
     sql_query(TASKS).bind::<Text, _>(tasks.to_string()).execute(conn)?;
@@ -453,15 +455,16 @@ fn insert_on_postgres(conn: &mut diesel::PgConnection, submits: &[&Submit]) -> Q
     use diesel::sql_types::{Array, Binary, Double, Nullable, Text};
     const SQL: &str = "WITH new AS (
   SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::float8[], $5::float8[], $6::text[], $7::text[], $8::text[],
-    $9::text[], $10::text[], $11::text[], $12::text[], $13::bytea[], $14::float8[], $15::text[]
-  ) AS n (id, kind, args, at, queued_at, key, needs, target, library_ref, library_hash, settings, variables, stdin, expires_at, name)
+    $9::text[], $10::text[], $11::text[], $12::text[], $13::bytea[], $14::float8[], $15::text[], $16::text[]
+  ) AS n (id, kind, args, at, queued_at, key, needs, target, library_ref, library_hash, settings, variables, stdin, expires_at, name,
+    submitter)
 ), runs AS (
   INSERT INTO schedule_runs (id, trigger_context, action_kind, action_args, status, chain_depth, fired_at, created_at, queued_at,
     concurrency_key, required_capabilities, execution_target, library_ref, library_content_hash)
   SELECT id, '{}', kind, args::json, 'queued', 0, at, at, queued_at, key, needs::json, target, library_ref, library_hash FROM new
 )
-INSERT INTO leasehold_tasks (task_id, settings, variables, stdin, expires_at, not_after, name, named_at)
-SELECT id, settings::json, variables::json, stdin, expires_at, expires_at, name, CASE WHEN name IS NOT NULL THEN at END
+INSERT INTO leasehold_tasks (task_id, settings, variables, stdin, expires_at, not_after, name, named_at, submitter)
+SELECT id, settings::json, variables::json, stdin, expires_at, expires_at, name, CASE WHEN name IS NOT NULL THEN at END, submitter
 FROM new WHERE settings IS NOT NULL";
     macro_rules! column {
         ($value:expr) => {
@@ -492,7 +495,8 @@ FROM new WHERE settings IS NOT NULL";
         .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.variables()))
         .bind::<Array<Nullable<Binary>>, _>(column!(|submit| submit.stdin.as_deref()))
         .bind::<Array<Nullable<Double>>, _>(column!(|submit| submit.settings.when.expires))
-        .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.settings.name.as_deref()));
+        .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.settings.name.as_deref()))
+        .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.settings.submitter.as_deref()));
     insert.execute(conn).map(drop)
 }
 

@@ -1,8 +1,10 @@
 //! `leasehold list --batches`.
 
 use leasehold::Queue;
-use leasehold::types::Batch;
+use leasehold::client::MOST_COUNTED;
+use leasehold::types::{Batch, SubmitterFilter};
 
+use super::SUBMITTER;
 use crate::cli::output::batch::BatchJson;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
@@ -12,14 +14,24 @@ const COLUMNS: &[Column<Batch>] = &[
     ("ID", |batch| format!("{:.8}", batch.id)),
     ("STATUS", |batch| batch.status().to_string()),
     ("NAME", |batch| batch.name.clone()),
+    (SUBMITTER, |batch| text::or_none(batch.submitter.as_ref())),
     ("COMMAND", |batch| batch.description.clone()),
     ("ADDED", |batch| text::short_time(batch.created_at)),
     ("PROGRESS", Batch::progress),
 ];
 
 /// Prints the unfinished batches and the newest others, oldest first.
-pub(super) async fn print(queue: &Queue, limit: u32, as_json: bool) -> Result<(), Failure> {
-    let mut batches = queue.batches(None, limit.saturating_add(1)).await?;
+pub(super) async fn print(
+    queue: &Queue,
+    submitter: Option<SubmitterFilter>,
+    limit: u32,
+    as_json: bool,
+) -> Result<(), Failure> {
+    let read = if submitter.is_some() { limit.max(MOST_COUNTED) } else { limit };
+    let mut batches = queue.batches(None, read.saturating_add(1)).await?;
+    if let Some(submitter) = &submitter {
+        batches.retain(|batch| submitter.matches(batch.submitter.as_deref()));
+    }
     let has_more = batches.len() > limit as usize;
     batches.truncate(limit as usize);
     batches.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
@@ -34,5 +46,7 @@ pub(super) async fn print(queue: &Queue, limit: u32, as_json: bool) -> Result<()
         );
     }
     let more = if has_more { "… and more batches: raise --limit\n" } else { "" };
-    out::print(&(text::table(&batches, COLUMNS) + more))
+    let has_foreign = batches.iter().any(|batch| queue.is_foreign(batch.submitter.as_deref()));
+    let columns = COLUMNS.iter().filter(|(heading, _)| has_foreign || *heading != SUBMITTER);
+    out::print(&(text::table(&batches, &columns.copied().collect::<Vec<_>>()) + more))
 }

@@ -34,12 +34,14 @@ const COLUMNS: &[Column] = &[
     ("reason", |task, _| outcome_of(task)),
 ];
 const COMMAND: Column = ("command", |task, _| Some(command_of(task)));
+const SUBMITTER: Column = ("submitter", |_, summary| summary.submitter.clone());
 
 /// Prints the tasks with their parameters. The `batches` that were named have their columns even without tasks.
 pub(super) async fn print(queue: &Queue, tasks: &[Run], batches: &[Batch]) -> Result<(), Failure> {
     let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
     let mut task_names = queue.names(&ids).await?;
     let starts = queue.start_times(ids.clone()).await?;
+    let mut submitters = queue.submitters(ids.clone()).await?;
     let places = queue.batch_places(ids).await?;
     let parameters_of =
         |task: &Run| places.get(&task.id).map_or(&[][..], |place| &place.parameters[..]);
@@ -48,12 +50,16 @@ pub(super) async fn print(queue: &Queue, tasks: &[Run], batches: &[Batch]) -> Re
     let mut columns = COLUMNS.to_vec();
     // In a batch, the parameters tell the tasks apart.
     columns.extend((batches.is_empty() || places.len() < tasks.len()).then_some(COMMAND));
+    // As in the table, and so that the exports of a single user keep their columns.
+    let has_foreign = submitters.values().any(|submitter| queue.is_foreign(Some(submitter)));
+    columns.extend(has_foreign.then_some(SUBMITTER));
 
     let mut sheet = Spreadsheet::new();
     sheet.add_row(headings(&names, &columns).into_iter())?;
     for task in tasks {
         let mut summary = TaskSummary::default();
         summary.name = task_names.remove(&task.id);
+        summary.submitter = submitters.remove(&task.id);
         summary.started_at = starts.get(&task.id).copied();
         let values = names.iter().map(|name| {
             parameters_of(task)

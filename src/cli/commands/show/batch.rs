@@ -66,6 +66,7 @@ pub(super) async fn show(
         ("command", Some(batch.description.clone())),
         ("parameters", Some(batch.columns.join(", "))),
         ("id", Some(batch.id.clone())),
+        ("submitter", batch.submitter.clone()),
         ("submitted", Some(text::time(batch.created_at))),
         ("ended", batch.ended_at.map(text::time)),
         ("max parallel", max_parallel(batch)),

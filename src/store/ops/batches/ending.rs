@@ -114,7 +114,9 @@ pub(in crate::store::ops) fn halted_limits(conn: &mut AnyConn) -> QueryResult<Ve
 fn locked(conn: &mut AnyConn, id: &str) -> QueryResult<Option<BatchRow>> {
     match conn {
         #[cfg(feature = "postgres")]
-        AnyConn::Postgres(c) => batches::table.find(id).for_update().first(c).optional(),
+        AnyConn::Postgres(c) => {
+            batches::table.find(id).select(BatchRow::as_select()).for_update().first(c).optional()
+        }
         AnyConn::Sqlite(_) => batch_row(conn, id),
     }
 }

@@ -14,6 +14,7 @@ use crate::store::engine::{AnyConn, Query, at_one_moment, query};
 use crate::store::migrations::has_table;
 use crate::store::ops::listing::tasks_with_ids;
 use crate::store::ops::overview::LAST;
+use crate::store::ops::submitters::has_submitters;
 use crate::store::ops::tasks::starts_of;
 use crate::store::rows::Run;
 use crate::store::schema::{
@@ -111,7 +112,7 @@ pub(in crate::store::ops) fn batch_row(
     conn: &mut AnyConn,
     id: &str,
 ) -> QueryResult<Option<BatchRow>> {
-    batches::table.find(id).first(conn).optional()
+    batches::table.find(id).select(BatchRow::as_select()).first(conn).optional()
 }
 
 fn counts(conn: &mut AnyConn, id: &str) -> QueryResult<BatchCounts> {
@@ -134,6 +135,10 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         Some(name) => slots_of(conn, name)?,
         None => row.max_parallel,
     };
+    let submitter = match has_submitters(conn)? {
+        true => batches::table.find(&row.id).select(batches::submitter).first(conn).optional()?,
+        false => None,
+    };
     let positive = |number: Option<i32>| number.and_then(|number| u32::try_from(number).ok());
     Ok(Batch {
         seconds_left: time_left(conn, &row.id, &counts, now)?,
@@ -144,6 +149,7 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         limit: row.limit_name,
         halt_after: positive(row.halt_after),
         is_halted: row.is_halted != 0,
+        submitter: submitter.flatten(),
         created_at: row.created_at,
         ended_at: row.ended_at,
         id: row.id,
@@ -204,10 +210,10 @@ pub(crate) fn recent_batches(since: f64, limit: u32, now: f64) -> impl Query<Out
             return Ok(Vec::new());
         }
         at_one_moment(conn, |conn| {
-            let mut rows: Vec<BatchRow> =
-                batches::table.filter(batches::ended_at.is_null()).load(conn)?;
+            let all = || batches::table.select(BatchRow::as_select());
+            let mut rows: Vec<BatchRow> = all().filter(batches::ended_at.is_null()).load(conn)?;
             rows.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
-            let ended = batches::table.filter(batches::ended_at.ge(since));
+            let ended = all().filter(batches::ended_at.ge(since));
             let ended = ended.order(batches::ended_at.desc()).limit(limit.into());
             rows.extend(ended.load::<BatchRow>(conn)?);
             rows.into_iter().take(limit as usize).map(|row| described(conn, row, now)).collect()

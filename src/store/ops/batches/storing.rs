@@ -19,8 +19,8 @@ use crate::store::schema::{leasehold_batches, leasehold_tasks};
 const MAX_ROWS: usize = 1000;
 const MAX_BYTES: usize = 4 << 20;
 
-/// A row of `leasehold_batches`.
-#[derive(Debug, Clone, Queryable, Insertable)]
+/// A row of `leasehold_batches`, without the submitter, which an older store lacks.
+#[derive(Debug, Clone, Queryable, Selectable, Insertable)]
 #[diesel(table_name = leasehold_batches, treat_none_as_default_value = false)]
 pub(crate) struct BatchRow {
     pub id: String,
@@ -86,7 +86,8 @@ impl Operation for SubmitBatch {
         {
             return Ok(if stored == *hash { Submitted::Again(id) } else { Submitted::Taken(id) });
         }
-        on!(&mut *conn, c => diesel::insert_into(leasehold_batches::table).values(batch).execute(c))?;
+        let row = (batch, leasehold_batches::submitter.eq(&self.first.settings.submitter));
+        on!(&mut *conn, c => diesel::insert_into(leasehold_batches::table).values(row).execute(c))?;
         if let Some(name) = batch.limit_name.clone() {
             SetLimit { name, slots: batch.max_parallel, only_missing: false }.run(conn)?;
         }
@@ -160,8 +161,8 @@ impl SubmitBatch {
   queued_at, concurrency_key, required_capabilities, execution_target, library_ref, library_content_hash, id, action_args)
 SELECT '{}', 'queued', 0, ?1, ?2, ?2, ?3, ?4, ?5, ?6, ?7, ?8, key, value FROM json_each(?9)";
         const TASKS: &str = "INSERT INTO leasehold_tasks (lease_expiries, failures, stdin, expires_at, not_after, not_before,
-  named_at, name, task_id, settings, variables)
-SELECT 0, 0, ?1, ?2, ?2, ?3, ?4, ?5 || (?6 + key), value ->> 0, coalesce(value ->> 1, ?7), value ->> 2 FROM json_each(?8)";
+  named_at, name, task_id, settings, variables, submitter)
+SELECT 0, 0, ?1, ?2, ?2, ?3, ?4, ?5 || (?6 + key), value ->> 0, coalesce(value ->> 1, ?7), value ->> 2, ?9 FROM json_each(?8)";
         const MEMBERS: &str =
             "INSERT INTO leasehold_batch_tasks (batch_id, number, task_id, status, parameters)
 SELECT ?1, ?2 + key, value ->> 0, 'queued', value ->> 1 FROM json_each(?3)";
@@ -189,7 +190,8 @@ SELECT ?1, ?2 + key, value ->> 0, 'queued', value ->> 1 FROM json_each(?3)";
             .bind::<Text, _>(task_name(&self.batch.name, ""))
             .bind::<BigInt, _>(first_number)
             .bind::<Text, _>(&common.settings)
-            .bind::<Text, _>(json(&own.collect::<Vec<_>>())?);
+            .bind::<Text, _>(json(&own.collect::<Vec<_>>())?)
+            .bind::<Nullable<Text>, _>(&settings.submitter);
         Kept(tasks).execute(conn)?;
         let parameters: Vec<_> = rows().map(|task| (&task.id, &task.parameters)).collect();
         let members = sql_query(MEMBERS)
@@ -215,8 +217,8 @@ SELECT ?1, ?2 + key, value ->> 0, 'queued', value ->> 1 FROM json_each(?3)";
     concurrency_key, required_capabilities, execution_target, library_ref, library_content_hash)
   SELECT id, '{}', $7, args::json, 'queued', 0, $8, $8, $9, $10, $11::json, $12, $13, $14 FROM new
 ), tasks AS (
-  INSERT INTO leasehold_tasks (task_id, settings, variables, stdin, expires_at, not_after, not_before, name, named_at)
-  SELECT id, coalesce(settings::json, $15::json), variables::json, $16, $17, $17, $18, $19 || number, $8 FROM new
+  INSERT INTO leasehold_tasks (task_id, settings, variables, stdin, expires_at, not_after, not_before, name, named_at, submitter)
+  SELECT id, coalesce(settings::json, $15::json), variables::json, $16, $17, $17, $18, $19 || number, $8, $21 FROM new
 )
 INSERT INTO leasehold_batch_tasks (batch_id, number, task_id, status, parameters)
 SELECT $20, number, id, 'queued', parameters::json FROM new";
@@ -246,7 +248,8 @@ SELECT $20, number, id, 'queued', parameters::json FROM new";
             .bind::<Nullable<Double>, _>(settings.when.expires)
             .bind::<Nullable<Double>, _>(self.first.start_time())
             .bind::<Text, _>(task_name(&self.batch.name, ""))
-            .bind::<Text, _>(&self.batch.id);
+            .bind::<Text, _>(&self.batch.id)
+            .bind::<Nullable<Text>, _>(&settings.submitter);
         insert.execute(conn).map(drop)
     }
 }

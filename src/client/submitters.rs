@@ -1,0 +1,139 @@
+//! The identity of a client, and the tasks of each submitter.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use super::Queue;
+use super::left_out::TaskRef;
+use crate::domain::notation::excerpt;
+use crate::domain::submitter::{SubmitterFilter, is_submitter};
+use crate::error::{Error, InvalidArgument};
+use crate::store::Run;
+use crate::store::ops::{Preference, submitters_of};
+
+impl Queue {
+    /// Returns a handle of the same queue that records `identity` as the submitter of new tasks, batches and schedules, such
+    /// as `ada@gpu1`. A name then refers to its own tasks first. Without an identity, no submitter is recorded.
+    ///
+    /// The identity is a label, and nothing verifies it. A retry or a reply keeps the submitter of the original.
+    ///
+    /// ```
+    /// use leasehold::{NewTask, Queue};
+    ///
+    /// # tokio::runtime::Builder::new_current_thread().build().unwrap().block_on(async {
+    /// # let dir = tempfile::tempdir()?;
+    /// # let queue = Queue::open(&format!("sqlite:{}", dir.path().join("queue.db").display()))?;
+    /// let (ci, bot) = (queue.acting_as("ci")?, queue.acting_as("bot")?);
+    /// let id = ci.submit(NewTask::agent("run the tests").name("check")).await?;
+    /// bot.submit(NewTask::agent("read the news").name("check")).await?;
+    /// assert_eq!(ci.find("check").await?.id, id);
+    /// # Ok::<_, Box<dyn std::error::Error>>(()) }).unwrap();
+    /// ```
+    ///
+    /// # Errors
+    /// [`Error::Argument`] unless the identity has 1 to 300 visible characters without spaces.
+    pub fn acting_as(&self, identity: &str) -> Result<Queue, Error> {
+        if !is_submitter(identity) {
+            let given = format!("{:?}", excerpt(identity));
+            let rule =
+                "give a name of 1 to 300 visible characters without spaces, such as ada@gpu1";
+            return Err(InvalidArgument { what: "the submitter", given, rule }.into());
+        }
+        Ok(Queue { identity: Some(identity.into()), ..self.clone() })
+    }
+
+    /// The identity from [`Queue::acting_as`].
+    pub fn identity(&self) -> Option<&str> {
+        self.identity.as_deref()
+    }
+
+    /// The filter for the tasks of this identity, and of a token that has the name of its user. On a private store it also
+    /// matches the same user on other hosts, and tasks without a submitter.
+    pub fn mine(&self) -> Option<SubmitterFilter> {
+        Some(SubmitterFilter::own(self.identity()?, self.url().check_private().is_ok()))
+    }
+
+    /// Returns the submitters of those tasks that have one, by id.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn submitters(&self, ids: Vec<String>) -> Result<HashMap<String, String>, Error> {
+        self.read(submitters_of(ids)).await
+    }
+
+    /// Whether a submitter is known, and is another user or token than this identity.
+    pub fn is_foreign(&self, submitter: Option<&str>) -> bool {
+        let (Some(identity), Some(submitter)) = (self.identity(), submitter) else { return false };
+        // Only the same user on another host needs the costly check for a private store.
+        !SubmitterFilter::own(identity, false).matches(Some(submitter))
+            && !(SubmitterFilter::on_any_host(identity).matches(Some(submitter))
+                && self.url().check_private().is_ok())
+    }
+
+    /// One's own tasks, then those of the same user on other hosts, then all.
+    pub(super) fn preference(&self) -> Preference {
+        let own = self.mine().into_iter().chain(self.identity().map(SubmitterFilter::on_any_host));
+        own.map(Some).chain([None]).collect()
+    }
+
+    /// Returns the matches of a pattern that lose to one's own, each with its submitter.
+    pub(super) async fn passed_over(
+        &self,
+        ids: &[String],
+    ) -> Result<HashMap<String, Option<String>>, Error> {
+        if self.identity.is_none() {
+            return Ok(HashMap::new());
+        }
+        let submitters = self.submitters(ids.to_vec()).await?;
+        let has = |filter: &SubmitterFilter, id: &String| {
+            filter.matches(submitters.get(id).map(String::as_str))
+        };
+        let mut filters = self.preference().into_iter().flatten();
+        let Some(own) = filters.find(|filter| ids.iter().any(|id| has(filter, id))) else {
+            return Ok(HashMap::new());
+        };
+        let others = ids.iter().filter(|id| !has(&own, id));
+        Ok(others.map(|id| (id.clone(), submitters.get(id).cloned())).collect())
+    }
+
+    /// Drops the tasks of other submitters. For one of the `named` tasks that is an error.
+    pub(super) async fn keep_submitted(
+        &self,
+        tasks: &mut Vec<Run>,
+        filter: &SubmitterFilter,
+        named: &HashSet<String>,
+    ) -> Result<(), Error> {
+        let submitters =
+            self.submitters(tasks.iter().map(|task| task.id.clone()).collect()).await?;
+        let has = |id: &String| filter.matches(submitters.get(id).map(String::as_str));
+        if let Some(id) = named.iter().find(|id| !has(id)) {
+            let given = format!("selected as one of {filter}, who has not submitted it ({id})");
+            return Err(InvalidArgument {
+                what: "the task",
+                given,
+                rule: "leave out the submitter",
+            }
+            .into());
+        }
+        tasks.retain(|task| has(&task.id));
+        Ok(())
+    }
+
+    /// Groups the tasks of other submitters. A report is made after the change, so a failed read only shortens it.
+    pub(super) async fn foreign<'a>(
+        &self,
+        tasks: impl Iterator<Item = &'a TaskRef> + Clone,
+    ) -> BTreeMap<String, Vec<TaskRef>> {
+        let mut groups: BTreeMap<String, Vec<TaskRef>> = BTreeMap::new();
+        if self.identity.is_some() {
+            let ids = tasks.clone().map(|task| task.id.clone()).collect();
+            let mut submitters = self.submitters(ids).await.unwrap_or_default();
+            for task in tasks {
+                if let Some(submitter) = submitters.remove(&task.id) {
+                    groups.entry(submitter).or_default().push(task.clone());
+                }
+            }
+            groups.retain(|submitter, _| self.is_foreign(Some(submitter)));
+        }
+        groups
+    }
+}

@@ -1,0 +1,207 @@
+//! Reading tasks and batches by their submitter.
+
+use std::collections::HashMap;
+
+use diesel::prelude::*;
+use diesel::query_builder::{AstPass, QueryFragment};
+use diesel::sql_types::{Bool, Text};
+
+use super::batches::{BatchName, batch_called};
+use super::overview::{LISTED, SETTLED};
+use crate::domain::status::Status;
+use crate::domain::submitter::SubmitterFilter;
+use crate::store::engine::{AnyConn, MultiBackend, Query, query};
+use crate::store::fragments::{Before, Condition, Position, expression};
+use crate::store::migrations::{SUBMITTERS, has, has_table};
+use crate::store::schema::{leasehold_batches, leasehold_tasks, schedule_runs};
+
+const IDS_PER_STATEMENT: usize = 500;
+
+/// Readers do not migrate, so the columns may be missing.
+pub(super) fn has_submitters(conn: &mut AnyConn) -> QueryResult<bool> {
+    Ok(has_table(conn, "leasehold_batches")? && has(conn, SUBMITTERS)?)
+}
+
+/// [`SubmitterFilter::matches`] as SQL.
+#[derive(Debug, Clone)]
+struct Matches {
+    filter: SubmitterFilter,
+    /// The range of `NAME@HOST`. LIKE would ignore the letter case on SQLite.
+    hosts: (String, String),
+    /// An expression for the submitter.
+    column: &'static str,
+}
+
+impl Matches {
+    fn new(filter: &SubmitterFilter, column: &'static str) -> Matches {
+        let hosts = (format!("{}@", filter.name), format!("{}A", filter.name));
+        Matches { filter: filter.clone(), hosts, column }
+    }
+}
+
+impl QueryFragment<MultiBackend> for Matches {
+    fn walk_ast<'b>(&'b self, mut out: AstPass<'_, 'b, MultiBackend>) -> QueryResult<()> {
+        out.push_sql("coalesce((SELECT who IN (");
+        out.push_bind_param::<Text, str>(&self.filter.name)?;
+        out.push_sql(", ");
+        out.push_bind_param::<Text, str>(&self.filter.alias)?;
+        out.push_sql(") OR who >= ");
+        out.push_bind_param::<Text, str>(&self.hosts.0)?;
+        out.push_sql(" AND who < ");
+        out.push_bind_param::<Text, str>(&self.hosts.1)?;
+        out.push_sql(" FROM (SELECT ");
+        out.push_sql(self.column);
+        out.push_sql(if self.filter.with_unknown { ") AS s), TRUE)" } else { ") AS s), FALSE)" });
+        Ok(())
+    }
+}
+
+expression!(Bool: Matches);
+
+const OF_ROW: &str = "submitter AS who";
+const OF_RUN: &str = "submitter AS who FROM leasehold_tasks WHERE task_id = schedule_runs.id";
+const UNRECORDED: &str = "CAST(NULL AS TEXT) AS who";
+
+/// Reads the submitters of those tasks that have one.
+pub(crate) fn submitters_of(ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
+    query("read the submitters of tasks", move |conn| {
+        use leasehold_tasks::dsl;
+        let mut submitters = HashMap::new();
+        if ids.is_empty() || !has_submitters(conn)? {
+            return Ok(submitters);
+        }
+        for ids in ids.chunks(IDS_PER_STATEMENT) {
+            let rows = dsl::leasehold_tasks.filter(dsl::task_id.eq_any(ids));
+            let rows: Vec<(String, Option<String>)> =
+                rows.select((dsl::task_id, dsl::submitter)).load(conn)?;
+            submitters.extend(rows.into_iter().filter_map(|(id, name)| Some((id, name?))));
+        }
+        Ok(submitters)
+    })
+}
+
+/// Lists the submit times and ids of the newest tasks of a submitter. No status means any.
+pub(crate) fn submitted_by(
+    filter: SubmitterFilter,
+    statuses: Vec<Status>,
+    before: Option<Position>,
+    limit: u32,
+) -> impl Query<Output = Vec<Position>> {
+    query("list the tasks of a submitter", move |conn| {
+        use schedule_runs::dsl;
+        let column = if has_submitters(conn)? { OF_RUN } else { UNRECORDED };
+        let before = before.clone().unwrap_or((f64::INFINITY, String::new()));
+        let tasks = || {
+            dsl::schedule_runs
+                .select((dsl::created_at, dsl::id))
+                .filter(Condition(LISTED))
+                .filter(Matches::new(&filter, column))
+                .limit(limit.into())
+                .into_boxed()
+        };
+        let by_time = || {
+            let tasks = tasks().filter(Before("(created_at, id)", before.clone()));
+            tasks.order((dsl::created_at.desc(), dsl::id.desc()))
+        };
+        if statuses.is_empty() {
+            return by_time().load(conn);
+        }
+        let mut found: Vec<Position> = Vec::new();
+        for status in &statuses {
+            // Few tasks have these statuses. The sum keeps the planner from reading all tasks by time to find them.
+            let by_status = |index| {
+                let tasks = tasks().filter(Before("(created_at + 0, id)", before.clone()));
+                tasks.filter(index).order(((dsl::created_at + 0.0).desc(), dsl::id.desc()))
+            };
+            let tasks = match status {
+                Status::Completed => by_time(),
+                Status::Queued => by_status(Condition("status = 'queued' AND schedule_id IS NULL")),
+                Status::Running => by_status(Condition("status = 'running'")),
+                _ => by_status(SETTLED),
+            };
+            found.extend(tasks.filter(dsl::status.eq(status.as_str())).load::<Position>(conn)?);
+        }
+        found.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| b.1.cmp(&a.1)));
+        // A task that changes its status between two statements is found twice.
+        found.dedup();
+        found.truncate(limit as usize);
+        Ok(found)
+    })
+}
+
+/// Whose tasks a name refers to. The first entry that has the name wins, and `None` stands for all submitters.
+pub(crate) type Preference = Vec<Option<SubmitterFilter>>;
+
+/// What a name refers to.
+#[derive(Debug)]
+pub(crate) enum Called {
+    Task(String),
+    Batch(BatchName),
+}
+
+/// Finds the batch with this id, or the newest task or batch with this name.
+pub(crate) fn called(word: String, preference: Preference) -> impl Query<Output = Option<Called>> {
+    query("look up a name", move |conn| {
+        let column = if has_submitters(conn)? { OF_ROW } else { UNRECORDED };
+        let any_batch = batch_called(word.clone()).run(conn)?;
+        for filter in &preference {
+            use leasehold_tasks::dsl;
+            let matches = filter.as_ref().map(|filter| Matches::new(filter, column));
+            let batch = narrowed(conn, any_batch.as_ref(), &word, matches.clone())?;
+            let mut tasks = dsl::leasehold_tasks
+                .select((dsl::task_id, dsl::named_at))
+                .filter(dsl::name.eq(&word))
+                .order(dsl::named_at.desc())
+                .into_boxed();
+            if let Some(matches) = matches {
+                tasks = tasks.filter(matches);
+            }
+            let task: Option<(String, Option<f64>)> = tasks.first(conn).optional()?;
+            let named_at = task.as_ref().and_then(|(_, at)| *at).unwrap_or(f64::NEG_INFINITY);
+            let batch = batch.filter(|batch| batch.created_at >= named_at).map(Called::Batch);
+            if let Some(found) = batch.or(task.map(|(id, _)| Called::Task(id))) {
+                return Ok(Some(found));
+            }
+        }
+        Ok(None)
+    })
+}
+
+/// As [`called`], for batches alone.
+pub(crate) fn preferred_batch(
+    word: String,
+    preference: Preference,
+) -> impl Query<Output = Option<BatchName>> {
+    query("look up the name of a batch", move |conn| {
+        let column = if has_submitters(conn)? { OF_ROW } else { UNRECORDED };
+        let any_batch = batch_called(word.clone()).run(conn)?;
+        for filter in &preference {
+            let matches = filter.as_ref().map(|filter| Matches::new(filter, column));
+            if let Some(batch) = narrowed(conn, any_batch.as_ref(), &word, matches)? {
+                return Ok(Some(batch));
+            }
+        }
+        Ok(None)
+    })
+}
+
+/// The newest matching batch with the name of `found`. An id means its batch, whatever the submitter.
+fn narrowed(
+    conn: &mut AnyConn,
+    found: Option<&BatchName>,
+    word: &str,
+    matches: Option<Matches>,
+) -> QueryResult<Option<BatchName>> {
+    use leasehold_batches::dsl;
+    match (found, matches) {
+        (Some(batch), Some(matches)) if batch.id != word => {
+            let named = dsl::leasehold_batches.filter(dsl::name.eq(word)).filter(matches);
+            named
+                .select(BatchName::as_select())
+                .order(dsl::created_at.desc())
+                .first(conn)
+                .optional()
+        }
+        _ => Ok(found.cloned()),
+    }
+}
