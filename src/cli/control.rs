@@ -6,6 +6,7 @@ use std::io::Read;
 use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
 
+use leasehold::process::libpq;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::place::{LOOK_EVERY, Place, READY};
@@ -120,7 +121,7 @@ pub(crate) fn start(
 ) -> Result<ExitCode, Failure> {
     let mut worker = Command::new(env::current_exe()?);
     worker.arg("worker").arg(BACKGROUND).args(options);
-    worker.envs(store.environment()?);
+    worker.envs(store.environment()?).envs(libpq::variables());
     let mut supervisor =
         worker.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn()?;
     let mut answer = Vec::new();

@@ -11,7 +11,7 @@ use std::os::unix::ffi::OsStrExt;
 use serde::{Deserialize, Serialize};
 
 use super::TaskIdentity;
-use super::compat;
+use super::{compat, libpq};
 
 /// Which variables of this process a task inherits.
 ///
@@ -82,7 +82,11 @@ impl Inherit {
 /// Returns the variables of this process that libpq needs to connect to a database.
 pub(crate) fn connection_variables() -> impl Iterator<Item = (OsString, OsString)> {
     // libpq looks for its files in HOME.
-    std::env::vars_os().filter(|(name, _)| is_of_libpq(name) || name == "HOME")
+    let needed = std::env::vars_os().filter(|(name, _)| is_of_libpq(name) || name == "HOME");
+    needed.map(|(name, value)| {
+        let value = libpq::anchored(&name.to_string_lossy(), value);
+        (name, value)
+    })
 }
 
 /// Returns the whole environment of a task.

@@ -35,6 +35,7 @@ pub(crate) mod file_users;
 pub(crate) mod fnv;
 pub(crate) mod helper;
 pub(crate) mod leader;
+pub mod libpq;
 pub(crate) mod lock_table;
 pub mod machine_lock;
 mod output;

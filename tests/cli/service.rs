@@ -7,7 +7,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Command;
 
-use crate::places::Engine;
+use crate::places::{Engine, engines};
 use crate::program::{Cli, run};
 use crate::skips::skip;
 
@@ -87,20 +87,104 @@ case "$*" in
 esac
 "#;
 
+/// `leasehold service` for a user with this home directory, and with the stand-in for systemd.
+fn service_in(home: &Path, cli: &Cli, words: &[&str]) -> Command {
+    for (name, text) in [("systemctl", SYSTEMCTL), ("loginctl", "#!/bin/sh\n")] {
+        fs::write(home.join(name), text).unwrap();
+        fs::set_permissions(home.join(name), Permissions::from_mode(0o755)).unwrap();
+    }
+    let path = format!("{}:{}", home.display(), std::env::var("PATH").unwrap());
+    let mut command = cli.command([&["service"], words].concat());
+    command.env("HOME", home).env("PATH", path);
+    command
+}
+
+#[test]
+fn a_service_keeps_the_variables_of_libpq_where_only_its_owner_can_read_them() {
+    let (cli, home) = (Cli::new(Engine::Sqlite), tempfile::tempdir().unwrap());
+    let install = |changed: &[(&str, &str)]| {
+        let mut command = service_in(home.path(), &cli, &["install"]);
+        command.envs([
+            ("LEASEHOLD_STORE", "postgres:///queue"),
+            ("PGHOST", "127.0.0.1"),
+            ("PGPORT", "1"),
+            ("PGCONNECT_TIMEOUT", "3"),
+            ("PGPASSWORD", r#"hunter2 "$x" %h \"#),
+            ("PGPASSFILE", "keys/pgpass"),
+            ("PGSSLROOTCERT", "system"),
+            ("PGP_PASSPHRASE", "of another program"),
+        ]);
+        run(command.envs(changed.iter().copied()))
+    };
+    let unit = home.path().join(".config/systemd/user/leasehold-worker.service");
+    let file = unit.with_extension("env");
+    let of_libpq = || -> Vec<String> {
+        let all = fs::read_to_string(&file).unwrap();
+        all.lines().filter(|line| line.starts_with("PG")).map(str::to_owned).collect()
+    };
+
+    let printed = install(&[]).done();
+    let passfile = cli.place.dir.path().canonicalize().unwrap().join("keys/pgpass");
+    let expected = [
+        r#"PGCONNECT_TIMEOUT="3""#,
+        r#"PGHOST="127.0.0.1""#,
+        &format!("PGPASSFILE={passfile:?}"),
+        r#"PGPASSWORD="hunter2 \"$x\" %h \\""#,
+        r#"PGPORT="1""#,
+        r#"PGSSLROOTCERT="system""#,
+    ];
+    assert_eq!(of_libpq(), expected);
+    assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
+    assert!(!(printed + &fs::read_to_string(&unit).unwrap()).contains("hunter2"));
+
+    install(&[("PGHOST", "")]).refused(1, "set PGHOST as before");
+    install(&[("PGPORT", "2")]).refused(1, "set PGPORT as before");
+    assert_eq!(of_libpq(), expected);
+    install(&[("PGPASSWORD", "rotated")]).done();
+    assert_eq!(of_libpq()[3], r#"PGPASSWORD="rotated""#);
+
+    run(&mut service_in(home.path(), &cli, &["uninstall"])).done();
+    install(&[("LEASEHOLD_STORE", &cli.place.url)]).done();
+    assert!(of_libpq().is_empty());
+}
+
+#[test]
+fn a_relative_path_for_libpq_works_in_the_background_and_in_a_workflow() {
+    for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
+        let cli = Cli::new(engine);
+        // The worker moves to the home directory, and a workflow to that of its task.
+        let here = tempfile::tempdir().unwrap();
+        fs::write(here.path().join("services"), "[queue]\nkeepalives=1\n").unwrap();
+        let leasehold = |words: &[&str]| {
+            let mut command = cli.command(words);
+            command.current_dir(here.path()).envs([
+                ("PGSERVICE", "queue"),
+                ("PGSERVICEFILE", "services"),
+                ("LEASEHOLD_ALLOW_COMMANDS", "env"),
+                ("PATH", "/usr/bin:/bin"),
+            ]);
+            run(&mut command)
+        };
+        let steps = r#"{"steps": [{"kind": "command", "args": {"action_command": "env"}}]}"#;
+        for verb in [&["worker", "--until-empty"][..], &["start"]] {
+            let id = leasehold(&["submit", "workflow", "--cwd", "/", "--args", steps]).done();
+            let worker = leasehold(verb);
+            assert_eq!(worker.code, Some(0), "{worker}");
+            let waited = leasehold(&["wait", id.trim()]);
+            leasehold(&["stop"]).done();
+            assert_eq!(waited.code, Some(0), "{waited}");
+            let inherited = leasehold(&["log", id.trim()]).out;
+            assert!(inherited.contains("PATH=") && !inherited.contains("PGSERVICE"), "{inherited}");
+        }
+    }
+}
+
 #[test]
 fn a_service_that_does_not_start_leaves_what_was_there() {
     let cli = Cli::new(Engine::Sqlite);
     let home = tempfile::tempdir().unwrap();
     let file = |name: &str| home.path().join(name);
-    for (name, text) in [("systemctl", SYSTEMCTL), ("loginctl", "#!/bin/sh\n")] {
-        fs::write(file(name), text).unwrap();
-        fs::set_permissions(file(name), Permissions::from_mode(0o755)).unwrap();
-    }
-    let path = format!("{}:{}", home.path().display(), std::env::var("PATH").unwrap());
-    let service = |words: &[&str]| {
-        let mut command = cli.command([&["service"], words].concat());
-        run(command.env("HOME", home.path()).env("PATH", &path).env_remove("XDG_CONFIG_HOME"))
-    };
+    let service = |words: &[&str]| run(&mut service_in(home.path(), &cli, words));
     let unit = file(".config/systemd/user/leasehold-worker.service");
     let environment = unit.with_extension("env");
 

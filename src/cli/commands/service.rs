@@ -1,5 +1,8 @@
 //! `leasehold service`: a worker that systemd starts, for one user or for the machine.
 
+mod environment;
+mod unit;
+
 use std::env;
 use std::ffi::OsString;
 use std::fs::{self, DirBuilder, OpenOptions, Permissions};
@@ -10,7 +13,7 @@ use std::process::{Command, ExitCode, Output};
 
 use rustix::process::{Pid, Signal, getuid, kill_process, test_kill_process};
 
-use leasehold::domain::gpus::VISIBLE_DEVICES;
+use leasehold::process::libpq;
 
 use super::parallel;
 use crate::cli::args::store::{StoreOption, home};
@@ -19,41 +22,15 @@ use crate::cli::control::{self, without, worker_options};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::place::{LOOK_EVERY, Place};
+use environment::{other_database, places_in, settings, variables};
+use unit::Unit;
 
-/// The unit for a machine. The one for a user has fewer lines.
-const UNIT: &str = include_str!("../../../contrib/leasehold-worker.service");
 const NAME: &str = "leasehold-worker";
 /// The user that runs the worker of a machine.
 const USER: &str = "leasehold";
 const HOME: &str = "/var/lib/leasehold";
 /// Settings of the machine's worker that its owner writes. Those of `install` come first.
 const SETTINGS: &str = "/etc/leasehold/worker.env";
-/// What the worker of a user has from the shell that installs it, besides the settings.
-const SHELL: [&str; 4] = ["PATH", "VIRTUAL_ENV", "XDG_STATE_HOME", "XDG_CONFIG_HOME"];
-/// The settings that are variables.
-const VARIABLES: [&str; 8] = [
-    "LEASEHOLD_ALLOW_COMMANDS",
-    "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST",
-    "LEASEHOLD_ACCEPT_KINDS",
-    "LEASEHOLD_NOTIFY",
-    "LEASEHOLD_NOTIFY_SECRET",
-    "LEASEHOLD_NOTIFY_TOKEN",
-    "LEASEHOLD_LOCK_DIR",
-    "LEASEHOLD_GPUS",
-];
-/// What only the service of a machine has.
-const OF_MACHINE: [&str; 10] = [
-    "User=",
-    "Group=",
-    "UMask=",
-    "After=",
-    "Wants=",
-    "StateDirectory",
-    "WorkingDirectory=",
-    "Environment",
-    "NoNewPrivileges=",
-    "Protect",
-];
 
 /// Run a worker as a systemd service that starts at boot
 ///
@@ -129,18 +106,16 @@ impl Install {
         }
         self.worker.check(store)?;
         let program = env::current_exe()?;
+        let variables = variables(self.system, store, &self.worker.state)?;
         if self.system {
             make_user(&program)?;
+            check_readable(&variables)?;
         }
         let files = places(self.system)?;
-        let environment = settings(&self.variables(store)?);
+        let environment = settings(&variables);
         let before = files.each_ref().map(|file| fs::read_to_string(file).ok());
-        if before[1].as_ref().is_some_and(|old| places_in(old) != places_in(&environment)) {
-            let system = if self.system { " --system" } else { "" };
-            return Err(Failure::Refused(format!(
-                "there is a service for another store, state directory or configuration file: \
-                 remove it first with `leasehold service uninstall{system}`"
-            )));
+        if let Some(old) = &before[1] {
+            self.check_same_store(old, &environment)?;
         }
         write(&files[0], &self.unit(&program, &files[1]), 0o644)?;
         write(&files[1], &environment, 0o600)?;
@@ -194,66 +169,28 @@ impl Install {
     }
 
     fn unit(&self, program: &Path, environment: &Path) -> String {
-        let words = without(worker_options("install"), &["--state-dir"]);
-        let words = words.iter().filter(|word| *word != "--system").map(|word| as_word(word));
-        let options = words.collect::<Vec<_>>().join(" ");
-        let program = as_word(&program.display().to_string()).replace("$$", "$");
-        let environment = environment.display().to_string().replace('%', "%%");
-        let stop = self.worker.drain.as_secs().max(30) + 30;
-        let mut unit = String::new();
-        for line in UNIT.lines() {
-            match line {
-                _ if line.starts_with('#') => {}
-                _ if !self.system && OF_MACHINE.iter().any(|start| line.starts_with(start)) => {}
-                "WantedBy=multi-user.target" if !self.system => unit += "WantedBy=default.target\n",
-                "TimeoutStopSec=60s" => unit += &format!("TimeoutStopSec={stop}s\n"),
-                line if line.starts_with("ExecStart=") => {
-                    let command = format!("{program} worker {options}");
-                    let command = command.trim_end();
-                    unit += &format!("EnvironmentFile={environment}\nExecStart={command}\n");
-                }
-                // No two empty lines where something was left out.
-                "" if unit.is_empty() || unit.ends_with("\n\n") => {}
-                line => unit += &format!("{line}\n"),
-            }
-        }
-        unit
+        let mut options = without(worker_options("install"), &["--state-dir"]);
+        options.retain(|word| word != "--system");
+        let (is_system, drain) = (self.system, self.worker.drain);
+        Unit { is_system, program, options: &options, environment, drain }.text()
     }
 
-    /// The environment of the worker. Not its options, since everybody can see a command line.
-    fn variables(&self, store: &StoreOption) -> Result<Vec<(&'static str, OsString)>, Failure> {
-        let value = |name| Some((name, env::var_os(name).filter(|value| !value.is_empty())?));
-        let of_shell = if self.system { &[][..] } else { &SHELL };
-        let mut variables: Vec<_> =
-            VARIABLES.iter().chain(of_shell).copied().filter_map(value).collect();
-        // An empty value counts too: it hides all GPUs.
-        let visible = env::var_os(VISIBLE_DEVICES).filter(|_| !self.system);
-        variables.extend(visible.map(|devices| (VISIBLE_DEVICES, devices)));
-        let named = store.environment()?;
-        let is_store_named = named.iter().any(|(name, _)| *name == "LEASEHOLD_STORE");
-        variables.extend(named);
-        // A user's service keeps its store, whatever a shell or a file says later.
-        if !self.system && !is_store_named {
-            variables.push(("LEASEHOLD_STORE", store.full_address()?));
+    /// Refuses to replace a service whose tasks the new one might not find.
+    fn check_same_store(&self, old: &str, new: &str) -> Result<(), Failure> {
+        let system = if self.system { " --system" } else { "" };
+        let remove = format!("remove it first with `leasehold service uninstall{system}`");
+        if places_in(old) != places_in(new) {
+            return Err(Failure::Refused(format!(
+                "there is a service for another store, state directory or configuration file: {remove}"
+            )));
         }
-        if !self.system || self.worker.state.is_given() {
-            variables.push(("LEASEHOLD_STATE_DIR", self.worker.state.directory()?.into()));
+        match other_database(old, new) {
+            Some(name) => Err(Failure::Refused(format!(
+                "there is a service with another {name}, which may select another store: set {name} as before, or {remove}"
+            ))),
+            None => Ok(()),
         }
-        Ok(variables)
     }
-}
-
-/// Variables in a file for systemd.
-fn settings(variables: &[(&'static str, OsString)]) -> String {
-    let line =
-        |(name, value): &(&str, OsString)| format!("{name}={}\n", quoted(&value.to_string_lossy()));
-    variables.iter().map(line).collect()
-}
-
-/// The lines that say where the tasks are.
-fn places_in(environment: &str) -> Vec<&str> {
-    let names = ["LEASEHOLD_STORE=", "LEASEHOLD_STATE_DIR=", "LEASEHOLD_CONFIG="];
-    environment.lines().filter(|line| names.iter().any(|name| line.starts_with(name))).collect()
 }
 
 /// The worker that systemd runs.
@@ -310,7 +247,7 @@ fn work(is_system: bool, verb: &str) -> Result<(), Failure> {
 /// Whether there is a service of this user for this store.
 pub(crate) fn serves(store: &StoreOption) -> Result<bool, Failure> {
     let Ok([_, file]) = places(false) else { return Ok(false) };
-    let line = settings(&[("LEASEHOLD_STORE", store.full_address()?)]);
+    let line = settings(&[("LEASEHOLD_STORE".into(), store.full_address()?)]);
     Ok(fs::read_to_string(file).is_ok_and(|known| known.contains(&line)))
 }
 
@@ -382,6 +319,20 @@ fn make_user(program: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
+/// Refuses files of libpq that the machine's worker cannot read. libpq would silently ignore most of them.
+fn check_readable(variables: &[(String, OsString)]) -> Result<(), Failure> {
+    for (name, value) in variables {
+        let Some(path) = libpq::path_in(name, value).filter(|path| path.exists()) else { continue };
+        let path = path.display().to_string();
+        if !run("runuser", &["-u", USER, "--", "test", "-r", &path])?.status.success() {
+            return Err(Failure::Refused(format!(
+                "the user {USER} cannot read {path}: give that user a copy, name it in {name}, and try again"
+            )));
+        }
+    }
+    Ok(())
+}
+
 fn uninstall(is_system: bool) -> Result<(), Failure> {
     let files = places(is_system)?;
     if !files[0].exists() {
@@ -403,20 +354,6 @@ fn uninstall(is_system: bool) -> Result<(), Failure> {
         false => String::new(),
     };
     out::print(&format!("removed {}{left}\n", files[0].display()))
-}
-
-/// A text as systemd reads it.
-fn quoted(text: &str) -> String {
-    format!("\"{}\"", text.replace('\\', r"\\").replace('"', "\\\""))
-}
-
-/// A word of a command line, in which systemd replaces `%` and `$`.
-fn as_word(word: &str) -> String {
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/_.,:=@+-".contains(&byte);
-    match !word.is_empty() && word.bytes().all(is_plain) {
-        true => word.to_owned(),
-        false => quoted(word).replace('%', "%%").replace('$', "$$"),
-    }
 }
 
 /// Writes a file anew.
