@@ -220,6 +220,7 @@ impl Error {
             | Error::Template(_)
             | Error::IsBatch { .. }
             | Error::Prune(_) => true,
+            Error::Store(error) => error.is_unencodable(),
             Error::Batch { refused, .. } => refused.iter().any(|(_, error)| error.is_invalid()),
             _ => false,
         }

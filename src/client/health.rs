@@ -3,6 +3,7 @@
 use super::Queue;
 use crate::error::Error;
 use crate::store::ops::{self, EngineFacts, HeldBack, SchemaFacts, Verified, Verify};
+use crate::store::{LimitedEncoding, limited_encoding};
 
 impl Queue {
     /// Checks that all tasks, their history, events and notifications agree, in one snapshot of the store.
@@ -28,6 +29,14 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn check_engine(&self) -> Result<EngineFacts, Error> {
         self.read(ops::check_engine()).await
+    }
+
+    /// Reads the encoding of a PostgreSQL database that cannot store every character. Returns `None` for any other store.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn check_encoding(&self) -> Result<Option<LimitedEncoding>, Error> {
+        self.read(limited_encoding()).await
     }
 
     /// Reads the whole SQLite file and describes up to ten faults. Returns none on PostgreSQL.

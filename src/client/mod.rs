@@ -88,7 +88,7 @@ pub use crate::report::{
 pub use crate::store::ops::{
     AttemptCost, Edited, EngineFacts, HeldBack, Paused, Resent, SchemaFacts, Verified,
 };
-pub use crate::store::{Notification, Worker};
+pub use crate::store::{LimitedEncoding, Notification, Worker};
 
 use crate::clock::{Clock, SystemClock};
 use crate::config::Config;

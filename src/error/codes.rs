@@ -66,6 +66,10 @@ pub const ERROR_CODES: &[(&str, &str)] = &[
     ("status", "The status is not valid for this operation."),
     ("store_busy", "Another program holds the write lock. The call may be repeated."),
     ("store_corrupt", "The database is damaged."),
+    (
+        "store_encoding",
+        "The PostgreSQL database is not UTF8, so it cannot hold a new store or a character of the request.",
+    ),
     ("store_foreign", "The database belongs to another program."),
     ("store_forked", "The process was forked from one that uses the store."),
     ("store_full", "The disk is full."),

@@ -153,6 +153,9 @@ impl Runtime {
         let clock = outside.clock.unwrap_or_else(|| Arc::new(SystemClock));
         let ids = outside.ids.unwrap_or_else(|| Arc::new(RandomIds));
         let mut store = Store::open(&config.store, Mode::Write)?;
+        if let Some(encoding) = store.read(&crate::store::limited_encoding())? {
+            warn!("{encoding}; {}", encoding.remedy());
+        }
         if let Some(test_hook) = outside.test_hook {
             store.set_test_hook(test_hook);
         }

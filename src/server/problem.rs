@@ -127,7 +127,7 @@ impl From<Error> for Problem {
             Error::Submit(_) | Error::Settings(_) if error.code() == "command_not_allowlisted" => {
                 403
             }
-            Error::Store(_) => 503,
+            Error::Store(_) if !error.is_invalid() => 503,
             _ => 400,
         };
         match &error {

@@ -1,9 +1,14 @@
 //! Errors of the store.
 
+pub(super) mod advice;
+
 use std::sync::Arc;
 
 use diesel::result::{DatabaseErrorKind, Error as DieselError};
 use thiserror::Error;
+
+use self::advice::advice;
+use super::encoding::rejected_character;
 
 /// An error while opening, reading or writing a store. Each message says what to do.
 #[derive(Debug, Clone, Error)]
@@ -37,6 +42,11 @@ pub enum StoreError {
     /// The store needs a migration that would break workers or tasks of an earlier release.
     #[error("cannot upgrade {store} yet: {why}")]
     UpgradeBlocked { store: String, why: String },
+    /// There is no store yet, and the database cannot store every character.
+    #[error(
+        "cannot create a store in {store}, because its encoding {encoding} lacks most of Unicode: run `{statement}` in psql, and put that database in the URL"
+    )]
+    Encoding { store: String, encoding: String, statement: String },
     /// The store may be read but not written.
     #[error(
         "{store} is read-only: make the file and its directory writable, or use a read-only command"
@@ -64,9 +74,7 @@ pub enum StoreError {
     #[error("cannot open {store} safely: {why}")]
     WrongLog { store: String, why: String },
     /// The server does not answer, or refuses the login.
-    #[error(
-        "cannot reach {store}: {detail}; check that the server is running and the URL is correct"
-    )]
+    #[error("cannot reach {store}: {detail}; {}", advice(.detail).text)]
     Unreachable { store: String, detail: String },
     /// Each PostgreSQL server that answers is a standby or read-only, as during a failover.
     #[error(
@@ -134,7 +142,7 @@ impl StoreError {
             | StoreError::NoPrimary { .. }
             | StoreError::Interrupted
             | StoreError::Overloaded => true,
-            StoreError::Unreachable { detail, .. } => !is_login_refused(detail),
+            StoreError::Unreachable { detail, .. } => !advice(detail).is_final,
             // A network file system can be unavailable for a while.
             StoreError::Sql { detail, .. } => {
                 contains_any(detail, &["disk I/O error", "unable to open database file"])
@@ -148,14 +156,23 @@ impl StoreError {
         !matches!(self, StoreError::Sql { .. } | StoreError::Panicked { .. })
     }
 
-    /// Whether the change breaks a constraint of a table. The same change then fails each time.
+    /// Whether the request has a character that the encoding of the database lacks.
+    pub fn is_unencodable(&self) -> bool {
+        matches!(self, StoreError::Sql { source, .. } if unencodable(source).is_some())
+    }
+
+    /// Whether the change breaks a constraint of a table, or cannot be encoded. The same change then fails each time.
     pub fn is_rule_broken(&self) -> bool {
         use DatabaseErrorKind::{CheckViolation, ExclusionViolation, NotNullViolation};
         let StoreError::Sql { source, .. } = self else { return false };
-        matches!(
-            &**source,
-            DieselError::DatabaseError(CheckViolation | ExclusionViolation | NotNullViolation, _)
-        )
+        self.is_unencodable()
+            || matches!(
+                &**source,
+                DieselError::DatabaseError(
+                    CheckViolation | ExclusionViolation | NotNullViolation,
+                    _
+                )
+            )
     }
 
     /// A stable name of the error, for programs.
@@ -183,6 +200,8 @@ impl StoreError {
             StoreError::Panicked { .. } => "store_panicked",
             StoreError::Interrupted => "interrupted",
             StoreError::Overloaded => "overloaded",
+            StoreError::Encoding { .. } => "store_encoding",
+            StoreError::Sql { .. } if self.is_unencodable() => "store_encoding",
             StoreError::Sql { .. } => "store_sql",
         }
     }
@@ -209,7 +228,7 @@ impl StoreError {
         let (store, detail) = (store.to_owned(), one_line(message));
         let has_standby =
             contains_any(&detail, &["session is read-only", "is in hot standby mode"]);
-        match has_standby && !is_login_refused(&detail) {
+        match has_standby && !advice(&detail).is_final {
             true => StoreError::NoPrimary { store, detail },
             false => StoreError::Unreachable { store, detail },
         }
@@ -240,6 +259,17 @@ impl StoreError {
             StoreError::Corrupt { store, detail }
         } else if is_connection_lost(&source) {
             StoreError::Unreachable { store, detail }
+        } else if let Some(character) = unencodable(&source) {
+            let detail = format!(
+                "its encoding lacks {character:?} (U+{:04X}); leave that character out, or run `leasehold doctor` for how to move the store to UTF8",
+                u32::from(character)
+            );
+            StoreError::Sql { store, doing, detail, source: Arc::new(source) }
+        } else if says("permission denied for schema") {
+            let detail = format!(
+                "{detail}; as its owner, run GRANT USAGE, CREATE ON SCHEMA ... TO this role (only the role that creates the tables needs CREATE)"
+            );
+            StoreError::Sql { store, doing, detail, source: Arc::new(source) }
         } else if says("permission denied for table") {
             let detail = format!(
                 "{detail}; as its owner, run GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA ... TO this role (a reader needs only SELECT)"
@@ -265,26 +295,19 @@ pub(crate) fn is_transaction_victim(error: &DieselError) -> bool {
     }
 }
 
-/// Whether the server refused the login. libpq gives only a text for this, and no SQLSTATE. If the text is translated,
-/// the server counts as unreachable.
-fn is_login_refused(detail: &str) -> bool {
-    let refusals = [
-        "authentication failed",
-        "no password supplied",
-        "no pg_hba.conf entry",
-        "does not exist",
-        "is not permitted to log in",
-        "permission denied for database",
-    ];
-    contains_any(detail, &refusals)
-}
-
 /// Whether the error of PostgreSQL is not recognized. It can be a deadlock: Diesel hides that SQLSTATE, and the text
 /// may be translated.
 pub(crate) fn is_unnamed(error: &DieselError) -> bool {
     matches!(error, DieselError::DatabaseError(DatabaseErrorKind::Unknown, _))
         && !is_busy(error)
         && !is_connection_lost(error)
+        && unencodable(error).is_none()
+}
+
+/// The character of a statement that the encoding of the database lacks.
+fn unencodable(error: &DieselError) -> Option<char> {
+    let DieselError::DatabaseError(DatabaseErrorKind::Unknown, info) = error else { return None };
+    rejected_character(info.message())
 }
 
 /// Whether PostgreSQL refused a write because the server is a standby or read-only. A new connection may reach the primary.

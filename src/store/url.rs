@@ -5,6 +5,11 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 use super::error::StoreError;
+use super::error::advice::{HAS_TLS, get_tls};
+
+/// What is wrong with a PostgreSQL URL in a build without PostgreSQL.
+pub(super) const NO_POSTGRES: &str =
+    "needs PostgreSQL, which this build does not support (it lacks the feature `postgres`)";
 
 /// The address of a store. Its `Display` never shows a password.
 ///
@@ -34,16 +39,27 @@ impl StoreUrl {
         if text.starts_with("postgres://") || text.starts_with("postgresql://") {
             return match cfg!(feature = "postgres") {
                 true => Ok(StoreUrl::Postgres(text.into())),
-                false => Err(refused("needs PostgreSQL, which this build does not support")),
+                false => Err(refused(NO_POSTGRES)),
             };
         }
         match text.strip_prefix("sqlite:") {
             Some("") => Err(refused("names no file")),
             Some(":memory:") => Err(refused("would keep the tasks only in memory")),
             Some(path) => Ok(StoreUrl::Sqlite(path.into())),
+            None if !HAS_TLS && asks_for_tls(text) => {
+                Err(refused(concat!("has an unknown format, and asks for TLS (", get_tls!(), ")")))
+            }
             None => Err(refused("has an unknown format")),
         }
     }
+}
+
+/// Whether a text in libpq's `key=value` form has a setting that needs TLS.
+fn asks_for_tls(text: &str) -> bool {
+    let text = text.replace([' ', '\''], "");
+    ["sslmode=require", "sslmode=verify-", "sslrootcert=system", "channel_binding=require"]
+        .iter()
+        .any(|setting| text.contains(setting))
 }
 
 impl fmt::Display for StoreUrl {
@@ -66,8 +82,12 @@ impl fmt::Debug for StoreUrl {
 /// To libpq, the user and the password end at the first `@`, unless a `/` comes before it. An unescaped character in
 /// the password can move this place. In doubt, only the user is shown.
 fn redacted(url: &str) -> String {
+    // libpq's `password=...` form.
+    if url.split(':').next().is_some_and(|start| start.contains('=')) {
+        return "…".into();
+    }
     let Some((scheme, rest)) = url.split_once("://") else {
-        // This may be a URL without its scheme, or libpq's `password=...` form.
+        // This may be a URL without its scheme.
         return match url.contains(['@', '=']) {
             true => format!("{}…", &url[..url.find(':').unwrap_or(0)]),
             false => url.to_owned(),
@@ -87,6 +107,14 @@ fn redacted(url: &str) -> String {
     }
 }
 
+/// Whether the URL may contain a password or another secret, also one with unescaped characters.
+#[cfg(feature = "postgres")]
+pub(crate) fn may_have_secret(url: &str) -> bool {
+    let (start, parameters) = url.split_once('?').unwrap_or((url, ""));
+    redacted(url) != start
+        || ["@", "password", "secret", "scram"].iter().any(|part| parameters.contains(part))
+}
+
 /// Whether the text is a list of hosts and ports. Otherwise it may be a user and a password without an `@`.
 fn is_host_list(authority: &str) -> bool {
     let hosts = authority.split('?').next().unwrap_or_default();
@@ -102,6 +130,11 @@ fn is_host_list(authority: &str) -> bool {
 #[cfg(feature = "postgres")]
 const TIMEOUTS: &str = "connect_timeout=10&keepalives_idle=10&keepalives_interval=5\
                         &keepalives_count=3&tcp_user_timeout=25000";
+
+/// Overrides `PGCLIENTENCODING` from the login on. Diesel only sets the encoding afterwards, and the login fails if the server
+/// cannot convert to the user's choice.
+#[cfg(feature = "postgres")]
+const ENCODING: &str = "client_encoding=UTF8";
 
 impl StoreUrl {
     /// The same server, also if it is read-only. Nothing for a list of hosts, which must lead to the primary.
@@ -125,12 +158,14 @@ const TARGET: &str = "target_session_attrs";
 #[cfg(feature = "postgres")]
 pub(crate) const READ_WRITE: &str = "read-write";
 
-/// Adds the [`TIMEOUTS`] and `more` before the parameters of the URL. To libpq, the last value of a parameter counts.
+/// Adds the [`TIMEOUTS`], the [`ENCODING`] and `more` before the parameters of the URL. To libpq, the last value of a parameter counts.
 #[cfg(feature = "postgres")]
 pub(crate) fn with_defaults(url: &str, more: &str) -> String {
     match parameters(url) {
-        Some(given) => format!("{}{TIMEOUTS}{more}&{given}", &url[..url.len() - given.len()]),
-        None => format!("{url}?{TIMEOUTS}{more}"),
+        Some(given) => {
+            format!("{}{TIMEOUTS}&{ENCODING}{more}&{given}", &url[..url.len() - given.len()])
+        }
+        None => format!("{url}?{TIMEOUTS}&{ENCODING}{more}"),
     }
 }
 
@@ -184,9 +219,12 @@ mod tests {
     fn timeouts_come_before_the_parameters_of_the_address() {
         let parameters = "options=-ctcp_user_timeout%3D1&connect_timeout=2";
         for url in ["postgres://h/d", "postgres:///d", "postgres://u:p?s@a:1,b/d"] {
-            assert_eq!(with_defaults(url, ""), format!("{url}?{TIMEOUTS}"));
+            assert_eq!(with_defaults(url, ""), format!("{url}?{TIMEOUTS}&{ENCODING}"));
             let given = format!("{url}?{parameters}");
-            assert_eq!(with_defaults(&given, "&a=b"), format!("{url}?{TIMEOUTS}&a=b&{parameters}"));
+            assert_eq!(
+                with_defaults(&given, "&a=b"),
+                format!("{url}?{TIMEOUTS}&{ENCODING}&a=b&{parameters}")
+            );
         }
     }
 
@@ -221,6 +259,8 @@ mod tests {
             ("postgres://[::1]/d", "postgres://[::1]/d"),
             ("u:p@h/d", "u…"),
             ("host=h password=p", "…"),
+            ("password=p host=::1", "…"),
+            ("password=p://q", "…"),
             ("queue.db", "queue.db"),
         ] {
             assert_eq!(redacted(url), shown);

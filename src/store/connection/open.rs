@@ -17,7 +17,8 @@ use tracing::warn;
 
 use super::settings::{BUSY_TIMEOUT_MS, Mode};
 use crate::process::disk;
-use crate::store::engine::{AnyConn, LONGEST_WAIT};
+use crate::store::encoding::{LimitedEncoding, limited_encoding};
+use crate::store::engine::{AnyConn, LONGEST_WAIT, Query};
 use crate::store::error::{StoreError, one_line};
 use crate::store::files::admission::admit;
 use crate::store::files::pin::Pin;
@@ -104,8 +105,23 @@ fn inspect(
         StoreUrl::Sqlite(path) => Ok((inspect_file(path, shown, mode)?, None)),
         StoreUrl::Postgres(_) => {
             let mut conn = connect(url, mode)?;
-            Ok((read_verdict(&mut conn, shown)?, Some(conn)))
+            let verdict = read_verdict(&mut conn, shown)?;
+            if verdict == Verdict::Fresh {
+                check_encoding(&mut conn, shown)?;
+            }
+            Ok((verdict, Some(conn)))
         }
+    }
+}
+
+/// Refuses a database in which a new store could not hold every character.
+fn check_encoding(conn: &mut AnyConn, shown: &str) -> Result<(), StoreError> {
+    let query = limited_encoding();
+    match query.run(conn).map_err(|error| StoreError::from_diesel(shown, query.name(), error))? {
+        Some(LimitedEncoding { name: encoding, create_database: statement }) => {
+            Err(StoreError::Encoding { store: shown.into(), encoding, statement })
+        }
+        None => Ok(()),
     }
 }
 
@@ -187,10 +203,9 @@ pub(crate) fn connect(url: &StoreUrl, mode: Mode) -> Result<AnyConn, StoreError>
         #[cfg(feature = "postgres")]
         StoreUrl::Postgres(url) => super::postgres::connect_postgres(url, shown, mode),
         #[cfg(not(feature = "postgres"))]
-        StoreUrl::Postgres(_) => Err(StoreError::Url {
-            given: shown.into(),
-            problem: "needs PostgreSQL, which this build does not support",
-        }),
+        StoreUrl::Postgres(_) => {
+            Err(StoreError::Url { given: shown.into(), problem: crate::store::url::NO_POSTGRES })
+        }
     }
 }
 

@@ -10,8 +10,9 @@ use diesel::sql_types::{Bool, Nullable, Text};
 
 use super::settings::{BUSY_TIMEOUT_MS, Mode};
 use crate::store::engine::AnyConn;
+use crate::store::error::advice::NOT_COMPILED;
 use crate::store::error::{StoreError, one_line};
-use crate::store::url::{READ_WRITE, default_target, with_defaults};
+use crate::store::url::{READ_WRITE, default_target, may_have_secret, with_defaults};
 
 /// The timeout of a reader that has a standby and tries to reach the primary. Its query waits meanwhile.
 const SHORT_TIMEOUT: &str = "&connect_timeout=2";
@@ -61,8 +62,9 @@ pub(super) fn better_server(target: Option<String>, url: &str, shown: &str) -> O
 fn establish(url: &str, defaults: &str, shown: &str, mode: Mode) -> Result<Session, StoreError> {
     let unreachable =
         |detail: String| StoreError::Unreachable { store: shown.into(), detail: one_line(&detail) };
-    let conn = diesel::PgConnection::establish(&with_defaults(url, defaults))
-        .map_err(|error| StoreError::from_libpq(shown, &without_address(&error.to_string())))?;
+    let conn = diesel::PgConnection::establish(&with_defaults(url, defaults)).map_err(|error| {
+        StoreError::from_libpq(shown, &without_address(&error.to_string(), url))
+    })?;
     let mut conn = AnyConn::Postgres(conn);
     // Nothing depends on these settings: a pooler can drop them, and only a superuser may set lc_messages.
     let english =
@@ -92,10 +94,13 @@ fn establish(url: &str, defaults: &str, shown: &str, mode: Mode) -> Result<Sessi
 /// Removes the quoted part of an address from a message of libpq.
 ///
 /// If the password has an unescaped character, libpq quotes a part of the password. After it has reached a server it
-/// quotes none.
-fn without_address(message: &str) -> String {
+/// quotes none, nor when it names a valid setting that this build lacks.
+fn without_address(message: &str, url: &str) -> String {
+    let is_harmless = !may_have_secret(url)
+        || message.starts_with("connection to server")
+        || message.trim_end().ends_with(NOT_COMPILED);
     match (message.find('"'), message.rfind('"')) {
-        (Some(first), Some(last)) if !message.starts_with("connection to server") => {
+        (Some(first), Some(last)) if !is_harmless => {
             format!(
                 "{}…{} (in a URL, write special characters as %XX)",
                 &message[..first],

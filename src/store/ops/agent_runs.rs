@@ -11,6 +11,7 @@ use crate::domain::ending::Cost;
 use crate::domain::limit::UNTIL_OPENED;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
+use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
 use crate::store::fragments::Condition;
 use crate::store::migrations::{AGENTS, has};
@@ -72,9 +73,16 @@ impl Operation for FinishWith {
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
         let status = self.0.run(conn)?;
         let (Some(_), Some(report)) = (status, &self.1) else { return Ok(status) };
-        on!(&mut *conn, c => diesel::insert_into(leasehold_agent_runs::table).values(&report.run).execute(c))?;
+        let run = AgentRun {
+            answer: fit_optional(conn, report.run.answer.as_deref())?,
+            check_output: fit_optional(conn, report.run.check_output.as_deref())?,
+            ..report.run.clone()
+        };
+        on!(&mut *conn, c => diesel::insert_into(leasehold_agent_runs::table).values(&run).execute(c))?;
         if let Some(conversation) = &report.conversation {
-            conversation.store(conn)?;
+            // A reply then needs its own directory, but this outcome and its answer are stored.
+            let directory = fit(conn, &conversation.directory)?.into_owned();
+            Conversation { directory, ..conversation.clone() }.store(conn)?;
         }
         if let Some((limits, why)) = &report.closes {
             close(conn, limits, UNTIL_OPENED, why)?;

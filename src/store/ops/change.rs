@@ -24,6 +24,7 @@ use crate::domain::reason::Reason;
 use crate::domain::status::Status;
 use crate::domain::transition::{Entity, Patch, Precondition, Principal};
 use crate::store::columns::JsonText;
+use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, on};
 use crate::store::fragments::{Kept, MayStart};
 use crate::store::moment::Moment;
@@ -119,16 +120,18 @@ fn update_task(
     change: &Change<'_>,
 ) -> QueryResult<Option<(i32, Option<String>)>> {
     use schedule_runs::dsl;
+    let summary = fit(conn, &change.reason.summary)?;
+    let detail = fit_optional(conn, change.error_detail)?;
     let columns = (
         dsl::status.eq(change.to.as_str()),
         dsl::updated_at.eq(change.at),
         dsl::status_reason_code.eq(change.reason.code.as_str()),
-        dsl::status_reason_summary.eq(&change.reason.summary),
+        dsl::status_reason_summary.eq(&*summary),
         dsl::status_evidence_refs.eq(JsonText(change.reason.evidence_text())),
         // `None` keeps a column.
         change.to.is_terminal().then(|| dsl::ended_at.eq(change.at)),
         change.exit_code.map(|code| dsl::exit_code.eq(code)),
-        change.error_detail.map(|detail| dsl::error_detail.eq(detail)),
+        detail.as_deref().map(|detail| dsl::error_detail.eq(detail)),
         change.patch.leased_by.as_ref().map(|owner| dsl::leased_by.eq(owner)),
         change.patch.lease_expires_at.map(|expiry| dsl::lease_expires_at.eq(expiry)),
     );
@@ -176,6 +179,7 @@ fn insert_transition(
     at: f64,
 ) -> QueryResult<()> {
     use status_transitions::dsl;
+    let summary = fit(conn, &reason.summary)?;
     let transition = (
         dsl::id.eq(id),
         dsl::entity_type.eq(entity.as_str()),
@@ -183,7 +187,7 @@ fn insert_transition(
         dsl::previous_status.eq(previous_status),
         dsl::status.eq(status),
         dsl::reason_code.eq(reason.code.as_str()),
-        dsl::reason_summary.eq(&reason.summary),
+        dsl::reason_summary.eq(&*summary),
         dsl::evidence_refs.eq(JsonText(reason.evidence_text())),
         dsl::source.eq(principal.kind.as_str()),
         dsl::actor.eq(&principal.id),

@@ -16,6 +16,7 @@ use crate::domain::limit::{Limit, UNTIL_OPENED, used};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
+use crate::store::encoding::fit;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Kept;
 use crate::store::schema::{leasehold_limits, leasehold_tasks, schedule_runs};
@@ -184,6 +185,7 @@ pub(super) fn close(
     reason: &str,
 ) -> QueryResult<()> {
     use leasehold_limits::dsl;
+    let reason = &*fit(conn, reason)?;
     let mut names = names.to_vec();
     // Every transaction locks the limits in the same order, which prevents deadlocks.
     names.sort_unstable();

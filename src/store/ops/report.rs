@@ -266,7 +266,15 @@ fn add_results(
     if !has_table(conn, "leasehold_agent_runs")? {
         return Ok(());
     }
-    let answer = sql::<Nullable<Text>>(&format!("substr(answer, 1, {answer_chars})"));
+    let start = format!("substr(answer, 1, {answer_chars})");
+    let answer = sql::<Nullable<Text>>(&match conn {
+        // SQL_ASCII counts bytes, and the server refuses to send half a character.
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(_) => {
+            format!("CASE WHEN getdatabaseencoding() = 'SQL_ASCII' THEN answer ELSE {start} END")
+        }
+        AnyConn::Sqlite(_) => start,
+    });
     let rows: Vec<(String, Option<String>, JsonText, i32)> = runs::leasehold_agent_runs
         .select((runs::task_id, answer, runs::denied, runs::is_cut_short))
         .filter(runs::task_id.eq_any(ids))

@@ -2,6 +2,7 @@
 
 use super::tasks::is_running_in;
 use crate::domain::run::Attempt;
+use crate::store::encoding::fit_optional;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::rows::StepRow;
 use crate::store::schema::leasehold_steps;
@@ -56,6 +57,11 @@ impl Operation for StoreSteps {
         }
         let Attempt { task_id, attempt } = &self.attempt;
         for step in &self.steps {
+            let step = &StepRecord {
+                name: fit_optional(conn, step.name.as_deref())?,
+                problem: fit_optional(conn, step.problem.as_deref())?,
+                ..step.clone()
+            };
             let row = (dsl::task_id.eq(task_id), dsl::attempt.eq(attempt), step);
             on!(conn, c => {
                 diesel::insert_into(dsl::leasehold_steps)

@@ -8,6 +8,7 @@ use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
+use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::schema::schedule_runs;
 use diesel::dsl::sql;
@@ -101,11 +102,12 @@ impl Operation for BeginInvocation {
         let metadata = serde_json::json!({
             "action_kind": self.kind, "task_id": self.attempt.task_id, "attempt": self.attempt.attempt,
         });
+        let prompt = fit_optional(conn, self.prompt.as_deref())?;
         let invocation = (
             invocations::id.eq(&self.id),
             invocations::skill.eq(format!("task:{}", self.kind)),
             invocations::plugin.eq(PLUGIN),
-            invocations::prompt.eq(&self.prompt),
+            invocations::prompt.eq(&prompt),
             invocations::started_at.eq(self.at),
             invocations::status.eq("running"),
             invocations::created_at.eq(self.at),
@@ -167,6 +169,7 @@ pub(crate) fn end_invocation(
         Status::Cancelled | Status::Skipped => "cancelled",
         Status::Queued | Status::WaitingDependency | Status::Running => "aborted",
     };
+    let summary = fit(conn, &reason.summary)?;
     diesel::update(invocations::table.find(id))
         .filter(invocations::plugin.eq(PLUGIN))
         .filter(invocations::status.eq("running").or(invocations::status.eq("timed_out")))
@@ -175,7 +178,7 @@ pub(crate) fn end_invocation(
             invocations::ended_at.eq(at),
             invocations::updated_at.eq(at),
             invocations::status_reason_code.eq(reason.code.as_str()),
-            invocations::status_reason_summary.eq(&reason.summary),
+            invocations::status_reason_summary.eq(&*summary),
             invocations::status_evidence_refs.eq(JsonText(reason.evidence_text())),
         ))
         .execute(conn)

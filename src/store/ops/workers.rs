@@ -6,6 +6,7 @@ use crate::domain::build::Build;
 use crate::domain::claim_plan::targets_or_host;
 use crate::domain::json;
 use crate::store::columns::JsonText;
+use crate::store::encoding::fit_optional;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Kept;
 use crate::store::migrations;
@@ -77,6 +78,8 @@ impl Operation for Heartbeat {
             Kept(beat).get_result::<String>(c).map(drop)
         })?;
         let Some(report) = &self.report else { return Ok(()) };
+        let trouble = fit_optional(conn, report.trouble.as_deref())?;
+        let report = &WorkerReport { trouble, ..report.clone() };
         let Build { version, committed_at } = Build::current();
         let build = (
             leasehold_workers::version.eq(version),

@@ -10,6 +10,7 @@ use crate::domain::json;
 use crate::domain::status::Status;
 use crate::domain::worktree::{Diff, DiffStat, TARGET, TreeState, Worktree};
 use crate::store::columns::JsonText;
+use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
 use crate::store::migrations::{WORKTREES, has};
 use crate::store::schema::leasehold_worktrees::dsl;
@@ -126,7 +127,9 @@ impl Operation for StoreWorktree {
         for id in earlier.select(dsl::task_id).load::<String>(conn)? {
             ForgetTree(id).run(conn)?;
         }
-        let row = Row::of(self.worktree.clone(), self.at);
+        let mut row = Row::of(self.worktree.clone(), self.at);
+        row.base_name = fit(conn, &self.worktree.base_name)?.into_owned();
+        row.kept_reason = fit_optional(conn, self.worktree.kept_reason.as_deref())?;
         on!(&mut *conn, c => {
             let insert = diesel::insert_into(dsl::leasehold_worktrees).values(&row);
             insert.on_conflict(dsl::task_id).do_update().set(&row).execute(c)

@@ -40,6 +40,9 @@ pub(super) async fn check_store(url: &StoreUrl, findings: &mut Vec<Finding>) -> 
     findings.push(finding("engine", engine(&queue).await));
     if matches!(url, StoreUrl::Postgres(_)) {
         findings.push(finding("clock", clock(&queue).await));
+        if let Ok(Some(limited)) = queue.check_encoding().await {
+            findings.push(finding("encoding", Err(warning(limited.to_string(), limited.remedy()))));
+        }
     }
     findings.push(finding("workers", live_workers(&queue).await));
     findings.extend(gpus(&queue).await.unwrap_or_default());

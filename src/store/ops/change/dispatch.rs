@@ -6,6 +6,7 @@ use super::insert_transition;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::reason::Reason;
 use crate::domain::transition::{Entity, Principal};
+use crate::store::encoding::fit_optional;
 use crate::store::engine::AnyConn;
 use crate::store::fragments::Kept;
 use crate::store::moment::Moment;
@@ -36,11 +37,12 @@ pub(crate) struct DispatchChange<'a> {
 /// Returns whether anything was written.
 pub(crate) fn swap_dispatch(conn: &mut AnyConn, change: &DispatchChange<'_>) -> QueryResult<bool> {
     use dispatch_outbox::dsl;
+    let error = fit_optional(conn, change.last_error.flatten())?;
     let columns = (
         dsl::status.eq(change.to.as_str()),
         dsl::updated_at.eq(change.at),
         change.attempt.map(|attempt| dsl::attempt.eq(attempt)),
-        change.last_error.map(|error| dsl::last_error.eq(error)),
+        change.last_error.map(|_| dsl::last_error.eq(error.as_deref())),
     );
     let next = change.next.map(|next| dsl::next_attempt_at.eq(next.on(conn).assume_not_null()));
     let target = dsl::dispatch_outbox
