@@ -118,6 +118,9 @@ async fn conclude(
     mut end: Option<AttemptEnd>,
     may_have_worktree: bool,
 ) -> Option<Status> {
+    if matches!(outcome, Outcome::Lost { loss: Loss::Lease, .. }) {
+        counter!("leasehold_leases_lost_total").increment(1);
+    }
     let found = match may_have_worktree {
         true => worktrees::find(services, attempt).await,
         false => None,
@@ -160,8 +163,6 @@ async fn store(
         match services.writer.write(FinishWith(finish.clone(), report.clone()), Lane::First).await {
             Ok(Some(status)) => {
                 info!(%status, "ended");
-                counter!("leasehold_attempts_ended_total", "status" => status.as_str())
-                    .increment(1);
                 break status;
             }
             Ok(None) => match stored_before(services, &finish).await {
@@ -192,6 +193,7 @@ async fn store(
         }
         wait(&mut pause, PAUSES.1).await;
     };
+    counter!("leasehold_attempts_ended_total", "status" => status.as_str()).increment(1);
     if status.is_terminal() {
         cleanup::release_task(&services.reader, &services.config.store, &attempt.task_id).await;
     }

@@ -10,8 +10,8 @@ use crate::domain::status::Status;
 use crate::domain::why::{Finding, SeenWorker};
 use crate::error::Error;
 use crate::store::ops::{
-    PartOfDay, SeeCircumstances, count_ready, list_builds, needing_attention, newest_tasks,
-    part_of_day, ready_classes, ready_tasks, tasks_with_ids, waiting_needs,
+    PartOfDay, SeeCircumstances, count_ended, count_ready, list_builds, needing_attention,
+    newest_tasks, part_of_day, ready_classes, ready_tasks, tasks_with_ids, waiting_needs,
 };
 use crate::store::{JsonText, Run};
 
@@ -162,6 +162,14 @@ impl Queue {
         let PartOfDay { ended, mut waits } = self.read(part_of_day(from, to)).await?;
         waits.sort_unstable_by(f64::total_cmp);
         Ok(Activity { ended, median_wait: waits.get(waits.len() / 2).copied() })
+    }
+
+    /// Counts the tasks that ended with this status between two times, in Unix seconds, up to 5000.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn count_ended(&self, status: Status, from: f64, to: f64) -> Result<usize, Error> {
+        if status.is_terminal() { self.read(count_ended(status, from, to)).await } else { Ok(0) }
     }
 
     /// Returns the version of each worker by its id. Workers of lionagi are left out.

@@ -8,7 +8,7 @@ use actix_web::web::Data;
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{MOST_COUNTED, TaskFilter, TaskGroup};
 use leasehold::domain::status::Status;
-use metrics::{Unit, describe_counter, describe_histogram};
+use metrics::{Unit, counter, describe_counter, describe_histogram, histogram};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 
 use super::access::Scope;
@@ -28,26 +28,38 @@ pub(crate) fn record() -> Option<PrometheusHandle> {
     let builder = PrometheusBuilder::new()
         .set_buckets_for_metric(Matcher::Suffix("_seconds".into()), &BOUNDS);
     let handle = builder.ok()?.install_recorder().ok()?;
-    describe_counter!("leasehold_attempts_started_total", "Attempts that this worker has started");
+    // Prometheus' `increase` misses the first value of a series, so each one starts at 0.
+    for (name, about) in [
+        ("leasehold_attempts_started_total", "Attempts that this worker has started"),
+        ("leasehold_adoptions_total", "Running tasks that this worker has adopted"),
+        (
+            "leasehold_leases_lost_total",
+            "Attempts of this worker that were killed because their lease was lost",
+        ),
+    ] {
+        describe_counter!(name, about);
+        counter!(name).increment(0);
+    }
+    let ended = "leasehold_attempts_ended_total";
     describe_counter!(
-        "leasehold_attempts_ended_total",
+        ended,
         "Attempts of this worker that have ended, by the new status of their task"
     );
-    describe_counter!("leasehold_adoptions_total", "Running tasks that this worker has adopted");
-    describe_counter!(
-        "leasehold_notifications_total",
-        "Notifications that this worker has sent or failed to send"
-    );
-    describe_histogram!(
-        "leasehold_run_seconds",
-        Unit::Seconds,
-        "How long this worker supervised an attempt"
-    );
-    describe_histogram!(
-        "leasehold_lease_margin_seconds",
-        Unit::Seconds,
-        "The time left on a lease when it was renewed"
-    );
+    for status in Status::Running.next() {
+        counter!(ended, "status" => status.as_str()).increment(0);
+    }
+    let notifications = "leasehold_notifications_total";
+    describe_counter!(notifications, "Notifications that this worker has sent or failed to send");
+    for result in ["sent", "failed"] {
+        counter!(notifications, "result" => result).increment(0);
+    }
+    for (name, about) in [
+        ("leasehold_run_seconds", "How long this worker supervised an attempt"),
+        ("leasehold_lease_margin_seconds", "The time left on a lease when it was renewed"),
+    ] {
+        describe_histogram!(name, Unit::Seconds, about);
+        let _registered = histogram!(name);
+    }
     Some(handle)
 }
 
@@ -99,6 +111,11 @@ impl Web {
         };
         let workers = self.queue.live_workers().await?.len();
         let (_, waited) = last_hour(&self.queue).await?;
+        let mut ended = Samples::new();
+        for status in [Status::Completed, Status::Failed, Status::TimedOut] {
+            let count = self.queue.count_ended(status, now - 3600.0, now).await?;
+            ended.push((format!("status=\"{status}\""), count as f64));
+        }
         let limits = self.limits().await?;
         let limits = || limits.iter().take(MOST_LIMITS);
         // Names of limits have no characters that would need an escape.
@@ -120,6 +137,11 @@ impl Web {
                 "failed_tasks",
                 "Tasks that failed or timed out in the last 24 hours and were not retried",
                 count(TaskGroup::Failed).await?,
+            ),
+            (
+                "recently_ended_tasks",
+                "Tasks that ended in the last hour, on all workers. Counts stop at 5000",
+                ended,
             ),
             ("waiting_tasks", "Waiting tasks. Counts stop at 10000", waiting),
             ("oldest_waiting_seconds", "How long the oldest waiting task has waited", oldest),

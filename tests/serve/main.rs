@@ -17,6 +17,7 @@ mod live;
 #[path = "../support/machine.rs"]
 mod machine;
 mod mcp;
+mod metrics;
 mod operate;
 #[path = "../support/mod.rs"]
 mod places;

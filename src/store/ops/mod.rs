@@ -99,6 +99,7 @@ pub use outbox::{
     next_notification, notification_history, notification_of,
 };
 pub use outcomes::{AttemptEnd, Finish, Loss, Outcome};
+pub(crate) use overview::count_ended;
 pub use overview::{
     Group, PartOfDay, are_unique, count_tasks, ids_beginning_with, names_of, newest_named,
     newest_tasks, part_of_day, task_page,

@@ -138,30 +138,11 @@ pub fn part_of_day(from: f64, to: f64) -> impl Query<Output = PartOfDay> {
         use schedule_runs::dsl;
         let (mut ended, mut ids) = (0, Vec::<String>::new());
         for status in [Status::Completed, Status::Failed, Status::TimedOut] {
-            // In the order of an index, or PostgreSQL would read all of them before it counts some.
-            let sql = |from, to| {
-                format!(
-                    "SELECT count(*) AS count FROM (SELECT 1 FROM schedule_runs
-                       WHERE {LISTED} AND status = '{status}' AND status NOT IN ('queued', 'running')
-                         AND updated_at >= {from} AND updated_at < {to}
-                       ORDER BY status, updated_at LIMIT {MOST_ENDED}) AS counted"
-                )
-            };
-            let count: Count = match conn {
-                #[cfg(feature = "postgres")]
-                AnyConn::Postgres(c) => {
-                    let counted = diesel::sql_query(sql("$1", "$2"));
-                    Kept(counted.bind::<Double, _>(from).bind::<Double, _>(to)).get_result(c)
-                }
-                AnyConn::Sqlite(c) => {
-                    let counted = diesel::sql_query(sql("?", "?"));
-                    Kept(counted.bind::<Double, _>(from).bind::<Double, _>(to)).get_result(c)
-                }
-            }?;
-            if count.count == 0 {
+            let count = ended_between(conn, status, from, to)?;
+            if count == 0 {
                 continue;
             }
-            ended += usize::try_from(count.count).unwrap_or(0);
+            ended += count;
             let some = dsl::schedule_runs
                 .select(dsl::id)
                 .filter(SETTLED)
@@ -176,6 +157,35 @@ pub fn part_of_day(from: f64, to: f64) -> impl Query<Output = PartOfDay> {
         let waits = if ids.is_empty() { Vec::new() } else { waits_of(conn, &ids)? };
         Ok(PartOfDay { ended, waits })
     })
+}
+
+/// Counts the tasks that ended with this status between two times, in Unix seconds.
+pub(crate) fn count_ended(status: Status, from: f64, to: f64) -> impl Query<Output = usize> {
+    query("count ended tasks", move |conn| ended_between(conn, status, from, to))
+}
+
+fn ended_between(conn: &mut AnyConn, status: Status, from: f64, to: f64) -> QueryResult<usize> {
+    // In the order of an index, or PostgreSQL would read all of them before it counts some.
+    let sql = |from, to| {
+        format!(
+                    "SELECT count(*) AS count FROM (SELECT 1 FROM schedule_runs
+                       WHERE {LISTED} AND status = '{status}' AND status NOT IN ('queued', 'running')
+                         AND updated_at >= {from} AND updated_at < {to}
+                       ORDER BY status, updated_at LIMIT {MOST_ENDED}) AS counted"
+                )
+    };
+    let count: Count = match conn {
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(c) => {
+            let counted = diesel::sql_query(sql("$1", "$2"));
+            Kept(counted.bind::<Double, _>(from).bind::<Double, _>(to)).get_result(c)
+        }
+        AnyConn::Sqlite(c) => {
+            let counted = diesel::sql_query(sql("?", "?"));
+            Kept(counted.bind::<Double, _>(from).bind::<Double, _>(to)).get_result(c)
+        }
+    }?;
+    Ok(usize::try_from(count.count).unwrap_or(0))
 }
 
 /// How long each of these tasks had waited in the queue before its latest start, in seconds.
