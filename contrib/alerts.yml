@@ -1,40 +1,75 @@
-# Alert rules for Prometheus. docs/reference/metrics.md explains the metrics.
+# Alert rules for Prometheus 2 and 3. docs/reference/metrics.md explains them, and the metrics.
+# The servers of one store share a `job`.
 groups:
   - name: leasehold
     rules:
-      - alert: LeaseholdNoWorker
-        expr: max(leasehold_workers) == 0 and max(sum by (instance) (leasehold_waiting_tasks)) > 0
+      # A server that is down exports nothing, so no other rule can fire for it. The second half covers other job names.
+      - alert: LeaseholdServerDown
+        expr: >-
+          up{job=~"leasehold.*"} == 0
+          or (up == 0 and on (job, instance) last_over_time(leasehold_build_info[1d]))
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped"
+          description: The server is down, cannot read its store (503), or rejects the token (401).
+      - alert: LeaseholdNoServer
+        expr: absent(leasehold_build_info) unless on () up{job=~"leasehold.*"}
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: No worker runs, and tasks wait
+          summary: Prometheus is scraping no leasehold server
+          description: Check the targets of the scrape job.
+      - alert: LeaseholdNoWorker
+        expr: >-
+          max by (job) (leasehold_workers) == 0
+          and on (job) (leasehold_waiting_tasks > 0 or leasehold_running_tasks > 0 or leasehold_interrupted_tasks > 0)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: No worker is running, and tasks are unfinished
           description: "Start one with `leasehold start`."
       - alert: LeaseholdTasksWait
-        expr: max(leasehold_oldest_waiting_seconds{status="queued"}) > 6 * 3600
+        expr: max by (job) (leasehold_oldest_waiting_seconds{status="queued"}) > 6 * 3600
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: A task has waited for more than six hours
-          description: "`leasehold` shows what it waits for."
+          description: "`leasehold` shows what it is waiting for."
+      # The store knows the tasks of all workers, also those that ended before the first scrape. Servers of earlier releases
+      # have only the counters.
       - alert: LeaseholdTasksFail
         expr: >-
-          sum(increase(leasehold_attempts_ended_total{status=~"failed|timed_out"}[1h])) > 5
-          and sum(increase(leasehold_attempts_ended_total{status=~"failed|timed_out"}[1h]))
-          > 0.5 * sum(increase(leasehold_attempts_ended_total[1h]))
+          (
+            max by (job) (sum without (status) (leasehold_recently_ended_tasks{status=~"failed|timed_out"})) > 5
+            > 0.5 * max by (job) (sum without (status) (leasehold_recently_ended_tasks))
+          ) or (
+            sum by (job) (increase(leasehold_attempts_ended_total{status=~"failed|timed_out"}[1h])) > 5
+            > 0.5 * sum by (job) (increase(leasehold_attempts_ended_total{status=~"completed|failed|timed_out"}[1h]))
+            unless on (job) last_over_time(leasehold_recently_ended_tasks[1h])
+          )
         labels: { severity: warning }
         annotations:
           summary: More than half of the tasks of the last hour have failed
           description: "`leasehold list --status failed` lists them."
+      # Prometheus 3 stores the bound 15 as 15.0.
       - alert: LeaseholdLeasesNearlyLost
         expr: >-
-          sum by (instance) (increase(leasehold_lease_margin_seconds_bucket{le="15"}[15m])) > 0
+          sum by (job, instance) (increase(leasehold_lease_margin_seconds_bucket{le=~"15(\\.0)?"}[15m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} renews leases at the last moment"
-          description: Its store is slow or away. Tasks are killed when their leases end.
+          summary: "{{ $labels.instance }} is renewing leases at the last moment"
+          description: Its store is slow or unreachable. Tasks are killed when their leases end.
+      # A renewal that never succeeds records no margin.
+      - alert: LeaseholdLeasesLost
+        expr: sum by (job, instance) (increase(leasehold_leases_lost_total[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has killed tasks because their leases were lost"
+          description: Check its connection to the store.
       - alert: LeaseholdNotificationsFail
-        expr: sum(increase(leasehold_notifications_total{result="failed"}[1h])) > 3
+        expr: sum by (job) (increase(leasehold_notifications_total{result="failed"}[1h])) > 3
         labels: { severity: warning }
         annotations:
           summary: Notifications cannot be sent
-          description: "`leasehold notifications` says why."
+          description: "`leasehold notifications` shows why."
