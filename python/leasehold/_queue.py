@@ -6,6 +6,7 @@ import builtins
 import json
 import math
 import os
+import re
 import time
 import uuid
 from collections.abc import Iterable, Iterator, Mapping
@@ -528,9 +529,11 @@ def _state(name: str) -> str:
 
 
 def _token() -> str:
-    lines = (line.split() for line in _state("tokens").splitlines() if not line.startswith("#"))
-    tokens = {line[0]: line[1] for line in lines if len(line) == 2}
+    """The unnamed token with the widest scope. A named one belongs to somebody else."""
+    unnamed = r"(?im)^[ \t]*(\w+)[ \t]+(\S+)[ \t]*(?:$|[ \t]#(?!#*[ \t]*name=))"
+    tokens: dict[str, str] = {scope.lower(): it for scope, it in re.findall(unnamed, _state("tokens"))}
     for scope in ("operate", "submit", "read"):
         if scope in tokens:
             return tokens[scope]
-    raise Error("unauthorized", "the server's `tokens` file has no token; remove it and restart the server")
+    advice = "create one with `leasehold token rotate operate`, or pass url and token"
+    raise Error("unauthorized", f"the server has no default token; {advice}")

@@ -23,7 +23,8 @@ use args::store::StoreOption;
 use commands::{
     add, agent, background, backup, cancel, demo, doctor, edit, events, history, limit, list, log,
     manual, notifications, overview, parallel, park, pause, prune, report, restore, retry, runs,
-    schedule, serve, service, show, steps, studio, submit, verify, wait, why, worker, workers,
+    schedule, serve, service, show, steps, studio, submit, token, verify, wait, why, worker,
+    workers,
 };
 use output::failure::{self, Failure};
 use output::{help, out, usage};
@@ -81,6 +82,8 @@ enum Verb {
     Service(service::Service),
     Serve(Box<serve::Serve>),
     Mcp(serve::Mcp),
+    #[command(alias = "tokens")]
+    Token(token::Token),
     Limit(limit::Limit),
     Schedule(Box<schedule::Schedule>),
     Park(park::Park),
@@ -105,7 +108,7 @@ enum Verb {
 impl Verb {
     /// Whether the verb opens no store, or reports a network file system in its own way.
     fn needs_no_warning(&self) -> bool {
-        use Verb::{Completions, Config, Demo, Doctor, Man, Park, Serve, Worker};
+        use Verb::{Completions, Config, Demo, Doctor, Man, Park, Serve, Token, Worker};
         matches!(
             self,
             Completions(_)
@@ -115,6 +118,7 @@ impl Verb {
                 | Park(_)
                 | Doctor(_)
                 | Serve(_)
+                | Token(_)
                 | Worker(_)
         )
     }
@@ -224,6 +228,7 @@ async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
         Verb::Restore(verb) => verb.run(store).await,
         Verb::Demo(verb) => verb.run().await,
         Verb::Mcp(verb) => verb.run(store).await,
+        Verb::Token(verb) => verb.run(),
         Verb::Service(verb) => verb.run(store),
         Verb::Config(verb) => verb.run(store, &command),
         Verb::Completions(verb) => verb.run(command),

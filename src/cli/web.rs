@@ -126,7 +126,8 @@ fn rules(agents: &ClientOptions) -> AgentRules {
 fn tokens(state_dir: &Path) -> Result<Access, Failure> {
     Access::load(state_dir).map_err(|error| {
         let file = Access::file(state_dir);
-        let advice = "remove the file to get new ones, or name another --state-dir";
+        let advice =
+            "correct the file, remove it to replace all tokens, or name another --state-dir";
         Failure::Refused(format!("cannot use the tokens in {}: {error}; {advice}", file.display()))
     })
 }
@@ -167,7 +168,11 @@ fn shown(address: SocketAddr, link: &str) -> String {
 }
 
 /// Creates a sign-in link for the running server.
-pub(crate) fn link(state_dir: &Path, listen: Option<SocketAddr>) -> Result<String, Failure> {
+pub(crate) fn link(
+    state_dir: &Path,
+    listen: Option<SocketAddr>,
+    token: Option<&str>,
+) -> Result<String, Failure> {
     let known = || fs::read_to_string(state_dir.join(PLACE)).ok()?.parse().ok();
     let address = listen.or_else(known).unwrap_or(ADDRESS);
     TcpStream::connect_timeout(&address, PATIENCE).map_err(|error| {
@@ -176,5 +181,5 @@ pub(crate) fn link(state_dir: &Path, listen: Option<SocketAddr>) -> Result<Strin
             ))
         })?;
     let access = tokens(state_dir)?;
-    Ok(shown(address, &access.link()?))
+    Ok(shown(address, &token.map_or_else(|| access.link(), |name| access.link_for(name))?))
 }

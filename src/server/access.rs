@@ -15,7 +15,8 @@ use subtle::ConstantTimeEq;
 
 use sessions::Sessions;
 pub(crate) use sessions::{COOKIE_AGE, cookie_name};
-use tokens::{Token, Tokens};
+use tokens::Tokens;
+pub(crate) use tokens::{Token, TokenFile};
 
 /// What a token allows. Each scope includes those before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,6 +31,10 @@ pub(crate) enum Scope {
 
 impl Scope {
     const ALL: [Scope; 3] = [Scope::Operate, Scope::Submit, Scope::Read];
+
+    pub(crate) fn parse(text: &str) -> Option<Scope> {
+        Scope::ALL.into_iter().find(|scope| scope.as_str().eq_ignore_ascii_case(text))
+    }
 
     pub(crate) fn as_str(self) -> &'static str {
         match self {
@@ -62,12 +67,19 @@ impl Access {
     }
 
     pub(crate) fn file(state_dir: &Path) -> PathBuf {
-        tokens::file(state_dir)
+        tokens::path(state_dir)
     }
 
     /// Creates the last part of a link that signs a browser in, once.
     pub(crate) fn link(&self) -> io::Result<String> {
         sessions::link(&self.strongest()?)
+    }
+
+    /// As [`Access::link`], for the token with this name, or for the default token of this scope.
+    pub(crate) fn link_for(&self, label: &str) -> io::Result<String> {
+        let tokens = self.tokens.current();
+        let token = tokens.iter().find(|token| token.answers_to(label));
+        sessions::link(token.ok_or_else(|| tokens::unknown(label, tokens.iter()))?)
     }
 
     /// Returns the value of the cookie for a link that was not used yet.
@@ -93,13 +105,15 @@ impl Access {
         Some(Caller { scope: token.scope, name: token.name.clone() })
     }
 
-    /// The secret of the token with the widest scope.
+    /// The secret of the unnamed token with the widest scope.
     pub(crate) fn strongest_secret(&self) -> io::Result<String> {
         Ok(self.strongest()?.secret)
     }
 
+    /// A named token is the last resort, since the user who runs the server would act under its name.
     fn strongest(&self) -> io::Result<Token> {
-        let best = self.tokens.current().iter().max_by_key(|token| token.scope).cloned();
+        let rank = |token: &&Token| (token.name.is_none(), token.scope);
+        let best = self.tokens.current().iter().max_by_key(rank).cloned();
         best.ok_or_else(|| io::Error::new(ErrorKind::NotFound, "the server has no token"))
     }
 }

@@ -49,8 +49,8 @@ use metrics_exporter_prometheus::PrometheusHandle;
 use rustix::net::sockopt::set_tcp_user_timeout;
 use tokio::sync::{Semaphore, oneshot, watch};
 
-pub(crate) use access::Access;
-use access::{Caller, Scope};
+use access::Caller;
+pub(crate) use access::{Access, Scope, Token, TokenFile};
 pub(crate) use agents::AgentRules;
 use endpoint::{Endpoint, ROOT, leave_unread};
 pub(crate) use mcp::on_stdio;
@@ -340,7 +340,9 @@ fn actor(queue: &Queue) -> Principal {
 /// Checks what the sender may do.
 pub(crate) fn allowed(web: &Web, request: &HttpRequest, needed: Scope) -> Result<Caller, Problem> {
     let advice = match request.headers().contains_key(header::AUTHORIZATION) {
-        true => "unknown token: use one from the file `tokens` in the server's state directory",
+        true => {
+            "unknown or revoked token: create one on the server with `leasehold token create NAME`"
+        }
         false => "send a token of this server as `Authorization: Bearer TOKEN`",
     };
     match web.access.caller(request) {

@@ -272,6 +272,11 @@ class RequestTest(unittest.TestCase):
         self.queue: Any = leasehold.Queue("http://127.0.0.1:0", "token")
         self.sent = self.queue._read = mock.Mock(return_value=b'{"ids": []}')
 
+    def test_the_local_token_is_never_a_named_one(self) -> None:
+        text = "# operate old\nsubmit mine  # laptop\n  operate hers  # name=alice\noperate his name=bob\n"
+        with mock.patch("leasehold._queue._state", return_value=text):
+            self.assertEqual(leasehold.Queue()._token, "mine")
+
     def test_values_are_converted_by_type(self) -> None:
         tokyo = timezone(timedelta(hours=9))
         for field, given, sent in [

@@ -29,3 +29,4 @@ mod report;
 #[path = "../support/skips.rs"]
 mod skips;
 mod submitters;
+mod tokens;

@@ -19,11 +19,12 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold serve                      a worker, the dashboard and the API
   leasehold serve --no-worker          only the dashboard and the API
-  leasehold serve --link               print a new sign-in link";
+  leasehold serve --link               print a new sign-in link
+  leasehold serve --link --token bob   print one that signs in as bob";
 
 /// Run a worker with a dashboard and an HTTP API
 ///
-/// It prints a sign-in link for your browser. Programs use the tokens in the file `tokens` of the state directory. Only this
+/// It prints a sign-in link for your browser. Programs and teammates use tokens: see `leasehold token`. Only this
 /// machine can connect unless --listen names another address.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
@@ -34,6 +35,9 @@ pub(crate) struct Serve {
     /// Print a sign-in link for the running server, and exit
     #[arg(long)]
     link: bool,
+    /// With --link: sign in with the token of this name
+    #[arg(long, value_name = "NAME", requires = "link")]
+    token: Option<String>,
     #[command(flatten)]
     worker: WorkerOptions,
 }
@@ -42,7 +46,10 @@ impl Serve {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let listen = self.worker.web.listen;
         if self.link {
-            out::print(&(web::link(&self.worker.state.directory()?, listen)? + "\n"))?;
+            out::print(
+                &(web::link(&self.worker.state.directory()?, listen, self.token.as_deref())?
+                    + "\n"),
+            )?;
             return Ok(ExitCode::SUCCESS);
         }
         let web = self.worker.web.at(listen.unwrap_or(ADDRESS));

@@ -18,7 +18,7 @@ Tasks     add  list  show  log  wait  why  cancel  retry  edit  history  steps
           submit  remove  prune
 Agents    agent  reply  diff  report
 Workers   start  stop  restart  parallel  worker  workers  runs  service
-Web       serve  mcp
+Web       serve  token  mcp
 Queue     limit  schedule  pause  resume  park  events  notifications
 Store     backup  restore  verify
 More      demo  doctor  config  completions

@@ -19,7 +19,7 @@ const SEE: &str = "`leasehold` alone shows running and waiting tasks";
 const GROUP: &str = "use a limit: `leasehold limit set NAME 2`, and `leasehold add --uses NAME`";
 
 /// What people type who know pueue, or who take a verb for another one, and what to type instead.
-const MEANT: [(&str, &str); 34] = [
+const MEANT: [(&str, &str); 35] = [
     ("top", SEE),
     ("ps", SEE),
     ("jobs", SEE),
@@ -44,6 +44,7 @@ const MEANT: [(&str, &str); 34] = [
     ("shutdown", "use `leasehold stop`"),
     ("env", "use `leasehold add --env NAME=VALUE`"),
     ("send", "a task gets its input at the start: `leasehold add --stdin FILE`"),
+    ("link", "use `leasehold serve --link`, with `--token NAME` for a named token"),
     ("group", GROUP),
     ("-g", GROUP),
     ("--group", GROUP),

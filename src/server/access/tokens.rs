@@ -1,145 +1,175 @@
-//! The file with the tokens of a server.
+//! The tokens of a server. They follow their file while the server is running.
 
-use std::fs::{self, DirBuilder, File, OpenOptions};
-use std::io::{self, ErrorKind, Read, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
+mod file;
+mod format;
+mod manage;
+
+use std::fs::Metadata;
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
+use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::decode;
-use leasehold::process::damage::aside;
+use tracing::{error, info};
 
 use super::{Scope, random};
+use file::Contents;
+pub(crate) use manage::TokenFile;
+pub(super) use manage::unknown;
 
-/// The file with the tokens, in the state directory.
-const FILE: &str = "tokens";
-const ABOUT: &str = "\
-# The tokens of `leasehold serve`. Programs send one as `Authorization: Bearer TOKEN`.
-# read sees everything, submit also adds tasks, operate also changes them. Restart the server after a change.
-";
+/// File times are coarse, so a file that changed fewer seconds ago may change again without a new stamp.
+const SETTLE_TIME: f64 = 3.0;
+const NO_TOKEN: &str = "it contains no token";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Token {
+pub(crate) struct Token {
     pub scope: Scope,
     pub secret: String,
     pub name: Option<String>,
 }
 
+impl Token {
+    fn generate(scope: Scope, name: Option<String>) -> io::Result<Token> {
+        Ok(Token { scope, secret: format!("{}{}", format::PREFIX, random()?), name })
+    }
+
+    /// What commands call the token: its name, or the scope of an unnamed one.
+    pub(crate) fn label(&self) -> &str {
+        self.name.as_deref().unwrap_or(self.scope.as_str())
+    }
+
+    pub(super) fn answers_to(&self, label: &str) -> bool {
+        self.label().eq_ignore_ascii_case(label)
+    }
+
+    fn is_named(&self, name: &str) -> bool {
+        self.name.is_some() && self.answers_to(name)
+    }
+}
+
+/// Differs after any change of a file, also of its permissions.
+type Stamp = (u64, u64, u64, i64, i64);
+
+fn stamp(file: &Metadata) -> Stamp {
+    (file.dev(), file.ino(), file.size(), file.ctime(), file.ctime_nsec())
+}
+
 #[derive(Debug)]
-pub(super) struct Tokens(Arc<Vec<Token>>);
+pub(super) struct Tokens {
+    path: PathBuf,
+    seen: Mutex<Seen>,
+}
+
+/// The result of the last read.
+#[derive(Debug, Default)]
+struct Seen {
+    /// Absent if the next request must read the file again.
+    stamp: Option<Stamp>,
+    valid: Arc<Vec<Token>>,
+    /// The tokens of the last version of the file that was private.
+    trusted: Vec<Token>,
+    /// What was logged about the file.
+    problems: Vec<String>,
+}
 
 impl Tokens {
-    /// Reads the tokens from the state directory, or creates them.
+    /// Reads the tokens from the state directory, or creates them. Refuses a file with a mistake.
     pub(super) fn load(state_dir: &Path) -> io::Result<Tokens> {
-        DirBuilder::new().recursive(true).mode(0o700).create(state_dir)?;
-        let path = state_dir.join(FILE);
-        if is_damaged(&path) {
-            let aside = aside(&path);
-            fs::rename(&path, &aside)?;
-            // Logging may not be set up yet.
-            let _ = writeln!(
-                io::stderr(),
-                "leasehold: {} is damaged: moved it to {} and created new tokens; give them to your clients",
-                path.display(),
-                aside.display()
-            );
+        let path = path(state_dir);
+        file::ensure(&path)?;
+        let contents = Contents::read(&path)?;
+        contents.check_private(&path)?;
+        let invalid = |reason: String| io::Error::new(ErrorKind::InvalidData, reason);
+        decode::text(&contents.text).map_err(|error| invalid(error.to_string()))?;
+        let mut seen = Seen::default();
+        let parsed = format::parse(&contents.text);
+        if let Some(mistake) = parsed.mistakes.first() {
+            return Err(invalid(mistake.to_string()));
         }
-        if !path.exists() {
-            create(&path)?;
+        seen.trusted.extend(parsed.tokens.into_iter().map(|(_, token)| token));
+        if seen.trusted.is_empty() {
+            return Err(invalid(NO_TOKEN.into()));
         }
-        Ok(Tokens(Arc::new(read(&path)?)))
+        Ok(Tokens { path, seen: Mutex::new(seen) })
     }
 
-    /// The tokens that are valid now.
+    /// The tokens that are valid now: never one that is not in the file. Costs a `stat` unless the file has changed.
     pub(super) fn current(&self) -> Arc<Vec<Token>> {
-        Arc::clone(&self.0)
-    }
-}
-
-pub(super) fn file(state_dir: &Path) -> PathBuf {
-    state_dir.join(FILE)
-}
-
-/// Creates the file with new tokens. Other processes never see a part of it.
-fn create(path: &Path) -> io::Result<()> {
-    let mut text = ABOUT.to_owned();
-    for scope in Scope::ALL {
-        text += &format!("{} lh_{}\n", scope.as_str(), random()?);
-    }
-    let draft = path.with_extension(format!("{}.new", random()?));
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&draft)?;
-    let written = file.write_all(text.as_bytes()).and_then(|()| file.sync_all());
-    let linked = written.and_then(|()| fs::hard_link(&draft, path));
-    fs::remove_file(&draft)?;
-    // Another server may have been faster.
-    linked
-        .or_else(|error| if error.kind() == ErrorKind::AlreadyExists { Ok(()) } else { Err(error) })
-}
-
-/// Whether the file looks as after a crash. A mistake in an edited file is refused instead, since its tokens are in use.
-fn is_damaged(path: &Path) -> bool {
-    let bytes = match fs::read(path) {
-        Ok(bytes) => decode::utf8(&bytes),
-        Err(error) => return error.kind() == ErrorKind::IsADirectory,
-    };
-    let text = String::from_utf8_lossy(&bytes);
-    let is_garbage =
-        str::from_utf8(&bytes).is_err() && !text.lines().any(|line| entry(line).is_some());
-    let is_cut_off = text.starts_with(ABOUT) && !text.ends_with('\n') && parse(&text).is_err();
-    text.contains('\0') || ABOUT.starts_with(&*text) || is_cut_off || is_garbage
-}
-
-fn read(path: &Path) -> io::Result<Vec<Token>> {
-    let mut file = File::open(path)?;
-    if file.metadata()?.mode() & 0o077 != 0 {
-        let advice = format!("others can read it: chmod 600 {}", path.display());
-        return Err(io::Error::new(ErrorKind::PermissionDenied, advice));
-    }
-    let mut bytes = Vec::new();
-    file.read_to_end(&mut bytes)?;
-    parse(&decode::text(&bytes).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?)
-}
-
-/// Reads `SCOPE TOKEN`, which a comment may follow.
-fn entry(line: &str) -> Option<Token> {
-    let (name, rest) = line.trim().split_once(char::is_whitespace)?;
-    let scope = Scope::ALL.into_iter().find(|scope| scope.as_str().eq_ignore_ascii_case(name))?;
-    let rest = rest.trim_start();
-    let comment = [" #", "\t#"].into_iter().filter_map(|marker| rest.find(marker)).min();
-    let token = rest[..comment.unwrap_or(rest.len())].trim_end();
-    // A shorter token could be guessed.
-    (token.len() >= 20).then(|| Token { scope, secret: token.to_owned(), name: None })
-}
-
-fn parse(text: &str) -> io::Result<Vec<Token>> {
-    let mut tokens = Vec::new();
-    for (line, number) in text.lines().map(str::trim).zip(1..) {
-        if line.is_empty() || line.starts_with('#') {
-            continue;
+        let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
+        let found = self.path.metadata().ok().as_ref().map(stamp);
+        if found.is_none() || found != seen.stamp {
+            let problems = seen.read(&self.path);
+            self.log_changes(&seen.problems, &problems);
+            seen.problems = problems;
         }
-        // The line is not quoted, since it holds a secret.
-        tokens.push(entry(line).ok_or_else(|| {
-            let rule = decode::lookalike(line).unwrap_or(
-                "expected a scope (read, submit or operate) and a token of at least 20 characters",
-            );
-            io::Error::new(ErrorKind::InvalidData, format!("line {number}: {rule}"))
-        })?);
+        Arc::clone(&seen.valid)
     }
-    if tokens.is_empty() {
-        return Err(io::Error::new(ErrorKind::InvalidData, "it contains no token"));
+
+    fn log_changes(&self, old: &[String], new: &[String]) {
+        let file = self.path.display();
+        for problem in new.iter().filter(|problem| !old.contains(problem)) {
+            error!(%file, "cannot use all of the token file: {problem}");
+        }
+        if new.is_empty() && !old.is_empty() {
+            info!(%file, "the token file is valid again");
+        }
     }
-    Ok(tokens)
+}
+
+impl Seen {
+    /// Reads the file again. Returns its problems, each with its effect.
+    fn read(&mut self, path: &Path) -> Vec<String> {
+        const LOCKED_OUT: &str = "all requests are refused until you restore the file or run `leasehold token create NAME`";
+        let now = SystemClock.now();
+        let contents = match Contents::read(path) {
+            Ok(contents) => contents,
+            Err(error) => {
+                (self.stamp, self.valid) = (None, Arc::default());
+                return vec![format!("{error}; {LOCKED_OUT}")];
+            }
+        };
+        let parsed = format::parse(&contents.text);
+        let mut tokens: Vec<Token> = parsed.tokens.into_iter().map(|(_, token)| token).collect();
+        let ignored =
+            |mistake| format!("{mistake}; the line is ignored, and the next start will fail");
+        let mut problems: Vec<String> = parsed.mistakes.iter().map(ignored).collect();
+        if let Err(error) = decode::text(&contents.text) {
+            problems.push(format!("{error} before the next start"));
+        }
+        match contents.check_private(path) {
+            Ok(()) => self.trusted.clone_from(&tokens),
+            Err(error) => {
+                tokens.retain(|token| self.trusted.contains(token));
+                problems.push(format!("{error}; until then, new tokens are ignored"));
+            }
+        }
+        if tokens.is_empty() {
+            problems.push(format!("{NO_TOKEN}; {LOCKED_OUT}"));
+        }
+        let has_settled = now - contents.metadata.ctime() as f64 > SETTLE_TIME;
+        self.stamp = has_settled.then(|| stamp(&contents.metadata));
+        self.valid = Arc::new(tokens);
+        problems
+    }
+}
+
+pub(super) fn path(state_dir: &Path) -> PathBuf {
+    state_dir.join("tokens")
 }
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
 
     #[test]
     fn a_file_that_was_edited_on_windows_keeps_its_tokens() {
         let dir = tempfile::tempdir().unwrap();
         Tokens::load(dir.path()).unwrap();
-        let (file, token) = (file(dir.path()), "t".repeat(20));
+        let (file, token) = (path(dir.path()), "t".repeat(20));
         let text = format!("\u{feff}# café\r\n\r\nRead\t{token}  # laptop\r\n");
         let utf16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
         for bytes in [text.into_bytes(), utf16] {
@@ -155,5 +185,16 @@ mod tests {
             let said = Tokens::load(dir.path()).unwrap_err().to_string();
             assert!(said.contains(error), "{said}");
         }
+    }
+
+    #[test]
+    fn a_file_that_has_settled_is_read_again_only_after_a_change() {
+        let dir = tempfile::tempdir().unwrap();
+        let (tokens, file) = (Tokens::load(dir.path()).unwrap(), path(dir.path()));
+        let first = tokens.current();
+        tokens.seen.lock().unwrap().stamp = Some(stamp(&file.metadata().unwrap()));
+        assert!(Arc::ptr_eq(&first, &tokens.current()));
+        let revoked = TokenFile::of(dir.path()).revoke("operate").unwrap();
+        assert!(first.contains(&revoked) && !tokens.current().contains(&revoked));
     }
 }
