@@ -10,7 +10,7 @@ use actix_web::{HttpRequest, HttpResponse};
 use futures_util::StreamExt;
 use futures_util::future::LocalBoxFuture;
 use schemars::generate::SchemaSettings;
-use schemars::{JsonSchema, Schema, SchemaGenerator};
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -160,7 +160,8 @@ impl Endpoint {
             media,
             is_keyed: false,
             schemas: |schemas| {
-                [schemas.subschema_for::<Q>(), schemas.subschema_for::<B>(), Schema::from(true)]
+                let text = json_schema!({ "type": "string" });
+                [schemas.subschema_for::<Q>(), schemas.subschema_for::<B>(), text]
             },
             run: Box::new(run),
         }
@@ -200,7 +201,11 @@ impl Endpoint {
     }
 
     fn describe(&self, schemas: &mut SchemaGenerator) -> Value {
-        let [query, body, answer] = (self.schemas)(schemas);
+        let [query, body, mut answer] = (self.schemas)(schemas);
+        if self.media == "application/octet-stream" {
+            // Without it, generated clients decode the bytes as text.
+            answer.insert("format".into(), "binary".into());
+        }
         let mut parameters: Vec<Value> = Vec::new();
         for name in self.path.split(['{', '}']).skip(1).step_by(2) {
             let text = json!({ "type": "string", "minLength": 1 });

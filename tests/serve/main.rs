@@ -26,6 +26,7 @@ mod polling;
 #[path = "../support/replay.rs"]
 mod replay;
 mod report;
+mod schemas;
 #[path = "../support/skips.rs"]
 mod skips;
 mod submitters;

@@ -49,7 +49,7 @@ pub struct Spec {
     pub prompt: Option<String>,
     /// The agent's access level: read, edit or full. The operator must allow the level.
     #[serde(default, deserialize_with = "values::access")]
-    #[schemars(with = "Option<String>", regex(pattern = "^(read|edit|full)$"))]
+    #[schemars(with = "Option<String>", extend("examples" = ["read", "edit", "full"]))]
     pub access: Option<Access>,
     /// The agent's model.
     pub model: Option<String>,
@@ -142,11 +142,10 @@ pub struct Spec {
     pub nofile: Option<u64>,
     /// How much address space each process may use: bytes, or a size such as 4G.
     #[serde(rename = "as")]
-    #[schemars(with = "Option<serde_json::Value>")]
     pub address_space: Option<Bytes>,
     /// How much CPU time each process may use, in seconds.
     #[serde(default, deserialize_with = "values::whole_seconds")]
-    #[schemars(range(min = 1))]
+    #[schemars(range(min = 1), extend("type" = ["integer", "string", "null"]))]
     pub cpu: Option<u64>,
     /// A command that must succeed after the task. The operator must allow the program.
     pub check: Option<Words>,

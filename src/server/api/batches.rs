@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::submits::traced;
-use super::tasks::{STATUS_PATTERN, TaskQuery, parsed};
+use super::tasks::{TaskQuery, parsed};
 use crate::server::answers::{ShownBatch, Tasks};
 use crate::server::batch_form::BatchForm;
 use crate::server::endpoint::{Input, Nothing};
@@ -46,7 +46,7 @@ pub(super) async fn batch(input: Input<TaskQuery, Nothing>) -> Answer<ShownBatch
 pub(super) struct BatchTasksQuery {
     /// Only tasks with this status.
     #[serde(default, deserialize_with = "parsed")]
-    #[schemars(with = "Option<String>", regex(pattern = STATUS_PATTERN))]
+    #[schemars(with = "Option<String>", extend("examples" = Status::ALL.map(Status::as_str)))]
     status: Option<Status>,
     /// The maximum number of tasks. The default is 100.
     limit: Option<Within<1, 1000>>,

@@ -23,8 +23,6 @@ use crate::view::worktrees::worktrees_of;
 
 /// The most tasks of one answer.
 const MOST: u32 = 1000;
-pub(super) const STATUS_PATTERN: &str =
-    "^(queued|running|waiting_dependency|retry_wait|completed|failed|timed_out|skipped|cancelled)$";
 
 impl Web {
     /// Finds the task that a word names: its id, the beginning of its id, or its name.
@@ -72,7 +70,7 @@ impl Web {
 pub(crate) struct TasksQuery {
     /// Only tasks with this status. Queued tasks are in queue order.
     #[serde(default, deserialize_with = "parsed")]
-    #[schemars(with = "Option<String>", regex(pattern = STATUS_PATTERN))]
+    #[schemars(with = "Option<String>", extend("examples" = Status::ALL.map(Status::as_str)))]
     status: Option<Status>,
     /// Only the tasks of this batch, by their numbers.
     batch: Option<String>,

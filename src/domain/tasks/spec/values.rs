@@ -1,4 +1,6 @@
 //! The values of a spec that have more than one notation.
+//!
+//! Their schemas have examples instead of patterns. Clients enforce a pattern, and no readable one covers all that is parsed here.
 
 use std::borrow::Cow;
 use std::time::Duration;
@@ -125,6 +127,7 @@ impl JsonSchema for Seconds {
             "anyOf": [
                 { "type": "string", "examples": ["90s", "1h30m"] },
                 { "type": "number", "format": "double", "minimum": 0.001, "maximum": 1e8 },
+                { "type": "integer", "minimum": 0 },
             ],
         })
     }
@@ -181,6 +184,23 @@ impl<'de> Deserialize<'de> for Bytes {
     }
 }
 
+impl JsonSchema for Bytes {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> Cow<'static, str> {
+        "Size".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        json_schema!({ "anyOf": [
+            { "type": "string", "examples": ["512M", "1.5 GiB"] },
+            { "type": "integer", "minimum": 1 },
+        ] })
+    }
+}
+
 /// An exit code, or `-N` for signal N. In JSON a signal is its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Exit(pub i32);
@@ -207,7 +227,8 @@ impl JsonSchema for Exit {
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
         json_schema!({ "anyOf": [
             { "type": "integer", "format": "uint8", "minimum": 1, "maximum": 255 },
-            { "type": "string", "pattern": "^SIG[A-Z]+$" },
+            { "type": "string", "examples": ["SIGKILL", "SIGUSR1"] },
+            { "type": "integer", "minimum": -64, "maximum": -1 },
         ] })
     }
 }
