@@ -4,9 +4,11 @@
 //! of this server, of the agent and of the machine.
 
 mod batches;
+mod deadline;
+mod resources;
+mod schemas;
 
-use std::sync::Arc;
-use std::time::Duration;
+use std::sync::{Arc, LazyLock};
 
 use actix_web::http::Method;
 use actix_web::web::{self, Bytes, Data, Payload, ServiceConfig};
@@ -19,19 +21,19 @@ use leasehold::domain::redrive::NewTry;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, short};
 use leasehold::store::Run;
-use leasehold::{Error, NewTask, Spec};
+use leasehold::{NewTask, Spec};
 use rmcp::model::*;
 use rmcp::service::{RequestContext, RoleServer};
 use rmcp::transport::streamable_http_server::session::never::NeverSessionManager;
 use rmcp::transport::streamable_http_server::{StreamableHttpServerConfig, StreamableHttpService};
 use rmcp::{ErrorData, ServerHandler, ServiceExt};
-use schemars::{JsonSchema, Schema, schema_for};
+use schemars::{JsonSchema, Schema};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::access::Scope;
-use super::answers::{OrBatch, ShownBatch, Task as Shown, Time};
+use super::answers::{OrBatch, Task as Shown, Time};
 use super::api::Period;
 use super::endpoint::{MOST_BYTES, leave_unread, read_body};
 use super::forms::{AttemptNumber, RetryForm, Within, status};
@@ -44,6 +46,8 @@ use crate::view::patch::harmless_code;
 use crate::view::results::Reported;
 use crate::view::worktrees::{NO_CHANGES, Stat, TaskWorktree, notes};
 use batches::changed;
+use deadline::{Deadline, unfinished};
+use schemas::input_schema;
 
 /// A log has about 4,000 tokens unless more is asked for.
 const LOG: usize = 12_000;
@@ -54,9 +58,6 @@ const MAX_ANSWER: usize = 50_000;
 /// The size of a patch unless more is asked for, and the most files that are listed beside one that is cut.
 const PATCH: usize = 24_000;
 const LISTED_FILES: usize = 200;
-/// How long `wait` and `run` wait unless told otherwise, and at most. Clients give up on a call after a minute or more.
-const PATIENCE: u64 = 45;
-const MOST_PATIENCE: u64 = 60;
 /// How often a client should ask for a task.
 const POLL: u64 = 2_000;
 const LISTED: u32 = 20;
@@ -104,7 +105,7 @@ struct Reply {
 struct Wait {
     /// Its id, id prefix or name.
     task: String,
-    /// How long to wait at most, up to 60. The default is 45.
+    /// How long to wait at most. The default is 45, and a value above 50 counts as 50.
     seconds: Option<u64>,
 }
 
@@ -220,12 +221,21 @@ impl Mcp {
     }
 
     /// Waits for a task, and tells how it is.
-    async fn wait(&self, task: &str, seconds: Option<u64>) -> Result<CallToolResult, Problem> {
-        let patience = Duration::from_secs(seconds.unwrap_or(PATIENCE).min(MOST_PATIENCE));
-        match self.web.queue.lookup(task).await? {
-            Found::Task(task) => self.result(&self.web.wait(*task, patience).await?).await,
-            Found::Batch(batch) => self.wait_batch(*batch, patience).await,
-        }
+    async fn wait(
+        &self,
+        task: &str,
+        seconds: Option<u64>,
+        deadline: Deadline,
+    ) -> Result<CallToolResult, Problem> {
+        let result = async {
+            match self.web.queue.lookup(task).await? {
+                Found::Task(task) => {
+                    self.result(&self.web.wait(*task, deadline.wait(seconds)).await?).await
+                }
+                Found::Batch(batch) => self.wait_batch(*batch, deadline.wait(seconds)).await,
+            }
+        };
+        deadline.result(task, result).await
     }
 
     /// How a task is, with the end of its output. A task that has failed is an error of the tool.
@@ -247,7 +257,7 @@ impl Mcp {
         }
         let is_over = task.has_ended();
         if !is_over {
-            text += "\n\nIt has not ended: call wait again, or continue with other work.";
+            text += &unfinished(&task.id, task.state() == Some(Status::Running));
             text += &self.lack(task).await?;
         }
         let content = vec![ContentBlock::text(text)];
@@ -284,6 +294,7 @@ impl Mcp {
         name: &str,
         arguments: Value,
         context: &RequestContext<RoleServer>,
+        deadline: Deadline,
     ) -> Result<CallToolResponse, Problem> {
         let told = match name {
             "run" => {
@@ -296,7 +307,9 @@ impl Mcp {
                         self.state(&task).await?,
                     )));
                 }
-                let mut result = self.wait(&id, None).await?;
+                // Without the id, the agent would run the command again.
+                let queued = |problem: Problem| problem.at(format_args!("queued as {id}"));
+                let mut result = self.wait(&id, None, deadline).await.map_err(queued)?;
                 result.content.extend(
                     warnings
                         .iter()
@@ -306,7 +319,7 @@ impl Mcp {
             }
             "wait" => {
                 let Wait { task, seconds } = read(arguments)?;
-                return Ok(self.wait(&task, seconds).await?.into());
+                return Ok(self.wait(&task, seconds, deadline).await?.into());
             }
             "submit" => {
                 let shown = self.submit(&arguments, context).await?;
@@ -536,7 +549,7 @@ fn tool<T: JsonSchema + 'static>(
     about: &'static str,
     annotations: ToolAnnotations,
 ) -> Tool {
-    tool_with_schema(name, about, annotations, schema_for!(T))
+    tool_with_schema(name, about, annotations, input_schema::<T>())
 }
 
 fn tool_with_schema(
@@ -556,21 +569,26 @@ fn tool_with_schema(
     Tool::new(name, about, Arc::new(schema)).with_annotations(annotations)
 }
 
+static TOOLS: LazyLock<Vec<Tool>> = LazyLock::new(tools);
+
 fn tools() -> Vec<Tool> {
-    let reads = || ToolAnnotations::new().read_only(true);
-    let adds = || ToolAnnotations::new().destructive(false);
+    let reads = || ToolAnnotations::new().read_only(true).open_world(false);
+    // A command can delete files and reach the network.
+    let runs = || ToolAnnotations::new().read_only(false).destructive(true).open_world(true);
     vec![
+        // Codex drops the descriptions of fields from a large schema, so this one has the essentials.
         tool::<Spec>(
             "run",
-            "Run a command or an agent through the queue, and get its result. Use it for anything that may take longer than a minute.",
-            adds(),
+            "Run a command or an agent through the queue, and get its result. Use it for anything that may take longer than a minute. \
+Give command as a list, such as [\"make\", \"test\"]: a string is a line for sh. A duration is a string such as \"1m30s\".",
+            runs(),
         ),
         tool::<Spec>(
             "submit",
-            "Queue a command or an agent without waiting. Returns the id of the task.",
-            adds(),
+            "Queue a command or an agent without waiting, with the fields of run. Returns the id of the task.",
+            runs(),
         ),
-        batches::submit_tool(adds()),
+        batches::submit_tool(runs()),
         tool::<Wait>(
             "wait",
             "Wait until a task or a batch has ended. Returns a task's outcome and the end of its output, or a batch's counts and first failures.",
@@ -590,17 +608,17 @@ fn tools() -> Vec<Tool> {
         tool::<Named>(
             "cancel",
             "Cancel a task, or the unfinished tasks of a batch. Whole process trees are stopped.",
-            ToolAnnotations::new().destructive(true),
+            ToolAnnotations::new().read_only(false).destructive(true).open_world(false),
         ),
         tool::<Retry>(
             "retry",
             "Retry an ended task and its dependents, and get the id of the new task. For a batch, retry its failures.",
-            adds(),
+            runs(),
         ),
         tool::<Reply>(
             "reply",
             "Queue a follow-up in the session of an agent's task. Returns the id of the new task.",
-            adds(),
+            runs(),
         ),
         tool::<List>("list", "List tasks, newest first.", reads()),
         tool::<Period>(
@@ -610,8 +628,6 @@ fn tools() -> Vec<Tool> {
         ),
     ]
 }
-
-const RESOURCE: &str = "leasehold://tasks/";
 
 fn internal(problem: Problem) -> ErrorData {
     match problem.is_not_found() || problem.code == "is_batch" {
@@ -633,7 +649,7 @@ impl ServerHandler for Mcp {
         _: Option<PaginatedRequestParams>,
         _: RequestContext<RoleServer>,
     ) -> Result<ListToolsResult, ErrorData> {
-        Ok(ListToolsResult::with_all_items(tools()))
+        Ok(ListToolsResult::with_all_items(TOOLS.clone()))
     }
 
     async fn call_tool(
@@ -641,18 +657,23 @@ impl ServerHandler for Mcp {
         request: CallToolRequestParams,
         context: RequestContext<RoleServer>,
     ) -> Result<CallToolResponse, ErrorData> {
-        if !tools().iter().any(|tool| tool.name == request.name) {
+        let deadline = Deadline::start();
+        let Some(tool) = TOOLS.iter().find(|tool| tool.name == request.name) else {
             return Err(ErrorData::invalid_params(
                 format!("there is no tool {:?}", request.name),
                 None,
             ));
-        }
+        };
+        let is_read_only =
+            tool.annotations.as_ref().is_some_and(|hints| hints.read_only_hint == Some(true));
         let arguments = Value::Object(request.arguments.unwrap_or_default());
         // The agent reads why, and can do better.
         let refused = |problem: Problem| {
             CallToolResult::error(vec![ContentBlock::text(problem.detail)]).into()
         };
-        Ok(self.call(&request.name, arguments, &context).await.unwrap_or_else(refused))
+        let mcp = self.clone();
+        let call = async move { mcp.call(&request.name, arguments, &context, deadline).await };
+        Ok(deadline.call(is_read_only, call).await.unwrap_or_else(refused))
     }
 
     async fn get_task(
@@ -660,18 +681,27 @@ impl ServerHandler for Mcp {
         request: GetTaskParams,
         _: RequestContext<RoleServer>,
     ) -> Result<GetTaskResult, ErrorData> {
-        let run =
-            self.web.queue.task(&request.task_id).await.map_err(|error| internal(error.into()))?;
-        let task = self.state(&run).await.map_err(internal)?;
-        let payload = match task.status {
-            TaskStatus::Completed => {
-                let result = json!(self.result(&run).await.map_err(internal)?);
-                TaskPayload::Completed { result: result.as_object().cloned().unwrap_or_default() }
-            }
-            TaskStatus::Cancelled => TaskPayload::Cancelled,
-            _ => TaskPayload::Working,
+        let get = async {
+            let run = self
+                .web
+                .queue
+                .task(&request.task_id)
+                .await
+                .map_err(|error| internal(error.into()))?;
+            let task = self.state(&run).await.map_err(internal)?;
+            let payload = match task.status {
+                TaskStatus::Completed => {
+                    let result = json!(self.result(&run).await.map_err(internal)?);
+                    TaskPayload::Completed {
+                        result: result.as_object().cloned().unwrap_or_default(),
+                    }
+                }
+                TaskStatus::Cancelled => TaskPayload::Cancelled,
+                _ => TaskPayload::Working,
+            };
+            Ok(GetTaskResult::new(DetailedTask::new(task, payload)))
         };
-        Ok(GetTaskResult::new(DetailedTask::new(task, payload)))
+        Deadline::start().request(get).await
     }
 
     async fn update_task(
@@ -680,12 +710,11 @@ impl ServerHandler for Mcp {
         _: RequestContext<RoleServer>,
     ) -> Result<(), ErrorData> {
         // No task asks its client for anything.
-        self.web
-            .queue
-            .task(&request.task_id)
-            .await
-            .map(drop)
-            .map_err(|error| internal(error.into()))
+        let check = async {
+            let task = self.web.queue.task(&request.task_id).await;
+            task.map(drop).map_err(|error| internal(error.into()))
+        };
+        Deadline::start().request(check).await
     }
 
     async fn cancel_task(
@@ -694,11 +723,14 @@ impl ServerHandler for Mcp {
         _: RequestContext<RoleServer>,
     ) -> Result<(), ErrorData> {
         self.need(Scope::Operate).map_err(internal)?;
-        match self.web.cancel(&request.task_id).await {
-            // A task that has just ended needs no cancel.
-            Err(problem) if problem.code != "has_ended" => Err(internal(problem)),
-            _ => Ok(()),
-        }
+        let cancel = async {
+            match self.web.cancel(&request.task_id).await {
+                // A task that has just ended needs no cancel.
+                Err(problem) if problem.code != "has_ended" => Err(internal(problem)),
+                _ => Ok(()),
+            }
+        };
+        Deadline::start().request(cancel).await
     }
 
     async fn list_resources(
@@ -706,14 +738,7 @@ impl ServerHandler for Mcp {
         _: Option<PaginatedRequestParams>,
         _: RequestContext<RoleServer>,
     ) -> Result<ListResourcesResult, ErrorData> {
-        let page = self.web.tasks(None, None, None, None, LISTED).await.map_err(internal)?;
-        let resource = |task: &Shown| {
-            let name = task.name.clone().unwrap_or_else(|| task.short_id.clone());
-            let about =
-                format!("{}: {}", task.status, task.command.chars().take(200).collect::<String>());
-            Resource::new(format!("{RESOURCE}{}", task.id), name).with_description(about)
-        };
-        Ok(ListResourcesResult::with_all_items(page.tasks.iter().map(resource).collect()))
+        Ok(ListResourcesResult::with_all_items(Deadline::start().request(self.resources()).await?))
     }
 
     async fn list_resource_templates(
@@ -721,12 +746,7 @@ impl ServerHandler for Mcp {
         _: Option<PaginatedRequestParams>,
         _: RequestContext<RoleServer>,
     ) -> Result<ListResourceTemplatesResult, ErrorData> {
-        Ok(ListResourceTemplatesResult::with_all_items(vec![
-            ResourceTemplate::new(format!("{RESOURCE}{{task}}"), "task")
-                .with_mime_type("application/json"),
-            ResourceTemplate::new(format!("{RESOURCE}{{task}}/log"), "log")
-                .with_mime_type("text/plain"),
-        ]))
+        Ok(ListResourceTemplatesResult::with_all_items(resources::templates()))
     }
 
     async fn read_resource(
@@ -734,30 +754,7 @@ impl ServerHandler for Mcp {
         request: ReadResourceRequestParams,
         _: RequestContext<RoleServer>,
     ) -> Result<ReadResourceResponse, ErrorData> {
-        let unknown =
-            || ErrorData::resource_not_found(format!("there is no resource {}", request.uri), None);
-        let path = request.uri.strip_prefix(RESOURCE).ok_or_else(unknown)?;
-        let (word, is_log) = match path.strip_suffix("/log") {
-            Some(word) => (word, true),
-            None => (path, false),
-        };
-        let found = match self.web.queue.lookup(word).await {
-            Err(Error::NotFound { .. }) => return Err(unknown()),
-            found => found.map_err(|error| internal(error.into()))?,
-        };
-        let text = match found {
-            _ if is_log => {
-                let task = word.to_owned();
-                let wanted = ReadLog { task, search: None, bytes: None, attempt: None, raw: false };
-                self.log(wanted).await.map_err(internal)?
-            }
-            Found::Task(run) => {
-                json!(self.web.whole_task(&run).await.map_err(internal)?).to_string()
-            }
-            Found::Batch(batch) => json!(ShownBatch::from(*batch)).to_string(),
-        };
-        let media = if is_log { "text/plain" } else { "application/json" };
-        let contents = ResourceContents::text(text, request.uri).with_mime_type(media);
+        let contents = Deadline::start().request(self.resource(&request.uri)).await?;
         Ok(ReadResourceResult::new(vec![contents]).into())
     }
 }

@@ -7,10 +7,9 @@ use std::time::Duration;
 use leasehold::domain::status::Status;
 use leasehold::types::Batch;
 use rmcp::model::{CallToolResult, ContentBlock, Tool, ToolAnnotations};
-use schemars::generate::SchemaSettings;
 use serde_json::Value;
 
-use super::{Mcp, Told, findings, lack_in, line, tool_with_schema};
+use super::{Mcp, Told, findings, input_schema, lack_in, line, tool_with_schema, unfinished};
 use crate::server::access::Scope;
 use crate::server::answers::ShownBatch;
 use crate::server::batch_form::{BATCH_FIELDS, BatchForm};
@@ -24,9 +23,8 @@ pub(super) fn submit_tool(annotations: ToolAnnotations) -> Tool {
     let about = "Queue one task for each set of parameters, as a batch. The other fields are those of submit: {column} in the \
 command, the prompt, cwd or check is replaced by its value, and {index} by the task's number. Pass a value as a string to keep its \
 exact digits. wait, status, cancel, retry and list accept the name of the batch.";
-    let inlined = SchemaSettings::draft2020_12().with(|settings| settings.inline_subschemas = true);
-    let schema = inlined.into_generator().into_root_schema_for::<BatchForm>();
-    let mut tool = tool_with_schema("submit_batch", about, annotations, schema);
+    let mut tool =
+        tool_with_schema("submit_batch", about, annotations, input_schema::<BatchForm>());
     // `run` and `submit` describe the same fields, and a third copy would cost the model tokens.
     let fields = Arc::make_mut(&mut tool.input_schema).get_mut("properties");
     for (name, field) in fields.and_then(Value::as_object_mut).into_iter().flatten() {
@@ -72,7 +70,7 @@ impl Mcp {
         let batch = self.web.wait_batch(batch, timeout).await?;
         let mut text = self.summary(&batch).await?;
         if !batch.has_ended() {
-            text += "\n\nIt has not ended: call wait again, or continue with other work.";
+            text += &unfinished(&batch.id, batch.status() == Status::Running);
             text += &lack_in(&self.web.why_batch(&batch).await?);
         }
         let content = vec![ContentBlock::text(text)];
