@@ -3,7 +3,9 @@
 import json
 import os
 import signal
+import socket
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
@@ -58,6 +60,30 @@ def kill(program):
                 os.kill(int(process.name), signal.SIGKILL)
         except OSError:
             continue
+
+
+def start_gemini_model(test: unittest.TestCase) -> dict[str, str]:
+    """Runs the model of Gemini CLI until the test ends. Returns the variables that select it."""
+    command = [sys.executable, "-B", Path(__file__).with_name("mock_gemini.py"), "8098", MOCK]
+    mock = subprocess.Popen(command, stderr=subprocess.DEVNULL)
+    test.addCleanup(mock.wait)
+    test.addCleanup(mock.kill)
+
+    def is_listening() -> bool:
+        with socket.socket() as client:
+            return client.connect_ex(("127.0.0.1", 8098)) == 0
+
+    until(is_listening)
+    settings = {
+        "security": {"auth": {"selectedType": "gemini-api-key"}},
+        "privacy": {"usageStatisticsEnabled": False},
+        "general": {"enableAutoUpdate": False, "enableAutoUpdateNotification": False},
+    }
+    file = Path.home() / ".gemini/settings.json"
+    file.parent.mkdir(exist_ok=True)
+    file.write_text(json.dumps(settings))
+    test.addCleanup(file.unlink)
+    return {"GOOGLE_GEMINI_BASE_URL": "http://127.0.0.1:8098", "GEMINI_API_KEY": "dummy"}
 
 
 class RepositoryTest(unittest.TestCase):

@@ -2,14 +2,23 @@
 
 import json
 import os
-import socket
-import subprocess
-import sys
 import time
 from pathlib import Path
 
 from mock_model import ANSWER, TOKENS_IN
-from real import FAULT, MOCK, RepositoryTest, committed, fault, git, kill, requests, run, show, until
+from real import (
+    FAULT,
+    RepositoryTest,
+    committed,
+    fault,
+    git,
+    kill,
+    requests,
+    run,
+    show,
+    start_gemini_model,
+    until,
+)
 
 # What Claude Code reports for one reply of the model, with an API key.
 PRICE = 0.006
@@ -158,24 +167,7 @@ class AgentTest(RepositoryTest):
         self.assertEqual(run("agent", "claude", *options, "script: slow 20"), "." * 20 + ANSWER)
 
     def test_gemini_edits_a_file_and_takes_a_reply(self):
-        command = [sys.executable, "-B", Path(__file__).with_name("mock_gemini.py"), "8098", MOCK]
-        mock = subprocess.Popen(command, stderr=subprocess.DEVNULL)
-        self.addCleanup(mock.wait)
-        self.addCleanup(mock.kill)
-
-        def is_listening():
-            with socket.socket() as client:
-                return client.connect_ex(("127.0.0.1", 8098)) == 0
-
-        until(is_listening)
-        settings = {
-            "security": {"auth": {"selectedType": "gemini-api-key"}},
-            "privacy": {"usageStatisticsEnabled": False},
-            "general": {"enableAutoUpdate": False, "enableAutoUpdateNotification": False},
-        }
-        (Path.home() / ".gemini").mkdir()
-        (Path.home() / ".gemini/settings.json").write_text(json.dumps(settings))
-        env = {**os.environ, "GOOGLE_GEMINI_BASE_URL": "http://127.0.0.1:8098", "GEMINI_API_KEY": "dummy"}
+        env = {**os.environ, **start_gemini_model(self)}
         answer = run("agent", "gemini", "--name", "t", "--wait", "--model", "gemini-2.5-pro", "hi", env=env)
         self.assertEqual((answer, committed("t")), (ANSWER, ["a.txt"]))
         session = show("t")["session_id"]
