@@ -25,7 +25,7 @@ use super::forms::*;
 use super::live;
 use super::problem::{Answer, Problem};
 use crate::view::times::now;
-use actions::{cancel, reply, retry};
+use actions::{cancel, cancel_batch, reply, retry, retry_batch};
 use batches::{batch, batch_tasks, batches, submit_batch};
 use diffs::{diff, raw_diff};
 use logs::{live_log, log, raw_log};
@@ -148,6 +148,19 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
             "List the tasks of a batch by their numbers",
             batch_tasks,
         ),
+        Endpoint::new(
+            post("/batches/{batch}/cancel"),
+            Operate,
+            "Cancel the unfinished tasks of a batch",
+            cancel_batch,
+        ),
+        Endpoint::new(
+            post("/batches/{batch}/retry"),
+            Operate,
+            "Retry the failures of a batch",
+            retry_batch,
+        )
+        .creates(),
         Endpoint::new(
             get("/report"),
             Read,

@@ -110,7 +110,9 @@ fn the_routes_of_a_task_take_a_batch_or_say_why_not() {
         server.ask("GET", "/api/v1/batches/b.1", "").with(404);
         server.ask("GET", "/api/v1/batches/b/tasks?cursor=x", "").with(400);
 
-        assert_eq!(keyed("submit", "/tasks/b/cancel", &json!({})).with(403)["code"], "scope");
+        for path in ["/tasks/b/cancel", "/batches/b/cancel", "/batches/b/retry"] {
+            assert_eq!(keyed("submit", path, &json!({})).with(403)["code"], "scope");
+        }
         let cancelled =
             post(&server, &format!("/tasks/{}/cancel", id.as_str().unwrap()), "").with(200);
         assert_eq!(

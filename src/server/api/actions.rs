@@ -8,7 +8,8 @@ use leasehold::domain::redrive::NewTry;
 use leasehold::environment::Environment;
 use leasehold::store::Run;
 
-use crate::server::answers::{OrBatch, Task};
+use crate::server::{Web, actor};
+use crate::server::answers::{OrBatch, ShownBatch, Task};
 use crate::server::endpoint::{Input, Nothing};
 use crate::server::forms::{ReplyForm, RetryForm, status};
 use crate::server::problem::{Answer, Problem};
@@ -96,6 +97,17 @@ pub(super) async fn cancel(input: Input<Nothing, Nothing>) -> Answer<OrBatch<Tas
 pub(super) async fn retry(input: Input<Nothing, RetryForm>) -> Answer<OrBatch<Task>> {
     let key = input.key()?;
     input.web.retry(&input.name, key, input.body).await
+}
+
+pub(super) async fn cancel_batch(input: Input<Nothing, Nothing>) -> Answer<ShownBatch> {
+    let batch = input.web.queue.batch(&input.name).await?;
+    input.web.cancel_batch(batch).await
+}
+
+pub(super) async fn retry_batch(input: Input<Nothing, RetryForm>) -> Answer<ShownBatch> {
+    let statuses: Result<Vec<_>, _> = input.body.statuses.iter().map(|word| status(word)).collect();
+    let batch = input.web.queue.batch(&input.name).await?;
+    input.web.retry_batch(batch, statuses.map_err(Problem::invalid)?, input.body.env).await
 }
 
 pub(super) async fn reply(input: Input<Nothing, ReplyForm>) -> Answer<Task> {
