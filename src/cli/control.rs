@@ -68,6 +68,13 @@ pub(crate) fn options_of(worker: Pid) -> Result<Vec<String>, Failure> {
     Ok(options)
 }
 
+/// A variable that a worker was started with, and its value.
+pub(crate) fn variable_of(worker: Pid, name: &str) -> Option<(&str, String)> {
+    let environment = fs::read(format!("/proc/{}/environ", worker.as_raw_nonzero())).ok()?;
+    let value = |entry: &str| Some(entry.strip_prefix(name)?.strip_prefix('=')?.to_owned());
+    Some((name, String::from_utf8_lossy(&environment).split('\0').find_map(value)?))
+}
+
 /// Whether systemd has started this worker.
 pub(crate) fn is_of_systemd(worker: Pid) -> Result<bool, Failure> {
     let environment = fs::read(format!("/proc/{}/environ", worker.as_raw_nonzero()))?;
@@ -119,7 +126,18 @@ pub(crate) fn start(
     store: &StoreOption,
     options: Vec<String>,
 ) -> Result<ExitCode, Failure> {
+    start_with(place, store, options, None)
+}
+
+/// As [`start`], with a variable that this shell lacks.
+pub(crate) fn start_with(
+    place: &Place,
+    store: &StoreOption,
+    options: Vec<String>,
+    variable: Option<(&str, String)>,
+) -> Result<ExitCode, Failure> {
     let mut worker = Command::new(env::current_exe()?);
+    worker.envs(variable);
     worker.arg("worker").arg(BACKGROUND).args(options);
     worker.envs(store.environment()?).envs(libpq::variables());
     let mut supervisor =

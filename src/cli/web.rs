@@ -2,9 +2,10 @@
 
 use std::fs;
 use std::net::{SocketAddr, TcpListener, TcpStream};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
+use leasehold::domain::notation::excerpt;
 use leasehold::process::machine_lock::LockDir;
 use leasehold::store::StoreUrl;
 use leasehold::{Config, host_name};
@@ -20,18 +21,21 @@ use crate::cli::args::web::{ADDRESS, ClientOptions, WebOptions};
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::server::{Access, AgentRules, Server, Settings, Site, Web, record};
+use crate::server::{Access, AgentRules, PublicUrl, Server, Settings, Site, Web, record};
 
 /// How long a running server may take to accept a connection.
 const PATIENCE: Duration = Duration::from_secs(2);
 
 /// The file in the state directory that tells `serve --link` where the server is.
 const PLACE: &str = "server";
+/// The file beside it with the address and the public URL, if the server has one.
+const PUBLIC_PLACE: &str = "public-url";
 
 /// A server that is about to start.
 pub(crate) struct Opened {
     listener: TcpListener,
-    place: PathBuf,
+    /// Whether the system chose the port.
+    has_random_port: bool,
     settings: Settings,
 }
 
@@ -73,9 +77,24 @@ pub(crate) fn open(
             "other machines can reach {address}, and tokens and output travel unencrypted: put a TLS proxy in front"
         ));
     }
-    let settings =
-        settings(store, state, locks, allow, &options.agents, options.host_name.clone(), record())?;
-    Ok(Some(Opened { listener, place: state.directory()?.join(PLACE), settings }))
+    let settings = settings(store, state, locks, allow, &options.agents, site(options)?, record())?;
+    let has_random_port = options.listen.is_some_and(|address| address.port() == 0);
+    Ok(Some(Opened { listener, has_random_port, settings }))
+}
+
+fn site(options: &WebOptions) -> Result<Site, Failure> {
+    let mut names = Vec::new();
+    for name in &options.host_name {
+        match PublicUrl::of_host_name(name) {
+            Some(origin) => names.push(origin),
+            // Earlier releases start with any text.
+            None => failure::say(&format!(
+                "warning: ignoring --host-name {:?}: give one NAME or NAME:PORT, or use --public-url for a URL with a path",
+                excerpt(name)
+            )),
+        }
+    }
+    Ok(Site::new(names, options.public()?))
 }
 
 pub(crate) fn settings(
@@ -84,7 +103,7 @@ pub(crate) fn settings(
     locks: Option<LockDir>,
     allow: &AllowOption,
     agents: &ClientOptions,
-    hosts: Vec<String>,
+    site: Site,
     metrics: Option<PrometheusHandle>,
 ) -> Result<Settings, Failure> {
     let allow_commands = allow.list()?;
@@ -103,7 +122,7 @@ pub(crate) fn settings(
         state_dir,
         locks,
         access,
-        site: Site::new(hosts),
+        site,
         variables: agents.client_env.clone(),
         agents: rules(agents),
         prepare: Box::new(limits::of_kind),
@@ -136,21 +155,43 @@ impl Opened {
     /// Starts the server, and says how to reach it: to a person, or in JSON to the program that it belongs to.
     pub(crate) async fn start(self, is_child: bool) -> Result<Server, Failure> {
         let address = self.listener.local_addr()?;
+        let (state_dir, public) =
+            (self.settings.state_dir.clone(), self.settings.site.public_url().cloned());
+        // No proxy leads to the private server of a program, which reads the same configuration.
+        let public = public.filter(|_| !(is_child && self.has_random_port));
         let server = Server::start(self.listener, Web::open(self.settings).await?).await?;
         // The server of a program does not hide one that runs for everything else.
-        if !is_child || answering(&self.place).is_none() {
-            // Without the file, people have to tell `serve --link` the address.
-            let _ = fs::write(&self.place, address.to_string());
+        if !is_child || answering(&state_dir.join(PLACE)).is_none() {
+            publish(&state_dir, address, public.as_ref());
         }
-        let link = shown(address, &server.link()?);
+        let link = shown(address, public.as_ref(), &server.link()?);
         if is_child {
             let ready = json!({ "url": format!("http://{address}"), "token": server.token()?, "link": link });
             out::print(&format!("{ready}\n"))?;
         } else {
+            if public.is_some() {
+                failure::say(&format!("listening for the proxy at http://{address}/"));
+            }
             failure::say(&format!("the dashboard is at {link} (this link signs you in once)"));
         }
         Ok(server)
     }
+}
+
+/// Without these files, people have to give `serve --link` the address and the public URL.
+fn publish(state_dir: &Path, address: SocketAddr, public: Option<&PublicUrl>) {
+    let file = state_dir.join(PUBLIC_PLACE);
+    let _ = match public {
+        Some(url) => fs::write(file, format!("{address} {url}")),
+        None => fs::remove_file(file),
+    };
+    let _ = fs::write(state_dir.join(PLACE), address.to_string());
+}
+
+/// The public URL with which the server at this address was started.
+fn published(state_dir: &Path, address: SocketAddr) -> Option<PublicUrl> {
+    let text = fs::read_to_string(state_dir.join(PUBLIC_PLACE)).ok()?;
+    text.strip_prefix(&format!("{address} "))?.parse().ok()
 }
 
 /// The address in this file, if a server answers there.
@@ -159,7 +200,10 @@ fn answering(place: &Path) -> Option<SocketAddr> {
     TcpStream::connect_timeout(&address, PATIENCE).ok().map(|_| address)
 }
 
-fn shown(address: SocketAddr, link: &str) -> String {
+fn shown(address: SocketAddr, public: Option<&PublicUrl>, link: &str) -> String {
+    if let Some(url) = public {
+        return format!("{url}/sign-in/{link}");
+    }
     let host = match address.ip().is_unspecified() {
         true => format!("{}:{}", host_name(), address.port()),
         false => address.to_string(),
@@ -170,16 +214,21 @@ fn shown(address: SocketAddr, link: &str) -> String {
 /// Creates a sign-in link for the running server.
 pub(crate) fn link(
     state_dir: &Path,
-    listen: Option<SocketAddr>,
+    options: &WebOptions,
     token: Option<&str>,
 ) -> Result<String, Failure> {
     let known = || fs::read_to_string(state_dir.join(PLACE)).ok()?.parse().ok();
-    let address = listen.or_else(known).unwrap_or(ADDRESS);
+    let address = options.listen.or_else(known).unwrap_or(ADDRESS);
     TcpStream::connect_timeout(&address, PATIENCE).map_err(|error| {
             Failure::Refused(format!(
                 "no server is listening at {address} ({error}): start one with `leasehold serve`, or with `leasehold restart --listen {ADDRESS}` in the background"
             ))
         })?;
     let access = tokens(state_dir)?;
-    Ok(shown(address, &token.map_or_else(|| access.link(), |name| access.link_for(name))?))
+    let public = match published(state_dir, address) {
+        Some(url) if options.public_url.is_none() => Some(url),
+        _ => options.public()?,
+    };
+    let link = token.map_or_else(|| access.link(), |name| access.link_for(name))?;
+    Ok(shown(address, public.as_ref(), &link))
 }

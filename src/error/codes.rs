@@ -63,6 +63,7 @@ pub const ERROR_CODES: &[(&str, &str)] = &[
     ("schedule", "The schedule is invalid, missing, or already exists."),
     ("scheduled", "The task belongs to a schedule of lionagi and cannot be retried here."),
     ("scope", "The scope of the token does not permit the request."),
+    ("sign_out_failed", "The server cannot store a sign-out, so the session is still valid."),
     ("status", "The status is not valid for this operation."),
     ("store_busy", "Another program holds the write lock. The call may be repeated."),
     ("store_corrupt", "The database is damaged."),

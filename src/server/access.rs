@@ -14,7 +14,7 @@ use rustix::rand::{GetRandomFlags, getrandom};
 use subtle::ConstantTimeEq;
 
 use sessions::Sessions;
-pub(crate) use sessions::{COOKIE_AGE, cookie_name};
+pub(crate) use sessions::{COOKIE_AGE, cookie_name, cookies};
 use tokens::Tokens;
 pub(crate) use tokens::{Token, TokenFile};
 
@@ -63,7 +63,7 @@ pub(crate) struct Access {
 impl Access {
     /// Reads the tokens from the state directory, or creates them.
     pub(crate) fn load(state_dir: &Path) -> io::Result<Access> {
-        Ok(Access { tokens: Tokens::load(state_dir)?, sessions: Sessions::new() })
+        Ok(Access { tokens: Tokens::load(state_dir)?, sessions: Sessions::new(state_dir) })
     }
 
     pub(crate) fn file(state_dir: &Path) -> PathBuf {
@@ -90,6 +90,15 @@ impl Access {
     /// Returns the value of the cookie for a token.
     pub(crate) fn exchange(&self, secret: &str) -> Option<String> {
         known(&self.tokens.current(), secret).map(sessions::session)
+    }
+
+    pub(crate) fn is_session(&self, cookie: &str) -> bool {
+        self.sessions.is_open(&self.tokens.current(), cookie)
+    }
+
+    /// Makes a cookie invalid. It blocks until that is on disk.
+    pub(crate) fn sign_out(&self, cookie: &str) -> io::Result<()> {
+        self.sessions.end(&self.tokens.current(), cookie)
     }
 
     /// The sender of this request, if it has a valid token or cookie.

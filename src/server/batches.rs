@@ -95,7 +95,7 @@ impl Web {
         let Some(_permit) = self.waits.try_acquire().ok().filter(|_| must_wait) else {
             return Ok(batch);
         };
-        let options = WaitOptions::default().timeout(timeout).fail_on_outage();
+        let options = WaitOptions::default().timeout(self.site.wait(timeout)).fail_on_outage();
         let options = options.woken_by(self.newest.subscribe());
         Ok(self.queue.wait_batch(&batch.id, options, drop).await?)
     }

@@ -16,7 +16,9 @@ mod logs;
 mod mcp;
 mod metrics;
 mod pages;
+mod prefix;
 mod problem;
+mod recheck;
 mod site;
 
 use std::any::Any;
@@ -56,7 +58,7 @@ use endpoint::{Endpoint, ROOT, leave_unread};
 pub(crate) use mcp::on_stdio;
 pub(crate) use metrics::record;
 use problem::Problem;
-pub(crate) use site::Site;
+pub(crate) use site::{PublicUrl, Site};
 
 /// Threads for requests, and how many connections each serves. More wait in the kernel.
 const THREADS: usize = 2;
@@ -182,7 +184,7 @@ impl Web {
             return Ok(task);
         };
         // Clients repeat a request that gets a 503.
-        let options = WaitOptions::default().timeout(timeout).fail_on_outage();
+        let options = WaitOptions::default().timeout(self.site.wait(timeout)).fail_on_outage();
         Ok(self.queue.wait_with(&task.id, options.woken_by(self.newest.subscribe())).await?)
     }
 }
@@ -259,13 +261,15 @@ async fn serve(
         threads.lock().unwrap_or_else(PoisonError::into_inner).push(Arbiter::current());
         let (web, endpoints) = (Arc::clone(&shared), Arc::clone(&endpoints));
         App::new()
+            .configure(|config| routes(config, &endpoints, &web.site))
             .app_data(Data::from(web))
-            .configure(|config| routes(config, &endpoints))
             .configure(pages::routes)
             .configure(mcp::routes)
             .route("/metrics", web::get().to(metrics::render))
             .default_service(web::to(pages::missing))
             .wrap(from_fn(identify))
+            .wrap(from_fn(recheck::apply))
+            .wrap(from_fn(prefix::apply))
             .wrap(from_fn(guard))
             .wrap(
                 DefaultHeaders::new()
@@ -299,9 +303,14 @@ async fn serve(
 
 /// Refuses requests of other web sites, before anything else looks at them.
 async fn guard<B: MessageBody + 'static>(
-    request: ServiceRequest,
+    mut request: ServiceRequest,
     next: Next<B>,
 ) -> Result<ServiceResponse<EitherBody<B>>, actix_web::Error> {
+    // A password is meant for a proxy, and would hide the cookie.
+    let given = request.headers().get(header::AUTHORIZATION);
+    if given.is_some_and(|given| given.as_bytes().starts_with(b"Basic ")) {
+        request.headers_mut().remove(header::AUTHORIZATION);
+    }
     let web = request.app_data::<Data<Web>>().cloned();
     if let Some(web) = web
         && let Err(problem) = web.site.check_origin(request.request())
@@ -360,8 +369,12 @@ pub(crate) fn allowed(web: &Web, request: &HttpRequest, needed: Scope) -> Result
 }
 
 /// Registers the endpoints of the API, and their description.
-fn routes(config: &mut ServiceConfig, endpoints: &Arc<Vec<Endpoint>>) {
-    let document = endpoint::document(endpoints).to_string();
+fn routes(config: &mut ServiceConfig, endpoints: &Arc<Vec<Endpoint>>, site: &Site) {
+    let mut document = endpoint::document(endpoints);
+    if let Some(url) = site.public_url() {
+        document["servers"][0]["url"] = format!("{url}{ROOT}").into();
+    }
+    let document = document.to_string();
     config.route(
         &format!("{ROOT}/openapi.json"),
         web::get().to(move || {

@@ -62,11 +62,9 @@ impl Server {
         let process = Worker::start(program, bench.log_file());
         let (address, link) = until(|| {
             let log = process.log();
-            let found =
-                log.split_once("http://").and_then(|(_, rest)| rest.split_once("/sign-in/"));
-            let found = found.and_then(|(address, rest)| {
-                Some((address.parse().ok()?, rest.split_once(' ')?.0.to_owned()))
-            });
+            let between = |start, end| Some(log.split_once(start)?.1.split_once(end)?.0);
+            let address = between("http://", '/').and_then(|address| address.parse().ok());
+            let found = address.zip(between("/sign-in/", ' ').map(str::to_owned));
             found.ok_or(log)
         });
         let tokens = fs::read_to_string(bench.file(".local/state/leasehold/tokens")).unwrap();

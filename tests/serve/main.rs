@@ -23,10 +23,12 @@ mod operate;
 mod places;
 #[path = "../support/polling.rs"]
 mod polling;
+mod proxy;
 #[path = "../support/replay.rs"]
 mod replay;
 mod report;
 mod schemas;
+mod sessions;
 #[path = "../support/skips.rs"]
 mod skips;
 mod submitters;

@@ -22,8 +22,8 @@ export class Server {
       let said = '';
       this.process.stderr.on('data', piece => {
         said += piece;
-        const found = said.match(/http:\/\/127\.0\.0\.1:(\d+)\/sign-in\/\S+(?= )/);
-        if (found) { this.port = found[1]; resolve(found[0]); }
+        const [port, link] = [/http:\/\/127\.0\.0\.1:(\d+)\//, /(\S+\/sign-in\/\S+) /].map(pattern => said.match(pattern)?.[1]);
+        if (port && link) { this.port = port; resolve(link); }
       });
       this.process.on('exit', code => reject(new Error(`the server has ended with ${code}: ${said}`)));
     });

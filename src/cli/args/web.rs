@@ -5,6 +5,11 @@ use std::net::{SocketAddr, ToSocketAddrs};
 use leasehold::domain::agent_options;
 
 use super::agent_kinds;
+use crate::cli::config;
+use crate::cli::output::failure::Failure;
+use crate::server::PublicUrl;
+
+pub(crate) const PUBLIC_URL: &str = "LEASEHOLD_PUBLIC_URL";
 
 /// Where the server listens unless told otherwise.
 pub(crate) const ADDRESS: SocketAddr =
@@ -20,8 +25,15 @@ pub(crate) struct WebOptions {
     #[arg(long, value_name = "ADDRESS:PORT", value_parser = address)]
     pub(crate) listen: Option<SocketAddr>,
     /// Let browsers reach the server under this name, such as that of a proxy. Can be repeated
+    ///
+    /// Pages of https://NAME may then send requests. Give NAME:PORT for another port than 443.
     #[arg(long, value_name = "NAME")]
     pub(crate) host_name: Vec<String>,
+    /// The URL of the dashboard behind a reverse proxy, such as https://example.com/queue/
+    ///
+    /// Links use it, its path is the prefix of all pages, and it implies --host-name. [env: LEASEHOLD_PUBLIC_URL]
+    #[arg(long, value_name = "URL")]
+    pub(crate) public_url: Option<PublicUrl>,
     #[command(flatten)]
     pub(crate) agents: ClientOptions,
 }
@@ -30,6 +42,18 @@ impl WebOptions {
     /// The same at this address.
     pub(crate) fn at(&self, address: SocketAddr) -> WebOptions {
         WebOptions { listen: Some(address), ..self.clone() }
+    }
+
+    /// The public URL from the command line, the environment or the configuration file.
+    pub(crate) fn public(&self) -> Result<Option<PublicUrl>, Failure> {
+        let (None, Some(setting)) = (&self.public_url, config::variable(PUBLIC_URL)) else {
+            return Ok(self.public_url.clone());
+        };
+        setting.to_string_lossy().parse().map(Some).map_err(|why| {
+            let name =
+                if config::is_in_environment(PUBLIC_URL) { PUBLIC_URL } else { "public_url" };
+            config::blamed(PUBLIC_URL, Failure::Refused(format!("{name}: {why}")))
+        })
     }
 }
 

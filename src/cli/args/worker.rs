@@ -188,6 +188,7 @@ impl WorkerOptions {
         let config = self.config(store)?;
         config.check()?;
         self.outbox.receiver()?;
+        self.web.public()?;
         Ok(keeps_leases(&config).map(drop)?)
     }
 

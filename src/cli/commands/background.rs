@@ -10,15 +10,16 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use super::{parallel, service};
 use crate::cli::args::store::{StateOption, StoreOption};
+use crate::cli::args::web::PUBLIC_URL;
 use crate::cli::args::worker::WorkerOptions;
 use crate::cli::control::{
-    detach, is_of_systemd, options_of, shortened, start, wait_for_end, without, worker_of,
-    worker_options,
+    detach, is_of_systemd, options_of, shortened, start_with, variable_of, wait_for_end, without,
+    worker_of, worker_options,
 };
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{out, text};
 use crate::cli::place::Place;
-use crate::cli::web;
+use crate::cli::{config, web};
 
 /// Start a worker in the background
 ///
@@ -104,6 +105,7 @@ fn restart(
 ) -> Result<ExitCode, Failure> {
     let sets_concurrency =
         options.iter().any(|word| word.starts_with("--concurrency") || word.starts_with("-j"));
+    let mut public_url = None;
     if let Some(pid) = place.worker()? {
         // Migrate first. If that fails, the old worker keeps renewing the leases of its tasks.
         drop(store.write(leasehold::Config::default())?);
@@ -116,6 +118,9 @@ fn restart(
         // The directory only says which worker is meant.
         if without(options.clone(), &["--state-dir"]).is_empty() {
             options = options_of(pid)?;
+            // Without it, a restart from another shell would lock out every browser behind the proxy.
+            public_url =
+                variable_of(pid, PUBLIC_URL).filter(|_| config::variable(PUBLIC_URL).is_none());
         }
         // While the old worker still runs, and its tasks with it.
         check(store, command, options.clone(), options_of(pid)?)?;
@@ -127,7 +132,7 @@ fn restart(
     if sets_concurrency {
         parallel::forget(place);
     }
-    start(place, store, options)
+    start_with(place, store, options, public_url)
 }
 
 impl Stop {

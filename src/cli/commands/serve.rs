@@ -13,7 +13,7 @@ use crate::cli::output::failure::Failure;
 use crate::cli::output::{out, systemd};
 use crate::cli::signals::{Signals, end_with_parent};
 use crate::cli::web;
-use crate::server::{Web, on_stdio};
+use crate::server::{Site, Web, on_stdio};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -46,10 +46,8 @@ impl Serve {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let listen = self.worker.web.listen;
         if self.link {
-            out::print(
-                &(web::link(&self.worker.state.directory()?, listen, self.token.as_deref())?
-                    + "\n"),
-            )?;
+            let state_dir = self.worker.state.directory()?;
+            out::print(&(web::link(&state_dir, &self.worker.web, self.token.as_deref())? + "\n"))?;
             return Ok(ExitCode::SUCCESS);
         }
         let web = self.worker.web.at(listen.unwrap_or(ADDRESS));
@@ -111,7 +109,7 @@ impl Mcp {
             locks,
             &self.allow,
             &self.agents,
-            Vec::new(),
+            Site::default(),
             None,
         )?;
         on_stdio(Web::open(settings).await?, this_directory()?).await.map_err(Failure::Refused)

@@ -34,7 +34,7 @@ enum Form {
     AllowList,
 }
 
-pub(crate) static VARIABLES: [Variable; 9] = [
+pub(crate) static VARIABLES: [Variable; 10] = [
     Variable {
         keys: &["store"],
         name: "LEASEHOLD_STORE",
@@ -105,6 +105,14 @@ pub(crate) static VARIABLES: [Variable; 9] = [
         flag: Some("--notify"),
         default: "",
         description: "The default receiver of notifications: a URL or command:NAME",
+        form: Form::Word,
+    },
+    Variable {
+        keys: &["worker", "public_url"],
+        name: "LEASEHOLD_PUBLIC_URL",
+        flag: Some("--public-url"),
+        default: "",
+        description: "The URL of the dashboard behind a reverse proxy, with its path prefix",
         form: Form::Word,
     },
 ];

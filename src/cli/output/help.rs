@@ -70,7 +70,15 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "drain",
             "on_stop",
         ],
-        "serve" => &["no_worker", "link", "listen", "host_name", "concurrency", "allow_command"],
+        "serve" => &[
+            "no_worker",
+            "link",
+            "listen",
+            "host_name",
+            "public_url",
+            "concurrency",
+            "allow_command",
+        ],
         "why" => &["what_if", "json"],
         "retry" => &["edit", "statuses", "since", "after"],
         "edit" => {

@@ -1,7 +1,10 @@
 //! Sign-in links and the sessions of browsers. Each is signed by a token, and ends with it.
 
+mod ended;
+
 use std::collections::BTreeMap;
 use std::io;
+use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
 use actix_web::HttpRequest;
@@ -15,6 +18,7 @@ use subtle::ConstantTimeEq;
 
 use super::random;
 use super::tokens::Token;
+use ended::{Ended, Record};
 
 /// How long a link to sign in works, and how long a browser stays signed in, in seconds.
 const LINK: f64 = 600.0;
@@ -29,11 +33,16 @@ pub(super) struct Sessions {
     pub started_at: f64,
     /// The links that were used, with the times until which they would work.
     used: Mutex<BTreeMap<String, f64>>,
+    ended: Ended,
 }
 
 impl Sessions {
-    pub(super) fn new() -> Sessions {
-        Sessions { started_at: SystemClock.now(), used: Mutex::default() }
+    pub(super) fn new(state_dir: &Path) -> Sessions {
+        Sessions {
+            started_at: SystemClock.now(),
+            used: Mutex::default(),
+            ended: Ended::new(state_dir),
+        }
     }
 
     /// Returns the value of the cookie for a link that was not used yet.
@@ -56,15 +65,29 @@ impl Sessions {
         tokens: &'a [Token],
         request: &HttpRequest,
     ) -> Option<&'a Token> {
-        let headers = request.headers();
-        let name = cookie_name(request);
-        let cookies = headers.get_all(header::COOKIE).filter_map(|value| value.to_str().ok());
-        let mut pairs =
-            cookies.flat_map(|value| value.split(';')).filter_map(|p| p.trim().split_once('='));
-        let cookie = pairs.find(|(other, _)| *other == name)?.1;
+        cookies(request).find_map(|cookie| self.open(tokens, cookie)).map(|(signer, _)| signer)
+    }
+
+    pub(super) fn is_open(&self, tokens: &[Token], cookie: &str) -> bool {
+        self.open(tokens, cookie).is_some()
+    }
+
+    /// Ends the session of a cookie, for every server of this state directory.
+    pub(super) fn end(&self, tokens: &[Token], cookie: &str) -> io::Result<()> {
+        let Some((_, record)) = self.open(tokens, cookie) else { return Ok(()) };
+        self.ended.insert(&record, SystemClock.now() as i64)
+    }
+
+    /// Checks a cookie, `SCOPE.EXPIRY.NONCE.SIGNATURE`. Those of earlier releases have no nonce.
+    fn open<'a>(&self, tokens: &'a [Token], cookie: &str) -> Option<(&'a Token, Record)> {
         let (words, signer) = verified(tokens, "session", cookie)?;
-        let until: f64 = words.split_once('.')?.1.parse().ok()?;
-        (SystemClock.now() < until).then_some(signer)
+        let record = Record {
+            token: sign(&signer.secret, "token id", ""),
+            session: sign(&signer.secret, "session id", words),
+            expiry: words.split('.').nth(1)?.parse().ok()?,
+        };
+        let is_open = (SystemClock.now() as i64) < record.expiry && !self.ended.contains(&record);
+        is_open.then_some((signer, record))
     }
 }
 
@@ -76,7 +99,9 @@ pub(super) fn link(token: &Token) -> io::Result<String> {
 
 /// The value of a cookie, which is valid as long as its token.
 pub(super) fn session(token: &Token) -> String {
-    let words = format!("{}.{:.0}", token.scope.as_str(), SystemClock.now() + SESSION);
+    // The nonce lets one browser sign out without the others.
+    let (expiry, nonce) = (SystemClock.now() + SESSION, random().unwrap_or_default());
+    let words = format!("{}.{expiry:.0}.{nonce}", token.scope.as_str());
     format!("{words}.{}", sign(&token.secret, "session", &words))
 }
 
@@ -84,6 +109,16 @@ pub(super) fn session(token: &Token) -> String {
 pub(crate) fn cookie_name(request: &HttpRequest) -> String {
     let port = request.app_config().local_addr().port();
     format!("leasehold-{port}")
+}
+
+/// The values of this server's cookies. A browser has one for each path at which it has signed in.
+pub(crate) fn cookies(request: &HttpRequest) -> impl Iterator<Item = &str> {
+    let name = cookie_name(request);
+    let headers = request.headers().get_all(header::COOKIE);
+    // The cookies of other programs on this host may have any bytes.
+    let pairs = headers.flat_map(|value| value.as_bytes().split(|byte| *byte == b';'));
+    let pairs = pairs.filter_map(|pair| str::from_utf8(pair).ok()?.trim().split_once('='));
+    pairs.filter(move |(other, _)| *other == name).map(|(_, value)| value)
 }
 
 /// Checks a signature. Returns the signed words and the token that signed them.

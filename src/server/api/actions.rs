@@ -8,7 +8,6 @@ use leasehold::domain::redrive::NewTry;
 use leasehold::environment::Environment;
 use leasehold::store::Run;
 
-use crate::server::{Web, actor};
 use crate::server::answers::{OrBatch, ShownBatch, Task};
 use crate::server::endpoint::{Input, Nothing};
 use crate::server::forms::{ReplyForm, RetryForm, status};

@@ -1,7 +1,9 @@
 // Keeps a page fresh, follows output, and lets buttons and forms call the API. Everything is set as text, never as HTML.
 'use strict';
 
-const api = '/api/v1';
+// The path prefix, if there is one. The URLs in a page already have it.
+const root = new URL('..', document.currentScript.src).pathname.slice(0, -1);
+const api = `${root}/api/v1`;
 const notice = document.getElementById('notice');
 
 function say(words, isBad) {
@@ -78,7 +80,9 @@ async function refresh() {
   isBusy = true;
   try {
     const answer = await fetch(location.href, { cache: 'no-store' });
-    if (new URL(answer.url).pathname === '/sign-in') return location.reload();
+    if (new URL(answer.url).pathname === `${root}/sign-in`) return location.reload();
+    // A proxy responds in place of a server that is down.
+    if ([502, 504].includes(answer.status)) throw new Error(answer.statusText);
     if (answer.ok) {
       const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html');
       replace(fresh);
@@ -101,7 +105,8 @@ function listen() {
   if (events) return;
   events = new EventSource(`${api}/events/live?after=${place || 'newest'}`);
   events.addEventListener('task', refresh);
-  events.addEventListener('open', () => { if (isLost) refresh(); });
+  // Without a place, the stream lacks what has happened since the page was written.
+  events.addEventListener('open', () => { if (isLost || !place) refresh(); });
   events.addEventListener('error', () => {
     if (!document.hidden) refresh();
     if (events?.readyState !== EventSource.CLOSED) return;
@@ -259,7 +264,7 @@ function outcome(verb, result) {
 // Opens the page of a new task, and shows its warnings there.
 function visit(task) {
   if (task.warnings?.length) sessionStorage.setItem('warning', task.warnings.join('; '));
-  location.assign(`/tasks/${task.id}`);
+  location.assign(`${root}/tasks/${task.id}`);
 }
 
 if (sessionStorage.getItem('warning')) say(sessionStorage.getItem('warning'), true);
@@ -284,10 +289,11 @@ document.addEventListener('click', async event => {
   if (ask && Date.now() - armedAt < 600) return;
   button.classList.remove('armed');
   button.disabled = true;
+  const isOfThisPage = button.closest('[data-part=head]');
   try {
     const told = await send('POST', post);
     const verb = post.split('/').pop();
-    if (verb === 'retry' && location.pathname.startsWith('/tasks/')) return visit(told);
+    if (verb === 'retry' && isOfThisPage) return visit(told);
     report(outcome(verb, told), told.warnings);
   } catch (error) { say(error.message, true); }
   button.disabled = false;
@@ -295,7 +301,7 @@ document.addEventListener('click', async event => {
 });
 
 const forms = {
-  signIn: async fields => { await send('POST', '/sign-in', fields); location.assign('/'); },
+  signIn: async fields => { await send('POST', `${root}/sign-in`, fields); location.assign(`${root}/`); },
   patch: async (fields, form) => {
     const given = Object.fromEntries(Object.entries(fields).filter(([name, value]) => value !== form.elements[name].defaultValue));
     if (given.priority) given.priority = Number(given.priority);
@@ -346,4 +352,8 @@ for (const current of document.querySelectorAll('.tabs [aria-current], .graph .o
   const { x, width } = current.getBoundingClientRect();
   current.closest('.tabs, .graph').scrollLeft = x + width / 2 - innerWidth / 2;
 }
-document.querySelectorAll('[data-go]').forEach(link => location.replace(link.href));
+// The request tells the server whether the cookie of a sign-in link must be Secure.
+document.querySelectorAll('[data-go]').forEach(async link => {
+  await send('PUT', `${root}/sign-in`).catch(() => {});
+  location.replace(link.href);
+});

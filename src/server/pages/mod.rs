@@ -26,7 +26,7 @@ use leasehold::domain::event::EventId;
 use maud::{DOCTYPE, Markup, html};
 use serde_json::json;
 
-use super::access::Scope;
+use super::access::{Caller, Scope};
 use super::answers::{Task, Time};
 use super::problem::Problem;
 use super::{ROOT, Web, allowed};
@@ -86,7 +86,9 @@ pub(super) fn routes(config: &mut ServiceConfig) {
         .route("/assets/style.css", file("text/css; charset=utf-8", STYLE))
         .route("/assets/script.js", file("text/javascript; charset=utf-8", SCRIPT))
         .route("/assets/icon.svg", file("image/svg+xml", ICON))
-        .service(web::resource("/sign-in").get(sign_in::page).post(sign_in::post))
+        .service(
+            web::resource("/sign-in").get(sign_in::page).post(sign_in::post).put(sign_in::confirm),
+        )
         .route("/sign-in/{link}", web::get().to(sign_in::redeem))
         .route("/sign-out", web::post().to(sign_in::sign_out))
         .route("/", web::get().to(now::page))
@@ -160,7 +162,8 @@ async fn respond(
     let path = request.path();
     // A report is read at leisure, and counts all tasks. The response to a form cannot be fetched again.
     let is_live = path != report::PATH && request.method() == Method::GET;
-    let place = Place { path, workers, newest, is_live, may_submit: reader.may_submit() };
+    let session = sign_in::session_of(web, request);
+    let place = Place { path, workers, newest, is_live, may_submit: reader.may_submit(), session };
     let text = whole(page, Some(place)).into_string();
     HttpResponse::build(status).content_type("text/html; charset=utf-8").body(text)
 }
@@ -193,6 +196,7 @@ struct Place<'a> {
     /// Whether the script reloads the page after each event.
     is_live: bool,
     may_submit: bool,
+    session: Option<Caller>,
 }
 
 /// A page with its head. Without a place it is for people who are not signed in.
@@ -204,7 +208,7 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
                 meta charset="utf-8";
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 // Under the header's `no-referrer`, a browser sends forms with the origin `null`, which is refused.
-                @if place.is_some() { meta name="referrer" content="same-origin"; }
+                meta name="referrer" content="same-origin";
                 title { (harmless(&page.title)) " · leasehold" }
                 link rel="stylesheet" href="/assets/style.css";
                 link rel="icon" href="/assets/icon.svg";
@@ -235,6 +239,7 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
                     }
                 }
                 main #main { (page.main) }
+                @if let Some(Place { session: Some(caller), .. }) = &place { (sign_in::footer(caller)) }
                 div #notice role="status" aria-live="polite" {}
             }
         }

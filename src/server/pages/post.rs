@@ -90,7 +90,7 @@ pub(super) fn status_of(problem: &Problem) -> u16 {
     problem.response().status().as_u16()
 }
 
-async fn read(request: &HttpRequest, payload: &mut Payload) -> Answer<Fields> {
+pub(super) async fn read(request: &HttpRequest, payload: &mut Payload) -> Answer<Fields> {
     // Any site can make a browser send a form with its cookie. The origin was checked if there is one, so there must be one.
     let has = |name| request.headers().contains_key(name);
     if !has(header::ORIGIN) && !has(header::AUTHORIZATION) {

@@ -1,54 +1,99 @@
 //! Signing in and out.
 
-use actix_web::http::header;
-use actix_web::web::{Data, Path, Payload};
+use std::io;
+
+use actix_web::http::StatusCode;
+use actix_web::http::header::{self, HeaderName, HeaderValue};
+use actix_web::web::{self, Data, Path, Payload};
 use actix_web::{HttpRequest, HttpResponse};
-use maud::html;
+use maud::{Markup, html};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Page, whole};
-use crate::server::access::{COOKIE_AGE, Scope, cookie_name};
+use super::{Page, post, see_other, whole};
+use crate::server::access::{COOKIE_AGE, Caller, Scope, cookie_name, cookies};
 use crate::server::endpoint::{leave_unread, read_body};
-use crate::server::problem::Problem;
+use crate::server::problem::{Answer, Problem};
 use crate::server::{Web, allowed};
+use crate::view::harmless::harmless;
+
+const ADVICE: &str = "Run this command on the server and open the link that it prints, or paste one of the server's tokens.";
+/// The longest request to sign in, in bytes.
+const LONGEST_TOKEN: usize = 4096;
 
 pub(super) async fn page(web: Data<Web>, request: HttpRequest) -> HttpResponse {
-    sign_in_with(
-        &web,
-        &request,
-        "Run this command on the server and open the link that it prints, or paste one of the server's tokens.",
-    )
+    sign_in_with(&web, &request, ADVICE)
 }
 
 fn sign_in_with(web: &Web, request: &HttpRequest, words: &str) -> HttpResponse {
-    if allowed(web, request, Scope::Read).is_ok() {
-        return HttpResponse::SeeOther().insert_header((header::LOCATION, "/")).finish();
+    match allowed(web, request, Scope::Read) {
+        Ok(_) => see_other("/"),
+        Err(_) => form(words, None),
     }
+}
+
+fn form(words: &str, problem: Option<&Problem>) -> HttpResponse {
     let main = html! {
-        form.sign-in data-sign-in {
+        form.sign-in method="post" action="/sign-in" data-sign-in {
             h1 { "leasehold" }
             p.soft { (words) }
             pre { code { "leasehold serve --link" } }
             label { "Token" input type="password" name="token" autocomplete="current-password" required; }
-            p.problem role="alert" {}
+            p.problem role="alert" { @if let Some(problem) = problem { (harmless(&problem.detail)) } }
             button.main { "Sign in" }
         }
     };
-    let text = whole(&Page { title: "Sign in".into(), main }, None).into_string();
-    HttpResponse::Ok().content_type("text/html; charset=utf-8").body(text)
+    let status = problem.map_or(StatusCode::OK, |problem| problem.response().status());
+    respond(status, "Sign in", main)
 }
 
-/// The longest request to sign in, in bytes.
-const LONGEST_TOKEN: usize = 4096;
-
-#[derive(Deserialize)]
-struct Token {
-    token: String,
+fn respond(status: StatusCode, title: &str, main: Markup) -> HttpResponse {
+    let text = whole(&Page { title: title.into(), main }, None).into_string();
+    HttpResponse::build(status).content_type("text/html; charset=utf-8").body(text)
 }
 
-fn cookie(request: &HttpRequest, value: &str, age: i64) -> String {
-    format!("{}={value}; Path=/; Max-Age={age}; HttpOnly; SameSite=Strict", cookie_name(request))
+/// Sets the cookie, or with an empty value removes it.
+fn with_cookie(
+    web: &Web,
+    request: &HttpRequest,
+    value: &str,
+    mut response: HttpResponse,
+) -> HttpResponse {
+    let (name, scope) = (cookie_name(request), web.site.cookie_scope(request));
+    let age = if value.is_empty() { 0 } else { COOKIE_AGE };
+    let cookie = format!("{name}={value}; {scope}; Max-Age={age}; HttpOnly; SameSite=Strict");
+    if let Ok(cookie) = HeaderValue::try_from(cookie) {
+        response.headers_mut().insert(header::SET_COOKIE, cookie);
+    }
+    response
+}
+
+fn header_of(request: &HttpRequest, name: HeaderName) -> &str {
+    request.headers().get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
+}
+
+/// Whether a browser has sent a form. The script and programs get JSON.
+fn is_form(request: &HttpRequest) -> bool {
+    header_of(request, header::CONTENT_TYPE).starts_with("application/x-www-form-urlencoded")
+        && request.headers().contains_key(header::ORIGIN)
+}
+
+fn signed_in(is_signed_in: bool) -> HttpResponse {
+    HttpResponse::Ok().json(json!({ "signed_in": is_signed_in }))
+}
+
+async fn read_token(request: &HttpRequest, payload: &mut Payload) -> Answer<String> {
+    #[derive(Deserialize)]
+    struct Given {
+        token: String,
+    }
+
+    let length = header_of(request, header::CONTENT_LENGTH).parse::<usize>();
+    if is_form(request) && length.is_ok_and(|length| length <= LONGEST_TOKEN) {
+        return Ok(post::read(request, payload).await?.text("token").to_owned());
+    }
+    let body = read_body(request, payload, LONGEST_TOKEN).await?;
+    Ok(serde_json::from_slice::<Given>(&body).map_err(Problem::invalid)?.token)
 }
 
 pub(super) async fn post(
@@ -56,17 +101,14 @@ pub(super) async fn post(
     request: HttpRequest,
     mut payload: Payload,
 ) -> HttpResponse {
-    let session = async {
-        let body = read_body(&request, &mut payload, LONGEST_TOKEN).await?;
-        let given: Token = serde_json::from_slice(&body).map_err(Problem::invalid)?;
-        let wrong = || Problem::new(401, "wrong_token", "unknown token");
-        web.access.exchange(given.token.trim()).ok_or_else(wrong)
-    };
-    let response = match session.await {
-        Ok(session) => HttpResponse::Ok()
-            .insert_header((header::SET_COOKIE, cookie(&request, &session, COOKIE_AGE)))
-            .json(json!({ "signed_in": true })),
-        Err(problem) => problem.response(),
+    let wrong = || Problem::new(401, "wrong_token", "unknown token");
+    let token = read_token(&request, &mut payload).await;
+    let session = token.and_then(|token| web.access.exchange(token.trim()).ok_or_else(wrong));
+    let response = match (session, is_form(&request)) {
+        (Ok(session), true) => with_cookie(&web, &request, &session, see_other("/")),
+        (Ok(session), false) => with_cookie(&web, &request, &session, signed_in(true)),
+        (Err(problem), true) => form(ADVICE, Some(&problem)),
+        (Err(problem), false) => problem.response(),
     };
     leave_unread(payload, &response);
     response
@@ -86,15 +128,54 @@ pub(super) async fn redeem(
         );
     };
     let main = html! { div { h1 { "You are signed in" } p { a href="/" data-go { "Continue" } } } };
-    let text = whole(&Page { title: "Signed in".into(), main }, None).into_string();
-    HttpResponse::Ok()
-        .insert_header((header::SET_COOKIE, cookie(&request, &session, COOKIE_AGE)))
-        .content_type("text/html; charset=utf-8")
-        .body(text)
+    with_cookie(&web, &request, &session, respond(StatusCode::OK, "Signed in", main))
 }
 
-pub(super) async fn sign_out(request: HttpRequest) -> HttpResponse {
-    HttpResponse::Ok()
-        .insert_header((header::SET_COOKIE, cookie(&request, "", 0)))
-        .json(json!({ "signed_in": false }))
+/// Sets the cookie of a link again. A link is opened without an `Origin`, so behind some proxies only this request reveals HTTPS.
+pub(super) async fn confirm(web: Data<Web>, request: HttpRequest) -> HttpResponse {
+    let session = cookies(&request).find(|cookie| web.access.is_session(cookie));
+    session.map_or_else(
+        || signed_in(false),
+        |session| with_cookie(&web, &request, session, signed_in(true)),
+    )
+}
+
+pub(super) async fn sign_out(web: Data<Web>, request: HttpRequest) -> HttpResponse {
+    let (shared, sessions) =
+        (web.clone(), cookies(&request).map(str::to_owned).collect::<Vec<_>>());
+    let end = move || sessions.iter().try_for_each(|cookie| shared.access.sign_out(cookie));
+    let ended = web::block(end).await.unwrap_or_else(|error| Err(io::Error::other(error)));
+    let ended = ended.map_err(|error| {
+        let detail = format!(
+            "cannot store the sign-out in the server's state directory: {error}. \
+             The cookie was removed, but a copy of it is valid until the operator revokes your token"
+        );
+        Problem::new(500, "sign_out_failed", detail)
+    });
+    let wants_page = is_form(&request) || header_of(&request, header::ACCEPT).contains("text/html");
+    let response = match (ended, wants_page) {
+        (Ok(()), true) => see_other("/sign-in"),
+        (Ok(()), false) => signed_in(false),
+        (Err(problem), true) => form(ADVICE, Some(&problem)),
+        (Err(problem), false) => problem.response(),
+    };
+    with_cookie(&web, &request, "", response)
+}
+
+/// The owner of the request's session. A request with a token has none, and cannot sign out.
+pub(super) fn session_of(web: &Web, request: &HttpRequest) -> Option<Caller> {
+    web.access.caller(request).filter(|_| !request.headers().contains_key(header::AUTHORIZATION))
+}
+
+pub(super) fn footer(caller: &Caller) -> Markup {
+    html! {
+        footer {
+            span.soft {
+                "Signed in "
+                @if let Some(name) = &caller.name { "as " b { (harmless(name)) } " " }
+                "with the scope " (caller.scope.as_str())
+            }
+            form method="post" action="/sign-out" { button { "Sign out" } }
+        }
+    }
 }
