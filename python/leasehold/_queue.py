@@ -445,6 +445,7 @@ class Queue:
     def _open(self, method: str, path: str, body: object = None, key: str | None = None) -> HTTPResponse:
         """Sends a request, and retries while the server is unavailable. All requests are safe to repeat."""
         place = urlsplit(self.url)
+        prefix = place.path.rstrip("/")
         connect = HTTPSConnection if place.scheme == "https" else HTTPConnection
         headers = {"Authorization": f"Bearer {self._token}", "Connection": "close"}
         if key is not None:
@@ -457,7 +458,7 @@ class Queue:
             is_late = time.monotonic() >= end
             try:
                 connection = connect(place.netloc, timeout=SILENCE)
-                response = _exchange(connection, method, f"{place.path}/api/v1{path}", text, headers)
+                response = _exchange(connection, method, f"{prefix}/api/v1{path}", text, headers)
             except (OSError, HTTPException) as error:
                 if is_late:
                     advice = "start a server with `leasehold serve`"
@@ -465,7 +466,8 @@ class Queue:
             else:
                 if response.status < 400:
                     return response
-                if response.status != 503 or is_late:
+                # A proxy responds with 502 or 504 while the server is down.
+                if response.status not in (502, 503, 504) or is_late:
                     raise _refusal(response)
                 response.close()
             time.sleep(0.2)

@@ -330,6 +330,13 @@ class RequestTest(unittest.TestCase):
                 [key] = [value for name, value in body["tasks"][0].items() if name != "command"]
                 self.assertEqual((key != "k", header), (is_generated, None))
 
+    def test_a_call_outlasts_a_restart_behind_a_proxy(self) -> None:
+        responses = [mock.MagicMock(status=status) for status in (502, 504, 200)]
+        responses[-1].__enter__.return_value.read.return_value = b"[]"
+        with mock.patch("leasehold._queue._exchange", side_effect=responses) as exchange:
+            self.assertEqual(leasehold.Queue("http://127.0.0.1:0/queue/", "token").batches(), [])
+        self.assertEqual(exchange.call_args.args[2], "/queue/api/v1/batches?limit=100")
+
     def test_a_wrong_value_is_named_and_nothing_is_sent(self) -> None:
         queue = self.queue
         for error, message, call in [
