@@ -13,7 +13,7 @@ use crate::cli::output::failure::Failure;
 /// What the worker of a user has from the shell that installs it, besides the settings.
 const SHELL: [&str; 4] = ["PATH", "VIRTUAL_ENV", "XDG_STATE_HOME", "XDG_CONFIG_HOME"];
 /// The settings that are variables.
-const VARIABLES: [&str; 10] = [
+const VARIABLES: [&str; 9] = [
     "LEASEHOLD_ALLOW_COMMANDS",
     "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST",
     "LEASEHOLD_ACCEPT_KINDS",
@@ -23,7 +23,6 @@ const VARIABLES: [&str; 10] = [
     "LEASEHOLD_LOCK_DIR",
     "LEASEHOLD_GPUS",
     "LEASEHOLD_PUBLIC_URL",
-    "LEASEHOLD_SUBMITTER",
 ];
 /// The variables of libpq with which one URL can lead to different stores.
 const DATABASE: [&str; 5] = ["PGHOST", "PGHOSTADDR", "PGPORT", "PGDATABASE", "PGSERVICE"];
