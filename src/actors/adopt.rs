@@ -229,7 +229,11 @@ async fn settle(
 
 /// Requeues tasks that dead workers claimed and never started: they are running and have no directory. `known` are the
 /// attempts that had one, `removed` the directories that had to be removed.
-async fn requeue_unstarted(services: &Services, known: &HashSet<Attempt>, removed: &[PathBuf]) {
+async fn requeue_unstarted(
+    services: &Arc<Services>,
+    known: &HashSet<Attempt>,
+    removed: &[PathBuf],
+) {
     let mut owners = HashSet::new();
     for slot in &services.slots {
         match slot.owners() {

@@ -36,6 +36,7 @@ pub(crate) mod reaper;
 pub(crate) mod scheduler;
 mod schedules;
 pub(crate) mod services;
+mod sharing;
 mod start_trouble;
 pub(crate) mod state;
 pub(crate) mod studio;

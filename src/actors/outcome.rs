@@ -10,7 +10,7 @@ use tracing::{debug, info, warn};
 
 use super::services::Services;
 use super::state::TaskEnded;
-use super::{output, worktrees};
+use super::{output, sharing, worktrees};
 use crate::domain::ending::{EndedBy, Ending, Execution};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, read_args};
@@ -23,8 +23,8 @@ use crate::launch::LI_NOT_FOUND;
 use crate::launch::command::failure;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    AgentReport, AttemptEnd, Finish, FinishWith, Loss, Outcome, StoredSettings, StoredTask,
-    find_settings, find_task, is_stored,
+    AgentReport, AttemptEnd, Finish, FinishWith, LastOutput, Loss, Outcome, StoredSettings,
+    StoredTask, find_settings, find_task, is_stored,
 };
 use crate::store::{Evidence, Lane, StoreError};
 
@@ -65,7 +65,7 @@ pub(super) async fn read_idle_timeout(services: &Services, task_id: &str) -> Opt
 
 /// Stores the outcome of an attempt of this worker. Returns the end of the task, if it has ended for good.
 pub(super) async fn finish(
-    services: &Services,
+    services: &Arc<Services>,
     attempt: &Attempt,
     outcome: Outcome,
     end: Option<AttemptEnd>,
@@ -100,7 +100,7 @@ pub(super) async fn finish(
 
 /// As [`finish`], for an attempt of `owner`. Returns the new status; nothing if the lease is no longer the owner's.
 pub(super) async fn finish_of(
-    services: &Services,
+    services: &Arc<Services>,
     owner: String,
     attempt: &Attempt,
     outcome: Outcome,
@@ -111,7 +111,7 @@ pub(super) async fn finish_of(
 
 /// Reads the attempt's output, commits its work, and stores its outcome. Whoever sees the status can merge the branch.
 async fn conclude(
-    services: &Services,
+    services: &Arc<Services>,
     owner: String,
     attempt: &Attempt,
     outcome: Outcome,
@@ -135,6 +135,7 @@ async fn conclude(
         Some(found) => found.commit(services, &mut outcome).await,
         None => None,
     };
+    let last_output = sharing::last_output(services, attempt).await;
     let finish = Finish {
         attempt: attempt.clone(),
         owner,
@@ -143,7 +144,7 @@ async fn conclude(
         at: services.clock.now(),
         transition_id: services.ids.transition_id(),
     };
-    let status = store(services, finish, report).await;
+    let status = store(services, finish, report, last_output).await;
     if let Some(committed) = committed {
         committed.release(services, status).await;
     }
@@ -156,11 +157,13 @@ async fn store(
     services: &Services,
     mut finish: Finish,
     mut report: Option<AgentReport>,
+    mut last_output: Option<LastOutput>,
 ) -> Option<Status> {
     let attempt = &finish.attempt.clone();
     let (mut pause, mut tries, mut refusals) = (PAUSES.0, 0, 0);
     let status = loop {
-        match services.writer.write(FinishWith(finish.clone(), report.clone()), Lane::First).await {
+        let write = FinishWith(finish.clone(), report.clone(), last_output.clone());
+        match services.writer.write(write, Lane::First).await {
             Ok(Some(status)) => {
                 info!(%status, "ended");
                 break status;
@@ -175,6 +178,10 @@ async fn store(
             },
             Err(error) => {
                 warn!(%error, "cannot store the outcome yet");
+                if matches!(error, StoreError::Sql { .. } | StoreError::Busy { .. }) {
+                    // It may be the cause, and only followers miss it.
+                    last_output = None;
+                }
                 refusals += u32::from(matches!(error, StoreError::Sql { .. }));
                 if let Outcome::Ended(ending) = &mut finish.outcome
                     && (error.is_rule_broken() || refusals == MOST_REFUSALS)

@@ -23,7 +23,7 @@ use crate::off_thread::off_thread;
 use crate::store::ops::{
     AgentReport, AttemptEnd, KeepHome, Outcome, find_settings, find_task, task_history,
 };
-use crate::store::{HistoryEntry, Lane, StoreUrl, StoredOutput};
+use crate::store::{HistoryEntry, Lane, StoredOutput};
 
 /// How much of the end of each output is read. The last events of an agent fit into it.
 const END: u64 = 256 << 10;
@@ -51,8 +51,8 @@ pub(super) async fn look(
     let mut seen = off_thread(move || Seen::of(slots, &of)).await.unwrap_or_default();
     if let Some(end) = end {
         end.usage.cost = seen.summary.cost(None);
-        // All workers of an SQLite store are on this machine, which has the whole output.
-        if matches!(services.config.store, StoreUrl::Postgres(_)) {
+        // The user of a private store can read the whole output in the state directory.
+        if services.is_store_shared {
             end.output = seen.last.take();
         }
         if let (Some(count), Outcome::Ended(ending)) = (seen.leftovers, &mut outcome) {
@@ -176,8 +176,13 @@ impl Seen {
         let Ok(Some(written_at)) = dir.written_at() else {
             return Seen { wish, leftovers, session: resumed, ..Seen::default() };
         };
-        let stdout = dir.end_of(LogStream::Stdout, END).unwrap_or_default();
-        let stderr = dir.end_of(LogStream::Stderr, END).unwrap_or_default();
+        let read = |stream| {
+            let (bytes, _) = dir.last_bytes(stream, END).unwrap_or_default();
+            let tail = bytes[bytes.len().saturating_sub(StoredOutput::BYTES)..].to_vec();
+            (String::from_utf8_lossy(&bytes).into_owned(), tail)
+        };
+        let (stdout, stdout_tail) = read(LogStream::Stdout);
+        let (stderr, stderr_tail) = read(LogStream::Stderr);
         let agent = dir.agent();
         // A long output names its session only at its beginning.
         let session = (agent.is_some() || stdout.contains("{\"")).then(|| dir.session()).flatten();
@@ -189,10 +194,7 @@ impl Seen {
         // Starting over is free only if the next attempt will see the loss too. Otherwise it would never end.
         let has_resumed = resumed.is_some() && summary.has_lost_session() == dir.has_lost_session();
         let session = session.or(resumed).filter(|_| !summary.has_lost_session());
-        let last = |output: &str| {
-            output.as_bytes()[output.len().saturating_sub(StoredOutput::BYTES)..].to_vec()
-        };
-        let last = StoredOutput { host: host_name(), stdout: last(&stdout), stderr: last(&stderr) };
+        let last = StoredOutput { host: host_name(), stdout: stdout_tail, stderr: stderr_tail };
         Seen {
             output: format!("{stdout}\n{stderr}"),
             last: Some(last),

@@ -100,6 +100,8 @@ pub(crate) struct Services {
     /// The locks that show that this worker is alive: in the lock directory, and on the store.
     pub _alive: [Option<OwnedFd>; 2],
     pub presence: Presence,
+    /// Whether other users or hosts may use the store. They cannot read this worker's state directory.
+    pub is_store_shared: bool,
     /// Whether this worker claims with [kept leases](crate::domain::kept_lease).
     pub keeps_leases: bool,
     pub test_hook: Option<ActorTestHook>,

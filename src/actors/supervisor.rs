@@ -25,6 +25,7 @@ use super::outbox::OutboxActor;
 use super::outcome::exception;
 use super::reaper::ReaperActor;
 use super::scheduler::SchedulerActor;
+use super::sharing::share_output;
 use super::state::{Activity, State, Ticked};
 use super::worker::{Steps, Tick, WorkerActor};
 use super::{Child, ChildDown, DeathWatch};
@@ -211,6 +212,10 @@ impl Actor for SupervisorActor {
             );
             let sweeps = worktrees::sweep(Rc::clone(state), state.begin(Activity::Sweep));
             actix::spawn(sweeps.instrument(state.span.clone()));
+        }
+        if state.services.is_store_shared {
+            let sharing = share_output(Rc::clone(state), (self.open)());
+            actix::spawn(sharing.instrument(state.span.clone()));
         }
         actix::spawn(remove_old_logs(Rc::clone(state)).instrument(state.span.clone()));
     }

@@ -2,36 +2,39 @@
 
 mod attempt;
 mod chunk;
+mod elsewhere;
 mod options;
+mod shared;
 mod tail;
 
+use std::collections::HashMap;
+use std::io::ErrorKind;
 use std::time::{Duration, Instant};
 
 pub use attempt::last_output;
-use attempt::{AttemptLog, Location, named_agent, transcript_of_tail};
+pub(crate) use attempt::last_output_in;
+use attempt::{AttemptLog, Location, named_agent};
 pub use chunk::{LogChunk, LogEntry, LogNote};
 pub use options::{LogCursor, LogOptions, LogStart};
+use shared::SharedLog;
 use tail::LineSkipper;
 
 use super::{Queue, sleep};
-use crate::agents::Agent;
-use crate::domain::status::Status;
+use crate::domain::run::Attempt;
 use crate::error::{Error, InvalidArgument};
-use crate::guardian::LogStream;
 use crate::off_thread::off_thread;
-use crate::store::ops::{store_id, stored_output};
-use crate::store::{Run, StoredOutput};
+use crate::store::Run;
+use crate::store::ops::{last_lines, store_id};
 
 const CHUNK_BYTES: usize = 64 << 10;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// A worker creates the directory of an attempt shortly after the claim. Until then the attempt may still be local.
-const START_DELAY: Duration = Duration::from_secs(3);
 
 impl Queue {
     /// Opens the output of a task, while it runs or afterwards.
     ///
     /// Output is kept in the state directory of the worker that ran the attempt, if that worker uses guardians. For an attempt
-    /// on another host, the reader returns the tail that PostgreSQL has stored. A [`LogNote`] explains missing output.
+    /// on another host, the reader returns the recent output that a shared store has, a few seconds late.
+    /// [`LogEntry::Skipped`] and [`LogNote`] explain missing output.
     ///
     /// # Errors
     /// [`Error::NotFound`] if there is no such task, and [`Error::Argument`] for an attempt below 1.
@@ -67,9 +70,31 @@ impl Queue {
             state: State::Locating,
             missing_since: None,
             last_note: None,
+            shared: None,
+            polled_at: None,
             task,
             options,
         })
+    }
+
+    /// Returns the last lines that workers have copied to the store, by the id of the task. It covers running tasks.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    #[doc(hidden)]
+    pub async fn stored_last_lines(
+        &self,
+        tasks: &[&Run],
+    ) -> Result<HashMap<String, String>, Error> {
+        if tasks.is_empty() {
+            return Ok(HashMap::new());
+        }
+        let latest =
+            |task: &&Run| Attempt { task_id: task.id.clone(), attempt: task.lease_attempts };
+        let lines = self.read(last_lines(tasks.iter().map(latest).collect())).await?;
+        let text =
+            |(id, line): (String, Vec<u8>)| (id, String::from_utf8_lossy(&line).into_owned());
+        Ok(lines.into_iter().map(text).collect())
     }
 }
 
@@ -88,6 +113,9 @@ pub struct Logs {
     missing_since: Option<Instant>,
     /// Keeps a follower from repeating at each poll why it is waiting.
     last_note: Option<LogNote>,
+    /// Present while the attempt is read from the store.
+    shared: Option<SharedLog>,
+    polled_at: Option<Instant>,
 }
 
 #[derive(Debug)]
@@ -146,8 +174,16 @@ impl Logs {
             let Some(mut log) = log else { return Ok(None) };
             Ok(log.read(max_bytes.max(1))?.map(|chunk| (log, chunk)))
         });
-        let mut chunk = match read.await.flatten().map_err(|source| Error::Output { source })? {
+        let (read, denied) = match read.await.flatten() {
+            // The state directory of another user is like that of another host.
+            Err(error) if error.kind() == ErrorKind::PermissionDenied && self.is_store_shared() => {
+                (None, Some(error))
+            }
+            read => (read.map_err(|source| Error::Output { source })?, None),
+        };
+        let mut chunk = match read {
             Some((log, chunk)) => {
+                self.shared = None;
                 self.start = chunk.cursor.map_or(self.start, LogStart::Cursor);
                 self.state = match chunk.has_ended {
                     true => self.after_attempt(),
@@ -158,8 +194,13 @@ impl Logs {
             }
             // The directory was removed. The next call reads the task again to find out why.
             None if was_open => LogChunk::empty(self.attempt),
-            None => self.without_directory().await?,
+            None => self.without_directory(max_bytes.max(1)).await?,
         };
+        if let Some(source) = denied.filter(|_| chunk.entries == [LogEntry::Note(LogNote::Missing)])
+        {
+            self.state = State::Locating;
+            return Err(Error::Output { source });
+        }
         self.skipper.apply(&mut chunk.entries);
         Ok(Some(chunk))
     }
@@ -176,6 +217,10 @@ impl Logs {
             task_id: self.task.id.clone(),
             attempt: self.attempt,
         }
+    }
+
+    fn is_store_shared(&self) -> bool {
+        self.queue.shared.url.check_private().is_err()
     }
 
     fn is_task_over(&self) -> bool {
@@ -196,6 +241,7 @@ impl Logs {
             self.attempt += 1;
             (self.state, self.start) = (State::Locating, LogStart::Beginning);
             (self.missing_since, self.last_note) = (None, None);
+            (self.shared, self.polled_at) = (None, None);
             self.skipper = LineSkipper::default();
             return Ok(Some(LogChunk::empty(self.attempt)));
         }
@@ -204,69 +250,5 @@ impl Logs {
             return Ok(None);
         }
         Ok(Some(LogChunk { is_caught_up: true, ..LogChunk::empty(self.attempt) }))
-    }
-
-    /// Explains why the attempt has no directory on this machine, and returns what the store has instead.
-    async fn without_directory(&mut self) -> Result<LogChunk, Error> {
-        let mut chunk = LogChunk { is_caught_up: true, ..LogChunk::empty(self.attempt) };
-        let (latest, follows) = (self.task.lease_attempts, self.options.follows);
-        let note = if latest == 0 || (self.attempt > latest && !self.is_task_over()) {
-            // Everything that it will write is new to this reader.
-            if matches!(self.start, LogStart::LastLines(_) | LogStart::LastBytes(_)) {
-                self.start = LogStart::Beginning;
-            }
-            Some(LogNote::NotStarted)
-        } else if self.attempt == latest && self.task.status == Status::Running.as_str() {
-            let since = self.missing_since.get_or_insert_with(Instant::now);
-            let worker = self.task.leased_by.clone().unwrap_or_default();
-            (!follows || since.elapsed() >= START_DELAY).then_some(LogNote::Remote { worker })
-        } else {
-            (chunk.entries, chunk.has_ended) = (self.stored_tail().await?, true);
-            self.state = self.after_attempt();
-            return Ok(chunk);
-        };
-        if !follows || self.is_task_over() {
-            self.state = State::Done;
-        }
-        if note.is_some() && note != self.last_note {
-            chunk.entries.extend(note.clone().map(LogEntry::Note));
-            self.last_note = note;
-        }
-        Ok(chunk)
-    }
-
-    async fn stored_tail(&self) -> Result<Vec<LogEntry>, Error> {
-        let stored = match self.queue.is_complete() {
-            true => self.queue.read(stored_output(self.task.id.clone(), self.attempt)).await?,
-            false => None,
-        };
-        let Some(StoredOutput { host, stdout, stderr }) = stored else {
-            return Ok(vec![LogEntry::Note(LogNote::Missing)]);
-        };
-        let mut agent = None;
-        if self.options.as_transcript {
-            let format = self.queue.agent_result(&self.task.id).await?.format;
-            agent = format.as_deref().and_then(Agent::named).or_else(|| named_agent(&self.task));
-        }
-        let mut entries = vec![LogEntry::Note(LogNote::StoredTail { host })];
-        for (stream, mut bytes) in [(LogStream::Stdout, stdout), (LogStream::Stderr, stderr)] {
-            if bytes.is_empty() || self.options.stream.is_some_and(|only| only != stream) {
-                continue;
-            }
-            if let Some(agent) = agent {
-                bytes =
-                    transcript_of_tail(agent, &bytes, bytes.len() >= StoredOutput::BYTES).into();
-            }
-            let mut output = vec![LogEntry::Output(stream, bytes)];
-            // The store does not have their order, so neither stream may push the other one out.
-            if let LogStart::LastBytes(count) = self.start {
-                tail::keep_last_bytes(&mut output, count, self.options.drops_redraws);
-            }
-            entries.append(&mut output);
-        }
-        if let LogStart::LastLines(count) = self.start {
-            tail::keep_last_lines(&mut entries, count, self.options.splits_at_carriage_returns);
-        }
-        Ok(entries)
     }
 }

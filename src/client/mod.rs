@@ -60,6 +60,7 @@ pub use explain::WhatIf;
 pub use find::Found;
 pub use left_out::{LeftOut, LeftOutReason, TaskRef};
 pub use listing::{MOST_COUNTED, TaskCursor, TaskFilter, TaskGroup, TaskPage};
+pub(crate) use logs::last_output_in;
 pub use logs::{LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, Logs, last_output};
 pub use new_task::NewTask;
 pub use overview::{Activity, Backlog, Overview, Waiting};

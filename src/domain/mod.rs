@@ -24,7 +24,7 @@ pub use tasks::{
     submitter, task, transition, workflow, worktree,
 };
 pub use text::{bashism, decode, harmless, json, nearest, notation, secret};
-pub(crate) use text::{stored_names, timestamp};
+pub(crate) use text::{excerpt, stored_names, timestamp};
 
 pub use compat::modules::*;
 

@@ -37,7 +37,7 @@ pub const ERROR_CODES: &[(&str, &str)] = &[
     ),
     ("no_diff", "The task has not started, or its diff is not available on this host."),
     ("no_limit", "The limit does not exist."),
-    ("no_output", "This host has no output for the attempt."),
+    ("no_output", "Neither this host nor the store has output of the attempt."),
     ("no_start_time", "The task has no start time to change."),
     ("no_transaction", "The host's connection has no open transaction."),
     ("no_worktree", "The task has no git worktree, and so no diff."),

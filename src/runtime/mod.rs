@@ -226,6 +226,7 @@ impl Runtime {
             gpus,
             times: LeaseTimes::of(config.queue.lease_ttl),
             machine: locks.as_ref().and_then(|locks| locks.machine().ok()),
+            is_store_shared: config.store.check_private().is_err(),
             keeps_leases: keeps_leases && on_store.is_some(),
             _alive: [alive, on_store],
             presence,

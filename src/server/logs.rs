@@ -10,7 +10,7 @@ use leasehold::Error;
 use leasehold::client::{
     LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, LogStream, Logs,
 };
-use leasehold::store::Run;
+use leasehold::store::{Run, StoredOutput};
 use schemars::JsonSchema;
 use search::Search;
 use serde::{Deserialize, Serialize};
@@ -116,6 +116,7 @@ impl LogPart {
                 LogEntry::Cut(stream, bytes) => {
                     self.push(stream, format!("\n[{bytes} bytes are not kept]\n"));
                 }
+                LogEntry::Skipped(stream, bytes) => self.push(stream, skipped_line(bytes)),
                 LogEntry::Lost(gap) => self.push(gap.stream, gap.line()),
                 LogEntry::Note(note) => self.add_note(note.to_string()),
                 _ => {}
@@ -146,6 +147,10 @@ impl LogPart {
     pub(crate) fn text(&self) -> String {
         self.pieces.iter().map(|piece| piece.text.as_str()).collect()
     }
+}
+
+fn skipped_line(bytes: u64) -> String {
+    format!("\n[{bytes} bytes skipped]\n")
 }
 
 /// Parses the `next` of an earlier part.
@@ -270,7 +275,7 @@ impl Reader {
     }
 }
 
-/// The whole output as the task wrote it. A line stands for each part that was lost.
+/// The whole output as the task wrote it. A line stands for each part that was lost, or that the store lacks.
 pub(crate) async fn whole(
     web: &Web,
     task: &Run,
@@ -278,7 +283,9 @@ pub(crate) async fn whole(
 ) -> Result<impl Stream<Item = io::Result<Bytes>> + use<>, Problem> {
     let options = LogOptions::new(&web.state_dir).attempt(attempt);
     let mut logs = web.queue.logs(&task.id, options).await?;
-    let missing = || Problem::new(404, "no_output", "this host has no output of this attempt");
+    let missing = || {
+        Problem::new(404, "no_output", "neither this host nor the store has output of this attempt")
+    };
     let first = logs.read(USUAL).await.map_err(problem)?.and_then(raw).ok_or_else(missing)?;
     let rest = stream::try_unfold(logs, |mut logs| async move {
         let Some(chunk) = logs.read(USUAL).await.map_err(io::Error::other)? else {
@@ -294,12 +301,25 @@ pub(crate) async fn whole(
         .filter(move |bytes| std::future::ready(is_sent(bytes))))
 }
 
-/// Returns `None` for a chunk that does not come from the files of this host.
+/// Returns `None` if the attempt has no output that this host could read.
 fn raw(chunk: LogChunk) -> Option<Bytes> {
+    if let [LogEntry::Note(LogNote::NothingStored { .. })] = chunk.entries[..] {
+        return Some(Bytes::new());
+    }
     chunk.cursor?;
+    let may_be_cut = chunk.entries.iter().any(
+        |entry| matches!(entry, LogEntry::Output(_, bytes) if bytes.len() >= StoredOutput::BYTES),
+    );
     let mut raw = Vec::new();
     for entry in chunk.entries {
         match entry {
+            LogEntry::Note(note @ LogNote::StoredTail { .. }) if may_be_cut => {
+                raw.extend(format!("[{note}]\n").bytes());
+            }
+            LogEntry::Note(note @ LogNote::Incomplete) => {
+                raw.extend(format!("\n[{note}]\n").bytes())
+            }
+            LogEntry::Skipped(_, bytes) => raw.extend(skipped_line(bytes).bytes()),
             LogEntry::Output(_, bytes) => raw.extend_from_slice(&bytes),
             LogEntry::Lost(gap) => raw.extend_from_slice(gap.line().as_bytes()),
             _ => {}

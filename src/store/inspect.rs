@@ -37,7 +37,7 @@ fn names(columns: &impl QueryFragment<Sqlite>) -> Vec<String> {
 }
 
 /// The tables that the migrations create. In a new store none of them may exist.
-const OUR_TABLES: [&str; 32] = [
+const OUR_TABLES: [&str; 33] = [
     "schedules",
     "invocations",
     "schedule_runs",
@@ -60,6 +60,7 @@ const OUR_TABLES: [&str; 32] = [
     "leasehold_dependencies",
     "leasehold_schedules",
     "leasehold_outputs",
+    "leasehold_output_chunks",
     "leasehold_agent_runs",
     "leasehold_conversations",
     "leasehold_replies",

@@ -283,6 +283,23 @@ diesel::table! {
         host -> Text,
         stdout -> Binary,
         stderr -> Binary,
+        stdout_end -> Nullable<BigInt>,
+        stderr_end -> Nullable<BigInt>,
+    }
+}
+
+diesel::table! {
+    leasehold_output_chunks (task_id, attempt, written) {
+        task_id -> Text,
+        attempt -> Integer,
+        written -> BigInt,
+        stdout_end -> BigInt,
+        stderr_end -> BigInt,
+        stored_at -> Double,
+        host -> Text,
+        format -> Nullable<Text>,
+        last_line -> Binary,
+        pieces -> Binary,
     }
 }
 

@@ -200,17 +200,20 @@ fn the_output_of_a_busy_task_is_read_and_searched() {
 }
 
 #[test]
-fn another_host_shows_the_end_of_an_output() {
+fn another_host_shows_recent_output_and_then_the_end() {
     on_postgres(|bench| {
         let elsewhere = bench.file("elsewhere").display().to_string();
         let worker = bench.worker(&["--state-dir", &elsewhere]).ready();
         let server = Server::start(bench, &["--no-worker"]);
-        let id = server.submit("seq 5000; echo last; echo bad >&2; touch written; sleep 600");
+        let id = server.submit("seq 5000; echo last; echo bad >&2; sleep 600");
         let log = || server.get(&format!("/tasks/{id}/log"));
         until(|| check(server.get(&format!("/tasks/{id}"))["status"] == "running", "not yet"));
-        assert!(log()["note"].as_str().unwrap().contains("is on the host"), "{}", log());
-        assert_eq!(log()["has_ended"], false);
-        until(|| check(bench.file("written").exists(), "nothing is written"));
+        let raw = || server.ask("GET", &format!("/api/v1/tasks/{id}/log/raw"), "").body;
+        until(|| check(raw().contains("last\n") && raw().contains("bad\n"), "nothing is stored"));
+        let running = log();
+        assert!(running["note"].as_str().unwrap().contains("recent output"), "{running}");
+        assert_eq!(running["has_ended"], false);
+        assert!(running["pieces"][0]["text"].as_str().unwrap().starts_with("1\n2\n"));
         server.ask("POST", &format!("/api/v1/tasks/{id}/cancel"), "").with(200);
         assert_eq!(server.ended(&id)["status"], "cancelled");
         let part = log();
@@ -219,6 +222,10 @@ fn another_host_shows_the_end_of_an_output() {
         let text = part["pieces"][0]["text"].as_str().unwrap();
         assert!(text.ends_with("5000\nlast\n") && text.len() == 16 << 10, "{}", text.len());
         assert_eq!(part["pieces"][1], json!({ "output": "stderr", "text": "bad\n" }));
+        let rest =
+            server.get(&format!("/tasks/{id}/log?from={}", running["next"].as_str().unwrap()));
+        assert_eq!(json!([rest["pieces"], rest["has_ended"]]), json!([[], true]));
+        assert!(raw().contains("[only the end is shown") && raw().contains("5000\nlast\n"));
         let found = server.get(&format!("/tasks/{id}/log?search=LAST"));
         assert_eq!(found["pieces"], json!([{ "output": "stdout", "text": "last\n" }]));
         let live = server.ask("GET", &format!("/api/v1/tasks/{id}/log/live"), "").body;

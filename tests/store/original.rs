@@ -198,6 +198,7 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
             "table leasehold_meta",
             "table leasehold_migrations",
             "table leasehold_missed_runs",
+            "table leasehold_output_chunks",
             "table leasehold_outputs",
             "table leasehold_pauses",
             "table leasehold_removed_costs",

@@ -67,6 +67,7 @@ mod receiver;
 mod restoring;
 mod schedules;
 mod settings;
+mod sharing;
 mod shutting;
 #[path = "../support/skips.rs"]
 mod skips;

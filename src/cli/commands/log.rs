@@ -42,6 +42,8 @@ Examples:
 ///
 /// Output stays on the machine that ran the task, for as long as the worker's --keep-for and --keep-mib allow. The middle of a
 /// long output is cut. A worker with --supervision direct keeps no output.
+///
+/// On a shared store, other hosts and users get the recent output, a few seconds late. A note reports each part that is skipped.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Log {
@@ -174,7 +176,7 @@ impl Log {
                 failure::say(&no_output(task, attempt));
             }
             // The user asked for a tail, and each gap is reported where it is.
-            LogNote::Truncated | LogNote::Unwritten(_) => {}
+            LogNote::Truncated | LogNote::Unwritten(_) | LogNote::Incomplete => {}
             note => failure::say(&note.to_string()),
         }
         Ok(())
@@ -217,6 +219,8 @@ impl Printer {
                     self.report_gaps();
                     failure::say(&format!("{bytes} bytes are not kept"));
                 }
+                LogEntry::Skipped(_, bytes) => failure::say(&format!("{bytes} bytes skipped")),
+                LogEntry::Note(note @ LogNote::Incomplete) => failure::say(&note.to_string()),
                 LogEntry::Output(_, bytes) => {
                     self.report_gaps();
                     let text = self.terminal.as_mut().map(|terminal| terminal.harmless(bytes));

@@ -23,7 +23,7 @@ use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Colour, paint};
 use crate::view::harmless::harmless;
-use crate::view::outputs::last_line;
+use crate::view::outputs::last_lines;
 use crate::view::reasons::reasons;
 use crate::view::tasks::{
     Labels, attention_of, command_of, number, omitted, omitted_ended, omitted_waiting, outcome_of,
@@ -136,10 +136,11 @@ impl Overview {
             }
             _ => Vec::new(),
         };
+        let last = last_lines(queue, &slots, seen.running.iter().take(MOST_RUNNING)).await;
         let line = |task: &Run| Line {
             mark: ("●", Colour::Cyan),
             time: labels.duration(task).map(text::length).unwrap_or_default(),
-            note: harmless(&last_line(&slots, task).unwrap_or_default()),
+            note: last.get(&task.id).map(|line| harmless(line)).unwrap_or_default(),
             ..Line::of(task, labels)
         };
         let lines: Vec<Line> = seen.running.iter().take(MOST_RUNNING).map(line).collect();

@@ -247,9 +247,12 @@ pub(super) fn transcript_of_tail(agent: &'static Agent, tail: &[u8], is_cut: boo
 #[doc(hidden)]
 pub fn last_output(slots: &[PathBuf], task: &Run) -> Option<String> {
     let dir = AttemptDir::locate(slots, &task.id, task.lease_attempts.into()).ok()??;
-    let Some(agent) = dir.agent().or_else(|| named_agent(task)) else {
-        return dir.last_line().ok()?;
-    };
+    last_output_in(&dir, dir.agent().or_else(|| named_agent(task)))
+}
+
+/// As [`last_output`], for the attempt of this directory.
+pub(crate) fn last_output_in(dir: &AttemptDir, agent: Option<&'static Agent>) -> Option<String> {
+    let Some(agent) = agent else { return dir.last_line().ok()? };
     [LogStream::Stdout, LogStream::Stderr].into_iter().find_map(|stream| {
         let tail = dir.end_of(stream, LAST_LINE_WINDOW as u64).ok()?;
         // An event that is still being written cannot be parsed.

@@ -14,7 +14,7 @@ pub struct LogChunk {
     pub attempt: i32,
     /// The output and its gaps, in the order in which the task wrote them.
     pub entries: Vec<LogEntry>,
-    /// Where another reader can resume. `None` if the chunk was not read from files on this machine.
+    /// Where another reader can resume. `None` if no output of the attempt was found.
     pub cursor: Option<LogCursor>,
     /// Whether this is the last chunk of an attempt that has ended.
     pub has_ended: bool,
@@ -69,6 +69,8 @@ pub enum LogEntry {
     Lost(LogGap),
     /// A note about the attempt as a whole.
     Note(LogNote),
+    /// This many bytes are missing here, because the store has only the recent output of another host.
+    Skipped(LogStream, u64),
 }
 
 impl LogEntry {
@@ -104,6 +106,18 @@ pub enum LogNote {
     },
     /// No output of this attempt is available.
     Missing,
+    /// The output is not in this state directory. What the store has of its recent output follows.
+    Recent {
+        /// The host of the attempt.
+        host: String,
+    },
+    /// The attempt is running elsewhere, and the shared store has none of its output yet.
+    NothingStored {
+        /// The id of its worker.
+        worker: String,
+    },
+    /// The attempt has ended, and may have written more than the store has.
+    Incomplete,
 }
 
 impl fmt::Display for LogNote {
@@ -123,6 +137,17 @@ impl fmt::Display for LogNote {
             LogNote::StoredTail { host } => {
                 write!(f, "only the end is shown; the full output is on host {host}")
             }
+            LogNote::Recent { host } if *host == host_name() => write!(
+                f,
+                "showing recent output; the full output is in another state directory on {host}"
+            ),
+            LogNote::Recent { host } => {
+                write!(f, "showing recent output; the full output is on host {host}")
+            }
+            LogNote::NothingStored { worker } => write!(f, "no output from worker {worker} yet"),
+            LogNote::Incomplete => f.write_str(
+                "the attempt has ended, and its last output may not have reached the store",
+            ),
             LogNote::Missing => f.write_str(
                 "no output is available: the attempt ran elsewhere, or its output was deleted",
             ),

@@ -62,7 +62,7 @@ pub(super) fn keep_last_lines(entries: &mut Vec<LogEntry>, count: u64, splits_at
             !bytes.is_empty()
         }
         // A cut before the tail takes nothing from it.
-        LogEntry::Cut(..) => skipper.lines_left == 0,
+        LogEntry::Cut(..) | LogEntry::Skipped(..) => skipper.lines_left == 0,
         _ => true,
     });
     true
@@ -89,7 +89,7 @@ pub(super) fn keep_last_bytes(
             !bytes.is_empty()
         }
         LogEntry::Note(_) => true,
-        LogEntry::Cut(..) | LogEntry::Lost(_) => false,
+        LogEntry::Cut(..) | LogEntry::Skipped(..) | LogEntry::Lost(_) => false,
     });
     true
 }

@@ -39,6 +39,22 @@ pub struct LogPlace {
 }
 
 impl LogPlace {
+    /// A place after all output.
+    pub(crate) const END: LogPlace = LogPlace::at([MAX_OFFSET - 1; 2]);
+
+    /// The place after so many bytes of standard output and standard error. A reader finds the order from there by itself.
+    pub(crate) const fn at(offsets: [u64; 2]) -> LogPlace {
+        LogPlace { offsets, changes: 0 }
+    }
+
+    pub(crate) fn offsets(self) -> [u64; 2] {
+        self.offsets
+    }
+
+    pub(super) fn with_offsets(self, offsets: [u64; 2]) -> LogPlace {
+        LogPlace { offsets, ..self }
+    }
+
     /// The place so many bytes earlier in standard output and in standard error.
     #[must_use]
     pub fn rewound(self, bytes: [u64; 2]) -> LogPlace {

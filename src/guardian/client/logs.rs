@@ -94,18 +94,25 @@ impl AttemptDir {
     /// # Errors
     /// The log files cannot be read.
     pub fn end_of(&self, stream: LogStream, bytes: u64) -> io::Result<String> {
-        let end = self.written(stream)?;
+        Ok(String::from_utf8_lossy(&self.last_bytes(stream, bytes)?.0).into_owned())
+    }
+
+    /// As [`AttemptDir::end_of`], unchanged. Also returns whether no part is missing.
+    pub(crate) fn last_bytes(&self, stream: LogStream, bytes: u64) -> io::Result<(Vec<u8>, bool)> {
+        let (end, mut is_whole) = (self.written(stream)?, true);
         let mut log = self.log_from(stream, end.saturating_sub(bytes));
         let (mut text, mut buffer) = (Vec::new(), vec![0; (end - log.offset) as usize]);
         while log.offset < end {
-            match log.read(&mut buffer[..(end - log.offset) as usize])? {
+            let piece = log.read(&mut buffer[..(end - log.offset) as usize])?;
+            is_whole &= matches!(piece, LogPiece::Bytes(_));
+            match piece {
                 LogPiece::Bytes(length) => text.extend_from_slice(&buffer[..length]),
                 LogPiece::Cut(bytes) => text.extend_from_slice(cut_line(bytes).bytes()),
                 LogPiece::Lost(gap) => text.extend_from_slice(gap.line().as_bytes()),
                 LogPiece::Nothing | LogPiece::End => break,
             }
         }
-        Ok(String::from_utf8_lossy(&text).into_owned())
+        Ok((text, is_whole))
     }
 
     /// Returns the beginning of an output, with so many bytes at the most.

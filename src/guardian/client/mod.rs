@@ -5,6 +5,7 @@ mod attempt_dir;
 mod both_logs;
 mod connect;
 mod damage;
+mod excerpts;
 mod exit_record;
 mod fork_server;
 mod gaps;

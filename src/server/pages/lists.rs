@@ -20,7 +20,7 @@ use crate::server::Web;
 use crate::server::answers::{Schedule, Task, Time};
 use crate::server::problem::Problem;
 use crate::view::harmless::harmless;
-use crate::view::outputs::last_line;
+use crate::view::outputs::last_lines;
 use crate::view::tasks::command_of_schedule;
 use crate::view::times::{length, now, time_of_schedule};
 
@@ -172,10 +172,11 @@ async fn task_list(
     };
     let near = search.and_then(|text| nearest(text, names.iter().map(String::as_str)));
     let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
-    let last = |task: &Task| {
-        let run = Run { id: task.id.clone(), lease_attempts: task.attempts, ..Run::default() };
-        task.is_running().then(|| last_line(&slots, &run)).flatten().or_else(|| task.left.clone())
-    };
+    let run =
+        |task: &Task| Run { id: task.id.clone(), lease_attempts: task.attempts, ..Run::default() };
+    let running: Vec<Run> = page.tasks.iter().filter(|task| task.is_running()).map(run).collect();
+    let lines = last_lines(&web.queue, &slots, &running).await;
+    let last = |task: &Task| lines.get(&task.id).or(task.left.as_ref()).cloned();
     let is_queue = matches!(
         filter,
         TaskFilter::Status(Status::Queued) | TaskFilter::Group(TaskGroup::Waiting)

@@ -23,7 +23,7 @@ use crate::server::Web;
 use crate::server::answers::{Limit, Task};
 use crate::server::problem::{Problem, without_advice};
 use crate::view::harmless::harmless;
-use crate::view::outputs::last_line;
+use crate::view::outputs::{last_line, last_lines};
 use crate::view::reasons::{LockLooks, needs_of, reasons};
 use crate::view::tasks::{Labels, command_of, number, omitted, omitted_ended, omitted_waiting};
 use crate::view::times::{now, short_time};
@@ -73,8 +73,9 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
     let worktrees = worktrees_of(&web.queue, &seen.ended).await?;
     let missed = web.queue.missed_runs(now() - TaskGroup::WINDOW).await?;
+    let lines = last_lines(&web.queue, &slots, running).await;
     let shown = |task: &Run| {
-        let last = last_line(&slots, task);
+        let last = lines.get(&task.id).cloned().or_else(|| last_line(&slots, task));
         let change = worktrees.get(&task.id).and_then(|tree| left_by(task, tree));
         row_with_change(
             &Task::of(task, labels.summary(task), None),

@@ -6,6 +6,7 @@ use super::change::{Made, PlainChange};
 use super::conversations::Conversation;
 use super::limits::close;
 use super::outcomes::Finish;
+use super::output_chunks::LastOutput;
 use super::tasks::{AttemptCost, list_attempts, lost_leases};
 use crate::domain::ending::Cost;
 use crate::domain::limit::UNTIL_OPENED;
@@ -41,9 +42,9 @@ pub(crate) struct AgentReport {
     pub closes: Option<(Vec<String>, String)>,
 }
 
-/// [`Finish`], in one transaction with the report of an agent.
+/// [`Finish`], in one transaction with the report of an agent and the last output for followers.
 #[derive(Debug, Clone)]
-pub(crate) struct FinishWith(pub Finish, pub Option<AgentReport>);
+pub(crate) struct FinishWith(pub Finish, pub Option<AgentReport>, pub Option<LastOutput>);
 
 impl Operation for FinishWith {
     const NAME: &'static str = Finish::NAME;
@@ -63,7 +64,7 @@ impl Operation for FinishWith {
     }
 
     fn plain_change(&self) -> Option<PlainChange<'_>> {
-        self.0.plain_change().filter(|_| self.1.is_none())
+        self.0.plain_change().filter(|_| self.1.is_none() && self.2.is_none())
     }
 
     fn after_plain_change(&self, made: Made) -> Option<Self::Output> {
@@ -72,6 +73,9 @@ impl Operation for FinishWith {
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
         let status = self.0.run(conn)?;
+        if let (Some(_), Some(output)) = (status, &self.2) {
+            output.store(conn, &self.0.attempt)?;
+        }
         let (Some(_), Some(report)) = (status, &self.1) else { return Ok(status) };
         let run = AgentRun {
             answer: fit_optional(conn, report.run.answer.as_deref())?,

@@ -24,6 +24,7 @@ mod neighbours;
 mod new_notification;
 mod outbox;
 mod outcomes;
+mod output_chunks;
 mod overview;
 mod pauses;
 mod prune;
@@ -99,6 +100,10 @@ pub use outbox::{
     next_notification, notification_history, notification_of,
 };
 pub use outcomes::{AttemptEnd, Finish, Loss, Outcome};
+pub(crate) use output_chunks::{
+    LastOutput, OutputChunk, RetireChunks, SharedOutput, StoreChunks, Tail, chunk_sizes,
+    ended_with_chunks, last_lines, shared_output,
+};
 pub(crate) use overview::count_ended;
 pub use overview::{
     Group, PartOfDay, are_unique, count_tasks, ids_beginning_with, names_of, newest_named,

@@ -1,7 +1,7 @@
 //! Finding and removing tasks that have ended.
 
 use super::{Page, Position};
-use super::{batches, conversations, lineage, removed_costs};
+use super::{batches, conversations, lineage, output_chunks, removed_costs};
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::dedup_key;
 use crate::domain::status::Status;
@@ -131,6 +131,7 @@ impl Operation for Prune {
         let tasks = diesel::delete(schedule_runs::table)
             .filter(schedule_runs::id.eq_any(ids()))
             .execute(conn)?;
+        output_chunks::forget(conn, &task_ids)?;
         lineage::forget_unused(conn, related)?;
         batches::forget_emptied(conn, &task_ids)?;
         Ok(Pruned { tasks, history })
