@@ -374,8 +374,16 @@ class Queue:
         return cast("list[Change]", self._ask("GET", f"{_path(task)}/history"))
 
     def log(self, task: str | Task) -> str:
-        """Returns the output of the latest attempt, as the task wrote it."""
+        """Returns the output of the latest attempt, as the task wrote it.
+
+        Of a task on another host it returns the recent output. A line in brackets stands for each part that is missing.
+        """
         return self._read("GET", f"{_path(task)}/log/raw").decode(errors="replace")
+
+    def follow(self, task: str | Task, *, transcript: bool = False) -> Iterator[str]:
+        """Yields the output as it is written, through retries, until the task has ended. Colours are removed."""
+        # A name could refer to a newer task after a reconnect.
+        return self._output(_path(self.get(task)), transcript)
 
     def diff(self, task: str | Task, *, max_bytes: int | None = None) -> Diff:
         """Returns the files that a task has changed in its worktree, and the first 256 KiB or ``max_bytes`` of the patch."""
@@ -427,6 +435,26 @@ class Queue:
                 pass
             finally:
                 response.close()
+
+    def _output(self, path: str, transcript: bool) -> Iterator[str]:
+        after = ""
+        while True:
+            query = urlencode({"after": after, "transcript": json.dumps(transcript)})
+            with self._open("GET", f"{path}/log/live?{query}") as response, suppress(OSError, HTTPException):
+                event = b""
+                for line in response:
+                    if line.startswith(b"event: "):
+                        event = line[7:].strip()
+                    # A lost connection may cut the last line.
+                    elif line.startswith(b"data: ") and line.endswith(b"\n"):
+                        data = json.loads(line[6:])
+                        if event == b"end":
+                            return
+                        if event == b"problem":
+                            raise Error(data["code"], data["detail"], data.get("cause"))
+                        after = data["next"] or after
+                        yield from (piece["text"] for piece in data["pieces"])
+            time.sleep(0.2)
 
     def _ask(self, method: str, path: str, body: object = None, key: str | None = None) -> Any:
         return json.loads(self._read(method, path, body, key))

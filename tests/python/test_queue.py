@@ -128,6 +128,8 @@ class QueueTest(unittest.TestCase):
             task = queue.submit(self.until("go"))["id"]
             self.assertEqual([next(events)["to"] for _ in range(2)], ["queued", "running"])
             self.until_begun()
+            output = queue.follow(task)
+            self.assertEqual(next(output), "began\n")
             [first] = workers()
             os.kill(first, signal.SIGKILL)
             # The server is away for a moment: the request waits for it.
@@ -137,6 +139,7 @@ class QueueTest(unittest.TestCase):
             ended = queue.wait(task, timeout=60)
             self.assertEqual((ended["status"], ended["attempts"]), ("completed", 1))
             self.assertEqual(queue.log(task), "began\nended\n")
+            self.assertEqual("".join(output), "ended\n")
             event = next(events)
             self.assertEqual((event["from"], event["to"]), ("running", "completed"))
 
