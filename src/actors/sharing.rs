@@ -1,9 +1,9 @@
 //! Copies the recent output of running tasks into a shared store, for readers on other hosts.
 //!
-//! This has its own connection and locks no task, so it cannot hold up a renewal. After an error, the next round sends the
-//! output again.
+//! The writes go through DbActor, behind renewals and outcomes. After an error, the next round sends the output again.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::hash_map::Entry;
+use std::collections::{HashMap, HashSet, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -23,7 +23,7 @@ use crate::off_thread::off_thread;
 use crate::store::ops::{
     LastOutput, OutputChunk, RetireChunks, StoreChunks, Tail, chunk_sizes, ended_with_chunks,
 };
-use crate::store::{Store, StoreError, StoredOutput};
+use crate::store::{StoreError, StoredOutput};
 
 /// The time between two writes.
 const INTERVAL: Duration = Duration::from_secs(2);
@@ -40,9 +40,10 @@ const MAX_LINE_CHARS: usize = 300;
 const LINGER: Duration = Duration::from_secs(60);
 
 /// Runs until the worker ends.
-pub(super) async fn share_output(state: Rc<State>, store: Store) {
+pub(super) async fn share_output(state: Rc<State>) {
     let services = &state.services;
-    let (mut sharer, mut swept_at, mut is_failing) = (None, None::<Instant>, false);
+    let mut sharer = Sharer { services: Arc::clone(services), attempts: HashMap::new() };
+    let (mut swept_at, mut is_failing) = (None::<Instant>, false);
     loop {
         sleep(INTERVAL).await;
         let mut ended = Vec::new();
@@ -52,26 +53,13 @@ pub(super) async fn share_output(state: Rc<State>, store: Store) {
             swept_at = ended.is_empty().then(Instant::now);
         }
         let running = if is_enabled(services) { state.running() } else { Vec::new() };
-        if running.is_empty() && ended.is_empty() && sharer.is_none() {
-            continue;
-        }
-        let mut current = sharer.take().unwrap_or_else(|| Sharer {
-            services: Arc::clone(services),
-            store: store.another(),
-            attempts: HashMap::new(),
-        });
-        let round = off_thread(move || {
-            let result = current.share(&running).and_then(|()| current.retire(ended));
-            // An idle worker gives the connection back.
-            (result, (!running.is_empty()).then_some(current))
-        });
-        let Ok((result, kept)) = round.await else { continue };
+        let result = sharer.share(running).await.and(sharer.retire(ended).await);
         match &result {
             Err(error) if !is_failing => warn!(%error, "other hosts cannot follow output for now"),
             Err(error) => debug!(%error, "cannot store recent output"),
             Ok(()) => {}
         }
-        (sharer, is_failing) = (kept, result.is_err());
+        is_failing = result.is_err();
     }
 }
 
@@ -88,8 +76,6 @@ fn is_old_enough(dir: &AttemptDir) -> bool {
 
 struct Sharer {
     services: Arc<Services>,
-    /// It connects at its first use.
-    store: Store,
     attempts: HashMap<Attempt, Progress>,
 }
 
@@ -119,69 +105,95 @@ impl Progress {
     }
 }
 
+/// An attempt whose log has grown.
+struct Due {
+    attempt: Attempt,
+    dir: AttemptDir,
+    from: LogPlace,
+    new_bytes: u64,
+}
+
 impl Sharer {
     /// Stores the new output of all these attempts in one write.
-    fn share(&mut self, running: &[Attempt]) -> Result<(), StoreError> {
-        let mut due = self.with_new_output(running)?;
-        // Quiet tasks come first, and leave the rest of their share to the noisy ones.
-        due.sort_by_key(|(new_bytes, ..)| *new_bytes);
-        let (mut chunks, mut places, mut room) = (Vec::new(), Vec::new(), ROUND_BYTES);
+    async fn share(&mut self, running: Vec<Attempt>) -> Result<(), StoreError> {
+        self.attempts.retain(|attempt, _| running.contains(attempt));
+        let due = if running.is_empty() { Vec::new() } else { self.due(running).await? };
+        if due.is_empty() {
+            return Ok(());
+        }
         let now = self.services.clock.now();
-        for (index, (_, attempt, dir)) in due.iter().enumerate() {
-            let Some(progress) = self.attempts.get(attempt) else { continue };
-            let share = (room / (due.len() - index)).min(TASK_BYTES);
-            let read = read_chunk(attempt, dir, progress.place, share, now, false);
-            let Some((chunk, place)) = read else { continue };
-            room = room.saturating_sub(chunk.pieces.len());
+        let read = off_thread(move || read_round(due, now)).await.unwrap_or_default();
+        let (mut chunks, mut steps) = (Vec::new(), Vec::new());
+        for (attempt, chunk, place) in read {
+            let Some(progress) = self.attempts.get(&attempt) else { continue };
             let oldest = progress.oldest_kept(&chunk);
+            steps.push((attempt, place, oldest, (chunk.written, chunk.pieces.len())));
             chunks.push((chunk, oldest));
-            places.push((attempt, place));
         }
         if chunks.is_empty() {
             return Ok(());
         }
-        let write = StoreChunks { owner: self.services.worker_id.clone(), chunks };
-        self.store.write(&write)?;
-        for ((attempt, place), (chunk, oldest)) in places.into_iter().zip(&write.chunks) {
-            let Some(progress) = self.attempts.get_mut(attempt) else { continue };
+        let owner = self.services.worker_id.clone();
+        self.services.writer.try_write(StoreChunks { owner, chunks }).await?;
+        for (attempt, place, oldest, chunk) in steps {
+            let Some(progress) = self.attempts.get_mut(&attempt) else { continue };
             progress.place = place;
-            progress.chunks.retain(|(written, _)| written >= oldest);
-            progress.chunks.push_back((chunk.written, chunk.pieces.len()));
+            progress.chunks.retain(|(written, _)| *written >= oldest);
+            progress.chunks.push_back(chunk);
         }
         Ok(())
     }
 
-    /// Returns each attempt that has new output, with the number of new bytes and its directory.
-    fn with_new_output(
-        &mut self,
-        running: &[Attempt],
-    ) -> Result<Vec<(u64, Attempt, AttemptDir)>, StoreError> {
-        self.attempts.retain(|attempt, _| running.contains(attempt));
+    async fn due(&mut self, running: Vec<Attempt>) -> Result<Vec<Due>, StoreError> {
+        let services = Arc::clone(&self.services);
+        let known: HashSet<Attempt> = self.attempts.keys().cloned().collect();
+        let with_output = move |attempt: Attempt| {
+            let dir = services.find(&attempt)?;
+            let written: u64 = dir.lengths().ok()?.iter().sum();
+            // An attempt that has ended may have been too young for a last chunk.
+            let may_begin =
+                || written > 0 && is_old_enough(&dir) && !matches!(dir.exit_record(), Ok(Some(_)));
+            (known.contains(&attempt) || may_begin()).then_some((attempt, dir, written))
+        };
+        let found =
+            off_thread(move || running.into_iter().filter_map(with_output).collect::<Vec<_>>());
         let mut due = Vec::new();
-        for attempt in running {
-            let Some(dir) = self.services.find(attempt) else { continue };
-            let written: u64 = dir.lengths().map_or(0, |lengths| lengths.iter().sum());
-            if !self.attempts.contains_key(attempt) {
-                // An attempt that has ended may have been too young for a last chunk.
-                if written == 0 || !is_old_enough(&dir) || matches!(dir.exit_record(), Ok(Some(_)))
-                {
-                    continue;
-                }
+        for (attempt, dir, written) in found.await.unwrap_or_default() {
+            let from = match self.attempts.entry(attempt.clone()) {
+                Entry::Occupied(progress) => progress.get().place,
                 // It may have been adopted.
-                let stored = self.store.read(&chunk_sizes(attempt.clone()))?;
-                self.attempts.insert(attempt.clone(), Progress::of(&stored));
-            }
-            let stored = self.attempts.get(attempt).map_or(0, |progress| progress.place.bytes());
-            if written > stored {
-                due.push((written - stored, attempt.clone(), dir));
+                Entry::Vacant(entry) => {
+                    let stored = self.services.reader.read(chunk_sizes(attempt.clone())).await?;
+                    entry.insert(Progress::of(&stored)).place
+                }
+            };
+            if written > from.bytes() {
+                due.push(Due { attempt, dir, from, new_bytes: written - from.bytes() });
             }
         }
         Ok(due)
     }
 
-    fn retire(&mut self, ended: Vec<Attempt>) -> Result<(), StoreError> {
-        if ended.is_empty() { Ok(()) } else { self.store.write(&RetireChunks(ended)) }
+    async fn retire(&self, ended: Vec<Attempt>) -> Result<(), StoreError> {
+        match ended.is_empty() {
+            true => Ok(()),
+            false => self.services.writer.try_write(RetireChunks(ended)).await,
+        }
     }
+}
+
+/// Reads a chunk of each attempt, with its end. Quiet tasks come first, and leave the rest of their share to the noisy ones.
+fn read_round(mut due: Vec<Due>, now: f64) -> Vec<(Attempt, OutputChunk, LogPlace)> {
+    due.sort_by_key(|due| due.new_bytes);
+    let (mut chunks, mut room, count) = (Vec::new(), ROUND_BYTES, due.len());
+    for (index, Due { attempt, dir, from, .. }) in due.into_iter().enumerate() {
+        let share = (room / (count - index)).min(TASK_BYTES);
+        if let Some((chunk, place)) = read_chunk(&attempt, &dir, from, share, now, false) {
+            room = room.saturating_sub(chunk.pieces.len());
+            chunks.push((attempt, chunk, place));
+        }
+    }
+    chunks
 }
 
 /// Reads what followers still need of an attempt that has ended. Returns `None` if it cannot have any chunks.

@@ -214,7 +214,7 @@ impl Actor for SupervisorActor {
             actix::spawn(sweeps.instrument(state.span.clone()));
         }
         if state.services.is_store_shared {
-            let sharing = share_output(Rc::clone(state), (self.open)());
+            let sharing = share_output(Rc::clone(state));
             actix::spawn(sharing.instrument(state.span.clone()));
         }
         actix::spawn(remove_old_logs(Rc::clone(state)).instrument(state.span.clone()));
