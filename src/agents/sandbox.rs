@@ -4,6 +4,7 @@ use std::ffi::OsStr;
 use std::process::{Command, Stdio};
 
 use crate::process::program::find;
+use crate::process::search_path::absolute_only;
 
 /// The requirements of an agent's sandbox.
 #[derive(Debug)]
@@ -29,7 +30,8 @@ impl Sandbox {
                 "use full access if the agent must run commands",
             ));
         };
-        let found = |program: &str| find(program.as_ref(), path, None).ok();
+        let path = absolute_only(path);
+        let found = |program: &str| find(program.as_ref(), Some(&path), None).ok();
         let missing: Vec<&str> =
             programs.iter().copied().filter(|program| found(program).is_none()).collect();
         if !missing.is_empty() {

@@ -56,7 +56,8 @@ pub(super) async fn prepare(
         let make = move || {
             let command = commands.recorded(&start.settings).and_then(|recorded| {
                 let command = commands.command_for(&mut start, recorded.as_ref())?;
-                commands.with_environment(command, &start.settings, recorded)
+                let command = commands.with_environment(command, &start.settings, recorded)?;
+                Ok::<_, LaunchFailure>(commands.confined(command, &start.settings))
             });
             (start, command)
         };
@@ -95,6 +96,24 @@ impl Commands {
                 .is_ok_and(|steps| steps.iter().any(|step| uses_li(&step.kind))),
             kind => uses_li(kind),
         }
+    }
+
+    /// Whether the submitter could run anything here anyway.
+    fn is_permitted(&self, settings: &TaskSettings) -> bool {
+        self.settings.run_permitted && settings.permitted
+    }
+
+    /// Keeps the task's directory from choosing its programs. The steps of a runner inherit that.
+    fn confined(&self, mut command: TaskCommand, settings: &TaskSettings) -> TaskCommand {
+        if !self.is_permitted(settings) {
+            if command.variable("PATH").is_none() {
+                // A runner's `PATH` replaces that of its steps.
+                let own = self.settings.env.iter().filter(|(name, _)| name == "PATH");
+                command.env.extend(own.cloned());
+            }
+            command.confine_search();
+        }
+        command
     }
 
     /// Returns the values of the placeholders. Looks for earlier attempts on this machine only if the task has a retry command.

@@ -34,6 +34,7 @@ use crate::process::Probes;
 use crate::process::bounded::Bounded;
 use crate::process::machine_lock::{ByteLocks, LockDir};
 use crate::process::program::candidates;
+use crate::process::search_path;
 
 /// How long the first heartbeat waits for the list of devices, so that `add` right after `start` knows them.
 const START_PATIENCE: Duration = Duration::from_millis(300);
@@ -112,8 +113,8 @@ impl Pool {
 
     /// Searches `PATH`, which may lead to a dead mount.
     async fn locate(&self) {
-        let path = std::env::var_os("PATH");
-        let places: Vec<PathBuf> = candidates(smi::PROGRAM.as_ref(), path.as_deref()).collect();
+        let path = search_path::own();
+        let places: Vec<PathBuf> = candidates(smi::PROGRAM.as_ref(), Some(&path)).collect();
         let mut found = Ok(None);
         for place in places {
             found = self.probes.touch(&place).await.map(|is_there| is_there.then_some(place));

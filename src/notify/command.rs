@@ -38,6 +38,7 @@ pub(super) async fn run(name: &str, delivery: &Delivery<'_>) -> Result<String, F
     ]
     .map(|(name, value)| (name.into(), value.into()))
     .into();
+    command.confine_search();
     let mut running = Running::start(command, Vec::new())
         .await
         .map_err(|error| Failed::again(error.to_string()))?;

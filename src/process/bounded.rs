@@ -13,6 +13,7 @@ use rustix::process::{Pid, Signal};
 use rustix::time::Timespec;
 
 use super::children::signal_group;
+use super::search_path;
 
 /// Output beyond this many bytes is dropped.
 const MAX_OUTPUT: usize = 1 << 20;
@@ -44,7 +45,7 @@ impl Bounded {
     ) -> io::Result<(ExitStatus, String)> {
         let (mut pipe, writer) = io::pipe()?;
         let mut command = Command::new(program);
-        command.args(args).process_group(0).stdin(Stdio::null());
+        command.args(args).env("PATH", search_path::own()).process_group(0).stdin(Stdio::null());
         let child = command.stderr(writer.try_clone()?).stdout(writer).spawn()?;
         // It has copies of the pipe's other end.
         drop(command);

@@ -43,6 +43,7 @@ pub(crate) mod presence;
 pub(crate) mod probe;
 pub(crate) mod program;
 pub mod reserve;
+pub(crate) mod search_path;
 pub mod signals;
 pub mod slot;
 pub(crate) mod spawn;

@@ -76,7 +76,7 @@ impl Probes {
         if command.executable.is_some() {
             return Ok(());
         }
-        let path = search_path(command);
+        let path = command.variable("PATH");
         let places = candidates(command.program(), path.as_deref());
         self.search(places.map(|place| from(cwd, &place))).await
     }
@@ -187,12 +187,6 @@ impl Drop for State {
     fn drop(&mut self) {
         self.hung.iter_mut().filter_map(|(_, prober)| prober.server.as_mut()).for_each(Child::kill);
     }
-}
-
-/// Returns the `PATH` of the task.
-fn search_path(command: &TaskCommand) -> Option<OsString> {
-    let variables = command.inherit.variables().chain(command.env.iter().cloned());
-    variables.filter(|(name, _)| name == "PATH").last().map(|(_, path)| path)
 }
 
 /// Returns the mount point above a path without symbolic links. `mounts` is the text of `mountinfo`.

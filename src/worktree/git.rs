@@ -21,6 +21,7 @@ use rustix::time::Timespec;
 
 use super::{Result, WorktreeError};
 use crate::process::children::signal_group;
+use crate::process::search_path::absolute_only;
 
 /// The longest call. It ends one that hangs on a dead mount or in a filter.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(1800);
@@ -210,6 +211,13 @@ impl Git {
         // Without optional locks, `git status` leaves the user's index alone.
         command.envs([("LC_ALL", "C"), ("GIT_OPTIONAL_LOCKS", "0"), ("GIT_TERMINAL_PROMPT", "0")]);
         command.envs(self.variables.iter().cloned());
+        // git runs its filters in the task's directory.
+        let path = self.variables.iter().rfind(|(name, _)| name == "PATH");
+        let path = path.map(|(_, path)| path.clone()).or_else(|| std::env::var_os("PATH"));
+        let confined = absolute_only(path.as_deref());
+        if path.as_ref() != Some(&confined) {
+            command.env("PATH", confined);
+        }
         // `-c` cannot set a key that contains `=`.
         let inherited = std::env::var("GIT_CONFIG_COUNT").ok().and_then(|count| count.parse().ok());
         for (index, (key, value)) in (inherited.unwrap_or(0_usize)..).zip(&self.config) {

@@ -123,7 +123,14 @@ pub(crate) fn this_directory() -> Result<Option<String>, Failure> {
 
 /// Lets the program of a kind run with the `PATH` of this shell, unless only the worker can find it.
 pub(crate) fn with_shell(program: &str, settings: TaskSettings) -> TaskSettings {
-    let here = TaskSettings { shell: shell(), ..settings.clone() };
+    let mut here = TaskSettings { shell: shell(), ..settings.clone() };
+    // The worker ignores relative elements.
+    if let (Some(path), Some(cwd)) = (here.shell.get_mut("PATH"), &settings.cwd) {
+        let anchored = env::split_paths(path).map(|element| Path::new(cwd).join(element));
+        if let Ok(anchored) = env::join_paths(anchored) {
+            *path = anchored.to_string_lossy().into_owned();
+        }
+    }
     if check(program, &here).is_ok() { here } else { settings }
 }
 
