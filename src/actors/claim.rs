@@ -29,7 +29,7 @@ use crate::domain::ready::{ReadyClass, may_claim};
 use crate::domain::run::{Attempt, QueuedTask};
 use crate::domain::status::Status;
 use crate::domain::task::WORKFLOW;
-use crate::domain::{limit, notification};
+use crate::domain::{limit, notification, paths};
 use crate::gpus::{Assignment, Round};
 use crate::process::BootTime;
 use crate::process::machine_lock::LockDir;
@@ -348,9 +348,10 @@ impl Pass {
             if page.rows.iter().any(|class| gpus::are_mentioned(class.name())) {
                 services.gpus.note_demand();
             }
-            let is_claimable = |class: &ReadyClass| class.is_claimable(&self.offer, &busy, pauses);
-            classes.extend(page.rows.into_iter().filter(is_claimable));
+            classes.extend(page.rows);
         }
+        self.check_paths(classes.iter().map(|class| (queue_time(class), class.needs()))).await;
+        classes.retain(|class| class.is_claimable(&self.offer, &busy, pauses));
         let has_devices = |class: &ReadyClass| class.is_cut() || gpus::are_mentioned(class.name());
         classes.retain(|class| slots > 0 || has_devices(class));
         let has_gpu_tasks =
@@ -388,20 +389,37 @@ impl Pass {
         Ok(Candidates { pass: plan.into_pass(), known, next, has_gpu_tasks })
     }
 
+    /// Resolves the paths in these stored capabilities, each with its queue time, and updates the offer.
+    async fn check_paths(&mut self, needs: impl Iterator<Item = (f64, Option<String>)>) {
+        let Some(known) = self.state.services.paths.clone() else { return };
+        let mut needs: Vec<_> = needs.collect();
+        needs.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let paths = needs.iter().flat_map(|(_, needs)| paths::needed(needs.as_deref())).collect();
+        if known.check(paths).await {
+            self.state.services.due.wake();
+        }
+        self.offer =
+            Rc::new(Offer { commands: Some(known.offered()), ..Offer::clone(&self.offer) });
+    }
+
     async fn read_class(
-        &self,
+        &mut self,
         class: &ReadyClass,
         pauses: &Pauses,
         limit: usize,
         tasks: &mut Vec<QueuedTask>,
     ) -> Result<(), StoreError> {
-        let services = &self.state.services;
+        let services = Arc::clone(&self.state.services);
         // Whether a workflow can start here, only its arguments say. No more of them are read than needed.
         let most = if class.kind() == WORKFLOW { limit.min(PAGE_ROWS) } else { PAGE_ROWS };
         let most = tasks.len() + most;
         let mut after = None;
         loop {
             let page = services.reader.read(ready_tasks(class.clone(), after)).await?;
+            if class.is_cut() {
+                let needs = page.rows.iter().map(|task| (0.0, task.required_capabilities.clone()));
+                self.check_paths(needs).await;
+            }
             for task in page.rows {
                 // Truncated class names can collide, so each task is filtered again.
                 if tasks.len() < most

@@ -99,6 +99,9 @@ async fn beat(state: &State, last: &LastBeat) -> Result<(), StoreError> {
     if is_due && services.li.look().await {
         state.services.due.wake();
     }
+    if let Some(paths) = services.paths.as_ref().filter(|_| is_due) {
+        paths.refresh().await;
+    }
     services.gpus.start().await;
     let report = (report(state), services.gpus.report());
     // A changed report is written at once.

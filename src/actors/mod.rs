@@ -30,6 +30,7 @@ mod outbox;
 mod outcome;
 mod output;
 mod ownerless;
+pub(crate) mod paths;
 mod patience;
 mod postponed;
 pub(crate) mod reaper;

@@ -12,6 +12,7 @@ use tracing::Span;
 use tracing::span::EnteredSpan;
 
 use super::li::Li;
+use super::paths::Paths;
 use crate::client::{Queue, Shared};
 use crate::clock::Clock;
 use crate::config::RuntimeConfig;
@@ -91,6 +92,8 @@ pub(crate) struct Services {
     /// What this worker can run while `li` is installed.
     pub offer: Offer,
     pub li: Li,
+    /// Absent if the allow-list has no paths.
+    pub paths: Option<Paths>,
     pub gpus: Arc<Pool>,
     pub times: LeaseTimes,
     /// The machine locks, if this worker takes any.
@@ -141,6 +144,9 @@ impl Services {
     pub fn current_offer(&self) -> Offer {
         let mut offer = self.offer.clone();
         offer.capabilities.extend(gpus::tokens_up_to(self.gpus.capacity()));
+        if let Some(paths) = &self.paths {
+            offer.commands = Some(paths.offered());
+        }
         match self.li.is_missing() {
             true => Offer { kinds: offer.kinds.without_li(), ..offer },
             false => offer,

@@ -90,8 +90,8 @@ pub(super) async fn open(
         opened => opened.map_err(|error| cannot_open(&error))?,
     };
     store(services, &tree, None).await;
-    settings.cwd = Some(tree.directory().to_string_lossy().into_owned());
-    Ok(Some(TaskTree { is_reused: tree.is_ready(), path: tree.path }))
+    let submitted_in = settings.cwd.replace(tree.directory().to_string_lossy().into_owned());
+    Ok(Some(TaskTree { is_reused: tree.is_ready(), path: tree.path, submitted_in }))
 }
 
 /// The repository and the base, as the submit found them or else as they are now. Nothing for an agent outside a repository.

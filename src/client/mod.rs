@@ -27,6 +27,7 @@ mod logs;
 mod new_task;
 mod notifications;
 mod overview;
+mod paths;
 mod pause;
 mod prune;
 mod reconnect;

@@ -1,10 +1,12 @@
 //! A new task: built in Rust, or from a [`Spec`].
 
+use std::borrow::Cow;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Deserializer};
 
+use super::paths::Admitted;
 use super::sizes;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::capability::DEFAULT_TARGET;
@@ -334,11 +336,14 @@ impl NewTask {
     /// The first rule that the task breaks.
     #[doc(hidden)]
     pub fn check(&self, rules: &SubmitRules) -> Result<TaskSpec, NewTaskRefusal> {
-        let spec = TaskSpec::check(&self.app, rules)?;
+        let mut rules = Cow::Borrowed(rules);
+        let paths = Admitted::default().admit(&self.app, &self.settings, &mut rules)?;
+        let mut spec = TaskSpec::check(&self.app, &rules)?;
+        spec.required_capabilities.extend(paths);
         self.settings.check()?;
         self.settings.permit(&rules.allow_commands)?;
         if rules.plans {
-            sizes::check(&spec, &self.settings, self.stdin.as_deref(), rules)?;
+            sizes::check(&spec, &self.settings, self.stdin.as_deref(), &rules)?;
         }
         Ok(spec)
     }

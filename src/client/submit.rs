@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use futures_util::future::join;
 
+use super::paths::Admitted;
 use super::worktrees::Origins;
 use super::{Found, NewTask, Queue, Shared, graph, sizes, sleep};
 use crate::clock::Clock;
@@ -22,6 +23,7 @@ use crate::domain::gpus;
 use crate::domain::json::Value;
 use crate::domain::kinds::{ACTION_KINDS, without_alias};
 use crate::domain::limit;
+use crate::domain::paths::absolute;
 use crate::domain::payload;
 use crate::domain::programs::Programs;
 use crate::domain::settings::SettingsRefusal;
@@ -370,7 +372,10 @@ impl Shared {
     ) -> Result<Submit, Error> {
         let Programs { mut kinds, commands } = Programs::of(&task.app.action_kind, &task.app.args);
         kinds.retain(|kind| kind != COMMAND && !ACTION_KINDS.contains(&without_alias(kind)));
-        let commands = commands.into_iter().chain(task.settings.programs()).collect::<Vec<_>>();
+        let cwd = task.settings.cwd.as_deref();
+        let paths = task.paths().into_iter().filter_map(|program| absolute(&program, cwd));
+        let commands: Vec<_> =
+            commands.into_iter().chain(task.settings.programs()).chain(paths).collect();
         let mut config = self.config.clone();
         config.own_kinds.extend(kinds);
         config.allow_commands = AllowList::of(commands.iter().map(String::as_str));
@@ -408,7 +413,8 @@ pub(crate) fn checked(
     clock: &dyn Clock,
     ids: &dyn IdSource,
 ) -> Result<Submit, Error> {
-    let submit = checked_without_ids(task, &config.submit_rules(), clock.now())?;
+    let (rules, at) = (config.submit_rules(), clock.now());
+    let submit = checked_without_ids(task, &rules, &mut Admitted::default(), at)?;
     Ok(Submit { id: ids.task_id(), transition_id: ids.transition_id(), ..submit })
 }
 
@@ -416,6 +422,7 @@ pub(crate) fn checked(
 pub(super) fn checked_without_ids(
     task: NewTask,
     rules: &SubmitRules,
+    admitted: &mut Admitted,
     at: f64,
 ) -> Result<Submit, Error> {
     let NewTask { mut app, settings, stdin, after } = task;
@@ -473,7 +480,9 @@ pub(super) fn checked_without_ids(
             command.into_iter().chain(check.map(Check::program)).chain(others.map(String::as_str));
         rules.to_mut().allow_commands = rules.allow_commands.union(&AllowList::of(named));
     }
-    let spec = TaskSpec::check(&app, &rules)?;
+    let paths = admitted.admit(&app, &settings, &mut rules)?;
+    let mut spec = TaskSpec::check(&app, &rules)?;
+    spec.required_capabilities.extend(paths);
     if settings.retry_command.is_some() && spec.action_kind != COMMAND {
         let given = format!("set for the kind {}", spec.action_kind);
         let rule = "set `retry` of the kind in the configuration file";

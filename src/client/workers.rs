@@ -5,6 +5,8 @@ use std::collections::HashMap;
 use serde::Serialize;
 
 use super::Queue;
+use crate::domain::allow::AllowList;
+use crate::domain::claim_plan::required_tokens;
 use crate::domain::gpus::WorkerGpus;
 use crate::error::Error;
 use crate::store::Worker;
@@ -27,6 +29,8 @@ pub struct WorkerInfo {
     pub version: Option<String>,
     /// Its GPUs, and who holds them.
     pub gpus: Option<WorkerGpus>,
+    /// The names and paths of the commands that it allows, with the targets of their links.
+    pub commands: Option<Vec<String>>,
 }
 
 impl Queue {
@@ -43,10 +47,14 @@ impl Queue {
         let mut gpus = self.gpus().await?;
         let info = |worker: Worker| {
             let version = builds.remove(&worker.worker_id).map(|build| build.version);
-            let WorkerReport { trouble, left_at, host, .. } =
+            let WorkerReport { trouble, left_at, host, commands, .. } =
                 reports.remove(&worker.worker_id).unwrap_or_default();
             let gpus = gpus.remove(&worker.worker_id);
-            WorkerInfo { worker, trouble, left_at, host, version, gpus }
+            let commands = commands.and_then(|list| required_tokens(Some(&list.0))).map(|list| {
+                let list = AllowList::of(list.iter().map(String::as_str));
+                list.allowing().map(str::to_owned).collect()
+            });
+            WorkerInfo { worker, trouble, left_at, host, version, gpus, commands }
         };
         Ok(self.read(list_workers()).await?.into_iter().map(info).collect())
     }

@@ -137,7 +137,7 @@ impl RuntimeConfig {
         Ok(RuntimeConfig::new(StoreUrl::parse(url)?))
     }
 
-    /// Lets tasks of kind `command` run these programs.
+    /// Lets tasks of kind `command` run these programs: names on `PATH`, and absolute paths of programs or directories.
     pub fn allow_commands<N: Into<String>>(&mut self, names: impl IntoIterator<Item = N>) {
         let names: Vec<String> = names.into_iter().map(Into::into).collect();
         let allowed = AllowList::parse(&names.join(","));

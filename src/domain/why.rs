@@ -1,6 +1,7 @@
 //! Explains why a task is waiting, running or ended.
 
 mod gpus;
+mod paths;
 mod view;
 
 pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};
@@ -16,6 +17,7 @@ use crate::domain::tasks::capability::{
 };
 use crate::domain::tasks::ending::start_failure;
 use crate::domain::tasks::kinds::need_li;
+use crate::domain::tasks::paths::of_token as path_of;
 use crate::domain::tasks::status::Status;
 use crate::domain::tasks::task::{COMMAND, WORKFLOW};
 use crate::domain::text::notation::length_in_words;
@@ -215,8 +217,13 @@ impl Findings {
             self.block("capabilities", what.into(), "unreadable capabilities");
             return None;
         };
-        let needs: Vec<String> =
-            needs.iter().filter(|token| limit::of_token(token).is_none()).cloned().collect();
+        let paths: Vec<String> = needs.iter().filter_map(|token| path_of(token)).collect();
+        for path in &paths {
+            self.path(path, &live, of_live);
+        }
+        let is_advertised =
+            |token: &&String| limit::of_token(token).is_none() && path_of(token).is_none();
+        let needs: Vec<String> = needs.iter().filter(is_advertised).cloned().collect();
         let mut tokens: Vec<&String> = needs.iter().collect();
         tokens.dedup();
         for token in tokens {
@@ -252,6 +259,7 @@ impl Findings {
         self.block_if(count == 0, "target", what, short);
         let is_able = |worker: &&&SeenWorker| {
             worker.can_start(&view.programs)
+                && paths.iter().all(|path| worker.allows_path(path))
                 && serves_target(worker)
                 && around.classes.can_serve(&needs, &worker.capabilities)
         };

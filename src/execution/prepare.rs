@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::{LaunchFailure, Orders, TaskStart};
+use crate::domain::allow::AllowList;
 use crate::domain::contract::Contract;
 use crate::domain::ending::{EndedBy, ExecuteError};
 use crate::domain::json::{Map, Value};
@@ -12,11 +13,12 @@ use crate::domain::kinds::need_li;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::domain::task::{COMMAND, WORKFLOW};
-use crate::domain::workflow;
+use crate::domain::{paths, workflow};
 use crate::environment::{Environment, Variables};
 use crate::guardian::AttemptDir;
-use crate::launch::command::failure;
-use crate::launch::{AttemptWords, LaunchSettings, command_for, is_state_url};
+use crate::launch::command::{command_in, failure};
+use crate::launch::paths::responsive;
+use crate::launch::{AttemptWords, LaunchSettings, is_state_url};
 use crate::off_thread::off_thread;
 use crate::process::{Inherit, ProbeError, Probes, TaskCommand, TaskIdentity};
 use crate::runner::script::{needs_runner, runner_command, two_inputs};
@@ -53,9 +55,10 @@ pub(super) async fn prepare(
         if commands.needs_li(&start.task) {
             probes.search(commands.settings.li.places()).await?;
         }
+        let allowed = commands.allowed_for(&start.task).await?;
         let make = move || {
             let command = commands.recorded(&start.settings).and_then(|recorded| {
-                let command = commands.command_for(&mut start, recorded.as_ref())?;
+                let command = commands.command_for(&mut start, recorded.as_ref(), allowed)?;
                 let command = commands.with_environment(command, &start.settings, recorded)?;
                 Ok::<_, LaunchFailure>(commands.confined(command, &start.settings))
             });
@@ -96,6 +99,18 @@ impl Commands {
                 .is_ok_and(|steps| steps.iter().any(|step| uses_li(&step.kind))),
             kind => uses_li(kind),
         }
+    }
+
+    /// The allow-list for a task. If it has paths to resolve, their file systems have just answered.
+    async fn allowed_for(&self, task: &ClaimedTask) -> Result<AllowList, ProbeError> {
+        let paths = paths::needed(task.required_capabilities.as_deref());
+        for path in &paths {
+            self.probes.touch(path.as_ref()).await?;
+        }
+        Ok(match paths.is_empty() {
+            true => self.settings.allow_commands.clone(),
+            false => responsive(&self.settings.allow_commands, &self.probes).await,
+        })
     }
 
     /// Whether the submitter could run anything here anyway.
@@ -197,6 +212,7 @@ impl Commands {
         &self,
         start: &mut TaskStart,
         recorded: Option<&RecordedCommand>,
+        allow_commands: AllowList,
     ) -> Result<TaskCommand, ExecuteError> {
         // A task that names its own store must not write to this one.
         if start.settings.env.keys().any(|name| is_state_url(name.as_ref())) {
@@ -208,35 +224,38 @@ impl Commands {
         }
         let settings = LaunchSettings {
             attempt,
-            run_permitted: self.settings.run_permitted && start.settings.permitted,
+            allow_commands,
+            run_permitted: self.is_permitted(&start.settings),
             ..self.settings.clone()
         };
-        let mut command =
-            if let Some((recorded, run)) = recorded.zip(start.settings.studio.as_ref()) {
-                let identity = TaskIdentity {
-                    task_id: start.task.id.clone(),
-                    attempt: start.task.lease_attempts.into(),
-                    invocation_id: run.invocation.clone(),
-                };
-                TaskCommand { stdin: start.stdin.take(), ..recorded.attempt(identity) }
-            } else if needs_runner(&start.task.action_kind, &start.settings) {
-                let store = self.runner_store.as_ref().ok_or_else(|| {
+        let mut command = if let Some((recorded, run)) =
+            recorded.zip(start.settings.studio.as_ref())
+        {
+            let identity = TaskIdentity {
+                task_id: start.task.id.clone(),
+                attempt: start.task.lease_attempts.into(),
+                invocation_id: run.invocation.clone(),
+            };
+            TaskCommand { stdin: start.stdin.take(), ..recorded.attempt(identity) }
+        } else if needs_runner(&start.task.action_kind, &start.settings) {
+            let store = self.runner_store.as_ref().ok_or_else(|| {
                 let why = "this worker cannot run workflows or check contracts: its main does not \
                            begin with leasehold::guardian_entry()";
                 failure("NoAdapter", &why)
             })?;
-                let command = runner_command(start, &settings, store)?;
-                start.stdin = None;
-                start.settings.limits = None;
-                command
-            } else {
-                let mut command = command_for(&start.task, start.invocation.as_ref(), &settings)?;
-                if command.stdin.is_some() && start.stdin.is_some() {
-                    return Err(two_inputs(&start.task.action_kind));
-                }
-                command.stdin = command.stdin.or(start.stdin.take());
-                command
-            };
+            let command = runner_command(start, &settings, store)?;
+            start.stdin = None;
+            start.settings.limits = None;
+            command
+        } else {
+            let (directory, invocation) = (start.program_directory(), start.invocation.as_ref());
+            let mut command = command_in(directory, &start.task, invocation, &settings)?;
+            if command.stdin.is_some() && start.stdin.is_some() {
+                return Err(two_inputs(&start.task.action_kind));
+            }
+            command.stdin = command.stdin.or(start.stdin.take());
+            command
+        };
         command.cwd = start.settings.cwd.as_ref().map(Into::into);
         // Otherwise Python holds its output back, and nobody can follow it.
         command.env.push(("PYTHONUNBUFFERED".into(), "1".into()));

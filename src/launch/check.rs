@@ -76,6 +76,11 @@ pub(crate) fn check_fields<'a>(
     Ok(Checked { model, agent, project, playbook, extra, own_words })
 }
 
+/// Returns the words of a command whose program is a path. The caller checks the path.
+pub(crate) fn path_command(path: &str, fields: Fields<'_>) -> Result<Vec<String>, LaunchError> {
+    command::words(path, fields, &extra_args(fields)?)
+}
+
 /// The prompt with its placeholders filled, or `""` if the kind sends no prompt.
 pub(crate) fn rendered_prompt(
     kind: LaunchKind,

@@ -4,8 +4,9 @@ use std::ffi::{OsStr, OsString};
 use std::os::fd::OwnedFd;
 use std::time::Duration;
 
-use super::check::{LaunchKind, check_fields};
+use super::check::{LaunchKind, check_fields, path_command};
 use super::fields::Fields;
+use super::paths::PathCheck;
 use super::placeholders::{placeholders, substituted};
 use super::{
     Adapters, Invocation, LaunchContext, LaunchError, LiSearch, build_command, check_exec, find_li,
@@ -15,6 +16,7 @@ use crate::domain::allow::AllowList;
 use crate::domain::ending::ExecuteError;
 use crate::domain::json::{Map, Value};
 use crate::domain::kinds::{COMMAND, need_li};
+use crate::domain::paths::is_path;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::process::{Inherit, SpawnError, TaskCommand};
@@ -49,12 +51,25 @@ pub struct TaskStart {
     pub worktree: Option<TaskTree>,
 }
 
+impl TaskStart {
+    /// Where the relative path of an allowed program starts. That is never the worktree: its files come from a branch that the
+    /// submitter chooses, and the task may change them.
+    pub(crate) fn program_directory(&self) -> Option<&str> {
+        match &self.worktree {
+            Some(tree) => tree.submitted_in.as_deref(),
+            None => self.settings.cwd.as_deref(),
+        }
+    }
+}
+
 /// The git worktree of an attempt.
 #[derive(Debug)]
 pub struct TaskTree {
     pub(crate) path: std::path::PathBuf,
     /// Whether it has the files of the last attempt.
     pub(crate) is_reused: bool,
+    /// The task's directory in the checkout.
+    pub(crate) submitted_in: Option<String>,
 }
 
 /// How tasks are launched.
@@ -129,14 +144,28 @@ pub fn command_for(
     invocation: Option<&Invocation>,
     settings: &LaunchSettings,
 ) -> Result<TaskCommand, ExecuteError> {
+    command_in(None, task, invocation, settings)
+}
+
+/// As [`command_for`]. The relative path of an allowed program starts at `directory`.
+pub(crate) fn command_in(
+    directory: Option<&str>,
+    task: &ClaimedTask,
+    invocation: Option<&Invocation>,
+    settings: &LaunchSettings,
+) -> Result<TaskCommand, ExecuteError> {
     let mut program = program_for(&task.action_kind, &task.action_args, invocation, settings)?;
+    if task.action_kind == COMMAND && !settings.run_permitted {
+        let check = PathCheck::new(&settings.allow_commands, directory);
+        check.pin(&mut program).map_err(|error| spawn_failure(&error))?;
+    }
     program.identity.task_id.clone_from(&task.id);
     program.identity.attempt = i64::from(task.lease_attempts);
     program.inherit.clone_from(&settings.inherit);
     Ok(program)
 }
 
-/// Builds the command of any task or step.
+/// Builds the command of any task or step. A command's path still needs its [`PathCheck`].
 ///
 /// `li` gets the id of the invocation only together with the address of its store. In another store `li` would not find
 /// the row, and would save nothing.
@@ -186,7 +215,10 @@ pub(crate) fn program_for(
 
 /// Builds an allow-listed command. No trigger fills placeholders in a queued task, so `{{name}}` is text.
 pub(crate) fn literal_command(args: &Map, allowed: &AllowList) -> Result<TaskCommand, LaunchError> {
-    let words = check_fields(LaunchKind::Command, Fields(args), allowed)?.own_words;
+    let words = match args.get("action_command").and_then(Value::as_str) {
+        Some(path) if is_path(path) && allowed.has_paths() => path_command(path, Fields(args))?,
+        _ => check_fields(LaunchKind::Command, Fields(args), allowed)?.own_words,
+    };
     Ok(TaskCommand { argv: words.into_iter().map(Into::into).collect(), ..TaskCommand::default() })
 }
 

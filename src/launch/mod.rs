@@ -16,6 +16,7 @@ pub mod error;
 mod fields;
 mod flow_yaml;
 pub mod li;
+pub mod paths;
 mod placeholders;
 mod studio;
 pub mod template;

@@ -24,6 +24,9 @@ pub enum SpawnFault {
     /// `argv` or its first element is empty.
     #[error("the command is empty; give a program to run")]
     NoProgram,
+    /// The allow-list has neither this file nor a directory above it.
+    #[error("the program {0:?} is not allowed on this worker; allow it with --allow-command")]
+    ProgramNotAllowed(PathBuf),
     /// `argv` has no element for the path of the temporary file.
     #[error("the temporary file is to be argument {index} of {len}; reserve an argument for it")]
     NoPlaceholder {

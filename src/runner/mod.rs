@@ -22,7 +22,7 @@ use crate::domain::json_schema::LONGEST_JSON;
 use crate::domain::run::Attempt;
 use crate::domain::workflow::{self, BegunStep};
 use crate::guardian::{TASK_DIR, TaskDir};
-use crate::process::{End, TaskCommand, sys};
+use crate::process::{End, SpawnError, TaskCommand, sys};
 use crate::store::ops::{StepRecord, StoreSteps, list_steps};
 use crate::store::{Store, StoreError};
 use process::{Limits, RunnerProcess, StepEnd, StepResult};
@@ -129,7 +129,7 @@ impl Runner {
             }
             let input = self.input.as_deref();
             let command = self.script.command(index, &step.command, &self.inherited, input);
-            let result = self.run_step(&command, until)?;
+            let result = self.run_step(&command, step.is_command(), until)?;
             let end = match result.end {
                 StepEnd::Exited(end) => end,
                 StepEnd::Stopped(end) => return Err(end),
@@ -168,12 +168,17 @@ impl Runner {
     fn run_step(
         &mut self,
         command: &TaskCommand,
+        is_command: bool,
         until: Option<Instant>,
     ) -> Result<StepResult, End> {
         let reads_stdout = self.script.contract.as_ref().is_some_and(Contract::reads_stdout);
         let limits = self.limits(until, if reads_stdout { LONGEST_JSON + 1 } else { 0 });
         loop {
-            match self.process.run(command, &limits) {
+            let result = match is_command {
+                true => self.run_allowed(command.clone(), &limits),
+                false => self.process.run(command, &limits),
+            };
+            match result {
                 Ok(result) => return Ok(result),
                 Err(error) if error.is_resource_exhausted() => {
                     if self.process.pause(RESOURCES_PAUSE) {
@@ -187,6 +192,18 @@ impl Runner {
                 }
             }
         }
+    }
+
+    /// Runs a program that the submitter has chosen.
+    fn run_allowed(
+        &mut self,
+        mut command: TaskCommand,
+        limits: &Limits,
+    ) -> Result<StepResult, SpawnError> {
+        if let Some(check) = &self.script.paths {
+            check.pin(&mut command)?;
+        }
+        self.process.run(&command, limits)
     }
 
     fn limits(&self, until: Option<Instant>, kept_stdout: usize) -> Limits {
@@ -226,7 +243,7 @@ impl Runner {
         let command = self.script.command(0, command, &self.inherited, None);
         let until = Instant::now() + Duration::from_secs_f64(check.timeout);
         let limits = self.limits(Some(until), 0);
-        let end = match self.process.run(&command, &limits) {
+        let end = match self.run_allowed(command, &limits) {
             Ok(result) => result.end,
             Err(error) => {
                 return Ok(Some(format!("the check {program:?} cannot be run: {error}")));

@@ -15,6 +15,7 @@ use crate::domain::settings::{TaskLimits, TaskSettings};
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::workflow::{self, Place};
 use crate::launch::command::{failure, program_for};
+use crate::launch::paths::PathCheck;
 use crate::launch::{Invocation, LaunchSettings, TaskStart};
 use crate::process::{TaskCommand, TaskIdentity, connection_variables};
 use crate::store::StoreUrl;
@@ -48,6 +49,8 @@ pub(crate) struct Script {
     pub check: Option<TaskCommand>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub worktree: Option<ScriptTree>,
+    /// The check of commands that are paths. Absent if the task needs no allow-list.
+    pub paths: Option<PathCheck>,
 }
 
 /// The git worktree that the runner starts in.
@@ -128,6 +131,8 @@ pub(crate) fn runner_command(
         contract: contract.cloned(),
         check: check.transpose()?,
         worktree,
+        paths: (!launch.run_permitted)
+            .then(|| PathCheck::new(&launch.allow_commands, start.program_directory())),
     };
     let identity = TaskIdentity {
         task_id: task.id.clone(),
@@ -243,6 +248,10 @@ impl Script {
 }
 
 impl ScriptStep {
+    pub fn is_command(&self) -> bool {
+        self.kind == COMMAND
+    }
+
     /// Returns the database row for the start of this step.
     pub fn record(&self, step: i32, begun_at: f64) -> StepRecord {
         StepRecord {

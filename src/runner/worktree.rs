@@ -64,7 +64,7 @@ impl Runner {
         let command = self.script.command(0, setup, &self.inherited, None);
         // The standard output belongs to the task. Programs parse it.
         let limits = Limits { is_stdout_diverted: true, ..self.limits(until, 0) };
-        let why = match self.process.run(&command, &limits).map(|result| result.end) {
+        let why = match self.run_allowed(command, &limits).map(|result| result.end) {
             Ok(StepEnd::Exited(End::Exited(0))) => return Ok(()),
             Ok(StepEnd::Stopped(end)) => return Err(Unready::Stopped(end)),
             Ok(StepEnd::Exited(end)) => match end.code() {

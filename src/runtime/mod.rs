@@ -29,6 +29,7 @@ use supervision::supervise;
 
 pub use crate::actors::exit::ExitReason;
 use crate::actors::li::Li;
+use crate::actors::paths::Paths;
 pub use crate::actors::services::ActorTestHook;
 use crate::actors::services::Services;
 use crate::actors::state::State;
@@ -38,8 +39,8 @@ use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::RuntimeConfig;
 use crate::domain::capability::{
-    AGENTS, BATCHES, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker, host_token,
-    studio_token,
+    AGENTS, BATCHES, FORMATS, OURS, PATHS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker,
+    host_token, studio_token,
 };
 use crate::domain::claim_plan::Offer;
 use crate::domain::kill_deadline::LeaseTimes;
@@ -186,6 +187,12 @@ impl Runtime {
                 config.advertise.push(host_token(host_of_worker(&supervised.worker_id)));
             }
         }
+        for entry in config.queue.allow_commands.relative_paths() {
+            warn!(entry, "a relative path in the allow-list allows nothing: give an absolute one");
+        }
+        let paths = Paths::new(&config.queue.allow_commands, &probes);
+        let paths = paths.filter(|_| outside.launcher.is_none());
+        config.advertise.extend(paths.iter().map(|_| PATHS.into()));
         config.queue.own_kinds.extend(adapters.kinds().map(str::to_owned));
         let mut offer =
             Offer::new(&config.advertise, &config.targets, config.queue.classes.clone());
@@ -223,6 +230,7 @@ impl Runtime {
             launcher: outside.launcher.unwrap_or(supervised.launcher),
             offer,
             li,
+            paths,
             gpus,
             times: LeaseTimes::of(config.queue.lease_ttl),
             machine: locks.as_ref().and_then(|locks| locks.machine().ok()),

@@ -7,6 +7,7 @@ use actix_web::http::{StatusCode, header};
 use leasehold::domain::notation::{abridged, excerpt};
 use leasehold::domain::redrive::RedriveRefusal;
 use leasehold::domain::schedule::ScheduleRefusal;
+use leasehold::domain::task::SubmitRefusal;
 use leasehold::types::BatchRefusal;
 use leasehold::{Error, NewTaskRefusal};
 use schemars::JsonSchema;
@@ -91,6 +92,26 @@ impl Problem {
 /// What advice for a command line has.
 const ADVICE: [&str; 5] = ["`leasehold", "with --", "without --", "add --", "after --"];
 
+/// The refusal of a program that is named by path, with advice for clients.
+fn about_path(refusal: &SubmitRefusal) -> Option<String> {
+    match refusal {
+        SubmitRefusal::Step { place, refusal } => {
+            Some(format!("{place}: {}", about_path(refusal)?))
+        }
+        SubmitRefusal::RelativeCommand { given } => Some(format!(
+            "the command {given} is a relative path: set the task's directory (`cwd`), or give an absolute path"
+        )),
+        SubmitRefusal::PathNotAllowed { given, entry, target, .. } => {
+            let cause = target.iter().map(|target| format!(", since a link leads to {target}"));
+            Some(format!(
+                "the command {given} is not allowed{}: the operator must add {entry:?} to `worker.allow` of the configuration file",
+                cause.collect::<String>()
+            ))
+        }
+        _ => None,
+    }
+}
+
 /// The library's messages end with advice for its command line, which clients of this server cannot follow.
 pub(crate) fn without_advice(text: &str) -> String {
     let is_advice = |part: &str| ADVICE.iter().any(|word| part.contains(word));
@@ -152,6 +173,9 @@ impl From<Error> for Problem {
                 let detail =
                     format!("there is no limit {name:?}: create it with PUT /limits/{name}");
                 Problem::new(status, error.code(), detail)
+            }
+            Error::Submit(refusal) if about_path(refusal).is_some() => {
+                Problem::new(status, error.code(), about_path(refusal).unwrap_or_default())
             }
             _ if status == 403 => {
                 let rule = "the operator allows commands in `worker.allow` of the configuration file. A string runs in sh; a list such as [\"make\", \"-v\"] runs its first item";

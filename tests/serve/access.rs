@@ -121,6 +121,28 @@ fn commands_need_the_permission_of_the_operator() {
 }
 
 #[test]
+fn clients_run_programs_of_an_allowed_directory() {
+    on_engines(|bench| {
+        let server = Server::start(bench, &["--allow-command", "/bin"]);
+        let submit = |task: Value| server.ask("POST", "/api/v1/tasks", &task.to_string());
+        submit(json!({ "command": ["./echo", "hi"], "cwd": "/bin", "name": "t" })).with(201);
+        assert_eq!(server.ended("t")["status"], "completed");
+        for (task, advice) in [
+            (json!({ "command": ["./echo"] }), "`cwd`"),
+            (
+                json!({ "command": ["./echo"], "cwd": "/opt" }),
+                "add \"/opt/echo\" to `worker.allow`",
+            ),
+            (json!({ "command": ["true"], "check": "/opt/x" }), "add \"/opt/x\""),
+        ] {
+            let refused = submit(task).with(403);
+            assert_eq!(refused["code"], "command_not_allowlisted");
+            assert!(refused["detail"].as_str().unwrap().contains(advice), "{refused}");
+        }
+    });
+}
+
+#[test]
 fn clients_run_only_what_the_operator_has_named() {
     on_engines(|bench| {
         let server = Server::start(bench, &["--client-env", "COLOUR"]);

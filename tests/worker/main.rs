@@ -6,6 +6,7 @@
 
 mod adapters;
 mod agents;
+mod allowed_paths;
 mod announcing;
 mod background;
 mod backups;

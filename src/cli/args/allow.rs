@@ -1,17 +1,19 @@
 //! Which commands are allowed, which custom kinds of tasks are accepted, and which programs run them.
 
 use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
 
 use leasehold::domain::allow::AllowList;
 use leasehold::domain::json::{self, Value};
 use leasehold::domain::kinds::name_problem;
 use leasehold::domain::notation::excerpt;
+use leasehold::domain::paths::is_path;
 use leasehold::launch::Adapters;
 
 use super::store::names_in;
 use crate::cli::config::{self, Kind};
 use crate::cli::input::paths::expand_text;
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 
 const VARIABLE: &str = "LEASEHOLD_ACCEPT_KINDS";
 /// The variables that allow commands, too. The second one is lionagi's.
@@ -20,22 +22,78 @@ const ALLOW_VARIABLES: [&str; 2] =
 
 #[derive(Debug, Default, clap::Args)]
 pub(crate) struct AllowOption {
-    /// Allow a command by its name. Can be repeated
+    /// Allow a command by name, path or directory
     ///
-    /// Commas separate several names. Those in LEASEHOLD_ALLOW_COMMANDS and LIONAGI_SCHEDULER_COMMAND_ALLOWLIST are allowed,
-    /// too. By default no command is allowed, and the kind command is off.
+    /// A name allows that program on PATH. An absolute path allows a program, or all programs below a directory, for tasks that
+    /// name them by path; links are resolved first. Can be repeated, and commas separate several entries. Those in
+    /// LEASEHOLD_ALLOW_COMMANDS and LIONAGI_SCHEDULER_COMMAND_ALLOWLIST are allowed, too. By default no command is allowed, and the
+    /// kind command is off.
     #[arg(long, value_name = "NAME")]
     allow_command: Vec<String>,
 }
 
 impl AllowOption {
+    /// Prints the warnings that a worker in the background cannot show.
+    pub(crate) fn warn(&self) -> Result<(), Failure> {
+        self.list().map(drop)
+    }
+
+    /// Explains `--allow-command ./x -- ./x` in one line, instead of a warning and a refusal.
+    pub(crate) fn refuse_relative(&self, program: &str) -> Result<(), Failure> {
+        match expanded(program) {
+            Err(why) if self.allow_command.iter().any(|entry| entry == program) => {
+                Err(Failure::Refused(format!(
+                    "--allow-command {program:?} is not a program name, and {why}"
+                )))
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Merges all lists.
     pub(crate) fn list(&self) -> Result<AllowList, Failure> {
-        let mut lists = self.allow_command.clone();
+        let mut lists = vec![("--allow-command", self.allow_command.join(","))];
         for name in ALLOW_VARIABLES {
-            lists.extend(names_in(name)?);
+            let source = if std::env::var_os(name).is_some_and(|list| !list.is_empty()) {
+                name
+            } else {
+                "worker.allow"
+            };
+            lists.extend(names_in(name)?.map(|list| (source, list)));
         }
-        Ok(AllowList::parse(&lists.join(",")))
+        let mut entries = Vec::new();
+        for (source, list) in lists {
+            for entry in AllowList::parse(&list).names() {
+                match expanded(entry) {
+                    Ok(entry) => entries.push(entry),
+                    // Earlier releases started with such an entry.
+                    Err(why) => warn_once(format!("warning: {source}: ignoring {entry:?}: {why}")),
+                }
+            }
+        }
+        Ok(AllowList::of(entries.iter().map(String::as_str)))
+    }
+}
+
+/// An entry of the allow-list, with the home directory expanded.
+fn expanded(entry: &str) -> Result<String, String> {
+    let entry = expand_text(entry)?;
+    let is_relative = is_path(&entry) && !entry.starts_with('/') || [".", ".."].contains(&&*entry);
+    if !is_relative {
+        return Ok(entry);
+    }
+    let here = std::path::absolute(&entry).ok().filter(|path| path.exists());
+    let example = here.map_or(String::new(), |path| format!(", such as {}", path.display()));
+    Err(format!("a relative path allows nothing; give an absolute one{example}"))
+}
+
+/// A command may read its list several times.
+fn warn_once(warning: String) {
+    static SAID: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+    let mut said = SAID.lock().unwrap_or_else(PoisonError::into_inner);
+    if !said.contains(&warning) {
+        failure::say(&warning);
+        said.insert(warning);
     }
 }
 

@@ -7,14 +7,18 @@ use std::path::Path;
 
 use leasehold::domain::allow::AllowList;
 use leasehold::domain::capability::OURS;
+use leasehold::domain::describe::quoted;
+use leasehold::domain::paths::is_path;
 use leasehold::domain::settings::TaskSettings;
+use leasehold::domain::task::SubmitRefusal;
 use leasehold::domain::worktree::WorktreeOptions;
+use leasehold::launch::paths::admit;
 use leasehold::process::{SpawnFault, check_program};
 use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask};
 
 use super::store::StoreOption;
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 
 /// The variables of the shell that a command needs to run as it would there.
 const SHELL: [&str; 10] = [
@@ -67,19 +71,50 @@ impl Admission {
     }
 
     pub(crate) fn check(&self, program: &str, settings: &TaskSettings) -> Result<(), Failure> {
-        match &self.trust {
-            Trust::Private => check(program, settings),
-            Trust::Shared(why) if !self.config.allow_commands.allows(program) => {
-                let advice = match program.contains('/') {
-                    true => "give the name of a program that is in the PATH of the workers, and allow it".into(),
-                    false => format!("set LEASEHOLD_ALLOW_COMMANDS={program} here and at the workers"),
-                };
-                let url = &self.url;
-                Err(Failure::Refused(format!(
-                    "the command {program:?} is not allowed, since the store {url} {why}: {advice}"
-                )))
+        let why = match &self.trust {
+            Trust::Private => return check(program, settings),
+            Trust::Unusable => return Ok(()),
+            Trust::Shared(why) => why,
+        };
+        let (allowed, url) = (&self.config.allow_commands, &self.url);
+        let mut cause = format!("the store {url} {why}");
+        let entry = if is_path(program) {
+            match admit(allowed, program, settings.cwd.as_deref()) {
+                Ok(_) => return Ok(()),
+                Err(SubmitRefusal::PathNotAllowed { entry, target, .. }) => {
+                    cause = target.map_or(cause, |target| format!("a link leads to {target}"));
+                    entry
+                }
+                Err(other) => return Err(Failure::Refused(other.to_string())),
             }
-            Trust::Shared(_) | Trust::Unusable => Ok(()),
+        } else if allowed.allows(program) {
+            return Ok(());
+        } else {
+            program.to_owned()
+        };
+        // The variable replaces the list of the configuration file.
+        let list = quoted(&allowed.names().chain([entry.as_str()]).collect::<Vec<_>>().join(","));
+        let instead = match program == "sh" && allowed.has_paths() {
+            true => "a quoted command line runs in sh, so leave out the quotes, or ",
+            false => "",
+        };
+        Err(Failure::Refused(format!(
+            "the command {program:?} is not allowed, since {cause}: {instead}set LEASEHOLD_ALLOW_COMMANDS={list} here and at the workers"
+        )))
+    }
+
+    /// On a shared store a path may exist only on the workers. More often it is misspelt.
+    pub(crate) fn warn_if_missing(&self, program: &str, settings: &TaskSettings) {
+        if matches!(self.trust, Trust::Shared(_)) && is_path(program) {
+            let path = Path::new(settings.cwd.as_deref().unwrap_or("/")).join(program);
+            match check_program(path.as_os_str(), None, Path::new("/")) {
+                Ok(()) => {}
+                Err(SpawnFault::ProgramMissing(path)) => failure::say(&format!(
+                    "warning: {} is not on this machine; the task fails unless its worker has it",
+                    path.display()
+                )),
+                Err(fault) => failure::say(&format!("warning: on this machine, {fault}")),
+            }
         }
     }
 

@@ -41,7 +41,7 @@ Examples:
 /// PATH, VIRTUAL_ENV, CONDA_PREFIX and the locale, and --env NAME copies another variable.
 ///
 /// In a store that only you can write to, such as the default one, every command is allowed. In any other store
-/// LEASEHOLD_ALLOW_COMMANDS must name the program, here and on the workers.
+/// LEASEHOLD_ALLOW_COMMANDS must have the program's name, its absolute path or a directory above it, here and on the workers.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_args(with_optional_command))]
 pub(crate) struct Add {
@@ -252,6 +252,7 @@ impl CommandOptions {
         let (program, task) = self.task(self.settings.spec()?)?;
         let admission = Admission::new(store, self.allow.list()?, is_dry_run)?;
         admission.check(&program, &task.settings)?;
+        admission.warn_if_missing(&program, &task.settings);
         let task = self.admitted(task, &admission);
         Ok((admission.url, admission.config, task))
     }

@@ -82,6 +82,7 @@ impl Start {
             ))?;
             return Ok(ExitCode::SUCCESS);
         }
+        self.worker.allow.warn()?;
         let code = restart(&place, store, command, worker_options("start"))?;
         if !service::serves(store)? {
             out::print("to start it at boot: leasehold service install\n")?;
@@ -93,6 +94,7 @@ impl Start {
 impl Restart {
     pub(crate) fn run(&self, store: &StoreOption, command: &Command) -> Result<ExitCode, Failure> {
         let place = Place::of(&store.url_for_writing()?, &self.worker.state)?;
+        self.worker.allow.warn()?;
         restart(&place, store, command, worker_options("restart"))
     }
 }

@@ -3,6 +3,7 @@
 mod compat;
 mod finding;
 mod machine;
+mod paths;
 mod store;
 
 use std::process::ExitCode;

@@ -133,8 +133,8 @@ pub(crate) struct TaskOptions {
     settings: SettingsOptions,
     /// The program of a command and its arguments, after --
     ///
-    /// They become the keys action_command and action_command_args. The worker looks for PROG on its PATH, so PROG is a
-    /// name and not a path.
+    /// They become the keys action_command and action_command_args. PROG is a name on the worker's PATH, or a path.
+    /// With a relative path, --cwd defaults to this directory.
     #[arg(last = true, value_name = "PROG ARG")]
     words: Vec<String>,
 }
@@ -199,6 +199,7 @@ impl TaskOptions {
                 self.kind()
             )));
         }
+        self.words.first().map(|program| self.allow.refuse_relative(program)).transpose()?;
         let config = self.config()?;
         let app = self.checked(&config.submit_rules())?;
         let kind = config::kinds().iter().find(|kind| kind.name == self.kind());
@@ -210,7 +211,10 @@ impl TaskOptions {
             }
             _ => self.settings.read()?,
         };
-        let task = NewTask { settings, stdin, ..app.into() };
+        let mut task = NewTask { settings, stdin, ..app.into() };
+        if task.settings.cwd.is_none() && task.paths().iter().any(|path| !path.starts_with('/')) {
+            task.settings.cwd = this_directory()?;
+        }
         task.check(&config.submit_rules())?;
         Ok((config, limits::of_kind(self.order.uses.limited(task))))
     }
@@ -232,8 +236,12 @@ impl TaskOptions {
         let members = members.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
         let refused = |refusal| Failure::Refused(explained(&refusal));
         let app = TaskApplication::from_json(Value::Object(members), rules).map_err(refused)?;
-        TaskSpec::check(&app, rules).map_err(refused)?;
-        Ok(app)
+        let task = NewTask::from(app);
+        // A path is checked later, with the task's directory.
+        if task.paths().is_empty() {
+            TaskSpec::check(&task.app, rules).map_err(refused)?;
+        }
+        Ok(task.app)
     }
 }
 

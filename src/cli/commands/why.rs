@@ -4,7 +4,6 @@ use clap::Arg;
 use leasehold::client::{Found, WhatIf};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::status::Status;
-use leasehold::domain::task::TaskSpec;
 use leasehold::domain::why::{Finding, Short, Surroundings, View, explain, start};
 use leasehold::process::machine_lock::LockState;
 use leasehold::store::Run;
@@ -140,7 +139,7 @@ impl Why {
                 }
             },
             None => {
-                let spec = TaskSpec::check(&task.app, &config.submit_rules())?;
+                let spec = task.check(&config.submit_rules())?;
                 let found = explain(&View::of_task(&spec, &task.settings), &nobody(&config));
                 ("it would be stored in a new store", found)
             }

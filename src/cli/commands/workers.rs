@@ -18,6 +18,7 @@ const COLUMNS: &[Column<WorkerInfo>] = &[
     ("STOPPED", |listed| text::or_none(listed.left_at.map(text::time))),
     ("TARGETS", |listed| listed.worker.execution_targets.value().to_string()),
     ("CAPABILITIES", capabilities),
+    ("ALLOWS", allows),
     ("GPUS", |listed| text::or_none(listed.gpus.as_ref().map(|gpus| gpus.devices.len()))),
     ("TASK", |listed| text::or_none(listed.worker.leased_run_id.as_ref())),
     ("TROUBLE", trouble),
@@ -39,6 +40,10 @@ fn capabilities(listed: &WorkerInfo) -> String {
     tokens.to_string()
 }
 
+fn allows(listed: &WorkerInfo) -> String {
+    text::or_none(listed.commands.as_ref().filter(|all| !all.is_empty()).map(|all| all.join(",")))
+}
+
 fn trouble(listed: &WorkerInfo) -> String {
     let of_gpus = || listed.gpus.as_ref()?.trouble.as_ref();
     text::or_none(listed.trouble.as_ref().or_else(of_gpus))
@@ -47,13 +52,13 @@ fn trouble(listed: &WorkerInfo) -> String {
 /// List the workers, by name
 ///
 /// LAST SEEN is the time of the last heartbeat. TROUBLE shows why a worker cannot start tasks; it retries automatically.
-/// A second table shows who holds each GPU.
+/// ALLOWS has its allowed commands. A second table shows who holds each GPU.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Workers {
     /// Include workers that have stopped or died
     #[arg(long)]
     all: bool,
-    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at, host and gpus
+    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at, host, gpus and commands
     ///
     /// Times are in Unix seconds.
     #[arg(long)]

@@ -88,7 +88,7 @@ pub(crate) static VARIABLES: [Variable; 10] = [
         name: "LEASEHOLD_ALLOW_COMMANDS",
         flag: Some("--allow-command"),
         default: "",
-        description: "The commands that tasks may run, by name. On a private store, `leasehold add` needs none",
+        description: "The commands that tasks may run: names, and absolute paths of programs or directories. On a private store, `leasehold add` needs none",
         form: Form::AllowList,
     },
     Variable {

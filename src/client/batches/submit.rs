@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use super::NewBatch;
+use crate::client::paths::Admitted;
 use crate::client::submit::{Privacy, checked_without_ids};
 use crate::client::worktrees::Origins;
 use crate::client::{NewTask, Queue};
@@ -156,9 +157,10 @@ impl Queue {
         }
         let (mut origins, privacy) = (Origins::new(), Privacy::new());
         let rules = self.shared.config.submit_rules();
-        let checked = |task| {
+        let mut admitted = Admitted::default();
+        let mut checked = |task| {
             self.shared.check_privacy(&task, &privacy)?;
-            checked_without_ids(task, &rules, at)
+            checked_without_ids(task, &rules, &mut admitted, at)
         };
         let mut expansion =
             Expansion { tasks: Vec::with_capacity(of), hash, ..Expansion::default() };
@@ -167,7 +169,7 @@ impl Queue {
                 Ok(task) => self.with_base(task, &bases, &mut origins).await,
                 Err(refusal) => Err(refusal.into()),
             };
-            let submit = task.and_then(checked).map_err(|error| match error {
+            let submit = task.and_then(&mut checked).map_err(|error| match error {
                 // A mistake in the first task is usually one of the template.
                 error if index == 0 || matches!(error, Error::Store(_)) => error,
                 error => Error::Batch { refused: vec![(index, error)], of },

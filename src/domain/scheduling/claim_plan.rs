@@ -10,8 +10,9 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use super::{gpus, limit};
 use crate::domain::notifications::notification;
 use crate::domain::tasks::allow::{AllowList, is_program_name};
-use crate::domain::tasks::capability::{CapabilityClasses, are_permitted, serves_target};
+use crate::domain::tasks::capability::{CapabilityClasses, PATHS, are_permitted, serves_target};
 use crate::domain::tasks::kinds::Kinds;
+use crate::domain::tasks::paths;
 use crate::domain::tasks::programs::Programs;
 use crate::domain::tasks::run::QueuedTask;
 use crate::domain::text::json::{self, Value};
@@ -54,12 +55,18 @@ impl Offer {
     }
 
     /// Whether this worker may claim a task with this command and these stored capabilities. Any worker may claim an
-    /// invalid command, to fail the task.
+    /// invalid command, to fail the task. A path has a token, which [`Offer::serves`] checks.
     pub fn allows(&self, command: &str, needs: Option<&str>) -> bool {
         let is_allowed = |allowed: &AllowList| {
             allowed.allows(command) || !is_program_name(command) || are_permitted(needs)
         };
         self.commands.as_ref().is_none_or(is_allowed)
+    }
+
+    /// Whether this worker may claim tasks that run the program at this absolute path.
+    fn allows_path(&self, path: &str) -> bool {
+        self.capabilities.contains(PATHS)
+            && self.commands.as_ref().is_some_and(|allowed| allowed.covers(path))
     }
 
     /// Whether this worker can start all these programs.
@@ -88,6 +95,8 @@ impl Offer {
             }
             required.retain(|token| limit::of_token(token).is_none());
         }
+        required
+            .retain(|token| !paths::of_token(token).is_some_and(|path| self.allows_path(&path)));
         let served = self.classes.can_serve(&required, &self.capabilities);
         served.then(|| self.classes.affinity_score(&required, &self.capabilities))
     }

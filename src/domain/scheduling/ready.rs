@@ -65,6 +65,11 @@ impl ReadyClass {
         self.kind_and_command().0
     }
 
+    /// The stored capabilities of the tasks. They may be incomplete if the name is [truncated](ReadyClass::is_cut).
+    pub(crate) fn needs(&self) -> Option<String> {
+        self.task(String::new(), None).required_capabilities
+    }
+
     /// Builds a task of this class from its name. Not for [truncated](ReadyClass::is_cut) names.
     pub fn task(&self, id: String, queued_at: Option<f64>) -> QueuedTask {
         let mut parts = self.name.splitn(4, SEPARATOR).skip(1);

@@ -1,8 +1,16 @@
 //! The commands an operator allows the kind `command` to start.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
-/// A set of command names. By default it is empty and allows nothing.
+use super::paths::{is_path, normalized};
+
+/// In the list that a worker reports, this marks a path that a link leads out of the allowed ones.
+const REFUSED: char = '!';
+
+/// A set of command names, and of absolute paths of programs and directories. By default it is empty and allows nothing.
+///
+/// A name allows the program of that name on `PATH`. A path allows programs that tasks name by path, after resolving links.
 ///
 /// ```
 /// use leasehold::domain::allow::AllowList;
@@ -43,13 +51,56 @@ impl AllowList {
         self.0.is_empty()
     }
 
-    /// The names in alphabetical order.
+    /// The names and paths in alphabetical order.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.0.iter().map(String::as_str)
     }
+
+    /// The absolute paths.
+    pub fn paths(&self) -> impl Iterator<Item = &str> {
+        self.names().filter(|entry| entry.starts_with('/'))
+    }
+
+    /// Whether the set has an absolute path.
+    pub fn has_paths(&self) -> bool {
+        self.paths().next().is_some()
+    }
+
+    /// The relative paths, which allow nothing.
+    pub(crate) fn relative_paths(&self) -> impl Iterator<Item = &str> {
+        self.names().filter(|entry| is_path(entry) && !entry.starts_with('/'))
+    }
+
+    /// Whether an absolute path is allowed, judged by its text. This routes tasks, and authorizes nothing.
+    pub(crate) fn covers(&self, path: &str) -> bool {
+        let is_listed = |path: &str| self.allows(path) || self.allows(&format!("{path}/"));
+        let normal = normalized(Path::new(path));
+        let mut candidates = normal.ancestors().filter_map(Path::to_str).chain([path]);
+        !self.refuses(path) && candidates.any(is_listed)
+    }
+
+    /// Whether a worker has found that a link leads this path out of the allowed ones.
+    pub(crate) fn refuses(&self, path: &str) -> bool {
+        self.0.contains(&format!("{REFUSED}{path}"))
+    }
+
+    /// Returns a set that [covers](Self::covers) each of these paths if and only if it comes with `true`.
+    pub(crate) fn corrected<'a>(&self, verdicts: impl Iterator<Item = (&'a str, bool)>) -> Self {
+        let wrong = verdicts.filter(|(path, is_allowed)| self.covers(path) != *is_allowed);
+        let corrections = wrong.map(|(path, is_allowed)| match is_allowed {
+            true => path.to_owned(),
+            false => format!("{REFUSED}{path}"),
+        });
+        Self(self.0.iter().cloned().chain(corrections).collect())
+    }
+
+    /// The entries that allow something.
+    pub(crate) fn allowing(&self) -> impl Iterator<Item = &str> {
+        self.names().filter(|entry| !entry.starts_with(REFUSED))
+    }
 }
 
-/// Whether `name` can be a program on `PATH`. A path is no such name, and no set can allow one.
+/// Whether `name` can be a program on `PATH`. A path is no such name.
 pub fn is_program_name(name: &str) -> bool {
     let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"_.-".contains(&byte);
     !name.is_empty() && !name.starts_with('-') && name.bytes().all(allowed)
@@ -81,6 +132,20 @@ mod tests {
         assert!(AllowList::default().is_empty());
         assert!(AllowList::parse(" , ").is_empty());
         assert!(!AllowList::default().allows(""));
+    }
+
+    #[test]
+    fn a_path_is_covered_by_whole_components_unless_a_worker_knows_better() {
+        let allowed = AllowList::parse("git,/srv/jobs/,/opt/run.sh,scripts/");
+        for path in ["/srv/jobs/a", "/srv/jobs/b/../c/d", "/opt/run.sh"] {
+            assert!(allowed.covers(path), "{path}");
+        }
+        for path in ["/srv/jobs-evil/a", "/srv/jobs/../a", "/opt/run.sh2", "/git", "/scripts/a"] {
+            assert!(!allowed.covers(path), "{path}");
+        }
+        let verdicts = [("/srv/jobs/a", false), ("/srv/jobs/b", true), ("/link", true)];
+        let known = allowed.corrected(verdicts.into_iter());
+        assert!(verdicts.iter().all(|(path, is_allowed)| known.covers(path) == *is_allowed));
     }
 
     #[test]

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use super::worktree;
+use super::{paths, worktree};
 use crate::domain::scheduling::{gpus, limit};
 
 /// Whether two workers are known to be on different machines.
@@ -49,6 +49,11 @@ pub const FORMATS: &str = "leasehold:formats";
 /// The token of the tasks of a batch. Older workers lack it. A trigger in `migrations/` searches for this text.
 pub const BATCHES: &str = "leasehold:batches";
 
+/// The token of workers whose allow-list has paths. Older workers lack it.
+///
+/// A task has a token for each of its [`paths`] instead, which such a worker serves if it allows the path.
+pub const PATHS: &str = "leasehold:paths";
+
 /// The token of replies whose session is on this host.
 pub(crate) fn host_token(host: &str) -> String {
     format!("leasehold:host:{host}")
@@ -70,6 +75,7 @@ pub(crate) fn is_derived(token: &str) -> bool {
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
         || gpus::of_token(token).is_some()
+        || paths::of_token(token).is_some()
 }
 
 /// Whether these stored tokens include [`PERMITTED`].

@@ -6,7 +6,8 @@ use crate::domain::leases::lease::is_live;
 use crate::domain::scheduling::gpus::WorkerGpus;
 use crate::domain::scheduling::limit::Limit;
 use crate::domain::scheduling::pause::Pause;
-use crate::domain::tasks::capability::CapabilityClasses;
+use crate::domain::tasks::allow::AllowList;
+use crate::domain::tasks::capability::{CapabilityClasses, PATHS};
 use crate::domain::tasks::kinds::{self, Kinds};
 use crate::domain::tasks::programs::Programs;
 use crate::domain::tasks::settings::TaskSettings;
@@ -152,6 +153,15 @@ impl SeenWorker {
 
     pub(crate) fn allows(&self, command: &str) -> bool {
         self.commands.as_ref().is_none_or(|commands| commands.contains(command))
+    }
+
+    /// Whether it claims tasks that run the program at this absolute path.
+    pub(crate) fn allows_path(&self, path: &str) -> bool {
+        self.capabilities.contains(PATHS) && self.allow_list().covers(path)
+    }
+
+    pub(crate) fn allow_list(&self) -> AllowList {
+        AllowList::of(self.commands.iter().flatten().map(String::as_str))
     }
 
     /// Whether it can run tasks of this kind.

@@ -26,6 +26,15 @@ pub(crate) fn check(
         let allowed = if allowed.is_empty() { "none".to_owned() } else { allowed.to_string() };
         return Err(LaunchError::CommandNotAllowlisted { command: shown(name), allowed });
     }
+    words(name, fields, extra)
+}
+
+/// Returns `program` and the arguments of the command.
+pub(crate) fn words(
+    program: &str,
+    fields: Fields<'_>,
+    extra: &[String],
+) -> Result<Vec<String>, LaunchError> {
     if !extra.is_empty() {
         return Err(LaunchError::CommandExtraArgs);
     }
@@ -34,7 +43,7 @@ pub(crate) fn check(
         Some(Value::Array(args)) => args,
         Some(_) => return Err(LaunchError::CommandArgsType),
     };
-    Ok([name.clone()].into_iter().chain(args.iter().map(python_str)).collect())
+    Ok([program.to_owned()].into_iter().chain(args.iter().map(python_str)).collect())
 }
 
 /// The arguments with their placeholders filled.

@@ -246,7 +246,7 @@ fn offer_of(worker: &Worker, report: Option<&WorkerReport>, own: &Offer) -> Offe
     let commands = report.and_then(|report| report.commands.as_ref());
     Offer {
         kinds: kinds.map_or(Kinds::Any, |kinds| Kinds::of(tokens(kinds))),
-        commands: commands.map(|names| AllowList::parse(&tokens(names).join(","))),
+        commands: commands.map(|names| AllowList::of(tokens(names).iter().map(String::as_str))),
         ..Offer::new(&tokens(capabilities), &tokens(targets), own.classes.clone())
     }
 }

@@ -1,11 +1,14 @@
 //! Why a submitted task is refused.
 
+use std::path::Path;
+
 use thiserror::Error;
 
 use super::{
     ACTION_KINDS, COMMAND, EXECUTION_TARGETS, PLAY_ALIAS, Place, Step, SubmitRules, workflow,
 };
 use crate::domain::tasks::allow::AllowList;
+use crate::domain::tasks::describe;
 use crate::domain::tasks::idempotency_key::InvalidKey;
 use crate::domain::tasks::workflow::PlanRefusal;
 use crate::domain::text::json::MAX_DEPTH;
@@ -73,13 +76,38 @@ pub enum SubmitRefusal {
     /// The operator does not allow the command.
     #[error(
         "the command {given} is not allowed: allow it with --allow-command{}",
-        if known.is_empty() { String::new() } else { format!(", or use one of {known}") }
+        alternatives(given, known)
     )]
     CommandNotAllowed {
         /// The value, quoted.
         given: String,
         /// The allowed commands, sorted and quoted.
         known: String,
+    },
+    /// The operator does not allow the program at this path.
+    #[error(
+        "the command {given} is not allowed{}: allow it with --allow-command {}{}",
+        target.as_ref().map_or(String::new(), |target| format!(", since a link leads to {target}")),
+        describe::quoted(entry),
+        alternatives(given, known)
+    )]
+    PathNotAllowed {
+        /// The value, quoted.
+        given: String,
+        /// The entry of the allow-list that would allow it.
+        entry: String,
+        /// Where a link leads it out of an allowed directory, quoted.
+        target: Option<String>,
+        /// The allowed commands, sorted and quoted.
+        known: String,
+    },
+    /// The program has a relative path, and the task no directory.
+    #[error(
+        "the command {given} is a relative path, and the task has no directory: set cwd (--cwd), or give an absolute path"
+    )]
+    RelativeCommand {
+        /// The value, quoted.
+        given: String,
     },
     /// The steps of a workflow are not valid.
     #[error(transparent)]
@@ -139,7 +167,9 @@ impl SubmitRefusal {
             | SubmitRefusal::NumberOutOfRange(_)
             | SubmitRefusal::TooDeep => "args_not_json",
             SubmitRefusal::UnknownArgument { .. } => "unknown_argument",
-            SubmitRefusal::CommandNotAllowed { .. } => "command_not_allowlisted",
+            SubmitRefusal::CommandNotAllowed { .. }
+            | SubmitRefusal::PathNotAllowed { .. }
+            | SubmitRefusal::RelativeCommand { .. } => "command_not_allowlisted",
             SubmitRefusal::Plan(_) => "workflow_plan",
             SubmitRefusal::Step { refusal, .. } => refusal.check(),
             SubmitRefusal::Nul(_) => "nul",
@@ -166,6 +196,37 @@ impl SubmitRefusal {
     }
 
     pub(crate) fn command(given: &str, allow: &AllowList) -> SubmitRefusal {
-        SubmitRefusal::CommandNotAllowed { given: quoted(given), known: quoted_list(allow.names()) }
+        SubmitRefusal::CommandNotAllowed { given: quoted(given), known: known(allow) }
+    }
+
+    /// `path` is the absolute form of `given`.
+    pub(crate) fn path(
+        given: &str,
+        path: &str,
+        target: Option<&Path>,
+        allow: &AllowList,
+    ) -> SubmitRefusal {
+        // Commas separate the entries of a list.
+        let mut entries = Path::new(path).ancestors().filter_map(Path::to_str);
+        let entry = entries.find(|entry| !entry.contains(',')).unwrap_or(path).to_owned();
+        let target = target.map(|target| quoted(&target.to_string_lossy()));
+        SubmitRefusal::PathNotAllowed { given: quoted(given), entry, target, known: known(allow) }
+    }
+}
+
+/// The entries that allow something, sorted and quoted.
+fn known(allow: &AllowList) -> String {
+    quoted_list(allow.names().filter(|entry| entry.starts_with('/') || !entry.contains('/')))
+}
+
+/// What to run instead of a refused command. Both arguments are quoted.
+fn alternatives(given: &str, known: &str) -> String {
+    match known {
+        "" => String::new(),
+        // Whoever allows paths does so to avoid `sh`.
+        _ if given == "'sh'" && known.contains("'/") => format!(
+            ", or use one of {known}; a command line runs in sh, and a list such as [\"./run.sh\", \"arg\"] does not"
+        ),
+        _ => format!(", or use one of {known}"),
     }
 }
