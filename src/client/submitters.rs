@@ -63,10 +63,11 @@ impl Queue {
     /// Whether a submitter is known, and is another user or token than this identity.
     pub fn is_foreign(&self, submitter: Option<&str>) -> bool {
         let (Some(identity), Some(submitter)) = (self.identity(), submitter) else { return false };
+        let has = |filter: SubmitterFilter| filter.matches(Some(submitter));
         // Only the same user on another host needs the costly check for a private store.
-        !SubmitterFilter::own(identity, false).matches(Some(submitter))
-            && !(SubmitterFilter::on_any_host(identity).matches(Some(submitter))
-                && self.url().check_private().is_ok())
+        let is_own = has(SubmitterFilter::own(identity, false))
+            || (has(SubmitterFilter::on_any_host(identity)) && self.url().check_private().is_ok());
+        !is_own
     }
 
     /// One's own tasks, then those of the same user on other hosts, then all.

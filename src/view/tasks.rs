@@ -7,6 +7,7 @@ use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::json::Value;
 use leasehold::domain::schedule::ScheduledTask;
 use leasehold::domain::status::Status;
+use leasehold::domain::submitter::user_of;
 use leasehold::report::phrases::described;
 pub(crate) use leasehold::report::phrases::{attention_of, command_of, outcome_of};
 use leasehold::store::{Run, Schedule};
@@ -41,10 +42,10 @@ impl Labels {
         duration_of(task, self.0.get(&task.id)?)
     }
 
-    /// `train`, or `train (ada@gpu1)` for a task of another submitter.
+    /// `train`, or `train (ada)` for a task of another submitter. The host would not fit into a narrow column.
     pub(crate) fn name_with_submitter(&self, task: &Run) -> String {
         let TaskSummary { name, submitter, is_foreign, .. } = self.summary(task);
-        let submitter = submitter.filter(|_| is_foreign).map(|submitter| format!("({submitter})"));
+        let submitter = submitter.filter(|_| is_foreign).map(|it| format!("({})", user_of(&it)));
         name.into_iter().chain(submitter).collect::<Vec<_>>().join(" ")
     }
 

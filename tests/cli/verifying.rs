@@ -66,7 +66,7 @@ fn verify_reports_each_fault_with_its_task() {
             ("path", "DELETE FROM status_transitions WHERE entity_id = 'DONE' AND status = 'running'".into()),
             ("edge", transition("DONE", "completed", "queued")),
             ("lease", format!("{}; UPDATE schedule_runs SET leased_by = NULL WHERE id = 'WAITING'", claimed("WAITING", "a"))),
-            ("bound", "INSERT INTO leasehold_tasks (task_id, lease_expiries) VALUES ('WAITING', 4)".into()),
+            ("bound", "UPDATE leasehold_tasks SET lease_expiries = 4 WHERE task_id = 'WAITING'".into()),
             ("attempt", "INSERT INTO leasehold_attempts (task_id, attempt, owner, ended_at, ended_by) VALUES ('WAITING', 1, 'h', 1, 'task')".into()),
             ("feed", "DELETE FROM leasehold_events WHERE task_id = 'DONE' AND transition_id IN (SELECT id FROM status_transitions WHERE status = 'running')".into()),
             ("feed", "DELETE FROM leasehold_events WHERE task_id = 'DONE' AND transition_id IN (SELECT id FROM status_transitions WHERE status = 'completed')".into()),

@@ -60,8 +60,8 @@ fn a_named_token_is_the_submitter_and_the_actor() {
 
         assert_eq!(ci.ask("POST", "/api/v1/tasks/train/cancel", "").with(200)["id"], older["id"]);
         assert_eq!(
-            ci.ask("GET", "/api/v1/tasks/train/history", "").with(200)[0]["actor"],
-            json!("ci")
+            ci.ask("GET", "/api/v1/tasks/train/history", "").with(200)[0]["by"],
+            json!("operator ci")
         );
         let listed = bot.tool("list", json!({ "submitter": "ci" }));
         assert!(listed.contains("train (by ci) cancelled") && !listed.contains('\n'), "{listed}");

@@ -83,7 +83,7 @@ impl Admission {
                 Ok(_) => return Ok(()),
                 Err(SubmitRefusal::PathNotAllowed { entry, target, .. }) => {
                     cause = target.map_or(cause, |target| format!("a link leads to {target}"));
-                    entry
+                    entry.into()
                 }
                 Err(other) => return Err(Failure::Refused(other.to_string())),
             }

@@ -17,7 +17,8 @@ pub fn user_on_host(user: &str, host: &str) -> String {
     user.chars().chain(['@']).chain(host.chars()).map(visible).take(MAX_CHARS).collect()
 }
 
-fn user_of(submitter: &str) -> &str {
+/// A submitter without its host.
+pub fn user_of(submitter: &str) -> &str {
     submitter.rsplit_once('@').map_or(submitter, |(user, _)| user)
 }
 

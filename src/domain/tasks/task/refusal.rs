@@ -95,9 +95,9 @@ pub enum SubmitRefusal {
         /// The value, quoted.
         given: String,
         /// The entry of the allow-list that would allow it.
-        entry: String,
+        entry: Box<str>,
         /// Where a link leads it out of an allowed directory, quoted.
-        target: Option<String>,
+        target: Option<Box<str>>,
         /// The allowed commands, sorted and quoted.
         known: String,
     },
@@ -208,8 +208,8 @@ impl SubmitRefusal {
     ) -> SubmitRefusal {
         // Commas separate the entries of a list.
         let mut entries = Path::new(path).ancestors().filter_map(Path::to_str);
-        let entry = entries.find(|entry| !entry.contains(',')).unwrap_or(path).to_owned();
-        let target = target.map(|target| quoted(&target.to_string_lossy()));
+        let entry = entries.find(|entry| !entry.contains(',')).unwrap_or(path).into();
+        let target = target.map(|target| quoted(&target.to_string_lossy()).into());
         SubmitRefusal::PathNotAllowed { given: quoted(given), entry, target, known: known(allow) }
     }
 }
@@ -223,7 +223,7 @@ fn known(allow: &AllowList) -> String {
 fn alternatives(given: &str, known: &str) -> String {
     match known {
         "" => String::new(),
-        // Whoever allows paths does so to avoid `sh`.
+        // A list with paths is meant to avoid `sh`.
         _ if given == "'sh'" && known.contains("'/") => format!(
             ", or use one of {known}; a command line runs in sh, and a list such as [\"./run.sh\", \"arg\"] does not"
         ),
