@@ -104,12 +104,3 @@ fn lacking(conn: &mut AnyConn, characters: BTreeSet<char>) -> QueryResult<BTreeS
     let answers = characters.into_iter().zip(fits.chars());
     Ok(answers.filter(|(_, fits)| *fits == 'f').map(|(c, _)| c).collect())
 }
-
-/// The character that PostgreSQL could not convert, if that is the subject of this message. Diesel hides the SQLSTATE, and the
-/// text may be translated, so this reads only the bytes that it lists.
-pub(super) fn rejected_character(message: &str) -> Option<char> {
-    let words = message.split(|c: char| !c.is_ascii_alphanumeric());
-    let bytes = words.filter_map(|word| u8::from_str_radix(word.strip_prefix("0x")?, 16).ok());
-    let character: char = String::from_utf8(bytes.collect()).ok()?.parse().ok()?;
-    (message.contains("UTF8") && !character.is_ascii()).then_some(character)
-}

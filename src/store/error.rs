@@ -8,7 +8,6 @@ use diesel::result::{DatabaseErrorKind, Error as DieselError};
 use thiserror::Error;
 
 use self::advice::advice;
-use super::encoding::rejected_character;
 
 /// An error while opening, reading or writing a store. Each message says what to do.
 #[derive(Debug, Clone, Error)]
@@ -308,6 +307,15 @@ pub(crate) fn is_unnamed(error: &DieselError) -> bool {
 fn unencodable(error: &DieselError) -> Option<char> {
     let DieselError::DatabaseError(DatabaseErrorKind::Unknown, info) = error else { return None };
     rejected_character(info.message())
+}
+
+/// The character that PostgreSQL could not convert, if that is the subject of this message. Diesel hides the SQLSTATE, and the
+/// text may be translated, so this reads only the bytes that it lists.
+fn rejected_character(message: &str) -> Option<char> {
+    let words = message.split(|c: char| !c.is_ascii_alphanumeric());
+    let bytes = words.filter_map(|word| u8::from_str_radix(word.strip_prefix("0x")?, 16).ok());
+    let character: char = String::from_utf8(bytes.collect()).ok()?.parse().ok()?;
+    (message.contains("UTF8") && !character.is_ascii()).then_some(character)
 }
 
 /// Whether PostgreSQL refused a write because the server is a standby or read-only. A new connection may reach the primary.

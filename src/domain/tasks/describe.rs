@@ -2,6 +2,7 @@
 
 use super::task::{COMMAND, WORKFLOW};
 use crate::domain::text::json::{Map, Value};
+pub use crate::domain::text::quote::shell_word as quoted;
 
 /// Describes a task by its kind and its arguments.
 ///
@@ -35,15 +36,6 @@ pub fn describe(kind: &str, args: &Map) -> String {
             let words = [kind].into_iter().chain(named).filter(|word| !word.is_empty());
             words.collect::<Vec<_>>().join(" ")
         }
-    }
-}
-
-/// A word as a shell reads it.
-pub fn quoted(word: &str) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "_./:@-+=,%".contains(c);
-    match !word.is_empty() && word.chars().all(is_plain) {
-        true => word.to_owned(),
-        false => format!("'{}'", word.replace('\'', r"'\''")),
     }
 }
 

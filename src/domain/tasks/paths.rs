@@ -4,8 +4,6 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use crate::domain::scheduling::claim_plan::required_tokens;
-
 /// The prefix of the token that a task needs for each path. No worker advertises such a token: see
 /// [`PATHS`](super::capability::PATHS).
 const PREFIX: &str = "leasehold:path:";
@@ -56,7 +54,8 @@ pub(crate) fn of_token(token: &str) -> Option<String> {
 
 /// The paths in the stored tokens of a task.
 pub(crate) fn needed(needs: Option<&str>) -> Vec<String> {
-    let tokens = needs.filter(|needs| needs.contains(PREFIX)).and_then(|_| required_tokens(needs));
+    let needs = needs.filter(|needs| needs.contains(PREFIX));
+    let tokens = needs.and_then(|needs| serde_json::from_str::<Vec<String>>(needs).ok());
     tokens.iter().flatten().filter_map(|token| of_token(token)).collect()
 }
 

@@ -7,6 +7,15 @@ const MAX_QUOTE: usize = 100;
 /// No message of ours is longer, so a longer one echoes its input.
 const MAX_MESSAGE: usize = 1000;
 
+/// A word as a shell reads it.
+pub fn shell_word(word: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "_./:@-+=,%".contains(c);
+    match !word.is_empty() && word.chars().all(is_plain) {
+        true => word.to_owned(),
+        false => format!("'{}'", word.replace('\'', r"'\''")),
+    }
+}
+
 /// Returns the first line of `text`, cut to 100 characters. `…` marks a cut.
 ///
 /// ```

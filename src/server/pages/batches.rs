@@ -195,7 +195,7 @@ fn head(batch: &Batch, reader: &Reader) -> Markup {
             (bar(counts))
             p.soft {
                 "Submitted " (moment(Time::of(batch.created_at), batch.created_at))
-                @if let Some(by) = &batch.submitter { " by " (super::lists::submitter_link(by)) }
+                @if let Some(by) = &batch.submitter { " by " (super::submitter_link(by)) }
                 @if let Some(at) = batch.ended_at { " · ended " (moment(Time::of(at), at)) }
                 @if let Some(tasks) = batch.max_parallel { " · at most " (tasks) " at once" }
                 @if let Some(failures) = batch.halt_after { " · halts after " (super::counted(failures as usize, "failure")) }

@@ -81,12 +81,6 @@ fn split(filter: &TaskFilter) -> (&TaskFilter, Option<&SubmitterFilter>) {
     }
 }
 
-/// A link to the tasks of a submitter.
-pub(super) fn submitter_link(name: &str) -> Markup {
-    let filter = TaskFilter::All.submitted_by(Some(SubmitterFilter::new(name)));
-    html! { a href=(url(&filter, None)) { (harmless(name)) } }
-}
-
 /// The statuses that the tasks of a list can have. Empty for any.
 pub(super) fn statuses_of(filter: &TaskFilter) -> &'static [Status] {
     use Status::{Cancelled, Completed, Failed, Running, Skipped, TimedOut};

@@ -21,8 +21,9 @@ mod task;
 use actix_web::http::{Method, header};
 use actix_web::web::{self, Data, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::client::{Found, TaskGroup};
+use leasehold::client::{Found, TaskFilter, TaskGroup};
 use leasehold::domain::event::EventId;
+use leasehold::types::SubmitterFilter;
 use maud::{DOCTYPE, Markup, html};
 use serde_json::json;
 
@@ -329,7 +330,7 @@ fn row_with_change(
                         None => code.title { (harmless(&task.command)) },
                     }
                 }
-                @if let Some(by) = task.foreign_submitter() { span.by { (lists::submitter_link(by)) } }
+                @if let Some(by) = task.foreign_submitter() { span.by { (submitter_link(by)) } }
                 @if task.name.is_some() { code { (harmless(&task.command)) } }
                 span.last { (harmless(&last)) }
             }
@@ -358,4 +359,10 @@ fn counted(count: usize, one: &str) -> String {
 /// The page that lists the tasks of a group.
 fn group_url(group: TaskGroup) -> String {
     format!("/tasks?group={group}")
+}
+
+/// A link to the tasks of a submitter.
+fn submitter_link(name: &str) -> Markup {
+    let filter = TaskFilter::All.submitted_by(Some(SubmitterFilter::new(name)));
+    html! { a href=(lists::url(&filter, None)) { (harmless(name)) } }
 }

@@ -211,7 +211,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
             } @else if let Some(batch) = settings.and_then(|settings| settings.batch.as_ref()) {
                 dt { "Batch" } dd { a href={ "/batches/" (batch) } { "before a retry" } }
             }
-            @if let Some(by) = &task.submitter { dt { "Submitter" } dd { (super::lists::submitter_link(by)) } }
+            @if let Some(by) = &task.submitter { dt { "Submitter" } dd { (super::submitter_link(by)) } }
             dt { "Kind" } dd { (harmless(&task.kind)) }
             @if let Some(host) = &task.host { dt { "Host" } dd { (harmless(host)) } }
             @if let Some(cwd) = directory_of(detail) { dt { "Directory" } dd { code { (harmless(&cwd)) } } }

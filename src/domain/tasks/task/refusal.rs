@@ -8,12 +8,11 @@ use super::{
     ACTION_KINDS, COMMAND, EXECUTION_TARGETS, PLAY_ALIAS, Place, Step, SubmitRules, workflow,
 };
 use crate::domain::tasks::allow::AllowList;
-use crate::domain::tasks::describe;
 use crate::domain::tasks::idempotency_key::InvalidKey;
 use crate::domain::tasks::workflow::PlanRefusal;
 use crate::domain::text::json::MAX_DEPTH;
 use crate::domain::text::nearest::hint;
-use crate::domain::text::quote::{quoted, quoted_list};
+use crate::domain::text::quote::{quoted, quoted_list, shell_word};
 
 /// The rule that a submitted task breaks. Nothing was stored.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
@@ -88,7 +87,7 @@ pub enum SubmitRefusal {
     #[error(
         "the command {given} is not allowed{}: allow it with --allow-command {}{}",
         target.as_ref().map_or(String::new(), |target| format!(", since a link leads to {target}")),
-        describe::quoted(entry),
+        shell_word(entry),
         alternatives(given, known)
     )]
     PathNotAllowed {
