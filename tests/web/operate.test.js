@@ -45,7 +45,7 @@ test('a refresh keeps a half-filled form, and the queue is paused and resumed', 
   await server.submit('true', { name: 'prepare' });
   await heading('1 ended');
   await button('Pause the queue').click();
-  await page.getByText('by http: new <b>driver</b>').waitFor();
+  await page.getByText(/by \S+@\S+: new <b>driver<\/b>/).waitFor();
   const script = 'test {lr} != 0.2 || test -e fixed || exit 3; test {lr} != 0.4 || until test -e go; do sleep 0.1; done';
   leasehold('add', '--name', 'sweep', '--after-task', 'prepare', '--each', 'lr=0.1,0.2,0.3,0.4', '--', 'sh', '-c', script);
   await server.submit('true', { name: 'plot', after_end: 'sweep' });
