@@ -48,8 +48,7 @@ impl Site {
         self.origins().next().map_or(wanted, |_| wanted.min(MAX_PROXIED_WAIT))
     }
 
-    /// Refuses requests that reach this server under a foreign name, or that a page of another server has made. So no web site
-    /// can use the browser of somebody who is signed in here.
+    /// Rejects an unknown `Host` or a foreign `Origin`, which prevents DNS rebinding and cross-site request forgery.
     pub(super) fn check_origin(&self, request: &HttpRequest) -> Result<(), Problem> {
         let host = text(request, header::HOST).unwrap_or_default();
         if !self.knows(host) {
@@ -119,7 +118,7 @@ impl Site {
             && self.origins().next().is_some_and(|url| url.is_https)
     }
 
-    /// Whether a `Host` can mean this server. A foreign name could be made to lead here by anybody. An address cannot.
+    /// Whether this `Host` is allowed. IP addresses always are, since DNS rebinding needs a name.
     fn knows(&self, host: &str) -> bool {
         let is_port = |port: &str| port.bytes().all(|digit| digit.is_ascii_digit());
         let name = match host.rsplit_once(':') {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use super::error::StoreError;
 use super::error::advice::{HAS_TLS, get_tls};
 
-/// What is wrong with a PostgreSQL URL in a build without PostgreSQL.
+/// The error for a PostgreSQL URL in a build without the feature `postgres`.
 pub(super) const NO_POSTGRES: &str =
     "needs PostgreSQL, which this build does not support (it lacks the feature `postgres`)";
 

@@ -7,7 +7,7 @@ use crate::domain::excerpt::{HEADER_BYTES, Piece};
 
 const STREAMS: [LogStream; 2] = [LogStream::Stdout, LogStream::Stderr];
 
-/// Output in the order in which it was written. The offsets of the pieces show what is left out.
+/// Pieces of stdout and stderr in write order. A gap between their offsets means skipped output.
 #[derive(Debug)]
 pub(crate) struct Excerpt {
     pub pieces: Vec<Piece>,

@@ -70,7 +70,7 @@ struct Seen {
     valid: Arc<Vec<Token>>,
     /// The tokens of the last version of the file that was private.
     trusted: Vec<Token>,
-    /// What was logged about the file.
+    /// The problems that are already logged, so that each is logged once.
     problems: Vec<String>,
 }
 

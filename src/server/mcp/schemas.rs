@@ -30,7 +30,7 @@ fn remove_unsigned_formats(schema: &mut Schema) {
     transform_subschemas(&mut remove_unsigned_formats, schema);
 }
 
-/// Rewrites a schema without changing what it accepts.
+/// Converts a schema to an equivalent form that more MCP clients can parse.
 fn simplify(schema: &mut Schema) {
     // Some clients drop a server that has the schema `true`. Here it is the default.
     if schema.get("additionalProperties") == Some(&Value::Bool(true)) {

@@ -114,7 +114,7 @@ pub(super) async fn post(
     response
 }
 
-/// A browser sends its strict cookie only from our own pages on, so the answer is a page that goes on by itself.
+/// Browsers omit a `SameSite=Strict` cookie on a redirect that began at another site, so a page performs the redirect.
 pub(super) async fn redeem(
     web: Data<Web>,
     request: HttpRequest,
