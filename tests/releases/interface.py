@@ -106,15 +106,7 @@ def resolved(value: Any, root: Any = None, open_references: tuple[str, ...] = ()
     for key, item in value.items():
         if key not in ("$ref", "$defs", "components"):
             result[key] = {} if (key, item) == ("schema", True) else resolved(item, root, open_references)
-    if isinstance(result.get("anyOf"), list):
-        result["anyOf"] = [one for item in result["anyOf"] for one in alternatives(item)]
     return result
-
-
-def alternatives(schema: Any) -> list[Any]:
-    """A union that is inlined into another one accepts the same as its alternatives do."""
-    is_union = isinstance(schema, dict) and schema.keys() - {"description"} == {"anyOf"}
-    return schema["anyOf"] if is_union else [schema]
 
 
 def breaks(old: Any, new: Any, path: str = "") -> Iterator[str]:

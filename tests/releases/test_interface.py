@@ -50,17 +50,6 @@ class InterfaceTest(unittest.TestCase):
         ]:
             self.assertEqual(any(breaks(old, resolved(new), "inputSchema")), is_break, new)
 
-    def test_a_referenced_union_may_be_inlined_but_not_narrowed(self) -> None:
-        text, number, null = ({"type": name} for name in ("string", "number", "null"))
-        old = {"anyOf": [{"$ref": "#/$defs/union"}, null], "$defs": {"union": {"anyOf": [text, number]}}}
-        for new, is_break in [
-            ([text, number, null], False),
-            ([text, null], True),
-            ([text, number], True),
-            ([{"anyOf": [text, number], "type": "string"}, null], True),
-        ]:
-            self.assertEqual(any(breaks(resolved(old), resolved({"anyOf": new}))), is_break, new)
-
     def test_this_release_can_be_recorded(self):
         with tempfile.TemporaryDirectory() as directory:
             record(os.environ["LEASEHOLD"], Path(directory))

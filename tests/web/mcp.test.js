@@ -109,7 +109,7 @@ for (const [over, transport] of Object.entries(transports)) describe(`the SDK's 
     for (const tool of tools) for (const root of [tool.inputSchema, tool.outputSchema].filter(Boolean)) {
       assert.equal(root.type, 'object');
       for (const [schema, path] of subschemas(root, tool.name)) {
-        assert.ok(schema.anyOf ? !schema.type && schema.anyOf.every(one => one.type) : schema.type, path);
+        assert.ok(schema.anyOf ? !schema.type : schema.type, path);
         if (schema.type?.includes('array')) assert.ok(schema.items, path);
         if (!['wait.seconds', 'list.limit'].includes(path)) assert.doesNotMatch(schema.format ?? '', /^uint/, path);
       }

@@ -37,19 +37,4 @@ fn simplify(schema: &mut Schema) {
         schema.remove("additionalProperties");
     }
     transform_subschemas(&mut simplify, schema);
-    // Some providers reject a request if an alternative has no `type`, as that of an optional union.
-    if let Some(Value::Array(alternatives)) = schema.get_mut("anyOf") {
-        *alternatives = alternatives.drain(..).flat_map(flattened).collect();
-    }
-}
-
-/// The alternatives of a plain union, or else the schema itself.
-fn flattened(schema: Value) -> Vec<Value> {
-    let is_plain = schema.as_object().is_some_and(|keywords| {
-        keywords.keys().all(|keyword| keyword == "anyOf" || keyword == "description")
-    });
-    match schema.get("anyOf") {
-        Some(Value::Array(alternatives)) if is_plain => alternatives.clone(),
-        _ => vec![schema],
-    }
 }
