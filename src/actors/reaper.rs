@@ -14,7 +14,7 @@ use super::DeathWatch;
 use super::orphans;
 use super::ownerless::Ownerless;
 use super::schedules::fire_due;
-use super::state::{State, TaskEnded, Ticked};
+use super::state::{Activity, State, TaskEnded, Ticked};
 use crate::clock::Clock;
 use crate::domain::clocks::{RENEWAL_WAIT, SeenLease};
 use crate::domain::run::Attempt;
@@ -237,6 +237,7 @@ impl Pass {
             at: services.clock.now(),
             transition_id: services.ids.transition_id(),
         };
+        let _busy = self.state.begin(Activity::Reap);
         let status = services.writer.write(reap, Lane::Second).await?;
         if let Some(status) = status {
             let attempt = lease.lease_attempts;
@@ -284,6 +285,7 @@ impl Pass {
         let transition_ids = [services.ids.transition_id(), services.ids.transition_id()];
         let now = services.lease_now();
         let wake = WakeTask { task_id: task_id.clone(), due, now, at, transition_ids };
+        let _busy = self.state.begin(Activity::Reap);
         let status = services.writer.write(wake, Lane::Second).await?;
         if let Some(status) = status {
             info!(%task_id, %status, "the task was due");

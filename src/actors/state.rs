@@ -85,6 +85,8 @@ pub(crate) enum Activity {
     Notify,
     /// The worktrees of tasks that ended without this worker are being removed.
     Sweep,
+    /// The reaper is changing a task. If that ends the task, its secrets are erased afterwards.
+    Reap,
 }
 
 pub(crate) struct State {
@@ -102,7 +104,7 @@ pub(crate) struct State {
     pub concurrency: Cell<usize>,
     /// Whether tasks with GPUs count towards it. They do once a number was set.
     pub concurrency_includes_gpus: Cell<bool>,
-    busy: [Cell<usize>; 4],
+    busy: [Cell<usize>; 5],
     /// No more claims.
     pub is_stopping: Cell<bool>,
     /// Running tasks are left to their guardians.
@@ -309,6 +311,7 @@ impl State {
         self.nothing_runs()
             && self.count(Activity::Claim) == 0
             && self.count(Activity::Sweep) == 0
+            && self.count(Activity::Reap) == 0
             && !self.is_adopting()
             && (self.stop_grace.get().is_some() || self.nothing_to_notify())
     }

@@ -1,6 +1,7 @@
 //! What a tick does, and what causes one.
 
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, mpsc};
+use std::time::Duration;
 
 use super::support::{NOW, Plan, TestRuntime, until, wait};
 use crate::NewTask;
@@ -8,7 +9,9 @@ use crate::adr0071::StateDb;
 use crate::adr0071::WorkerCall;
 use crate::domain::settings::{TaskSettings, When};
 use crate::domain::task::TaskApplication;
-use crate::store::TestHook;
+use crate::runtime::ExitReason;
+use crate::store::ops::WakeTask;
+use crate::store::{Operation, TestHook};
 
 /// A hook that records the names of all writes, in order.
 fn record_writes() -> (Arc<Mutex<Vec<&'static str>>>, TestHook) {
@@ -62,8 +65,7 @@ fn a_requeued_task_waits_for_the_end_of_its_old_attempt() {
 
 #[test]
 fn a_submit_in_this_process_starts_a_tick_at_once() {
-    let bench =
-        TestRuntime::with(|config| config.poll = std::time::Duration::from_secs(3600), None);
+    let bench = TestRuntime::with(|config| config.poll = Duration::from_secs(3600), None);
     let mut endings = bench.runtime.handle().endings();
     let id = bench.submit("agent");
     let ended = wait(endings.recv()).unwrap();
@@ -82,7 +84,7 @@ fn an_ended_task_makes_room_for_the_next_at_once() {
     let bench = TestRuntime::with(
         |config| {
             config.concurrency = 1;
-            config.poll = std::time::Duration::from_secs(3600);
+            config.poll = Duration::from_secs(3600);
         },
         None,
     );
@@ -304,4 +306,35 @@ fn after_a_clock_jump_other_workers_have_time_to_renew_their_leases() {
     bench.clock.advance(2.0);
     assert_eq!(tick().requeued, 1);
     assert_eq!(bench.reasons(&id).len(), 2);
+}
+
+/// `--until-empty` stops the worker as soon as the last end is stored, but the task's secrets are erased after that.
+#[test]
+fn a_stopping_worker_finishes_with_a_task_that_the_reaper_ends() {
+    let ((begin, has_begun), (resume, resumed)) = (mpsc::channel(), mpsc::channel::<()>());
+    let resumed = Mutex::new(resumed);
+    let hook: TestHook = Arc::new(move |name, _| {
+        if name == WakeTask::NAME {
+            begin.send(()).unwrap();
+            let _ = resumed.lock().unwrap().recv();
+        }
+    });
+    let bench = TestRuntime::with(|config| config.own_ticks = false, Some(hook));
+    let handle = bench.runtime.handle();
+    let when = When { expires: Some(NOW + 1.0), ..When::default() };
+    let settings = TaskSettings { when, ..TaskSettings::default() };
+    let task = NewTask { settings, ..TaskApplication::new("agent", "daytona").into() };
+    let id = wait(handle.queue().submit(task)).unwrap();
+    let mut endings = handle.endings();
+    bench.clock.advance(2.0);
+    std::thread::scope(|threads| {
+        threads.spawn(|| wait(handle.tick()).map(drop).ok());
+        has_begun.recv().unwrap();
+        handle.shut_down(Duration::ZERO);
+        // The supervisor handles its messages in order.
+        wait(handle.answers());
+        drop(resume);
+    });
+    assert_eq!(bench.runtime.join(Duration::MAX), Some(ExitReason::Shutdown));
+    assert_eq!(endings.try_recv().unwrap().task_id, id);
 }
