@@ -86,13 +86,14 @@ fn accept(listener: &TcpListener, server: &str, state: &Arc<State>) {
         if state.closed.load(Ordering::SeqCst) {
             return;
         }
+        // Read before `refusing`, so that a connection that is being set up cannot outlive `go_down`.
+        let born = state.cuts.load(Ordering::SeqCst);
         if state.refusing.load(Ordering::SeqCst) {
             continue;
         }
         let server =
             if server.contains(':') { server.to_owned() } else { format!("{server}:5432") };
         let server = TcpStream::connect(server).unwrap();
-        let born = state.cuts.load(Ordering::SeqCst);
         for (from, to) in [(&client, &server), (&server, &client)] {
             let (from, to) = (from.try_clone().unwrap(), to.try_clone().unwrap());
             let state = state.clone();

@@ -106,9 +106,10 @@ fn an_unknown_outcome_has_its_own_exit_code() {
         until(|| if bench.lines("wait.out").len() == 1 { Ok(()) } else { Err("".into()) });
         bench.place.raw().run("UPDATE schema_meta SET value = '1000000' WHERE key = 'version'");
         address.go_away();
-        until(|| match bench.lines("wait.err").len() {
-            1 => Ok(()),
-            _ => Err("nothing was said".into()),
+        // The program may also find the new version first, on a connection that it opened just before the outage.
+        until(|| match &bench.lines("wait.err")[..] {
+            [] => Err("nothing was said".into()),
+            _ => Ok(()),
         });
         address.come_back();
         let status = until(|| wait.try_wait().unwrap().ok_or("it waits".into()));

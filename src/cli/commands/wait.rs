@@ -137,6 +137,7 @@ pub(crate) async fn for_end(queue: Queue, id: &str) -> Result<ExitCode, Failure>
     let lookup = async {
         match Watch::new(queue.clone()).read(async |queue| queue.lookup(id).await).await {
             Ok(Found::Batch(_)) => batch::wait(&queue, id, WaitOptions::default()).await,
+            Err(error) if !error.is_not_found() => Err(outcome_unknown(error)),
             _ => {
                 conclude(
                     &queue,
