@@ -16,8 +16,8 @@ use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::environment::cleanup;
 use crate::guardian::{
-    AttemptDir, ConnectError, ExitRecord, Guardian, LeftoversError, TaskDir, disk_bytes,
-    kill_guardian, kill_leftovers,
+    AttemptDir, ConnectError, ExitRecord, Guardian, LeftoversError, TaskDir, kill_guardian,
+    kill_leftovers,
 };
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
@@ -139,18 +139,13 @@ pub(super) async fn remove_old_logs(state: Rc<State>) {
     }
 }
 
-/// A task has ended and its logs are kept. Older ones may have to go.
-pub(super) async fn retain_logs(state: Rc<State>, attempt: Attempt) {
-    let services = Arc::clone(&state.services);
-    let size = off_thread(move || {
-        let (task_id, number) = (&attempt.task_id, attempt.attempt.into());
-        let find = |slot: &PathBuf| AttemptDir::find_kept(slot, task_id, number).ok()?;
-        disk_bytes(services.slot_paths().iter().find_map(find)?.path()).ok()
-    });
-    let added = state.kept_bytes.get() + size.await.ok().flatten().unwrap_or(0);
-    state.kept_bytes.set(added);
-    if added > state.services.retention.step() {
-        remove_old(&state).await;
+/// A task has ended, and its logs of this size are kept. Older ones may have to go.
+pub(super) fn retain_logs(state: &Rc<State>, bytes: u64) {
+    state.kept_bytes.set(state.kept_bytes.get() + bytes);
+    if state.kept_bytes.get() > state.services.retention.step() {
+        state.kept_bytes.set(0);
+        let state = Rc::clone(state);
+        actix::spawn(async move { remove_old(&state).await });
     }
 }
 

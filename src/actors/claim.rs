@@ -1,7 +1,9 @@
 //! One claim pass at a time: reads the queue, takes machine locks, claims tasks and starts their executors.
 
+mod plan;
+
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 use std::os::fd::OwnedFd;
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -12,6 +14,7 @@ use actix::{Actor, AsyncContext, Context, Handler, Message, ResponseFuture, Wrap
 use futures_util::future::join_all;
 use tracing::{Instrument, Span, debug, info, warn};
 
+use self::plan::Candidates;
 use super::DeathWatch;
 use super::adopt::requeue_unanswered;
 use super::awaited::{Awaited, LOOK_AGAIN, Lock};
@@ -19,28 +22,23 @@ use super::executor;
 use super::services::task_span;
 use super::state::{Activity, State, TaskEnded};
 use crate::clock::Clock;
-use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer, PAGE_ROWS, in_queue_order};
+use crate::domain::claim_plan::{ClaimPass, Offer};
 use crate::domain::clocks::{self, Look};
 use crate::domain::gpus::{self, EXCLUSIVE};
 use crate::domain::lease;
-use crate::domain::limit::Limit;
+use crate::domain::limit;
 use crate::domain::pause::Pauses;
-use crate::domain::ready::{ReadyClass, may_claim};
 use crate::domain::run::{Attempt, QueuedTask};
 use crate::domain::status::Status;
-use crate::domain::task::WORKFLOW;
-use crate::domain::{limit, notification, paths};
 use crate::gpus::{Assignment, Round};
 use crate::process::BootTime;
 use crate::process::machine_lock::LockDir;
 use crate::store::ops::{
-    Claim as ClaimOne, ClaimOutcome, Conditions, StartGpuTask, StartKeptTask, StartTask, busy,
-    conditions, find_args, list_pauses, ready_classes, ready_tasks,
+    Claim as ClaimOne, ClaimOutcome, Conditions, StartGpuTask, StartKeptTask, StartTask,
+    conditions, list_pauses,
 };
 use crate::store::{Lane, StoreError};
 
-/// Classes that one pass reads. The next pass of the round goes on behind them.
-const MOST_CLASSES: usize = 10_000;
 /// How long the tasks that a pass has left over may be claimed without another look at the queue.
 const GOOD_FOR: Duration = Duration::from_millis(100);
 /// How long the workflows are remembered that this worker cannot start.
@@ -97,22 +95,13 @@ struct Pass {
     ahead: Rc<RefCell<Option<Ahead>>>,
     /// Whether this host's clock was found to be wrong.
     is_off: Rc<Cell<bool>>,
+    /// When a pass last found many classes.
+    crowded_at: Rc<Cell<Option<Instant>>>,
     awaited: Awaited,
     /// What this worker can run now.
     offer: Rc<Offer>,
     /// Workflows with a step that this worker cannot start. Only their arguments say so, and those are read once.
     elsewhere: Rc<RefCell<HashSet<String>>>,
-}
-
-/// The tasks that a pass can claim.
-struct Candidates {
-    pass: ClaimPass,
-    /// How many of them are the next in the queue.
-    known: usize,
-    /// Where the next pass of this round starts.
-    next: Option<String>,
-    /// Whether some need devices or `gpu-exclusive`.
-    has_gpu_tasks: bool,
 }
 
 /// Tasks that a pass has read and not claimed.
@@ -129,6 +118,7 @@ impl ClaimActor {
             paused: Rc::default(),
             ahead: Rc::default(),
             is_off: Rc::default(),
+            crowded_at: Rc::default(),
             awaited: Awaited::default(),
             offer: Rc::new(state.services.current_offer()),
             elsewhere: Rc::default(),
@@ -258,12 +248,6 @@ impl Handler<Refill> for ClaimActor {
     }
 }
 
-/// When the first task of a class was queued.
-fn queue_time(class: &ReadyClass) -> f64 {
-    let queued_at = class.head().and_then(|head| head.queued_at);
-    queued_at.map_or(f64::NEG_INFINITY, notification::moment)
-}
-
 impl Pass {
     /// Reads the conditions for claims. Returns nothing if this worker must not claim at the moment.
     async fn may_claim(&self) -> Result<Option<Conditions>, StoreError> {
@@ -307,151 +291,6 @@ impl Pass {
             info!("paused: {pauses}");
         }
         Ok(pauses)
-    }
-
-    /// How many more tasks may use each limit. Tasks that use a full or closed one are not offered to this pass.
-    fn room(&mut self, limits: Vec<(Limit, usize)>) -> HashMap<String, usize> {
-        let now = self.state.services.clock.now();
-        let room = limits.into_iter().map(|(limit, used)| (limit.room(used, now), limit.name));
-        let room: HashMap<String, usize> = room.map(|(room, name)| (name, room)).collect();
-        let full: HashSet<String> =
-            room.iter().filter(|(_, room)| **room == 0).map(|(name, _)| name.clone()).collect();
-        if !full.is_empty() {
-            let offer = Offer::clone(&self.offer);
-            self.offer = Rc::new(Offer { full_limits: Some(full), ..offer });
-        }
-        room
-    }
-
-    /// Returns the tasks that can be claimed, oldest first. Only classes are read in which this worker can claim something.
-    async fn plan(
-        &mut self,
-        after: Option<String>,
-        seen: &Conditions,
-        pauses: &Pauses,
-        slots: usize,
-        gpu_slots: usize,
-    ) -> Result<Candidates, StoreError> {
-        let state = Rc::clone(&self.state);
-        let services = &state.services;
-        let (busy, limits) = match seen.has_limits || seen.has_busy_keys {
-            true => services.reader.read(busy(services.machine.clone())).await?,
-            false => Default::default(),
-        };
-        let room = self.room(limits);
-        let (mut classes, mut tasks, mut looked) = (Vec::new(), Vec::new(), 0);
-        let mut next = Some(after.unwrap_or_default());
-        while let Some(after) = next.take_if(|_| looked < MOST_CLASSES) {
-            let page = services.reader.read(ready_classes(after)).await?;
-            looked += page.rows.len();
-            next = page.next;
-            if page.rows.iter().any(|class| gpus::are_mentioned(class.name())) {
-                services.gpus.note_demand();
-            }
-            classes.extend(page.rows);
-        }
-        self.check_paths(classes.iter().map(|class| (queue_time(class), class.needs()))).await;
-        classes.retain(|class| class.is_claimable(&self.offer, &busy, pauses));
-        let has_devices = |class: &ReadyClass| class.is_cut() || gpus::are_mentioned(class.name());
-        classes.retain(|class| slots > 0 || has_devices(class));
-        let has_gpu_tasks =
-            classes.iter().any(|class| has_devices(class) || class.name().contains(EXCLUSIVE));
-        let limit = if has_gpu_tasks { slots + gpu_slots } else { slots };
-        // Their old processes may be alive.
-        let mut adopting: HashSet<String> =
-            self.state.adopting.borrow().keys().map(|attempt| attempt.task_id.clone()).collect();
-        adopting.extend(self.state.claiming.borrow().iter().cloned());
-        // The first `limit` classes in this order contain the `limit` oldest tasks. For the other classes, the first task is
-        // enough.
-        classes.sort_by(|a, b| queue_time(a).total_cmp(&queue_time(b)));
-        for (place, class) in classes.iter().enumerate() {
-            let head = class.head().filter(|head| {
-                place >= limit
-                    && !class.is_cut()
-                    && class.kind() != WORKFLOW
-                    && !adopting.contains(&head.id)
-                    && !self.state.postponed.borrow().has(&head.id, Instant::now())
-            });
-            match head {
-                Some(head) => tasks.push(head),
-                None => self.read_class(class, pauses, limit, &mut tasks).await?,
-            }
-        }
-        tasks.retain(|task| !adopting.contains(&task.id));
-        in_queue_order(&mut tasks);
-        let mut plan = ClaimPlan::new(&self.offer, limit, busy).within(room);
-        let mut tasks = tasks.into_iter();
-        while tasks.len() > 0 {
-            plan.take_page(tasks.by_ref().take(PAGE_ROWS).collect());
-        }
-        // Of each class at least this many were read, if there are so many.
-        let known = if classes.len() <= limit && next.is_none() { PAGE_ROWS } else { limit };
-        Ok(Candidates { pass: plan.into_pass(), known, next, has_gpu_tasks })
-    }
-
-    /// Resolves the paths in these stored capabilities, each with its queue time, and updates the offer.
-    async fn check_paths(&mut self, needs: impl Iterator<Item = (f64, Option<String>)>) {
-        let Some(known) = self.state.services.paths.clone() else { return };
-        let mut needs: Vec<_> = needs.collect();
-        needs.sort_by(|a, b| a.0.total_cmp(&b.0));
-        let paths = needs.iter().flat_map(|(_, needs)| paths::needed(needs.as_deref())).collect();
-        if known.check(paths).await {
-            self.state.services.due.wake();
-        }
-        self.offer =
-            Rc::new(Offer { commands: Some(known.offered()), ..Offer::clone(&self.offer) });
-    }
-
-    async fn read_class(
-        &mut self,
-        class: &ReadyClass,
-        pauses: &Pauses,
-        limit: usize,
-        tasks: &mut Vec<QueuedTask>,
-    ) -> Result<(), StoreError> {
-        let services = Arc::clone(&self.state.services);
-        // Whether a workflow can start here, only its arguments say. No more of them are read than needed.
-        let most = if class.kind() == WORKFLOW { limit.min(PAGE_ROWS) } else { PAGE_ROWS };
-        let most = tasks.len() + most;
-        let mut after = None;
-        loop {
-            let page = services.reader.read(ready_tasks(class.clone(), after)).await?;
-            if class.is_cut() {
-                let needs = page.rows.iter().map(|task| (0.0, task.required_capabilities.clone()));
-                self.check_paths(needs).await;
-            }
-            for task in page.rows {
-                // Truncated class names can collide, so each task is filtered again.
-                if tasks.len() < most
-                    && may_claim(&task, &self.offer, pauses)
-                    && !self.state.postponed.borrow().has(&task.id, Instant::now())
-                    && self.can_start(&task).await?
-                {
-                    tasks.push(task);
-                }
-            }
-            after = page.next;
-            if after.is_none() || tasks.len() >= most {
-                return Ok(());
-            }
-        }
-    }
-
-    /// Whether this worker can start each step of a workflow. Other tasks were judged by their class.
-    async fn can_start(&self, task: &QueuedTask) -> Result<bool, StoreError> {
-        if task.action_kind != WORKFLOW {
-            return Ok(true);
-        }
-        if self.elsewhere.borrow().contains(&task.id) {
-            return Ok(false);
-        }
-        let args = self.state.services.reader.read(find_args(task.id.clone())).await?;
-        let can = self.offer.can_start(&task.programs(args.as_deref()));
-        if !can {
-            debug!(task_id = %task.id, "this worker cannot start a step of this workflow");
-            self.elsewhere.borrow_mut().insert(task.id.clone());
-        }
-        Ok(can)
     }
 
     /// Sends all claims at once, so that they share a transaction. A task whose locks are unavailable keeps its place in the

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use actix::{Actor, AsyncContext, Context, Handler, Message};
+use actix::{Actor, AsyncContext, Context, Handler, Message, SpawnHandle};
 use tracing::{Span, debug};
 
 use super::DeathWatch;
@@ -15,6 +15,9 @@ use crate::store::watch::{Change, Watch};
 
 /// How long the timer does not poll after a poll has failed. Each poll would open connections to servers that are failing over.
 const POLL_BACKOFF: Duration = Duration::from_millis(500);
+/// After this time without a write, SQLite is polled so many times less often. Polling is all that an idle worker does.
+const QUIET_AFTER: Duration = Duration::from_secs(1);
+const QUIET_FACTOR: u32 = 3;
 
 /// Runs the waiting writes.
 #[derive(Message)]
@@ -38,6 +41,9 @@ pub(crate) struct DbActor {
     /// Whether the store has announced a change since the last check.
     is_announced: Arc<AtomicBool>,
     watch: Option<Watch>,
+    /// When the watch or a poll last noticed a write.
+    stirred_at: Instant,
+    timer: Option<SpawnHandle>,
     span: Span,
     _watch: DeathWatch,
 }
@@ -54,8 +60,31 @@ impl DbActor {
             is_asked,
             is_announced,
             watch: None,
+            stirred_at: Instant::now(),
+            timer: None,
             span,
             _watch: watch,
+        }
+    }
+
+    /// Whether nothing has been written for a while, on a store whose every write wakes the watch.
+    fn is_quiet(&self) -> bool {
+        self.watch.is_some() && !self.store.is_postgres() && self.stirred_at.elapsed() > QUIET_AFTER
+    }
+
+    /// Sets the timer of the next poll, in place of an earlier one.
+    fn poll_later(&mut self, ctx: &mut Context<Self>) {
+        let factor = if self.is_quiet() { QUIET_FACTOR } else { 1 };
+        let timer =
+            ctx.run_later(self.services.config.poll.saturating_mul(factor), |actor, ctx| {
+                actor.timer = None;
+                if actor.failed_at.is_none_or(|at| at.elapsed() >= POLL_BACKOFF) {
+                    actor.look_for_changes();
+                }
+                actor.poll_later(ctx);
+            });
+        if let Some(earlier) = self.timer.replace(timer) {
+            ctx.cancel_future(earlier);
         }
     }
 
@@ -68,6 +97,7 @@ impl DbActor {
         // The first mark counts as a change, also after an outage: nobody knows what came before it.
         let last = std::mem::replace(&mut self.mark, mark);
         if is_announced || (mark.is_some() && mark != last) {
+            self.stirred_at = Instant::now();
             self.services.due.store_changed();
         }
     }
@@ -88,19 +118,20 @@ impl Actor for DbActor {
             }
         });
         self.watch = watch.inspect_err(|error| debug!(%error, "cannot watch the store")).ok();
-        ctx.run_interval(self.services.config.poll, |actor, _| {
-            if actor.failed_at.is_none_or(|at| at.elapsed() >= POLL_BACKOFF) {
-                actor.look_for_changes();
-            }
-        });
+        self.poll_later(ctx);
     }
 }
 
 impl Handler<Look> for DbActor {
     type Result = ();
 
-    fn handle(&mut self, _: Look, _: &mut Self::Context) {
+    fn handle(&mut self, _: Look, ctx: &mut Self::Context) {
         self.is_asked.store(false, Ordering::Release);
+        let was_quiet = self.is_quiet();
+        self.stirred_at = Instant::now();
+        if was_quiet {
+            self.poll_later(ctx);
+        }
         self.look_for_changes();
     }
 }

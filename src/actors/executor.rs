@@ -12,9 +12,8 @@ use actix::{Actor, ActorContext, ActorFutureExt, AsyncContext, Context};
 use metrics::{counter, histogram};
 use tracing::{Instrument, Span, info, warn};
 
-use super::abandoned::retain_logs;
 use super::agent::brief;
-use super::outcome::{finish, outcome_of, parts_of, read_idle_timeout};
+use super::outcome::{Belongings, finish, outcome_of, parts_of, read_idle_timeout};
 use super::services::task_span;
 use super::state::{Activity, Running, State};
 use super::studio::{begin_invocation, link_invocation};
@@ -73,7 +72,7 @@ struct Task {
     /// Whether its failure may halt a batch. The next claim must then wait for its outcome.
     may_halt: Cell<bool>,
     /// Unknown for an adopted task, and before the settings are read.
-    may_have_worktree: Cell<bool>,
+    belongings: Cell<Belongings>,
     has_gpus: bool,
 }
 
@@ -151,7 +150,7 @@ fn start(state: &Rc<State>, work: Work, attempt: Attempt, kill_deadline: BootTim
         notifies: Cell::new(true),
         is_of_batch: Cell::new(false),
         may_halt: Cell::new(true),
-        may_have_worktree: Cell::new(true),
+        belongings: Cell::new(Belongings::UNKNOWN),
         has_gpus,
     };
     let executed = async move {
@@ -299,7 +298,7 @@ impl Task {
         self.is_of_batch.set(settings.batch.is_some());
         let needs = task.required_capabilities.as_deref().unwrap_or_default();
         self.may_halt.set(limit::used(needs).any(is_batch_limit));
-        self.may_have_worktree.set(settings.worktree.is_some());
+        self.belongings.set(Belongings::of(&settings));
         if let Some(seconds) = settings.grace {
             self.controls.grace.set(Duration::from_secs_f64(seconds));
         }
@@ -342,8 +341,7 @@ impl Task {
         }
         let end = result.as_ref().ok().map(AttemptEnd::from);
         let outcome = outcome_of(&state.services, &result);
-        let ended =
-            finish(&state.services, attempt, outcome, end, self.may_have_worktree.get()).await;
+        let ended = finish(state, attempt, outcome, end, self.belongings.get()).await;
         if !state.remove_running(attempt) {
             return;
         }
@@ -351,9 +349,6 @@ impl Task {
         match result {
             Err(LaunchFailure::NoResources(what)) => state.start_failed(attempt, what),
             _ => state.start_worked(attempt),
-        }
-        if !state.services.slots.is_empty() {
-            actix::spawn(retain_logs(Rc::clone(state), attempt.clone()));
         }
         let is_plain = !self.notifies.get() && !self.has_gpus;
         match ended.filter(|ended| ended.status == Status::Completed && is_plain) {
@@ -373,7 +368,7 @@ pub(crate) fn finish_without_executor(state: &Rc<State>, attempt: Attempt, outco
     let (state, busy) = (Rc::clone(state), state.begin(Activity::Finish));
     let span = task_span("executor", &attempt, "");
     let stored = async move {
-        let ended = finish(&state.services, &attempt, outcome, None, true).await;
+        let ended = finish(&state, &attempt, outcome, None, Belongings::UNKNOWN).await;
         ended.into_iter().for_each(|ended| state.announce(ended));
         drop(busy);
         state.services.due.wake();

@@ -1,7 +1,10 @@
 //! Reads a task's settings before the start, and stores its outcome after the end.
 
+use std::path::PathBuf;
+use std::rc::Rc;
 use std::sync::Arc;
 
+use super::abandoned::retain_logs;
 use super::patience::{PAUSES, wait};
 use crate::domain::json::Map;
 use crate::environment::cleanup;
@@ -9,7 +12,7 @@ use metrics::counter;
 use tracing::{debug, info, warn};
 
 use super::services::Services;
-use super::state::TaskEnded;
+use super::state::{State, TaskEnded};
 use super::{output, sharing, worktrees};
 use crate::domain::ending::{EndedBy, Ending, Execution};
 use crate::domain::reason::{Reason, ReasonCode};
@@ -18,7 +21,7 @@ use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::execution::guardian::keep;
 use crate::execution::{LaunchFailure, TaskEnd};
-use crate::guardian::TaskDir;
+use crate::guardian::{AttemptDir, TaskDir};
 use crate::launch::LI_NOT_FOUND;
 use crate::launch::command::failure;
 use crate::off_thread::off_thread;
@@ -63,39 +66,62 @@ pub(super) async fn read_idle_timeout(services: &Services, task_id: &str) -> Opt
     services.read(|| find_settings(task_id.to_owned())).await?.settings.ok()?.idle_timeout
 }
 
+/// What a task may have that its end must see to. Unless its settings were read, it may have everything.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Belongings {
+    pub worktree: bool,
+    pub snapshot: bool,
+}
+
+impl Belongings {
+    pub const UNKNOWN: Belongings = Belongings { worktree: true, snapshot: true };
+
+    pub fn of(settings: &TaskSettings) -> Belongings {
+        Belongings { worktree: settings.worktree.is_some(), snapshot: settings.snapshot.is_some() }
+    }
+}
+
 /// Stores the outcome of an attempt of this worker. Returns the end of the task, if it has ended for good.
 pub(super) async fn finish(
-    services: &Arc<Services>,
+    state: &Rc<State>,
     attempt: &Attempt,
     outcome: Outcome,
     end: Option<AttemptEnd>,
-    may_have_worktree: bool,
+    belongings: Belongings,
 ) -> Option<TaskEnded> {
+    let services = &state.services;
     let exit_code = match &outcome {
         Outcome::Ended(ending) => Some(ending.exit_code),
         _ => None,
     };
     let owner = services.worker_id.clone();
-    let status = conclude(services, owner, attempt, outcome, end, may_have_worktree).await;
-    // The launcher puts the logs away before anybody hears of the end.
-    let (launcher, stored) = (Arc::clone(&services.launcher), attempt.clone());
+    let status = conclude(services, owner, attempt, outcome, end, belongings).await;
     let status = status.filter(|status| status.is_terminal());
-    let slot = services.slots.first().filter(|_| status.is_some());
-    let task_dir = slot.and_then(|slot| TaskDir::of(slot.path(), &attempt.task_id));
-    let now = services.time();
-    // The launcher knows only the slots of its start.
-    let late_slots = services.slot_paths().split_off(services.slots.len());
-    let put_away = move || {
-        launcher.outcome_stored(&stored);
-        late_slots.iter().any(|slot| keep(slot, &stored));
-        // Files that the task has left there are kept for a while.
-        task_dir.iter().for_each(|dir| dir.put_away(now));
-    };
-    if let Err(error) = off_thread(put_away).await {
-        warn!(%error, "cannot archive the directory of a task");
+    // The logs are put away before the end is announced.
+    if services.launcher.needs_outcome_stored() {
+        let (services, attempt) = (Arc::clone(services), attempt.clone());
+        match off_thread(move || put_away(&services, &attempt, status.is_some())).await {
+            Ok(bytes) => retain_logs(state, bytes),
+            Err(error) => warn!(%error, "cannot archive the directory of a task"),
+        }
     }
-    let status = status?;
-    Some(TaskEnded { task_id: attempt.task_id.clone(), status, exit_code })
+    Some(TaskEnded { task_id: attempt.task_id.clone(), status: status?, exit_code })
+}
+
+/// Keeps the directory of an attempt, and returns its size in bytes. This blocks.
+fn put_away(services: &Services, attempt: &Attempt, has_task_ended: bool) -> u64 {
+    services.launcher.outcome_stored(attempt);
+    let slots = services.slot_paths();
+    // The launcher knows only the slots of its start.
+    slots.iter().skip(services.slots.len()).any(|slot| keep(slot, attempt));
+    // Files that the task has left there are kept for a while.
+    let own = services.slots.first().filter(|_| has_task_ended);
+    if let Some(dir) = own.and_then(|slot| TaskDir::of(slot.path(), &attempt.task_id)) {
+        dir.put_away(services.time());
+    }
+    let size =
+        |slot: &PathBuf| AttemptDir::kept_bytes(slot, &attempt.task_id, attempt.attempt.into());
+    slots.iter().find_map(size).unwrap_or(0)
 }
 
 /// As [`finish`], for an attempt of `owner`. Returns the new status; nothing if the lease is no longer the owner's.
@@ -106,7 +132,7 @@ pub(super) async fn finish_of(
     outcome: Outcome,
     end: Option<AttemptEnd>,
 ) -> Option<Status> {
-    conclude(services, owner, attempt, outcome, end, true).await
+    conclude(services, owner, attempt, outcome, end, Belongings::UNKNOWN).await
 }
 
 /// Reads the attempt's output, commits its work, and stores its outcome. Whoever sees the status can merge the branch.
@@ -116,26 +142,27 @@ async fn conclude(
     attempt: &Attempt,
     outcome: Outcome,
     mut end: Option<AttemptEnd>,
-    may_have_worktree: bool,
+    belongings: Belongings,
 ) -> Option<Status> {
     if matches!(outcome, Outcome::Lost { loss: Loss::Lease, .. }) {
         counter!("leasehold_leases_lost_total").increment(1);
     }
-    let found = match may_have_worktree {
+    let found = match belongings.worktree {
         true => worktrees::find(services, attempt).await,
         false => None,
     };
+    let is_silent = output::is_silent(services, attempt);
     let (mut outcome, report) = match found.as_ref().and_then(|found| found.failed_setup(&outcome))
     {
         // The output is that of the setup command, and not the agent's.
         Some(failure) => (failure, None),
-        None => output::look(services, attempt, outcome, &mut end).await,
+        None => output::look(services, attempt, is_silent, outcome, &mut end).await,
     };
     let committed = match found {
         Some(found) => found.commit(services, &mut outcome).await,
         None => None,
     };
-    let last_output = sharing::last_output(services, attempt).await;
+    let last_output = if is_silent { None } else { sharing::last_output(services, attempt).await };
     let finish = Finish {
         attempt: attempt.clone(),
         owner,
@@ -145,6 +172,9 @@ async fn conclude(
         transition_id: services.ids.transition_id(),
     };
     let status = store(services, finish, report, last_output).await;
+    if belongings.snapshot && status.is_some_and(Status::is_terminal) {
+        cleanup::release_task(&services.reader, &services.config.store, &attempt.task_id).await;
+    }
     if let Some(committed) = committed {
         committed.release(services, status).await;
     }
@@ -201,9 +231,6 @@ async fn store(
         wait(&mut pause, PAUSES.1).await;
     };
     counter!("leasehold_attempts_ended_total", "status" => status.as_str()).increment(1);
-    if status.is_terminal() {
-        cleanup::release_task(&services.reader, &services.config.store, &attempt.task_id).await;
-    }
     Some(status)
 }
 

@@ -20,6 +20,7 @@ use crate::domain::settings::TaskSettings;
 use crate::environment::Environment;
 use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::off_thread::off_thread;
+use crate::process::slot::Slot;
 use crate::store::ops::{
     AgentReport, AttemptEnd, KeepHome, Outcome, find_settings, find_task, task_history,
 };
@@ -36,19 +37,34 @@ const MOST_PARKED: usize = 20;
 /// How long a task stays reserved for the machine that has its session, in seconds.
 const HOME: f64 = 3600.0;
 
+/// Whether there is certainly nothing to read, not even of an earlier attempt. That saves a thread.
+pub(super) fn is_silent(services: &Services, Attempt { task_id, attempt }: &Attempt) -> bool {
+    services.slots.first().map(Slot::path).is_none_or(|slot| {
+        *attempt == 1
+            && AttemptDir::has_ended_without_logs(slot, task_id, 1)
+            && !TaskDir::of(slot, task_id).is_some_and(|dir| dir.has_notes())
+    })
+}
+
 /// Reads the output of an ended attempt and adds its cost to `end`. Returns the outcome as the output corrects it, and what an
 /// agent has reported.
 pub(super) async fn look(
     services: &Services,
     attempt: &Attempt,
+    is_silent: bool,
     mut outcome: Outcome,
     end: &mut Option<AttemptEnd>,
 ) -> (Outcome, Option<AgentReport>) {
     if end.is_none() && !matches!(outcome, Outcome::Lost { .. }) {
         return (outcome, None);
     }
-    let (slots, of) = (services.slot_paths(), attempt.clone());
-    let mut seen = off_thread(move || Seen::of(slots, &of)).await.unwrap_or_default();
+    let mut seen = match is_silent {
+        true => Seen::default(),
+        false => {
+            let (slots, of) = (services.slot_paths(), attempt.clone());
+            off_thread(move || Seen::of(slots, &of)).await.unwrap_or_default()
+        }
+    };
     if let Some(end) = end {
         end.usage.cost = seen.summary.cost(None);
         // The user of a private store can read the whole output in the state directory.

@@ -119,6 +119,11 @@ pub(crate) fn path() -> Option<&'static Path> {
     Some(SETTINGS.get()?.file.path.as_path()).filter(|path| !path.as_os_str().is_empty())
 }
 
+/// Whether the file has no settings, or does not exist.
+pub(crate) fn is_empty() -> bool {
+    SETTINGS.get().is_none_or(|settings| settings.file.settings.is_empty())
+}
+
 /// Whether the file gives this setting a value.
 pub(crate) fn is_in_file(keys: &[&str]) -> bool {
     SETTINGS
@@ -149,7 +154,7 @@ pub(crate) fn kind_names() -> BTreeSet<String> {
     kinds().iter().map(|kind| kind.name.clone()).collect()
 }
 
-/// Refuses unknown settings, and makes those of `[worker]` the defaults of the command line.
+/// Refuses unknown settings, and makes those of `[worker]` the defaults of the command line. It must have the verb `worker`.
 pub(crate) fn apply(mut command: Command) -> Result<Command, Failure> {
     let Some(Settings { file, .. }) = SETTINGS.get() else { return Ok(command) };
     let worker = command.find_subcommand("worker").cloned().unwrap_or_default();
@@ -179,7 +184,9 @@ pub(crate) fn apply(mut command: Command) -> Result<Command, Failure> {
         for verb in
             ["worker", "start", "restart", "serve"].into_iter().chain(is_of_mcp.then_some("mcp"))
         {
-            command = command.mut_subcommand(verb, with_defaults);
+            if command.find_subcommand(verb).is_some() {
+                command = command.mut_subcommand(verb, with_defaults);
+            }
         }
     }
     Ok(command)

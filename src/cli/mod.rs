@@ -17,7 +17,7 @@ mod web;
 use std::ffi::OsString;
 use std::process::ExitCode;
 
-use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
+use clap::{Args, Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use args::store::StoreOption;
 use commands::{
@@ -45,8 +45,25 @@ struct Cli {
     verb: Option<Verb>,
 }
 
-#[derive(Debug, Subcommand)]
-enum Verb {
+/// Defines [`Verb`], and a way to build the arguments of one verb alone.
+macro_rules! verbs {
+    ($($(#[$attribute:meta])* $verb:ident($args:ty),)*) => {
+        #[derive(Debug, Subcommand)]
+        enum Verb {
+            $($(#[$attribute])* $verb($args),)*
+        }
+
+        /// The verb that is called like its variant. Nothing for aliases.
+        fn verb_named(name: &str) -> Option<Command> {
+            $(if name.eq_ignore_ascii_case(stringify!($verb)) && Verb::has_subcommand(name) {
+                return Some(<$args>::augment_args(Command::new(name.to_owned())));
+            })*
+            None
+        }
+    };
+}
+
+verbs! {
     Add(Box<add::Add>),
     Agent(Box<agent::Agent>),
     Reply(Box<agent::Reply>),
@@ -128,9 +145,9 @@ impl Verb {
 pub(crate) fn main() -> ExitCode {
     failure::report_panics();
     let run = || {
-        let Some((cli, command)) = parse()? else { return Ok(ExitCode::SUCCESS) };
+        let Some(cli) = parse()? else { return Ok(ExitCode::SUCCESS) };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let code = runtime.block_on(run(cli, command));
+        let code = runtime.block_on(run(cli));
         // A store that does not answer must not hold up the end.
         runtime.shutdown_background();
         code
@@ -140,11 +157,20 @@ pub(crate) fn main() -> ExitCode {
 
 /// The command line, without the defaults of the configuration file.
 fn command() -> Command {
-    help::arranged(input::arguments::tolerant(Cli::command()))
+    prepared(Cli::command())
+}
+
+fn prepared(command: Command) -> Command {
+    help::arranged(input::arguments::tolerant(command))
+}
+
+/// The command line with all verbs, and with the defaults of the configuration file.
+fn configured() -> Result<Command, Failure> {
+    config::apply(command())
 }
 
 /// Reads the command line. Returns nothing if it only asked for help.
-fn parse() -> Result<Option<(Cli, Command)>, Failure> {
+fn parse() -> Result<Option<Cli>, Failure> {
     let given: Vec<OsString> = std::env::args_os().collect();
     // Found here, since clap does not say which word it was.
     let text = |word: &OsString| {
@@ -162,10 +188,30 @@ fn parse() -> Result<Option<(Cli, Command)>, Failure> {
         out::print(screen)?;
         return Ok(None);
     }
-    // The first reading only finds the configuration file, whose settings are then defaults.
-    config::load(read(&command(), &words)?.store.config())?;
-    let command = config::apply(command())?;
-    Ok(Some((read(&command, &words)?, command)))
+    if matches!(&words[..], [word] if word == "--version" || word == "-V") {
+        out::print(&format!("leasehold {}\n", leasehold::domain::build::VERSION))?;
+        return Ok(None);
+    }
+    // To build all verbs takes longer than most of them run. Only help and errors need the others.
+    let called = words.iter().find_map(|word| verb_named(word));
+    let alone = called.map(|verb| {
+        prepared(StoreOption::augment_args(Command::new("leasehold")).subcommand(verb))
+    });
+    let (cli, command) = match alone.and_then(|alone| Some((read(&alone, &words).ok()?, alone))) {
+        Some(read) => read,
+        None => {
+            let whole = command();
+            (read(&whole, &words)?, whole)
+        }
+    };
+    config::load(cli.store.config())?;
+    if config::is_empty() {
+        return Ok(Some(cli));
+    }
+    // The settings of the file are defaults, so the words are read again. The options of `worker` define the settings.
+    let worker = command.find_subcommand("worker").is_none().then(|| verb_named("worker"));
+    let command = config::apply(command.subcommands(worker.flatten().map(prepared)))?;
+    read(&command, &words).or_else(|_| read(&configured()?, &words)).map(Some)
 }
 
 fn read(command: &Command, words: &[String]) -> Result<Cli, Failure> {
@@ -178,7 +224,7 @@ fn read(command: &Command, words: &[String]) -> Result<Cli, Failure> {
     })
 }
 
-async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
+async fn run(cli: Cli) -> Result<ExitCode, Failure> {
     let store = &cli.store;
     if !cli.verb.as_ref().is_some_and(Verb::needs_no_warning) {
         store.warn_of_network();
@@ -194,10 +240,10 @@ async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
         Verb::Submit(verb) => return verb.run(store).await,
         Verb::Wait(verb) => return verb.run(store).await,
         Verb::Worker(verb) => return verb.run(store).await,
-        Verb::Start(verb) => return verb.run(store, &command),
+        Verb::Start(verb) => return verb.run(store, &configured()?),
         Verb::Serve(verb) => return verb.run(store).await,
-        Verb::Stop(verb) => return verb.run(store, &command).await,
-        Verb::Restart(verb) => return verb.run(store, &command),
+        Verb::Stop(verb) => return verb.run(store, &configured()?).await,
+        Verb::Restart(verb) => return verb.run(store, &configured()?),
         Verb::Doctor(verb) => return verb.run(store).await,
         Verb::Verify(verb) => return verb.run(store).await,
         Verb::Retry(verb) => return verb.run(store).await,
@@ -230,9 +276,9 @@ async fn run(cli: Cli, command: Command) -> Result<ExitCode, Failure> {
         Verb::Mcp(verb) => verb.run(store).await,
         Verb::Token(verb) => verb.run(),
         Verb::Service(verb) => verb.run(store),
-        Verb::Config(verb) => verb.run(store, &command),
-        Verb::Completions(verb) => verb.run(command),
-        Verb::Man(verb) => verb.run(command),
+        Verb::Config(verb) => verb.run(store, &configured()?),
+        Verb::Completions(verb) => verb.run(configured()?),
+        Verb::Man(verb) => verb.run(configured()?),
         Verb::StudioBridge(verb) => verb.run(store).await,
     }?;
     Ok(ExitCode::SUCCESS)
@@ -262,6 +308,22 @@ mod tests {
                 assert!(args.any(|arg| arg.get_id() == id), "{} {id}", verb.get_name());
             }
         }
+    }
+
+    #[test]
+    fn a_verb_built_alone_has_the_same_arguments() {
+        let arguments = |verb: &clap::Command| {
+            let subcommands = verb.get_subcommands().flat_map(clap::Command::get_arguments);
+            format!("{:?}", verb.get_arguments().chain(subcommands).collect::<Vec<_>>())
+        };
+        let whole = super::Cli::command();
+        for verb in whole.get_subcommands().filter(|verb| !verb.is_hide_set()) {
+            let alone = super::verb_named(verb.get_name()).unwrap();
+            assert_eq!(arguments(&alone), arguments(verb), "{}", verb.get_name());
+        }
+        assert!(
+            ["overview", "Add", "ls"].into_iter().all(|word| super::verb_named(word).is_none())
+        );
     }
 
     #[test]

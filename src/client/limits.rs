@@ -4,7 +4,7 @@ use super::Queue;
 use crate::domain::limit::{self, Limit, UNTIL_OPENED};
 use crate::domain::nearest::nearest;
 use crate::error::{Error, InvalidArgument};
-use crate::store::ops::{CloseLimit, RemoveLimit, SetLimit, list_limits};
+use crate::store::ops::{CloseLimit, RemoveLimit, SetLimit, list_limits, missing_limit};
 
 impl Queue {
     /// Lists all limits by name, each with the number of running tasks that use it.
@@ -101,12 +101,15 @@ impl Queue {
             let rule = "name at most 8";
             return Err(InvalidArgument { what: "a task", given, rule }.into());
         }
+        let unknown = match self.is_complete() {
+            true => {
+                self.read(missing_limit(names.iter().map(|&name| name.into()).collect())).await?
+            }
+            false => names.first().map(|&name| name.into()),
+        };
+        let Some(name) = unknown else { return Ok(()) };
         let known = self.limits().await?;
-        let known = || known.iter().map(|(limit, _)| limit.name.as_str());
-        match names.iter().find(|name| !known().any(|known| known == **name)) {
-            Some(name) => Err(missing(name, nearest(name, known()))),
-            None => Ok(()),
-        }
+        Err(missing(&name, nearest(&name, known.iter().map(|(limit, _)| limit.name.as_str()))))
     }
 }
 

@@ -350,7 +350,8 @@ impl NewTask {
 
     fn from_spec(spec: Spec, now: f64) -> Result<NewTask, NewTaskRefusal> {
         let mut task = NewTask::from(spec.application()?);
-        spec.apply(&mut task.settings, now, &TimeZone::system())?;
+        let zone = if spec.needs_zone() { TimeZone::system() } else { TimeZone::UTC };
+        spec.apply(&mut task.settings, now, &zone)?;
         task = spec.after_task.iter().flat_map(Words::to_vec).fold(task, NewTask::after_task);
         task = spec.after_end.iter().flat_map(Words::to_vec).fold(task, NewTask::after_end);
         Ok(NewTask { stdin: spec.stdin.map(|input| input.0), ..task })

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::io;
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use super::left_out::{LeftOut, LeftOutReason};
@@ -12,14 +13,15 @@ use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    Prune, Pruned, START, ended_tasks, restart_log, settled_notifications, store_id, whole_history,
+    Prune, Pruned, START, ended_tasks, resize_cache, restart_log, settled_notifications, store_id,
+    whole_history,
 };
 use crate::store::{HistoryEntry, Mode, Store, StoreError};
 
-/// The longest pause after a transaction.
-const LONGEST_PAUSE: Duration = Duration::from_millis(500);
-/// How many tasks of a list share a transaction.
-const CHUNK: usize = 500;
+/// The longest pause after a transaction. A writer that waits for SQLite's lock tries again every 100 ms.
+const LONGEST_PAUSE: Duration = Duration::from_millis(120);
+/// How many tasks share a transaction. Ids are random, so in a large store a small transaction writes a page for each row.
+const CHUNK: usize = 2000;
 
 /// What the transactions of one call have removed.
 #[derive(Default)]
@@ -56,7 +58,7 @@ impl Queue {
     /// stay taken, costs stay in [`Queue::costs`], and a task that was retried still counts as retried. Tasks of lionagi's
     /// schedules are never removed. A task stays while its worktree is on disk, or an unfinished task builds on its branch.
     ///
-    /// Each transaction removes a few hundred tasks, so workers are not held up. After an interruption the same call
+    /// Each transaction removes at most 2000 tasks, so workers are not held up. After an interruption the same call
     /// continues.
     ///
     /// # Errors
@@ -64,21 +66,42 @@ impl Queue {
     pub async fn prune(
         &self,
         pruning: &Pruning,
+        history: HistoryFate<'_>,
+    ) -> Result<Pruned, Error> {
+        let statuses = pruning.chosen()?;
+        let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
+        self.with_large_cache(self.prune_ended(statuses, period, history)).await
+    }
+
+    /// Each transaction visits most pages of the indexes again, so they stay in memory until `work` is done.
+    async fn with_large_cache<T>(
+        &self,
+        work: impl Future<Output = Result<T, Error>>,
+    ) -> Result<T, Error> {
+        let before = self.read(resize_cache(None)).await?;
+        let done = work.await;
+        // A new connection has the usual size.
+        let _ = self.read(resize_cache(Some(before))).await;
+        done
+    }
+
+    async fn prune_ended(
+        &self,
+        statuses: Vec<Status>,
+        period: Range<f64>,
         mut history: HistoryFate<'_>,
     ) -> Result<Pruned, Error> {
         let mut removed = Removed::default();
-        let statuses = pruning.chosen()?;
-        let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
-        let mut next = Some(START);
+        let (mut next, mut task_ids) = (Some(START), Vec::new());
         while let Some(after) = next {
             let ended = ended_tasks(statuses.clone(), period.clone(), false, after);
             let page = self.read(ended).await?;
             next = page.next;
-            let task_ids: Vec<String> = page.rows.into_iter().map(|(_, id)| id).collect();
-            if task_ids.is_empty() {
-                break;
+            task_ids.extend(page.rows.into_iter().map(|(_, id)| id));
+            if task_ids.len() >= CHUNK || next.is_none() && !task_ids.is_empty() {
+                let chunk = std::mem::take(&mut task_ids);
+                self.prune_chunk(chunk, &mut history, next.is_some(), &mut removed).await?;
             }
-            self.prune_chunk(task_ids, &mut history, next.is_some(), &mut removed).await?;
         }
         Ok(self.released(removed).await)
     }
@@ -135,12 +158,16 @@ impl Queue {
         tasks: &Removable,
         mut history: HistoryFate<'_>,
     ) -> Result<Pruned, Error> {
-        let mut removed = Removed::default();
-        let mut chunks = tasks.task_ids.chunks(CHUNK);
-        while let Some(chunk) = chunks.next() {
-            self.prune_chunk(chunk.to_vec(), &mut history, chunks.len() > 0, &mut removed).await?;
-        }
-        Ok(self.released(removed).await)
+        let work = async {
+            let mut removed = Removed::default();
+            let mut chunks = tasks.task_ids.chunks(CHUNK);
+            while let Some(chunk) = chunks.next() {
+                self.prune_chunk(chunk.to_vec(), &mut history, chunks.len() > 0, &mut removed)
+                    .await?;
+            }
+            Ok(self.released(removed).await)
+        };
+        self.with_large_cache(work).await
     }
 
     /// Checking a snapshot reads all of its tasks, so each is checked once. After an error, a worker's next sweep does it.

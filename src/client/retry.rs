@@ -329,6 +329,10 @@ impl Queue {
         Retrying { selection, options, selected, renewed, new_ids, .. }: &mut Retrying<'_>,
     ) -> Result<Prepared, Error> {
         let candidates = self.read(retry_candidates(roots.keys().cloned().collect())).await?;
+        if candidates.len() > CHUNK.max(new_ids.len()) {
+            *new_ids = self.shared.ids.sorted_task_ids(candidates.len());
+            new_ids.reverse();
+        }
         let ids = candidates.iter().map(|candidate| candidate.task.id.clone()).collect();
         let mut submitters = self.submitters(ids).await?;
         let (mut copies, mut refusals) = (HashMap::new(), HashMap::new());

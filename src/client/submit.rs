@@ -55,6 +55,8 @@ pub(super) type Privacy = OnceLock<Result<(), String>>;
 struct Known {
     limits: HashSet<String>,
     origins: Origins,
+    /// The ids of the next tasks. In order, each transaction touches only its own part of the indexes.
+    ids: std::vec::IntoIter<String>,
 }
 
 impl Queue {
@@ -82,6 +84,9 @@ impl Queue {
             tasks.iter().flat_map(|task| &task.after).map(|after| after.task_id.clone()).collect();
         let names = tasks.iter().filter_map(|task| task.settings.name.clone());
         let names: HashSet<String> = names.filter(|name| awaited.contains(name)).collect();
+        if tasks.len() > size {
+            known.ids = self.shared.ids.sorted_task_ids(tasks.len()).into_iter();
+        }
         let mut tasks = tasks.into_iter();
         let mut checked = self.check_each(tasks.by_ref().take(size), &names, &mut known).await;
         while !checked.is_empty() {
@@ -113,7 +118,10 @@ impl Queue {
                 .into()),
                 None => self.prepared(task, &HashSet::new(), known).await,
             };
-            checked.push(task.and_then(|task| Ok(Arc::new(self.shared.checked(task)?))));
+            let with_id =
+                |submit: Submit| Submit { id: known.ids.next().unwrap_or(submit.id), ..submit };
+            checked
+                .push(task.and_then(|task| self.shared.checked(task)).map(with_id).map(Arc::new));
         }
         checked
     }

@@ -96,7 +96,8 @@ pub struct RuntimeConfig {
     pub tick: Duration,
     /// Whether the worker ticks by itself. Otherwise only [`Handle::tick`](crate::Handle::tick) makes it claim.
     pub own_ticks: bool,
-    /// How often the worker checks for changes by other processes. It hears of most of them at once.
+    /// How often the worker checks for changes by other processes. It hears of most of them at once. A SQLite store
+    /// without recent writes is checked a third as often.
     pub poll: Duration,
     /// The most claims of one tick.
     pub limit: usize,

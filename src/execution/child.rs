@@ -49,6 +49,10 @@ impl Launcher for ChildLauncher {
             Ok(TaskEnd { usage, ..TaskEnd::new(ending.into(), ended_by) })
         })
     }
+
+    fn needs_outcome_stored(&self) -> bool {
+        false
+    }
 }
 
 /// Refuses a task with resource limits where nothing can set them.

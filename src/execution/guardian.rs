@@ -115,13 +115,16 @@ impl Launcher for GuardianLauncher {
                     .iter()
                     .try_for_each(TaskDir::make)
                     .map_err(|error| no_directory(&error))?;
-                let dir = AttemptDir::create(&slot, &task.id, task.lease_attempts.into(), log_cap)
+                // A guardian is idle only after a short task, so this one is probably short too.
+                let (idle, number) = (server.idle.take(), task.lease_attempts.into());
+                let dir = AttemptDir::create_with(&slot, &task.id, number, log_cap, idle.is_some())
                     .map_err(|error| no_directory(&error))?;
                 if let Some(Err(error)) = agent.map(|agent| dir.set_agent(agent)) {
                     discard(dir);
                     return Err(no_directory(&error));
                 }
-                let begun = Begun::new(&server, &dir, &spec);
+                let inherited = std::mem::take(&mut spec.inherited);
+                let begun = Begun::with(&server, &dir, &spec, inherited, true, idle);
                 // The guardian holds the locks now. A copy here would still hold them after the task if this worker is
                 // frozen.
                 spec.locks.clear();
@@ -219,7 +222,10 @@ pub(crate) async fn attend(
             "connected to a guardian"
         );
         match listen(&mut guardian, &mut orders).await {
-            GuardianEnd::Ended(record) => return Ok(task_end(&record)),
+            GuardianEnd::Ended(record) => {
+                guardian.release();
+                return Ok(task_end(&record));
+            }
             GuardianEnd::Displaced => match reconnect(&dir, &orders).await {
                 Ok(connected) => guardian = connected,
                 Err(ConnectError::Ended(record)) => return Ok(task_end(&record)),

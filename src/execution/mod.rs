@@ -39,6 +39,11 @@ pub trait Launcher: fmt::Debug + Send + Sync + 'static {
 
     /// Called when the outcome is stored. This may block.
     fn outcome_stored(&self, _attempt: &Attempt) {}
+
+    /// Whether [`outcome_stored`](Self::outcome_stored) does anything. If not, the worker saves the call.
+    fn needs_outcome_stored(&self) -> bool {
+        true
+    }
 }
 
 /// A task that is running.

@@ -56,6 +56,7 @@ pub(super) async fn prepare(
             probes.search(commands.settings.li.places()).await?;
         }
         let allowed = commands.allowed_for(&start.task).await?;
+        let reads_files = commands.reads_files(&start);
         let make = move || {
             let command = commands.recorded(&start.settings).and_then(|recorded| {
                 let command = commands.command_for(&mut start, recorded.as_ref(), allowed)?;
@@ -64,7 +65,10 @@ pub(super) async fn prepare(
             });
             (start, command)
         };
-        let (start, command) = off_thread(make).await.map_err(ProbeError::System)?;
+        let (start, command) = match reads_files {
+            true => off_thread(make).await.map_err(ProbeError::System)?,
+            false => make(),
+        };
         let command = command?;
         probes.reach(&command).await?;
         // A runner that looks at a file on a dead mount could not be killed.
@@ -99,6 +103,18 @@ impl Commands {
                 .is_ok_and(|steps| steps.iter().any(|step| uses_li(&step.kind))),
             kind => uses_li(kind),
         }
+    }
+
+    /// Whether files may be read to make the command. Otherwise a thread would cost more than the work.
+    fn reads_files(&self, TaskStart { task, settings, .. }: &TaskStart) -> bool {
+        let program = task.action_args.get("action_command").and_then(Value::as_str);
+        task.action_kind != COMMAND
+            || self.settings.adapters.has(COMMAND)
+            || program.is_none_or(paths::is_path)
+            || needs_runner(COMMAND, settings)
+            || settings.snapshot.is_some()
+            || settings.studio.is_some()
+            || settings.retry_command.is_some()
     }
 
     /// The allow-list for a task. If it has paths to resolve, their file systems have just answered.

@@ -1,4 +1,4 @@
-//! Guardians: small processes that each run one task and outlive the worker.
+//! Guardians: small processes that each run one task at a time and outlive the worker.
 //!
 //! An attempt is alive if and only if a process holds the lock of its directory. No process id is trusted or signalled.
 //! A worker reaches a task only through the guardian's socket.

@@ -2,6 +2,14 @@
 
 use rustix::io::Errno;
 
+/// The step that failed, and why.
+pub(crate) type Failed = (StartStep, Errno);
+
+/// Adds the step to an error.
+pub(crate) fn at(step: StartStep) -> impl Fn(Errno) -> Failed + Copy {
+    move |errno| (step, errno)
+}
+
 /// The step at which a guardian or the process of a task failed. The numbers are never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct StartStep(pub u64);

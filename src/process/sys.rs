@@ -2,10 +2,12 @@
 //!
 //! These processes have only one thread, and most functions here rely on that.
 
-use std::ffi::{CStr, OsStr, c_char, c_int};
+use std::ffi::{CStr, CString, OsStr, c_char, c_int};
 use std::io;
 use std::mem::MaybeUninit;
 use std::os::fd::{AsRawFd, BorrowedFd, FromRawFd, OwnedFd, RawFd};
+use std::os::unix::process::ExitStatusExt;
+use std::process::ExitStatus;
 
 use rustix::fs::{Mode, OFlags};
 use rustix::io::{Errno, fcntl_dupfd_cloexec};
@@ -24,39 +26,61 @@ pub(crate) fn fork() -> Result<Option<Pid>, Errno> {
     if pid < 0 { Err(last_errno()) } else { Ok(Pid::from_raw(pid)) }
 }
 
+/// The kernel's `struct clone_args`.
+#[derive(Default)]
+#[repr(C)]
+pub(super) struct CloneArgs {
+    pub flags: u64,
+    _ids: [u64; 3],
+    exit_signal: u64,
+    pub stack: u64,
+    pub stack_size: u64,
+    _threads: [u64; 3],
+    cgroup: u64,
+}
+
+impl CloneArgs {
+    /// The arguments for a plain fork, into the cgroup with this directory.
+    pub(super) fn new(cgroup: Option<BorrowedFd<'_>>) -> Self {
+        const CLONE_INTO_CGROUP: u64 = 1 << 33;
+        Self {
+            flags: cgroup.map_or(0, |_| CLONE_INTO_CGROUP),
+            exit_signal: libc::SIGCHLD as u64,
+            cgroup: cgroup.map_or(0, |cgroup| cgroup.as_raw_fd().unsigned_abs().into()),
+            ..Self::default()
+        }
+    }
+}
+
 /// As [`fork`], but the new process begins in the cgroup whose directory is given.
 pub(crate) fn fork_into(cgroup: BorrowedFd<'_>) -> Result<Option<Pid>, Errno> {
-    const CLONE_INTO_CGROUP: u64 = 1 << 33;
-    // The kernel's `struct clone_args`: the flags come first, the signal at the end is the fifth, the cgroup the last.
-    let mut args = [0_u64; 11];
-    args[0] = CLONE_INTO_CGROUP;
-    args[4] = libc::SIGCHLD as u64;
-    args[10] = u64::from(cgroup.as_raw_fd().unsigned_abs());
+    let args = CloneArgs::new(Some(cgroup));
     #[expect(unsafe_code, reason = "there is no safe fork")]
     // SAFETY: as for `fork`. The new process has a copy of the memory, so it goes on here with its own stack.
-    let pid = unsafe { libc::syscall(libc::SYS_clone3, args.as_ptr(), size_of_val(&args)) };
+    let pid = unsafe { libc::syscall(libc::SYS_clone3, &raw const args, size_of_val(&args)) };
     if pid < 0 { Err(last_errno()) } else { Ok(Pid::from_raw(pid as i32)) }
 }
 
 /// A null-terminated list of strings for `execve`.
-pub(crate) struct Pointers<'a> {
+pub(crate) struct Pointers {
     all: Vec<*const c_char>,
-    _strings: std::marker::PhantomData<&'a CStr>,
+    _strings: Vec<CString>,
 }
 
-impl<'a> Pointers<'a> {
-    pub(crate) fn new(strings: &[&'a CStr]) -> Self {
+impl Pointers {
+    pub(crate) fn new(strings: &[&CStr]) -> Self {
+        let strings: Vec<CString> = strings.iter().map(|string| (*string).to_owned()).collect();
         let null = std::iter::once(std::ptr::null());
         let all = strings.iter().map(|string| string.as_ptr()).chain(null).collect();
-        Self { all, _strings: std::marker::PhantomData }
+        Self { all, _strings: strings }
     }
 }
 
 /// Replaces this program by another one. Returns only if that failed.
-pub(crate) fn execute(program: &CStr, argv: &Pointers<'_>, env: &Pointers<'_>) -> Errno {
+pub(crate) fn execute(program: &CStr, argv: &Pointers, env: &Pointers) -> Errno {
     #[expect(unsafe_code, reason = "there is no safe execve")]
-    // SAFETY: `program` and every pointer but the last are NUL-terminated strings that are borrowed
-    // for as long as the lists live, and both lists end with null.
+    // SAFETY: `program` and every pointer but the last are NUL-terminated strings that live
+    // as long as the lists, and both lists end with null.
     unsafe {
         libc::execve(program.as_ptr(), argv.all.as_ptr(), env.all.as_ptr());
     }
@@ -81,9 +105,14 @@ pub(crate) fn hold_back_signals() {
     set_mask(true);
 }
 
-/// Makes the kernel reap every child of this process, until [`hold_back_signals`] is called again.
+/// Makes the kernel reap every child of this process, until [`keep_children`] is called.
 pub(crate) fn leave_children_to_the_kernel() {
     set_action(libc::SIGCHLD, libc::SIG_IGN);
+}
+
+/// Makes ended children wait until this process reaps them.
+pub(crate) fn keep_children() {
+    set_action(libc::SIGCHLD, libc::SIG_DFL);
 }
 
 /// `action` is `SIG_DFL` or `SIG_IGN`.
@@ -235,22 +264,56 @@ pub(crate) fn give_memory_back() {
     }
 }
 
-/// Returns what all reaped children and their own reaped children have used: microseconds of user and of system CPU
-/// time, and the largest memory of one process in KiB.
-pub(crate) fn children_usage() -> [u64; 3] {
-    let mut usage = MaybeUninit::<libc::rusage>::zeroed();
-    #[expect(unsafe_code, reason = "there is no safe getrusage")]
-    // SAFETY: the kernel fills the whole structure, and all zeroes are a valid one.
-    let usage = unsafe {
-        libc::getrusage(libc::RUSAGE_CHILDREN, usage.as_mut_ptr());
-        usage.assume_init()
+/// What reaped processes and their own reaped children have used.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Used {
+    pub user_micros: u64,
+    pub system_micros: u64,
+    /// The largest memory of one process.
+    pub max_rss_kib: u64,
+}
+
+/// Reaps a child if it has ended, and adds what it has used. Returns nothing while it runs.
+///
+/// The kernel's own total cannot be reset, so it would count a guardian's earlier tasks too.
+pub(crate) fn reap_counting(child: Pid, used: &mut Used) -> Result<Option<ExitStatus>, Errno> {
+    let (mut status, mut usage) = (0, MaybeUninit::<libc::rusage>::zeroed());
+    #[expect(unsafe_code, reason = "there is no safe wait4")]
+    // SAFETY: the kernel writes only these two values, and all zeroes are a valid structure.
+    let (reaped, usage) = unsafe {
+        let pid = child.as_raw_nonzero().get();
+        (libc::wait4(pid, &raw mut status, libc::WNOHANG, usage.as_mut_ptr()), usage.assume_init())
     };
+    if reaped <= 0 {
+        return if reaped == 0 { Ok(None) } else { Err(last_errno()) };
+    }
+    let status = ExitStatus::from_raw(status);
+    // A child that has made this process its tracer is also reported when it stops.
+    if status.stopped_signal().is_some() {
+        return Ok(None);
+    }
     let micros = |time: libc::timeval| {
         u64::try_from(time.tv_sec).unwrap_or(0) * 1_000_000
             + u64::try_from(time.tv_usec).unwrap_or(0)
     };
-    let max_rss_kib = u64::try_from(usage.ru_maxrss).unwrap_or(0);
-    [micros(usage.ru_utime), micros(usage.ru_stime), max_rss_kib]
+    used.user_micros += micros(usage.ru_utime);
+    used.system_micros += micros(usage.ru_stime);
+    used.max_rss_kib = used.max_rss_kib.max(u64::try_from(usage.ru_maxrss).unwrap_or(0));
+    Ok(Some(status))
+}
+
+/// Returns the I/O priority and the scheduling attributes of this process, as the kernel encodes them.
+pub(crate) fn scheduling() -> (libc::c_long, [u64; 7]) {
+    const IOPRIO_WHO_PROCESS: c_int = 1;
+    let mut attributes = [0_u64; 7];
+    #[expect(unsafe_code, reason = "neither call has a safe wrapper")]
+    // SAFETY: the kernel writes at most the given size. The second call takes only numbers.
+    let io_priority = unsafe {
+        let size = size_of_val(&attributes);
+        libc::syscall(libc::SYS_sched_getattr, 0, attributes.as_mut_ptr(), size, 0);
+        libc::syscall(libc::SYS_ioprio_get, IOPRIO_WHO_PROCESS, 0)
+    };
+    (io_priority, attributes)
 }
 
 fn last_errno() -> Errno {

@@ -9,7 +9,7 @@ use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
 use std::time::{Duration, Instant};
 
 use rustix::event::{PollFd, PollFlags, poll};
-use rustix::fs::{CWD, Mode, OFlags, fcntl_setfl, openat};
+use rustix::fs::{OFlags, fcntl_setfl};
 use rustix::io::{Errno, fcntl_dupfd_cloexec, read};
 use rustix::process::{
     Resource, Rlimit, Signal, getpid, kill_process, set_child_subreaper, setrlimit,
@@ -280,19 +280,15 @@ fn start(
         *copy = Some(StdoutCopy { pipe: Some(ours), stdout, kept: Vec::new(), most });
     }
     let standard = [OwnedFd::from(stdin), stdout, duplicate(rustix::stdio::stderr())?];
-    let flags = OFlags::PATH | OFlags::DIRECTORY | OFlags::CLOEXEC;
-    let here = openat(CWD, ".", flags, Mode::empty())
-        .map_err(|errno| setup("opening its directory")(errno.into()))?;
     let children = Tree::open_children().map_err(|errno| setup("watching it")(errno.into()))?;
 
     let mut encoder = Encoder::new(&Terms { limits: limits.resources, ..Terms::default() });
     encoder.command(None, prepared);
     let plan = Plan::read(&encoder.0)
         .ok_or_else(|| setup("reading its command")(io::ErrorKind::InvalidData.into()))?;
-    let (leader, failure_pipe) =
-        plan.start(&here, standard, None).map_err(|errno| setup("creating it")(errno.into()))?;
-    let mut tree = Tree::new(leader, children, None, false);
-    match start_failure(failure_pipe) {
+    let started = plan.start(standard, None).map_err(|errno| setup("creating it")(errno.into()))?;
+    let mut tree = Tree::new(started.pid, children, None, false);
+    match start_failure(started.exec_result) {
         None => Ok(tree),
         Some((step, errno)) => {
             tree.abandon();

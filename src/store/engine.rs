@@ -7,9 +7,10 @@ use std::time::Duration;
 use diesel::connection::{
     AnsiTransactionManager, Connection, SimpleConnection, TransactionManager,
 };
-#[cfg(feature = "postgres")]
+use diesel::dsl::sql;
 use diesel::query_dsl::RunQueryDsl;
 use diesel::result::{Error as DieselError, QueryResult};
+use diesel::sql_types::Integer;
 
 use super::error::StoreError;
 use super::ops::{Made, PlainChange, Submit};
@@ -201,6 +202,33 @@ pub(crate) fn at_one_moment<T>(
     let ended = conn.batch_execute("ROLLBACK");
     let value = result?;
     ended.map(|()| value)
+}
+
+/// Reads or changes thousands of tasks. With its default cache of 2 MiB, SQLite would read and write the same index pages many
+/// times, and the more so the larger the store is.
+pub(crate) fn with_large_cache<T>(
+    conn: &mut AnyConn,
+    work: impl FnOnce(&mut AnyConn) -> QueryResult<T>,
+) -> QueryResult<T> {
+    let before = swap_cache_size(conn, LARGE_CACHE)?;
+    let done = work(conn);
+    let restored = swap_cache_size(conn, before);
+    done.and_then(|value| restored.map(|_| value))
+}
+
+/// The size for [`with_large_cache`]. To SQLite, a negative one counts KiB.
+pub(crate) const LARGE_CACHE: i32 = -32_000;
+
+/// Sets the size of SQLite's cache, and returns the previous one.
+pub(crate) fn swap_cache_size(conn: &mut AnyConn, size: i32) -> QueryResult<i32> {
+    match conn {
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(_) => Ok(size),
+        AnyConn::Sqlite(c) => {
+            let before = sql::<Integer>("PRAGMA cache_size").get_result(c)?;
+            c.batch_execute(&format!("PRAGMA cache_size = {size}")).map(|()| before)
+        }
+    }
 }
 
 /// Runs `body` in a write transaction. Each lock is waited for up to `patience`, and at most [`LONGEST_WAIT`].

@@ -85,16 +85,6 @@ pub(crate) struct Class(pub &'static str);
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct EndTime;
 
-/// Tasks that a worker on this machine may start now: they have not expired, and no other machine keeps them for itself.
-///
-/// The subquery finds the task by its id. With a join, the planner may search all expired tasks instead.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct MayStart<'a> {
-    pub machine: &'a str,
-    /// In Unix seconds.
-    pub now: f64,
-}
-
 /// Events after a position in the feed. PostgreSQL uses its `(stamp, number)` index for this.
 #[cfg(feature = "postgres")]
 #[derive(Debug, Clone, Copy)]
@@ -199,19 +189,6 @@ impl<DB: Backend> QueryFragment<DB> for EndTime {
     }
 }
 
-impl QueryFragment<MultiBackend> for MayStart<'_> {
-    fn walk_ast<'b>(&'b self, mut out: AstPass<'_, 'b, MultiBackend>) -> QueryResult<()> {
-        out.push_sql("coalesce((SELECT coalesce(expires_at > ");
-        out.push_bind_param::<Double, f64>(&self.now)?;
-        out.push_sql(", TRUE) AND coalesce(home_until <= ");
-        out.push_bind_param::<Double, f64>(&self.now)?;
-        out.push_sql(" OR home = ");
-        out.push_bind_param::<Text, str>(self.machine)?;
-        out.push_sql(", TRUE) FROM leasehold_tasks WHERE task_id = schedule_runs.id), TRUE)");
-        Ok(())
-    }
-}
-
 #[cfg(feature = "postgres")]
 impl QueryFragment<diesel::pg::Pg> for AfterEvent {
     fn walk_ast<'b>(&'b self, mut out: AstPass<'_, 'b, diesel::pg::Pg>) -> QueryResult<()> {
@@ -245,7 +222,7 @@ macro_rules! expression {
 
 pub(super) use expression;
 
-expression!(Bool: Condition, NotPaused<'_>, After, Before, MayStart<'_>);
+expression!(Bool: Condition, NotPaused<'_>, After, Before);
 expression!(Text: Class);
 expression!(Double: EndTime);
 #[cfg(feature = "postgres")]

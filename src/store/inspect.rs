@@ -212,6 +212,16 @@ fn check_meta(meta: &BTreeMap<String, String>) -> Option<Verdict> {
 /// Lists tables, each with each of its columns. Without a store these are all tables, otherwise only the decisive ones: each one
 /// takes time.
 fn columns(conn: &mut AnyConn) -> QueryResult<Vec<(String, String)>> {
+    let shared = shared_tables().map(|(table, _)| table);
+    let own = ["schema_meta", META, FORMAT_1_TABLE, migrations::APPLIED, migrations::DIESEL_TABLE];
+    let decisive = [shared.as_slice(), &own].concat();
+    #[cfg(feature = "postgres")]
+    if let AnyConn::Postgres(_) = conn {
+        let found = columns_on_postgres(conn, &decisive)?;
+        if found.iter().any(|(table, _)| table == "schema_meta") {
+            return Ok(found);
+        }
+    }
     let (tables, columns) = match conn {
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(_) => (
@@ -227,15 +237,28 @@ fn columns(conn: &mut AnyConn) -> QueryResult<Vec<(String, String)>> {
             "SELECT t.name, c.name FROM tables AS t, pragma_table_info(t.name) AS c",
         ),
     };
-    let decisive = shared_tables().map(|(table, _)| table).join("', '");
     let rows = sql::<(Text, Text)>(&format!(
         "WITH tables AS ({tables}) {columns}
-         WHERE t.name IN ('{decisive}', 'schema_meta', '{META}', '{FORMAT_1_TABLE}', '{}', '{}')
-            OR NOT EXISTS (SELECT 1 FROM tables WHERE name = 'schema_meta')",
-        migrations::APPLIED,
-        migrations::DIESEL_TABLE
+         WHERE t.name IN ('{}') OR NOT EXISTS (SELECT 1 FROM tables WHERE name = 'schema_meta')",
+        decisive.join("', '")
     ));
     rows.load(conn)
+}
+
+/// Lists the columns of these tables. A new connection plans this in half the time of a join with `pg_class`.
+#[cfg(feature = "postgres")]
+fn columns_on_postgres(conn: &mut AnyConn, tables: &[&str]) -> QueryResult<Vec<(String, String)>> {
+    let id = |table| format!("to_regclass(quote_ident(current_schema()) || '.{table}')");
+    let ids: Vec<String> = tables.iter().map(id).collect();
+    let rows: Vec<(String, String)> = sql::<(Text, Text)>(&format!(
+        "SELECT attrelid::regclass::text, attname::text FROM pg_attribute
+         WHERE attrelid = ANY (ARRAY[{}]::oid[]) AND attnum > 0 AND NOT attisdropped",
+        ids.join(", ")
+    ))
+    .load(conn)?;
+    // A temporary table of the same name makes the server add the schema.
+    let bare = |table: &str| table.rsplit('.').next().unwrap_or(table).to_owned();
+    Ok(rows.into_iter().map(|(table, column)| (bare(&table), column)).collect())
 }
 
 #[cfg(test)]

@@ -83,3 +83,10 @@ fn other_than(ours: *const c_char, library: Option<&CStr>) -> Option<String> {
         other
     }
 }
+
+/// Stops SQLite from counting its memory, for which each allocation takes a lock. A host may want those counts, so only the
+/// program does this. Call it before any thread is started.
+pub fn skip_memory_statistics() {
+    // SAFETY: this option takes one number. Once SQLite is in use, the call fails and changes nothing.
+    unsafe { libsqlite3_sys::sqlite3_config(libsqlite3_sys::SQLITE_CONFIG_MEMSTATUS, 0_i32) };
+}

@@ -159,6 +159,7 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
             "index leasehold_batch_statuses",
             "index leasehold_busy_keys",
             "index leasehold_children",
+            "index leasehold_closed_limits",
             "index leasehold_costs",
             "index leasehold_dependents",
             "index leasehold_event_transitions_by_age",

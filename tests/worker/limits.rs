@@ -167,3 +167,30 @@ fn nobody_waits_for_a_limit_that_stays_closed() {
         assert_eq!(bench.run(&id).status, "completed");
     });
 }
+
+/// With more classes than fit on a page, the worker plans from the head of the queue.
+#[test]
+fn tasks_with_a_limit_each_keep_their_order_and_pass_those_that_are_blocked() {
+    on_engines(|bench| {
+        let names: Vec<String> = (0..180).map(|number| format!("l{}", 999 - number)).collect();
+        // More than a page of the oldest tasks cannot start.
+        let rows = names.iter().enumerate().map(|(place, name)| match place {
+            0..20 | 80.. => format!("('{name}', 1, NULL)"),
+            _ => format!("('{name}', 1, 253402300799)"),
+        });
+        let rows = rows.collect::<Vec<_>>().join(", ");
+        printed(bench, &["limit", "set", "unused", "1"]);
+        let insert =
+            format!("INSERT INTO leasehold_limits (name, slots, closed_until) VALUES {rows}");
+        bench.place.raw().run(&insert);
+        let task = |name: &String| {
+            format!(r#"{{"command": ["sh", "-c", "echo {name} >> order"], "uses": ["{name}"]}}"#)
+        };
+        let lines: Vec<String> = names.iter().map(task).collect();
+        std::fs::write(bench.file("tasks"), lines.join("\n")).unwrap();
+        printed(bench, &["submit", "--from", "tasks"]);
+        bench.work(&["--until-empty", "-j", "1"]);
+        assert_eq!(bench.lines("order"), [&names[..20], &names[80..]].concat());
+        assert_eq!(bench.statuses()["queued"], 60);
+    });
+}

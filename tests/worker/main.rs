@@ -66,6 +66,7 @@ mod reading;
 #[path = "../support/receiver.rs"]
 mod receiver;
 mod restoring;
+mod reusing;
 mod schedules;
 mod settings;
 mod sharing;

@@ -120,7 +120,9 @@ fn damage_attempts(damage: Damage) {
         slot.join(if phase == Stored { "kept" } else { "runs" }).join(format!("{id}.1"))
     };
     let all = || cases.iter().zip(&ids).map(|(case, id)| (*case, id, dir(id, case.1)));
-    for (_, _, dir) in all() {
+    for ((_, phase, _), _, dir) in all() {
+        // A guardian that has served a short task creates this file last.
+        until(|| check(phase == Stored || dir.join("guard.sock").exists(), "no socket yet"));
         let length = |name| dir.join(name).metadata().map_or(0, |file| file.len() as usize);
         let expected = (stdout.len(), stderr.len());
         until(|| check((length("out.log"), length("err.log")) == expected, "no output yet"));

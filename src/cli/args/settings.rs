@@ -122,7 +122,8 @@ impl SettingsOptions {
         let directory = if self.worktree.is_requested() { this_directory } else { directory };
         spec.cwd = spec.cwd.map_or_else(directory, |given| Ok(Some(given)))?;
         let mut settings = TaskSettings::default();
-        spec.apply(&mut settings, SystemClock.now(), &TimeZone::system())?;
+        let zone = if spec.needs_zone() { TimeZone::system() } else { TimeZone::UTC };
+        spec.apply(&mut settings, SystemClock.now(), &zone)?;
         Ok((settings, spec.stdin.map(|input| input.0)))
     }
 

@@ -151,6 +151,7 @@ impl Submit {
             Some(_) => environment::save(&queue, &StateOption::default(), &mut task.settings)?,
             None => None,
         };
+        let has_worktree = task.settings.worktree.is_some();
         let id = queue.submit(task).await;
         queue.release(snapshot).await;
         let id = id?;
@@ -159,7 +160,9 @@ impl Submit {
                 "the task {id} is stored, but its id cannot be written: {error}"
             ))
         })?;
-        say_base(&queue, &id).await;
+        if has_worktree {
+            say_base(&queue, &id).await;
+        }
         if std::io::stderr().is_terminal() {
             say_why_it_waits(&queue, &id).await;
         }

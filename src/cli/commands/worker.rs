@@ -225,11 +225,22 @@ async fn work(options: &WorkerOptions, handle: &Handle) -> Result<(), Error> {
     if !options.until_empty {
         std::future::pending::<()>().await;
     }
+    let mut own_end = Box::pin(last_own_end(handle));
     while work_may_be_left(handle).await {
-        tokio::time::sleep(LOOK_EVERY).await;
+        if tokio::time::timeout(LOOK_EVERY, &mut own_end).await.is_ok() {
+            own_end = Box::pin(last_own_end(handle));
+        }
     }
     flush_notifications(handle).await;
     Ok(())
+}
+
+/// Waits until a task of this worker has ended and no other runs. Most often the queue is empty then.
+async fn last_own_end(handle: &Handle) {
+    let _ = handle.endings().recv().await;
+    if handle.idle().await.is_err() {
+        std::future::pending::<()>().await;
+    }
 }
 
 /// Sends the default receiver what is due. Like the check for remaining tasks, this waits for a store that does not answer.

@@ -232,6 +232,12 @@ impl Spec {
         Ok(settings.check()?)
     }
 
+    /// Whether [`apply`](Self::apply) uses its time zone. To find the system's takes a millisecond.
+    #[doc(hidden)]
+    pub fn needs_zone(&self) -> bool {
+        self.after.is_some() || self.expires.is_some()
+    }
+
     fn apply_agent(&self, settings: &mut TaskSettings) {
         let mut options = settings.agent.clone().unwrap_or_default();
         if self.agent.is_some() {

@@ -1,8 +1,9 @@
 //! An attempt's directory: everything that a later worker needs to find the attempt.
 
-use std::fs::File;
+use std::fs::{DirBuilder, File};
 use std::io;
 use std::os::fd::OwnedFd;
+use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
@@ -12,9 +13,11 @@ use rustix::rand::{GetRandomFlags, getrandom};
 use serde::{Deserialize, Serialize};
 
 use super::exit_record::ExitRecord;
-use super::names::{attempt_in, directory_name, from_hex, hex};
+use super::names::{attempt_in, directory_name, from_hex};
 use super::spec::DEFAULT_LOG_CAP;
-use crate::guardian::protocol::files::{CGROUP, LOCK, Layout, LogStream, RECORD};
+use crate::guardian::protocol::files::{
+    CGROUP, LOCK, Layout, LogStream, RECORD, RECORD_DRAFT, SOCKET, TOKEN, hex,
+};
 use crate::guardian::protocol::messages::Token;
 use crate::process::compat;
 use crate::process::lock_table::LockTable;
@@ -25,9 +28,8 @@ use crate::process::{damage, disk};
 const MARK: &str = "LEASEHOLD_TASK_MARK";
 /// The directory, below a slot, of attempts whose end is stored.
 pub(crate) const KEPT: &str = "kept";
-const RUNS: &str = "runs";
+pub(super) const RUNS: &str = "runs";
 pub(super) const IDENTITY: &str = "run.json";
-pub(super) const TOKEN: &str = "token";
 /// This file exists if the task runs inside its worker, without a guardian.
 const IN_PROCESS: &str = "in-process";
 /// How many earlier attempts are looked at.
@@ -58,6 +60,9 @@ struct Identity {
     /// The value of [`MARK`] in the environment of the attempt's processes.
     mark: String,
     log_cap: u64,
+    /// Present if the guardian creates its files only when they are needed. The file of the token is one of them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    token: Option<String>,
 }
 
 /// The result of [`AttemptDir::list`].
@@ -88,23 +93,33 @@ impl AttemptDir {
     /// # Errors
     /// `WouldBlock` if a guardian lives in the old directory. A directory that could not be finished is removed.
     pub fn create(slot: &Path, task_id: &str, attempt: i64, log_cap: u64) -> io::Result<Self> {
-        let runs = slot.join(RUNS);
-        damage::make_directory(&runs, 0)?;
-        let name = directory_name(task_id, attempt);
-        let path = runs.join(&name);
-        if path.try_exists()? {
-            // After the store was restored from a backup, the same attempt begins again.
-            Self::remove_at(&path)?;
-        }
-        let token: Token = random()?;
-        let mark = hex(&random::<16>()?);
-        let identity = Identity { task_id: task_id.to_owned(), attempt, mark, log_cap };
+        Self::create_with(slot, task_id, attempt, log_cap, false)
+    }
 
-        let unfinished = runs.join(format!("{name}.{UNFINISHED}"));
-        let made = make_files(&unfinished, &token, &serde_json::to_vec(&identity)?)
-            // Nothing is synced, since the directory is only needed until the next reboot. After a loss of power, the
-            // task is requeued whether or not the directory can be read.
-            .and_then(|()| std::fs::rename(&unfinished, &path));
+    /// As [`create`](Self::create). With `is_deferred`, the guardian will create files only when they are needed.
+    pub(crate) fn create_with(
+        slot: &Path,
+        task_id: &str,
+        attempt: i64,
+        log_cap: u64,
+        is_deferred: bool,
+    ) -> io::Result<Self> {
+        let (runs, name) = (slot.join(RUNS), directory_name(task_id, attempt));
+        let (path, unfinished) = (runs.join(&name), runs.join(format!("{name}.{UNFINISHED}")));
+        let (token, mark) = (hex(&random::<{ size_of::<Token>() }>()?), hex(&random::<16>()?));
+        let (token, token_file) =
+            if is_deferred { (Some(token), None) } else { (None, Some(token)) };
+        let identity = Identity { task_id: task_id.to_owned(), attempt, mark, log_cap, token };
+
+        // Nothing is synced, since the directory is only needed until the next reboot. After a loss of power, the task is
+        // requeued whether or not the directory can be read.
+        let rename = || std::fs::rename(&unfinished, &path);
+        let made = make_files(&unfinished, token_file, &serde_json::to_vec(&identity)?);
+        let made = made.and_then(|()| match rename() {
+            // After the store was restored from a backup, the same attempt begins again.
+            Err(_) if path.exists() => Self::remove_at(&path).and_then(|()| rename()),
+            renamed => renamed,
+        });
         if made.is_err() {
             let _ = std::fs::remove_dir_all(&unfinished);
         }
@@ -166,7 +181,7 @@ impl AttemptDir {
         let (task_id, attempt) = attempt_in(path.file_name()?.to_str()?)?;
         let cgroup = std::fs::read_link(path.join(CGROUP)).unwrap_or_default();
         let mark = cgroup.extension().and_then(|mark| mark.to_str()).unwrap_or("lost").to_owned();
-        let identity = Identity { task_id, attempt, mark, log_cap: DEFAULT_LOG_CAP };
+        let identity = Identity { task_id, attempt, mark, log_cap: DEFAULT_LOG_CAP, token: None };
         let mut dir =
             Self { path: path.to_owned(), identity, is_format_1: false, is_recovered: true };
         let head = match dir.exit_record() {
@@ -184,6 +199,16 @@ impl AttemptDir {
 
     pub(super) fn is_recovered(&self) -> bool {
         self.is_recovered
+    }
+
+    /// Whether the guardian creates files only when they are needed.
+    pub(crate) fn is_deferred(&self) -> bool {
+        self.identity.token.is_some()
+    }
+
+    /// Whether the guardian has not created its deferred files. Damage to one of them does not look like this.
+    pub(super) fn is_unsettled(&self) -> bool {
+        self.is_deferred() && [TOKEN, SOCKET].iter().all(|name| !self.path.join(name).exists())
     }
 
     /// Whether the end of the attempt is stored.
@@ -288,9 +313,13 @@ impl AttemptDir {
     /// # Errors
     /// The directory cannot be read.
     pub fn has_begun(&self) -> io::Result<bool> {
-        // The logs are made before the process of the task, and never removed. One of them may be lost.
-        let exists = |stream: LogStream| self.path.join(stream.file()).try_exists();
-        Ok(exists(LogStream::Stdout)? || exists(LogStream::Stderr)?)
+        // The draft is made before the process of the task, and becomes the record. Any of these may be lost.
+        for name in [LogStream::Stdout.file(), LogStream::Stderr.file(), RECORD_DRAFT, RECORD] {
+            if self.path.join(name).try_exists()? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Marks the attempt as one that runs inside this worker, without a guardian.
@@ -312,29 +341,6 @@ impl AttemptDir {
     /// The holder of the lock cannot be found out.
     pub fn guardian_pid(&self, locks: &LockTable) -> io::Result<Option<u32>> {
         locks.holder(&self.path.join(LOCK))
-    }
-
-    /// Moves the directory of an attempt to the kept ones, once the end of the attempt is stored. Returns whether there
-    /// was a directory.
-    ///
-    /// # Errors
-    /// The directory could not be moved.
-    pub fn keep(slot: &Path, task_id: &str, attempt: i64) -> io::Result<bool> {
-        let name = directory_name(task_id, attempt);
-        let (from, kept) = (slot.join(RUNS).join(&name), slot.join(KEPT));
-        let moved = || std::fs::rename(&from, kept.join(&name));
-        let moved = match moved() {
-            // The parent does not exist before the first attempt is kept.
-            Err(error) if damage::is_damage(&error) && from.exists() => {
-                damage::make_directory(&kept, 0).and_then(|()| moved())
-            }
-            // The same attempt was kept before the store was restored from a backup.
-            Err(error) if error.kind() == io::ErrorKind::DirectoryNotEmpty => {
-                Self::remove_at(&kept.join(&name)).and_then(|()| moved())
-            }
-            moved => moved,
-        };
-        Ok(damage::intact(moved)?.is_some())
     }
 
     /// Syncs the exit record to disk, if there is one. The guardian does so itself if no worker was connected at the
@@ -399,20 +405,27 @@ impl AttemptDir {
     }
 
     pub(crate) fn token(&self) -> io::Result<Token> {
+        let own = self.identity.token.as_deref().and_then(from_hex);
+        own.map_or_else(|| self.token_in_file(), Ok)
+    }
+
+    pub(super) fn token_in_file(&self) -> io::Result<Token> {
         let text = std::fs::read_to_string(self.path.join(TOKEN))?;
         from_hex(&text).ok_or_else(|| io::Error::other("the token of the attempt is damaged"))
     }
 }
 
-fn make_files(path: &Path, token: &Token, identity: &[u8]) -> io::Result<()> {
-    // A worker may have died while it made this directory.
-    disk::found(std::fs::remove_dir_all(path))?;
-    disk::make_directory(path)?;
-    for (name, contents) in [(LOCK, &b""[..]), (TOKEN, hex(token).as_bytes()), (IDENTITY, identity)]
-    {
-        disk::write(&path.join(name), contents)?;
-    }
-    Ok(())
+fn make_files(path: &Path, token: Option<String>, identity: &[u8]) -> io::Result<()> {
+    let make = || DirBuilder::new().mode(0o700).create(path);
+    make().or_else(|_| {
+        path.parent().map(|runs| damage::make_directory(runs, 0)).transpose()?;
+        // A worker may have died while it made this directory.
+        disk::found(std::fs::remove_dir_all(path))?;
+        make()
+    })?;
+    disk::write(&path.join(LOCK), b"")?;
+    token.map(|token| disk::write(&path.join(TOKEN), token.as_bytes())).transpose()?;
+    disk::write(&path.join(IDENTITY), identity).map(drop)
 }
 
 fn try_lock_guard(path: &Path) -> io::Result<Option<GuardLock>> {

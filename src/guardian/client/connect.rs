@@ -17,8 +17,8 @@ use crate::guardian::protocol::messages::{Message, VERSION};
 
 /// A guardian answers at once, unless it is stopped or the machine is busy.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
-/// The pause before another try when the queue of the socket is full.
-const FULL_QUEUE_PAUSE: Duration = Duration::from_millis(5);
+/// The pause before another try when the socket is deferred, or its queue is full.
+const RETRY_PAUSE: Duration = Duration::from_millis(5);
 
 /// Why a worker could not connect to a guardian.
 #[derive(Debug, thiserror::Error)]
@@ -101,12 +101,18 @@ async fn hello(dir: &AttemptDir, look: bool) -> Result<Guardian, ConnectError> {
     let deadline = Instant::now() + ANSWER_TIMEOUT;
     let no_answer = |errno: Errno| ConnectError::NoAnswer(errno.into());
     let (socket, address) = socket_in(directory.as_fd()).map_err(no_answer)?;
+    let is_young =
+        || dir.made_at().is_ok_and(|at| at.elapsed().is_ok_and(|age| age < ANSWER_TIMEOUT));
     // Connecting never blocks. The socket queue of a stopped guardian fills up.
     while let Err(errno) = connect(&socket, &address) {
-        if errno != Errno::AGAIN || Instant::now() >= deadline {
+        let is_coming = errno == Errno::NOENT && is_young() && dir.is_unsettled();
+        if is_coming {
+            check_not_ended(dir)?;
+        }
+        if !(is_coming || errno == Errno::AGAIN) || Instant::now() >= deadline {
             return Err(no_answer(errno));
         }
-        sleep(FULL_QUEUE_PAUSE).await;
+        sleep(RETRY_PAUSE).await;
     }
     let socket = UnixStream::from_std(StdStream::from(socket)).map_err(ConnectError::Directory)?;
     let mut guardian = Guardian::new(dir.clone(), socket);

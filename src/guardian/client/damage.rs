@@ -4,11 +4,11 @@ use std::fs::{self, File};
 use std::os::unix::fs::{FileExt, FileTypeExt};
 
 use super::agent_output::FORMAT;
-use super::attempt_dir::{IDENTITY, TOKEN};
+use super::attempt_dir::IDENTITY;
 use super::both_logs::changes_in;
 use super::{AttemptDir, LogStream, StreamRecord};
 use crate::guardian::protocol::files::{
-    MOST_CHANGES, ORDER, RECORD, RECORD_DRAFT, SOCKET, cut_line,
+    MOST_CHANGES, ORDER, RECORD, RECORD_DRAFT, SOCKET, TOKEN, cut_line,
 };
 
 const UNREACHABLE: &str = "no worker can adopt or stop the task while its guardian runs";
@@ -23,6 +23,14 @@ impl AttemptDir {
         let has_socket = path(SOCKET).metadata().is_ok_and(|file| file.file_type().is_socket());
         let has_draft = path(RECORD_DRAFT).exists();
         let record = self.exit_record();
+        let needs_no_files = match &record {
+            Ok(Some(record)) => record.is_silent() && (self.is_kept() || self.is_deferred()),
+            Ok(None) => self.is_unsettled(),
+            Err(_) => false,
+        };
+        if needs_no_files {
+            return Vec::new();
+        }
         let is_open = has_started && !self.is_kept() && matches!(record, Ok(None));
         let has_lost_record = match &record {
             Ok(record) => record.is_none() && has_started && !has_draft && !has_socket,
@@ -35,9 +43,11 @@ impl AttemptDir {
         let is_name = |name: String| name.starts_with(|first: char| first.is_ascii_alphabetic());
         let has_lost_format =
             path(FORMAT).exists() && !fs::read_to_string(path(FORMAT)).is_ok_and(is_name);
+        let without_token =
+            if self.is_deferred() { "the copy in run.json is used" } else { UNREACHABLE };
         let files = [
             (IDENTITY, self.is_recovered(), "the task was identified by the name of the directory"),
-            (TOKEN, is_open && self.token().is_err(), UNREACHABLE),
+            (TOKEN, is_open && self.token_in_file().is_err(), without_token),
             (SOCKET, is_open && !has_socket && self.has_lost_socket(), UNREACHABLE),
             (
                 RECORD,

@@ -2,12 +2,14 @@ use std::io::{self, Read};
 use std::os::fd::AsFd;
 use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use rustix::net::{Shutdown, shutdown};
 
 use super::StartError;
+use super::idle::IdleGuardians;
 use crate::guardian::process::fork_server::VERB;
 use crate::guardian::protocol::descriptors::send;
 use crate::guardian::protocol::messages::FORK_BYTE;
@@ -27,6 +29,7 @@ pub struct ForkServer {
     socket: UnixStream,
     child: Child,
     is_gone: AtomicBool,
+    pub(crate) idle: Arc<IdleGuardians>,
 }
 
 impl ForkServer {
@@ -44,6 +47,7 @@ impl ForkServer {
             socket,
             child,
             is_gone: AtomicBool::new(false),
+            idle: Arc::default(),
         };
         let mut word = [0];
         let ready = server

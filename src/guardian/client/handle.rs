@@ -2,12 +2,13 @@
 
 use std::io;
 use std::io::ErrorKind::{Interrupted, WouldBlock};
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use tokio::net::UnixStream;
 use tokio::time::timeout;
 
+use super::idle::IdleGuardians;
 use super::{AttemptDir, BootTime, ExitRecord, Glimpse};
 use crate::domain::ending::EndedBy;
 use crate::guardian::protocol::messages::{Message, MessageBuffer};
@@ -32,6 +33,8 @@ pub struct Guardian {
     /// The guardian's last message, if it was received.
     last: Option<Message>,
     end: Option<GuardianEnd>,
+    /// Where the guardian waits if it stays for another attempt.
+    pub(super) idle: Weak<IdleGuardians>,
 }
 
 /// Sends orders to a guardian while [`Guardian::exited`] waits.
@@ -57,7 +60,17 @@ impl Guardian {
     pub(crate) fn new(dir: AttemptDir, socket: UnixStream) -> Self {
         let control = GuardianControl { socket: Arc::new(socket) };
         let (state, grace) = (Glimpse::default(), Duration::ZERO);
-        Self { dir, control, buffer: MessageBuffer::new(), state, grace, last: None, end: None }
+        let (buffer, idle) = (MessageBuffer::new(), Weak::new());
+        Self { dir, control, buffer, state, grace, last: None, end: None, idle }
+    }
+
+    /// Keeps the guardian for another attempt, if it has offered that and no copy of `control` can send it orders.
+    pub(crate) fn release(self) {
+        if let (Some(Message::Freed(_)), Some(idle)) = (self.last, self.idle.upgrade())
+            && let Some(Ok(socket)) = Arc::into_inner(self.control.socket).map(UnixStream::into_std)
+        {
+            idle.put(socket);
+        }
     }
 
     /// See [`GuardianControl::extend`].
@@ -85,20 +98,24 @@ impl Guardian {
         while self.last.is_none()
             && let Some(message) = self.next_message().await
         {
-            if matches!(message, Message::Exited(_) | Message::Displaced) {
+            if matches!(message, Message::Exited(_) | Message::Freed(_) | Message::Displaced) {
                 self.last = Some(message);
             }
         }
         let summary = match self.last {
             Some(Message::Displaced) => return GuardianEnd::Displaced,
-            Some(Message::Exited(summary)) => Some(summary),
+            Some(Message::Exited(summary) | Message::Freed(summary)) => Some(summary),
             _ => None,
         };
+        let is_freed = matches!(self.last, Some(Message::Freed(_)));
         // A guardian does not exit while it has unkillable processes.
-        if summary.is_none_or(|summary| summary.unkillable == 0) {
+        if !is_freed && summary.is_none_or(|summary| summary.unkillable == 0) {
             self.wait_for_exit().await;
         }
-        let record = self.dir.exit_record().ok().flatten();
+        // The record would add only the last bytes of the outputs.
+        let is_complete =
+            is_freed && summary.is_some_and(|end| end.stdout_bytes == 0 && end.stderr_bytes == 0);
+        let record = if is_complete { None } else { self.dir.exit_record().ok().flatten() };
         let record = record.or_else(|| summary.as_ref().map(ExitRecord::of));
         let end = record.map_or(GuardianEnd::Lost, |record| GuardianEnd::Ended(Box::new(record)));
         self.end.insert(end).clone()

@@ -17,7 +17,7 @@ use super::AttemptDir;
 use crate::guardian::protocol::files::CGROUP;
 use crate::off_thread::off_thread;
 use crate::process::LockTable;
-use crate::process::cgroup::is_cgroup;
+use crate::process::cgroup::{delegated, is_cgroup};
 use crate::process::children::{children_of, has_left, processes, stat_of};
 
 /// How long a dying guardian may take to release its lock.
@@ -117,7 +117,9 @@ fn sweep(dir: &AttemptDir) -> Result<Leftovers, LeftoversError> {
 
 /// Kills whatever is still in the attempt's cgroup, and removes the cgroup.
 fn remove_cgroup(dir: &AttemptDir, is_empty: bool) {
-    let Ok(path) = std::fs::read_link(dir.path().join(CGROUP)) else { return };
+    // A guardian that defers its files may have been killed before it made the link.
+    let linked = std::fs::read_link(dir.path().join(CGROUP)).ok();
+    let Some(path) = linked.or_else(|| Some(delegated()?.join(dir.cgroup_name()))) else { return };
     let is_ours = path.file_name() == Some(OsStr::new(&dir.cgroup_name()));
     if !is_ours || !is_cgroup(&path) {
         return;

@@ -1,5 +1,6 @@
 //! The name of an attempt's directory.
 
+use crate::guardian::protocol::files::hex;
 use crate::process::fnv::fnv;
 
 /// Longer ids are hashed.
@@ -35,10 +36,6 @@ pub(crate) fn attempt_in(name: &str) -> Option<(String, i64)> {
     };
     let attempt = attempt.parse().ok()?;
     (directory_name(&task_id, attempt) == name).then_some((task_id, attempt))
-}
-
-pub(crate) fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 pub(crate) fn from_hex<const N: usize>(text: &str) -> Option<[u8; N]> {

@@ -116,7 +116,7 @@ fn list(kept: &Path) -> io::Result<Vec<Kept>> {
 }
 
 /// Returns the disk space of a directory without subdirectories, in bytes.
-pub(crate) fn disk_bytes(path: &Path) -> io::Result<u64> {
+pub(super) fn disk_bytes(path: &Path) -> io::Result<u64> {
     let mut blocks = path.metadata()?.blocks();
     for entry in path.read_dir()? {
         blocks += entry?.metadata()?.blocks();

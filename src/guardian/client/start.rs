@@ -1,10 +1,12 @@
 //! Starts a guardian and its task.
 
+use std::ffi::OsString;
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::net::UnixStream as StdStream;
 use std::path::PathBuf;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use rustix::io::Errno;
@@ -13,11 +15,12 @@ use tokio::time::timeout;
 
 use super::attempt_dir::descriptor;
 use super::fork_server::ForkServer;
+use super::idle::IdleGuardians;
 use super::{AttemptDir, BootTime, Glimpse, Guardian, GuardianSpec};
 use crate::guardian::protocol::descriptors::send;
 use crate::guardian::protocol::files::TASK_FILE;
 use crate::guardian::protocol::messages::{Message, NO_STDIN, VERSION};
-use crate::guardian::protocol::spec::{Encoder, MAX_SPEC_BYTES, Terms};
+use crate::guardian::protocol::spec::{Encoder, MAX_SPEC_BYTES, Reuse, Terms};
 use crate::off_thread::off_thread;
 use crate::process::boot_time::nanos;
 use crate::process::leader::reap_stragglers;
@@ -29,6 +32,8 @@ use crate::process::{SpawnError, TempFile, disk};
 const ANSWER_DELAY: Duration = Duration::from_secs(2);
 /// How long the start of a task without a kill deadline may take. The fork server may be frozen.
 const KEPT_START_TIMEOUT: Duration = Duration::from_secs(300);
+/// A guardian that has held a larger spec is not used again. Its memory would count as that of later tasks.
+const SMALL_SPEC: usize = 64 << 10;
 
 /// Why a task was not started.
 #[derive(Debug, thiserror::Error)]
@@ -88,6 +93,7 @@ pub struct Begun {
     prepared: Prepared,
     body: Vec<u8>,
     socket: StdStream,
+    idle: Weak<IdleGuardians>,
 }
 
 impl Begun {
@@ -100,28 +106,49 @@ impl Begun {
         dir: &AttemptDir,
         spec: &GuardianSpec,
     ) -> Result<Begun, StartError> {
+        Begun::with(server, dir, spec, spec.inherited.clone(), false, None)
+    }
+
+    /// As [`new`](Self::new), with the `inherited` variables taken out of the spec, and an `idle` guardian of this server if there is one. With `may_stay`, the guardian
+    /// may be [released](Guardian::release) for another attempt.
+    pub(crate) fn with(
+        server: &ForkServer,
+        dir: &AttemptDir,
+        spec: &GuardianSpec,
+        inherited: Vec<(OsString, OsString)>,
+        may_stay: bool,
+        idle: Option<StdStream>,
+    ) -> Result<Begun, StartError> {
         reap_stragglers();
         // The guardian checks this again right before it starts the task.
         if BootTime::now() >= spec.kill_deadline {
             return Err(StartError::DeadlinePassed);
         }
-        let mut prepared = Prepared::new(&spec.command, spec.inherited.iter().cloned(), |file| {
-            write_temp_file(dir, file)
-        })?;
+        let mut prepared =
+            Prepared::new(&spec.command, inherited, |file| write_temp_file(dir, file))?;
         // If the guardian is killed, the task's processes are found by these variables.
         for (name, value) in dir.process_marks() {
             prepared.env.insert(name.into(), value.into());
         }
-        let body = encode(dir, spec, &prepared)?;
+        let body = encode(dir, spec, &prepared, may_stay)?;
         if body.len() as u64 > MAX_SPEC_BYTES {
             // The kernel would refuse it with the same error.
             return Err(prepared.exec_error(Errno::TOOBIG.into()).into());
         }
-        let (socket, theirs) = StdStream::pair().map_err(StartError::System)?;
-        open_conversation(&socket, dir, spec, body.len())?;
-        server.fork(theirs).map_err(StartError::System)?;
-        socket.set_nonblocking(true).map_err(StartError::System)?;
-        Ok(Begun { program: server.program.clone(), prepared, body, socket })
+        // An idle guardian may have been killed.
+        let socket =
+            match idle.filter(|idle| open_conversation(idle, dir, spec, body.len()).is_ok()) {
+                Some(socket) => socket,
+                None => {
+                    let (socket, theirs) = StdStream::pair().map_err(StartError::System)?;
+                    open_conversation(&socket, dir, spec, body.len())?;
+                    server.fork(theirs).map_err(StartError::System)?;
+                    socket.set_nonblocking(true).map_err(StartError::System)?;
+                    socket
+                }
+            };
+        let idle = Arc::downgrade(&server.idle);
+        Ok(Begun { program: server.program.clone(), prepared, body, socket, idle })
     }
 
     /// Makes the guardian start the task. Pass the same `dir` and `spec` as to [`new`](Self::new).
@@ -132,7 +159,7 @@ impl Begun {
     /// # Errors
     /// The task does not run, but see [`StartError::Died`]. The directory can be removed.
     pub async fn tell(self, dir: &AttemptDir, spec: &GuardianSpec) -> Result<Guardian, StartError> {
-        let Begun { program, prepared, body, socket } = self;
+        let Begun { program, prepared, body, socket, idle } = self;
         let socket = UnixStream::from_std(socket).map_err(StartError::System)?;
         let mut guardian = Guardian::new(dir.clone(), socket);
         // A guardian starts nothing after the kill deadline, so there is no reason to wait longer.
@@ -148,6 +175,7 @@ impl Begun {
                 guardian.state =
                     Glimpse { guardian_pid: pid, task_pid: task, kill_deadline, is_ending: false };
                 guardian.grace = spec.grace;
+                guardian.idle = idle;
                 Ok(guardian)
             }
             Some(Message::Failed { step, errno }) => {
@@ -187,6 +215,7 @@ fn encode(
     dir: &AttemptDir,
     spec: &GuardianSpec,
     prepared: &Prepared,
+    may_stay: bool,
 ) -> Result<Vec<u8>, StartError> {
     let mut encoder = Encoder::new(&Terms {
         token: dir.token().map_err(StartError::System)?,
@@ -202,10 +231,12 @@ fn encode(
     encoder.command(spec.command.cwd.as_deref(), prepared);
     let cgroup = spec.cgroup.as_ref().map(|parent| parent.join(dir.cgroup_name()));
     encoder.string(&[cgroup.unwrap_or_default().as_os_str().as_bytes()]);
+    let may_stay = may_stay && encoder.0.len() <= SMALL_SPEC;
+    encoder.reuse(Reuse { may_stay, defers_files: dir.is_deferred() });
     Ok(encoder.0)
 }
 
-/// Sends the first message with the descriptors. This never blocks, since the socket is still empty.
+/// Sends the first message with the descriptors. This never blocks, since the socket is empty.
 fn open_conversation(
     socket: &StdStream,
     dir: &AttemptDir,

@@ -75,6 +75,11 @@ impl TaskDir {
         fs::rename(draft, path)
     }
 
+    /// Whether the attempt has left a [wish](Self::wish) or a count of [leftovers](Self::leftovers).
+    pub(crate) fn has_notes(&self) -> bool {
+        [WISH, LEFTOVERS].iter().any(|name| self.0.join(name).exists())
+    }
+
     /// The pause that the attempt has asked for.
     pub(crate) fn wish(&self) -> Option<UsageLimit> {
         let path = self.0.join(WISH);

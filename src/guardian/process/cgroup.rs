@@ -5,12 +5,12 @@
 use std::ffi::{CStr, OsStr};
 use std::fs::{self, DirBuilder, File};
 use std::io::Write;
-use std::os::fd::{AsFd, BorrowedFd};
+use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-use rustix::fs::symlinkat;
+use rustix::fs::{Mode, OFlags, open, symlinkat};
 use rustix::io::Errno;
 use rustix::process::Pid;
 
@@ -26,24 +26,32 @@ pub(crate) struct Cgroup {
 }
 
 impl Cgroup {
-    /// Makes the cgroup at `path` and links to it in the attempt's directory. Returns `None` if that fails. The
-    /// guardian can find the task's processes without a cgroup, too.
-    pub(crate) fn create(path: &CStr, directory: BorrowedFd<'_>) -> Option<Self> {
+    /// Makes the cgroup at `path`. Returns `None` if that fails. The guardian can find the task's processes without a
+    /// cgroup, too.
+    pub(crate) fn create(path: &CStr) -> Option<Self> {
         let path = Path::new(OsStr::from_bytes(path.to_bytes()));
         if !is_cgroup(path.parent()?) {
             return None;
         }
         DirBuilder::new().mode(0o755).create(path).ok()?;
         let kill = File::options().write(true).open(path.join("cgroup.kill")).ok();
-        let cgroup = Self { path: path.to_owned(), kill };
-        symlinkat(path, directory, CGROUP).ok()?;
-        Some(cgroup)
+        Some(Self { path: path.to_owned(), kill })
+    }
+
+    /// Links to the cgroup in the attempt's directory, so that it can be removed after this guardian was killed.
+    pub(crate) fn link(&self, directory: BorrowedFd<'_>) {
+        // Without the link, a worker looks for the cgroup below its own.
+        let _ = symlinkat(&self.path, directory, CGROUP);
+    }
+
+    /// Opens the directory of the cgroup.
+    pub(crate) fn open(&self) -> Result<OwnedFd, Errno> {
+        open(&self.path, OFlags::RDONLY | OFlags::CLOEXEC, Mode::empty())
     }
 
     /// Forks this process. The new process is in the cgroup, and so is everything that it starts.
     pub(crate) fn fork(&self) -> Result<Option<Pid>, Errno> {
-        let directory = File::open(&self.path);
-        if let Ok(directory) = directory
+        if let Ok(directory) = self.open()
             && let Ok(forked) = sys::fork_into(directory.as_fd())
         {
             return Ok(forked);

@@ -1,18 +1,20 @@
 //! How a guardian ends its task: TERM, KILL, the last output, the exit record.
 
-use std::os::fd::AsFd;
+use std::os::fd::{AsFd, OwnedFd};
 
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::fs::{AtFlags, unlinkat};
 use rustix::time::{ClockId, Timespec, clock_gettime};
 
+use super::heritage::Heritage;
+use super::settling::make_logs;
 use super::watch::{Phase, Watch};
 use super::{clock_now, record};
 use crate::domain::ending::EndedBy;
 use crate::guardian::protocol::files::{SOCKET, TASK_FILE};
 use crate::guardian::protocol::messages::{Message, Summary};
 use crate::process::End;
-use crate::process::sys;
+use crate::process::sys::Used;
 
 const MILLISECOND: u64 = 1_000_000;
 /// How long leftover processes may go on after the task itself has ended.
@@ -172,7 +174,13 @@ impl Watch {
     }
 
     /// Writes the exit record and tells the worker. Returns once no process is left, even if that takes forever.
-    pub(crate) fn finish(&mut self) {
+    ///
+    /// `lock` is that of the attempt. Returns the heritage if this guardian stays for another attempt.
+    pub(crate) fn finish(mut self, lock: OwnedFd) -> Option<Heritage> {
+        if self.outputs.iter().any(|output| output.tail.total() > 0) {
+            // Readers expect either all of these files or none.
+            let _ = make_logs(self.directory.as_fd(), &mut self.outputs, &mut self.order);
+        }
         for output in &mut self.outputs {
             output.pipe = None;
             output.join(&mut self.buffer);
@@ -195,6 +203,17 @@ impl Watch {
             }
         }
         let _ = unlinkat(directory, SOCKET, AtFlags::empty());
+        let is_clean = self.is_gone && self.cause == Some(EndedBy::Task) && summary.leftovers == 0;
+        let may_stay =
+            |heritage: &mut Heritage| is_clean && written.is_ok() && heritage.is_unchanged();
+        if let Some(heritage) = self.heritage.take_if(may_stay) {
+            drop((self.tree, lock));
+            if self.link.is_some_and(|link| link.send(Message::Freed(summary))) {
+                return Some(heritage);
+            }
+            let _ = self.draft.sync(directory);
+            return None;
+        }
         let heard = self.link.as_ref().is_some_and(|link| link.send(Message::Exited(summary)));
         if written.is_ok() && !is_synced && !heard {
             let _ = self.draft.sync(directory);
@@ -207,11 +226,15 @@ impl Watch {
             let _ = poll(&mut fds, Some(&second));
             self.kill_all();
         }
+        // The connection is closed last: a worker that sees it close may take the lock of the attempt.
+        let link = self.link.take();
+        drop((self, lock, link));
+        None
     }
 
     fn summary(&self) -> Summary {
         let [stdout, stderr] = &self.outputs;
-        let [user_micros, system_micros, max_rss_kib] = sys::children_usage();
+        let Used { user_micros, system_micros, max_rss_kib } = self.tree.used;
         Summary {
             ended_by: self.cause.unwrap_or(EndedBy::Stop),
             end: self.leader_end.unwrap_or(End::Unkillable),

@@ -1,8 +1,9 @@
 //! The fork server process, which starts guardians by forking itself.
 //!
-//! Forking a guardian costs a third of executing one, since nothing has to be loaded and linked again.
+//! Forking a guardian costs a third of executing one, since nothing has to be loaded and linked again. Guardians
+//! inherit the blocked signals and the standard descriptors that are set up here.
 
-use std::os::fd::{AsRawFd, OwnedFd};
+use std::os::fd::OwnedFd;
 
 use rustix::io::write;
 use rustix::process::setsid;
@@ -31,10 +32,9 @@ pub(crate) fn serve() -> ! {
         // If the fork fails, the worker sees that the socket is closed.
         let is_new_process = sys::fork() == Ok(None);
         if is_new_process {
-            if sys::become_standard(conversation.as_raw_fd(), 0).is_err() {
-                sys::exit(1);
-            }
-            run();
+            drop(socket);
+            sys::keep_children();
+            run(&conversation.into());
         }
     }
     sys::exit(0)

@@ -1,9 +1,9 @@
-//! The guardian process: one per attempt. It outlives the worker.
+//! The guardian process. It supervises one attempt at a time, and outlives the worker.
 //!
 //! The guardian owns everything that must not end with the worker: the task's processes, the kill deadline, the log
 //! files, the machine locks and the exit record. It has one thread and no async runtime.
 //!
-//! * It holds the lock of the attempt's directory until it exits. Without the lock, or after the kill deadline, it does
+//! * It holds the lock of the attempt's directory to the end. Without the lock, or after the kill deadline, it does
 //!   not start the task.
 //! * The task gets its own session, descriptors 0 to 2, default signals and the given environment. It dies with its
 //!   guardian.
@@ -12,18 +12,22 @@
 //!   then KILL, also to the task's cgroup.
 //! * The exit record is written before any worker hears of the end. The record is synced to disk if no worker is
 //!   connected.
+//! * It stays for another attempt only if the worker asks for that, and the task ended by itself within 100 ms, left no
+//!   process and did not change what the next task would inherit.
 
 pub(crate) mod cgroup;
 mod ending;
 pub(crate) mod facilities;
 pub(crate) mod fork_server;
+mod heritage;
 mod link;
 mod opening;
 pub(crate) mod output;
 mod program;
 mod record;
+mod settling;
 pub(crate) mod task;
 pub(crate) mod tree;
 mod watch;
 
-use program::{Failed, at, clock_now};
+use program::clock_now;

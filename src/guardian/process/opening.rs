@@ -11,12 +11,11 @@ use rustix::fs::{
 use rustix::io::Errno;
 use rustix::net::{bind, listen};
 
-use super::{Failed, at};
 use crate::guardian::protocol::descriptors;
 use crate::guardian::protocol::files::{LOCK, RECORD, SOCKET, socket_in};
 use crate::guardian::protocol::messages::{FRAME, Message, NO_STDIN, VERSION};
 use crate::guardian::protocol::spec::MAX_SPEC_BYTES;
-use crate::process::start_step::StartStep;
+use crate::process::start_step::{Failed, StartStep, at};
 use crate::process::sys;
 
 /// The order to start a task.
@@ -30,13 +29,20 @@ pub(crate) struct StartOrder {
 }
 
 /// Receives the order. This waits as long as the worker lives, and holds no lock meanwhile.
-pub(crate) fn receive(socket: &UnixStream) -> Result<StartOrder, Failed> {
-    let mut frame = [0; FRAME];
+pub(crate) fn receive(socket: &UnixStream, is_reused: bool) -> Result<StartOrder, Failed> {
     let mut descriptors = Vec::with_capacity(4);
-    let length = descriptors::receive(socket, &mut frame, &mut descriptors)
-        .unwrap_or_else(|| leave_without_order());
-    read_all(socket, &mut frame[length..]);
-    let (body, stdin) = match Message::from_bytes(&frame) {
+    let message = loop {
+        let mut frame = [0; FRAME];
+        let length = descriptors::receive(socket, &mut frame, &mut descriptors)
+            .unwrap_or_else(|| leave_without_order());
+        read_all(socket, &mut frame[length..]);
+        match Message::from_bytes(&frame) {
+            // These were meant for the previous task, and crossed the message of its end.
+            Some(Message::Extend { .. } | Message::Stop { .. }) if is_reused => {}
+            message => break message,
+        }
+    };
+    let (body, stdin) = match message {
         // If this process has too few free descriptors, the kernel drops some. These would be locks that nobody holds.
         Some(Message::Open { version: VERSION, descriptors: sent, .. })
             if sent != descriptors.len() as u64 =>
@@ -68,7 +74,7 @@ fn read_all(mut socket: &UnixStream, bytes: &mut [u8]) {
     }
 }
 
-/// The worker died before it had sent its order, so nobody can be told.
+/// The worker has no further task, or died before it had sent its order.
 fn leave_without_order() -> ! {
     sys::exit(0)
 }

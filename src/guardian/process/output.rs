@@ -23,7 +23,8 @@ pub(crate) struct Output {
     pub(crate) tail: Tail,
     stream: LogStream,
     layout: Layout,
-    head: OwnedFd,
+    /// Absent until [`make_file`](Self::make_file) has worked.
+    head: Option<OwnedFd>,
     /// The last two segments, the older one first.
     segments: [Option<Segment>; 2],
     /// How many bytes could not be written.
@@ -37,16 +38,18 @@ pub(crate) struct Output {
 }
 
 /// Records the [order](ORDER) of both outputs.
+#[derive(Default)]
 pub(crate) struct Order {
-    file: OwnedFd,
+    file: Option<OwnedFd>,
     /// The index of the output that the task wrote to last.
     current: usize,
     changes: u64,
 }
 
 impl Order {
-    pub(crate) fn new(directory: BorrowedFd<'_>) -> Result<Self, Errno> {
-        Ok(Self { file: create(directory, ORDER.as_bytes())?, current: 0, changes: 0 })
+    /// Creates the file, unless that is done.
+    pub(crate) fn make_file(&mut self, directory: BorrowedFd<'_>) -> Result<(), Errno> {
+        create_once(&mut self.file, directory, ORDER)
     }
 
     /// The task writes to the output `next`, after `length` bytes of the other one. Call this before its bytes are stored.
@@ -54,7 +57,9 @@ impl Order {
         if self.current == next || self.changes >= MOST_CHANGES {
             return;
         }
-        let written = write_all(self.file.as_fd(), &length.to_le_bytes(), self.changes * 8);
+        let write =
+            |file: &OwnedFd| write_all(file.as_fd(), &length.to_le_bytes(), self.changes * 8);
+        let written = self.file.as_ref().map_or(0, write);
         self.current = next;
         // After a gap nobody could read the order.
         self.changes = if written == 8 { self.changes + 1 } else { MOST_CHANGES };
@@ -67,24 +72,24 @@ struct Segment {
 }
 
 impl Output {
-    pub(crate) fn new(
-        pipe: OwnedFd,
-        directory: BorrowedFd<'_>,
-        stream: LogStream,
-        cap: u64,
-    ) -> Result<Self, Errno> {
-        Ok(Self {
+    pub(crate) fn new(pipe: OwnedFd, stream: LogStream, cap: u64) -> Self {
+        Self {
             pipe: Some(pipe),
             tail: Tail::with_room(),
             stream,
             layout: Layout::of(cap),
-            head: create(directory, stream.file().as_bytes())?,
+            head: None,
             segments: [None, None],
             lost: 0,
             gaps: Gaps::default(),
             cut: 0,
             whole: true,
-        })
+        }
+    }
+
+    /// Creates the log, unless that is done.
+    pub(crate) fn make_file(&mut self, directory: BorrowedFd<'_>) -> Result<(), Errno> {
+        create_once(&mut self.head, directory, self.stream.file())
     }
 
     /// Stores the output that is waiting in the pipe. The other output has `other_length` bytes.
@@ -97,6 +102,8 @@ impl Output {
     ) {
         for _ in 0..MAX_READS {
             let Some(bytes) = read_pipe(&mut self.pipe, buffer) else { return };
+            // If a file cannot be made, these bytes are lost, and the next bytes try again.
+            let _ = (order.make_file(directory), self.make_file(directory));
             order.change_to(usize::from(self.stream == LogStream::Stderr), other_length);
             self.append(directory, bytes);
             self.tail.push(bytes);
@@ -111,7 +118,7 @@ impl Output {
         let mut offset = self.tail.total();
         while !bytes.is_empty() {
             let (file, at, room) = if offset < self.layout.head {
-                (Some(self.head.as_fd()), offset, self.layout.head - offset)
+                (self.head.as_ref().map(AsFd::as_fd), offset, self.layout.head - offset)
             } else {
                 let number = self.layout.segment_of(offset);
                 self.begin_segment(directory, number);
@@ -163,15 +170,15 @@ impl Output {
     pub(crate) fn join(&mut self, buffer: &mut [u8]) {
         let Some(first) = self.segments.iter().flatten().next() else { return };
         self.cut = self.layout.start_of(first.number) - self.layout.head;
-        if self.lost > 0 {
+        let Some(head) = self.head.as_ref().filter(|_| self.lost == 0) else {
             // The copy would need space that is scarce, and a segment in the middle may be missing.
             self.whole = false;
             return;
-        }
+        };
         let mut end = self.layout.head;
         if self.cut > 0 {
             let line = cut_line(self.cut);
-            self.whole &= write_all(self.head.as_fd(), line.bytes(), end) == line.bytes().len();
+            self.whole &= write_all(head.as_fd(), line.bytes(), end) == line.bytes().len();
             end += line.bytes().len() as u64;
         }
         for segment in self.segments.iter().flatten() {
@@ -188,14 +195,14 @@ impl Output {
                         break;
                     }
                 };
-                self.whole &= write_all(self.head.as_fd(), &buffer[..got], end + at) == got;
+                self.whole &= write_all(head.as_fd(), &buffer[..got], end + at) == got;
                 at += got as u64;
             }
             end += length;
         }
         if !self.whole {
             // The segments stay, so a partial copy only takes space.
-            let _ = ftruncate(&self.head, self.layout.head);
+            let _ = ftruncate(head, self.layout.head);
         }
     }
 
@@ -242,8 +249,19 @@ pub(crate) fn create(directory: BorrowedFd<'_>, name: &[u8]) -> Result<OwnedFd, 
     openat(directory, name, flags, Mode::RUSR | Mode::WUSR)
 }
 
+fn create_once(
+    file: &mut Option<OwnedFd>,
+    directory: BorrowedFd<'_>,
+    name: &str,
+) -> Result<(), Errno> {
+    if file.is_none() {
+        *file = Some(create(directory, name.as_bytes())?);
+    }
+    Ok(())
+}
+
 /// Returns how many bytes were written.
-fn write_all(file: BorrowedFd<'_>, bytes: &[u8], at: u64) -> usize {
+pub(crate) fn write_all(file: BorrowedFd<'_>, bytes: &[u8], at: u64) -> usize {
     let mut written = 0;
     while written < bytes.len() {
         match pwrite(file, &bytes[written..], at + written as u64) {

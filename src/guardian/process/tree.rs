@@ -8,17 +8,20 @@
 //! the guardian.
 
 use std::os::fd::OwnedFd;
+use std::os::unix::process::ExitStatusExt;
+use std::process::ExitStatus;
 
 use rustix::fs::{Mode, OFlags, open};
 use rustix::io::{Errno, pread};
 use rustix::process::{
-    Pid, PidfdFlags, Signal, WaitId, WaitIdOptions, WaitIdStatus, getpgid, getpgrp, kill_process,
+    Pid, PidfdFlags, Signal, WaitId, WaitIdOptions, getpgid, getpgrp, kill_process,
     kill_process_group, pidfd_open, pidfd_send_signal, waitid,
 };
 
 use super::cgroup::Cgroup;
 use crate::process::End;
-use crate::process::children::{children_of, has_left, peek, reap, signal_group, stat_of};
+use crate::process::children::{children_of, has_left, peek, signal_group, stat_of};
+use crate::process::sys::{Used, reap_counting};
 
 /// The maximum number of unkillable processes in a record.
 const MAX_NAMED: usize = 8;
@@ -39,7 +42,7 @@ pub(crate) struct Tree {
     pub(crate) leader: Pid,
     is_leader_reaped: bool,
     children: OwnedFd,
-    cgroup: Option<Cgroup>,
+    pub(crate) cgroup: Option<Cgroup>,
     /// Whether the leader passes TERM on to its processes, as the workflow runner does.
     forwards_term: bool,
     /// The processes that got TERM, by process id and start time.
@@ -48,6 +51,8 @@ pub(crate) struct Tree {
     has_reaped: bool,
     /// How many processes besides the leader were ended by TERM or KILL.
     pub(crate) leftovers: u64,
+    /// What the reaped processes have used.
+    pub(crate) used: Used,
 }
 
 impl Tree {
@@ -73,6 +78,7 @@ impl Tree {
             terminated: Vec::new(),
             has_reaped: true,
             leftovers: 0,
+            used: Used::default(),
         }
     }
 
@@ -161,10 +167,10 @@ impl Tree {
                 if Some(pid) == leader {
                     return;
                 }
-                match reap(pid) {
+                match reap_counting(pid, &mut self.used) {
                     Ok(Some(status)) => {
                         reaped += 1;
-                        killed += u64::from(ending && was_killed(&status));
+                        killed += u64::from(ending && was_killed(status));
                     }
                     Ok(None) => left += 1,
                     // Not a child: the list changed while it was read.
@@ -202,10 +208,10 @@ impl Tree {
             {
                 let _ = kill_process_group(group, Signal::KILL);
             }
-            match reap(pid) {
+            match reap_counting(pid, &mut self.used) {
                 Ok(Some(status)) => {
                     reaped += 1;
-                    killed += u64::from(was_killed(&status));
+                    killed += u64::from(was_killed(status));
                 }
                 // The id is safe to signal: only this process can reap its child.
                 Ok(None) => drop(kill_process(pid, Signal::KILL)),
@@ -230,7 +236,8 @@ impl Tree {
 
     /// Reaps the leader if it has ended. Afterwards its process id may belong to another process.
     pub(crate) fn reap_leader(&mut self) {
-        self.is_leader_reaped = self.is_leader_reaped || !matches!(reap(self.leader), Ok(None));
+        self.is_leader_reaped = self.is_leader_reaped
+            || !matches!(reap_counting(self.leader, &mut self.used), Ok(None));
     }
 
     /// Whether there are no children, not even zombies.
@@ -252,8 +259,8 @@ impl Tree {
 }
 
 /// Whether the process ended by a signal that this module sends.
-fn was_killed(status: &WaitIdStatus) -> bool {
-    let signal = status.terminating_signal();
+fn was_killed(status: ExitStatus) -> bool {
+    let signal = status.signal();
     signal == Some(Signal::KILL.as_raw()) || signal == Some(Signal::TERM.as_raw())
 }
 

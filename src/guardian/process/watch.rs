@@ -10,7 +10,8 @@ use rustix::net::{SocketFlags, accept_with};
 use rustix::process::{Pid, getpid, getuid};
 use rustix::time::{Itimerspec, TimerfdTimerFlags, Timespec, timerfd_settime};
 
-use super::Failed;
+use super::clock_now;
+use super::heritage::Heritage;
 use super::link::{Link, Received};
 use super::output::{Order, Output};
 use super::record::Draft;
@@ -19,7 +20,7 @@ use crate::domain::ending::EndedBy;
 use crate::guardian::protocol::messages::{Message, VERSION};
 use crate::guardian::protocol::spec::Terms;
 use crate::process::End;
-use crate::process::start_step::StartStep;
+use crate::process::start_step::{Failed, StartStep};
 
 /// How many new connections may wait to send their hello. A newer one replaces the oldest.
 const MAX_WAITING: usize = 4;
@@ -61,7 +62,8 @@ pub(crate) struct Watch {
     pub(crate) timer_at: u64,
     /// Readable when a child has changed its state.
     pub(crate) signals: OwnedFd,
-    pub(crate) listener: OwnedFd,
+    /// Absent while the files are deferred.
+    pub(crate) listener: Option<OwnedFd>,
     /// The connection to the worker that the guardian obeys.
     pub(crate) link: Option<Link>,
     /// Connections that have not sent their hello.
@@ -81,14 +83,15 @@ pub(crate) struct Watch {
     pub(crate) started_micros: u64,
     /// Shared by all reads, so that the main loop allocates no buffers.
     pub(crate) buffer: Box<[u8]>,
+    /// When [`settle`](Self::settle) is due. `None` once it is done.
+    pub(crate) settles_at: Option<u64>,
+    /// Present while this guardian may stay for another attempt.
+    pub(crate) heritage: Option<Heritage>,
 }
 
 impl Watch {
     /// Runs until the attempt is over.
-    ///
-    /// Returns the connection, so that the caller can close it last: a worker that sees it close may take the lock of
-    /// the attempt.
-    pub(crate) fn run(mut self) -> Result<Option<Link>, Failed> {
+    pub(crate) fn run(&mut self) -> Result<(), Failed> {
         loop {
             self.set_timer();
             self.wait();
@@ -109,14 +112,16 @@ impl Watch {
             self.receive_hellos();
             self.accept();
             if self.advance() {
-                self.finish();
-                return Ok(self.link);
+                return Ok(());
+            }
+            if self.settles_at.is_some_and(|at| clock_now() >= at) {
+                self.settle();
             }
         }
     }
 
     fn set_timer(&mut self) {
-        let due = self.next_due().max(1);
+        let due = self.next_due().min(self.settles_at.unwrap_or(u64::MAX)).max(1);
         if due == self.timer_at {
             return;
         }
@@ -138,7 +143,7 @@ impl Watch {
         let mut fds = [
             Some(&self.timer),
             Some(&self.signals),
-            Some(&self.listener),
+            self.listener.as_ref(),
             self.exec_result.as_ref(),
             stdout.pipe.as_ref(),
             stderr.pipe.as_ref(),
@@ -183,7 +188,10 @@ impl Watch {
             match link.receive() {
                 Received::Nothing => return,
                 // The worker is gone. The task goes on until the kill deadline.
-                Received::Closed => self.link = None,
+                Received::Closed => {
+                    self.link = None;
+                    self.settle();
+                }
                 // This also works while the task is being stopped, so that the task can use its whole grace. A KILL
                 // that was scheduled because of the kill deadline is not postponed.
                 Received::Message(Message::Extend { kill_deadline }) => {
@@ -199,10 +207,11 @@ impl Watch {
     }
 
     fn accept(&mut self) {
+        let Some(listener) = &self.listener else { return };
         let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
         // The number is limited, so that endless connections cannot block the loop.
         for _ in 0..MAX_WAITING {
-            let Ok(socket) = accept_with(&self.listener, flags) else { return };
+            let Ok(socket) = accept_with(listener, flags) else { return };
             // The mode of the directory already keeps other users out. This check still holds if somebody changed the
             // mode.
             if !socket_peercred(&socket).is_ok_and(|peer| peer.uid == getuid()) {
@@ -236,6 +245,7 @@ impl Watch {
                         grace: self.terms.grace,
                     });
                     if !look {
+                        self.settle();
                         if let Some(before) = self.link.replace(link) {
                             before.send(Message::Displaced);
                         }

@@ -17,9 +17,11 @@ use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
 use rustix::io::Errno;
 use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType, socket_with};
 
-/// The guardian holds this lock until it exits. Giving up the attempt removes the file.
+/// The guardian holds this lock to the end of the attempt. Giving up the attempt removes the file.
 pub(crate) const LOCK: &str = "guard.lock";
 pub(crate) const SOCKET: &str = "guard.sock";
+/// The secret of the attempt, in [`hex`].
+pub(crate) const TOKEN: &str = "token";
 /// A symbolic link to the task's cgroup, if it has one.
 pub(crate) const CGROUP: &str = "cgroup";
 /// The exit record.
@@ -40,6 +42,11 @@ pub(crate) const RECORD_BYTES: usize = 32 * 1024;
 pub(crate) const MIN_LOG_CAP: u64 = 4096;
 /// The maximum length of the line that marks a cut.
 const MAX_CUT_LINE: u64 = 128;
+
+pub(crate) fn hex(bytes: &[u8]) -> String {
+    let digits = bytes.iter().flat_map(|byte| [byte >> 4, byte & 15]);
+    digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect()
+}
 
 /// Makes a socket that never blocks, and the address of the guardian's socket in an attempt's directory.
 pub(crate) fn socket_in(directory: BorrowedFd<'_>) -> Result<(OwnedFd, SocketAddrUnix), Errno> {

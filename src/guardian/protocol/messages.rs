@@ -1,6 +1,6 @@
 //! The messages between a worker and a guardian.
 //!
-//! A worker starts a guardian with [`Message::Open`] on the guardian's standard input, followed by the spec and the
+//! A worker starts a guardian with [`Message::Open`] on the socket that it gave the fork server, followed by the spec and the
 //! task's standard input. Later workers connect to `guard.sock` and begin with [`Message::Hello`].
 //!
 //! All messages have the same length, so each side needs only a fixed buffer. A worker may be newer than the guardian,
@@ -60,6 +60,9 @@ pub(crate) enum Message {
     Failed { step: u64, errno: u64 },
     /// From the guardian, as its last message: the task and its descendants have ended.
     Exited(Summary),
+    /// From the guardian, in place of [`Message::Exited`]: it has let go of the attempt, and waits for the next
+    /// [`Message::Open`]. Only a spec that allows [reuse](super::spec::Reuse) gets this answer.
+    Freed(Summary),
 }
 
 /// How an attempt ended. The worker uses this if the guardian could not write the exit record.
@@ -145,10 +148,10 @@ impl Message {
             Self::Displaced => put(&[103]),
             Self::Started { guardian, task } => put(&[104, guardian.into(), task.into()]),
             Self::Failed { step, errno } => put(&[105, step, errno]),
-            Self::Exited(summary) => {
+            Self::Exited(summary) | Self::Freed(summary) => {
                 let [kind, value] = end_words(summary.end);
                 put(&[
-                    106,
+                    if matches!(self, Self::Exited(_)) { 106 } else { 107 },
                     ended_by_number(summary.ended_by),
                     kind,
                     value,
@@ -180,6 +183,19 @@ impl Message {
         }
         let pid = |word| u32::try_from(word).unwrap_or(0);
         let [kind, a, b, c, d, e, f, g, h, i, j, k, l, ..] = words;
+        let summary = || Summary {
+            ended_by: ended_by_from_number(a),
+            end: end_from_words([b, c]),
+            user_micros: d,
+            system_micros: e,
+            max_rss_kib: f,
+            leftovers: g,
+            unkillable: h,
+            stdout_bytes: i,
+            stderr_bytes: j,
+            started_micros: k,
+            ended_micros: l,
+        };
         Some(match kind {
             MAGIC => Self::Open { version: a, body: b, stdin: c, descriptors: d },
             1 => Self::Hello { version: a, look: b != 0, token: bytes[TOKEN].try_into().ok()? },
@@ -197,19 +213,8 @@ impl Message {
             103 => Self::Displaced,
             104 => Self::Started { guardian: pid(a), task: pid(b) },
             105 => Self::Failed { step: a, errno: b },
-            106 => Self::Exited(Summary {
-                ended_by: ended_by_from_number(a),
-                end: end_from_words([b, c]),
-                user_micros: d,
-                system_micros: e,
-                max_rss_kib: f,
-                leftovers: g,
-                unkillable: h,
-                stdout_bytes: i,
-                stderr_bytes: j,
-                started_micros: k,
-                ended_micros: l,
-            }),
+            106 => Self::Exited(summary()),
+            107 => Self::Freed(summary()),
             _ => return None,
         })
     }
@@ -285,6 +290,7 @@ mod tests {
             Message::Started { guardian: 2, task: 3 },
             Message::Failed { step: 4, errno: 5 },
             Message::Exited(end),
+            Message::Freed(end),
         ];
         for message in all {
             let bytes = message.to_bytes();

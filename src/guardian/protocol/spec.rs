@@ -1,6 +1,6 @@
 //! The spec of a task: encoded by the worker, decoded by the guardian.
 //!
-//! Strings end with a NUL, so the guardian can pass them to the kernel without a copy.
+//! Strings end with a NUL. New fields go to the end, where older guardians do not look.
 
 use std::ffi::{CStr, OsStr};
 use std::os::unix::ffi::OsStrExt;
@@ -28,6 +28,15 @@ pub(crate) struct Terms {
     pub forwards_term: bool,
     /// The maximum number of bytes to keep of each output.
     pub log_cap: u64,
+}
+
+/// How a guardian serves a series of short tasks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Reuse {
+    /// Whether it may stay for another attempt, if this one is short.
+    pub may_stay: bool,
+    /// Whether it creates the logs, the socket and the token only when they are needed.
+    pub defers_files: bool,
 }
 
 /// Writes a spec to the contained bytes.
@@ -66,6 +75,11 @@ impl Encoder {
             self.0.extend_from_slice(part);
         }
         self.0.push(0);
+    }
+
+    pub(crate) fn reuse(&mut self, reuse: Reuse) {
+        self.number(reuse.may_stay.into());
+        self.number(reuse.defers_files.into());
     }
 
     pub(crate) fn command(&mut self, cwd: Option<&Path>, prepared: &Prepared) {
@@ -113,6 +127,10 @@ impl<'a> Decoder<'a> {
     pub(crate) fn strings(&mut self) -> Option<Vec<&'a CStr>> {
         let count = self.number()?;
         (0..count).map(|_| self.string()).collect()
+    }
+
+    pub(crate) fn reuse(&mut self) -> Option<Reuse> {
+        Some(Reuse { may_stay: self.number()? != 0, defers_files: self.number()? != 0 })
     }
 
     fn number(&mut self) -> Option<u64> {

@@ -95,14 +95,20 @@ pub(in crate::store) fn check(verdict: Verdict, shown: &str) -> Result<Verdict, 
     }
 }
 
-/// Inspects the store without writing. A connection to a server is kept for later use.
+/// Inspects the store without writing. Returns the connection if it can be used further.
 fn inspect(
     url: &StoreUrl,
     shown: &str,
     mode: Mode,
 ) -> Result<(Verdict, Option<AnyConn>), StoreError> {
     match url {
-        StoreUrl::Sqlite(path) => Ok((inspect_file(path, shown, mode)?, None)),
+        StoreUrl::Sqlite(path) => match (mode == Mode::Write).then(|| open_if_ready(path, shown)) {
+            Some(Some(mut conn)) => {
+                prepare_to_write(&mut conn, shown)?;
+                Ok((Verdict::Ready, Some(conn)))
+            }
+            _ => Ok((inspect_file(path, shown, mode)?, None)),
+        },
         StoreUrl::Postgres(_) => {
             let mut conn = connect(url, mode)?;
             let verdict = read_verdict(&mut conn, shown)?;
@@ -112,6 +118,25 @@ fn inspect(
             Ok((verdict, Some(conn)))
         }
     }
+}
+
+/// Inspects a store that other programs use, on a connection that can write. Each connection parses the whole schema, which
+/// takes longer than a submit. Returns nothing unless the store is ready.
+fn open_if_ready(path: &Path, shown: &str) -> Option<AnyConn> {
+    let log = beside(&fs::canonicalize(path).ok()?, WAL);
+    let is_writable = rustix::fs::access(path, rustix::fs::Access::WRITE_OK).is_ok();
+    if !(is_writable && log.exists() && is_database_file(path, shown).ok()?) {
+        return None;
+    }
+    let mut conn = connect_sqlite(path, shown, "rw").ok()?;
+    if matches!(read_verdict(&mut conn, shown), Ok(Verdict::Ready)) {
+        return Some(conn);
+    }
+    // If this connection were the last to close, it would merge the log into a database that must stay untouched.
+    let mut reader = connect_sqlite(path, shown, "ro");
+    let _ = reader.as_mut().map(|reader| reader.batch_execute("PRAGMA schema_version"));
+    drop(conn);
+    None
 }
 
 /// Refuses a database in which a new store could not hold every character.

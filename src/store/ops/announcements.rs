@@ -3,6 +3,8 @@
 //! They are derived from stored state, not written with an outcome. So it does not matter which program ended a task, or when a
 //! worker dies, and tasks cost nothing extra. Two cursors into the feed of events record what has been announced.
 
+use std::collections::HashSet;
+
 use diesel::dsl::sql;
 use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Bool, Double, Nullable, Text};
@@ -10,7 +12,7 @@ use diesel::sql_types::{BigInt, Bool, Double, Nullable, Text};
 use super::batches::{batch_row, due_batches};
 use super::claims::Outstanding;
 use super::events::newest_event;
-use super::limits::list_limits;
+use super::limits;
 use super::new_notification::{NewNotification, closing_key, forget_closing, task_document};
 use super::outbox::{ALL, UNSENT, remove_notifications};
 use super::pauses::list_pauses;
@@ -153,24 +155,20 @@ pub(crate) fn new_failures(now: f64) -> impl Query<Output = (Vec<String>, Option
 pub(crate) fn changed_limits() -> impl Query<Output = Vec<String>> {
     query("find newly closed limits", move |conn| {
         use dispatch_outbox::dsl;
-        let limits = limits(conn)?;
-        if limits.is_empty() {
-            return Ok(Vec::new());
-        }
-        let keys = limits.iter().map(|limit| closing_key(&limit.name));
-        let announced: Vec<Option<String>> = dsl::dispatch_outbox
+        // These bounds hold in every collation, also in those that ignore punctuation.
+        let keys: Vec<Option<String>> = dsl::dispatch_outbox
             .select(dsl::dedup_key)
-            .filter(dsl::dedup_key.eq_any(keys))
+            .filter(dsl::dedup_key.between("leasehold.closed", "leasehold.closee"))
             .load(conn)?;
-        let has_changed = |limit: &Limit| {
-            limit.is_closed_for_good() != announced.contains(&Some(closing_key(&limit.name)))
-        };
-        Ok(limits.into_iter().filter(has_changed).map(|limit| limit.name).collect())
+        let prefix = closing_key("");
+        let announced = keys.iter().flatten().filter_map(|key| key.strip_prefix(&prefix));
+        let announced = limits::named(conn, announced)?.into_iter().map(|limit| limit.name);
+        let announced: HashSet<String> = announced.collect();
+        let closed = limits::closed_for_good(conn)?;
+        let mut changed: Vec<String> = closed.symmetric_difference(&announced).cloned().collect();
+        changed.sort();
+        Ok(changed)
     })
-}
-
-fn limits(conn: &mut AnyConn) -> QueryResult<Vec<Limit>> {
-    Ok(list_limits().run(conn)?.into_iter().map(|(limit, _)| limit).collect())
 }
 
 /// A busy period that is over.
@@ -217,8 +215,7 @@ fn is_busy(conn: &mut AnyConn, own: &Offer, now: f64) -> QueryResult<bool> {
         return Ok(true);
     }
     let pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
-    let closed = limits(conn)?.into_iter().filter(Limit::is_closed_for_good);
-    let full_limits = Some(closed.map(|limit| limit.name).collect());
+    let full_limits = Some(limits::closed_for_good(conn)?);
     let reports = list_reports().run(conn)?;
     let mut offers = vec![own.clone()];
     for worker in list_workers().run(conn)? {
@@ -340,7 +337,7 @@ fn lock_closed(conn: &mut AnyConn, name: &str) -> QueryResult<Option<Limit>> {
     if diesel::update(closed).set(dsl::slots.eq(dsl::slots)).execute(conn)? == 0 {
         return Ok(None);
     }
-    Ok(limits(conn)?.into_iter().find(|limit| limit.name == name))
+    Ok(limits::named(conn, [name])?.pop())
 }
 
 /// Removes some settled announcements that were stored before a time, with their history.

@@ -6,8 +6,8 @@
 mod batch;
 mod dispatch;
 mod plain;
+mod statement;
 
-use diesel::dsl::not;
 use diesel::prelude::*;
 
 pub(crate) use batch::swap_member;
@@ -15,20 +15,19 @@ pub(crate) use dispatch::{DispatchChange, swap_dispatch};
 #[cfg(feature = "postgres")]
 pub(crate) use plain::make_plain_changes;
 pub use plain::{Made, PlainChange, PlainKind};
+use statement::update_task;
 
 use super::new_notification::leave_notification;
-use super::pauses::PAUSED;
 use super::studio::end_invocation;
 use crate::domain::json;
 use crate::domain::reason::Reason;
 use crate::domain::status::Status;
 use crate::domain::transition::{Entity, Patch, Precondition, Principal};
 use crate::store::columns::JsonText;
-use crate::store::encoding::{fit, fit_optional};
+use crate::store::encoding::fit;
 use crate::store::engine::{AnyConn, on};
-use crate::store::fragments::{Kept, MayStart};
 use crate::store::moment::Moment;
-use crate::store::schema::{schedule_runs, status_transitions};
+use crate::store::schema::status_transitions;
 
 /// A change of a task's status. The caller has checked that the status graph allows it.
 #[derive(Debug)]
@@ -112,61 +111,6 @@ pub(crate) fn swap(conn: &mut AnyConn, change: &Change<'_>) -> QueryResult<Optio
         end_invocation(conn, &invocation, change.to, change.reason, change.at)?;
     }
     Ok(Some(attempt))
-}
-
-/// Returns the task's attempt and its invocation id.
-fn update_task(
-    conn: &mut AnyConn,
-    change: &Change<'_>,
-) -> QueryResult<Option<(i32, Option<String>)>> {
-    use schedule_runs::dsl;
-    let summary = fit(conn, &change.reason.summary)?;
-    let detail = fit_optional(conn, change.error_detail)?;
-    let columns = (
-        dsl::status.eq(change.to.as_str()),
-        dsl::updated_at.eq(change.at),
-        dsl::status_reason_code.eq(change.reason.code.as_str()),
-        dsl::status_reason_summary.eq(&*summary),
-        dsl::status_evidence_refs.eq(JsonText(change.reason.evidence_text())),
-        // `None` keeps a column.
-        change.to.is_terminal().then(|| dsl::ended_at.eq(change.at)),
-        change.exit_code.map(|code| dsl::exit_code.eq(code)),
-        detail.as_deref().map(|detail| dsl::error_detail.eq(detail)),
-        change.patch.leased_by.as_ref().map(|owner| dsl::leased_by.eq(owner)),
-        change.patch.lease_expires_at.map(|expiry| dsl::lease_expires_at.eq(expiry)),
-    );
-    let target = dsl::schedule_runs
-        .filter(dsl::id.eq(change.id))
-        .filter(dsl::status.eq(change.from.as_str()));
-    // A macro, because the assignments are part of the statement's type.
-    macro_rules! update {
-        ($target:expr, $more:expr) => {{
-            let mut update = diesel::update($target).set((columns, $more)).into_boxed();
-            if let Some(owner) = &change.precondition.leased_by {
-                update = update.filter(dsl::leased_by.eq(owner));
-            }
-            if let Some(expiry) = change.precondition.lease_expires_at {
-                update = update.filter(dsl::lease_expires_at.eq(expiry));
-            }
-            if let Some(attempt) = change.precondition.lease_attempts {
-                update = update.filter(dsl::lease_attempts.eq(attempt));
-            }
-            Kept(update.returning((dsl::lease_attempts, dsl::invocation_id)))
-                .get_result(conn)
-                .optional()
-        }};
-    }
-    match change.attempt {
-        AttemptNumber::AsPatched => {
-            update!(target, change.patch.lease_attempts.map(|n| dsl::lease_attempts.eq(n)))
-        }
-        AttemptNumber::Next(expiry) => {
-            let expiry = dsl::lease_expires_at.eq(expiry.on(conn));
-            let may_start = MayStart { machine: change.machine, now: change.at };
-            let target = target.filter(not(PAUSED)).filter(may_start);
-            update!(target, (dsl::lease_attempts.eq(dsl::lease_attempts + 1), expiry))
-        }
-    }
 }
 
 fn insert_transition(

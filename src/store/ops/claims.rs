@@ -1,6 +1,6 @@
 //! Reads the queue and claims tasks.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use diesel::connection::DefaultLoadingMode;
 use diesel::dsl::{exists, sql};
@@ -9,7 +9,7 @@ use diesel::sql_types::{Double, Nullable, Text};
 
 use super::batches::due_batches;
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, swap};
-use super::limits::{empty_halted, have_room, list_limits};
+use super::limits::{self, empty_halted, have_room};
 use super::pauses::{is_paused, list_pauses};
 use super::tasks::{StoredTask, find_settings, is_stored};
 use super::waking::{has_expired, skip};
@@ -19,6 +19,7 @@ use crate::domain::claim_plan::{Offer, PAGE_ROWS};
 use crate::domain::json::Map;
 use crate::domain::lease::DEFAULT_HEARTBEAT_TTL;
 use crate::domain::limit::{Limit, of_token};
+use crate::domain::notification::{LATER, moment};
 use crate::domain::pause::Pauses;
 use crate::domain::ready::{ReadyClass, may_claim};
 use crate::domain::reason::{Reason, ReasonCode};
@@ -27,7 +28,7 @@ use crate::domain::status::Status;
 use crate::domain::task::WORKFLOW;
 use crate::domain::transition::{Patch, Precondition, Principal};
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, at_one_moment, query};
+use crate::store::engine::{AnyConn, Evidence, Operation, Query, at_one_moment, on, query};
 use crate::store::fragments::{
     After, Class, Condition, Kept, NotPaused, SQLITE_CLASS, SQLITE_COMMAND,
 };
@@ -288,9 +289,21 @@ impl StartTask {
 pub fn busy(
     machine: Option<String>,
 ) -> impl Query<Output = (HashSet<String>, Vec<(Limit, usize)>)> {
-    let (keys, limits) = (busy_keys(machine), list_limits());
+    busy_among(machine, None)
+}
+
+/// As [`busy`]. With `names`, only those limits are read.
+pub(crate) fn busy_among(
+    machine: Option<String>,
+    names: Option<BTreeSet<String>>,
+) -> impl Query<Output = (HashSet<String>, Vec<(Limit, usize)>)> {
+    let keys = busy_keys(machine);
     query("read what is busy", move |conn| {
-        let mut limits = limits.run(conn)?;
+        let limits = match &names {
+            Some(names) => limits::named(conn, names)?,
+            None => limits::all(conn)?,
+        };
+        let mut limits = limits::with_use(conn, limits)?;
         empty_halted(conn, limits.iter_mut().map(|(limit, _)| limit))?;
         Ok((keys.run(conn)?, limits))
     })
@@ -398,7 +411,7 @@ pub fn claimable_tasks(
 pub fn find_args(task_id: String) -> impl Query<Output = Option<String>> + Clone {
     query("read the arguments of a task", move |conn| {
         let args = schedule_runs::table.find(&task_id).select(schedule_runs::action_args);
-        Ok(args.first::<JsonText>(conn).optional()?.map(|text| text.0))
+        Ok(on!(conn, c => args.get_result::<JsonText>(c).optional())?.map(|text| text.0))
     })
 }
 
@@ -427,6 +440,34 @@ pub fn ready_classes(after: String) -> impl Query<Output = Page<ReadyClass, Stri
         };
         let classes: Vec<ReadyClass> = rows.into_iter().map(class).collect();
         Ok(Page::new(classes, PAGE_CLASSES, |last| Some(last.name().to_owned())))
+    })
+}
+
+/// Reads the first page of the whole queue, in its order. Each task comes as its class, with the task as the head. Returns
+/// nothing if a task has no queue time.
+pub(crate) fn queue_head() -> impl Query<Output = Vec<ReadyClass>> {
+    query("read the head of the queue", move |conn| {
+        let (class, hint) = match conn {
+            #[cfg(feature = "postgres")]
+            AnyConn::Postgres(_) => (POSTGRES_CLASS, ""),
+            AnyConn::Sqlite(_) => (SQLITE_CLASS, "INDEXED BY leasehold_queue"),
+        };
+        // The stored times of our own tasks lie far behind those that lionagi can run too.
+        let parts =
+            ["IS NULL".to_owned(), format!("< {LATER}"), format!(">= {LATER}")].map(|time| {
+                format!(
+                    "SELECT * FROM (SELECT {class} AS name, id, queued_at FROM schedule_runs {hint}
+                 WHERE {} AND queued_at {time} ORDER BY queued_at, id LIMIT {PAGE_ROWS}) AS part",
+                    QUEUED.0
+                )
+            });
+        let sql = parts.join(" UNION ALL ");
+        let rows: Vec<ClassName> = on!(conn, c => Kept(diesel::sql_query(&sql)).load(c))?;
+        let timed = |row: ClassName| Some((row.queued_at?, row.id?, row.name));
+        let mut rows = rows.into_iter().map(timed).collect::<Option<Vec<_>>>().unwrap_or_default();
+        rows.sort_by(|a, b| moment(a.0).total_cmp(&moment(b.0)).then_with(|| a.1.cmp(&b.1)));
+        let class = |(at, id, name)| ReadyClass::new(name).beginning_with(id, Some(at));
+        Ok(rows.into_iter().take(PAGE_ROWS).map(class).collect())
     })
 }
 
@@ -518,8 +559,7 @@ impl Query for Outstanding {
                 return Ok(true);
             }
             let pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
-            let closed = list_limits().run(conn)?.into_iter().map(|(limit, _)| limit);
-            let closed = closed.filter(Limit::is_closed_for_good).map(|limit| limit.name).collect();
+            let closed = limits::closed_for_good(conn)?;
             let offer = Offer { full_limits: Some(closed), ..self.offer.clone() };
             let open = Outstanding { offer };
             Ok(open.any_queued(conn, &pauses)? || open.any(conn, NotPaused(WAITING, &pauses))?)

@@ -10,7 +10,7 @@ use diesel::prelude::*;
 
 use super::batches::{BatchName, batch_statuses, end_of_batch};
 use super::tasks::locked_status;
-use super::{Called, Preference, called, grouped, is_stored, list_limits};
+use super::{Called, Preference, called, grouped, is_stored, missing_limit};
 use crate::domain::status::Status;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::schema::{leasehold_dependencies, leasehold_tasks, schedule_runs};
@@ -82,10 +82,8 @@ impl FindLinks {
                 None => return Ok(Err(Missing::Task(after.task_id.clone()))),
             }
         }
-        let known = list_limits().run(conn)?;
-        let is_known = |name: &&String| known.iter().any(|(limit, _)| limit.name == **name);
-        Ok(match self.limits.iter().find(|name| !is_known(name)) {
-            Some(name) => Err(Missing::Limit(name.clone())),
+        Ok(match missing_limit(self.limits.clone()).run(conn)? {
+            Some(name) => Err(Missing::Limit(name)),
             None => Ok(found),
         })
     }

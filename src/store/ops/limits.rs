@@ -3,7 +3,7 @@
 //! No counter is stored, so nothing can leak: the running tasks are counted. The transaction of a claim first locks the limits
 //! of its task. So no two claims see the same free slot.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use diesel::dsl::sql;
 use diesel::prelude::*;
@@ -20,6 +20,9 @@ use crate::store::encoding::fit;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Kept;
 use crate::store::schema::{leasehold_limits, leasehold_tasks, schedule_runs};
+
+/// Each number of names is a prepared statement of its own.
+const NAMES_PER_STATEMENT: usize = 50;
 
 /// Stores how many tasks may use a limit at once. A new limit is open.
 #[derive(Debug, Clone)]
@@ -135,31 +138,38 @@ impl Operation for RemoveLimit {
 pub fn list_limits() -> impl Query<Output = Vec<(Limit, usize)>> {
     query("read the limits", move |conn| {
         let limits = all(conn)?;
-        if limits.is_empty() {
-            return Ok(Vec::new());
-        }
-        let running = running(conn)?;
-        let with_use = |limit: Limit| {
-            let used = running.get(&limit.name).copied().unwrap_or(0);
-            (limit, used)
-        };
-        Ok(limits.into_iter().map(with_use).collect())
+        with_use(conn, limits)
     })
+}
+
+/// Returns the first of these names that no limit has.
+pub(crate) fn missing_limit(names: Vec<String>) -> impl Query<Output = Option<String>> {
+    query("look up limits", move |conn| {
+        for name in &names {
+            if named(conn, [name])?.is_empty() {
+                return Ok(Some(name.clone()));
+            }
+        }
+        Ok(None)
+    })
+}
+
+/// Adds to each limit the number of running tasks that use it.
+pub(super) fn with_use(conn: &mut AnyConn, limits: Vec<Limit>) -> QueryResult<Vec<(Limit, usize)>> {
+    let running = if limits.is_empty() { HashMap::new() } else { running(conn)? };
+    let with_use = |limit: Limit| {
+        let used = running.get(&limit.name).copied().unwrap_or(0);
+        (limit, used)
+    };
+    Ok(limits.into_iter().map(with_use).collect())
 }
 
 /// Whether a task with these limits may start. The caller must have locked the limits. A limit that does not exist blocks no
 /// task.
 pub(super) fn have_room(conn: &mut AnyConn, names: &[&str], now: f64) -> QueryResult<bool> {
-    let mut limits = all(conn)?;
-    limits.retain(|limit| names.contains(&limit.name.as_str()));
-    if limits.is_empty() {
-        return Ok(true);
-    }
+    let mut limits = named(conn, names)?;
     empty_halted(conn, limits.iter_mut())?;
-    let running = running(conn)?;
-    let has_room =
-        |limit: &Limit| limit.room(running.get(&limit.name).copied().unwrap_or(0), now) > 0;
-    Ok(limits.iter().all(has_room))
+    Ok(with_use(conn, limits)?.iter().all(|(limit, used)| limit.room(*used, now) > 0))
 }
 
 /// Takes the slots from the limits of halted batches.
@@ -219,16 +229,46 @@ pub(super) fn users_of_limits(conn: &mut AnyConn) -> QueryResult<Vec<(String, St
 /// Returns when a limit may let more tasks start, although no task has ended.
 pub fn next_opening(now: f64) -> impl Query<Output = Option<f64>> {
     query("read when the next limit opens", move |conn| {
-        let openings = all(conn)?.into_iter().filter_map(|limit| limit.next_change(now));
+        let openings =
+            closed_after(conn, 0.0)?.into_iter().filter_map(|limit| limit.next_change(now));
         Ok(openings.min_by(f64::total_cmp))
     })
 }
 
-fn all(conn: &mut AnyConn) -> QueryResult<Vec<Limit>> {
-    type Row = (String, Option<i32>, Option<f64>, Option<String>);
+type Row = (String, Option<i32>, Option<f64>, Option<String>);
+
+fn limit_of((name, slots, closed_until, reason): Row) -> Limit {
+    Limit { name, slots, closed_until, reason }
+}
+
+pub(super) fn all(conn: &mut AnyConn) -> QueryResult<Vec<Limit>> {
     let rows: Vec<Row> = leasehold_limits::table.order(leasehold_limits::name.asc()).load(conn)?;
-    let limit = |(name, slots, closed_until, reason)| Limit { name, slots, closed_until, reason };
-    Ok(rows.into_iter().map(limit).collect())
+    Ok(rows.into_iter().map(limit_of).collect())
+}
+
+/// Reads those of these limits that exist.
+pub(super) fn named(
+    conn: &mut AnyConn,
+    names: impl IntoIterator<Item = impl AsRef<str>>,
+) -> QueryResult<Vec<Limit>> {
+    let names: Vec<String> = names.into_iter().map(|name| name.as_ref().to_owned()).collect();
+    let mut rows: Vec<Row> = Vec::new();
+    for names in names.chunks(NAMES_PER_STATEMENT) {
+        let limits = leasehold_limits::table.filter(leasehold_limits::name.eq_any(names));
+        rows.extend(Kept(limits).load::<Row>(conn)?);
+    }
+    Ok(rows.into_iter().map(limit_of).collect())
+}
+
+/// Reads the limits that are closed until this time or later, or were.
+fn closed_after(conn: &mut AnyConn, time: f64) -> QueryResult<Vec<Limit>> {
+    let closed = leasehold_limits::table.filter(leasehold_limits::closed_until.ge(time));
+    Ok(closed.load::<Row>(conn)?.into_iter().map(limit_of).collect())
+}
+
+/// Reads the names of the limits that stay closed until they are opened.
+pub(super) fn closed_for_good(conn: &mut AnyConn) -> QueryResult<HashSet<String>> {
+    Ok(closed_after(conn, UNTIL_OPENED)?.into_iter().map(|limit| limit.name).collect())
 }
 
 #[derive(QueryableByName)]

@@ -73,6 +73,7 @@ pub use claims::{
     Claim, ClaimOutcome, Conditions, Outstanding, PageStart, StartTask, busy, busy_keys,
     claimable_tasks, conditions, count_ready, find_args, ready_classes, ready_tasks,
 };
+pub(crate) use claims::{busy_among, queue_head};
 pub use consistency::{Verified, Verify};
 pub(crate) use conversations::{Conversation, find_conversation};
 pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_of};
@@ -86,6 +87,7 @@ pub use leases::{
     Adopt, Counted, ExpiredLease, LowerLeases, Reap, Renew, expired_leases, running_of, see_task,
     store_id, untrue_leases,
 };
+pub(crate) use limits::missing_limit;
 pub use limits::{CloseLimit, RemoveLimit, SetLimit, list_limits};
 pub(crate) use lineage::retried_among;
 pub(crate) use listing::{
@@ -110,6 +112,7 @@ pub use overview::{
     newest_tasks, part_of_day, task_page,
 };
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
+pub(crate) use prune::resize_cache;
 pub use prune::{
     Prune, Pruned, ended_tasks, list_children, restart_log, settled_notifications, whole_history,
 };

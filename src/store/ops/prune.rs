@@ -6,12 +6,15 @@ use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::dedup_key;
 use crate::domain::status::Status;
 use crate::domain::transition::Entity;
-use crate::store::engine::{AnyConn, Operation, Query, query};
+use crate::store::engine::{
+    AnyConn, LARGE_CACHE, Operation, Query, query, swap_cache_size, with_large_cache,
+};
 use crate::store::fragments::{After, Condition, EndTime, Kept};
 use crate::store::rows::HistoryEntry;
 use crate::store::schema::{dispatch_outbox, schedule_runs, status_transitions, workers};
 use diesel::connection::SimpleConnection;
 use diesel::prelude::*;
+use std::collections::HashSet;
 use std::ops::Range;
 
 const PAGE_ROWS: i64 = 500;
@@ -64,7 +67,7 @@ pub fn list_children(task_id: String) -> impl Query<Output = Vec<String>> {
     })
 }
 
-/// Removes the tasks of this list that have ended. Keep the list to a few hundred, so that no worker waits long.
+/// Removes the tasks of this list that have ended. Keep the list to a few thousand, so that no worker waits long.
 #[derive(Debug, Clone)]
 pub struct Prune {
     /// The tasks.
@@ -89,6 +92,12 @@ impl Operation for Prune {
     type Output = Pruned;
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Pruned> {
+        with_large_cache(conn, |conn| self.remove(conn))
+    }
+}
+
+impl Prune {
+    fn remove(&self, conn: &mut AnyConn) -> QueryResult<Pruned> {
         let task_ids = ended(conn, &self.task_ids)?;
         if task_ids.is_empty() {
             return Ok(Pruned::default());
@@ -113,7 +122,8 @@ impl Operation for Prune {
             .execute(conn)?;
         // Notifications of other tasks, and those that are being sent again, stay.
         let mut notifications = settled_notifications(task_ids.clone()).run(conn)?;
-        notifications.retain(|id| self.notification_ids.contains(id));
+        let chosen: HashSet<&String> = self.notification_ids.iter().collect();
+        notifications.retain(|id| chosen.contains(id));
         diesel::delete(dispatch_outbox::table)
             .filter(dispatch_outbox::id.eq_any(&notifications))
             .execute(conn)?;
@@ -136,6 +146,11 @@ impl Operation for Prune {
         batches::forget_emptied(conn, &task_ids)?;
         Ok(Pruned { tasks, history })
     }
+}
+
+/// Gives the connection a large cache for a series of transactions, or with a `size` the former one. Returns the previous size.
+pub(crate) fn resize_cache(size: Option<i32>) -> impl Query<Output = i32> {
+    query("resize the cache", move |conn| swap_cache_size(conn, size.unwrap_or(LARGE_CACHE)))
 }
 
 /// Lets SQLite overwrite its write-ahead log from the start, instead of growing it. This needs a connection that can write.

@@ -24,7 +24,7 @@ use crate::domain::schedule::ScheduledTask;
 use crate::domain::settings::When;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
+use crate::store::engine::{AnyConn, Evidence, Operation, Query, query, with_large_cache};
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_schedules, leasehold_tasks};
 
@@ -42,7 +42,7 @@ pub(crate) struct Candidate {
 
 /// Reads these tasks and the dependents that a retry of them concerns, oldest first.
 pub(crate) fn retry_candidates(task_ids: Vec<String>) -> impl Query<Output = Vec<Candidate>> {
-    query("read the tasks to retry", move |conn| {
+    let read = move |conn: &mut AnyConn| {
         let mut graph = Graph::default();
         for id in &task_ids {
             graph.add(Node { id: id.clone(), is_waiting: false, lineage: lineage(conn, id)? });
@@ -66,7 +66,8 @@ pub(crate) fn retry_candidates(task_ids: Vec<String>) -> impl Query<Output = Vec
             a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id))
         });
         Ok(candidates)
-    })
+    };
+    query("read the tasks to retry", move |conn| with_large_cache(conn, &read))
 }
 
 fn when_of(conn: &mut AnyConn, task: &Run) -> QueryResult<When> {
@@ -141,6 +142,12 @@ impl Operation for RetryTasks {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<RetriedTasks> {
+        with_large_cache(conn, |conn| self.retry(conn))
+    }
+}
+
+impl RetryTasks {
+    fn retry(&self, conn: &mut AnyConn) -> QueryResult<RetriedTasks> {
         let (mut graph, mut fates) = self.lock_roots(conn)?;
         graph.add_dependents(conn, true)?;
         if graph.nodes.iter().any(|node| !node.is_waiting && !self.copies.contains_key(&node.id)) {
@@ -204,9 +211,7 @@ impl Operation for RetryTasks {
         }
         Ok(RetriedTasks::Done(fates))
     }
-}
 
-impl RetryTasks {
     fn copy(&self, id: &str) -> Option<&Submit> {
         self.copies.get(id)?.as_ref()
     }

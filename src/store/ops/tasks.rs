@@ -16,6 +16,7 @@ use crate::store::schema::{
 use crate::store::words::known_status;
 use diesel::dsl::exists;
 use diesel::prelude::*;
+use diesel::sqlite::Sqlite;
 use std::collections::HashMap;
 
 /// Sets columns in a task's row of `leasehold_tasks`. A missing row is made. A macro, because Diesel's types differ for each
@@ -108,11 +109,11 @@ pub struct StoredSettings {
 pub fn find_settings(task_id: String) -> impl Query<Output = Option<StoredSettings>> + Clone {
     query("read the settings of a task", move |conn| {
         use leasehold_tasks::dsl;
-        let row: Option<SettingsRow> = dsl::leasehold_tasks
+        // Not `first`: SQLite compiles a statement with `LIMIT ?` again each time that it runs.
+        let row = dsl::leasehold_tasks
             .find(&task_id)
-            .select(SettingsRow::as_select())
-            .first(conn)
-            .optional()?;
+            .select(<SettingsRow as Selectable<Sqlite>>::construct_selection());
+        let row: Option<SettingsRow> = on!(conn, c => row.get_result(c).optional())?;
         Ok(row.map(SettingsRow::read))
     })
 }
@@ -249,8 +250,8 @@ pub(crate) fn stored_settings(
     task_id: &str,
 ) -> QueryResult<Option<TaskSettings>> {
     use leasehold_tasks::dsl;
-    let text: Option<Option<JsonText>> =
-        dsl::leasehold_tasks.find(task_id).select(dsl::settings).first(conn).optional()?;
+    let row = dsl::leasehold_tasks.find(task_id).select(dsl::settings);
+    let text: Option<Option<JsonText>> = on!(conn, c => row.get_result(c).optional())?;
     Ok(text.flatten().and_then(|text| TaskSettings::parse(&text.0).ok()))
 }
 

@@ -2,14 +2,13 @@
 
 use std::sync::Arc;
 
-use diesel::connection::SimpleConnection;
 use diesel::prelude::*;
 use diesel::sql_query;
 use diesel::sql_types::{Binary, Double, Nullable, Text};
 
 use crate::domain::batch::task_name;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, on};
+use crate::store::engine::{AnyConn, Evidence, Operation, on, with_large_cache};
 use crate::store::fragments::Kept;
 use crate::store::ops::limits::SetLimit;
 use crate::store::ops::submits::{Submit, Submitted, reserve};
@@ -91,19 +90,7 @@ impl Operation for SubmitBatch {
         if let Some(name) = batch.limit_name.clone() {
             SetLimit { name, slots: batch.max_parallel, only_missing: false }.run(conn)?;
         }
-        // With its default of 2 MiB, SQLite would write the same index pages many times.
-        set_cache(conn, 32_000)?;
-        let inserted = self.insert_tasks(conn);
-        let restored = set_cache(conn, 2000);
-        inserted.and(restored).map(|()| Submitted::New)
-    }
-}
-
-fn set_cache(conn: &mut AnyConn, kib: u32) -> QueryResult<()> {
-    match conn {
-        #[cfg(feature = "postgres")]
-        AnyConn::Postgres(_) => Ok(()),
-        AnyConn::Sqlite(c) => c.batch_execute(&format!("PRAGMA cache_size = -{kib}")),
+        with_large_cache(conn, |conn| self.insert_tasks(conn)).map(|()| Submitted::New)
     }
 }
 

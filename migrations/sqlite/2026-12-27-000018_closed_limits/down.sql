@@ -1,0 +1,1 @@
+DROP INDEX leasehold_closed_limits;

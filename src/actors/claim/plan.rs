@@ -1,0 +1,267 @@
+//! Reads the queue, and finds the tasks that a pass can claim.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tracing::debug;
+
+use super::Pass;
+use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer, PAGE_ROWS, in_queue_order};
+use crate::domain::gpus::{self, EXCLUSIVE};
+use crate::domain::limit::{self, Limit};
+use crate::domain::pause::Pauses;
+use crate::domain::ready::{ReadyClass, may_claim};
+use crate::domain::run::QueuedTask;
+use crate::domain::task::WORKFLOW;
+use crate::domain::{notification, paths};
+use crate::store::StoreError;
+use crate::store::ops::{
+    Conditions, busy_among, find_args, queue_head, ready_classes, ready_tasks,
+};
+
+/// Classes that one pass reads. The next pass of the round goes on behind them.
+const MOST_CLASSES: usize = 10_000;
+/// How long passes begin with the head of the queue, after one has found many classes.
+const CROWDED_FOR: Duration = Duration::from_secs(1);
+/// To read more limits by name would take longer than to read all.
+const MOST_NAMED: usize = 500;
+
+/// The tasks that a pass can claim.
+pub(super) struct Candidates {
+    pub pass: ClaimPass,
+    /// How many of them are the next in the queue.
+    pub known: usize,
+    /// Where the next pass of this round starts.
+    pub next: Option<String>,
+    /// Whether some need devices or `gpu-exclusive`.
+    pub has_gpu_tasks: bool,
+}
+
+/// When the first task of a class was queued.
+fn queue_time(class: &ReadyClass) -> f64 {
+    let queued_at = class.head().and_then(|head| head.queued_at);
+    queued_at.map_or(f64::NEG_INFINITY, notification::moment)
+}
+
+/// Whether the name of a class says too little about its tasks, or they need more than a slot.
+fn is_special(class: &ReadyClass) -> bool {
+    class.is_cut()
+        || class.kind() == WORKFLOW
+        || gpus::are_mentioned(class.name())
+        || class.name().contains(EXCLUSIVE)
+}
+
+impl Pass {
+    /// Reads the busy concurrency keys, and how many more tasks may use each limit of these classes. Tasks that use a full or
+    /// closed limit are not offered to this pass.
+    async fn read_room(
+        &mut self,
+        seen: &Conditions,
+        classes: &[ReadyClass],
+    ) -> Result<(HashSet<String>, HashMap<String, usize>), StoreError> {
+        let names = classes.iter().flat_map(|class| limit::used(class.name()));
+        let names: BTreeSet<String> = names.map(str::to_owned).collect();
+        let names = Some(names)
+            .filter(|names| names.len() <= MOST_NAMED && !classes.iter().any(ReadyClass::is_cut));
+        let uses_limits = seen.has_limits && names.as_ref().is_none_or(|names| !names.is_empty());
+        if !uses_limits && !seen.has_busy_keys {
+            return Ok(Default::default());
+        }
+        let services = &self.state.services;
+        let (busy, limits) =
+            services.reader.read(busy_among(services.machine.clone(), names)).await?;
+        Ok((busy, self.room(limits)))
+    }
+
+    fn room(&mut self, limits: Vec<(Limit, usize)>) -> HashMap<String, usize> {
+        let now = self.state.services.clock.now();
+        let room = limits.into_iter().map(|(limit, used)| (limit.room(used, now), limit.name));
+        let room: HashMap<String, usize> = room.map(|(room, name)| (name, room)).collect();
+        let full: HashSet<String> =
+            room.iter().filter(|(_, room)| **room == 0).map(|(name, _)| name.clone()).collect();
+        if !full.is_empty() {
+            let offer = Offer::clone(&self.offer);
+            self.offer = Rc::new(Offer { full_limits: Some(full), ..offer });
+        }
+        room
+    }
+
+    /// Returns the tasks that can be claimed, oldest first. Only classes are read in which this worker can claim something.
+    pub(super) async fn plan(
+        &mut self,
+        after: Option<String>,
+        seen: &Conditions,
+        pauses: &Pauses,
+        slots: usize,
+        gpu_slots: usize,
+    ) -> Result<Candidates, StoreError> {
+        let is_crowded = self.crowded_at.get().is_some_and(|at| at.elapsed() < CROWDED_FOR);
+        if is_crowded && after.is_none() && slots > 0 {
+            return self.plan_head(seen, pauses, slots).await;
+        }
+        let state = Rc::clone(&self.state);
+        let services = &state.services;
+        let (mut classes, mut tasks, mut looked) = (Vec::new(), Vec::new(), 0);
+        let is_first = after.as_ref().is_none_or(String::is_empty);
+        let mut next = Some(after.unwrap_or_default());
+        while let Some(after) = next.take_if(|_| looked < MOST_CLASSES) {
+            let page = services.reader.read(ready_classes(after)).await?;
+            looked += page.rows.len();
+            next = page.next;
+            if page.rows.iter().any(|class| gpus::are_mentioned(class.name())) {
+                services.gpus.note_demand();
+            }
+            classes.extend(page.rows);
+        }
+        if is_first {
+            self.crowded_at.set((looked > PAGE_ROWS).then(Instant::now));
+        }
+        let (busy, room) = self.read_room(seen, &classes).await?;
+        self.keep_claimable(&mut classes, &busy, pauses).await;
+        let has_devices = |class: &ReadyClass| class.is_cut() || gpus::are_mentioned(class.name());
+        classes.retain(|class| slots > 0 || has_devices(class));
+        let has_gpu_tasks =
+            classes.iter().any(|class| has_devices(class) || class.name().contains(EXCLUSIVE));
+        let limit = if has_gpu_tasks { slots + gpu_slots } else { slots };
+        let adopting = self.spoken_for();
+        // The first `limit` classes in this order contain the `limit` oldest tasks. For the other classes, the first task is
+        // enough.
+        classes.sort_by(|a, b| queue_time(a).total_cmp(&queue_time(b)));
+        for (place, class) in classes.iter().enumerate() {
+            let head = class.head().filter(|head| {
+                place >= limit
+                    && !class.is_cut()
+                    && class.kind() != WORKFLOW
+                    && !adopting.contains(&head.id)
+                    && !self.state.postponed.borrow().has(&head.id, Instant::now())
+            });
+            match head {
+                Some(head) => tasks.push(head),
+                None => self.read_class(class, pauses, limit, &mut tasks).await?,
+            }
+        }
+        tasks.retain(|task| !adopting.contains(&task.id));
+        in_queue_order(&mut tasks);
+        let mut plan = ClaimPlan::new(&self.offer, limit, busy).within(room);
+        let mut tasks = tasks.into_iter();
+        while tasks.len() > 0 {
+            plan.take_page(tasks.by_ref().take(PAGE_ROWS).collect());
+        }
+        // Of each class at least this many were read, if there are so many.
+        let known = if classes.len() <= limit && next.is_none() { PAGE_ROWS } else { limit };
+        Ok(Candidates { pass: plan.into_pass(), known, next, has_gpu_tasks })
+    }
+
+    /// As [`plan`](Self::plan), from the first tasks of the queue. If most tasks have a class of their own, as with a limit for
+    /// each, that saves reading the whole queue. If slots stay free, the round continues with the classes.
+    async fn plan_head(
+        &mut self,
+        seen: &Conditions,
+        pauses: &Pauses,
+        slots: usize,
+    ) -> Result<Candidates, StoreError> {
+        let mut classes = self.state.services.reader.read(queue_head()).await?;
+        // No later task may pass it.
+        classes.truncate(classes.iter().position(is_special).unwrap_or(classes.len()));
+        let (busy, room) = self.read_room(seen, &classes).await?;
+        self.keep_claimable(&mut classes, &busy, pauses).await;
+        let mut tasks: Vec<QueuedTask> = classes.iter().filter_map(ReadyClass::head).collect();
+        let (spoken_for, postponed) = (self.spoken_for(), self.state.postponed.borrow());
+        tasks.retain(|task| {
+            !spoken_for.contains(&task.id) && !postponed.has(&task.id, Instant::now())
+        });
+        let (known, mut plan) =
+            (tasks.len(), ClaimPlan::new(&self.offer, slots, busy).within(room));
+        plan.take_page(tasks);
+        Ok(Candidates {
+            pass: plan.into_pass(),
+            known,
+            next: Some(String::new()),
+            has_gpu_tasks: false,
+        })
+    }
+
+    async fn keep_claimable(
+        &mut self,
+        classes: &mut Vec<ReadyClass>,
+        busy: &HashSet<String>,
+        pauses: &Pauses,
+    ) {
+        self.check_paths(classes.iter().map(|class| (queue_time(class), class.needs()))).await;
+        classes.retain(|class| class.is_claimable(&self.offer, busy, pauses));
+    }
+
+    /// The tasks that this worker is claiming, or adopting: their old processes may be alive.
+    fn spoken_for(&self) -> HashSet<String> {
+        let adopting = self.state.adopting.borrow();
+        let adopting = adopting.keys().map(|attempt| &attempt.task_id);
+        adopting.chain(self.state.claiming.borrow().iter()).cloned().collect()
+    }
+
+    /// Resolves the paths in these stored capabilities, each with its queue time, and updates the offer.
+    async fn check_paths(&mut self, needs: impl Iterator<Item = (f64, Option<String>)>) {
+        let Some(known) = self.state.services.paths.clone() else { return };
+        let mut needs: Vec<_> = needs.collect();
+        needs.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let paths = needs.iter().flat_map(|(_, needs)| paths::needed(needs.as_deref())).collect();
+        if known.check(paths).await {
+            self.state.services.due.wake();
+        }
+        self.offer =
+            Rc::new(Offer { commands: Some(known.offered()), ..Offer::clone(&self.offer) });
+    }
+
+    async fn read_class(
+        &mut self,
+        class: &ReadyClass,
+        pauses: &Pauses,
+        limit: usize,
+        tasks: &mut Vec<QueuedTask>,
+    ) -> Result<(), StoreError> {
+        let services = Arc::clone(&self.state.services);
+        // Whether a workflow can start here, only its arguments say. No more of them are read than needed.
+        let most = if class.kind() == WORKFLOW { limit.min(PAGE_ROWS) } else { PAGE_ROWS };
+        let most = tasks.len() + most;
+        let mut after = None;
+        loop {
+            let page = services.reader.read(ready_tasks(class.clone(), after)).await?;
+            if class.is_cut() {
+                let needs = page.rows.iter().map(|task| (0.0, task.required_capabilities.clone()));
+                self.check_paths(needs).await;
+            }
+            for task in page.rows {
+                // Truncated class names can collide, so each task is filtered again.
+                if tasks.len() < most
+                    && may_claim(&task, &self.offer, pauses)
+                    && !self.state.postponed.borrow().has(&task.id, Instant::now())
+                    && self.can_start(&task).await?
+                {
+                    tasks.push(task);
+                }
+            }
+            after = page.next;
+            if after.is_none() || tasks.len() >= most {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Whether this worker can start each step of a workflow. Other tasks were judged by their class.
+    async fn can_start(&self, task: &QueuedTask) -> Result<bool, StoreError> {
+        if task.action_kind != WORKFLOW {
+            return Ok(true);
+        }
+        if self.elsewhere.borrow().contains(&task.id) {
+            return Ok(false);
+        }
+        let args = self.state.services.reader.read(find_args(task.id.clone())).await?;
+        let can = self.offer.can_start(&task.programs(args.as_deref()));
+        if !can {
+            debug!(task_id = %task.id, "this worker cannot start a step of this workflow");
+            self.elsewhere.borrow_mut().insert(task.id.clone());
+        }
+        Ok(can)
+    }
+}
