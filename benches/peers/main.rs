@@ -1,0 +1,100 @@
+//! The program beside `xargs`, each installed peer and an earlier release. All take turns, and the medians are printed.
+//!
+//! `cargo bench --bench peers -- run start bulk growth idle` chooses parts. These variables add contestants:
+//!
+//! | variable | contestant |
+//! |---|---|
+//! | `TEST_DATABASE_URL` | PostgreSQL. The database `leasehold_bench` is created anew on that server |
+//! | `LEASEHOLD` | another program to measure, in place of this build |
+//! | `BASELINE` | an earlier release of the program |
+//! | `PEER` | `NAME=COMMAND`. The command gets a number of tasks, runs them 8 at once and prints `seconds=S` |
+//! | `GRAPHILE_WORKER` | a directory in which `npm install graphile-worker` was run |
+
+mod growth;
+mod home;
+mod latency;
+mod throughput;
+
+use std::error::Error;
+use std::path::PathBuf;
+
+type Measured<T = f64> = Result<T, Box<dyn Error>>;
+
+/// A name, and how to take one measurement.
+type Contestant<'a> = (String, Box<dyn Fn() -> Measured + 'a>);
+
+/// What is measured.
+struct Setup {
+    /// The program, and the earlier release if there is one. Each has a suffix for its name.
+    programs: Vec<(&'static str, PathBuf)>,
+    /// Each engine with its server.
+    engines: Vec<(&'static str, Option<String>)>,
+    /// Kept to the end: on ext4 a file is slow to create soon after many were removed.
+    root: tempfile::TempDir,
+    /// `cargo test` only checks that the benchmark runs.
+    measures: bool,
+}
+
+impl Setup {
+    fn size(&self, full: usize) -> usize {
+        if self.measures { full } else { full.div_ceil(200) }
+    }
+
+    /// Measures the contestants in turn, and prints each median with its ratio to the first contestant in the same round.
+    fn compare(&self, title: &str, rounds: usize, contestants: &[Contestant<'_>]) -> Measured<()> {
+        let mut figures = vec![Vec::new(); contestants.len()];
+        for _ in 0..self.size(rounds) {
+            for ((_, measure), figures) in contestants.iter().zip(&mut figures) {
+                figures.push(measure()?);
+            }
+        }
+        println!("{title}");
+        for ((name, _), own) in contestants.iter().zip(&figures) {
+            let ratios = sorted(own.iter().zip(&figures[0]).map(|(own, first)| own / first));
+            let (figure, ratio) = (median(&sorted(own.iter().copied())), median(&ratios));
+            let (lowest, highest) = (ratios[0], ratios[ratios.len() - 1]);
+            println!("  {name:34}{figure:9.1}{ratio:7.2} ({lowest:.2} to {highest:.2})");
+        }
+        Ok(())
+    }
+}
+
+fn sorted(values: impl Iterator<Item = f64>) -> Vec<f64> {
+    let mut values: Vec<f64> = values.collect();
+    values.sort_by(f64::total_cmp);
+    values
+}
+
+fn median(sorted: &[f64]) -> f64 {
+    sorted[sorted.len() / 2]
+}
+
+fn main() -> Measured<()> {
+    let path = |name| std::env::var_os(name).map(std::path::absolute).transpose();
+    let own = path("LEASEHOLD")?.unwrap_or_else(|| env!("CARGO_BIN_EXE_leasehold").into());
+    let earlier = path("BASELINE")?.map(|path| (", baseline", path));
+    let server = std::env::var("TEST_DATABASE_URL").ok().map(|url| ("PostgreSQL", Some(url)));
+    let setup = Setup {
+        programs: [("", own)].into_iter().chain(earlier).collect(),
+        engines: [("SQLite", None)].into_iter().chain(server).collect(),
+        // The usual temporary directory may be memory, which has nothing to sync.
+        root: tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR"))?,
+        measures: std::env::args().any(|word| word == "--bench"),
+    };
+    type Part = fn(&Setup) -> Measured<()>;
+    let parts: [(&str, Part); 5] = [
+        ("run", throughput::run),
+        ("start", latency::start),
+        ("bulk", throughput::bulk),
+        ("growth", growth::all),
+        ("idle", latency::idle),
+    ];
+    let wanted: Vec<String> =
+        std::env::args().skip(1).filter(|word| !word.starts_with('-')).collect();
+    for (name, part) in parts {
+        if wanted.is_empty() || wanted.iter().any(|word| word == name) {
+            part(&setup)?;
+        }
+    }
+    Ok(())
+}
