@@ -251,7 +251,9 @@ pub(super) fn named(
     conn: &mut AnyConn,
     names: impl IntoIterator<Item = impl AsRef<str>>,
 ) -> QueryResult<Vec<Limit>> {
-    let names: Vec<String> = names.into_iter().map(|name| name.as_ref().to_owned()).collect();
+    let mut names: Vec<String> = names.into_iter().map(|name| name.as_ref().to_owned()).collect();
+    // No limit has such a name, and PostgreSQL would refuse the statement.
+    names.retain(|name| !name.contains('\0'));
     let mut rows: Vec<Row> = Vec::new();
     for names in names.chunks(NAMES_PER_STATEMENT) {
         let limits = leasehold_limits::table.filter(leasehold_limits::name.eq_any(names));
