@@ -205,8 +205,9 @@ fn a_transaction_that_blocks_the_event_feed_is_reported() {
         // Another test may have an older transaction on the server, so any process is accepted.
         assert!(what.contains("process ") && what.contains("in database"), "{what}");
         left_open.run("ROLLBACK");
-        let is_over = || line(&examined(&cli, &[]).1, "engine")["state"] == "ok";
-        assert!((0..600).any(|_| is_over()), "{:?}", examined(&cli, &[]).1);
+        // Not `examined`: the transaction of another test may end between its two runs.
+        let engine = || line(cli.json(&["doctor", "--json"]).as_array().unwrap(), "engine").clone();
+        assert!((0..600).any(|_| engine()["state"] == "ok"), "{}", engine());
     }
 }
 
