@@ -8,7 +8,7 @@ use crate::{Contestant, Measured, Setup};
 
 const WORKER: &str = "worker --until-empty -j 8 --log error";
 
-/// Fills a store with work of some size.
+/// Fills a store with a workload of the given size.
 type Prepare = fn(&Home, usize) -> Measured<()>;
 
 pub(crate) fn all(setup: &Setup) -> Measured<()> {
@@ -55,7 +55,7 @@ fn chain(home: &Home, count: usize) -> Measured<()> {
     home.check("cancelled", count)
 }
 
-/// Ended tasks, each with its history and its attempt. To run them would take minutes.
+/// Ended tasks, each with its history and its attempt. Running them would take minutes.
 fn ended(home: &Home, count: usize) -> Measured<()> {
     home.write_tasks(count, silent_task)?;
     home.time("submit --from tasks")?;
@@ -76,7 +76,7 @@ fn execute(home: &Home, sql: &str) -> Measured<()> {
     Ok(conn.batch_execute(sql)?)
 }
 
-/// So many limits, and at most so many tasks, each with a limit of its own.
+/// Creates `limits` limits and up to `tasks` tasks. Each task uses a different limit.
 fn limited(home: &Home, limits: usize, tasks: usize) -> Measured<()> {
     home.time("limit set creates-the-store 1")?;
     execute(home, &format!(

@@ -69,7 +69,7 @@ impl Home {
         command
     }
 
-    /// Runs the program, and returns how many seconds it took.
+    /// Runs leasehold and returns the elapsed seconds.
     pub fn time(&self, words: &str) -> Measured {
         Ok(timed(&mut self.leasehold(words))?.0)
     }
@@ -80,7 +80,7 @@ impl Home {
         Ok(std::fs::write(self.path.join("tasks"), lines)?)
     }
 
-    /// Fails unless so many tasks have this status.
+    /// Fails unless exactly `count` tasks have this status.
     pub fn check(&self, status: &str, count: usize) -> Measured<()> {
         let words = format!("list --json --status {status} --limit {}", count + 1);
         let tasks: Vec<serde_json::Value> =
@@ -96,7 +96,7 @@ pub(crate) fn silent_task(_: usize) -> String {
     r#"{"command": ["true"]}"#.into()
 }
 
-/// Runs a command, and returns how many seconds it took and what it printed.
+/// Runs a command. Returns the elapsed seconds and its stdout.
 pub(crate) fn timed(command: &mut Command) -> Measured<(f64, String)> {
     let began = Instant::now();
     let output = command.output()?;
@@ -107,7 +107,7 @@ pub(crate) fn timed(command: &mut Command) -> Measured<(f64, String)> {
     Ok((seconds, String::from_utf8_lossy(&output.stdout).into_owned()))
 }
 
-/// The path of a peer's program. Says so if it is not installed.
+/// Finds a peer's program in `PATH`. Prints a notice if it is not installed.
 pub(crate) fn installed(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let found = std::env::split_paths(&path).map(|dir| dir.join(name)).find(|file| file.is_file());
@@ -117,7 +117,7 @@ pub(crate) fn installed(name: &str) -> Option<PathBuf> {
     found
 }
 
-/// A process that is killed in the end.
+/// A child process that is killed on drop.
 pub(crate) struct Killed(pub Child);
 
 impl Drop for Killed {

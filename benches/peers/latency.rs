@@ -72,7 +72,7 @@ fn until_started(home: &Home) -> Measured {
     Ok(started - began)
 }
 
-/// Waits until the file has a time.
+/// Waits until the file contains a timestamp, and returns it.
 fn time_in(file: &Path) -> Measured {
     let began = Instant::now();
     while began.elapsed() < Duration::from_secs(60) {
@@ -91,7 +91,7 @@ pub(crate) fn idle(setup: &Setup) -> Measured<()> {
         workers.push((suffix, worker(&Home::new(setup, program, None)?)?));
     }
     let seconds = setup.size(20) as u64;
-    // Threads that have no more work end meanwhile.
+    // Give idle threads time to exit.
     sleep(Duration::from_secs(seconds * 3 / 5));
     let before =
         workers.iter().map(|(_, worker)| cpu_seconds(worker)).collect::<Measured<Vec<_>>>()?;

@@ -1,4 +1,4 @@
-//! The program beside `xargs`, each installed peer and an earlier release. All take turns, and the medians are printed.
+//! Compares leasehold with `xargs`, each installed peer and an earlier release. Runs them in turn and prints the medians.
 //!
 //! `cargo bench --bench peers -- run start bulk growth idle` chooses parts. These variables add contestants:
 //!
@@ -23,15 +23,15 @@ type Measured<T = f64> = Result<T, Box<dyn Error>>;
 /// A name, and how to take one measurement.
 type Contestant<'a> = (String, Box<dyn Fn() -> Measured + 'a>);
 
-/// What is measured.
+/// The programs and database engines to benchmark.
 struct Setup {
     /// The program, and the earlier release if there is one. Each has a suffix for its name.
     programs: Vec<(&'static str, PathBuf)>,
-    /// Each engine with its server.
+    /// The name of each engine, and its server URL if it has one.
     engines: Vec<(&'static str, Option<String>)>,
-    /// Kept to the end: on ext4 a file is slow to create soon after many were removed.
+    /// Deleted only at the end, because ext4 creates files slowly after many deletions.
     root: tempfile::TempDir,
-    /// `cargo test` only checks that the benchmark runs.
+    /// False under `cargo test`, which only checks that the benchmark runs.
     measures: bool,
 }
 

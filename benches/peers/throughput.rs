@@ -73,7 +73,7 @@ fn drain(home: &Home, supervision: &str, count: usize) -> Measured {
     home.check("completed", count).map(|()| seconds)
 }
 
-/// It writes its whole state at each change, so many tasks would take minutes.
+/// Measures pueue. It rewrites its whole state on every change, so keep `count` small.
 fn pueue(setup: &Setup, count: usize) -> Measured {
     let home = Home::bare(setup)?;
     let _daemon = Killed(home.command("pueued").stdout(Stdio::null()).spawn()?);

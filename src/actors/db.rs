@@ -15,7 +15,7 @@ use crate::store::watch::{Change, Watch};
 
 /// How long the timer does not poll after a poll has failed. Each poll would open connections to servers that are failing over.
 const POLL_BACKOFF: Duration = Duration::from_millis(500);
-/// After this time without a write, SQLite is polled so many times less often. Polling is all that an idle worker does.
+/// After this long without a write, SQLite's poll interval grows by [`QUIET_FACTOR`], to save CPU on an idle worker.
 const QUIET_AFTER: Duration = Duration::from_secs(1);
 const QUIET_FACTOR: u32 = 3;
 
@@ -42,7 +42,7 @@ pub(crate) struct DbActor {
     is_announced: Arc<AtomicBool>,
     watch: Option<Watch>,
     /// When the watch or a poll last noticed a write.
-    stirred_at: Instant,
+    last_write_at: Instant,
     timer: Option<SpawnHandle>,
     span: Span,
     _watch: DeathWatch,
@@ -60,7 +60,7 @@ impl DbActor {
             is_asked,
             is_announced,
             watch: None,
-            stirred_at: Instant::now(),
+            last_write_at: Instant::now(),
             timer: None,
             span,
             _watch: watch,
@@ -69,7 +69,9 @@ impl DbActor {
 
     /// Whether nothing has been written for a while, on a store whose every write wakes the watch.
     fn is_quiet(&self) -> bool {
-        self.watch.is_some() && !self.store.is_postgres() && self.stirred_at.elapsed() > QUIET_AFTER
+        self.watch.is_some()
+            && !self.store.is_postgres()
+            && self.last_write_at.elapsed() > QUIET_AFTER
     }
 
     /// Sets the timer of the next poll, in place of an earlier one.
@@ -97,7 +99,7 @@ impl DbActor {
         // The first mark counts as a change, also after an outage: nobody knows what came before it.
         let last = std::mem::replace(&mut self.mark, mark);
         if is_announced || (mark.is_some() && mark != last) {
-            self.stirred_at = Instant::now();
+            self.last_write_at = Instant::now();
             self.services.due.store_changed();
         }
     }
@@ -128,7 +130,7 @@ impl Handler<Look> for DbActor {
     fn handle(&mut self, _: Look, ctx: &mut Self::Context) {
         self.is_asked.store(false, Ordering::Release);
         let was_quiet = self.is_quiet();
-        self.stirred_at = Instant::now();
+        self.last_write_at = Instant::now();
         if was_quiet {
             self.poll_later(ctx);
         }

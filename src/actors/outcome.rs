@@ -66,7 +66,7 @@ pub(super) async fn read_idle_timeout(services: &Services, task_id: &str) -> Opt
     services.read(|| find_settings(task_id.to_owned())).await?.settings.ok()?.idle_timeout
 }
 
-/// What a task may have that its end must see to. Unless its settings were read, it may have everything.
+/// What may need cleaning up when a task ends. If its settings were not read, both are assumed.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Belongings {
     pub worktree: bool,

@@ -37,7 +37,7 @@ const MOST_PARKED: usize = 20;
 /// How long a task stays reserved for the machine that has its session, in seconds.
 const HOME: f64 = 3600.0;
 
-/// Whether there is certainly nothing to read, not even of an earlier attempt. That saves a thread.
+/// Whether this attempt and earlier ones certainly left nothing to read. The caller can then skip a blocking read.
 pub(super) fn is_silent(services: &Services, Attempt { task_id, attempt }: &Attempt) -> bool {
     services.slots.first().map(Slot::path).is_none_or(|slot| {
         *attempt == 1

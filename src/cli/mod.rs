@@ -53,7 +53,7 @@ macro_rules! verbs {
             $($(#[$attribute])* $verb($args),)*
         }
 
-        /// The verb that is called like its variant. Nothing for aliases.
+        /// Builds the verb with this name. Returns `None` for aliases.
         fn verb_named(name: &str) -> Option<Command> {
             $(if name.eq_ignore_ascii_case(stringify!($verb)) && Verb::has_subcommand(name) {
                 return Some(<$args>::augment_args(Command::new(name.to_owned())));
@@ -192,7 +192,7 @@ fn parse() -> Result<Option<Cli>, Failure> {
         out::print(&format!("leasehold {}\n", leasehold::domain::build::VERSION))?;
         return Ok(None);
     }
-    // To build all verbs takes longer than most of them run. Only help and errors need the others.
+    // Building all verbs takes longer than running most of them. Only help and errors need the others.
     let called = words.iter().find_map(|word| verb_named(word));
     let alone = called.map(|verb| {
         prepared(StoreOption::augment_args(Command::new("leasehold")).subcommand(verb))

@@ -58,7 +58,7 @@ impl Queue {
     /// stay taken, costs stay in [`Queue::costs`], and a task that was retried still counts as retried. Tasks of lionagi's
     /// schedules are never removed. A task stays while its worktree is on disk, or an unfinished task builds on its branch.
     ///
-    /// Each transaction removes at most 2000 tasks, so workers are not held up. After an interruption the same call
+    /// Each transaction removes about 2000 tasks, so workers are not held up. After an interruption the same call
     /// continues.
     ///
     /// # Errors

@@ -55,7 +55,7 @@ pub(super) type Privacy = OnceLock<Result<(), String>>;
 struct Known {
     limits: HashSet<String>,
     origins: Origins,
-    /// The ids of the next tasks. In order, each transaction touches only its own part of the indexes.
+    /// Ids for the next tasks. They are sorted, so each transaction touches only a small part of the indexes.
     ids: std::vec::IntoIter<String>,
 }
 

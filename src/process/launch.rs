@@ -1,4 +1,4 @@
-//! What the first process of a guardian's task does, from its creation to the program.
+//! Sets up a task's process between fork and exec.
 
 use std::convert::Infallible;
 use std::ffi::CString;
@@ -21,7 +21,7 @@ use crate::domain::settings::TaskLimits;
 /// How many seconds of CPU time a task gets after SIGXCPU, before it is killed.
 const CPU_GRACE: u64 = 5;
 
-/// A program, and the conditions that it starts in.
+/// A program with its arguments, environment, directory and limits.
 pub(crate) struct Launch {
     /// Empty means the directory of this process.
     pub(crate) cwd: CString,
@@ -33,7 +33,7 @@ pub(crate) struct Launch {
 }
 
 impl Launch {
-    /// [Runs](Self::run) in a new process that shares this one's memory, and begins in the cgroup with this directory.
+    /// [Runs](Self::run) in a new process that shares this one's memory, inside `cgroup` if one is given.
     pub(crate) fn start_shared(
         self: Rc<Self>,
         descriptors: &Descriptors<OwnedFd>,

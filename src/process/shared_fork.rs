@@ -32,20 +32,20 @@ struct Work {
 /// A child and the memory that it uses. Dropping this kills the child, unless it was reaped.
 pub(crate) struct SharedFork {
     pub(crate) pid: Pid,
-    // Not boxes, whose moves would claim exclusive access.
+    // `Vec` instead of `Box`: moving a box asserts unique access, but the child still uses this memory.
     _work: Vec<Work>,
     _stack: Vec<MaybeUninit<u128>>,
 }
 
 impl SharedFork {
-    /// Runs `body` in a new process, which begins in the cgroup with this directory. All signals must be blocked.
+    /// Runs `body` in a new process, inside `cgroup` if one is given. All signals must be blocked.
     ///
     /// # Errors
     /// The kernel or the architecture does not support it. A plain fork may still work.
     ///
     /// # Safety
-    /// `body` runs beside this process, on the same memory and thread-local storage. It may only read what it owns and make
-    /// system calls. It must not allocate, take a lock or panic.
+    /// `body` runs concurrently with this process, and shares its memory and thread-local storage. It may only read its
+    /// captured data and make system calls. It must not allocate, take a lock or panic.
     #[expect(unsafe_code, reason = "the compiler cannot check what the body does")]
     pub(crate) unsafe fn start(
         cgroup: Option<BorrowedFd<'_>>,

@@ -40,7 +40,7 @@ pub(super) struct CloneArgs {
 }
 
 impl CloneArgs {
-    /// The arguments for a plain fork, into the cgroup with this directory.
+    /// The arguments for a plain fork, into `cgroup` if one is given.
     pub(super) fn new(cgroup: Option<BorrowedFd<'_>>) -> Self {
         const CLONE_INTO_CGROUP: u64 = 1 << 33;
         Self {
@@ -264,16 +264,16 @@ pub(crate) fn give_memory_back() {
     }
 }
 
-/// What reaped processes and their own reaped children have used.
+/// The resource usage of reaped processes, including the children that they reaped.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Used {
     pub user_micros: u64,
     pub system_micros: u64,
-    /// The largest memory of one process.
+    /// The highest peak memory of any single process.
     pub max_rss_kib: u64,
 }
 
-/// Reaps a child if it has ended, and adds what it has used. Returns nothing while it runs.
+/// Reaps a child if it has exited, and adds its resource usage to `used`. Returns `None` if it is still running.
 ///
 /// The kernel's own total cannot be reset, so it would count a guardian's earlier tasks too.
 pub(crate) fn reap_counting(child: Pid, used: &mut Used) -> Result<Option<ExitStatus>, Errno> {

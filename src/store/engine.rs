@@ -204,8 +204,8 @@ pub(crate) fn at_one_moment<T>(
     ended.map(|()| value)
 }
 
-/// Reads or changes thousands of tasks. With its default cache of 2 MiB, SQLite would read and write the same index pages many
-/// times, and the more so the larger the store is.
+/// Runs `work` with a larger SQLite page cache. With the default of 2 MiB, an operation on thousands of tasks would read and
+/// write the same index pages many times.
 pub(crate) fn with_large_cache<T>(
     conn: &mut AnyConn,
     work: impl FnOnce(&mut AnyConn) -> QueryResult<T>,
@@ -216,7 +216,7 @@ pub(crate) fn with_large_cache<T>(
     done.and_then(|value| restored.map(|_| value))
 }
 
-/// The size for [`with_large_cache`]. To SQLite, a negative one counts KiB.
+/// The size for [`with_large_cache`]. SQLite reads a negative size as KiB.
 pub(crate) const LARGE_CACHE: i32 = -32_000;
 
 /// Sets the size of SQLite's cache, and returns the previous one.

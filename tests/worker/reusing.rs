@@ -1,7 +1,7 @@
 //! Guardians that serve one short task after another.
 //!
-//! On a busy machine a task may take too long for that. So each test repeats its series until it has seen the reuse, and checks
-//! every series.
+//! On a busy machine a task may take too long for that. So a test that depends on reuse repeats its series until it has
+//! seen it, and checks every series.
 
 use std::path::PathBuf;
 

@@ -21,17 +21,17 @@ use crate::store::ops::{
     Conditions, busy_among, find_args, queue_head, ready_classes, ready_tasks,
 };
 
-/// Classes that one pass reads. The next pass of the round goes on behind them.
+/// The maximum number of classes that one pass reads. The next pass continues where it stopped.
 const MOST_CLASSES: usize = 10_000;
-/// How long passes begin with the head of the queue, after one has found many classes.
+/// After a pass finds many classes, later passes read the head of the queue first for this long.
 const CROWDED_FOR: Duration = Duration::from_secs(1);
-/// To read more limits by name would take longer than to read all.
+/// Above this many names, reading all limits is faster than looking them up.
 const MOST_NAMED: usize = 500;
 
 /// The tasks that a pass can claim.
 pub(super) struct Candidates {
     pub pass: ClaimPass,
-    /// How many of them are the next in the queue.
+    /// How many of the candidates are known to be next in the queue.
     pub known: usize,
     /// Where the next pass of this round starts.
     pub next: Option<String>,
@@ -45,7 +45,7 @@ fn queue_time(class: &ReadyClass) -> f64 {
     queued_at.map_or(f64::NEG_INFINITY, notification::moment)
 }
 
-/// Whether the name of a class says too little about its tasks, or they need more than a slot.
+/// Whether a class needs the full plan: its name is truncated, or its tasks are workflows or need GPUs.
 fn is_special(class: &ReadyClass) -> bool {
     class.is_cut()
         || class.kind() == WORKFLOW
@@ -125,7 +125,7 @@ impl Pass {
         let has_gpu_tasks =
             classes.iter().any(|class| has_devices(class) || class.name().contains(EXCLUSIVE));
         let limit = if has_gpu_tasks { slots + gpu_slots } else { slots };
-        let adopting = self.spoken_for();
+        let adopting = self.in_flight();
         // The first `limit` classes in this order contain the `limit` oldest tasks. For the other classes, the first task is
         // enough.
         classes.sort_by(|a, b| queue_time(a).total_cmp(&queue_time(b)));
@@ -163,14 +163,14 @@ impl Pass {
         slots: usize,
     ) -> Result<Candidates, StoreError> {
         let mut classes = self.state.services.reader.read(queue_head()).await?;
-        // No later task may pass it.
+        // Stop at the first special task, so that no later task overtakes it.
         classes.truncate(classes.iter().position(is_special).unwrap_or(classes.len()));
         let (busy, room) = self.read_room(seen, &classes).await?;
         self.keep_claimable(&mut classes, &busy, pauses).await;
         let mut tasks: Vec<QueuedTask> = classes.iter().filter_map(ReadyClass::head).collect();
-        let (spoken_for, postponed) = (self.spoken_for(), self.state.postponed.borrow());
+        let (in_flight, postponed) = (self.in_flight(), self.state.postponed.borrow());
         tasks.retain(|task| {
-            !spoken_for.contains(&task.id) && !postponed.has(&task.id, Instant::now())
+            !in_flight.contains(&task.id) && !postponed.has(&task.id, Instant::now())
         });
         let (known, mut plan) =
             (tasks.len(), ClaimPlan::new(&self.offer, slots, busy).within(room));
@@ -194,7 +194,7 @@ impl Pass {
     }
 
     /// The tasks that this worker is claiming, or adopting: their old processes may be alive.
-    fn spoken_for(&self) -> HashSet<String> {
+    fn in_flight(&self) -> HashSet<String> {
         let adopting = self.state.adopting.borrow();
         let adopting = adopting.keys().map(|attempt| &attempt.task_id);
         adopting.chain(self.state.claiming.borrow().iter()).cloned().collect()
@@ -221,7 +221,7 @@ impl Pass {
         tasks: &mut Vec<QueuedTask>,
     ) -> Result<(), StoreError> {
         let services = Arc::clone(&self.state.services);
-        // Whether a workflow can start here, only its arguments say. No more of them are read than needed.
+        // Checking a workflow means reading its arguments, so check no more workflows than needed.
         let most = if class.kind() == WORKFLOW { limit.min(PAGE_ROWS) } else { PAGE_ROWS };
         let most = tasks.len() + most;
         let mut after = None;

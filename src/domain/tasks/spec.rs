@@ -232,7 +232,7 @@ impl Spec {
         Ok(settings.check()?)
     }
 
-    /// Whether [`apply`](Self::apply) uses its time zone. To find the system's takes a millisecond.
+    /// Whether [`apply`](Self::apply) uses its time zone. Looking up the system's zone takes a millisecond.
     #[doc(hidden)]
     pub fn needs_zone(&self) -> bool {
         self.after.is_some() || self.expires.is_some()

@@ -11,13 +11,13 @@ const KEPT_FOR: Duration = Duration::from_millis(500);
 
 /// The connections to idle guardians. A guardian exits when its connection is closed.
 ///
-/// It has no timer of its own, since that could fire while a task is on its way.
+/// The worker keeps the timer. One in the guardian could fire while a task is being sent to it.
 #[derive(Debug, Default)]
 pub(crate) struct IdleGuardians(Mutex<State>);
 
 #[derive(Debug, Default)]
 struct State {
-    /// Each with the time at which it is closed, the earliest first.
+    /// The connections with their expiry times, earliest first.
     waiting: Vec<(UnixStream, Instant)>,
     /// Whether [`close_in_time`] is running.
     is_timed: bool,
@@ -38,7 +38,7 @@ impl IdleGuardians {
         }
     }
 
-    /// Closes the connections that are due. Returns when the next one is.
+    /// Closes expired connections. Returns the next expiry time.
     fn close_due(&self) -> Option<Instant> {
         let (mut state, now) = (self.lock(), Instant::now());
         state.waiting.retain(|(_, until)| *until > now);

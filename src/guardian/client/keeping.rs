@@ -39,7 +39,7 @@ impl AttemptDir {
         let is_kept = damage::intact(moved)?.is_some();
         // Without `run.json`, only the name says which attempt it is.
         if is_kept && attempt_in(&name).is_some() {
-            // Files that stay only take space.
+            // A failure only wastes some disk space.
             let _ = compact(&to);
         }
         Ok(is_kept)
@@ -65,7 +65,7 @@ impl ExitRecord {
     }
 }
 
-/// Removes the files that say nothing about an attempt without output.
+/// If the attempt had no output, removes the files that are no longer needed.
 fn compact(path: &Path) -> io::Result<()> {
     if !ExitRecord::parse(&fs::read(path.join(RECORD))?)?.is_silent() {
         return Ok(());

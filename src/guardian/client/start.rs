@@ -109,8 +109,8 @@ impl Begun {
         Begun::with(server, dir, spec, spec.inherited.clone(), false, None)
     }
 
-    /// As [`new`](Self::new), with the `inherited` variables taken out of the spec, and an `idle` guardian of this server if there is one. With `may_stay`, the guardian
-    /// may be [released](Guardian::release) for another attempt.
+    /// Like [`new`](Self::new), but uses the `idle` guardian if there is one. `inherited` replaces the spec's field, which
+    /// saves a copy. With `may_stay`, the guardian may be [released](Guardian::release) for another attempt.
     pub(crate) fn with(
         server: &ForkServer,
         dir: &AttemptDir,

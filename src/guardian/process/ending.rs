@@ -175,7 +175,7 @@ impl Watch {
 
     /// Writes the exit record and tells the worker. Returns once no process is left, even if that takes forever.
     ///
-    /// `lock` is that of the attempt. Returns the heritage if this guardian stays for another attempt.
+    /// Releases the attempt's `lock`. Returns the [`Heritage`] if this guardian stays for another attempt.
     pub(crate) fn finish(mut self, lock: OwnedFd) -> Option<Heritage> {
         if self.outputs.iter().any(|output| output.tail.total() > 0) {
             // Readers expect either all of these files or none.

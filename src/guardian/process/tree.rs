@@ -51,7 +51,7 @@ pub(crate) struct Tree {
     has_reaped: bool,
     /// How many processes besides the leader were ended by TERM or KILL.
     pub(crate) leftovers: u64,
-    /// What the reaped processes have used.
+    /// The resource usage of the reaped processes.
     pub(crate) used: Used,
 }
 

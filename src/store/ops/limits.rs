@@ -21,7 +21,7 @@ use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Kept;
 use crate::store::schema::{leasehold_limits, leasehold_tasks, schedule_runs};
 
-/// Each number of names is a prepared statement of its own.
+/// Each list length needs its own prepared statement, so the length is capped.
 const NAMES_PER_STATEMENT: usize = 50;
 
 /// Stores how many tasks may use a limit at once. A new limit is open.
@@ -246,7 +246,7 @@ pub(super) fn all(conn: &mut AnyConn) -> QueryResult<Vec<Limit>> {
     Ok(rows.into_iter().map(limit_of).collect())
 }
 
-/// Reads those of these limits that exist.
+/// Reads the limits with these names. Unknown names are skipped.
 pub(super) fn named(
     conn: &mut AnyConn,
     names: impl IntoIterator<Item = impl AsRef<str>>,
@@ -262,7 +262,7 @@ pub(super) fn named(
     Ok(rows.into_iter().map(limit_of).collect())
 }
 
-/// Reads the limits that are closed until this time or later, or were.
+/// Reads the limits whose `closed_until` is at or after `time`.
 fn closed_after(conn: &mut AnyConn, time: f64) -> QueryResult<Vec<Limit>> {
     let closed = leasehold_limits::table.filter(leasehold_limits::closed_until.ge(time));
     Ok(closed.load::<Row>(conn)?.into_iter().map(limit_of).collect())

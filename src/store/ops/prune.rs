@@ -148,7 +148,7 @@ impl Prune {
     }
 }
 
-/// Gives the connection a large cache for a series of transactions, or with a `size` the former one. Returns the previous size.
+/// Sets the connection's cache to `size`, or to [`LARGE_CACHE`] for `None`. Returns the previous size.
 pub(crate) fn resize_cache(size: Option<i32>) -> impl Query<Output = i32> {
     query("resize the cache", move |conn| swap_cache_size(conn, size.unwrap_or(LARGE_CACHE)))
 }

@@ -1,6 +1,6 @@
 //! The `UPDATE` of a task's status.
 //!
-//! It is written by hand because every task runs it twice. Diesel's builder takes longer to spell it out than SQLite to run it.
+//! It is written by hand because every task runs it twice. Diesel takes longer to build it than SQLite takes to run it.
 
 use std::borrow::Cow;
 
