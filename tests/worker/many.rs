@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::bench::{Bench, Worker, command, on_engines, on_sqlite};
+use crate::bench::{Bench, Worker, command, on_engines, on_postgres, on_sqlite};
 use crate::machine::{children, count, is_alive};
-use crate::polling::{PATIENCE, until};
+use crate::polling::{PATIENCE, check, until};
 
 const AT_ONCE: usize = 16;
 
@@ -137,6 +137,31 @@ fn many_short_tasks_leak_nothing() {
 }
 
 /// The test kills the fork server up to three times while it starts guardians.
+#[test]
+fn claims_and_completions_do_not_scan_a_table_without_statistics() {
+    const RUN: usize = 20;
+    const WAITING: usize = 1000;
+    on_postgres(|bench| {
+        let mut elsewhere = command("true", &[]);
+        elsewhere.required_capabilities.push("elsewhere".into());
+        bench.submit(&elsewhere);
+        bench.place.raw().run("ALTER TABLE schedule_runs SET (autovacuum_enabled = off)");
+        bench.submit_all(&vec![elsewhere; WAITING]);
+        bench.submit_all(&vec![command("true", &[]); RUN]);
+        bench.work(&["--until-empty", "-j", "1"]);
+        let counted = |column: &str| -> usize {
+            let sql = format!(
+                "SELECT {column}::text AS value FROM pg_stat_user_tables WHERE relid = 'schedule_runs'::regclass"
+            );
+            bench.texts(&sql)[0].parse().unwrap()
+        };
+        // The server adds up what a connection has done when the connection ends.
+        until(|| check(counted("n_tup_upd") >= 2 * RUN, "the worker is not counted yet"));
+        let scanned = counted("seq_tup_read");
+        assert!(scanned < RUN * WAITING / 2, "{scanned} rows were scanned");
+    });
+}
+
 #[test]
 fn guardians_survive_a_kill_of_their_fork_server() {
     on_sqlite(|bench| {

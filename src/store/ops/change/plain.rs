@@ -65,7 +65,8 @@ pub struct Made {
 }
 
 /// The lateral queries find each task by its key. A join might read a whole table instead. PostgreSQL cannot look into the first
-/// array, because a subquery returns it. Otherwise it would make a new plan for each number of changes.
+/// array, because a subquery returns it. Otherwise it would make a new plan for each number of changes. The limit removes no row,
+/// but makes the planner expect only one. For more, the update would scan a table of some thousand tasks.
 ///
 /// Locked tasks are left out, so that nobody waits for them. So are tasks whose end needs more than this: a notification, or a
 /// row in lionagi's Studio. They are changed one by one. A trigger may still wait for a lock. The timeout is set here too, since
@@ -82,6 +83,7 @@ static SQL: LazyLock<String> = LazyLock::new(|| {
   ) AS a (run_id, transition_id, moment, owner, machine, lease, attempt, code, summary, ended_by,
     core_dumped, user_seconds, system_seconds, max_rss_kib, leftovers, input_tokens, output_tokens, cost_usd,
     host, stdout, stderr)
+  LIMIT (SELECT cardinality($1::text[]))
 ), held AS MATERIALIZED (
   SELECT a.*, a.attempt IS NULL AS is_claim FROM asked AS a CROSS JOIN LATERAL (
     SELECT FROM schedule_runs AS r WHERE r.id = a.run_id AND CASE WHEN a.attempt IS NULL
