@@ -95,6 +95,26 @@ fn another_programs_database_is_foreign_in_either_journal_mode() {
 }
 
 #[test]
+fn the_log_of_another_programs_database_is_neither_merged_nor_deleted() {
+    for last_step in ["SELECT 1", "PRAGMA wal_checkpoint(TRUNCATE)"] {
+        let (open_one, place) = (Place::new(Engine::Sqlite), Place::new(Engine::Sqlite));
+        let mut raw = open_one.raw();
+        raw.run("PRAGMA journal_mode = WAL; CREATE TABLE users (id INTEGER)");
+        raw.run(last_step);
+        // The copy looks as if its program had been killed.
+        let file = |place, suffix| format!("{}{suffix}", path(place).display());
+        let contents = ["", "-wal"].map(|suffix| {
+            std::fs::copy(file(&open_one, suffix), file(&place, suffix)).unwrap();
+            (file(&place, suffix), std::fs::read(file(&place, suffix)).unwrap())
+        });
+        assert!(matches!(open(&place, Mode::Write), Err(StoreError::Foreign { .. })));
+        for (name, before) in contents {
+            assert!(std::fs::read(&name).unwrap() == before, "{name} after {last_step}");
+        }
+    }
+}
+
+#[test]
 fn a_directory_is_not_opened_as_a_database() {
     let place = Place::new(Engine::Sqlite);
     std::fs::create_dir(path(&place)).unwrap();

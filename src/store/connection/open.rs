@@ -23,7 +23,7 @@ use crate::store::error::{StoreError, one_line};
 use crate::store::files::admission::admit;
 use crate::store::files::pin::Pin;
 use crate::store::files::{
-    JOURNAL, WAL, beside, detach_log, resolve, sync_directory_of, take_turn,
+    JOURNAL, WAL, beside, detach_log, has_data, resolve, sync_directory_of, take_turn,
 };
 use crate::store::inspect::{Inspection, Verdict};
 use crate::store::migrate::{migrate, with_migration_lock};
@@ -120,20 +120,25 @@ fn inspect(
     }
 }
 
-/// Inspects a store that other programs use, on a connection that can write. Each connection parses the whole schema, which
-/// takes longer than a submit. Returns nothing unless the store is ready.
+/// Inspects a store on a connection that can write. Each connection parses the whole schema, which takes longer than a submit.
+/// Returns nothing unless the store is ready.
 fn open_if_ready(path: &Path, shown: &str) -> Option<AnyConn> {
-    let log = beside(&fs::canonicalize(path).ok()?, WAL);
+    let resolved = fs::canonicalize(path).ok()?;
     let is_writable = rustix::fs::access(path, rustix::fs::Access::WRITE_OK).is_ok();
-    if !(is_writable && log.exists() && is_database_file(path, shown).ok()?) {
+    // A connection that can write would roll a journal back.
+    let has_journal = beside(&resolved, JOURNAL).exists();
+    if !is_writable || has_journal || !is_database_file(path, shown).ok()? {
         return None;
     }
+    let log = beside(&resolved, WAL);
+    let had_log = log.exists();
     let mut conn = connect_sqlite(path, shown, "rw").ok()?;
     if matches!(read_verdict(&mut conn, shown), Ok(Verdict::Ready)) {
         return Some(conn);
     }
-    // If this connection were the last to close, it would merge the log into a database that must stay untouched.
-    let mut reader = connect_sqlite(path, shown, "ro");
+    // The last connection to close merges the log and deletes it. Only an empty log that this one has created may go.
+    let keeps_log = had_log || has_data(&log);
+    let mut reader = keeps_log.then(|| connect_sqlite(path, shown, "ro").ok()).flatten();
     let _ = reader.as_mut().map(|reader| reader.batch_execute("PRAGMA schema_version"));
     drop(conn);
     None
