@@ -404,7 +404,7 @@ impl Queue {
                 let own = RetryOptions { not_before, expires, priority, ..RetryOptions::default() };
                 new.settings.when = options.when(own.when(old));
                 new.app.idempotency_key = options.key.clone().or(new.app.idempotency_key);
-                let new = self.resolved(new, &HashSet::new(), &mut HashSet::new()).await?;
+                self.resolve(&mut new, &HashSet::new(), &mut HashSet::new()).await?;
                 if is_new { self.shared.checked(new)? } else { self.shared.rechecked(new)? }
             }
             None => {

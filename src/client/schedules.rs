@@ -95,7 +95,7 @@ impl Queue {
         let mut task = self.with_base(task, &Default::default(), &mut Default::default()).await?;
         // Each run finds its own base.
         task.settings.worktree.iter_mut().for_each(|worktree| worktree.origin = None);
-        let task = self.resolved(task, &Default::default(), &mut Default::default()).await?;
+        self.resolve(&mut task, &Default::default(), &mut Default::default()).await?;
         let row = self.schedule_row(schedule, self.shared.checked(task)?)?;
         let name = row.name.clone();
         match self.write(AddSchedule(row)).await? {

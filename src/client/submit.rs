@@ -46,17 +46,34 @@ pub const MOST_TOGETHER: usize = 10_000;
 /// The most tasks that share a transaction otherwise. In a worker the renewals of leases wait for it.
 const SHARED: usize = 1000;
 const SHARED_IN_WORKER: usize = 250;
+/// The size of the first of several transactions. The store is idle while its tasks are checked.
+const FIRST_SHARED: usize = 250;
 
 /// Whether the store is private. Finding that out costs more than all other checks of a task, so one call does it once.
 pub(super) type Privacy = OnceLock<Result<(), String>>;
 
-/// What the earlier tasks of one call have looked up.
-#[derive(Default)]
+/// What the tasks of one call share, so that it is looked up only once.
 struct Known {
+    rules: SubmitRules,
+    privacy: Privacy,
+    admitted: Admitted,
     limits: HashSet<String>,
     origins: Origins,
     /// Ids for the next tasks. They are sorted, so each transaction touches only a small part of the indexes.
     ids: std::vec::IntoIter<String>,
+}
+
+impl Known {
+    fn new(config: &Config) -> Known {
+        Known {
+            rules: config.submit_rules(),
+            privacy: Privacy::new(),
+            admitted: Admitted::default(),
+            limits: HashSet::new(),
+            origins: Origins::default(),
+            ids: Vec::new().into_iter(),
+        }
+    }
 }
 
 impl Queue {
@@ -67,9 +84,9 @@ impl Queue {
     /// [`Error::Submit`] and [`Error::Settings`] for a task that breaks a rule, [`Error::KeyTaken`] if its key belongs to
     /// another task. Nothing was stored then.
     pub async fn submit(&self, task: impl Into<NewTask>) -> Result<String, Error> {
-        let task = task.into().after_base();
-        let task = self.prepared(task, &HashSet::new(), &mut Known::default()).await?;
-        self.store_one(&Arc::new(self.shared.checked(task)?)).await
+        let (task, mut known) = (task.into().after_base(), Known::new(self.config()));
+        let submit = self.prepared(task, &HashSet::new(), &mut known).await?;
+        self.store_one(&Arc::new(submit)).await
     }
 
     /// Stores tasks, each for itself. Returns the id of each, or why it has none, in the order of the tasks.
@@ -77,18 +94,16 @@ impl Queue {
     /// If the store cannot be written, that is the answer for all remaining tasks.
     pub async fn submit_all(&self, tasks: Vec<NewTask>) -> Vec<Result<String, Error>> {
         let (mut answers, mut fault) = (Vec::with_capacity(tasks.len()), None::<StoreError>);
-        let tasks: Vec<NewTask> = tasks.into_iter().map(NewTask::after_base).collect();
-        let mut known = Known::default();
+        let mut known = Known::new(self.config());
         let size = if self.shared.wake.is_some() { SHARED_IN_WORKER } else { SHARED };
-        let awaited: HashSet<String> =
-            tasks.iter().flat_map(|task| &task.after).map(|after| after.task_id.clone()).collect();
-        let names = tasks.iter().filter_map(|task| task.settings.name.clone());
-        let names: HashSet<String> = names.filter(|name| awaited.contains(name)).collect();
+        let names = awaited_names(&tasks);
+        let mut first = size;
         if tasks.len() > size {
             known.ids = self.shared.ids.sorted_task_ids(tasks.len()).into_iter();
+            first = FIRST_SHARED;
         }
-        let mut tasks = tasks.into_iter();
-        let mut checked = self.check_each(tasks.by_ref().take(size), &names, &mut known).await;
+        let mut tasks = tasks.into_iter().map(NewTask::after_base);
+        let mut checked = self.check_each(tasks.by_ref().take(first), &names, &mut known).await;
         while !checked.is_empty() {
             // The next tasks are checked while these are stored.
             let next = self.check_each(tasks.by_ref().take(size), &names, &mut known);
@@ -108,7 +123,7 @@ impl Queue {
     ) -> Vec<Result<Arc<Submit>, Error>> {
         let mut checked = Vec::new();
         for task in tasks {
-            let task = match task.after.iter().find(|after| names.contains(&after.task_id)) {
+            let submit = match task.after.iter().find(|after| names.contains(&after.task_id)) {
                 // An older task may have the same name.
                 Some(After { task_id, .. }) => Err(InvalidArgument {
                     what: "a task",
@@ -116,12 +131,9 @@ impl Queue {
                     rule: "submit all of them in one transaction, as --atomic does",
                 }
                 .into()),
-                None => self.prepared(task, &HashSet::new(), known).await,
+                None => self.prepared(task, &HashSet::new(), known).await.map(Arc::new),
             };
-            let with_id =
-                |submit: Submit| Submit { id: known.ids.next().unwrap_or(submit.id), ..submit };
-            checked
-                .push(task.and_then(|task| self.shared.checked(task)).map(with_id).map(Arc::new));
+            checked.push(submit);
         }
         checked
     }
@@ -168,13 +180,12 @@ impl Queue {
             return Err(InvalidArgument { what: "a batch", given, rule }.into());
         }
         let (mut submits, mut refused) = (Vec::with_capacity(of), Vec::new());
-        let (mut keys, mut known) = (HashMap::new(), Known::default());
+        let (mut keys, mut known) = (HashMap::new(), Known::new(self.config()));
         let names: Vec<Option<String>> =
             tasks.iter().map(|task| task.settings.name.clone()).collect();
         let named = names.iter().flatten().cloned().collect();
         for (place, task) in tasks.into_iter().enumerate() {
-            let task = self.prepared(task.after_base(), &named, &mut known).await;
-            let submit = task.and_then(|task| self.shared.checked(task));
+            let submit = self.prepared(task.after_base(), &named, &mut known).await;
             match submit.and_then(|submit| not_twice(&mut keys, place, submit)) {
                 Ok(submit) => submits.push(submit),
                 Err(error) => refused.push((place, error)),
@@ -211,27 +222,39 @@ impl Queue {
         Ok(Submitter { queue: self.clone(), store_id: self.read(store_id()).await? })
     }
 
-    /// Looks up everything that a new task refers to. `names` are those of the tasks in the same batch.
+    /// Looks up everything that a new task refers to, checks it and gives it an id. `names` are those of the tasks in the same
+    /// batch.
     async fn prepared(
         &self,
-        task: NewTask,
+        mut task: NewTask,
         names: &HashSet<String>,
         known: &mut Known,
-    ) -> Result<NewTask, Error> {
-        let task = self.with_base(task, names, &mut known.origins).await?;
-        self.resolved(task, names, &mut known.limits).await
+    ) -> Result<Submit, Error> {
+        if task.settings.worktree.is_some() {
+            task = Box::pin(self.with_base(task, names, &mut known.origins)).await?;
+        }
+        self.resolve(&mut task, names, &mut known.limits).await?;
+        let Shared { clock, ids, .. } = &*self.shared;
+        self.shared.check_privacy(&task, &known.privacy)?;
+        let mut submit = checked_without_ids(task, &known.rules, &mut known.admitted, clock.now())?;
+        submit.id = known.ids.next().unwrap_or_else(|| ids.task_id());
+        // Only a task that waits begins with a transition. An id costs a system call.
+        if submit.waits() {
+            submit.transition_id = ids.transition_id();
+        }
+        Ok(submit)
     }
 
     /// Adds the submitter, replaces the names of dependencies by their ids, and checks that the limits exist. Names of tasks
     /// in the same batch, listed in `names`, do not change. `known` collects the limits that were found.
-    pub(super) async fn resolved(
+    pub(super) async fn resolve(
         &self,
-        mut task: NewTask,
+        task: &mut NewTask,
         names: &HashSet<String>,
         known: &mut HashSet<String>,
-    ) -> Result<NewTask, Error> {
+    ) -> Result<(), Error> {
         sizes::check_labels(&task.app.required_capabilities)?;
-        self.sign(&mut task);
+        self.sign(task);
         for after in &mut task.after {
             if names.contains(&after.task_id) {
                 continue;
@@ -245,7 +268,7 @@ impl Queue {
                 },
             }
         }
-        task.after = each_once(task.after);
+        task.after = each_once(std::mem::take(&mut task.after));
         let uses: Vec<&str> = task
             .app
             .required_capabilities
@@ -258,7 +281,7 @@ impl Queue {
             self.check_limits(&uses).await?;
             known.extend(uses.into_iter().map(str::to_owned));
         }
-        Ok(task)
+        Ok(())
     }
 
     /// Records this identity as the submitter, unless the task has one.
@@ -507,6 +530,15 @@ pub(super) fn checked_without_ids(
         sizes::check(&spec, &settings, stdin.as_deref(), &rules)?;
     }
     Ok(Submit { spec, settings, stdin, id: String::new(), at, transition_id: String::new(), after })
+}
+
+/// The names of those tasks for which another one of them waits.
+fn awaited_names(tasks: &[NewTask]) -> HashSet<String> {
+    let after = tasks.iter().flat_map(|task| &task.after).map(|after| after.task_id.as_str());
+    let bases = tasks.iter().filter_map(|task| task.settings.base_task());
+    let awaited: HashSet<&str> = after.chain(bases).collect();
+    let names = tasks.iter().filter_map(|task| task.settings.name.as_deref());
+    names.filter(|name| awaited.contains(name)).map(str::to_owned).collect()
 }
 
 /// Merges entries that name the same task.

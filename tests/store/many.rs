@@ -7,7 +7,7 @@ use leasehold::domain::task::TaskApplication;
 use leasehold::{Config, Error};
 use serde_json::json;
 
-use crate::kit::count;
+use crate::kit::{count, one};
 use crate::places::{Db, Engine, Place, engines};
 
 fn task(n: usize) -> NewTask {
@@ -48,7 +48,8 @@ fn answers_are_in_the_order_of_tasks_and_a_thousand_tasks_share_a_transaction() 
         tasks[8].stdin = Some(b"input".to_vec());
         tasks[9].settings.when.not_before = Some(1e12);
         let answers = queue.submit_all(&tasks);
-        assert_eq!(*writes.lock().unwrap(), ["submit tasks"; 3]);
+        // The first transaction has only 250.
+        assert_eq!(*writes.lock().unwrap(), ["submit tasks"; 4]);
         assert_eq!(answers.len(), tasks.len());
         for (n, answer) in answers.iter().enumerate() {
             match answer {
@@ -67,6 +68,32 @@ fn answers_are_in_the_order_of_tasks_and_a_thousand_tasks_share_a_transaction() 
         assert_eq!(count(&mut raw, "schedule_runs"), 2495);
         assert_eq!(count(&mut raw, "leasehold_tasks WHERE stdin IS NOT NULL"), 1);
         assert!(queue.submit_all(&[]).is_empty());
+    }
+}
+
+#[test]
+fn a_task_is_stored_the_same_alone_and_among_others() {
+    const ROW: &str = "SELECT '|' || action_args || '|' || required_capabilities || '|' || coalesce(library_ref, 'none') || '|'
+        || settings || '|' || coalesce(variables || '', 'none') || '|' || name || '|' || expires_at AS value
+        FROM schedule_runs JOIN leasehold_tasks ON task_id = id";
+    for engine in engines() {
+        let place = Place::new(engine);
+        let (queue, _) = queue(&place);
+        let (plain, mut awkward) = (task(1), task(2));
+        let text = "\"é\\ 🙂\n'; -- \\u0041";
+        awkward.app.args.insert("text".into(), json!([text, "\0", 0.1, 1e300]).into());
+        awkward.app.library_ref = Some(text.into());
+        awkward.settings.env.insert("VALUE".into(), text.into());
+        let mut tasks = [plain, awkward];
+        for task in &mut tasks {
+            task.settings.name = Some("same".into());
+            task.settings.when.expires = Some(4e9 + 0.125);
+        }
+        let row = |id: &String| one(&mut place.raw(), &format!("{ROW} WHERE id = '{id}'"));
+        for (task, id) in tasks.iter().zip(queue.submit_together(&tasks).unwrap()) {
+            let alone = queue.submit_together(std::slice::from_ref(task)).unwrap();
+            assert_eq!(row(&id), row(&alone[0]));
+        }
     }
 }
 

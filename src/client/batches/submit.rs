@@ -61,8 +61,8 @@ impl Queue {
     }
 
     async fn checked_batch(&self, mut batch: NewBatch) -> Result<SubmitBatch, Error> {
-        let template = batch.template.clone().after_base();
-        batch.template = self.resolved(template, &HashSet::new(), &mut HashSet::new()).await?;
+        batch.template = batch.template.clone().after_base();
+        self.resolve(&mut batch.template, &HashSet::new(), &mut HashSet::new()).await?;
         let (id, now) = (self.shared.ids.task_id(), self.shared.clock.now());
         let row = Queue::batch_row(&mut batch, &self.shared.config, id, now)?;
         let key = batch.template.app.idempotency_key.take();

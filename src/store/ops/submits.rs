@@ -18,7 +18,6 @@ use crate::store::engine::{AnyConn, Evidence, Operation, on};
 use crate::store::schema::{leasehold_keys, leasehold_tasks, schedule_runs};
 use diesel::prelude::*;
 use diesel::sql_query;
-use serde_json::json;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -281,7 +280,7 @@ impl Submit {
         let variables = self.variables().map(JsonText);
         let more = (
             leasehold_tasks::task_id.eq(&self.id),
-            leasehold_tasks::settings.eq(JsonText(self.settings.without_values().text())),
+            leasehold_tasks::settings.eq(JsonText(self.stored_settings())),
             leasehold_tasks::variables.eq(variables),
             leasehold_tasks::stdin.eq(self.stdin.as_deref()),
             leasehold_tasks::lease_expiries.eq(0),
@@ -310,6 +309,14 @@ impl Submit {
     /// Whether it has a row in `leasehold_tasks`.
     fn has_settings(&self) -> bool {
         !self.settings.is_empty() || self.stdin.is_some() || !self.after.is_empty()
+    }
+
+    /// The settings without the values of variables, which have their own column.
+    fn stored_settings(&self) -> String {
+        match self.settings.env.is_empty() {
+            true => self.settings.text(),
+            false => self.settings.without_values().text(),
+        }
     }
 
     pub(crate) fn variables(&self) -> Option<String> {
@@ -418,11 +425,11 @@ fn insert_on_sqlite(conn: &mut SqliteConnection, submits: &[&Submit]) -> QueryRe
     const TASKS: &str = "INSERT INTO schedule_runs (trigger_context, status, chain_depth, id, action_kind, action_args, fired_at,
   created_at, queued_at, concurrency_key, required_capabilities, execution_target, library_ref, library_content_hash)
 SELECT '{}', 'queued', 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 3, value ->> 4, value ->> 5, value ->> 6,
-  value ->> 7, value ->> 8, value ->> 9 FROM json_each(?)";
+  value ->> 7, value ->> 8, value ->> 9 FROM jsonb_each(?)";
     const SETTINGS: &str = "INSERT INTO leasehold_tasks (lease_expiries, failures, task_id, settings, variables, expires_at, name,
   named_at, not_after, submitter)
-SELECT 0, 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, value ->> 5, value ->> 3, value ->> 6 FROM json_each(?)";
-    let task = |submit: &&Submit| {
+SELECT 0, 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, value ->> 5, value ->> 3, value ->> 6 FROM jsonb_each(?)";
+    let tasks = submits.iter().map(|submit| {
         let Submit { spec, settings, id, at, .. } = submit;
         let needs = &spec.required_capabilities;
         let place = place_in_queue(settings.when.place(*at), needs);
@@ -430,23 +437,21 @@ SELECT 0, 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, va
         let library = (&spec.library_ref, &spec.library_content_hash);
         let target = &spec.execution_target;
         let key = &spec.concurrency_key;
-        json!([id, spec.action_kind, args, at, place, key, needs, target, library.0, library.1])
-    };
-    let more = |submit: &&Submit| {
+        (id, &spec.action_kind, args, at, place, key, needs, target, library.0, library.1)
+    });
+    sql_query(TASKS).bind::<Text, _>(json_array(tasks)?).execute(conn)?;
+    let more = submits.iter().filter(|submit| submit.has_settings()).map(|submit| {
         let Submit { settings, id, at, .. } = submit;
-        let text = settings.without_values().text();
         let named_at = settings.name.as_ref().map(|_| at);
         let TaskSettings { when, name, submitter, .. } = settings;
-        json!([id, text, submit.variables(), when.expires, name, named_at, submitter])
-    };
-    let tasks: serde_json::Value = submits.iter().map(task).collect();
-    sql_query(TASKS).bind::<Text, _>(tasks.to_string()).execute(conn)?;
-    let more: Vec<_> = submits.iter().filter(|submit| submit.has_settings()).map(more).collect();
-    if more.is_empty() {
-        return Ok(());
-    }
-    let more = serde_json::Value::from(more).to_string();
-    sql_query(SETTINGS).bind::<Text, _>(more).execute(conn).map(drop)
+        (id, submit.stored_settings(), submit.variables(), when.expires, name, named_at, submitter)
+    });
+    sql_query(SETTINGS).bind::<Text, _>(json_array(more)?).execute(conn).map(drop)
+}
+
+fn json_array(rows: impl Iterator<Item = impl serde::Serialize>) -> QueryResult<String> {
+    serde_json::to_string(&rows.collect::<Vec<_>>())
+        .map_err(|error| diesel::result::Error::SerializationError(error.into()))
 }
 
 /// PostgreSQL gets an array for each column.
@@ -475,8 +480,7 @@ FROM new WHERE settings IS NOT NULL";
     let place = |submit: &&Submit| {
         place_in_queue(submit.settings.when.place(submit.at), &submit.spec.required_capabilities)
     };
-    let settings =
-        |submit: &&Submit| submit.has_settings().then(|| submit.settings.without_values().text());
+    let settings = |submit: &&Submit| submit.has_settings().then(|| submit.stored_settings());
     let insert = sql_query(SQL)
         .bind::<Array<Text>, _>(column!(|submit| submit.id.as_str()))
         .bind::<Array<Text>, _>(column!(|submit| submit.spec.action_kind.as_str()))
