@@ -1,4 +1,4 @@
-//! Rebuilds the crate when its embedded migrations change, and identifies the commit that is built.
+//! Rebuilds the crate when its embedded migrations change, identifies the commit that is built, and chooses linker options.
 
 use std::path::Path;
 use std::process::Command;
@@ -14,6 +14,29 @@ fn main() {
     let suffix = if commit.is_empty() { String::new() } else { format!(" ({commit:.7})") };
     println!("cargo:rustc-env=BUILD_VERSION={}{suffix}", env!("CARGO_PKG_VERSION"));
     println!("cargo:rustc-env=BUILD_COMMIT_TIME={time}");
+    if packs_relocations() {
+        // The program becomes 2 MB smaller and starts faster. A linker that lacks the option ignores it.
+        println!("cargo:rustc-link-arg-bins=-Wl,-z,pack-relative-relocs");
+    }
+}
+
+/// Only an optimized build for this machine does, since the program then needs glibc 2.36.
+fn packs_relocations() -> bool {
+    let variable = |name| env::var(name).unwrap_or_default();
+    if variable("PROFILE") != "release" {
+        return false;
+    }
+    println!("cargo:rerun-if-env-changed=LEASEHOLD_PORTABLE");
+    variable("LEASEHOLD_PORTABLE").is_empty()
+        && variable("TARGET") == variable("HOST")
+        && variable("CARGO_CFG_TARGET_ENV") == "gnu"
+        && glibc_version() >= Some((2, 36))
+}
+
+fn glibc_version() -> Option<(u32, u32)> {
+    let version = output_of("getconf", &["GNU_LIBC_VERSION"])?;
+    let mut numbers = version.strip_prefix("glibc ")?.split('.').map(str::parse);
+    Some((numbers.next()?.ok()?, numbers.next()?.ok()?))
 }
 
 /// The commit that `cargo package` has recorded.
@@ -28,14 +51,14 @@ fn checked_out_commit() -> Option<String> {
     if !Path::new(".git").exists() {
         return None;
     }
-    let paths = git(&["rev-parse", "--git-path", "HEAD", "--git-path", "logs/HEAD"])?;
+    let paths = output_of("git", &["rev-parse", "--git-path", "HEAD", "--git-path", "logs/HEAD"])?;
     for path in paths.lines().filter(|path| Path::new(path).exists()) {
         println!("cargo:rerun-if-changed={path}");
     }
-    git(&["log", "-1", "--no-show-signature", "--format=%H %ct"])
+    output_of("git", &["log", "-1", "--no-show-signature", "--format=%H %ct"])
 }
 
-fn git(arguments: &[&str]) -> Option<String> {
-    let output = Command::new("git").args(arguments).output().ok()?;
+fn output_of(program: &str, arguments: &[&str]) -> Option<String> {
+    let output = Command::new(program).args(arguments).output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }

@@ -28,11 +28,12 @@ pub(crate) fn find(
     let mut refused = None;
     for candidate in candidates(program, path) {
         let here = from(cwd, &candidate);
-        if here.is_dir() {
+        let Ok(file) = here.metadata() else { continue };
+        if file.is_dir() {
             refused.get_or_insert(SpawnFault::ProgramIsADirectory(candidate));
         } else if access(&here, Access::EXEC_OK).is_ok() {
             return Ok(candidate);
-        } else if here.exists() {
+        } else {
             refused.get_or_insert(SpawnFault::ProgramNotExecutable(candidate));
         }
     }

@@ -90,3 +90,11 @@ pub fn skip_memory_statistics() {
     // SAFETY: this option takes one number. Once SQLite is in use, the call fails and changes nothing.
     unsafe { libsqlite3_sys::sqlite3_config(libsqlite3_sys::SQLITE_CONFIG_MEMSTATUS, 0_i32) };
 }
+
+/// Stops SQLite from locking a connection for each call. Other code of a host may share its connections between threads, so only
+/// the program does this. Call it before any thread is started.
+pub fn skip_connection_locks() {
+    // SAFETY: this option takes no argument, and no type of this crate lets two threads use a connection at once. Once SQLite is
+    // in use, the call fails and changes nothing.
+    unsafe { libsqlite3_sys::sqlite3_config(libsqlite3_sys::SQLITE_CONFIG_MULTITHREAD) };
+}
