@@ -104,10 +104,10 @@ fn a_task_has_only_its_own_usage_and_locks() {
         };
         until(|| {
             let needs = ["--needs", "gpu-exclusive"];
-            let large = submit(bench, &needs, "dd if=/dev/zero of=/dev/null bs=32M count=1");
+            let large = submit(bench, &needs, "dd if=/dev/zero of=/dev/null bs=48M count=1");
             let small = submit(bench, &[], "ls -l /proc/$PPID/fd");
             bench.work(&["--until-empty", "-j", "1", "--advertise", "gpu-exclusive"]);
-            assert!(memory(&large) > 32 << 10 && memory(&small) < 32 << 10);
+            assert!(memory(&large) > 48 << 10 && memory(&small) < 48 << 10);
             let open = printed(bench, &["log", &small]);
             assert!(open.contains(&small), "{open}");
             assert!(!open.contains(&large) && !open.contains("gpu-exclusive"), "{open}");
