@@ -84,8 +84,6 @@ fn a_task_that_cannot_start_fails_with_the_reason() {
         let gone = bench.file("gone");
         let plain = TaskSettings::default();
         let long = "x".repeat(131_072);
-        let longest = vec!["x".repeat(131_071); 40];
-        let longest: Vec<&str> = longest.iter().map(String::as_str).collect();
         let cases = [
             (
                 command("sh", &["-c", "true", &long]),
@@ -98,7 +96,7 @@ fn a_task_that_cannot_start_fails_with_the_reason() {
                 "LaunchError: argument 2 contains a NUL byte",
             ),
             (
-                command("sh", &longest),
+                command("sh", &["LONGEST"]),
                 plain.clone(),
                 "arguments and variables are too long for the kernel",
             ),
@@ -118,6 +116,12 @@ fn a_task_that_cannot_start_fails_with_the_reason() {
                 bench.queue().submit_task_with(app, settings.clone(), None).unwrap()
             })
             .collect();
+        // A busy debug build can take longer to encode these than PostgreSQL lets a transaction be idle.
+        let longest = vec![format!("\"{}\"", "x".repeat(131_071)); 40].join(", ");
+        bench.place.raw().run(&format!(
+            r#"UPDATE schedule_runs SET action_args = '{{"action_command": "sh", "action_command_args": [{longest}]}}'
+               WHERE CAST(action_args AS TEXT) LIKE '%LONGEST%'"#
+        ));
         let mut program = bench.program(["worker", "--until-empty"]);
         program.env("PATH", &bin);
         Worker::start(program, bench.log_file()).leaves_with(0);
