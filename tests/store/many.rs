@@ -7,7 +7,7 @@ use leasehold::domain::task::TaskApplication;
 use leasehold::{Config, Error};
 use serde_json::json;
 
-use crate::kit::{count, one};
+use crate::kit::count;
 use crate::places::{Db, Engine, Place, engines};
 
 fn task(n: usize) -> NewTask {
@@ -89,7 +89,9 @@ fn a_task_is_stored_the_same_alone_and_among_others() {
             task.settings.name = Some("same".into());
             task.settings.when.expires = Some(4e9 + 0.125);
         }
-        let row = |id: &String| one(&mut place.raw(), &format!("{ROW} WHERE id = '{id}'"));
+        // One NULL would make both sides NULL, and so equal.
+        let row =
+            |id: &String| place.raw().texts(&format!("{ROW} WHERE id = '{id}'")).remove(0).unwrap();
         for (task, id) in tasks.iter().zip(queue.submit_together(&tasks).unwrap()) {
             let alone = queue.submit_together(std::slice::from_ref(task)).unwrap();
             assert_eq!(row(&id), row(&alone[0]));

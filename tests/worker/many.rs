@@ -136,7 +136,6 @@ fn many_short_tasks_leak_nothing() {
     });
 }
 
-/// The test kills the fork server up to three times while it starts guardians.
 #[test]
 fn claims_and_completions_do_not_scan_a_table_without_statistics() {
     const RUN: usize = 20;
@@ -162,6 +161,7 @@ fn claims_and_completions_do_not_scan_a_table_without_statistics() {
     });
 }
 
+/// The test kills the fork server up to three times while it starts guardians.
 #[test]
 fn guardians_survive_a_kill_of_their_fork_server() {
     on_sqlite(|bench| {
