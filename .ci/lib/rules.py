@@ -13,6 +13,7 @@ STATUS_RULE = "Only change.rs writes a status"
 # The rule, the files that it covers, and the forbidden pattern.
 PATTERNS = [
     ("Only src/store uses Diesel", r"src/(?!store/).*\.rs", r"\bdiesel(_migrations)?::"),
+    ("The store uses its own prelude", r"src/store/(?!prelude\.rs).*\.rs", r"\bdiesel::prelude\b"),
     (
         "Only src/actors, src/runtime and src/server use actix",
         r"src/(?!(actors|runtime|server)/).*\.rs",

@@ -11,6 +11,7 @@ from rules import PATTERNS, violations
 OPS = "src/store/ops/leases.rs"
 BROKEN = [
     ("Diesel", "src/cli/a.rs", "use diesel::prelude::*;"),
+    ("prelude", OPS, "use diesel::prelude::*;"),
     ("Queue", "src/server/a.rs", "use leasehold::store::{Run, ops};"),
     ("Queue", "src/cli/commands/a.rs", "queue\n    .read(query)"),
     ("commands", "src/cli/args/a.rs", "use crate::cli::commands::add;"),

@@ -42,6 +42,15 @@ pub(crate) struct Input<Q, B> {
     pub headers: HeaderMap,
 }
 
+impl<Q: DeserializeOwned, B: DeserializeOwned> Input<Q, B> {
+    fn read(web: Arc<Web>, request: &HttpRequest, body: &[u8]) -> Result<Self, Problem> {
+        let (query, body) = (parse_query(request.query_string())?, parse_body(body)?);
+        // Only some paths have one. This undoes the %XX of names such as `build/x86`.
+        let name = request.match_info().load::<String>().unwrap_or_default();
+        Ok(Input { web, name, query, body, headers: request.headers().clone() })
+    }
+}
+
 impl<Q, B> Input<Q, B> {
     /// The idempotency key of the request.
     pub(crate) fn key(&self) -> Result<Option<String>, Problem> {
@@ -78,7 +87,7 @@ impl Endpoint {
         (method, path): (Method, &'static str),
         scope: Scope,
         about: &'static str,
-        call: impl Fn(Input<Q, B>) -> F + Clone + Send + Sync + 'static,
+        call: impl Fn(Input<Q, B>) -> F + Send + Sync + 'static,
     ) -> Endpoint
     where
         Q: DeserializeOwned + JsonSchema + 'static,
@@ -114,7 +123,7 @@ impl Endpoint {
         scope: Scope,
         about: &'static str,
         media: &'static str,
-        call: impl Fn(Input<Q, B>) -> F + Clone + Send + Sync + 'static,
+        call: impl Fn(Input<Q, B>) -> F + Send + Sync + 'static,
     ) -> Endpoint
     where
         Q: DeserializeOwned + JsonSchema + 'static,
@@ -122,34 +131,10 @@ impl Endpoint {
         F: Future<Output = Result<HttpResponse, Problem>> + 'static,
     {
         let run = move |web, request: HttpRequest, body: Bytes| -> LocalBoxFuture<'static, _> {
-            let call = call.clone();
-            Box::pin(async move {
-                let query = Query::<Q>::from_query(request.query_string()).map_err(|error| {
-                    let words = error.to_string();
-                    let words = words.trim_start_matches("Query deserialize error: ");
-                    Problem::invalid(format!("the query is not valid: {words}"))
-                })?;
-                // An empty body counts as {}. Some Windows tools begin with a byte order mark.
-                let text = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&body);
-                let text = if text.is_empty() { b"{}" } else { text };
-                if text.trim_ascii_start().starts_with(b"[") {
-                    return Err(Problem::invalid("the body is a list: send a JSON object"));
-                }
-                let body = serde_json::from_slice(text).map_err(|error| {
-                    Problem::invalid(format!("the body is not valid: {}", plain(&error)))
-                })?;
-                // Only some paths have one. This undoes the %XX of names such as `build/x86`.
-                let name = request.match_info().load::<String>();
-                let headers = request.headers().clone();
-                call(Input {
-                    web,
-                    name: name.unwrap_or_default(),
-                    query: query.into_inner(),
-                    body,
-                    headers,
-                })
-                .await
-            })
+            match Input::read(web, &request, &body) {
+                Ok(input) => Box::pin(call(input)),
+                Err(problem) => Box::pin(std::future::ready(Err(problem))),
+            }
         };
         Endpoint {
             method,
@@ -308,6 +293,25 @@ pub(crate) fn leave_unread(payload: Payload, response: &HttpResponse) {
             drop(payload);
         });
     }
+}
+
+fn parse_query<Q: DeserializeOwned>(text: &str) -> Result<Q, Problem> {
+    Query::from_query(text).map(Query::into_inner).map_err(|error| {
+        let words = error.to_string();
+        let words = words.trim_start_matches("Query deserialize error: ");
+        Problem::invalid(format!("the query is not valid: {words}"))
+    })
+}
+
+fn parse_body<B: DeserializeOwned>(body: &[u8]) -> Result<B, Problem> {
+    // An empty body counts as {}. Some Windows tools begin with a byte order mark.
+    let text = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body);
+    let text = if text.is_empty() { b"{}" } else { text };
+    if text.trim_ascii_start().starts_with(b"[") {
+        return Err(Problem::invalid("the body is a list: send a JSON object"));
+    }
+    serde_json::from_slice(text)
+        .map_err(|error| Problem::invalid(format!("the body is not valid: {}", plain(&error))))
 }
 
 /// The words of an error, without the place in a text that has only one line.

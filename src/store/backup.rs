@@ -7,7 +7,6 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use diesel::prelude::*;
 use diesel::sql_types::Text;
 use thiserror::Error;
 
@@ -16,6 +15,7 @@ pub use restore::{Restore, Restored};
 use super::connection::open::connect_sqlite;
 use super::engine::query;
 use super::files::{JOURNAL, SHM, WAL, beside, has_data, id_of, resolve};
+use super::prelude::*;
 use super::url::sqlite_uri;
 use super::{AnyConn, Mode, Store, StoreError, StoreUrl};
 use crate::process::disk::found;

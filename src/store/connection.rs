@@ -22,7 +22,7 @@ pub use settings::Mode;
 use self::open::blame_full_disk;
 use super::compat::format1;
 use super::engine::{
-    AnyConn, Evidence, LONGEST_WAIT, Operation, Query, TxError, is_idle, lock_keys, write_tx,
+    AnyConn, Evidence, LONGEST_WAIT, Operation, Query, TxError, Work, is_idle, lock_keys, write_tx,
 };
 use super::error::{
     StoreError, is_connection_lost, is_read_only_session, is_transaction_victim, is_unnamed,
@@ -167,15 +167,27 @@ impl Store {
         operation: &O,
         patience: Duration,
     ) -> Result<O::Output, StoreError> {
-        let result = self.in_transaction(patience, |conn| {
+        let mut output = None;
+        let result = self.in_transaction(patience, &mut |conn| {
             lock_keys(conn, operation.exclusive_keys())?;
-            operation.run(conn)
+            output = Some(operation.run(conn)?);
+            Ok(())
         });
+        let evidence = output.as_ref().and_then(|output| operation.evidence(output));
+        self.conclude(result, evidence, O::NAME)?;
+        output.ok_or(StoreError::Interrupted)
+    }
+
+    /// The answer to the caller of a transaction.
+    fn conclude(
+        &mut self,
+        result: Result<(), TxError<()>>,
+        evidence: Option<Evidence<'_>>,
+        doing: &'static str,
+    ) -> Result<(), StoreError> {
         result.or_else(|error| match error {
-            TxError::AtCommit(error, output) if is_connection_lost(&error) => {
-                self.settle(operation.evidence(&output)).map(|()| output)
-            }
-            error => Err(error.into_fault(&self.url.to_string(), O::NAME)),
+            TxError::AtCommit(error, ()) if is_connection_lost(&error) => self.settle(evidence),
+            error => Err(error.into_fault(&self.url.to_string(), doing)),
         })
     }
 
@@ -184,6 +196,15 @@ impl Store {
     /// # Errors
     /// [`StoreError`] if the store cannot be read.
     pub fn read<Q: Query>(&mut self, query: &Q) -> Result<Q::Output, StoreError> {
+        let mut output = None;
+        self.read_with(query.name(), &mut |conn| {
+            output = Some(query.run(conn)?);
+            Ok(())
+        })?;
+        output.ok_or(StoreError::Interrupted)
+    }
+
+    fn read_with(&mut self, name: &'static str, query: &mut Work<'_>) -> Result<(), StoreError> {
         let result = match self.read_once(query)? {
             Err(error) if is_connection_lost(&error) => self.read_once(query)?,
             result => result,
@@ -199,14 +220,14 @@ impl Store {
             result => result,
         };
         result.map_err(|error| {
-            let error = StoreError::from_diesel(&self.url.to_string(), query.name(), error);
+            let error = StoreError::from_diesel(&self.url.to_string(), name, error);
             blame_full_disk(&self.url, error.while_reading())
         })
     }
 
-    fn read_once<Q: Query>(&mut self, query: &Q) -> Result<QueryResult<Q::Output>, StoreError> {
+    fn read_once(&mut self, query: &mut Work<'_>) -> Result<QueryResult<()>, StoreError> {
         let mut conn = self.take_connection()?;
-        let result = query.run(&mut conn.conn);
+        let result = query(&mut conn.conn);
         if !matches!(&result, Err(error) if is_connection_lost(error)) {
             self.conn = Some(conn);
         }
@@ -228,14 +249,14 @@ impl Store {
     ///
     /// The body runs again after a deadlock or a serialization conflict, and after errors of PostgreSQL that may be
     /// one. If the connection is lost before the commit or is read-only, the body runs once more on a new connection.
-    fn in_transaction<T>(
+    fn in_transaction(
         &mut self,
         patience: Duration,
-        mut body: impl FnMut(&mut AnyConn) -> QueryResult<T>,
-    ) -> Result<T, TxError<T>> {
+        body: &mut Work<'_>,
+    ) -> Result<(), TxError<()>> {
         let (mut tries, mut reconnected, began) = (1, false, Instant::now());
         loop {
-            match self.try_transaction(patience, &mut body) {
+            match self.try_transaction(patience, &mut *body) {
                 Err(TxError::NotBegun(error) | TxError::Undone(error))
                     if (is_connection_lost(&error) || is_read_only_session(&error))
                         && !reconnected =>

@@ -10,10 +10,10 @@ use std::fmt;
 
 use diesel::connection::SimpleConnection;
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::Text;
 
 use super::engine::{AnyConn, Query, query};
+use super::prelude::*;
 
 /// The encoding of a PostgreSQL database that cannot store every character.
 #[derive(Debug, Clone, PartialEq, Eq)]

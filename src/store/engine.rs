@@ -8,10 +8,10 @@ use diesel::connection::{
     AnsiTransactionManager, Connection, SimpleConnection, TransactionManager,
 };
 use diesel::dsl::sql;
-use diesel::query_dsl::RunQueryDsl;
 use diesel::result::{Error as DieselError, QueryResult};
 use diesel::sql_types::Integer;
 
+use super::erased::RunQueryDsl;
 use super::error::StoreError;
 use super::ops::{Made, PlainChange, Submit};
 
@@ -121,6 +121,9 @@ pub trait Query {
     /// An error of the database.
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output>;
 }
+
+/// A query or an operation that keeps its own output. The code around it is then compiled once, not for each of them.
+pub(crate) type Work<'a> = dyn FnMut(&mut AnyConn) -> QueryResult<()> + 'a;
 
 /// Makes a [`Query`] of a function.
 pub(crate) fn query<T, F>(name: &'static str, run: F) -> FnQuery<F>

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::query_builder::QueryFragment;
 use diesel::sql_types::Text;
 use diesel::sqlite::Sqlite;
 
 use super::engine::AnyConn;
 use super::migrations;
+use super::prelude::*;
 use super::schema::{dispatch_outbox, schedule_runs, schema_meta, status_transitions, workers};
 
 /// The newest version of lionagi's schema that this program knows.

@@ -5,13 +5,13 @@
 use std::time::{Duration, Instant};
 
 use diesel::migration::MigrationSource;
-use diesel::prelude::*;
 
 use super::compat::{format1, lock_out_old_releases};
 use super::engine::{AnyConn, LONGEST_WAIT, MultiBackend, TxError, lock_keys, write_tx};
 use super::error::{is_busy, is_transaction_victim};
 use super::inspect::{Inspection, Verdict};
 use super::migrations::{self, CONTRACT};
+use super::prelude::*;
 use super::privileges;
 use super::restored::raise_event_offset;
 

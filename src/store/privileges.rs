@@ -2,10 +2,10 @@
 
 use diesel::connection::SimpleConnection;
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::Text;
 
 use super::engine::AnyConn;
+use super::prelude::*;
 
 /// Lists our tables, quoted. The list is empty on SQLite, which has no roles.
 pub(super) fn tables(conn: &mut AnyConn) -> QueryResult<Vec<String>> {

@@ -8,11 +8,11 @@
 
 use diesel::connection::SimpleConnection;
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Bool, Text};
 
 use super::engine::AnyConn;
 use super::error::NeedsOwner;
+use super::prelude::*;
 
 /// The distance between the restored stamps and the new ones. The old server went on after the dump, and readers have cursors from
 /// that time. Without a gap, new events would get the same ids, and these readers would skip events without an error.

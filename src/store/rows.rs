@@ -2,11 +2,11 @@
 
 use diesel::backend::Backend;
 use diesel::deserialize::{self, FromSql};
-use diesel::prelude::*;
 use diesel::sql_types::{Double, Nullable};
 use serde::Serialize;
 
 use super::columns::JsonText;
+use super::prelude::*;
 use super::schema::{
     dispatch_outbox, leasehold_attempts, leasehold_outputs, leasehold_schedules, leasehold_steps,
     schedule_runs, status_transitions, workers,

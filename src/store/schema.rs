@@ -431,4 +431,5 @@ diesel::allow_tables_to_appear_in_same_query!(
     leasehold_tasks,
     schedule_runs
 );
+diesel::allow_tables_to_appear_in_same_query!(leasehold_dependencies, leasehold_lineage);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_dependencies, schedule_runs);

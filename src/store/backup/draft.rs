@@ -8,7 +8,6 @@ use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::Text;
 
 use super::{BackupError, failed};
@@ -20,6 +19,7 @@ use crate::store::files::{
     JOURNAL, SHM, WAL, beside, directory_of, id_of, sync_directory_of, take_turn,
 };
 use crate::store::inspect::Verdict;
+use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
 use crate::store::{AnyConn, StoreError};
 

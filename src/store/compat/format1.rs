@@ -1,13 +1,13 @@
 //! Format 1, the store of release c796925. Its migrations are no ancestors of today's, so it has a conversion of its own.
 
 use diesel::connection::SimpleConnection;
-use diesel::prelude::*;
 
 pub(crate) use super::in_use::obstacle;
 use crate::domain::json;
 use crate::domain::settings::TaskSettings;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Query};
+use crate::store::engine::{AnyConn, Work};
+use crate::store::prelude::*;
 use crate::store::schema::leasehold_tasks;
 
 /// The migrations that the conversion replaces.
@@ -64,7 +64,7 @@ fn move_variables(conn: &mut AnyConn) -> QueryResult<()> {
 }
 
 /// Runs a query on an unconverted store, through temporary views. They end with `conn`, so they cannot block the conversion.
-pub(crate) fn read<Q: Query>(mut conn: AnyConn, query: &Q) -> QueryResult<Q::Output> {
+pub(crate) fn read(mut conn: AnyConn, query: &mut Work<'_>) -> QueryResult<()> {
     let (begin, store, end) = match conn {
         // Never committed, since a pooler would pass the views on to other clients. A view binds its tables when it is created.
         #[cfg(feature = "postgres")]
@@ -75,6 +75,6 @@ pub(crate) fn read<Q: Query>(mut conn: AnyConn, query: &Q) -> QueryResult<Q::Out
     };
     let views = include_str!("views.sql").replace("{store}", store);
     conn.batch_execute(begin)?;
-    let result = conn.batch_execute(&views).and_then(|()| query.run(&mut conn));
+    let result = conn.batch_execute(&views).and_then(|()| query(&mut conn));
     conn.batch_execute(end).and(result)
 }

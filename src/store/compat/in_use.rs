@@ -7,7 +7,6 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{Binary, Double, Nullable, Text};
 
 use crate::clock::{Clock, SystemClock};
@@ -16,6 +15,7 @@ use crate::domain::lease::DEFAULT_HEARTBEAT_TTL;
 use crate::domain::settings::TaskSettings;
 use crate::process::file_users::users_of;
 use crate::store::engine::AnyConn;
+use crate::store::prelude::*;
 
 /// A process or session that has the database open.
 struct Client {

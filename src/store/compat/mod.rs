@@ -7,13 +7,13 @@ use std::ops::Deref;
 
 use diesel::connection::SimpleConnection;
 use diesel::migration::CREATE_MIGRATIONS_TABLE;
-use diesel::prelude::*;
 use ref_cast::RefCast;
 
 use super::engine::AnyConn;
 use super::migrations::DIESEL_TABLE;
 use super::rows::Event;
 use crate::domain::compat::RunId;
+use crate::store::prelude::*;
 
 /// A version that no release knows. It sorts before a host's migrations, so `diesel migration revert` still finds the host's latest.
 const MARKER: &str = "000-leasehold-0.2";

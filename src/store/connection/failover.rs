@@ -4,7 +4,6 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{Nullable, Text};
 
 use super::Store;
@@ -14,6 +13,7 @@ use super::settings::Mode;
 use crate::store::engine::AnyConn;
 use crate::store::error::StoreError;
 use crate::store::migrate::{migrate, with_migration_lock};
+use crate::store::prelude::*;
 use crate::store::restored::is_restored;
 use crate::store::url::{READ_WRITE, StoreUrl, chosen_target};
 

@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 
 use diesel::connection::{Connection, SimpleConnection};
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::Text;
 use rustix::io::Errno;
 use tracing::warn;
@@ -28,6 +27,7 @@ use crate::store::files::{
 use crate::store::inspect::{Inspection, Verdict};
 use crate::store::migrate::{migrate, with_migration_lock};
 use crate::store::ops::is_sound_sqlite;
+use crate::store::prelude::*;
 use crate::store::process;
 use crate::store::restored::is_restored;
 use crate::store::url::{StoreUrl, sqlite_uri};

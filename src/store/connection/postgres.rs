@@ -5,13 +5,13 @@
 
 use diesel::connection::{Connection, SimpleConnection};
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{Bool, Nullable, Text};
 
 use super::settings::{BUSY_TIMEOUT_MS, Mode};
 use crate::store::engine::AnyConn;
 use crate::store::error::advice::NOT_COMPILED;
 use crate::store::error::{StoreError, one_line};
+use crate::store::prelude::*;
 use crate::store::url::{READ_WRITE, default_target, may_have_secret, with_defaults};
 
 /// The timeout of a reader that has a standby and tries to reach the primary. Its query waits meanwhile.

@@ -1,7 +1,5 @@
 //! Stores an agent's report for each attempt, and combines the reports into the task's result.
 
-use diesel::prelude::*;
-
 use super::change::{Made, PlainChange};
 use super::conversations::Conversation;
 use super::limits::close;
@@ -16,6 +14,7 @@ use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
 use crate::store::fragments::Condition;
 use crate::store::migrations::{AGENTS, has};
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_agent_runs, leasehold_tasks, schedule_runs};
 
 /// The stored result of one attempt.

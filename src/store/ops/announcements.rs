@@ -6,7 +6,6 @@
 use std::collections::HashSet;
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Bool, Double, Nullable, Text};
 
 use super::batches::{batch_row, due_batches};
@@ -29,6 +28,7 @@ use crate::domain::notification::{
 };
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Operation, Query, at_one_moment, on, query};
+use crate::store::prelude::*;
 use crate::store::rows::Worker;
 use crate::store::schema::{dispatch_outbox, leasehold_limits, leasehold_meta};
 

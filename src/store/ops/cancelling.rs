@@ -1,7 +1,5 @@
 //! Cancelling tasks.
 
-use diesel::prelude::*;
-
 use super::change::{Change, swap};
 use super::events::event_of;
 use super::tasks::{locked_status, record_cancel};
@@ -10,6 +8,7 @@ use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, TransitionRefusal};
 use crate::store::engine::{AnyConn, Evidence, Operation};
+use crate::store::prelude::*;
 
 /// Cancels a waiting task, or asks the worker of a running task to stop it.
 #[derive(Debug, Clone)]

@@ -8,8 +8,6 @@ mod dispatch;
 mod plain;
 mod statement;
 
-use diesel::prelude::*;
-
 pub(crate) use batch::swap_member;
 pub(crate) use dispatch::{DispatchChange, swap_dispatch};
 #[cfg(feature = "postgres")]
@@ -27,6 +25,7 @@ use crate::store::columns::JsonText;
 use crate::store::encoding::fit;
 use crate::store::engine::{AnyConn, on};
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::schema::status_transitions;
 
 /// A change of a task's status. The caller has checked that the status graph allows it.

@@ -1,12 +1,12 @@
 //! Health checks of a store and its engine. All of them only read.
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::Text;
 
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::inspect::Inspection;
 use crate::store::migrations;
+use crate::store::prelude::*;
 
 /// Reads the version of the store's schema and counts its migrations.
 pub fn check_schema() -> impl Query<Output = SchemaFacts> {
@@ -111,8 +111,8 @@ pub(crate) fn is_sound_sqlite(version: &str) -> bool {
 
 #[cfg(feature = "postgres")]
 mod postgres {
+    use crate::store::prelude::*;
     use diesel::dsl::sql;
-    use diesel::prelude::*;
     use diesel::sql_types::{Bool, Double, Integer, Nullable, Text};
 
     use super::{EngineFacts, HeldBack};

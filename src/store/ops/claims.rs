@@ -4,7 +4,6 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use diesel::connection::DefaultLoadingMode;
 use diesel::dsl::{exists, sql};
-use diesel::prelude::*;
 use diesel::sql_types::{Double, Nullable, Text};
 
 use super::batches::due_batches;
@@ -35,6 +34,7 @@ use crate::store::fragments::{
 #[cfg(feature = "postgres")]
 use crate::store::fragments::{POSTGRES_CLASS, POSTGRES_COMMAND};
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::schema::{
     leasehold_limits, leasehold_pauses, leasehold_tasks, leasehold_workers, schedule_runs, workers,
 };
@@ -576,11 +576,10 @@ impl Outstanding {
             AnyConn::Postgres(_) => POSTGRES_COMMAND,
             AnyConn::Sqlite(_) => SQLITE_COMMAND,
         });
-        let rows = dsl::schedule_runs
+        let tasks = dsl::schedule_runs
             .select((dsl::action_kind, command, dsl::required_capabilities, dsl::execution_target))
-            .filter(condition)
-            .load_iter::<Columns, DefaultLoadingMode>(conn)?;
-        for row in rows {
+            .filter(condition);
+        for row in diesel::RunQueryDsl::load_iter::<Columns, DefaultLoadingMode>(tasks, conn)? {
             let (kind, command, capabilities, target) = row?;
             let capabilities = capabilities.as_ref().map(|text| text.0.as_str());
             if !self.offer.allows(command.trim_start(), capabilities) {

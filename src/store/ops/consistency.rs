@@ -6,8 +6,6 @@ mod notifications;
 
 use std::collections::HashMap;
 
-use diesel::prelude::*;
-
 use feed::{Feed, missing_triggers};
 
 use super::claims::{RUNNING_WITH_KEY, machines};
@@ -18,6 +16,7 @@ use crate::domain::kept_lease;
 use crate::domain::transition::Entity;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment};
+use crate::store::prelude::*;
 use crate::store::schema::{
     leasehold_attempts, leasehold_keys, leasehold_steps, leasehold_tasks, schedule_runs,
     status_transitions,

@@ -2,8 +2,6 @@
 //!
 //! A conversation has the id of its first task. A transaction locks that id before it changes the conversation.
 
-use diesel::prelude::*;
-
 use super::dependencies::After;
 use crate::domain::capability::host_token;
 use crate::domain::claim_plan::required_tokens;
@@ -12,6 +10,7 @@ use crate::domain::json;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, lock_keys, on, query};
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_conversations, leasehold_replies, schedule_runs};
 
 /// A conversation's session, its location, and the cost recorded so far.

@@ -6,13 +6,12 @@
 
 use std::collections::{HashMap, HashSet, VecDeque};
 
-use diesel::prelude::*;
-
 use super::batches::{BatchName, batch_statuses, end_of_batch};
 use super::tasks::locked_status;
 use super::{Called, Preference, called, grouped, is_stored, missing_limit};
 use crate::domain::status::Status;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_dependencies, leasehold_tasks, schedule_runs};
 
 /// Another task that a task waits for.

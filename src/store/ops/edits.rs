@@ -1,7 +1,5 @@
 //! Changing a task that has not started.
 
-use diesel::prelude::*;
-
 use super::conversations;
 use super::submits::place_in_queue;
 use super::tasks::locked_status;
@@ -11,6 +9,7 @@ use crate::domain::settings::{TaskSettings, When};
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Operation, on};
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_tasks, schedule_runs};
 
 /// Replaces what a waiting task will do. Its expiry and its idempotency key stay.

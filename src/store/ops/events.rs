@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::result::Error;
 use diesel::sql_types::BigInt;
 
@@ -11,6 +10,7 @@ use crate::domain::event::{CursorRefusal, EventId};
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 #[cfg(feature = "postgres")]
 use crate::store::fragments::{AfterEvent, Condition, Kept};
+use crate::store::prelude::*;
 use crate::store::rows::Event;
 use crate::store::schema::{
     leasehold_event_transitions, leasehold_events, leasehold_meta, status_transitions,

@@ -3,7 +3,6 @@
 use std::collections::{HashMap, HashSet};
 
 use diesel::dsl::count_star;
-use diesel::prelude::*;
 
 use super::batches::batch_names;
 use super::claims::{QUEUED, RUNNING_WITH_KEY};
@@ -21,6 +20,7 @@ use crate::domain::why::MOST_AHEAD;
 use crate::domain::workflow::BegunStep;
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::Condition;
+use crate::store::prelude::*;
 use crate::store::rows::{StepRow, Worker};
 use crate::store::schema::{leasehold_keys, leasehold_steps, leasehold_tasks, schedule_runs};
 

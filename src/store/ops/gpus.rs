@@ -3,8 +3,6 @@
 use std::collections::{BTreeMap, HashMap};
 use std::path::PathBuf;
 
-use diesel::prelude::*;
-
 use super::claims::StartTask;
 use super::overview::names_of;
 use crate::domain::gpus::{self, GpuState, WorkerGpus};
@@ -13,6 +11,7 @@ use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::fragments::Condition;
 use crate::store::migrations;
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_workers, schedule_runs};
 
 /// As [`StartTask`], and records the task's devices in the transition.

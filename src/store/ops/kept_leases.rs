@@ -2,14 +2,13 @@
 
 use std::path::PathBuf;
 
-use diesel::prelude::*;
-
 use super::claims::StartTask;
 use crate::domain::kept_lease;
 use crate::domain::run::Attempt;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::fragments::Condition;
+use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
 
 /// As [`StartTask`], with a lease that never expires. The caller holds the task's lock on the store.

@@ -3,7 +3,6 @@
 use std::collections::HashSet;
 
 use diesel::dsl::{AssumeNotNull, case_when};
-use diesel::prelude::*;
 
 use super::outcomes::{FromRunning, Loss};
 use super::{Page, Position};
@@ -14,6 +13,7 @@ use crate::domain::transition::{Precondition, Principal};
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::fragments::{After, Condition, Kept};
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_meta, schedule_runs};
 use crate::store::words::known_status;
 
@@ -54,7 +54,7 @@ impl Operation for Renew {
                 .filter(dsl::id.eq_any(ids))
                 .set(dsl::lease_expires_at.eq(later))
                 .returning((dsl::id, dsl::lease_attempts));
-            let rows: Vec<(String, i32)> = Kept(renewal).get_results(conn)?;
+            let rows: Vec<(String, i32)> = Kept(renewal).load(conn)?;
             renewed.extend(rows.into_iter().map(|(task_id, attempt)| Attempt { task_id, attempt }));
         }
         Ok(renewed)

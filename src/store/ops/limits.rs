@@ -6,7 +6,6 @@
 use std::collections::{HashMap, HashSet};
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Text};
 
 use super::batches::halted_limits;
@@ -19,6 +18,7 @@ use crate::store::columns::JsonText;
 use crate::store::encoding::fit;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Kept;
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_limits, leasehold_tasks, schedule_runs};
 
 /// Each list length needs its own prepared statement, so the length is capped.

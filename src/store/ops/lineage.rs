@@ -6,12 +6,12 @@
 use std::collections::{BTreeMap, HashSet, VecDeque};
 
 use diesel::dsl::exists;
-use diesel::prelude::*;
 use diesel::sql_types::{Double, Integer, Nullable, Text};
 
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::{Condition, Kept};
 use crate::store::migrations::has_table;
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_dependencies, leasehold_lineage, schedule_runs};
 
 /// A task and its direct retries, from both tables.
@@ -113,7 +113,8 @@ pub(crate) fn retried_among(task_ids: Vec<String>) -> impl Query<Output = HashSe
     })
 }
 
-/// Saves the links of tasks that are about to be removed. Returns those of them that have any.
+/// Saves the links of tasks that are about to be removed. Returns the tasks whose lineages may then be unused: those of
+/// them that have links, and linked tasks that they depend on.
 pub(super) fn keep(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<Vec<String>> {
     use leasehold_lineage::dsl;
     use schedule_runs::dsl as runs;
@@ -154,6 +155,11 @@ pub(super) fn keep(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<Vec<S
             insert.on_conflict(dsl::task_id).do_update().set(dsl::ended_as.eq(ended_as)).execute(c)
         })?;
     }
+    let awaited = leasehold_dependencies::table
+        .inner_join(dsl::leasehold_lineage.on(dsl::task_id.eq(leasehold_dependencies::after_id)))
+        .filter(leasehold_dependencies::task_id.eq_any(task_ids))
+        .select(dsl::task_id);
+    related.extend(awaited.load::<String>(conn)?);
     Ok(related)
 }
 

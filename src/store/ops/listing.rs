@@ -3,7 +3,6 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{Bool, Text};
 
 use super::Page;
@@ -16,6 +15,7 @@ use crate::store::columns::JsonText;
 use crate::store::engine::{MultiBackend, Query, query};
 use crate::store::fragments::{Before, Condition, Position};
 use crate::store::migrations::{AGENTS, has};
+use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_agent_runs, leasehold_attempts, schedule_runs};
 

@@ -1,10 +1,9 @@
 //! The times at which schedules submitted nothing.
 
-use diesel::prelude::*;
-
 use crate::domain::missed::Span;
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::migrations::has_table;
+use crate::store::prelude::*;
 use crate::store::schema::leasehold_missed_runs::dsl;
 
 /// How long a missed run is kept, in seconds. A schedule can add a row every minute.

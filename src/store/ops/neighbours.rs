@@ -1,12 +1,12 @@
 //! The direct dependencies and dependents of a task or a batch, including completed ones.
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{Integer, Text};
 
 use crate::domain::capability::BATCHES;
 use crate::store::engine::{Query, query};
 use crate::store::migrations::has_table;
+use crate::store::prelude::*;
 
 /// Stands in for the table of a store that has not been migrated.
 const NO_MEMBERS: &str = "(SELECT '' AS batch_id, '' AS task_id)";

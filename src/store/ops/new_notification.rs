@@ -9,8 +9,8 @@ use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on};
 use crate::store::fragments::Kept;
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::schema::{dispatch_outbox, leasehold_tasks, schedule_runs};
-use diesel::prelude::*;
 
 #[derive(Queryable, Selectable)]
 #[diesel(table_name = schedule_runs)]

@@ -16,10 +16,10 @@ use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::fragments::{After, Condition};
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::rows::{HistoryEntry, Notification};
 use crate::store::schema::{dispatch_outbox, status_transitions};
 use crate::store::words::known_dispatch_status;
-use diesel::prelude::*;
 
 const PAGE_ROWS: i64 = 200;
 /// Longer errors are cut.

@@ -17,9 +17,9 @@ use crate::domain::status::Status;
 use crate::domain::transition::{Patch, Precondition, Principal};
 use crate::domain::workflow::Place;
 use crate::store::engine::{AnyConn, Evidence, Operation, on};
+use crate::store::prelude::*;
 use crate::store::rows::StoredOutput;
 use crate::store::schema::{leasehold_attempts, leasehold_outputs, schedule_runs};
-use diesel::prelude::*;
 
 /// The actor in the history of a worker's transitions.
 pub(super) const WORKER: &str = "task_worker";

@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use diesel::dsl::{Eq, Filter};
-use diesel::prelude::*;
 
 use crate::domain::excerpt::{self, Piece};
 use crate::domain::run::Attempt;
@@ -11,6 +10,7 @@ use crate::domain::status::Status;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Condition;
 use crate::store::migrations::has_table;
+use crate::store::prelude::*;
 use crate::store::rows::StoredOutput;
 use crate::store::schema::leasehold_output_chunks::dsl;
 use crate::store::schema::{leasehold_output_chunks, leasehold_outputs, schedule_runs};

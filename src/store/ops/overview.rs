@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use diesel::backend::Backend;
-use diesel::prelude::*;
 use diesel::query_builder::{BoxedSqlQuery, SqlQuery};
 use diesel::serialize::ToSql;
 use diesel::sql_types::{BigInt, Double, HasSqlType, Text};
@@ -15,6 +14,7 @@ use crate::domain::status::Status;
 use crate::domain::transition::Entity;
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::{After, Before, Condition, Kept, Position, START};
+use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_tasks, schedule_runs, status_transitions};
 

@@ -9,8 +9,8 @@ use crate::domain::status::Status;
 use crate::domain::transition::{Principal, PrincipalType};
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Condition;
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_pauses, schedule_runs};
-use diesel::prelude::*;
 
 /// Matches the rows of `schedule_runs` that a pause keeps from starting.
 pub(crate) const PAUSED: Condition = Condition(

@@ -10,10 +10,10 @@ use crate::store::engine::{
     AnyConn, LARGE_CACHE, Operation, Query, query, swap_cache_size, with_large_cache,
 };
 use crate::store::fragments::{After, Condition, EndTime, Kept};
+use crate::store::prelude::*;
 use crate::store::rows::HistoryEntry;
 use crate::store::schema::{dispatch_outbox, schedule_runs, status_transitions, workers};
 use diesel::connection::SimpleConnection;
-use diesel::prelude::*;
 use std::collections::HashSet;
 use std::ops::Range;
 

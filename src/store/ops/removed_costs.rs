@@ -1,11 +1,10 @@
 //! The costs of removed tasks. Money that was spent stays in the totals.
 
-use diesel::prelude::*;
-
 use super::tasks::AttemptCost;
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::Condition;
 use crate::store::migrations::has_table;
+use crate::store::prelude::*;
 use crate::store::schema::{
     leasehold_agent_runs, leasehold_attempts, leasehold_removed_costs, leasehold_tasks,
     schedule_runs,

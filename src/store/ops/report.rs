@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Double, Integer, Nullable, Text};
 
 use super::lineage::not_retried;
@@ -16,6 +15,7 @@ use crate::domain::transition::Entity;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::migrations::has_table;
+use crate::store::prelude::*;
 use crate::store::schema::{
     leasehold_agent_runs, leasehold_attempts, leasehold_tasks, status_transitions,
 };

@@ -9,8 +9,6 @@ mod graph;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
-use diesel::prelude::*;
-
 pub(crate) use graph::Obstacle;
 use graph::{Graph, Node, Step};
 
@@ -25,6 +23,7 @@ use crate::domain::settings::When;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query, with_large_cache};
+use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_schedules, leasehold_tasks};
 

@@ -2,8 +2,6 @@
 
 use std::collections::VecDeque;
 
-use diesel::prelude::*;
-
 use super::cancelling::Cancel;
 use super::dependencies::{After, unended};
 use super::fraction;
@@ -17,6 +15,7 @@ use crate::domain::transition::Principal;
 use crate::ids::IdSource;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::rows::Schedule;
 use crate::store::schema::leasehold_schedules::dsl;
 

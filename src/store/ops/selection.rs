@@ -1,10 +1,9 @@
 //! Reading all tasks with some statuses or names.
 
-use diesel::prelude::*;
-
 use crate::domain::status::Status;
 use crate::store::engine::{Query, at_one_moment, query};
 use crate::store::fragments::Condition;
+use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_tasks, schedule_runs};
 

@@ -3,13 +3,13 @@
 use std::collections::HashMap;
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::{Double, Integer, Nullable, Text};
 
 use crate::domain::schedule::ScheduledTask;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::Kept;
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_schedules, leasehold_tasks};
 
 /// The expression of the index `leasehold_snapshots`.

@@ -4,9 +4,9 @@ use super::tasks::is_running_in;
 use crate::domain::run::Attempt;
 use crate::store::encoding::fit_optional;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::prelude::*;
 use crate::store::rows::StepRow;
 use crate::store::schema::leasehold_steps;
-use diesel::prelude::*;
 
 /// Stores steps that have started or ended.
 ///

@@ -10,9 +10,9 @@ use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::BigInt;
 
 /// The value of the column `plugin` that marks leasehold's rows.

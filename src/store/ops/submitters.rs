@@ -2,7 +2,6 @@
 
 use std::collections::HashMap;
 
-use diesel::prelude::*;
 use diesel::query_builder::{AstPass, QueryFragment};
 use diesel::sql_types::{Bool, Text};
 
@@ -13,6 +12,7 @@ use crate::domain::submitter::SubmitterFilter;
 use crate::store::engine::{AnyConn, MultiBackend, Query, query};
 use crate::store::fragments::{Before, Condition, Position, expression};
 use crate::store::migrations::{SUBMITTERS, has, has_table};
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_batches, leasehold_tasks, schedule_runs};
 
 const IDS_PER_STATEMENT: usize = 500;

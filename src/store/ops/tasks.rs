@@ -8,6 +8,7 @@ use crate::domain::transition::{Entity, Principal, PrincipalType};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
 use crate::store::fragments::{After, Kept, START};
+use crate::store::prelude::*;
 use crate::store::rows::{EndedAttempt, HistoryEntry, Run, StoredOutput, Worker};
 use crate::store::schema::{
     leasehold_attempts, leasehold_outputs, leasehold_tasks, schedule_runs, status_transitions,
@@ -15,7 +16,6 @@ use crate::store::schema::{
 };
 use crate::store::words::known_status;
 use diesel::dsl::exists;
-use diesel::prelude::*;
 use diesel::sqlite::Sqlite;
 use std::collections::HashMap;
 

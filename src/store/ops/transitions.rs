@@ -14,11 +14,11 @@ use crate::domain::transition::{
 };
 use crate::store::engine::{AnyConn, Evidence, Operation};
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::schema::{
     dispatch_outbox, leasehold_dispatch_keys, leasehold_transition_keys, schedule_runs,
 };
 use crate::store::words::{known_dispatch_status, known_status};
-use diesel::prelude::*;
 
 /// Changes the status of a task.
 #[derive(Debug, Clone)]

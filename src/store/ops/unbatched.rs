@@ -1,6 +1,5 @@
 //! Finds the tasks that belong to no batch. These statements pass over the tasks of batches, so their time grows with those.
 
-use diesel::prelude::*;
 use diesel::sql_types::{Double, Text};
 
 use super::lineage::not_retried;
@@ -9,6 +8,7 @@ use crate::domain::capability::BATCHES;
 use crate::domain::ending::ATTENTION;
 use crate::domain::status::Status;
 use crate::store::engine::{Query, on, query};
+use crate::store::prelude::*;
 
 /// Which tasks to list. Times are in Unix seconds.
 #[derive(Debug, Clone, Copy)]

@@ -1,7 +1,6 @@
 //! Tasks that are due: they are queued, skipped, or cancelled because a dependency failed.
 
 use diesel::dsl::{exists, max, min};
-use diesel::prelude::*;
 
 use super::batches::{DUE, batch_row};
 use super::change::{Change, swap};
@@ -17,6 +16,7 @@ use crate::domain::transition::Principal;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::fragments::{Condition, Kept};
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::schema::{
     leasehold_batches, leasehold_limits, leasehold_schedules, leasehold_tasks, leasehold_workers,
     schedule_runs,

@@ -11,8 +11,8 @@ use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Kept;
 use crate::store::migrations;
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_workers, workers};
-use diesel::prelude::*;
 
 /// Stores a heartbeat. The column `leased_run_id` keeps its value.
 #[derive(Debug, Clone)]

@@ -2,8 +2,6 @@
 
 use std::collections::HashSet;
 
-use diesel::prelude::*;
-
 use super::prune::list_children;
 use super::tasks::{is_stored, stored_settings};
 use crate::domain::json;
@@ -13,6 +11,7 @@ use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
 use crate::store::migrations::{WORKTREES, has};
+use crate::store::prelude::*;
 use crate::store::schema::leasehold_worktrees::dsl;
 use crate::store::schema::{leasehold_worktrees, schedule_runs};
 

@@ -3,7 +3,6 @@
 //! Workers detect a halt or an end from the task statuses, so it does not matter which program ended the tasks.
 
 use diesel::dsl::exists;
-use diesel::prelude::*;
 use diesel::sql_types::Text;
 
 use super::reading::{batch_members, batch_row, described, slots_of};
@@ -23,6 +22,7 @@ use crate::store::ops::new_notification::NewNotification;
 use crate::store::ops::outbox::remove_notifications;
 use crate::store::ops::outcomes::WORKER;
 use crate::store::ops::tasks::locked_status;
+use crate::store::prelude::*;
 use crate::store::schema::{
     dispatch_outbox, leasehold_batch_tasks as members, leasehold_batches as batches,
 };

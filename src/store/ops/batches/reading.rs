@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use diesel::dsl::count_star;
-use diesel::prelude::*;
 
 use super::storing::BatchRow;
 use crate::domain::batch::{Batch, BatchCounts, seconds_left};
@@ -16,6 +15,7 @@ use crate::store::ops::listing::tasks_with_ids;
 use crate::store::ops::overview::LAST;
 use crate::store::ops::submitters::has_submitters;
 use crate::store::ops::tasks::starts_of;
+use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{
     leasehold_batch_tasks as members, leasehold_batches as batches, leasehold_limits,

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use diesel::prelude::*;
 use diesel::sql_query;
 use diesel::sql_types::{Binary, Double, Nullable, Text};
 
@@ -12,6 +11,7 @@ use crate::store::engine::{AnyConn, Evidence, Operation, on, with_large_cache};
 use crate::store::fragments::Kept;
 use crate::store::ops::limits::SetLimit;
 use crate::store::ops::submits::{Submit, Submitted, reserve};
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_batches, leasehold_tasks};
 
 /// The tasks of one statement.

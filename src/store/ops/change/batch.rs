@@ -1,9 +1,8 @@
 //! The copy of a task's status in its batch. A trigger updates it, unless the task is replaced or gone.
 
-use diesel::prelude::*;
-
 use crate::domain::status::Status;
 use crate::store::engine::AnyConn;
+use crate::store::prelude::*;
 use crate::store::schema::leasehold_batch_tasks as members;
 
 /// Gives the place of a task in its batch to the task `new_id` with this status. Returns false if it has no place.

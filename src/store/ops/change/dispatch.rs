@@ -1,7 +1,5 @@
 //! Changes the status of a notification.
 
-use diesel::prelude::*;
-
 use super::insert_transition;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::reason::Reason;
@@ -10,6 +8,7 @@ use crate::store::encoding::fit_optional;
 use crate::store::engine::AnyConn;
 use crate::store::fragments::Kept;
 use crate::store::moment::Moment;
+use crate::store::prelude::*;
 use crate::store::schema::dispatch_outbox;
 
 /// A change of a notification's status. The caller has checked that the change is allowed. A column stays as it is where its

@@ -7,8 +7,6 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 #[cfg(feature = "postgres")]
-use diesel::prelude::*;
-
 use crate::domain::reason::Reason;
 #[cfg(feature = "postgres")]
 use crate::domain::reason::ReasonCode;
@@ -16,6 +14,7 @@ use crate::store::ops::AttemptEnd;
 #[cfg(feature = "postgres")]
 use crate::store::ops::pauses::PAUSED;
 use crate::store::ops::tasks::StoredTask;
+use crate::store::prelude::*;
 #[cfg(feature = "postgres")]
 use crate::store::{columns::JsonText, fragments::Kept, ops::tasks::SettingsRow};
 

@@ -5,7 +5,6 @@
 use std::borrow::Cow;
 
 use diesel::backend::Backend;
-use diesel::prelude::*;
 use diesel::query_builder::{AstPass, Query, QueryFragment, QueryId};
 use diesel::serialize::ToSql;
 use diesel::sql_types::{Double, HasSqlType, Integer, Json, Nullable, Text};
@@ -16,6 +15,7 @@ use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, on};
 use crate::store::moment::MomentSql;
 use crate::store::ops::pauses::PAUSED;
+use crate::store::prelude::*;
 
 /// Returns the task's attempt and its invocation id, if the task was changed.
 pub(super) fn update_task(
@@ -122,4 +122,4 @@ impl Query for Update<'_> {
     type SqlType = (Integer, Nullable<Text>);
 }
 
-impl<Conn> RunQueryDsl<Conn> for Update<'_> {}
+impl<Conn> diesel::RunQueryDsl<Conn> for Update<'_> {}

@@ -2,11 +2,10 @@
 
 use std::collections::HashMap;
 
-use diesel::prelude::*;
-
 use super::super::grouped;
 use crate::domain::consistency::Answer;
 use crate::store::engine::AnyConn;
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_dispatch_keys, leasehold_transition_keys};
 
 #[derive(Queryable)]

@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use diesel::dsl::sql;
-use diesel::prelude::*;
 use diesel::sql_types::Text;
 
 use super::super::grouped;
@@ -11,6 +10,7 @@ use crate::domain::consistency::Happened;
 use crate::store::compat::format1;
 use crate::store::engine::AnyConn;
 use crate::store::inspect::{Inspection, Verdict};
+use crate::store::prelude::*;
 use crate::store::schema::{leasehold_events, schedule_runs};
 
 /// Tasks whose events are in memory at a time. No index finds the events of a task, so each load reads the whole table.

@@ -2,8 +2,6 @@
 
 use std::collections::{HashMap, HashSet};
 
-use diesel::prelude::*;
-
 use super::{PAGE_ROWS, Verified, answers, history_of};
 use crate::domain::consistency::{self, Fault, NotificationEntry};
 use crate::domain::notification::dedup_key;
@@ -13,6 +11,7 @@ use crate::store::columns::JsonText;
 use crate::store::engine::AnyConn;
 use crate::store::fragments::{After, START};
 use crate::store::ops::outbox::ALL;
+use crate::store::prelude::*;
 use crate::store::schema::{dispatch_outbox, leasehold_tasks, schedule_runs, status_transitions};
 
 #[derive(Queryable, Selectable)]

@@ -2,14 +2,13 @@
 
 use std::collections::{HashMap, HashSet, VecDeque};
 
-use diesel::prelude::*;
-
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::engine::AnyConn;
 use crate::store::ops::batches::{batch_row, has_status};
 use crate::store::ops::dependencies::{After, dependents, unmet};
 use crate::store::ops::lineage::{Member, latest, lineage};
+use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
 
 /// Why a task cannot run again.
