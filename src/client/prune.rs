@@ -20,8 +20,11 @@ use crate::store::{HistoryEntry, Mode, Store, StoreError};
 
 /// The longest pause after a transaction. A writer that waits for SQLite's lock tries again every 100 ms.
 const LONGEST_PAUSE: Duration = Duration::from_millis(120);
-/// How many tasks share a transaction. Ids are random, so in a large store a small transaction writes a page for each row.
+/// How many tasks share a transaction.
 const CHUNK: usize = 2000;
+/// So many of the oldest tasks are removed in the order of their ids. Some tables and indexes are ordered by time, and others by
+/// the random ids. With either order alone, each transaction would rewrite most pages of the other kind.
+const WINDOW: usize = 10 * CHUNK;
 
 /// What the transactions of one call have removed.
 #[derive(Default)]
@@ -98,9 +101,9 @@ impl Queue {
             let page = self.read(ended).await?;
             next = page.next;
             task_ids.extend(page.rows.into_iter().map(|(_, id)| id));
-            if task_ids.len() >= CHUNK || next.is_none() && !task_ids.is_empty() {
-                let chunk = std::mem::take(&mut task_ids);
-                self.prune_chunk(chunk, &mut history, next.is_some(), &mut removed).await?;
+            if task_ids.len() >= WINDOW || next.is_none() {
+                let window = std::mem::take(&mut task_ids);
+                self.prune_window(window, &mut history, next.is_some(), &mut removed).await?;
             }
         }
         Ok(self.released(removed).await)
@@ -160,9 +163,9 @@ impl Queue {
     ) -> Result<Pruned, Error> {
         let work = async {
             let mut removed = Removed::default();
-            let mut chunks = tasks.task_ids.chunks(CHUNK);
-            while let Some(chunk) = chunks.next() {
-                self.prune_chunk(chunk.to_vec(), &mut history, chunks.len() > 0, &mut removed)
+            let mut windows = tasks.task_ids.chunks(WINDOW);
+            while let Some(window) = windows.next() {
+                self.prune_window(window.to_vec(), &mut history, windows.len() > 0, &mut removed)
                     .await?;
             }
             Ok(self.released(removed).await)
@@ -174,6 +177,22 @@ impl Queue {
     async fn released(&self, Removed { counts, snapshots }: Removed) -> Pruned {
         self.release_paths(snapshots.into_iter().collect()).await;
         counts
+    }
+
+    async fn prune_window(
+        &self,
+        mut task_ids: Vec<String>,
+        history: &mut HistoryFate<'_>,
+        has_more: bool,
+        removed: &mut Removed,
+    ) -> Result<(), Error> {
+        task_ids.sort_unstable();
+        let mut chunks = task_ids.chunks(CHUNK);
+        while let Some(chunk) = chunks.next() {
+            let has_more = has_more || chunks.len() > 0;
+            self.prune_chunk(chunk.to_vec(), history, has_more, removed).await?;
+        }
+        Ok(())
     }
 
     async fn prune_chunk(

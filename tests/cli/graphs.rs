@@ -265,6 +265,24 @@ fn removing_tasks_does_not_change_a_later_retry() {
 }
 
 #[test]
+fn the_links_of_retries_go_with_the_last_task_that_needs_them_in_any_order() {
+    on_engines(|world| {
+        for order in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
+            world.submit(job("build"));
+            let first = world.run("build", 1);
+            world.retry("build");
+            world.submit(job("deploy").after_task("build"));
+            let second = world.run("build", 0);
+            world.settle();
+            let tasks = [first, second, world.run("deploy", 0)];
+            order.iter().for_each(|at| world.remove(&[&tasks[*at]]));
+            let links = world.place.raw().texts("SELECT task_id AS value FROM leasehold_lineage");
+            assert!(links.is_empty(), "{order:?}: {links:?}");
+        }
+    });
+}
+
+#[test]
 fn a_replacement_is_checked_like_a_new_task_and_gets_the_dependents() {
     on_engines(|world| {
         world.submit(job("build").priority(7));

@@ -80,6 +80,25 @@ fn twenty_thousand_tasks_are_pruned_beside_a_busy_worker() {
     });
 }
 
+/// Neighbouring ids share the pages of most indexes, so a transaction writes few of them.
+#[test]
+fn each_transaction_of_a_prune_removes_one_range_of_ids() {
+    on_engines(|bench| {
+        add_old_tasks(bench, 1, 2_500);
+        let archive = bench.file("history.jsonl");
+        let words = ["prune", "--history", "archive", "--archive", archive.to_str().unwrap()];
+        let output = bench.program(words).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        let text = std::fs::read_to_string(&archive).unwrap();
+        // A transition's id ends in the number of its task.
+        let number = |line| str::split(line, '"').nth(3).unwrap().split_once('-').unwrap().1;
+        let numbers: Vec<&str> = text.lines().map(number).collect();
+        let (first, second) = numbers.split_at(2 * 2_000);
+        assert_eq!(second.len(), 2 * 500);
+        assert!(first.iter().max() < second.iter().min());
+    });
+}
+
 #[test]
 fn a_prune_killed_at_any_moment_leaves_a_consistent_store_and_can_be_repeated() {
     on_engines(|bench| {
