@@ -414,10 +414,12 @@ impl Pass {
         let answer = match slot {
             slot if !held.devices.is_empty() => {
                 let start = StartGpuTask { start, devices: held.devices.clone(), slot };
-                services.writer.write(start, Lane::Second).await
+                services.writer.write_grouped(start, Lane::Second).await
             }
-            Some(slot) => services.writer.write(StartKeptTask { start, slot }, Lane::Second).await,
-            None => services.writer.write(start, Lane::Second).await,
+            Some(slot) => {
+                services.writer.write_grouped(StartKeptTask { start, slot }, Lane::Second).await
+            }
+            None => services.writer.write_grouped(start, Lane::Second).await,
         };
         // On PostgreSQL a claim is sent again after a lost connection, so any error may hide a commit.
         if let Err(error) = &answer

@@ -193,7 +193,7 @@ async fn store(
     let (mut pause, mut tries, mut refusals) = (PAUSES.0, 0, 0);
     let status = loop {
         let write = FinishWith(finish.clone(), report.clone(), last_output.clone());
-        match services.writer.write(write, Lane::First).await {
+        match services.writer.write_grouped(write, Lane::First).await {
             Ok(Some(status)) => {
                 info!(%status, "ended");
                 break status;

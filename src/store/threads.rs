@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::oneshot;
 
-use super::batch::{Jobs, Pending};
+use super::batch::{Job, Jobs, Pending};
 use super::process::Process;
 use super::{Operation, Pin, Query, Store, StoreError};
 
@@ -210,22 +210,40 @@ impl Writer {
         O: Operation + Send + 'static,
         O::Output: Send,
     {
-        self.process.check()?;
-        let (send, answer) = oneshot::channel();
-        let reply = move |result| drop(send.send(result));
-        let job = Box::new(Pending::new(operation, Instant::now() + LOCK_PATIENCE, reply));
-        {
-            let mut state = self.state();
-            if state.is_closed {
-                return Err(StoreError::Interrupted);
-            }
-            match lane {
-                Lane::First => state.first.push(job),
-                Lane::Second => state.second.push(job),
-            }
-            state.wake_if_waiting();
-        }
+        let (job, answer) = job_of(operation);
+        drop(self.push(job, lane)?);
         answer.await.map_err(|_| StoreError::Interrupted)?
+    }
+
+    /// As [`Writer::write`], but first lets the other ready tasks of this runtime queue their writes. An outcome and the claim
+    /// for its slot then share a commit. Otherwise the claim would wait for two disk syncs.
+    pub(crate) async fn write_grouped<O>(
+        &self,
+        operation: O,
+        lane: Lane,
+    ) -> Result<O::Output, StoreError>
+    where
+        O: Operation + Send + 'static,
+        O::Output: Send,
+    {
+        let (job, answer) = job_of(operation);
+        let wake = self.push(job, lane)?;
+        tokio::task::yield_now().await;
+        drop(wake);
+        answer.await.map_err(|_| StoreError::Interrupted)?
+    }
+
+    fn push(&self, job: Box<dyn Job>, lane: Lane) -> Result<WakeOnDrop<'_>, StoreError> {
+        self.process.check()?;
+        let mut state = self.state();
+        if state.is_closed {
+            return Err(StoreError::Interrupted);
+        }
+        match lane {
+            Lane::First => state.first.push(job),
+            Lane::Second => state.second.push(job),
+        }
+        Ok(WakeOnDrop(self))
     }
 
     /// As [`Writer::write`], but fails at once if too many writes are waiting.
@@ -261,6 +279,27 @@ impl Writer {
     }
 }
 
+/// Starts the queued writes, even if their caller is cancelled.
+struct WakeOnDrop<'a>(&'a Writer);
+
+impl Drop for WakeOnDrop<'_> {
+    fn drop(&mut self) {
+        self.0.state().wake_if_waiting();
+    }
+}
+
+type Answer<T> = oneshot::Receiver<Result<T, StoreError>>;
+
+fn job_of<O>(operation: O) -> (Box<dyn Job>, Answer<O::Output>)
+where
+    O: Operation + Send + 'static,
+    O::Output: Send,
+{
+    let (send, answer) = oneshot::channel();
+    let reply = move |result| drop(send.send(result));
+    (Box::new(Pending::new(operation, Instant::now() + LOCK_PATIENCE, reply)), answer)
+}
+
 impl State {
     fn wake_if_waiting(&mut self) {
         let is_waiting = !self.first.is_empty() || !self.second.is_empty();
@@ -278,5 +317,41 @@ impl std::fmt::Debug for State {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let waiting = self.first.len() + self.second.len();
         f.debug_struct("State").field("waiting", &waiting).finish_non_exhaustive()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt;
+
+    use super::*;
+    use crate::store::ops::ForgetWorkers;
+
+    const WRITE: ForgetWorkers = ForgetWorkers { unseen_since: 0.0 };
+
+    fn watched_writer() -> (Writer, mpsc::Receiver<()>) {
+        let (writer, (wake, wakes)) = (Writer::new(MOST_WAITING), mpsc::channel());
+        writer.served_by(move || wake.send(()).unwrap());
+        (writer, wakes)
+    }
+
+    #[test]
+    fn grouped_writes_are_all_queued_before_the_writer_wakes() {
+        let (writer, wakes) = watched_writer();
+        let mut writes =
+            [Lane::First, Lane::Second].map(|lane| Box::pin(writer.write_grouped(WRITE, lane)));
+        for expected in [0, 1] {
+            assert!(writes.iter_mut().all(|write| write.now_or_never().is_none()));
+            let state = writer.state();
+            assert_eq!((state.first.len(), state.second.len()), (1, 1));
+            assert_eq!(wakes.try_iter().count(), expected);
+        }
+    }
+
+    #[test]
+    fn a_grouped_write_wakes_the_writer_even_if_it_is_dropped() {
+        let (writer, wakes) = watched_writer();
+        assert!(writer.write_grouped(WRITE, Lane::First).now_or_never().is_none());
+        assert_eq!(wakes.try_iter().count(), 1);
     }
 }
