@@ -43,6 +43,7 @@ mod output;
 pub(crate) mod presence;
 pub(crate) mod probe;
 pub(crate) mod program;
+mod quick_spawn;
 pub mod reserve;
 pub(crate) mod search_path;
 pub(crate) mod shared_fork;

@@ -15,6 +15,7 @@ use rustix::io::Errno;
 use rustix::process::Pid;
 
 use super::program::{cwd_errno_fault, cwd_fault, exec_fault, find};
+use super::quick_spawn::quick_spawn;
 use super::start_step::StartStep;
 use super::stdin::input;
 use super::temp_file::OwnedFile;
@@ -27,9 +28,6 @@ pub(crate) const BUSY_PAUSES: [Duration; 3] =
 
 /// Starts the process with these outputs. When this returns, its program is running. The process leads its own group
 /// and is not yet reaped.
-///
-/// Do not use `pre_exec` here. With it the standard library forks instead of using `posix_spawn`,
-/// which is slow for a large process.
 pub(crate) fn spawn(
     command: &TaskCommand,
     [stdout, stderr]: [OwnedFd; 2],
@@ -38,20 +36,10 @@ pub(crate) fn spawn(
     let prepared = Prepared::new(command, command.inherit.variables(), |file| {
         Ok(temp_file.insert(OwnedFile::create(&file.contents)?).path().into())
     })?;
-    let mut process = Command::new(&prepared.program);
-    process
-        .arg0(command.program())
-        .args(prepared.argv.iter().skip(1))
-        .env_clear()
-        .envs(&prepared.env)
-        .process_group(0);
     let stdin = input(command.stdin.as_deref())
         .map_err(|source| SpawnError::new(SpawnFault::TempFile, Some(source)))?;
-    process.stdin(stdin).stdout(stdout).stderr(stderr);
-    if let Some(cwd) = &command.cwd {
-        process.current_dir(cwd);
-    }
-    let pid = start(&mut process).map_err(|source| prepared.exec_error(source))?;
+    let streams = [stdin.into(), stdout, stderr];
+    let pid = start(&prepared, &streams).map_err(|source| prepared.exec_error(source))?;
     Ok((pid, temp_file))
 }
 
@@ -130,9 +118,12 @@ impl Prepared {
     }
 }
 
-fn start(process: &mut Command) -> io::Result<Pid> {
-    // Dropping `child` does not reap the process. `Leader` does that.
-    let mut start = || process.spawn().map(|child| Pid::from_child(&child));
+fn start(prepared: &Prepared, streams: &[OwnedFd; 3]) -> io::Result<Pid> {
+    let Prepared { program, argv, env, cwd } = prepared;
+    let start = || {
+        quick_spawn(program, argv, env, cwd.as_deref(), streams)
+            .unwrap_or_else(|| portable_spawn(prepared, streams))
+    };
     for pause in BUSY_PAUSES {
         match start() {
             Err(error) if error.kind() == io::ErrorKind::ExecutableFileBusy => sleep(pause),
@@ -140,6 +131,22 @@ fn start(process: &mut Command) -> io::Result<Pid> {
         }
     }
     start()
+}
+
+/// Do not use `pre_exec` here. With it the standard library forks instead of using `posix_spawn`, which is slow for a large
+/// process.
+fn portable_spawn(prepared: &Prepared, [stdin, stdout, stderr]: &[OwnedFd; 3]) -> io::Result<Pid> {
+    let mut process = Command::new(&prepared.program);
+    if let [name, arguments @ ..] = prepared.argv.as_slice() {
+        process.arg0(name).args(arguments);
+    }
+    process.env_clear().envs(&prepared.env).process_group(0);
+    process.stdin(stdin.try_clone()?).stdout(stdout.try_clone()?).stderr(stderr.try_clone()?);
+    if let Some(cwd) = &prepared.cwd {
+        process.current_dir(cwd);
+    }
+    // Dropping `child` does not reap the process. `Leader` does that.
+    process.spawn().map(|child| Pid::from_child(&child))
 }
 
 /// Checks for values that no process can get, before anything is created.
@@ -172,4 +179,35 @@ fn check(command: &TaskCommand) -> Result<(), SpawnFault> {
 
 fn has_nul(text: &OsStr) -> bool {
     text.as_bytes().contains(&0)
+}
+
+#[cfg(test)]
+mod tests {
+    use rustix::process::{WaitOptions, waitpid};
+
+    use super::*;
+
+    #[test]
+    fn the_fallback_starts_the_same_process() {
+        let script = r#"read -r _ _ _ _ group _ </proc/$$/stat; read -r line
+            echo "$0 $PWD $WORDS ${HOME-unset} $((group == $$)) $line"; echo last >&2"#;
+        let prepared = Prepared {
+            program: "/bin/sh".into(),
+            argv: ["name", "-c", script].map(Into::into).into(),
+            env: [("WORDS".into(), "a=b c".into())].into(),
+            cwd: Some("/proc".into()),
+        };
+        for start in [start, portable_spawn] {
+            let (output, writer) = io::pipe().unwrap();
+            let stdin = input(Some(b"input\n")).unwrap();
+            let streams = [stdin.into(), writer.try_clone().unwrap().into(), writer.into()];
+            let pid = start(&prepared, &streams).unwrap();
+            drop(streams);
+            assert_eq!(
+                io::read_to_string(output).unwrap(),
+                "name /proc a=b c unset 1 input\nlast\n"
+            );
+            waitpid(Some(pid), WaitOptions::empty()).unwrap();
+        }
+    }
 }

@@ -69,7 +69,10 @@ pub(crate) struct Pointers {
 
 impl Pointers {
     pub(crate) fn new(strings: &[&CStr]) -> Self {
-        let strings: Vec<CString> = strings.iter().map(|string| (*string).to_owned()).collect();
+        Self::owning(strings.iter().map(|string| (*string).to_owned()).collect())
+    }
+
+    pub(crate) fn owning(strings: Vec<CString>) -> Self {
         let null = std::iter::once(std::ptr::null());
         let all = strings.iter().map(|string| string.as_ptr()).chain(null).collect();
         Self { all, _strings: strings }
@@ -113,6 +116,11 @@ pub(crate) fn leave_children_to_the_kernel() {
 /// Makes ended children wait until this process reaps them.
 pub(crate) fn keep_children() {
     set_action(libc::SIGCHLD, libc::SIG_DFL);
+}
+
+/// Rust programs ignore SIGPIPE, and their children would inherit that.
+pub(crate) fn restore_sigpipe() {
+    set_action(libc::SIGPIPE, libc::SIG_DFL);
 }
 
 /// `action` is `SIG_DFL` or `SIG_IGN`.
