@@ -96,9 +96,9 @@ const WELL_KNOWN: &[&str] = &[
 const SECRET_PARTS: &[&str] = &["COOKIE", "DSN", "KEY", "KEYS", "PASS", "PAT", "PWD", "WEBHOOK"];
 
 pub(super) fn matches(names: &[&str], name: &OsStr) -> bool {
-    names.iter().any(|pattern| match pattern.strip_suffix('*') {
-        Some(prefix) => name.as_bytes().starts_with(prefix.as_bytes()),
-        None => name == *pattern,
+    names.iter().any(|pattern| match pattern.as_bytes() {
+        [prefix @ .., b'*'] => name.as_bytes().starts_with(prefix),
+        whole => name.as_bytes() == whole,
     })
 }
 
