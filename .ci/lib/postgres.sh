@@ -48,12 +48,26 @@ start_own_cluster() { # [DIRECTORY_OF_INITDB [SERVER_OPTIONS]]: sets `own_port`
     at_exit rm -rf "$own_cluster"
     [[ $(id -u) != 0 ]] || chown "$(server_user)" "$own_cluster"
     say "making a cluster of our own on port $port"
-    as_server "$bin/initdb" -D "$own_cluster/data" -U postgres --auth=trust -E UTF8 --locale=C >/dev/null
+    as_server "$bin/initdb" -D "$own_cluster/data" -U postgres --auth=trust -E UTF8 --locale=C.UTF-8 >/dev/null
     as_server "$bin/pg_ctl" -D "$own_cluster/data" -l "$own_cluster/log" -w -t 60 \
         -o "-p $port -c listen_addresses=127.0.0.1 -k $own_cluster ${2:-}" start >/dev/null ||
         { cat "$own_cluster/log" >&2; fail "the cluster does not start"; }
     at_exit as_server "$bin/pg_ctl" --silent -D "$own_cluster/data" -m immediate stop
     own_port=$port
+}
+
+# As `use_postgres`, with a server in memory if there is room. Most tests create and drop a store, which is slow on a disk.
+use_postgres_in_memory() {
+    local free_kib
+    free_kib=$(df --output=avail -k /dev/shm 2>/dev/null | tail -n 1) || free_kib=0
+    if [[ -z ${TEST_DATABASE_URL:-} ]] && ((free_kib > 4 << 20)) && server_programs >/dev/null; then
+        need psql postgresql-client
+        # The stores are dropped too soon to gain from a vacuum.
+        TMPDIR=/dev/shm start_own_cluster '' '-c autovacuum=off'
+        use_database "$own_port"
+    else
+        use_postgres
+    fi
 }
 
 # Sets TEST_DATABASE_URL.
@@ -73,6 +87,11 @@ use_postgres() {
         port=$own_port
         serves "$port" || fail "the server on port $port is older than version 15"
     fi
+    use_database "$port"
+}
+
+use_database() { # PORT
+    local port=$1
     if [[ -z $(sql "$port" postgres "SELECT 1 FROM pg_database WHERE datname = '$DATABASE'") ]]; then
         sql "$port" postgres "CREATE DATABASE $DATABASE" >/dev/null
     fi
