@@ -111,11 +111,11 @@ pub(crate) fn is_sound_sqlite(version: &str) -> bool {
 
 #[cfg(feature = "postgres")]
 mod postgres {
-    use crate::store::prelude::*;
     use diesel::dsl::sql;
     use diesel::sql_types::{Bool, Double, Integer, Nullable, Text};
 
     use super::{EngineFacts, HeldBack};
+    use crate::store::prelude::*;
 
     pub fn settings(conn: &mut PgConnection) -> QueryResult<EngineFacts> {
         let settings = (

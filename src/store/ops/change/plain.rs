@@ -6,7 +6,6 @@ use std::collections::HashMap;
 #[cfg(feature = "postgres")]
 use std::sync::LazyLock;
 
-#[cfg(feature = "postgres")]
 use crate::domain::reason::Reason;
 #[cfg(feature = "postgres")]
 use crate::domain::reason::ReasonCode;
@@ -14,6 +13,7 @@ use crate::store::ops::AttemptEnd;
 #[cfg(feature = "postgres")]
 use crate::store::ops::pauses::PAUSED;
 use crate::store::ops::tasks::StoredTask;
+#[cfg(feature = "postgres")]
 use crate::store::prelude::*;
 #[cfg(feature = "postgres")]
 use crate::store::{columns::JsonText, fragments::Kept, ops::tasks::SettingsRow};
