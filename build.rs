@@ -15,7 +15,7 @@ fn main() {
     println!("cargo:rustc-env=BUILD_VERSION={}{suffix}", env!("CARGO_PKG_VERSION"));
     println!("cargo:rustc-env=BUILD_COMMIT_TIME={time}");
     if packs_relocations() {
-        // The program becomes 2 MB smaller and starts faster. A linker that lacks the option ignores it.
+        // The program becomes smaller and starts faster. A linker that lacks the option ignores it.
         println!("cargo:rustc-link-arg-bins=-Wl,-z,pack-relative-relocs");
     }
 }
