@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import interface
+import rust_api
 from home import ENGINES, RECORDED, ROOT, Home, until
 
 
@@ -157,7 +158,10 @@ def main() -> None:
         program = str(ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "debug/leasehold")
     with tempfile.TemporaryDirectory() as draft:
         record(program, Path(draft))
+        Path(draft, "api.rs").write_text(rust_api.generate(rust_api.describe(ROOT)))
         shutil.copytree(draft, directory)
+    # The copy has the mode of the temporary directory.
+    directory.chmod(0o755)
     print(f"Recorded {directory.relative_to(ROOT)}; commit it.")
 
 

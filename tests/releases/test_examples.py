@@ -3,6 +3,7 @@
 import json
 import os
 import subprocess
+import textwrap
 import unittest
 from pathlib import Path
 from urllib.request import Request
@@ -15,9 +16,8 @@ CRATES = {"leasehold", "actix_web", "serde_json", "tempfile", "tokio", "tokio_ut
 
 def compiler_flags():
     """Links against the build of the tests. A package of its own would compile the library again."""
-    build = ["cargo", "test", "--locked", "--quiet", "--no-run", "--test", "idle", "--message-format", "json"]
     flags = ["--edition", "2024"]
-    for message in map(json.loads, subprocess.check_output(build, cwd=ROOT).splitlines()):
+    for message in map(json.loads, Path(os.environ["ARTIFACTS"]).read_text().splitlines()):
         flags += [f"-L{path}" for path in message.get("linked_paths", [])]
         for file in message.get("filenames", []):
             if file.endswith(".rlib") and message["target"]["name"] in CRATES:
@@ -36,7 +36,7 @@ class ExamplesTest(unittest.TestCase):
     def succeeds(self, home, *command):
         done = home.execute(*command)
         self.assertEqual(done.returncode, 0, done)
-        self.assertNotIn("failed", done.stdout)
+        self.assertNotRegex(done.stdout, "failed(?!': 0)")
 
     def test_rust_programs(self):
         def check(file, home):
@@ -64,6 +64,12 @@ class ExamplesTest(unittest.TestCase):
             # Outside its environment, where the module would find the program of an installed wheel.
             [packages] = Path(os.environ["LEASEHOLD_LIONAGI_VENV"]).glob("lib/*/site-packages")
             home.env["PYTHONPATH"] = f"{ROOT}/python:{packages}"
-            self.succeeds(home, Path(os.environ["LEASEHOLD_LIONAGI_PYTHON"]).resolve(), "-B", file)
+            code = file.read_text()
+            if "import " not in code:
+                # A snippet that continues its page, where a queue is open.
+                (home.path / "bin/python").symlink_to("/bin/true")
+                opening = 'import leasehold\nwith leasehold.worker("--allow-command=python") as queue:\n'
+                code = opening + textwrap.indent(code, "    ")
+            self.succeeds(home, Path(os.environ["LEASEHOLD_LIONAGI_PYTHON"]).resolve(), "-Bc", code)
 
         self.each("py", check)

@@ -59,6 +59,26 @@ class InFlightTest(unittest.TestCase):
             home.run("worker", "--state-dir", "state-keep", "--until-empty")
             self.assert_ends(home, tasks["keep"])
 
+    def test_format_3_continues_its_batch_and_its_checks(self):
+        for engine in ENGINES:
+            with self.subTest(engine), Home(OLD / "27022d4", engine) as home:
+                home.callback(home.execute, NEW, "stop", "--now")
+                home.run("start", "--concurrency", "4")
+                sweep = ("--name", "sweep", "--each", "n=1,2", "--max-parallel", "1", "--env", "N={n}")
+                home.run("add", *sweep, "--", "sh", "-c", waits("row$N"))
+                checked = home.submit(waits("c"), "--check", '["false"]')
+                for name in ("row1", "c"):
+                    home.read(name)
+                home.install(NEW)
+                self.assertIn("A worker is older", home.run())
+                self.assert_ends(home, home.workflow("true"))
+                home.run("restart")
+                (home.path / "go").touch()
+                for task in ("sweep.1", "sweep.2"):
+                    self.assert_ends(home, task)
+                self.assert_ends(home, checked, "failed")
+                home.run("verify")
+
     @upgrading_from("e6104a1")
     def test_restart_adopts_commands_workflows_and_checks(self, home):
         home.run("start", "--concurrency", "4")
