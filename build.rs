@@ -18,12 +18,20 @@ fn main() {
         // The program becomes smaller and starts faster. A linker that lacks the option ignores it.
         println!("cargo:rustc-link-arg-bins=-Wl,-z,pack-relative-relocs");
     }
+    if !is_release() && env::var("CARGO_CFG_TARGET_ENV").is_ok_and(|library| library == "gnu") {
+        // Tests start the program thousands of times, and relocating an unoptimized one is most of each start.
+        println!("cargo:rustc-link-arg-bins=-no-pie");
+    }
+}
+
+fn is_release() -> bool {
+    env::var("PROFILE").is_ok_and(|profile| profile == "release")
 }
 
 /// Only an optimized build for this machine does, since the program then needs glibc 2.36.
 fn packs_relocations() -> bool {
     let variable = |name| env::var(name).unwrap_or_default();
-    if variable("PROFILE") != "release" {
+    if !is_release() {
         return false;
     }
     println!("cargo:rerun-if-env-changed=LEASEHOLD_PORTABLE");
@@ -45,10 +53,10 @@ fn packaged_commit() -> Option<String> {
     info.split_once("\"sha1\"")?.1.split('"').nth(1).map(str::to_owned)
 }
 
-/// The hash and the Unix time of HEAD.
+/// The hash and the Unix time of HEAD. A development build has none, since each commit would recompile it.
 fn checked_out_commit() -> Option<String> {
     // In a vendored copy, git would report the commit of the enclosing project.
-    if !Path::new(".git").exists() {
+    if !is_release() || !Path::new(".git").exists() {
         return None;
     }
     let paths = output_of("git", &["rev-parse", "--git-path", "HEAD", "--git-path", "logs/HEAD"])?;

@@ -56,9 +56,6 @@ pub mod launch;
 #[doc(hidden)]
 pub mod notify;
 mod off_thread;
-#[cfg(test)]
-#[path = "../tests/support/polling.rs"]
-mod polling;
 #[doc(hidden)]
 pub mod process;
 #[doc(hidden)]

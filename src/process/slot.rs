@@ -278,7 +278,7 @@ mod tests {
     use tempfile::TempDir;
 
     use super::*;
-    use crate::polling::{check, until};
+    use testkit::polling::{check, until};
 
     #[test]
     fn each_worker_of_a_store_gets_its_own_slot() {

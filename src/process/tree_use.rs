@@ -65,7 +65,7 @@ mod tests {
     use std::process::{Command, Stdio};
 
     use super::*;
-    use crate::polling::{check, until};
+    use testkit::polling::{check, until};
 
     #[test]
     fn resident_memory_is_in_kib_and_zombies_have_none() {

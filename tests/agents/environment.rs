@@ -7,10 +7,11 @@ use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::bench::{Bench, on_postgres, on_sqlite};
-use crate::polling::{check, until};
-use crate::replay::{plan, program};
-use crate::support::{assert_has, configure, exits, refusal, run, work};
+use testkit::bench::{Bench, on_postgres, on_sqlite};
+use testkit::polling::{check, until};
+use testkit::replay::{plan, program};
+
+use crate::agents::support::{assert_has, configure, exits, refusal, run, work};
 
 /// Runs the program with more variables, given as `A=1 B=2`.
 #[track_caller]

@@ -1,10 +1,10 @@
 //! Retries, resumes, budgets and account problems.
 
 use serde_json::{Value, json};
+use testkit::bench::{on_engines, on_sqlite};
+use testkit::replay::{call, plan, program};
 
-use crate::bench::{on_engines, on_sqlite};
-use crate::replay::{call, plan, program};
-use crate::support::{agent, assert_has, configure, exits, run, show, work};
+use crate::agents::support::{agent, assert_has, configure, exits, run, show, work};
 
 const KILLED: &str = "work head -n 2; kill -9 $$";
 

@@ -2,9 +2,9 @@
 
 use jiff::tz::TimeZone;
 use leasehold::agents::{Agent, Cause, Summary, Transcript};
+use testkit::replay::ANSWER;
 
-use crate::replay::ANSWER;
-use crate::support::recording;
+use crate::agents::support::recording;
 
 fn agent_of(name: &str) -> Option<&'static Agent> {
     Agent::named(name.split('/').next().unwrap())

@@ -1,8 +1,9 @@
 //! Follow-ups in the session of a task.
 
-use crate::bench::{on_engines, on_postgres};
-use crate::replay::{call, plan, program};
-use crate::support::{agent, assert_has, exits, refusal, run, show, work};
+use testkit::bench::{on_engines, on_postgres};
+use testkit::replay::{call, plan, program};
+
+use crate::agents::support::{agent, assert_has, exits, refusal, run, show, work};
 
 #[test]
 fn replies_run_in_order_in_the_session_and_directory_of_their_task() {

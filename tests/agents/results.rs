@@ -3,10 +3,12 @@
 use std::fs;
 
 use serde_json::json;
+use testkit::bench::{on_engines, on_sqlite};
+use testkit::replay::{ANSWER, call, plan, program};
 
-use crate::bench::{on_engines, on_sqlite};
-use crate::replay::{ANSWER, call, plan, program};
-use crate::support::{agent, assert_has, configure, exits, recording, refusal, run, show, work};
+use crate::agents::support::{
+    agent, assert_has, configure, exits, recording, refusal, run, show, work,
+};
 
 #[test]
 fn the_result_is_stored_and_the_log_keeps_its_bytes() {

@@ -4,15 +4,16 @@
 set -eu
 if [ "$1" != --inside ]; then
     mkdir "$1"; root=$(realpath "$1"); shift
-    [ "$(id -u)" = 0 ] && user= || user=--map-root-user
+    # Root becomes an ordinary user once the namespaces exist. Others need a user namespace to create them.
+    if [ "$(id -u)" = 0 ]; then user=; chown "${TEST_USER:-nobody}" "$root"; else user=--map-root-user; export TEST_USER=root; fi
     # The namespace of processes ends whatever COMMAND leaves behind.
-    exec unshare ${user:+"$user"} --net --pid --fork --kill-child --mount-proc env -i \
+    exec unshare ${user:+"$user"} --net --pid --fork --kill-child --mount-proc \
+        sh -ec 'ip link set lo up; "$@"; exit' - "$(dirname "$0")/../support/as-user" env -i \
         PATH="$AGENT_PATH:/usr/local/bin:/usr/bin:/usr/sbin" LANG=C.UTF-8 SHELL=/bin/bash \
         MOCK="$root" HOME="$root/home" TMPDIR="$root/tmp" LEASEHOLD_LOCK_DIR="$root/locks" \
         sh "$(realpath "$0")" --inside "$@"
 fi
 shift
-ip link set lo up
 export XDG_CONFIG_HOME="$HOME/.config" XDG_STATE_HOME="$HOME/.local/state" XDG_DATA_HOME="$HOME/.local/share"
 export XDG_CACHE_HOME="$HOME/.cache" XDG_RUNTIME_DIR="$TMPDIR"
 export ANTHROPIC_BASE_URL=http://127.0.0.1:8099 ANTHROPIC_API_KEY=dummy-anthropic OPENAI_API_KEY=dummy-openai

@@ -2,9 +2,10 @@
 
 use std::process::Command;
 
-use crate::bench::on_sqlite;
-use crate::replay::program;
-use crate::support::{assert_has, configure, exits, refusal, run, work};
+use testkit::bench::on_sqlite;
+use testkit::replay::program;
+
+use crate::agents::support::{assert_has, configure, exits, refusal, run, work};
 
 #[test]
 fn bash_syntax_runs_in_bash_or_is_refused() {

@@ -4,9 +4,8 @@ use std::fs;
 use std::process::Command;
 
 use serde_json::Value;
-
-use crate::bench::{Bench, Worker};
-use crate::replay::program;
+use testkit::bench::{Bench, Worker};
+use testkit::replay::program;
 
 /// The output and the messages of a command that must exit with this code.
 #[track_caller]

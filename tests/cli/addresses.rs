@@ -3,8 +3,9 @@
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::places::Engine;
-use crate::program::{Cli, leasehold, run};
+use testkit::places::Engine;
+
+use crate::cli::program::{Cli, leasehold, run};
 
 fn count(cli: &Cli, words: &[&str]) -> usize {
     cli.json(&[&["list", "--json"], words].concat()).as_array().unwrap().len()

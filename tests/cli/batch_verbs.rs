@@ -8,9 +8,9 @@ use leasehold::domain::allow::AllowList;
 use leasehold::types::Parameters;
 use leasehold::{Config, NewTask};
 use serde_json::json;
+use testkit::places::{Engine, engines, wait};
 
-use crate::places::{Engine, engines, wait};
-use crate::program::{Answer, Cli};
+use crate::cli::program::{Answer, Cli};
 
 fn command(cli: &Cli, words: &[&str]) -> Command {
     let mut command = cli.command(words);
@@ -20,7 +20,7 @@ fn command(cli: &Cli, words: &[&str]) -> Command {
 }
 
 fn run(cli: &Cli, words: &[&str]) -> Answer {
-    crate::program::run(&mut command(cli, words))
+    crate::cli::program::run(&mut command(cli, words))
 }
 
 fn submit(cli: &Cli, batch: NewBatch) -> String {

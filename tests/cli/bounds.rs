@@ -1,8 +1,9 @@
 //! However many tasks there are, short answers read a bounded number of rows. PostgreSQL counts them.
 
-use crate::places::{Engine, engines};
-use crate::polling::{check, until};
-use crate::program::Cli;
+use testkit::places::{Engine, engines};
+use testkit::polling::{check, until};
+
+use crate::cli::program::Cli;
 
 const TASKS: i64 = 300_000;
 /// Counts and places in the queue stop at 10,000, and an answer has a few of each.

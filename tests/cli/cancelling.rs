@@ -1,9 +1,9 @@
 //! `cancel`.
 
 use serde_json::json;
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::{Cli, run};
+use crate::cli::program::{Cli, run};
 
 #[test]
 fn a_queued_task_is_cancelled_once_and_its_history_names_the_user() {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use tempfile::TempDir;
 
-use crate::program::{Answer, leasehold, run};
+use crate::cli::program::{Answer, leasehold, run};
 
 const CONFIG: &str = ".config/leasehold/config.toml";
 

@@ -5,9 +5,9 @@ use std::net::TcpListener;
 use std::thread;
 
 use leasehold::store::{Mode, Store, StoreUrl};
+use testkit::places::Engine;
 
-use crate::places::Engine;
-use crate::program::{Cli, run};
+use crate::cli::program::{Cli, run};
 
 /// The URL of a server that refuses every login with this message.
 fn refusing(message: &str) -> String {
@@ -94,7 +94,7 @@ fn every_request_for_tls_names_the_build_that_has_it() {
         (refusing(&format!("pg_hba.conf rejects connection {login}")), None),
         (refusing("SSL required"), None),
     ]);
-    if crate::places::engines().contains(&Engine::Postgres) {
+    if testkit::places::engines().contains(&Engine::Postgres) {
         let server = std::env::var("TEST_DATABASE_URL").unwrap();
         cases.push((server, Some(("PGCHANNELBINDING", "require"))));
     }

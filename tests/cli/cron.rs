@@ -3,9 +3,9 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use leasehold::domain::cron::Cron;
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::{Cli, run};
+use crate::cli::program::{Cli, run};
 
 /// The first four days on which it fires in 2026, after Saturday, 25 July.
 fn days(text: &str) -> String {

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
+use testkit::places::{Engine, engines};
+use testkit::polling::{check, until};
 
-use crate::places::{Engine, engines};
-use crate::polling::{check, until};
-use crate::program::{Answer, Cli, run};
+use crate::cli::program::{Answer, Cli, run};
 
 /// Every kind of change, with names and contents that could harm a terminal.
 const CHANGES: &str = r#"
@@ -173,7 +173,7 @@ fn the_stored_copy_stands_in_for_git_but_never_passes_for_more_than_it_is() {
 #[test]
 fn a_running_task_shows_its_uncommitted_work() {
     let project = Project::new(Engine::Sqlite);
-    project.add("t", "echo draft >new; until [ -e \"$HOME/go\" ]; do sleep 0.05; done");
+    project.add("t", "echo draft >new; until [ -e \"$HOME/go\" ]; do sleep 0.1; done");
     let mut worker =
         project.shell("exec leasehold worker --until-empty").stderr(Stdio::null()).spawn().unwrap();
     until(|| check(project.run("leasehold diff t").out.ends_with("+draft\n"), "no draft"));

@@ -10,10 +10,10 @@ use leasehold::process::LockTable;
 use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
 use serde_json::Value;
+use testkit::places::{Engine, engines};
+use testkit::polling::until;
 
-use crate::places::{Engine, engines};
-use crate::polling::until;
-use crate::program::{Answer, Cli, keys};
+use crate::cli::program::{Answer, Cli, keys};
 
 /// Runs `doctor`. Returns its exit code and findings, after a check that its text and its JSON agree.
 #[track_caller]
@@ -219,7 +219,7 @@ fn a_state_directory_that_is_open_to_others_or_unusable_is_reported() {
     fs::create_dir(&state).unwrap();
     let examine = |code| {
         let mut command = cli.command(["doctor", "--json", "--state-dir", "state"]);
-        let answer = crate::program::run(&mut command);
+        let answer = crate::cli::program::run(&mut command);
         assert_eq!(answer.code, Some(code), "{}", answer.out);
         serde_json::from_str::<Vec<Value>>(&answer.out).unwrap()
     };

@@ -7,9 +7,9 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::{Answer, Cli};
+use crate::cli::program::{Answer, Cli};
 
 /// An empty home directory, in which `bash` runs the program as users do.
 pub(crate) struct Home(TempDir);

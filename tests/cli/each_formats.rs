@@ -1,7 +1,7 @@
 //! The lists and files that `--each` reads.
 
-use crate::each::Home;
-use crate::program::Answer;
+use crate::cli::each::Home;
+use crate::cli::program::Answer;
 
 fn dry_run(home: &Home, each: &str, template: &str) -> Answer {
     home.sh(&format!("leasehold add --dry-run --each {each} -- echo {template}"))

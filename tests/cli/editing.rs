@@ -3,9 +3,9 @@
 use std::fs;
 
 use serde_json::{Value, json};
+use testkit::places::{Engine, engines};
 
-use crate::places::{Engine, engines};
-use crate::program::{Answer, Cli, run};
+use crate::cli::program::{Answer, Cli, run};
 
 /// Runs the program with `echo` allowed, and with this `sed` script as the editor.
 fn with_editor(cli: &Cli, script: &str, words: &[&str]) -> Answer {

@@ -3,9 +3,9 @@
 use std::fs;
 
 use serde_json::{Value, json};
+use testkit::places::{Engine, Place, engines};
 
-use crate::places::{Engine, Place, engines};
-use crate::program::{Cli, run};
+use crate::cli::program::{Cli, run};
 
 /// The tables of a store that lionagi has created.
 const CONTRACT: &str = include_str!("../../migrations/postgres/2026-12-17-000001_contract/up.sql");

@@ -9,9 +9,9 @@ use leasehold::Config;
 use leasehold::domain::task::TaskApplication;
 use leasehold::domain::transition::Principal;
 use serde_json::{Value, json};
+use testkit::places::{Db, Engine, engines, patiently};
 
-use crate::places::{Db, Engine, engines, patiently};
-use crate::program::{Cli, keys};
+use crate::cli::program::{Cli, keys};
 
 /// A running `events --follow`, killed when dropped.
 struct Following {

@@ -13,8 +13,7 @@ use leasehold::ids::{IdSource, RandomIds};
 use leasehold::store::ops::{Claim, Due, Finish, Outcome, WakeTask, due_tasks};
 use leasehold::store::{Mode, Store};
 use leasehold::{Config, Error, Execution, NewSchedule, NewTask, Queue, Run};
-
-use crate::places::{Engine, ManualClock, Place, engines, wait};
+use testkit::places::{Engine, ManualClock, Place, engines, wait};
 
 struct World {
     queue: Queue,
@@ -365,9 +364,11 @@ impl IdSource for StartsMeanwhile {
                 (SELECT task_id FROM leasehold_tasks WHERE name = 'fast')";
             let mut raw = match url.strip_prefix("sqlite:") {
                 Some(path) => {
-                    crate::places::Raw::Sqlite(diesel::Connection::establish(path).unwrap())
+                    testkit::places::Raw::Sqlite(diesel::Connection::establish(path).unwrap())
                 }
-                None => crate::places::Raw::Postgres(diesel::Connection::establish(&url).unwrap()),
+                None => {
+                    testkit::places::Raw::Postgres(diesel::Connection::establish(&url).unwrap())
+                }
             };
             raw.run(start);
         }

@@ -5,9 +5,9 @@ use std::process::Stdio;
 
 use leasehold::Config;
 use leasehold::domain::task::TaskApplication;
+use testkit::places::{Db, engines};
 
-use crate::places::{Db, engines};
-use crate::program::{Answer, Cli};
+use crate::cli::program::{Answer, Cli};
 
 const PROMPT: [&str; 3] = ["agent", "--arg", "action_prompt=say hi"];
 

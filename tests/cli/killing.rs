@@ -3,8 +3,9 @@
 use std::process::Stdio;
 use std::time::Duration;
 
-use crate::places::{Engine, engines};
-use crate::program::Cli;
+use testkit::places::{Engine, engines};
+
+use crate::cli::program::Cli;
 
 #[test]
 fn every_printed_id_is_stored_though_submits_are_killed() {

@@ -1,9 +1,10 @@
 //! Holds how each verb looks: its help, its output and its exit code, on a wide and on a narrow terminal, without colour.
 //!
-//! After a wanted change run `INSTA_UPDATE=always cargo test --test cli looks`, and read the difference.
+//! After a wanted change run `INSTA_UPDATE=always cargo test --test suite looks`, and read the difference.
 
-use crate::places::Engine;
-use crate::program::{Answer, Cli};
+use testkit::places::Engine;
+
+use crate::cli::program::{Answer, Cli};
 
 /// The columns of a usual terminal, and of a narrow one.
 const WIDTHS: [u32; 2] = [80, 60];
@@ -111,7 +112,7 @@ fn each_verb_answers_as_before() {
         }
         let filters = [
             (r"sqlite:\S+queue\.db", "STORE"),
-            (r"/tmp/\.tmp\w+", "DIR"),
+            (r"(/[\w.-]+)+/\.tmp\w+", "DIR"),
             (r"[0-9a-f]+-[0-9a-f]+ 20\d\d-\S+Z [0-9a-f-]{36}", "EVENT TIME ID"),
             (r"\d+ [A-Z][a-z]{2} \d\d:\d\d:\d\d", "TIME"),
             // Columns of such times are wider on some days.

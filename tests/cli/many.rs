@@ -5,9 +5,9 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use testkit::places::{Engine, engines};
 
-use crate::places::{Engine, engines};
-use crate::program::{Answer, Cli, run};
+use crate::cli::program::{Answer, Cli, run};
 
 fn agent(prompt: &str) -> String {
     format!(r#"{{"action_kind": "agent", "args": {{"action_prompt": "{prompt}"}}}}"#)

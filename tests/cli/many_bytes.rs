@@ -7,10 +7,10 @@ use leasehold::NewTask;
 use leasehold::domain::decode::{self, Decoder};
 use leasehold::domain::task::TaskSpec;
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
+use proptest::test_runner::{FileFailurePersistence, RngSeed};
+use testkit::places::{Engine, engines};
 
-use crate::places::{Engine, engines};
-use crate::program::Cli;
+use crate::cli::program::Cli;
 
 /// A valid task, a task with one changed byte, or arbitrary bytes. No comments, and no marks that are skipped.
 fn line() -> impl Strategy<Value = Vec<u8>> {
@@ -90,7 +90,12 @@ fn check(engine: Engine, file: &[u8]) -> Result<(), TestCaseError> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: 48,
+        rng_seed: RngSeed::Fixed(1),
+        failure_persistence: Some(Box::new(FileFailurePersistence::WithSource("regressions"))),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn valid_lines_are_stored_and_invalid_lines_are_reported(

@@ -1,8 +1,9 @@
 //! Typical mistakes. Each gets one line that says what to type, and nothing is written.
 
-use crate::places::Engine;
-use crate::program::{Answer, Cli, run};
-use crate::skips::skip;
+use testkit::places::Engine;
+use testkit::small_disk::SmallDisk;
+
+use crate::cli::program::{Answer, Cli, run};
 
 #[test]
 fn a_typical_mistake_gets_one_line_that_says_what_to_type() {
@@ -59,12 +60,8 @@ fn a_typical_mistake_gets_one_line_that_says_what_to_type() {
 
 #[test]
 fn a_full_disk_is_named() {
-    let Some(disk) = std::env::var_os("TEST_SMALL_DISK") else {
-        skip("a full disk: TEST_SMALL_DISK is not set");
-        return;
-    };
+    let Some(disk) = SmallDisk::new(4) else { return };
     let cli = Cli::new(Engine::Sqlite);
-    let disk = tempfile::tempdir_in(disk).unwrap();
     let store = format!("sqlite:{}", disk.path().join("queue.db").display());
     let add = |words: &[&str]| {
         let mut command = cli.command([&["--store", &store, "add"], words].concat());

@@ -11,10 +11,10 @@ use leasehold::diesel::connection::SimpleConnection;
 use leasehold::diesel::{Connection, SqliteConnection};
 use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
+use testkit::places::{Engine, engines};
+use testkit::polling::{check, until};
 
-use crate::places::{Engine, engines};
-use crate::polling::{check, until};
-use crate::program::{Answer, Cli, leasehold};
+use crate::cli::program::{Answer, Cli, leasehold};
 
 /// A home directory. Its worker stops with the test.
 struct Home(TempDir);
@@ -129,7 +129,7 @@ fn a_restart_leaves_tasks_running_and_a_stop_gives_them_back() {
     let id = home.add(&[
         "--name",
         "long",
-        "echo started >> starts; while [ ! -e go ]; do sleep 0.05; done",
+        "echo started >> starts; while [ ! -e go ]; do sleep 0.1; done",
     ]);
     until(|| check(home.text("starts") == "started\n", "it has not started"));
     let workers = || {
@@ -172,7 +172,7 @@ fn a_restart_leaves_tasks_running_and_a_stop_gives_them_back() {
     assert!(task.contains("\"lease_attempts\":1"), "{task}");
 
     fs::remove_file(home.path("go")).unwrap();
-    let id = home.add(&["while [ ! -e go ]; do sleep 0.05; done"]);
+    let id = home.add(&["while [ ! -e go ]; do sleep 0.1; done"]);
     until(|| check(home.run(&["show", &id]).out.contains("status: running"), "it does not run"));
     let stopped = home.run(&["stop", "--now"]);
     assert_eq!((stopped.code, stopped.out.as_str()), (Some(0), "the worker has stopped\n"));

@@ -3,9 +3,9 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use leasehold::domain::notation::{bytes, end, moment, moment_warning, seconds};
+use testkit::places::Engine;
 
-use crate::places::Engine;
-use crate::program::Cli;
+use crate::cli::program::Cli;
 
 /// Wednesday, 10:00 in Berlin.
 const NOW: &str = "2026-12-02T09:00:00Z";

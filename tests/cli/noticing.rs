@@ -2,9 +2,9 @@
 
 use leasehold::Queue;
 use leasehold::client::DispatchStatus;
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::Cli;
+use crate::cli::program::Cli;
 
 const HOOK: &str = "https://hooks.example.com/T0/hunter2?key=hunter3";
 

@@ -8,10 +8,10 @@ use std::time::Duration;
 use leasehold::Queue;
 use leasehold::client::{LogOptions, LogStart, Selection, WaitEvent, WaitOptions};
 use rustix::fs::{OFlags, fcntl_setfl};
+use testkit::places::{Engine, engines, wait};
+use testkit::polling::{check, until};
 
-use crate::places::{Engine, engines, wait};
-use crate::polling::{check, until};
-use crate::program::{Answer, Cli};
+use crate::cli::program::{Answer, Cli};
 
 fn command(cli: &Cli, words: &[&str]) -> Command {
     let mut command = cli.command(words);
@@ -21,7 +21,7 @@ fn command(cli: &Cli, words: &[&str]) -> Command {
 }
 
 fn run(cli: &Cli, words: &[&str]) -> Answer {
-    crate::program::run(&mut command(cli, words))
+    crate::cli::program::run(&mut command(cli, words))
 }
 
 #[track_caller]

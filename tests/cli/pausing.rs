@@ -1,9 +1,9 @@
 //! `pause` and `resume`.
 
 use serde_json::{Value, json};
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::{Cli, keys};
+use crate::cli::program::{Cli, keys};
 
 #[test]
 fn every_command_shows_a_pause_and_resume_needs_its_exact_scope() {
@@ -11,7 +11,7 @@ fn every_command_shows_a_pause_and_resume_needs_its_exact_scope() {
         let cli = Cli::new(engine);
         let as_ada = |words: &[&str]| {
             let mut command = cli.command(words);
-            crate::program::run(command.env("LEASEHOLD_SUBMITTER", "ada")).done()
+            crate::cli::program::run(command.env("LEASEHOLD_SUBMITTER", "ada")).done()
         };
         let flow = cli.submit(&["flow"]);
         assert_eq!(

@@ -7,8 +7,7 @@ use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
-
-use crate::places::{Engine, Place, patiently};
+use testkit::places::{Engine, Place, patiently};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_leasehold");
 

@@ -4,9 +4,9 @@ use std::collections::HashSet;
 use std::fs;
 
 use serde_json::Value;
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::Cli;
+use crate::cli::program::Cli;
 
 /// Adds one task for each status. Each was last changed this many hours ago.
 fn add_tasks(cli: &Cli, statuses: &[&str], hours: u32) -> Vec<String> {
@@ -257,7 +257,7 @@ fn a_pattern_removes_ended_tasks_and_their_costs_stay() {
 
 #[test]
 fn an_age_without_a_unit_is_seconds_and_prune_says_so() {
-    let cli = Cli::new(crate::places::Engine::Sqlite);
+    let cli = Cli::new(testkit::places::Engine::Sqlite);
     add_tasks(&cli, &["completed"], 1);
     assert_eq!(cli.run(&["prune", "--older-than", "7d"]).done(), "0 tasks removed\n");
     let answer = cli.run(&["prune", "--older-than", "7"]);

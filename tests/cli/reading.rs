@@ -7,9 +7,9 @@ use leasehold::adr0071::WorkerCall;
 use leasehold::domain::task::TaskApplication;
 use leasehold::domain::transition::Principal;
 use serde_json::{Value, json};
+use testkit::places::{Db, NOW, engines};
 
-use crate::places::{Db, NOW, engines};
-use crate::program::{Cli, keys};
+use crate::cli::program::{Cli, keys};
 
 /// Submits five tasks at known times, and cancels the first. Returns their ids.
 fn five_tasks(cli: &Cli) -> Vec<String> {
@@ -291,7 +291,7 @@ fn stored_control_characters_are_escaped() {
 
 #[test]
 fn stored_arguments_that_are_not_json_are_shown_as_text() {
-    let cli = Cli::new(crate::places::Engine::Sqlite);
+    let cli = Cli::new(testkit::places::Engine::Sqlite);
     let id = cli.submit(&["agent"]);
     cli.place.raw().run("UPDATE schedule_runs SET action_args = '{broken'");
     assert_eq!(cli.stored_args(&id), json!("{broken"));
@@ -317,7 +317,7 @@ fn a_closed_pipe_ends_the_list_quietly() {
 
 #[test]
 fn an_answer_that_cannot_be_written_is_a_failure() {
-    let cli = Cli::new(crate::places::Engine::Sqlite);
+    let cli = Cli::new(testkit::places::Engine::Sqlite);
     let full = || std::fs::File::options().write(true).open("/dev/full").unwrap();
     let error_of = |words: &[&str]| {
         let output = cli.command(words).stdout(full()).output().unwrap();

@@ -4,9 +4,9 @@ use std::fs::File;
 
 use rustix::fs::{FlockOperation, flock};
 use serde_json::json;
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::Cli;
+use crate::cli::program::Cli;
 
 #[test]
 fn why_names_what_a_queued_task_waits_for() {

@@ -10,7 +10,7 @@ use leasehold::{ERROR_CODES, Patch, Spec};
 use regex_lite::Regex;
 use serde_json::{Map, Value};
 
-use crate::program::{leasehold, run};
+use crate::cli::program::{leasehold, run};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
@@ -22,7 +22,7 @@ pub(crate) fn assert_current(name: &str, text: &str) {
     }
     assert!(
         fs::read_to_string(&page).unwrap() == text,
-        "{name} is out of date: run `UPDATE_DOCS=1 cargo test --test cli reference`"
+        "{name} is out of date: run `UPDATE_DOCS=1 cargo test --test suite reference`"
     );
 }
 

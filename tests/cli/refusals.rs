@@ -1,9 +1,9 @@
 //! Bad input to `submit`. The reason fits on one line, and nothing is stored.
 
 use leasehold::domain::task::{TaskApplication, TaskSpec};
+use testkit::places::{Place, engines};
 
-use crate::places::{Place, engines};
-use crate::program::{Cli, run};
+use crate::cli::program::{Cli, run};
 
 #[test]
 fn bad_input_is_refused_with_a_reason_and_creates_no_store() {
@@ -118,7 +118,7 @@ fn a_workflow_that_could_never_start_is_refused_and_creates_no_store() {
 #[test]
 fn an_allow_list_that_is_not_utf_8_is_refused() {
     use std::os::unix::ffi::OsStrExt;
-    let cli = Cli::new(crate::places::Engine::Sqlite);
+    let cli = Cli::new(testkit::places::Engine::Sqlite);
     let mut command = cli.command(["submit", "command", "--", "true"]);
     command.env("LEASEHOLD_ALLOW_COMMANDS", std::ffi::OsStr::from_bytes(b"true,\xff"));
     run(&mut command).refused(1, "LEASEHOLD_ALLOW_COMMANDS is not valid UTF-8");

@@ -1,9 +1,9 @@
 //! `retry`: submits an ended task again.
 
 use serde_json::Value;
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::Cli;
+use crate::cli::program::Cli;
 
 const COMMAND: [&str; 5] = ["command", "--allow-command", "sh,true", "--key", "k"];
 

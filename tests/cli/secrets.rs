@@ -1,9 +1,9 @@
 //! Only `show` prints the arguments of a task. Nothing prints the values of its variables.
 
 use serde_json::json;
+use testkit::places::{Engine, engines};
 
-use crate::places::{Engine, engines};
-use crate::program::{Cli, run};
+use crate::cli::program::{Cli, run};
 
 const SECRET: &str = "hunter2-is-a-secret";
 

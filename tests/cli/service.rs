@@ -7,9 +7,10 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Command;
 
-use crate::places::{Engine, engines};
-use crate::program::{Cli, run};
-use crate::skips::skip;
+use testkit::places::{Engine, engines};
+use testkit::skips::skip;
+
+use crate::cli::program::{Cli, run};
 
 const PROGRAM: &str = "/usr/local/bin/leasehold";
 

@@ -2,13 +2,13 @@
 
 use serde::Deserialize;
 
-use crate::program::{leasehold, run};
-use crate::references::assert_current;
+use crate::cli::program::{leasehold, run};
+use crate::cli::references::assert_current;
 
 const INTRODUCTION: &str = "\
 # Settings
 
-<!-- Generated: UPDATE_DOCS=1 cargo test --test cli settings_reference -->
+<!-- Generated: UPDATE_DOCS=1 cargo test --test suite settings_reference -->
 
 A flag overrides a variable, which overrides the file `~/.config/leasehold/config.toml`. The key `worker.drain` is `drain` in the
 section `[worker]`. `leasehold config` prints the current values, and `leasehold worker --help-all` has more detail.

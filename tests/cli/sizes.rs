@@ -2,8 +2,7 @@
 
 use leasehold::{Config, NewTask, Queue, Spec};
 use serde_json::{Value, json};
-
-use crate::places::{Engine, Place, wait};
+use testkit::places::{Engine, Place, wait};
 
 fn submit(queue: &Queue, spec: &Value) -> Result<String, leasehold::Error> {
     let task = NewTask::try_from(Spec::from_json(&spec.to_string())?)?;

@@ -4,9 +4,9 @@ use std::fs;
 use std::path::Path;
 
 use diesel::connection::{Connection, SimpleConnection};
+use testkit::places::{Engine, engines};
 
-use crate::places::{Engine, engines};
-use crate::program::Cli;
+use crate::cli::program::Cli;
 
 const VERBS: [&[&str]; 7] = [
     &["submit", "agent"],

@@ -1,9 +1,9 @@
 //! Several users of one store: submitters, filters, and whose task a name means.
 
 use serde_json::{Value, json};
+use testkit::places::{Engine, engines};
 
-use crate::places::{Engine, engines};
-use crate::program::{Answer, Cli, run};
+use crate::cli::program::{Answer, Cli, run};
 
 const ADA: &str = "ada@laptop";
 const BOB: &str = "bob@gpu1";

@@ -4,9 +4,9 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use serde_json::json;
+use testkit::places::{Engine, engines};
 
-use crate::places::{Engine, engines};
-use crate::program::{Cli, leasehold, run};
+use crate::cli::program::{Cli, leasehold, run};
 
 #[test]
 fn submit_prints_only_the_id_and_stores_the_task() {

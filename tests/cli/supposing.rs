@@ -1,9 +1,9 @@
 //! `why --what-if`: explains what a submit would do, and stores nothing.
 
 use serde_json::{Value, json};
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::{Answer, Cli};
+use crate::cli::program::{Answer, Cli};
 
 fn what_if(cli: &Cli, words: &[&str]) -> Answer {
     cli.run(&[&["why", "--what-if"], words].concat())

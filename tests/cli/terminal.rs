@@ -6,11 +6,11 @@ use std::process::{Command, Output};
 use leasehold::client::NewBatch;
 use leasehold::types::Parameters;
 use tempfile::TempDir;
+use testkit::places::wait;
+use testkit::polling::{check, until};
+use testkit::skips::skip;
 
-use crate::places::wait;
-use crate::polling::{check, until};
-use crate::program::{leasehold, run};
-use crate::skips::skip;
+use crate::cli::program::{leasehold, run};
 
 /// A terminal of 70 columns. It closes with the test.
 struct Terminal {

@@ -4,9 +4,9 @@ use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 
 use leasehold::domain::status::Status;
+use testkit::places::Engine;
 
-use crate::places::Engine;
-use crate::program::{Cli, run};
+use crate::cli::program::{Cli, run};
 
 #[test]
 fn wrong_usage_exits_with_2() {

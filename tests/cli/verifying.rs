@@ -1,12 +1,12 @@
 //! `verify`: the consistency check of a store.
 
 use serde_json::json;
+use testkit::places::engines;
 
-use crate::places::engines;
-use crate::program::Cli;
+use crate::cli::program::Cli;
 
 /// A store with one completed task and one queued task. Returns their ids.
-fn store_with_two_tasks(engine: crate::places::Engine) -> (Cli, String, String) {
+fn store_with_two_tasks(engine: testkit::places::Engine) -> (Cli, String, String) {
     let cli = Cli::new(engine);
     let done = cli.submit(&["command", "--allow-command", "true", "--", "true"]);
     let mut worker = cli.command(["worker", "--until-empty", "--allow-command", "true"]);
@@ -51,7 +51,7 @@ fn verify_finds_nothing_in_a_normally_used_store() {
 
 #[test]
 fn verify_counts_one_of_a_kind_in_the_singular() {
-    let cli = Cli::new(crate::places::Engine::Sqlite);
+    let cli = Cli::new(testkit::places::Engine::Sqlite);
     let id = cli.submit(&["agent"]);
     assert_eq!(cli.run(&["verify"]).done(), "1 task, 0 transitions: nothing is wrong\n");
     cli.run(&["cancel", &id]).done();
@@ -97,8 +97,8 @@ fn verify_reports_a_missing_trigger() {
     for engine in engines() {
         let (cli, _, _) = store_with_two_tasks(engine);
         let on = |table: &str| match engine {
-            crate::places::Engine::Sqlite => String::new(),
-            crate::places::Engine::Postgres => format!(" ON {table}"),
+            testkit::places::Engine::Sqlite => String::new(),
+            testkit::places::Engine::Postgres => format!(" ON {table}"),
         };
         for (trigger, table) in [
             ("leasehold_events_of_transitions", "status_transitions"),
@@ -166,8 +166,9 @@ fn verify_finds_nothing_after_any_way_in_which_a_task_can_end() {
         let run = |words: &[&str]| {
             let mut command = cli.command(words);
             command.env("PATH", "/bin:/usr/bin");
-            let answer =
-                crate::program::run(command.env("LEASEHOLD_ALLOW_COMMANDS", "true,false,sh,sleep"));
+            let answer = crate::cli::program::run(
+                command.env("LEASEHOLD_ALLOW_COMMANDS", "true,false,sh,sleep"),
+            );
             assert_eq!(answer.code, Some(0), "{words:?}: {answer:?}");
             answer.out.trim().to_owned()
         };

@@ -7,8 +7,8 @@ use leasehold::launch::{AllowList, LaunchContext, LaunchError, build_command};
 use leasehold::process::TaskCommand;
 use serde_json::{Value, json};
 
-use crate::support::{Case, Outcome, Report};
-use crate::yaml11;
+use crate::conformance::support::{Case, Outcome, Report};
+use crate::conformance::yaml11;
 
 /// Runs `directory/argv.json`.
 pub(crate) fn run(directory: &Path) -> Report {

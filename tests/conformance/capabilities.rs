@@ -5,8 +5,8 @@ use std::collections::HashSet;
 use leasehold::domain::capability::{CapabilityClass, CapabilityClasses};
 use serde_json::{Value, json};
 
-use crate::store_support::{classes, texts};
-use crate::support::{Case, Outcome, Report, directory};
+use crate::conformance::store_support::{classes, texts};
+use crate::conformance::support::{Case, Outcome, Report, directory};
 
 pub fn run() -> Report {
     Report::of(&directory(), "capabilities", "pure", check)

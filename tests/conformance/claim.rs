@@ -10,14 +10,14 @@ use leasehold::domain::ending::{ExecuteError, Execution};
 use leasehold::domain::run::ClaimedTask;
 use leasehold::store::Run;
 use serde_json::{Map, Value, json};
+use testkit::places::{CountedIds, Db, Engine, ManualClock, NOW};
 
-use crate::places::{CountedIds, Db, Engine, ManualClock, NOW};
-use crate::reaper::{race, rows};
-use crate::store_support::{
+use crate::conformance::reaper::{race, rows};
+use crate::conformance::store_support::{
     CaseStore, all_tasks, changed_columns, check_promises, classes, columns, compare, find,
     history, texts, transition_columns, update, workers,
 };
-use crate::support::{Case, Outcome, Report, directory};
+use crate::conformance::support::{Case, Outcome, Report, directory};
 
 pub fn run(engine: Engine) -> Report {
     let bench = CaseStore::new(engine);

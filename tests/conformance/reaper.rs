@@ -5,12 +5,12 @@ use std::sync::{Arc, Mutex};
 
 use leasehold::Config;
 use serde_json::{Map, Value, json};
+use testkit::places::Engine;
 
-use crate::places::Engine;
-use crate::store_support::{
+use crate::conformance::store_support::{
     CaseStore, all_tasks, check_promises, columns, compare, history, transition_columns, update,
 };
-use crate::support::{Case, Outcome, Report, directory};
+use crate::conformance::support::{Case, Outcome, Report, directory};
 
 pub fn run(engine: Engine) -> Report {
     let bench = CaseStore::new(engine);
@@ -51,7 +51,7 @@ pub fn rows(rows: &Value) -> Vec<Map<String, Value>> {
 
 /// Simulates a race: another connection changes each of these rows once, just before the operation writes the row.
 pub fn race(
-    queue: &mut crate::places::Db,
+    queue: &mut testkit::places::Db,
     bench: &CaseStore,
     operation: &'static str,
     race: &Value,

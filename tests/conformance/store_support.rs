@@ -5,8 +5,7 @@ use leasehold::domain::status::Status;
 use leasehold::store::ops::{find_task, list_tasks, list_workers, task_history};
 use leasehold::store::{HistoryEntry, Run};
 use serde_json::{Map, Value, json};
-
-use crate::places::{Db, Engine, Place, Raw};
+use testkit::places::{Db, Engine, Place, Raw};
 
 /// leasehold fills these columns more often than lionagi. So [`check_promises`] checks them, and not the cases.
 const OWN_RULES: [&str; 7] = [
@@ -132,7 +131,7 @@ fn literal(value: &Value) -> String {
 }
 
 /// The default capability classes, and those that the case adds.
-pub fn classes(case: &crate::support::Case) -> CapabilityClasses {
+pub fn classes(case: &crate::conformance::support::Case) -> CapabilityClasses {
     let mut classes = CapabilityClasses::default();
     for (token, class) in case.get("input")["extra_classes"].as_object().into_iter().flatten() {
         classes = classes.with(token, class_named(class.as_str().unwrap()));

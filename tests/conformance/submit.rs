@@ -3,10 +3,10 @@
 use leasehold::domain::task::{TaskApplication, TaskSpec};
 use leasehold::{Config, Error};
 use serde_json::{Value, json};
+use testkit::places::{Engine, NOW};
 
-use crate::places::{Engine, NOW};
-use crate::store_support::{CaseStore, all_tasks, columns, history};
-use crate::support::{Case, Outcome, Report, directory};
+use crate::conformance::store_support::{CaseStore, all_tasks, columns, history};
+use crate::conformance::support::{Case, Outcome, Report, directory};
 
 pub fn run(engine: Engine) -> Report {
     let bench = CaseStore::new(engine);

@@ -7,13 +7,13 @@ use leasehold::domain::transition::{
 };
 use leasehold::{Config, Error};
 use serde_json::{Value, json};
+use testkit::places::{Db, Engine};
 
-use crate::places::{Db, Engine};
-use crate::store_support::{
+use crate::conformance::store_support::{
     CaseStore, all_tasks, changed_columns, check_promises, columns, compare, find, history,
     transition_columns,
 };
-use crate::support::{Case, Outcome, Report, directory};
+use crate::conformance::support::{Case, Outcome, Report, directory};
 
 pub fn run(engine: Engine) -> Report {
     let bench = CaseStore::new(engine);

@@ -14,24 +14,26 @@ use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
 use leasehold::{Runtime, RuntimeConfig, Supervision};
 use rustix::process::Signal;
+use testkit::bench::{Bench, Worker, sh};
+use testkit::machine;
+use testkit::machine::signal;
+use testkit::places::engines;
+use testkit::polling::until;
+use testkit::processes::{alone, local};
 
-use crate::aftermath::{guardians, on_engines, on_sqlite, task_processes};
-use crate::bench::{Bench, PROGRAM, Worker, sh};
-use crate::machine::signal;
-use crate::places::engines;
-use crate::polling::until;
-use crate::processes::{alone, local};
-use crate::tasks::{
+use crate::PROGRAM;
+use crate::crash::aftermath::{guardians, on_engines, on_sqlite, task_processes};
+use crate::crash::count;
+use crate::crash::tasks::{
     ENDS, STARTS, assert_counted, assert_ended_once, attempt_dir, counts, owner, started, touch,
     until_adopted,
 };
-use crate::{count, machine};
 
 const WORDS: [&str; 2] = ["--concurrency", "4"];
 
 /// A task that records its start, and ends with `code` once there is a file `go`.
 fn waits(code: i32) -> leasehold::domain::task::TaskApplication {
-    sh(format!("{STARTS}; until [ -e go ]; do sleep 0.05; done; exit {code}"))
+    sh(format!("{STARTS}; until [ -e go ]; do sleep 0.1; done; exit {code}"))
 }
 
 #[test]
@@ -341,7 +343,7 @@ fn a_worker_reconnects_to_a_guardian_that_obeyed_another_connection() {
 /// In a process of its own: a process that a parallel test is starting may inherit the lock of the slot for a moment.
 #[test]
 fn a_start_that_a_killed_worker_did_not_finish_is_not_counted() {
-    alone("adopting::a_start_that_a_killed_worker_did_not_finish_is_not_counted", || {
+    alone(|| {
         engines()
             .into_iter()
             .for_each(|engine| unfinished_starts_are_not_counted(&Bench::new(engine)));

@@ -4,10 +4,9 @@ use std::collections::{BTreeMap, HashMap};
 use std::time::Duration;
 
 use leasehold::domain::status::Status;
-
-use crate::bench::{self, Bench};
-use crate::machine;
-use crate::polling::until;
+use testkit::bench::{self, Bench};
+use testkit::machine;
+use testkit::polling::until;
 
 /// Runs a test on all engines at once, and then checks what its workers have left.
 pub(crate) fn on_engines(test: impl Fn(&Bench) + Sync) {

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::aftermath::{assert_settled, on_engines, task_processes};
-use crate::bench::{Bench, Worker};
-use crate::count;
-use crate::polling::until;
-use crate::tasks::{assert_counted, assert_ended_once, counts, name, owner, started, touch};
+use testkit::bench::{Bench, Worker};
+use testkit::polling::until;
+
+use crate::crash::aftermath::{assert_settled, on_engines, task_processes};
+use crate::crash::count;
+use crate::crash::tasks::{assert_counted, assert_ended_once, counts, name, owner, started, touch};
 
 /// The owner of each task.
 fn owners(bench: &Bench, ids: &[String]) -> BTreeMap<String, String> {

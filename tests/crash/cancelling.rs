@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::transition::Principal;
 use rustix::process::Signal;
+use testkit::bench::{Bench, Worker, sh};
+use testkit::polling::until;
 
-use crate::aftermath::{on_engines, task_processes};
-use crate::bench::{Bench, Worker, sh};
-use crate::count;
-use crate::polling::until;
-use crate::tasks::STARTS;
+use crate::crash::aftermath::{on_engines, task_processes};
+use crate::crash::count;
+use crate::crash::tasks::STARTS;
 
 fn cancel(bench: &Bench, id: &str) {
     bench.queue().cancel(id, &Principal::operator("test")).unwrap();
@@ -22,7 +22,7 @@ fn cancel(bench: &Bench, id: &str) {
 fn spin_until(mut seen: impl FnMut() -> bool) {
     let began = Instant::now();
     while !seen() {
-        assert!(began.elapsed() < crate::polling::PATIENCE, "waited in vain");
+        assert!(began.elapsed() < testkit::polling::PATIENCE, "waited in vain");
         std::hint::spin_loop();
     }
 }
@@ -70,7 +70,7 @@ fn a_cancel_at_the_start_of_a_task_does_not_harm_the_worker() {
         canary.kill().unwrap();
         canary.wait().unwrap();
         // The worker can still run three tasks at once: each of these waits for the others.
-        let script = "echo here >>all; until [ $(wc -l <all) -eq 3 ]; do sleep 0.05; done";
+        let script = "echo here >>all; until [ $(wc -l <all) -eq 3 ]; do sleep 0.1; done";
         let ids = bench.submit_all(&vec![sh(script); CONCURRENCY]);
         ids.iter().for_each(|id| drop(bench.until_status(id, "completed")));
     });

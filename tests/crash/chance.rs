@@ -3,16 +3,16 @@
 use std::collections::HashMap;
 
 use leasehold::clock::{Clock, SystemClock};
+use testkit::bench::{Bench, Worker, sh};
+use testkit::machine::kill;
+use testkit::polling::until;
+use testkit::random::Chance;
 
-use crate::aftermath::{
+use crate::crash::aftermath::{
     assert_histories, assert_owned, guardians, on_engines, task_processes, until_none_is_left,
 };
-use crate::bench::{Bench, Worker, sh};
-use crate::count;
-use crate::machine::kill;
-use crate::polling::until;
-use crate::random::Chance;
-use crate::tasks::{STARTS, started};
+use crate::crash::count;
+use crate::crash::tasks::{STARTS, started};
 
 const TASKS: usize = 20;
 

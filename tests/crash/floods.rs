@@ -3,12 +3,12 @@
 use std::time::Instant;
 
 use leasehold::guardian::DEFAULT_LOG_CAP;
+use testkit::bench::{Bench, sh};
+use testkit::machine;
+use testkit::polling::until;
 
-use crate::aftermath::{guardians, on_engines, on_sqlite, task_processes};
-use crate::bench::{Bench, sh};
-use crate::machine;
-use crate::polling::until;
-use crate::tasks::printed;
+use crate::crash::aftermath::{guardians, on_engines, on_sqlite, task_processes};
+use crate::crash::tasks::printed;
 
 /// The processes would keep it open for ten minutes, in the group of the task or in another session.
 #[test]

@@ -1,9 +1,10 @@
 //! Completion contracts of tasks whose worker dies before or during the check.
 
-use crate::aftermath::{on_engines, task_processes, until_none_is_left};
-use crate::bench::Bench;
-use crate::polling::until;
-use crate::tasks::touch;
+use testkit::bench::Bench;
+use testkit::polling::until;
+
+use crate::crash::aftermath::{on_engines, task_processes, until_none_is_left};
+use crate::crash::tasks::touch;
 
 fn submit(bench: &Bench, options: &[&str], script: &str) -> String {
     let cwd = bench.place.dir.path().to_str().unwrap();
@@ -15,7 +16,7 @@ fn check(script: &str) -> String {
 }
 
 /// A task that ends with exit code 0 once there is a file `go`.
-const WAITS: &str = "echo x >>started; until [ -e go ]; do sleep 0.05; done; echo x >>made";
+const WAITS: &str = "echo x >>started; until [ -e go ]; do sleep 0.1; done; echo x >>made";
 
 #[track_caller]
 fn until_started(bench: &Bench, count: usize) {
@@ -81,7 +82,7 @@ fn the_contract_of_an_adopted_task_is_checked() {
 #[test]
 fn a_contract_check_outlives_its_worker_and_runs_once() {
     on_engines(|bench| {
-        let script = "echo $$ >>checking; until [ -e go ]; do sleep 0.05; done; echo x >>checked";
+        let script = "echo $$ >>checking; until [ -e go ]; do sleep 0.1; done; echo x >>checked";
         let id = submit(bench, &["--check", &check(script), "--check-timeout", "5m"], "true");
         let first = bench.worker(&[]).ready();
         until(|| match checking(bench).len() {

@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use leasehold::NewTask;
 use leasehold::clock::{Clock, SystemClock};
+use testkit::limits_used::most_at_once;
+use testkit::polling::until;
+use testkit::random::Chance;
 
-use crate::aftermath::{on_engines, task_processes};
-use crate::count;
-use crate::limits_used::most_at_once;
-use crate::polling::until;
-use crate::random::Chance;
+use crate::crash::aftermath::{on_engines, task_processes};
+use crate::crash::count;
 
 const LIMITS: u64 = 20;
 const WORKERS: usize = 8;
@@ -23,7 +23,7 @@ fn eight_workers_that_are_killed_at_random_exceed_no_limit() {
             let (name, slots) = (format!("l{limit}"), slots(limit).to_string());
             assert!(bench.program(["limit", "set", &name, &slots]).status().unwrap().success());
         }
-        let tasks: Vec<NewTask> = (0..count(1_000, 5_000))
+        let tasks: Vec<NewTask> = (0..count(testkit::repeats(1_000), 5_000))
             .map(|_| {
                 let task = NewTask::command("true");
                 let first = chance.below(LIMITS);

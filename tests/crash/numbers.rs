@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use leasehold::domain::transition::Principal;
 use rustix::process::{Pid, PidfdFlags, Signal, pidfd_open, pidfd_send_signal};
+use testkit::bench::{Bench, Worker, sh};
+use testkit::polling::until;
+use testkit::processes::{alone_by, is_alone};
+use testkit::skips::skip;
 
-use crate::aftermath::{guardians, on_sqlite};
-use crate::bench::{Bench, Worker, sh};
-use crate::count;
-use crate::polling::until;
-use crate::processes::{alone_by, is_alone};
-use crate::skips::skip;
-use crate::tasks::STARTS;
+use crate::crash::aftermath::{guardians, on_sqlite};
+use crate::crash::count;
+use crate::crash::tasks::STARTS;
 
 /// Processes that belong to no task. They take free pids.
 #[derive(Default)]
@@ -94,12 +94,11 @@ fn kill_guardians(bench: &Bench, most: usize) {
 }
 
 #[test]
-fn worker_and_guardian_never_signal_a_reused_pid() {
-    const NAME: &str = "numbers::worker_and_guardian_never_signal_a_reused_pid";
+fn as_root_worker_and_guardian_never_signal_a_reused_pid() {
     // The shell is the first process of the namespace, so it reaps orphans.
     const WORDS: [&str; 6] =
         ["--pid", "--fork", "--mount-proc", "sh", "-c", "\"$0\" \"$@\"; exit $?"];
-    if !is_alone(NAME) {
+    if !is_alone() {
         let allowed = Command::new("unshare").args(&WORDS[..3]).arg("true").status();
         if !allowed.is_ok_and(|status| status.success()) {
             skip("no pid namespace can be created here");
@@ -111,7 +110,7 @@ fn worker_and_guardian_never_signal_a_reused_pid() {
         wrapper.args(WORDS).arg(exe);
         wrapper
     };
-    alone_by(NAME, wrap, || {
+    alone_by(wrap, || {
         if std::fs::write("/proc/sys/kernel/pid_max", "1000").is_err() {
             skip("this kernel has no pid limit for each namespace");
             return;

@@ -2,11 +2,12 @@
 
 use std::time::Instant;
 
-use crate::aftermath::{assert_settled, on_sqlite, until_none_is_left};
-use crate::bench::{Bench, Worker, on_postgres, sh};
-use crate::polling::until;
-use crate::proxy::Proxy;
-use crate::tasks::{STARTS, touch};
+use testkit::bench::{Bench, Worker, on_postgres, sh};
+use testkit::polling::until;
+use testkit::proxy::Proxy;
+
+use crate::crash::aftermath::{assert_settled, on_sqlite, until_none_is_left};
+use crate::crash::tasks::{STARTS, touch};
 
 const WORDS: [&str; 7] = ["worker", "--lease-ttl", "8s", "--tick", "1s", "--concurrency", "12"];
 
@@ -43,7 +44,7 @@ fn outage(bench: &Bench, worker: Worker, mut set_outage: impl FnMut(bool)) {
     let lasting = sh(format!(
         "{STARTS}; [ $LEASEHOLD_ATTEMPT -eq 1 ] || exit 4; trap '' TERM; setsid sleep 600 & while :; do sleep 600; done"
     ));
-    let ending = sh(format!("{STARTS}; until [ -e go ]; do sleep 0.05; done; exit 7"));
+    let ending = sh(format!("{STARTS}; until [ -e go ]; do sleep 0.1; done; exit 7"));
     let lasting = bench.submit_all(&vec![lasting; 8]);
     let ending = bench.submit_all(&vec![ending; 4]);
     until(|| match bench.lines("starts").len() {

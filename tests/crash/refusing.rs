@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 use leasehold::domain::settings::TaskSettings;
 use serde_json::json;
+use testkit::bench::{Bench, Worker, command, sh};
+use testkit::processes::write_program;
 
-use crate::aftermath::{guardians, on_engines, task_processes};
-use crate::bench::{Bench, Worker, command, sh};
-use crate::processes::write_program;
+use crate::crash::aftermath::{guardians, on_engines, task_processes};
 
 /// All attempt directories.
 fn attempt_dirs(dir: &Path) -> Vec<PathBuf> {

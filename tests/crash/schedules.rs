@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use leasehold::clock::{Clock, SystemClock};
+use testkit::polling::until;
+use testkit::random::Chance;
 
-use crate::aftermath::on_engines;
-use crate::polling::until;
-use crate::random::Chance;
+use crate::crash::aftermath::on_engines;
 
 const FIRINGS: usize = 40;
 const WORKERS: usize = 4;

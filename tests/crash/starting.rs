@@ -6,12 +6,12 @@ use leasehold::ids::{IdSource, RandomIds};
 use leasehold::store::ops::{Claim, ClaimOutcome};
 use leasehold::store::{Mode, Moment, Store};
 use rustix::process::Signal;
+use testkit::bench::{Bench, sh};
+use testkit::machine::{self, signal};
+use testkit::polling::until;
 
-use crate::aftermath::{guardians, is_guardian, on_engines, task_processes};
-use crate::bench::{Bench, sh};
-use crate::machine::{self, signal};
-use crate::polling::until;
-use crate::tasks::{STARTS, touch};
+use crate::crash::aftermath::{guardians, is_guardian, on_engines, task_processes};
+use crate::crash::tasks::{STARTS, touch};
 
 const RESTARTED: [&str; 4] = [
     "queued>running run.started.ok",
@@ -59,7 +59,7 @@ fn a_task_whose_guardian_was_just_starting_is_requeued_at_once_and_starts_once()
     on_engines(|bench| {
         // The guardian reads this large input before it takes the lock. The test pauses it meanwhile.
         let stdin = vec![b'x'; 48 << 20];
-        let script = format!("{STARTS}; until [ -e go ]; do sleep 0.05; done; wc -c >read");
+        let script = format!("{STARTS}; until [ -e go ]; do sleep 0.1; done; wc -c >read");
         let (first, id, new_guardian) = loop {
             let worker = bench.worker(&["--concurrency", "1"]).ready();
             let app = sh(&script);
@@ -112,6 +112,6 @@ fn pause_new_guardian(bench: &Bench, worker: u32) -> Option<u32> {
             signal(guardian, Signal::CONT);
             return None;
         }
-        assert!(began.elapsed() < crate::polling::PATIENCE, "no guardian has started");
+        assert!(began.elapsed() < testkit::polling::PATIENCE, "no guardian has started");
     }
 }

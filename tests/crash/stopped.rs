@@ -6,15 +6,15 @@ use leasehold::domain::task::TaskApplication;
 use leasehold::guardian::Guardian;
 use leasehold::process::BootTime;
 use rustix::process::Signal;
+use testkit::bench::{Bench, Worker, needing, sh};
+use testkit::machine;
+use testkit::places::Engine;
+use testkit::polling::until;
+use testkit::processes::local;
 
-use crate::aftermath::{assert_owned, on_engines};
-use crate::bench::{Bench, Worker, needing, sh};
-use crate::count;
-use crate::machine;
-use crate::places::Engine;
-use crate::polling::until;
-use crate::processes::local;
-use crate::tasks::{attempt_dir, name, owner, touch};
+use crate::crash::aftermath::{assert_owned, on_engines};
+use crate::crash::count;
+use crate::crash::tasks::{attempt_dir, name, owner, touch};
 
 /// All processes of this task write their attempt number to one file, again and again. The first attempt has a
 /// descendant in another session, and lasts until there is a file `go`. Later attempts end soon.

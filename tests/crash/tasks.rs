@@ -4,9 +4,8 @@ use leasehold::domain::task::TaskApplication;
 use leasehold::guardian::AttemptDir;
 use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
-
-use crate::bench::{Bench, Worker, sh};
-use crate::polling::until;
+use testkit::bench::{Bench, Worker, sh};
+use testkit::polling::until;
 
 /// Records a start: the task, the attempt, and the pid.
 pub(crate) const STARTS: &str = "echo $LEASEHOLD_TASK_ID $LEASEHOLD_ATTEMPT $$ >>starts";

@@ -2,11 +2,13 @@
 
 use std::time::Instant;
 
-use crate::aftermath::{guardians, on_engines, task_processes, until_none_is_left};
-use crate::bench::sh;
-use crate::polling::until;
-use crate::tasks::STARTS;
-use crate::{count, machine};
+use testkit::bench::sh;
+use testkit::machine;
+use testkit::polling::until;
+
+use crate::crash::aftermath::{guardians, on_engines, task_processes, until_none_is_left};
+use crate::crash::count;
+use crate::crash::tasks::STARTS;
 
 /// The first attempt has seven processes. Some ignore SIGTERM, are stopped, or are in another session. Later attempts
 /// end at once.

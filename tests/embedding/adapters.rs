@@ -19,10 +19,9 @@ use leasehold::store::ops::{Cancelled, list_attempts, task_history};
 use leasehold::store::{Query, Run, StoreUrl};
 use leasehold::{Handle, NewTask, Runtime, RuntimeConfig, Supervision};
 use serde_json::{Value, json};
+use testkit::places::{Engine, Place, engines};
+use testkit::polling::{PATIENCE, check, until};
 use tokio_util::sync::CancellationToken;
-
-use crate::places::{Engine, Place, engines};
-use crate::polling::{PATIENCE, check, until};
 
 /// An adapter that does what the argument `do` says, and counts its calls.
 #[derive(Clone, Default)]
@@ -386,7 +385,7 @@ fn a_crash_of_the_host_counts_as_a_lost_lease() {
         };
         let mut queue = place.open(config);
         let id = queue.submit_task(&app).unwrap();
-        let name = "adapters::a_crash_of_the_host_counts_as_a_lost_lease";
+        let name = &testkit::processes::test_name();
         let mut first_host = Command::new(std::env::current_exe().unwrap())
             .args(["--exact", name, "--nocapture"])
             .env(HOST_STORE, &place.url)

@@ -5,9 +5,8 @@ use std::time::Duration;
 use leasehold::process::GuardianProgram;
 use leasehold::{Error, NewTask, Queue, Runtime, RuntimeConfig, Supervision};
 use rustix::process::{Pid, WaitOptions, waitpid};
-
-use crate::places::{Engine, Place, engines, wait};
-use crate::polling::{check, until};
+use testkit::places::{Engine, Place, engines, wait};
+use testkit::polling::{check, until};
 
 fn start(place: &Place, is_guarded: bool) -> Runtime {
     let mut config = RuntimeConfig::new(place.store_url());
@@ -43,9 +42,7 @@ fn a_forked_process_gets_errors_and_its_parent_goes_on() {
     // In a process of its own, since the child would hold the file locks of other tests.
     if std::env::var_os("TEST_FORKS").is_none() {
         let mut alone = std::process::Command::new(std::env::current_exe().unwrap());
-        alone
-            .args(["--exact", "process::a_forked_process_gets_errors_and_its_parent_goes_on"])
-            .env("TEST_FORKS", "1");
+        alone.args(["--exact", &testkit::processes::test_name()]).env("TEST_FORKS", "1");
         let report = tempfile::NamedTempFile::new().unwrap();
         alone
             .stdout(report.reopen().unwrap())
@@ -93,11 +90,8 @@ fn a_dropped_runtime_stops_and_leaves_its_tasks_to_the_next_one() {
         for (is_guarded, status, attempts) in [(false, "queued", 2), (true, "running", 1)] {
             let file = |name| place.dir.path().join(format!("{name}-{is_guarded}"));
             let (began, go) = (file("began"), file("go"));
-            let script = format!(
-                "> {}; until [ -e {} ]; do sleep 0.05; done",
-                began.display(),
-                go.display()
-            );
+            let script =
+                format!("> {}; until [ -e {} ]; do sleep 0.1; done", began.display(), go.display());
             let runtime = start(&place, is_guarded);
             let task = NewTask::command("sh").args(["-c", &script]);
             let id = wait(runtime.queue().submit(task)).unwrap();

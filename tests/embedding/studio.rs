@@ -8,8 +8,7 @@ use std::time::Duration;
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-
-use crate::polling::{check, until};
+use testkit::polling::{check, until};
 
 /// The running example, killed when dropped.
 pub(crate) struct Studio {
@@ -89,7 +88,7 @@ impl Drop for Studio {
     }
 }
 
-/// `cargo test` builds the examples beside the tests: `debug/examples/http_server` for `debug/deps/embedding-...`.
+/// `cargo test` builds the examples beside the tests: `debug/examples/http_server` for `debug/deps/suite-...`.
 pub(crate) fn example(name: &str) -> PathBuf {
     let test = std::env::current_exe().unwrap();
     let example = test.parent().unwrap().with_file_name("examples").join(name);

@@ -10,9 +10,8 @@ use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::task::TaskApplication;
 use leasehold::store::{HostConnection, HostRefusal};
 use leasehold::{Config, Error, NewTask, Runtime, RuntimeConfig, Submitter};
-
-use crate::places::{Engine, Place, Raw, engines, wait};
-use crate::polling::{check, until};
+use testkit::places::{Engine, Place, Raw, engines, wait};
+use testkit::polling::{check, until};
 
 fn config() -> Config {
     Config { allow_commands: AllowList::parse("true"), ..Config::default() }

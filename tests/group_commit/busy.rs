@@ -5,10 +5,10 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use leasehold::store::StoreError;
+use testkit::places::{Engine, Place, Raw};
 
-use crate::operation::{Behaviour, Op};
-use crate::places::{Engine, Place, Raw};
-use crate::support::{
+use crate::group_commit::operation::{Behaviour, Op};
+use crate::group_commit::support::{
     Answer, Batch, OPERATION_TIMEOUT, TestStore, all_done, five_writes, in_one_go,
 };
 
@@ -151,7 +151,7 @@ struct Locker {
 impl leasehold::store::Operation for Locker {
     const NAME: &'static str = "test";
 
-    type Output = crate::operation::Outcome;
+    type Output = crate::group_commit::operation::Outcome;
 
     fn run(&self, conn: &mut leasehold::store::AnyConn) -> diesel::QueryResult<Self::Output> {
         use diesel::connection::{Connection, SimpleConnection};

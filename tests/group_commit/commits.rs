@@ -9,9 +9,9 @@ use leasehold::domain::transition::{Patch, Precondition, Principal, Transition, 
 use leasehold::store::ops::{ChangeStatus, Claim, ClaimOutcome, Renew, Submit};
 use leasehold::store::{Operation, StoreError};
 
-use crate::operation::{Behaviour, Op, Outcome};
-use crate::proxy::{Cut, Proxy};
-use crate::support::{
+use crate::group_commit::operation::{Behaviour, Op, Outcome};
+use crate::group_commit::proxy::{Cut, Proxy};
+use crate::group_commit::support::{
     Answer, Batch, OPERATION_TIMEOUT, TestStore, all_done, five_writes, in_one_go, open,
 };
 

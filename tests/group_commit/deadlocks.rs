@@ -3,9 +3,10 @@
 use std::sync::{Arc, Barrier};
 use std::thread;
 
-use crate::operation::{Behaviour, Op, Outcome};
-use crate::places::{Engine, Place, engines};
-use crate::support::{Answer, OPERATION_TIMEOUT, TestStore, all_done, open, run_all};
+use testkit::places::{Engine, Place, engines};
+
+use crate::group_commit::operation::{Behaviour, Op, Outcome};
+use crate::group_commit::support::{Answer, OPERATION_TIMEOUT, TestStore, all_done, open, run_all};
 
 const ROUNDS: usize = 8;
 const ROWS: usize = 6;

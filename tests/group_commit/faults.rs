@@ -1,10 +1,10 @@
 //! One operation of a batch fails. The others are stored.
 
 use leasehold::store::StoreError;
+use testkit::places::{Engine, engines};
 
-use crate::operation::{Behaviour, Op, Outcome};
-use crate::places::{Engine, engines};
-use crate::support::{
+use crate::group_commit::operation::{Behaviour, Op, Outcome};
+use crate::group_commit::support::{
     Answer, OPERATION_TIMEOUT, TestStore, all_done, five_with, five_writes, run_all,
 };
 

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
-use crate::operation::{Behaviour, Op};
-use crate::places::{Engine, engines};
-use crate::support::{Batch, OPERATION_TIMEOUT, TestStore, all_done, in_one_go};
+use testkit::places::{Engine, engines};
+
+use crate::group_commit::operation::{Behaviour, Op};
+use crate::group_commit::support::{Batch, OPERATION_TIMEOUT, TestStore, all_done, in_one_go};
 
 /// How many transactions wrote the operations whose keys begin with `prefix`.
 fn transactions(bench: &mut TestStore, prefix: &str) -> usize {

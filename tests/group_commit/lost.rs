@@ -2,8 +2,8 @@
 
 use leasehold::store::StoreError;
 
-use crate::operation::{Behaviour, Op};
-use crate::support::{Answer, TestStore, all_done, five_with, five_writes};
+use crate::group_commit::operation::{Behaviour, Op};
+use crate::group_commit::support::{Answer, TestStore, all_done, five_with, five_writes};
 
 /// Ends the writer's connection, as a restart of the server would. [`mark_writer`] must have marked it.
 fn disconnect_writer(bench: &mut TestStore) {

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
+use testkit::places::{Engine, engines};
 
-use crate::operation::{Behaviour, Op, Outcome};
-use crate::places::{Engine, engines};
-use crate::support::{OPERATION_TIMEOUT, TestStore, run_all};
+use crate::group_commit::operation::{Behaviour, Op, Outcome};
+use crate::group_commit::support::{OPERATION_TIMEOUT, TestStore, run_all};
 
 /// Few keys, so that operations often conflict.
 const KEYS: u8 = 20;

@@ -14,10 +14,10 @@ use leasehold::store::ops::{
     AttemptEnd, Claim, ClaimOutcome, Finish, Outcome, StartTask, Submit, SubmitTasks, Submitted,
 };
 use leasehold::store::{Moment, StoredOutput};
+use testkit::places::Engine;
 
-use crate::commits::submit;
-use crate::places::Engine;
-use crate::support::{Batch, OPERATION_TIMEOUT, TestStore};
+use crate::group_commit::commits::submit;
+use crate::group_commit::support::{Batch, OPERATION_TIMEOUT, TestStore};
 
 thread_local! {
     static STATEMENTS: Cell<usize> = const { Cell::new(0) };
@@ -27,7 +27,10 @@ thread_local! {
 fn counted(engine: Engine) -> Option<TestStore> {
     set_default_instrumentation(|| {
         Some(Box::new(|event: InstrumentationEvent<'_>| {
-            if let InstrumentationEvent::StartQuery { .. } = event {
+            // A store checks its server every few seconds, and whenever another store of this process reconnects.
+            if let InstrumentationEvent::StartQuery { query, .. } = event
+                && !query.to_string().contains("pg_is_in_recovery")
+            {
                 STATEMENTS.set(STATEMENTS.get() + 1);
             }
         }))
@@ -175,7 +178,7 @@ fn sqlite_writes_the_same_for_many_tasks_as_for_single_ones() {
 /// The answer to a claim may be lost after it was stored.
 #[test]
 fn a_claim_recognises_itself() {
-    for engine in crate::places::engines() {
+    for engine in testkit::places::engines() {
         let mut bench = TestStore::new(engine);
         bench.store.write(&*task("a")).unwrap();
         let first = bench.store.write(&claim("a")).unwrap();

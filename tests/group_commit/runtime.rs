@@ -11,9 +11,9 @@ use leasehold::domain::task::TaskApplication;
 use leasehold::runtime::{ActorTestHook, Outside};
 use leasehold::store::TestHook;
 use leasehold::{Handle, Runtime, RuntimeConfig};
+use testkit::places::{Engine, Place, Raw, engines, wait};
 
-use crate::places::{Engine, Place, Raw, engines, wait};
-use crate::support::shut_down;
+use crate::group_commit::support::shut_down;
 
 const SUBMITS: usize = 200;
 

@@ -1,17 +1,15 @@
 //! The disk is full at the commit.
-//!
-//! `TEST_SMALL_DISK` names a directory on a file system of a few megabytes.
 
 use std::fs::File;
 use std::io::Write;
 use std::path::Path;
 
 use leasehold::store::StoreError;
+use testkit::places::{Engine, Place};
+use testkit::small_disk::SmallDisk;
 
-use crate::operation::Op;
-use crate::places::{Engine, Place};
-use crate::skips::skip;
-use crate::support::{TestStore, all_done, open};
+use crate::group_commit::operation::Op;
+use crate::group_commit::support::{TestStore, all_done, open};
 
 /// Writes to a file until the disk is full.
 fn fill(path: &Path) {
@@ -23,14 +21,10 @@ fn fill(path: &Path) {
 
 #[test]
 fn no_operation_is_reported_as_done_when_the_commit_finds_a_full_disk() {
-    let Ok(disk) = std::env::var("TEST_SMALL_DISK") else {
-        skip("a full disk: TEST_SMALL_DISK is not set");
-        return;
-    };
-    let dir = tempfile::tempdir_in(disk).unwrap();
-    let filler = dir.path().join("filler");
+    let Some(disk) = SmallDisk::new(4) else { return };
+    let filler = disk.path().join("filler");
     let mut place = Place::new(Engine::Sqlite);
-    place.url = format!("sqlite:{}", dir.path().join("queue.db").display());
+    place.url = format!("sqlite:{}", disk.path().join("queue.db").display());
     let mut bench = TestStore::at(place);
     for count in [5, 1] {
         fill(&filler);

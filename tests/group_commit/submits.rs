@@ -9,9 +9,9 @@ use leasehold::ids::{IdSource, RandomIds};
 use leasehold::runtime::Outside;
 use leasehold::{Config, Error, Runtime, RuntimeConfig};
 use serde_json::json;
+use testkit::places::{Db, Place, Raw, engines, wait};
 
-use crate::places::{Db, Place, Raw, engines, wait};
-use crate::support::shut_down;
+use crate::group_commit::support::shut_down;
 
 /// Starts a worker without ticks of its own. It calls `test_hook` before each write of submitted tasks.
 fn start(place: &Place, test_hook: impl Fn() + Send + Sync + 'static) -> Runtime {

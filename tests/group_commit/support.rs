@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use leasehold::Runtime;
 use leasehold::store::{Job, Mode, Operation, Pending, Store, StoreError, StoreUrl};
+use testkit::places::{Engine, Place, Raw, engines};
 
-use crate::operation::{Behaviour, Op, Outcome};
-use crate::places::{Engine, Place, Raw, engines};
+use crate::group_commit::operation::{Behaviour, Op, Outcome};
 
 pub type Answer<T = Outcome> = Result<T, StoreError>;
 

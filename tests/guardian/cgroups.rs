@@ -8,9 +8,9 @@ use leasehold::guardian::{GuardianEnd, GuardianSpec, StartError, kill_leftovers}
 use leasehold::process::End;
 use leasehold::process::cgroup::delegated;
 use rustix::process::Signal;
+use testkit::skips::skip;
 
 use super::support::*;
-use crate::skips::skip;
 
 /// The cgroup in which this user may create others.
 fn parent() -> Option<PathBuf> {
@@ -37,7 +37,7 @@ fn members(cgroup: &Path) -> Vec<i32> {
 }
 
 #[test]
-fn a_task_has_its_own_cgroup_which_is_removed_with_it() {
+fn as_root_a_task_has_its_own_cgroup_which_is_removed_with_it() {
     let Some(parent) = parent() else { return };
     local(async {
         let place = place();
@@ -64,7 +64,7 @@ fn a_task_has_its_own_cgroup_which_is_removed_with_it() {
 }
 
 #[test]
-fn a_fork_bomb_in_a_cgroup_is_ended() {
+fn as_root_a_fork_bomb_in_a_cgroup_is_ended() {
     let Some(parent) = parent() else { return };
     local(async {
         let place = place();
@@ -93,7 +93,7 @@ fn a_fork_bomb_in_a_cgroup_is_ended() {
 }
 
 #[test]
-fn the_cleanup_finds_a_process_that_only_its_cgroup_reveals() {
+fn as_root_the_cleanup_finds_a_process_that_only_its_cgroup_reveals() {
     let Some(parent) = parent() else { return };
     local(async {
         let place = place();
@@ -116,7 +116,7 @@ fn the_cleanup_finds_a_process_that_only_its_cgroup_reveals() {
 }
 
 #[test]
-fn a_failed_start_leaves_no_cgroup() {
+fn as_root_a_failed_start_leaves_no_cgroup() {
     let Some(parent) = parent() else { return };
     local(async {
         let place = place();

@@ -6,9 +6,9 @@ use leasehold::domain::ending::EndedBy;
 use leasehold::guardian::{BootTime, ConnectError, Guardian, GuardianEnd, LogStream};
 use leasehold::process::End;
 use rustix::process::Signal;
+use testkit::skips::skip;
 
 use super::support::*;
-use crate::skips::skip;
 
 #[test]
 fn exit_codes_signals_and_core_dumps_are_recorded() {
@@ -191,7 +191,7 @@ fn a_kill_deadline_that_has_passed_cannot_be_extended() {
 fn a_stopped_task_may_use_its_whole_grace_period_while_its_lease_is_renewed() {
     local(in_time(async |reach| {
         let place = place();
-        let script = "trap 'touch $D/heard; until [ -e $D/go ]; do sleep 0.01; done; exit 5' TERM
+        let script = "trap 'touch $D/heard; until [ -e $D/go ]; do sleep 0.1; done; exit 5' TERM
             touch $D/ready; while :; do sleep 0.01; done";
         let mut spec = sh(&place, script);
         spec.kill_deadline = BootTime::now().saturating_add(reach);
@@ -357,7 +357,7 @@ fn dropping_the_handle_leaves_the_task_running() {
 fn a_guardian_paused_by_sigstop_loses_no_output() {
     local(async {
         let place = place();
-        let script = "echo one; until [ -e $D/go ]; do sleep 0.01; done; echo two; exit 3";
+        let script = "echo one; until [ -e $D/go ]; do sleep 0.1; done; echo two; exit 3";
         let mut guardian = start(&place, &sh(&place, script)).await;
         let pid = guardian_pid(&guardian);
         signal(pid, Signal::STOP);

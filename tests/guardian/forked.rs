@@ -15,7 +15,7 @@ async fn forked(server: &ForkServer, place: &Place, script: &str) -> Guardian {
 
 #[test]
 fn a_fork_server_leaks_nothing() {
-    alone("forked::a_fork_server_leaks_nothing", || {
+    alone(|| {
         local(async {
             // After one task, the async runtime has opened all that it needs.
             run(&place(), "exit 0").await;

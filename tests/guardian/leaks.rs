@@ -9,7 +9,7 @@ use super::support::*;
 
 #[test]
 fn five_hundred_tasks_leak_nothing() {
-    alone("leaks::five_hundred_tasks_leak_nothing", || {
+    alone(|| {
         local(async {
             let slot = tempfile::tempdir().unwrap();
             let spent = std::cell::Cell::new([Duration::ZERO; 4]);
@@ -60,7 +60,7 @@ fn five_hundred_tasks_leak_nothing() {
 
 #[test]
 fn fifty_tasks_at_once_need_one_descriptor_each_and_leak_nothing() {
-    alone("leaks::fifty_tasks_at_once_need_one_descriptor_each_and_leak_nothing", || {
+    alone(|| {
         local(async {
             run(&place(), "exit 0").await;
             let before = held_without_children().await;
@@ -88,7 +88,7 @@ fn fifty_tasks_at_once_need_one_descriptor_each_and_leak_nothing() {
 
 #[test]
 fn failed_dropped_and_killed_tasks_leak_nothing() {
-    alone("leaks::failed_dropped_and_killed_tasks_leak_nothing", || {
+    alone(|| {
         local(async {
             run(&place(), "exit 0").await;
             let before = held_without_children().await;

@@ -62,7 +62,7 @@ fn an_attempt_without_a_guardian_has_no_leftovers() {
 
 #[test]
 fn the_cleanup_never_signals_its_own_process() {
-    alone("leftovers::the_cleanup_never_signals_its_own_process", || {
+    alone(|| {
         local(async {
             let place = place();
             let identity = std::fs::read_to_string(place.dir.path().join("run.json")).unwrap();
@@ -70,7 +70,7 @@ fn the_cleanup_never_signals_its_own_process() {
             // This test executes itself with the mark of the attempt, so it looks like a process of the task.
             if std::env::var_os("LEASEHOLD_TASK_MARK").is_none() {
                 let status = std::process::Command::new(std::env::current_exe().unwrap())
-                    .args(arguments("leftovers::the_cleanup_never_signals_its_own_process"))
+                    .args(arguments(&test_name()))
                     .env("LEASEHOLD_TASK_MARK", identity["mark"].as_str().unwrap())
                     .env("LEASEHOLD_TASK_ID", "run-1")
                     .env("LEASEHOLD_ATTEMPT", "7")

@@ -95,7 +95,7 @@ fn a_task_has_one_directory_per_attempt() {
 /// In a process of its own: a process that a parallel test is starting may inherit the lock for a moment.
 #[test]
 fn a_machine_lock_is_held_until_the_whole_process_tree_has_ended() {
-    alone("locks::a_machine_lock_is_held_until_the_whole_process_tree_has_ended", || {
+    alone(|| {
         local(async {
             let place = place();
             let lock = place.file("gpu.lock");

@@ -5,10 +5,9 @@ use std::time::Duration;
 use leasehold::domain::ending::EndedBy;
 use leasehold::guardian::{BootTime, DEFAULT_LOG_CAP, LogPiece, LogStream};
 use leasehold::process::End;
+use testkit::small_disk::SmallDisk;
 
-use super::small_disk::SmallDisk;
 use super::support::*;
-use crate::skips::skip;
 
 /// Numbered lines of 8 bytes.
 fn lines(numbers: std::ops::Range<u64>) -> Vec<u8> {
@@ -223,10 +222,7 @@ fn a_log_can_be_read_after_its_guardian_was_killed() {
 
 #[test]
 fn a_full_disk_loses_the_log_and_not_the_result() {
-    let Some(disk) = SmallDisk::new() else {
-        skip("a small file system cannot be mounted here");
-        return;
-    };
+    let Some(disk) = SmallDisk::new(2) else { return };
     local(async {
         let slot = disk.path().join("slot");
         let dir = leasehold::guardian::AttemptDir::create(&slot, "run-1", 7, DEFAULT_LOG_CAP);

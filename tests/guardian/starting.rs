@@ -101,8 +101,7 @@ fn five_megabytes_of_arguments_are_refused() {
 
 #[test]
 fn a_start_waits_briefly_for_a_program_that_is_being_written() {
-    const NAME: &str = "starting::a_start_waits_briefly_for_a_program_that_is_being_written";
-    alone(NAME, || {
+    alone(|| {
         local(async {
             let place = place();
             let program = place.file("program");
@@ -283,7 +282,7 @@ fn a_guardian_refuses_a_client_of_another_version() {
 
 #[test]
 fn a_lack_of_machine_resources_is_not_a_failure_of_the_task() {
-    alone("starting::a_lack_of_machine_resources_is_not_a_failure_of_the_task", || {
+    alone(|| {
         local(async {
             server();
             let place = place();

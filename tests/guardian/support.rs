@@ -12,8 +12,8 @@ use leasehold::guardian::{
 use leasehold::process::direct::Running;
 use leasehold::process::{GuardianProgram, TaskCommand, TaskIdentity};
 
-pub(crate) use crate::polling::{check, until_async};
-pub(crate) use crate::processes::*;
+pub(crate) use testkit::polling::{check, until_async};
+pub(crate) use testkit::processes::*;
 
 /// A kill deadline that no test reaches.
 pub(crate) const FAR: Duration = Duration::from_secs(600);

@@ -7,9 +7,9 @@ use leasehold::domain::ending::EndedBy;
 use leasehold::domain::settings::TaskLimits;
 use leasehold::guardian::LogStream;
 use leasehold::process::End;
+use testkit::polling::{check, until_async};
 
 use super::support::*;
-use crate::polling::{check, until_async};
 
 #[test]
 fn a_guardian_needs_less_than_a_megabyte_of_its_own() {
@@ -70,7 +70,7 @@ fn program_kib(pid: i32) -> u64 {
 
 #[test]
 fn a_task_inherits_only_three_descriptors() {
-    alone("task_world::a_task_inherits_only_three_descriptors", || {
+    alone(|| {
         // Without close-on-exec, every child of this process inherits this descriptor.
         let leak = std::fs::File::open("/dev/null").unwrap();
         rustix::io::fcntl_setfd(&leak, rustix::io::FdFlags::empty()).unwrap();
@@ -96,7 +96,7 @@ fn a_task_inherits_only_three_descriptors() {
 
 #[test]
 fn a_guardian_inherits_no_descriptor_or_variable_of_its_worker() {
-    alone("task_world::a_guardian_inherits_no_descriptor_or_variable_of_its_worker", || {
+    alone(|| {
         let leak = std::fs::File::open("/proc/self/status").unwrap();
         rustix::io::fcntl_setfd(&leak, rustix::io::FdFlags::empty()).unwrap();
         local(async {
@@ -126,7 +126,7 @@ fn a_guardian_inherits_no_descriptor_or_variable_of_its_worker() {
 
 #[test]
 fn signals_are_default_and_unblocked_under_nohup() {
-    alone_by("task_world::signals_are_default_and_unblocked_under_nohup", by(&["nohup"]), || {
+    alone_by(by(&["nohup"]), || {
         local(async {
             let place = place();
             let record =

@@ -6,9 +6,9 @@ use leasehold::domain::ending::EndedBy;
 use leasehold::guardian::BootTime;
 use leasehold::process::End;
 use rustix::process::Signal;
+use testkit::skips::skip;
 
 use super::support::*;
-use crate::skips::skip;
 
 /// A task that ignores SIGTERM, with descendants that are hard to find or to end. Each writes its pid to a file.
 const STUBBORN: &str = r#"
@@ -109,7 +109,7 @@ fn a_process_started_after_a_stop_may_finish_while_the_tree_waits_for_it() {
         let place = place();
         let saves = "sleep 0.3; echo saved > $D/saved";
         // After SIGTERM a new process saves the work, and the guardian waits for it. The last `sleep` has no grace.
-        let away = "trap '(setsid sh $D/saves &); until [ -e $D/saved ]; do sleep 0.01; done
+        let away = "trap '(setsid sh $D/saves &); until [ -e $D/saved ]; do sleep 0.1; done
                 trap - TERM; setsid sleep 300 & exit' TERM
             touch $D/ready; while :; do sleep 0.01; done";
         std::fs::write(place.file("saves"), saves).unwrap();
@@ -148,7 +148,7 @@ fn the_kill_deadline_ends_the_whole_process_tree() {
 fn the_exit_of_a_task_ends_its_whole_process_tree() {
     local(async {
         let place = place();
-        let end = "    until [ -e $D/go ]; do sleep 0.01; done; exit 4\n";
+        let end = "    until [ -e $D/go ]; do sleep 0.1; done; exit 4\n";
         let script = STUBBORN.replace("    wait\n    wait\n", end);
         let mut guardian = start(&place, &sh(&place, &script)).await;
         let pids = stubborn(&place).await;
@@ -232,7 +232,7 @@ fn with_environment(entry: &str) -> Vec<i32> {
 
 #[test]
 fn a_stop_right_after_the_start_never_signals_the_group_of_the_worker() {
-    alone("trees::a_stop_right_after_the_start_never_signals_the_group_of_the_worker", || {
+    alone(|| {
         // A signal to the group of this test would end this process too.
         let mut canary = std::process::Command::new("sleep").arg("300").spawn().unwrap();
         local(async {
@@ -258,7 +258,7 @@ fn a_stop_right_after_the_start_never_signals_the_group_of_the_worker() {
 }
 
 #[test]
-fn a_process_that_cannot_be_killed_is_reported_and_keeps_its_machine_lock() {
+fn as_root_a_process_that_cannot_be_killed_is_reported_and_keeps_its_machine_lock() {
     let Some(freezer) = Freezer::new() else {
         skip("no cgroup of version 1 to freeze a process in");
         return;
@@ -319,10 +319,9 @@ impl Drop for Freezer {
 }
 
 #[test]
-fn a_reused_pid_is_never_signalled() {
-    const NAME: &str = "trees::a_reused_pid_is_never_signalled";
+fn as_root_a_reused_pid_is_never_signalled() {
     let namespace = ["unshare", "--pid", "--fork", "--mount-proc"];
-    if !is_alone(NAME) {
+    if !is_alone() {
         let mut allowed = std::process::Command::new(namespace[0]);
         if !allowed.args(&namespace[1..]).arg("true").status().is_ok_and(|status| status.success())
         {
@@ -330,7 +329,7 @@ fn a_reused_pid_is_never_signalled() {
             return;
         }
     }
-    alone_by(NAME, by(&namespace), || {
+    alone_by(by(&namespace), || {
         if std::fs::write("/proc/sys/kernel/pid_max", "400").is_err() {
             skip("this kernel has no pid limit for each namespace");
             return;
@@ -381,7 +380,7 @@ fn a_reused_pid_is_never_signalled() {
 fn a_signal_to_the_group_of_a_guardian_does_not_reach_its_task() {
     local(async {
         let place = place();
-        let script = "until [ -e $D/go ]; do sleep 0.01; done; exit 3";
+        let script = "until [ -e $D/go ]; do sleep 0.1; done; exit 3";
         let mut guardian = start(&place, &sh(&place, script)).await;
         let group = rustix::process::Pid::from_raw(guardian_pid(&guardian)).unwrap();
         assert_eq!(rustix::process::getpgid(Some(group)).unwrap(), group, "a group of its own");

@@ -17,16 +17,16 @@ use leasehold::guardian::{
 use leasehold::process::End;
 use rustix::net::{self, AddressFamily, SocketAddrUnix, SocketFlags, SocketType, socket_with};
 use rustix::process::Signal;
+use testkit::polling::{check, until_async};
 
 use super::support::*;
-use crate::polling::{check, until_async};
 
-const WORKER: &str = "workers::worker_process";
+const WORKER: &str = "guardian::workers::worker_process";
 
 /// Not a test, but the worker process of these tests. It starts one task and keeps extending the kill deadline.
 #[test]
 fn worker_process() {
-    if !is_alone(WORKER) {
+    if !is_alone() {
         return;
     }
     let variable = |name: &str| std::env::var(name).unwrap();

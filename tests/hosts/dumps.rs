@@ -1,10 +1,11 @@
 //! A dump that is restored into a new cluster, with the commands of docs/guides/postgresql.md.
 
-use crate::bench::Bench;
-use crate::network::in_a_network;
-use crate::places::Engine;
-use crate::polling::{check, until};
-use crate::server::Server;
+use testkit::bench::Bench;
+use testkit::places::Engine;
+use testkit::polling::{check, until};
+
+use crate::hosts::network::in_a_network;
+use crate::hosts::server::Server;
 
 /// As on a managed server, the owner is no superuser, and nobody may call the functions of the write-ahead log.
 const PRIVILEGES: &str = "
@@ -42,10 +43,10 @@ fn last_id(events: &str) -> &str {
 }
 
 #[test]
-#[ignore = "needs root: .ci/run hosts"]
-fn a_dump_works_in_a_new_cluster() {
+#[ignore = "needs its own servers: .ci/run hosts"]
+fn as_root_a_dump_works_in_a_new_cluster() {
     let url = "postgres://postgres@127.0.0.1:5432/postgres";
-    in_a_network("dumps::a_dump_works_in_a_new_cluster", url, || {
+    in_a_network(url, || {
         let old = Server::start();
         // A server that has been in use has far higher transaction ids than a new one.
         old.stop("fast");

@@ -10,12 +10,12 @@ use diesel::result::QueryResult;
 use diesel::sql_types::Integer;
 use leasehold::store::ops::{list_events, newest_event};
 use leasehold::store::{AnyConn, Mode, Query, Store};
+use testkit::bench::{Bench, sh};
+use testkit::places::Engine;
+use testkit::polling::{check, until};
 
-use crate::bench::{Bench, sh};
-use crate::network::in_a_network;
-use crate::places::Engine;
-use crate::polling::{check, until};
-use crate::server::{POOLED, Server};
+use crate::hosts::network::in_a_network;
+use crate::hosts::server::{POOLED, Server};
 
 const PAIR: &str = "postgres://postgres@127.0.0.1:5432,127.0.0.1:5433/postgres";
 /// The timer never ticks in these tests, so the worker must notice the new server by itself.
@@ -37,7 +37,7 @@ impl Query for Port {
 }
 
 fn start_long_task(bench: &Bench) -> String {
-    let id = bench.submit(&sh("echo run >>runs; until [ -e go ]; do sleep 0.05; done"));
+    let id = bench.submit(&sh("echo run >>runs; until [ -e go ]; do sleep 0.1; done"));
     until(|| check(!bench.lines("runs").is_empty(), "the task has not started"));
     id
 }
@@ -61,9 +61,9 @@ fn submit(bench: &Bench, store: &str) -> Output {
 }
 
 #[test]
-#[ignore = "needs root: .ci/run hosts"]
-fn a_running_task_survives_a_restart_and_a_promotion() {
-    in_a_network("failover::a_running_task_survives_a_restart_and_a_promotion", PAIR, || {
+#[ignore = "needs its own servers: .ci/run hosts"]
+fn as_root_a_running_task_survives_a_restart_and_a_promotion() {
+    in_a_network(PAIR, || {
         let primary = Server::start();
         let bench = Bench::new(Engine::Postgres);
         let standby = primary.start_standby(5433);
@@ -99,9 +99,9 @@ fn a_running_task_survives_a_restart_and_a_promotion() {
 
 /// No connection breaks in such a switchover.
 #[test]
-#[ignore = "needs root: .ci/run hosts"]
-fn all_leave_a_primary_that_is_made_read_only() {
-    in_a_network("failover::all_leave_a_primary_that_is_made_read_only", PAIR, || {
+#[ignore = "needs its own servers: .ci/run hosts"]
+fn as_root_all_leave_a_primary_that_is_made_read_only() {
+    in_a_network(PAIR, || {
         let primary = Server::start();
         let bench = Bench::new(Engine::Postgres);
         let standby = primary.start_standby(5433);
@@ -120,10 +120,9 @@ fn all_leave_a_primary_that_is_made_read_only() {
 
 /// PgBouncer keeps reporting `in_hot_standby` as it was at its first connection.
 #[test]
-#[ignore = "needs root: .ci/run hosts"]
-fn a_standby_behind_pgbouncer_takes_writes_once_it_is_promoted() {
-    let name = "failover::a_standby_behind_pgbouncer_takes_writes_once_it_is_promoted";
-    in_a_network(name, "postgres://postgres@127.0.0.1:5433/postgres", || {
+#[ignore = "needs its own servers: .ci/run hosts"]
+fn as_root_a_standby_behind_pgbouncer_takes_writes_once_it_is_promoted() {
+    in_a_network("postgres://postgres@127.0.0.1:5433/postgres", || {
         let primary = Server::start_on(5433);
         let bench = Bench::new(Engine::Postgres);
         let standby = primary.start_standby(5432);

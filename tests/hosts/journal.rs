@@ -6,8 +6,7 @@
 use std::collections::BTreeMap;
 
 use leasehold::domain::task::TaskApplication;
-
-use crate::bench::{Bench, sh};
+use testkit::bench::{Bench, sh};
 
 /// A task that does `work` between the lines `start` and `end`.
 pub(crate) fn recorded(work: &str) -> TaskApplication {
@@ -103,7 +102,7 @@ fn a_silent_attempt_is_found_by_its_lock() {
     };
     let lines = || std::fs::read_to_string(directory.path().join("journal")).unwrap_or_default();
     let mut first = attempt("1", "exec sleep 600");
-    crate::polling::until(|| crate::polling::check(lines().contains("start a 1"), lines()));
+    testkit::polling::until(|| testkit::polling::check(lines().contains("start a 1"), lines()));
     assert!(attempt("2", "").wait().unwrap().success());
     first.kill().unwrap();
     first.wait().unwrap();

@@ -8,17 +8,18 @@ use std::os::unix::fs::{FileExt, PermissionsExt};
 use std::process::Command;
 
 use rustix::process::Signal;
+use testkit::bench::{Bench, Worker};
+use testkit::polling::{check, until};
+use testkit::processes::{alone_by, is_alone};
 
-use crate::bench::{Bench, PROGRAM, Worker};
-use crate::polling::{check, until};
-use crate::processes::{alone_by, is_alone};
+use crate::PROGRAM;
 
 /// The address of the test itself and of the database server.
 pub(crate) const SERVER: &str = "10.77.0.1";
 
 /// Runs the body of a test in its own namespaces. `store` becomes `TEST_DATABASE_URL`.
-pub(crate) fn in_a_network(name: &str, store: &str, body: impl FnOnce()) {
-    if is_alone(name) {
+pub(crate) fn in_a_network(store: &str, body: impl FnOnce()) {
+    if is_alone() {
         // `ip netns` keeps its names in `/run`.
         run("mount", &["-t", "tmpfs", "none", "/run"]);
         // Without an address of its own, the switch changes its address with each new host, and loses packets for a while.
@@ -47,7 +48,7 @@ pub(crate) fn in_a_network(name: &str, store: &str, body: impl FnOnce()) {
         unshare.env("TMPDIR", directory.path()).env("TEST_DATABASE_URL", store);
         unshare
     };
-    alone_by(name, wrap, || {});
+    alone_by(wrap, || {});
 }
 
 #[track_caller]

@@ -7,8 +7,9 @@ use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::network::{SERVER, run};
-use crate::polling::{check, until};
+use testkit::polling::{check, until};
+
+use crate::hosts::network::{SERVER, run};
 
 /// The store, as the hosts reach it directly.
 pub(crate) const DIRECT: &str = "postgres://postgres@10.77.0.1:5432/postgres";

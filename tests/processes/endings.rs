@@ -85,7 +85,7 @@ fn a_flooding_grandchild_outside_the_group_does_not_delay_the_end() {
     let file = directory.path().join("pid");
     let begin = Instant::now();
     let ending = run(&sh(&format!(
-        "setsid sh -c 'echo $$ > {0}; exec yes' & until [ -s {0} ]; do sleep 0.01; done",
+        "setsid sh -c 'echo $$ > {0}; exec yes' & until [ -s {0} ]; do sleep 0.1; done",
         file.display()
     )));
     let took = begin.elapsed();
@@ -108,7 +108,7 @@ fn a_wait_can_be_dropped_and_repeated_without_loss() {
     local(async {
         let directory = tempfile::tempdir().unwrap();
         let go = directory.path().join("go");
-        let script = "echo out; until [ -e $GO ]; do sleep 0.01; done; echo err >&2; exit 4";
+        let script = "echo out; until [ -e $GO ]; do sleep 0.1; done; echo err >&2; exit 4";
         let mut command = sh(script);
         command.env = vec![("GO".into(), go.clone().into())];
         let mut running = Running::spawn(&command, Vec::new()).unwrap();
@@ -149,7 +149,7 @@ fn a_lost_exit_status_is_reported_as_lost() {
         process.arg("--ignore-signal=CHLD").arg(exe);
         process
     };
-    alone_by("endings::a_lost_exit_status_is_reported_as_lost", wrap, || {
+    alone_by(wrap, || {
         let status = std::fs::read_to_string("/proc/self/status").unwrap();
         let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:\t")).unwrap();
         assert_ne!(u64::from_str_radix(ignored, 16).unwrap() & 1 << 16, 0, "SIGCHLD is ignored");

@@ -23,7 +23,7 @@ fn a_task_gets_its_identity_and_no_secret_of_the_worker() {
         process.env("LEASEHOLD_ATTEMPT", "99");
         process
     };
-    alone_by("environment::a_task_gets_its_identity_and_no_secret_of_the_worker", wrap, || {
+    alone_by(wrap, || {
         assert_eq!(std::env::var("PGHOST").unwrap(), "s");
         let mut command = sh("env | grep -E '^(LEASEHOLD|LIONAGI|PG|AGENT_KEY|EXTRA|PATH)|=s$'");
         command.env = vec![("EXTRA".into(), "more".into())];
@@ -151,7 +151,7 @@ fn the_temporary_file_is_private_and_always_removed() {
         process.env("TMPDIR", directory.path());
         process
     };
-    alone_by("environment::the_temporary_file_is_private_and_always_removed", wrap, || {
+    alone_by(wrap, || {
         let names = || {
             std::fs::read_dir(std::env::temp_dir()).unwrap().map(|entry| entry.unwrap().file_name())
         };

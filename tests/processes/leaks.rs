@@ -8,7 +8,7 @@ use super::support::*;
 
 #[test]
 fn five_hundred_tasks_leak_nothing() {
-    alone("leaks::five_hundred_tasks_leak_nothing", || {
+    alone(|| {
         local(async {
             let mut first = Running::spawn(&command(["true"]), Vec::new()).unwrap();
             first.wait().await;
@@ -26,7 +26,7 @@ fn five_hundred_tasks_leak_nothing() {
 
 #[test]
 fn a_hundred_tasks_at_once_need_no_threads_and_leak_nothing() {
-    alone("leaks::a_hundred_tasks_at_once_need_no_threads_and_leak_nothing", || {
+    alone(|| {
         local(async {
             let mut first = Running::spawn(&command(["true"]), Vec::new()).unwrap();
             first.wait().await;
@@ -49,7 +49,7 @@ fn a_hundred_tasks_at_once_need_no_threads_and_leak_nothing() {
 
 #[test]
 fn dropped_and_failed_tasks_leak_nothing() {
-    alone("leaks::dropped_and_failed_tasks_leak_nothing", || {
+    alone(|| {
         local(async {
             let mut first = Running::spawn(&command(["true"]), Vec::new()).unwrap();
             first.wait().await;

@@ -6,7 +6,7 @@ use super::support::*;
 
 #[test]
 fn a_flood_on_both_streams_at_once_is_drained_in_bounded_memory() {
-    alone("output::a_flood_on_both_streams_at_once_is_drained_in_bounded_memory", || {
+    alone(|| {
         assert_eq!(run(&sh("exit 0")).end.code(), 0);
         let before = kib_of("VmHWM");
         let size = 50 << 20;

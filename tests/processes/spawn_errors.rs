@@ -156,7 +156,7 @@ fn the_start_of_a_program_that_is_being_written_is_retried() {
 
 #[test]
 fn a_lack_of_descriptors_is_not_a_failure_of_the_task() {
-    alone("spawn_errors::a_lack_of_descriptors_is_not_a_failure_of_the_task", || {
+    alone(|| {
         let directory = tempfile::tempdir().unwrap();
         let mut task = command(["sh", "-c", "exit 0", "{TMP}"]);
         task.temp_file = Some(TempFile { argv_index: 3, contents: vec![b'x'] });

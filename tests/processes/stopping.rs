@@ -4,9 +4,9 @@ use std::time::{Duration, Instant};
 
 use leasehold::process::End;
 use leasehold::process::direct::Running;
+use testkit::skips::skip;
 
 use super::support::*;
-use crate::skips::skip;
 
 /// A grace period that is longer than any test.
 const LONG_GRACE: Duration = Duration::from_secs(600);
@@ -301,7 +301,7 @@ fn a_task_that_leaves_its_process_group_gets_one_sigterm() {
 
 #[test]
 fn a_stop_right_after_the_start_never_signals_the_group_of_the_worker() {
-    alone("stopping::a_stop_right_after_the_start_never_signals_the_group_of_the_worker", || {
+    alone(|| {
         // A signal to the group of this test would end this process too.
         let mut bystander = std::process::Command::new("sleep").arg("99").spawn().unwrap();
         local(async {
@@ -323,7 +323,7 @@ fn a_stop_right_after_the_start_never_signals_the_group_of_the_worker() {
 
 /// The task runs as another user. The test runs as root without `CAP_KILL`, so it may not signal the task.
 #[test]
-fn a_task_that_cannot_be_killed_is_given_up_and_reported() {
+fn as_root_a_task_that_cannot_be_killed_is_given_up_and_reported() {
     if !rustix::process::geteuid().is_root() {
         skip("needs root");
         return;
@@ -333,7 +333,7 @@ fn a_task_that_cannot_be_killed_is_given_up_and_reported() {
         process.arg("--bounding-set=-kill").arg(exe);
         process
     };
-    alone_by("stopping::a_task_that_cannot_be_killed_is_given_up_and_reported", wrap, || {
+    alone_by(wrap, || {
         let directory = tempfile::tempdir().unwrap();
         std::fs::set_permissions(
             directory.path(),
@@ -342,7 +342,7 @@ fn a_task_that_cannot_be_killed_is_given_up_and_reported() {
         .unwrap();
         let hold = write_script(directory.path(), "hold", "", 0o644);
         let mut task = sh("exec setpriv --reuid=61234 --clear-groups \
-             sh -c 'while [ -e $HOLD ]; do sleep 0.05; done'");
+             sh -c 'while [ -e $HOLD ]; do sleep 0.1; done'");
         task.env = vec![("HOLD".into(), hold.clone().into())];
         local(async {
             let mut running = Running::spawn(&task, Vec::new()).unwrap();

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use leasehold::process::direct::{Running, run_to_end};
 use leasehold::process::{Ending, TaskCommand, TaskIdentity};
 
-pub(crate) use crate::polling::{check, until_async};
-pub(crate) use crate::processes::*;
+pub(crate) use testkit::polling::{check, until_async};
+pub(crate) use testkit::processes::*;
 
 pub(crate) fn identity() -> TaskIdentity {
     TaskIdentity { task_id: "run-1".into(), attempt: 7, invocation_id: "0123456789ab".into() }

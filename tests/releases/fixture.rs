@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use serde_json::Value;
+use testkit::bench::Worker;
+use testkit::places::{Engine, Place, engines};
 
-use crate::bench::{PROGRAM, Worker};
-use crate::places::{Engine, Place, engines};
+use crate::PROGRAM;
 
 pub const FORMAT_1: &str = "c796925";
 pub const FORMAT_2: &str = "e6104a1";

@@ -4,9 +4,9 @@ use std::fs;
 
 use diesel::backend::Backend;
 use diesel_migrations::{FileBasedMigrations, MigrationHarness};
+use testkit::places::{Place, Raw, engines};
 
-use crate::fixture::{on_all, texts};
-use crate::places::{Place, Raw, engines};
+use crate::releases::fixture::{on_all, texts};
 
 /// Runs two migrations of a host, one older and one newer than ours, and reverts and repeats the last.
 fn migrate_host(place: &Place) {

@@ -12,9 +12,8 @@ use leasehold::execute::{Adapter, AdapterTask};
 use leasehold::queue::{Queue, WorkerCall};
 use leasehold::runtime::{Cancelled, Ended};
 use leasehold::{Config, Error, ExecuteError, Execution, Runtime, RuntimeConfig};
+use testkit::places::{Engine, Place, wait};
 use tokio_util::sync::CancellationToken;
-
-use crate::places::{Engine, Place, wait};
 
 struct ExitWithAttempt;
 

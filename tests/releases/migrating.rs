@@ -5,9 +5,9 @@ use std::process::Stdio;
 use std::time::Instant;
 
 use leasehold::clock::{Clock, SystemClock};
+use testkit::places::{Db, Engine};
 
-use crate::fixture::{FORMAT_1, FORMAT_2, Fixture, on_release, schema, texts};
-use crate::places::{Db, Engine};
+use crate::releases::fixture::{FORMAT_1, FORMAT_2, Fixture, on_release, schema, texts};
 
 const SUBMIT: [&str; 4] = ["submit", "agent", "--key", "once"];
 

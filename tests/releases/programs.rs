@@ -1,10 +1,10 @@
 //! Scripts of c796925 get the right values under the old names. `test_interface.py` checks that no name is missing.
 
 use serde_json::Value;
+use testkit::bench::on_sqlite;
+use testkit::places::Engine;
 
-use crate::bench::on_sqlite;
-use crate::fixture::{FORMAT_1, Fixture, output_of};
-use crate::places::Engine;
+use crate::releases::fixture::{FORMAT_1, Fixture, output_of};
 
 #[test]
 fn the_fencing_token_counts_attempts_and_cannot_be_forged() {

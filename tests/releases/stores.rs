@@ -4,10 +4,20 @@ use std::fs;
 
 use leasehold::domain::event::EventId;
 use serde_json::{Value, json};
+use testkit::places::{Engine, Place};
+use testkit::polling::{check, until};
 
-use crate::fixture::{FORMAT_1, FORMAT_2, Fixture, on_all, on_release, output_of, schema, texts};
-use crate::places::{Engine, Place};
-use crate::polling::{check, until};
+use crate::releases::fixture::{
+    FORMAT_1, FORMAT_2, Fixture, on_all, on_release, output_of, schema, texts,
+};
+
+/// Objects may have more fields than expected.
+fn assert_has(found: &Value, expected: &Value) {
+    match expected.as_object() {
+        Some(fields) => fields.iter().for_each(|(name, value)| assert_has(&found[name], value)),
+        None => assert_eq!(found, expected),
+    }
+}
 
 /// Compares the store with `expected.json`, and returns the output of the reading verbs.
 fn read_everything(store: &Fixture) -> Vec<Value> {
@@ -46,6 +56,12 @@ fn read_everything(store: &Fixture) -> Vec<Value> {
             .map(|row| (row["name"].as_str().unwrap(), row[field].clone()))
             .collect();
         assert_eq!(&found, expected.get(format!("{verb}s")).unwrap_or(&json!({})));
+    }
+    for (task, fields) in expected["shown"].as_object().into_iter().flatten() {
+        assert_has(&store.json(&["show", task]), fields);
+    }
+    for (task, patch) in expected["diffs"].as_object().into_iter().flatten() {
+        assert_eq!(store.run(&["diff", task]), *patch);
     }
     if store.place.engine == Engine::Sqlite {
         assert_eq!(store.run(&["log", store.id("completed")]), "hello");
@@ -115,7 +131,7 @@ fn a_new_worker_finishes_the_stored_tasks() {
     on_all(|store| {
         let _worker = store.worker();
         let mut queue = store.place.queue();
-        for role in ["queued", "running", "waits", "snapshot"] {
+        for role in ["queued", "running", "waits", "snapshot", "pending.1", "pending.2"] {
             let Some(id) = store.expected["tasks"][role]["id"].as_str() else { continue };
             let ended = until(|| {
                 let task = queue.run(id).unwrap();
@@ -139,7 +155,7 @@ fn a_pending_notification_is_sent_with_both_names_of_the_id() {
         let tell = r#"mkdir bin; printf '#!/bin/sh\n(cat; echo; echo $LEASEHOLD_RUN_ID $LEASEHOLD_EPOCH) >new; mv new told' >bin/tell
                       chmod +x bin/tell"#;
         output_of(store.place.command("sh").args(["-ec", tell]));
-        store.place.raw().run("UPDATE dispatch_outbox SET status = 'pending', next_attempt_at = 1e10 WHERE deliver_to = 'command:tell'");
+        store.place.raw().run("UPDATE dispatch_outbox SET status = 'pending', next_attempt_at = 1e10 WHERE deliver_to = 'command:tell' AND kind <> 'leasehold.message'");
         let _worker = store.worker();
         let told =
             until(|| fs::read_to_string(store.file("told")).map_err(|error| error.to_string()));

@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 use rustix::io::Errno;
 use rustix::net::{AddressFamily, SocketFlags, SocketType, connect, socket_with};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+use testkit::bench::on_sqlite;
+use testkit::polling::{check, until};
 
-use crate::bench::on_sqlite;
-use crate::client::Server;
-use crate::polling::{check, until};
+use crate::serve::client::Server;
 
 /// The resident memory of the server, in KiB.
 fn memory(server: &Server) -> u64 {

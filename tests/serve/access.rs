@@ -1,9 +1,9 @@
 //! Only people and programs with a token reach anything, and no other web site can use their browser.
 
 use serde_json::{Value, json};
+use testkit::bench::{on_engines, on_sqlite};
 
-use crate::bench::{on_engines, on_sqlite};
-use crate::client::Server;
+use crate::serve::client::Server;
 
 #[test]
 fn each_wrong_request_gets_its_status_and_changes_nothing() {

@@ -1,10 +1,10 @@
 //! Coding agents over HTTP: what the operator allows, results, transcripts and replies.
 
 use serde_json::{Value, json};
+use testkit::bench::{Bench, on_engines, on_sqlite};
+use testkit::replay::{ANSWER, call, plan, program};
 
-use crate::bench::{Bench, on_engines, on_sqlite};
-use crate::client::{Answer, Server};
-use crate::replay::{ANSWER, call, plan, program};
+use crate::serve::client::{Answer, Server};
 
 fn server(bench: &Bench, options: &[&str]) -> Server {
     let words = ["serve", "--listen", "127.0.0.1:0", "--client-agents", "claude"];

@@ -1,10 +1,10 @@
 //! The HTTP API does what the command line does.
 
 use serde_json::{Value, json};
+use testkit::bench::{on_engines, on_postgres};
+use testkit::polling::{check, until};
 
-use crate::bench::{on_engines, on_postgres};
-use crate::client::Server;
-use crate::polling::{check, until};
+use crate::serve::client::Server;
 
 #[test]
 fn a_task_is_submitted_watched_and_run_again() {

@@ -1,10 +1,10 @@
 //! Batches over HTTP.
 
 use serde_json::{Value, json};
+use testkit::bench::{on_engines, on_sqlite};
+use testkit::replay::program;
 
-use crate::bench::{on_engines, on_sqlite};
-use crate::client::{Answer, Server};
-use crate::replay::program;
+use crate::serve::client::{Answer, Server};
 
 fn post(server: &Server, path: &str, body: impl ToString) -> Answer {
     server.ask("POST", &format!("/api/v1{path}"), &body.to_string())

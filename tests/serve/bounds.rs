@@ -1,8 +1,9 @@
 //! However many tasks there are, each page and each list reads a bounded number of rows. PostgreSQL counts them.
 
-use crate::bench::on_postgres;
-use crate::client::Server;
-use crate::polling::{check, until};
+use testkit::bench::on_postgres;
+use testkit::polling::{check, until};
+
+use crate::serve::client::Server;
 
 const TASKS: i64 = 600_000;
 /// Less than the tasks with one status. A count stops at 10,000, and each part of the day at 5,000 ended tasks of each status.

@@ -7,9 +7,8 @@ use std::process::Command;
 use std::time::Duration;
 
 use serde_json::Value;
-
-use crate::bench::{Bench, Worker};
-use crate::polling::until;
+use testkit::bench::{Bench, Worker};
+use testkit::polling::until;
 
 /// A server on a port of its own.
 pub(crate) struct Server {

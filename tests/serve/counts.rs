@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
+use testkit::bench::{Bench, on_engines};
 
-use crate::bench::{Bench, on_engines};
-use crate::client::Server;
+use crate::serve::client::Server;
 
 fn printed(bench: &Bench, words: &[&str]) -> String {
     let output = bench.program(words).env("COLUMNS", "80").output().unwrap();

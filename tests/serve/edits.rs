@@ -1,9 +1,9 @@
 //! What a client may change in a task or a schedule that the command line has queued.
 
 use serde_json::json;
+use testkit::bench::on_sqlite;
 
-use crate::bench::on_sqlite;
-use crate::client::Server;
+use crate::serve::client::Server;
 
 #[test]
 fn a_change_of_what_runs_needs_the_allow_list() {

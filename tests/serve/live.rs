@@ -6,9 +6,9 @@ use std::os::unix::net::UnixDatagram;
 use std::time::Duration;
 
 use serde_json::Value;
+use testkit::bench::{on_engines, on_sqlite};
 
-use crate::bench::{on_engines, on_sqlite};
-use crate::client::Server;
+use crate::serve::client::Server;
 
 /// One connection to a stream.
 struct Stream {

@@ -10,11 +10,10 @@ use rmcp::model::{
 };
 use rmcp::service::{RoleClient, RunningService};
 use serde_json::{Value, json};
-
-use crate::bench::{Bench, Worker, on_engines, on_sqlite};
-use crate::machine::is_alive;
-use crate::polling::{check, until, until_async};
-use crate::replay::{self, ANSWER};
+use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
+use testkit::machine::is_alive;
+use testkit::polling::{check, until, until_async};
+use testkit::replay::{self, ANSWER};
 
 type Client = RunningService<RoleClient, ClientConfig>;
 

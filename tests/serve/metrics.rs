@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::bench::{on_engines, on_sqlite};
-use crate::client::Server;
-use crate::polling::until;
+use testkit::bench::{on_engines, on_sqlite};
+use testkit::polling::until;
+
+use crate::serve::client::Server;
 
 /// The value of each series.
 fn samples(server: &Server) -> BTreeMap<String, f64> {

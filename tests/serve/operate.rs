@@ -4,10 +4,10 @@ use leasehold::client::NewBatch;
 use leasehold::domain::allow::AllowList;
 use leasehold::types::Parameters;
 use leasehold::{Config, NewTask, Queue};
+use testkit::bench::{Bench, on_engines, on_sqlite};
+use testkit::places::wait;
 
-use crate::bench::{Bench, on_engines, on_sqlite};
-use crate::client::{Answer, Server};
-use crate::places::wait;
+use crate::serve::client::{Answer, Server};
 
 const FORM: &str = "content-type: application/x-www-form-urlencoded\r\n";
 

@@ -5,9 +5,9 @@ use std::fs;
 
 use regex_lite::Regex;
 use serde_json::json;
+use testkit::bench::{Bench, on_sqlite};
 
-use crate::bench::{Bench, on_sqlite};
-use crate::client::{Answer, Server};
+use crate::serve::client::{Answer, Server};
 
 const PUBLIC: &str = "https://example.com/team/queue";
 

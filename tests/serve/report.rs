@@ -4,11 +4,11 @@ use std::fs;
 use std::process::Command;
 
 use serde_json::{Value, json};
+use testkit::bench::{Bench, on_engines, on_sqlite};
+use testkit::polling::{check, until};
+use testkit::replay::{self, ANSWER};
 
-use crate::bench::{Bench, on_engines, on_sqlite};
-use crate::client::Server;
-use crate::polling::{check, until};
-use crate::replay::{self, ANSWER};
+use crate::serve::client::Server;
 
 fn printed(bench: &Bench, words: &[&str]) -> String {
     let mut program = replay::program(bench, words);

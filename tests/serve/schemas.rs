@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use leasehold::domain::schedule::Overlap;
 use leasehold::domain::status::Status;
 use serde_json::{Value, json};
+use testkit::bench::on_sqlite;
 
-use crate::bench::on_sqlite;
-use crate::client::Server;
+use crate::serve::client::Server;
 
 fn tools(server: &Server) -> Vec<Value> {
     let headers = format!(

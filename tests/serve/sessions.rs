@@ -9,9 +9,9 @@ use hmac::{Hmac, KeyInit, Mac};
 use leasehold::clock::{Clock, SystemClock};
 use serde_json::json;
 use sha2::Sha256;
+use testkit::bench::on_sqlite;
 
-use crate::bench::on_sqlite;
-use crate::client::{Answer, Server, read_answer};
+use crate::serve::client::{Answer, Server, read_answer};
 
 const FORM: &str = "content-type: application/x-www-form-urlencoded\r\n";
 

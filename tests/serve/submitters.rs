@@ -1,9 +1,9 @@
 //! Named tokens as submitters, over HTTP, MCP and the pages.
 
 use serde_json::{Value, json};
+use testkit::bench::{Bench, on_engines};
 
-use crate::bench::{Bench, on_engines};
-use crate::client::{Answer, Server};
+use crate::serve::client::{Answer, Server};
 
 struct Caller<'a> {
     server: &'a Server,

@@ -7,9 +7,9 @@ use std::path::PathBuf;
 use std::process::Stdio;
 
 use serde_json::{Value, json};
+use testkit::bench::{Bench, on_sqlite};
 
-use crate::bench::{Bench, on_sqlite};
-use crate::client::Server;
+use crate::serve::client::Server;
 
 fn file(bench: &Bench) -> PathBuf {
     bench.file(".local/state/leasehold/tokens")

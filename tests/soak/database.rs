@@ -3,9 +3,8 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use diesel::{Connection, PgConnection};
-
-use crate::places::Raw;
-use crate::proxy::Proxy;
+use testkit::places::Raw;
+use testkit::proxy::Proxy;
 
 pub(crate) struct Database {
     name: String,

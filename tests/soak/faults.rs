@@ -6,11 +6,11 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use rustix::process::Signal;
+use testkit::machine;
+use testkit::places::Engine;
+use testkit::polling::{check, until};
 
-use crate::machine;
-use crate::places::Engine;
-use crate::polling::{check, until};
-use crate::soak::{Role, SHORT_LEASE, Soak};
+use crate::soak::run::{Role, SHORT_LEASE, Soak};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Fault {

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use crate::machine;
+use testkit::machine;
 
 /// What bounded caches may add to a warm worker: 2 MiB of pages for each connection to SQLite, and malloc's arenas.
 const CACHES_KIB: u64 = 16 << 10;

@@ -4,17 +4,16 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{Read, Seek, Write};
 use std::path::PathBuf;
-use std::process::{Command, ExitStatus};
+use std::process::ExitStatus;
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
+use testkit::machine;
+use testkit::places::{Engine, Place};
+use testkit::polling::{PATIENCE, check, until};
+use testkit::small_disk::SmallDisk;
 
-use crate::database::Database;
-use crate::machine;
-use crate::places::{Engine, Place};
-use crate::polling::{PATIENCE, check, until};
-use crate::skips::skip;
-use crate::small_disk::SmallDisk;
+use crate::soak::database::Database;
 
 /// The row of a task.
 #[derive(Debug, Clone, PartialEq)]
@@ -39,16 +38,6 @@ pub(crate) fn until_slowly<T>(mut poll: impl FnMut() -> Result<T, String>) -> T 
     until(|| poll().inspect_err(|_| std::thread::sleep(Duration::from_millis(200))))
 }
 
-fn small_disk() -> Option<SmallDisk> {
-    let Some(disk) = SmallDisk::new() else {
-        skip("the soak test with a full disk: this user cannot mount a tmpfs");
-        return None;
-    };
-    let grown = Command::new("mount").args(["-o", "remount,size=16m"]).arg(disk.path()).status();
-    assert!(grown.unwrap().success());
-    Some(disk)
-}
-
 impl Queue {
     pub(crate) fn new(engine: Engine, has_small_disk: bool) -> Queue {
         let mut place = Place::new(engine);
@@ -56,7 +45,7 @@ impl Queue {
         if let Some(database) = &database {
             place.url.clone_from(&database.url);
         }
-        let disk = has_small_disk.then(small_disk).flatten();
+        let disk = has_small_disk.then(|| SmallDisk::new(16)).flatten();
         let state = disk.as_ref().map_or(place.dir.path(), SmallDisk::path).join("state");
         let queue = Queue { place, database, disk, state };
         // SQLite stores are private, and `keep` is the default, only if nobody else can write to their directory.

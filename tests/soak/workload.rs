@@ -1,10 +1,10 @@
 //! The tasks that are submitted, and how each must end.
 
 use serde_json::{Value, json};
+use testkit::random::Chance;
 
-use crate::journal::{Journal, MAX_FAILURES};
-use crate::queue::{Queue, Row};
-use crate::random::Chance;
+use crate::soak::journal::{Journal, MAX_FAILURES};
+use crate::soak::queue::{Queue, Row};
 
 /// A limit with as many seats as `task.sh` has.
 pub(crate) const LIMIT: [&str; 2] = ["seats", "2"];

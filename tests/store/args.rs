@@ -5,9 +5,9 @@ use leasehold::domain::json::{self, Map, Value};
 use leasehold::domain::task::{SubmitRefusal, TaskApplication};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, TestRunner};
+use testkit::places::{Db, Place, engines};
 
-use crate::kit::{count, rules, task};
-use crate::places::{Db, Place, engines};
+use crate::store::kit::{count, rules, task};
 
 /// JSON text of any value. Numbers have every spelling that JSON allows.
 fn json(depth: u32) -> impl Strategy<Value = String> {

@@ -7,10 +7,10 @@ use diesel::connection::SimpleConnection;
 use diesel::result::QueryResult;
 use leasehold::store::ops::{find_task, list_tasks};
 use leasehold::store::{AnyConn, Operation, StoreError};
+use testkit::places::{Engine, Place, engines};
+use testkit::polling::{check, until};
 
-use crate::kit::{snapshot, store, submit, task_ids};
-use crate::places::{Engine, Place, engines};
-use crate::polling::{check, until};
+use crate::store::kit::{snapshot, store, submit, task_ids};
 
 /// Submits a task, then calls a function of the test in the same transaction.
 struct Then<F>(&'static str, F);
@@ -48,7 +48,7 @@ fn an_operation_that_panics_stores_nothing_and_the_store_goes_on() {
         store.write(&submit("c")).unwrap();
         assert_eq!(store.read(&list_tasks(vec![], 100)).unwrap().len(), 1);
         // Another connection sees the task, so the write was committed.
-        assert!(crate::kit::store(&place).read(&find_task("c".into())).unwrap().is_some());
+        assert!(crate::store::kit::store(&place).read(&find_task("c".into())).unwrap().is_some());
     }
 }
 

@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 
 use diesel::result::QueryResult;
 use leasehold::store::{AnyConn, Operation, StoreError};
+use testkit::places::{Engine, Place, engines, patiently};
 
-use crate::kit::{store, submit, write};
-use crate::places::{Engine, Place, engines, patiently};
+use crate::store::kit::{store, submit, write};
 
 /// Slightly less than the store's timeout for a lock.
 const ALMOST_THE_TIMEOUT: Duration = Duration::from_millis(4_500);

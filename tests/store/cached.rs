@@ -2,9 +2,10 @@
 
 use std::collections::HashSet;
 
-use crate::hot;
-use crate::kit::{Event, Watched};
-use crate::places::{Place, engines};
+use testkit::places::{Place, engines};
+
+use crate::store::hot;
+use crate::store::kit::{Event, Watched};
 
 #[test]
 fn hot_statements_are_prepared_once_per_connection() {

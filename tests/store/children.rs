@@ -6,9 +6,9 @@ use std::sync::mpsc::{Receiver, channel};
 
 use leasehold::store::Mode;
 
-use crate::disk;
-use crate::kit::{open_url, task};
-use crate::requests;
+use crate::store::disk;
+use crate::store::kit::{open_url, task};
+use crate::store::requests;
 
 const ROLE: &str = "LEASEHOLD_TEST_ROLE";
 const URL: &str = "LEASEHOLD_TEST_STORE";
@@ -32,7 +32,7 @@ fn child_process() {
 }
 
 fn submit_for_ever(url: &str) {
-    let mut queue = crate::places::Db::open(url, Default::default()).unwrap();
+    let mut queue = testkit::places::Db::open(url, Default::default()).unwrap();
     loop {
         say(&queue.submit_task(&task()).unwrap());
     }
@@ -52,7 +52,7 @@ pub fn command(wrapper: &[&str], role: &str, url: &str) -> Command {
     words.push(this.as_os_str());
     let mut command = Command::new(words[0]);
     command.args(&words[1..]);
-    command.args(["--exact", "children::child_process", "--nocapture", "--test-threads=1"]);
+    command.args(["--exact", "store::children::child_process", "--nocapture", "--test-threads=1"]);
     command.env(ROLE, role).env(URL, url).env("RUST_BACKTRACE", "0");
     command
 }

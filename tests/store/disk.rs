@@ -8,11 +8,11 @@ use diesel::result::QueryResult;
 use leasehold::Error;
 use leasehold::store::ops::{Submit, list_tasks};
 use leasehold::store::{AnyConn, Mode, Operation, Store, StoreError, StoreUrl};
+use testkit::places::{Engine, Place};
+use testkit::skips::skip;
 
-use crate::children::command;
-use crate::kit::{files, open_url, path_of, submit, task, task_ids};
-use crate::places::{Engine, Place};
-use crate::skips::skip;
+use crate::store::children::command;
+use crate::store::kit::{files, open_url, path_of, submit, task, task_ids};
 
 /// The exit code of a child that is not allowed to mount a disk.
 const MOUNT_REFUSED: i32 = 77;
@@ -51,17 +51,17 @@ fn is_refusal(stderr: &[u8]) -> bool {
 }
 
 #[test]
-fn writes_to_a_full_disk_fail_until_there_is_room() {
+fn as_root_writes_to_a_full_disk_fail_until_there_is_room() {
     on_a_small_disk("full disk");
 }
 
 #[test]
-fn a_store_on_a_read_only_disk_can_be_read_but_not_written() {
+fn as_root_a_store_on_a_read_only_disk_can_be_read_but_not_written() {
     on_a_small_disk("read-only disk");
 }
 
 #[test]
-fn a_file_of_another_user_is_refused_for_writing() {
+fn as_root_a_file_of_another_user_is_refused_for_writing() {
     let place = Place::new(Engine::Sqlite);
     place.queue().submit_task(&task()).unwrap();
     use std::os::unix::fs::PermissionsExt;

@@ -3,9 +3,9 @@
 use leasehold::domain::status::Status;
 use leasehold::domain::transition::TransitionResult;
 use leasehold::store::ops::{ChangeStatus, Rejected};
+use testkit::places::{Place, Raw, engines};
 
-use crate::kit::{change, count, one, snapshot, store, submit};
-use crate::places::{Place, Raw, engines};
+use crate::store::kit::{change, count, one, snapshot, store, submit};
 
 /// The parts of a precondition. Each is wrong in one case.
 const PARTS: [&str; 3] = ["owner", "expiry", "attempt"];

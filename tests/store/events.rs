@@ -13,12 +13,12 @@ use leasehold::domain::transition::{
 use leasehold::store::ops::{self, Cancelled, ClaimOutcome};
 use leasehold::store::{AnyConn, Event, Mode, Operation, Store};
 use leasehold::{Config, Error};
+use testkit::places::{Db, Engine, Place, Raw, engines};
+use testkit::polling::{check, until};
+use testkit::skips::skip;
 
-use crate::kit::{at_once, change, claim, count, one, open, store, submit, task};
-use crate::original;
-use crate::places::{Db, Engine, Place, Raw, engines};
-use crate::polling::{check, until};
-use crate::skips::skip;
+use crate::store::kit::{at_once, change, claim, count, one, open, store, submit, task};
+use crate::store::original;
 
 /// Reads the feed page by page, as a subscriber does.
 struct Follower {

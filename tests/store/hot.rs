@@ -10,9 +10,9 @@ use leasehold::domain::run::Attempt;
 use leasehold::domain::status::Status;
 use leasehold::domain::transition::Principal;
 use leasehold::store::{Moment, ops};
+use testkit::polling::{check, until};
 
-use crate::kit::{Watched, change, claim, submit, submit_requiring};
-use crate::polling::{check, until};
+use crate::store::kit::{Watched, change, claim, submit, submit_requiring};
 
 pub const RUNS_KEY: &str = "the key of schedule_runs";
 pub const BESIDE_KEY: &str = "the key of leasehold_tasks";

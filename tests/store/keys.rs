@@ -8,10 +8,10 @@ use diesel::result::QueryResult;
 use leasehold::domain::status::Status;
 use leasehold::store::ops::{Claim, ClaimOutcome};
 use leasehold::store::{AnyConn, Operation};
+use testkit::places::{Engine, Place, engines};
+use testkit::polling::{check, until};
 
-use crate::kit::{at_once, change, claim, count, store, submit_requiring, write};
-use crate::places::{Engine, Place, engines};
-use crate::polling::{check, until};
+use crate::store::kit::{at_once, change, claim, count, store, submit_requiring, write};
 
 /// A suffix for the store's address that changes the default isolation level. A claim that waited for the key's lock
 /// must see the commits made meanwhile at every level.

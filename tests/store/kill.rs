@@ -5,10 +5,10 @@ use std::hash::{BuildHasher, RandomState};
 use std::time::Duration;
 
 use leasehold::store::ops::list_tasks;
+use testkit::places::{Engine, Place, engines};
 
-use crate::children::Beside;
-use crate::kit::{one, task};
-use crate::places::{Engine, Place, engines};
+use crate::store::children::Beside;
+use crate::store::kit::{one, task};
 
 /// A random number below `end`.
 fn random_below(end: u64) -> u64 {

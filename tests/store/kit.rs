@@ -16,8 +16,7 @@ use leasehold::domain::transition::{Patch, Precondition, Principal, Transition};
 use leasehold::ids::RandomIds;
 use leasehold::store::{AnyConn, Mode, Operation, Query, Store, StoreError, StoreUrl};
 use leasehold::{Config, store::ops};
-
-use crate::places::{Db, Engine, Place, Raw, patiently};
+use testkit::places::{Db, Engine, Place, Raw, patiently};
 
 pub fn rules() -> SubmitRules {
     Config { key_host: Some("here".into()), ..Config::adr0071() }.submit_rules()

@@ -6,9 +6,9 @@ use leasehold::NewTask;
 use leasehold::domain::task::TaskApplication;
 use leasehold::{Config, Error};
 use serde_json::json;
+use testkit::places::{Db, Engine, Place, engines};
 
-use crate::kit::count;
-use crate::places::{Db, Engine, Place, engines};
+use crate::store::kit::count;
 
 fn task(n: usize) -> NewTask {
     let mut app = TaskApplication::new("agent", "host");

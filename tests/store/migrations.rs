@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use leasehold::store::Mode;
+use testkit::places::{Engine, Place, Raw, engines, patiently};
 
-use crate::kit::{at_once, count, one, open, snapshot, task};
-use crate::places::{Engine, Place, Raw, engines, patiently};
+use crate::store::kit::{at_once, count, one, open, snapshot, task};
 
 /// The directories of an engine's migrations, oldest first.
 pub(crate) fn steps(engine: Engine) -> Vec<PathBuf> {

@@ -4,9 +4,9 @@ use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::run::Attempt;
 use leasehold::store::ops::{self, ClaimOutcome};
 use leasehold::store::{Mode, Moment, Store, StoreUrl};
+use testkit::places::{Engine, Place, engines};
 
-use crate::kit::{claim, submit};
-use crate::places::{Engine, Place, engines};
+use crate::store::kit::{claim, submit};
 
 /// How far the server's clock is ahead of this host's, in seconds.
 const AHEAD: f64 = 1000.0;

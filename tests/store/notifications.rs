@@ -16,9 +16,9 @@ use leasehold::store::ops::{self, ChangeDispatch, Rejected, Taken};
 use leasehold::store::{Notification, Store};
 use leasehold::{Config, Error};
 use serde_json::json;
+use testkit::places::{Engine, Place, Raw, engines};
 
-use crate::kit::{at_once, change, claim, count, one, snapshot, store, submit, task, write};
-use crate::places::{Engine, Place, Raw, engines};
+use crate::store::kit::{at_once, change, claim, count, one, snapshot, store, submit, task, write};
 
 const HOOK: &str = "https://example.com/hook";
 

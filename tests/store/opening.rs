@@ -1,14 +1,14 @@
 //! Files that are not a usable store: each has its own error and is not changed.
 
 use leasehold::store::{Mode, StoreError};
+use testkit::places::{Engine, Place};
 
-use crate::kit::{files, open, open_url, path, tables};
-use crate::places::{Engine, Place};
+use crate::store::kit::{files, open, open_url, path, tables};
 
 /// A store that leasehold created and closed.
 fn closed_store() -> Place {
     let place = Place::new(Engine::Sqlite);
-    place.queue().submit_task(&crate::kit::task()).unwrap();
+    place.queue().submit_task(&crate::store::kit::task()).unwrap();
     place
 }
 
@@ -154,7 +154,7 @@ fn an_empty_file_becomes_a_store() {
     assert!(matches!(error, StoreError::Missing { .. }), "{error}");
     assert_gives_advice(&error);
     assert_eq!(files(&place), [("queue.db".to_owned(), vec![])].into());
-    place.queue().submit_task(&crate::kit::task()).unwrap();
+    place.queue().submit_task(&crate::store::kit::task()).unwrap();
     assert!(tables(&mut place.raw()).contains(&"leasehold_meta".to_owned()));
 }
 

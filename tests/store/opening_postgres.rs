@@ -1,9 +1,9 @@
 //! PostgreSQL databases that are missing, foreign or unsafe.
 
 use leasehold::store::{Mode, StoreError};
+use testkit::places::{Engine, Place, engines};
 
-use crate::kit::{open, open_url, snapshot, tables, task};
-use crate::places::{Engine, Place, engines};
+use crate::store::kit::{open, open_url, snapshot, tables, task};
 
 pub fn on_postgres(test: impl Fn(Place)) {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {

@@ -13,13 +13,13 @@ use leasehold::ids::RandomIds;
 use leasehold::store::Mode;
 use leasehold::store::ops::{list_tasks, list_workers, task_history};
 use serde_json::{Map, Value, json};
+use testkit::places::{Db, Engine, ManualClock, Place, Raw};
 
-use crate::kit::{open, snapshot, task};
-use crate::places::{Db, Engine, ManualClock, Place, Raw};
+use crate::store::kit::{open, snapshot, task};
 
 /// Copies a store that lionagi created to the path of this place's store.
 pub fn copy_to(place: &Place) {
-    std::fs::copy(fixture("studio_state.db"), crate::kit::path(place)).unwrap();
+    std::fs::copy(fixture("studio_state.db"), crate::store::kit::path(place)).unwrap();
 }
 
 fn fixture(name: &str) -> std::path::PathBuf {
@@ -133,7 +133,7 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
     let (ours_now, theirs_now): (Vec<String>, Vec<String>) =
         snapshot(&mut raw).into_iter().partition(ours);
     assert_eq!(theirs_now, rows);
-    let steps = crate::migrations::steps(place.engine).len();
+    let steps = crate::store::migrations::steps(place.engine).len();
     assert_eq!(
         ours_now.len(),
         steps + 3,

@@ -7,9 +7,9 @@ use diesel::connection::{Connection, InstrumentationEvent};
 use leasehold::domain::capability::CapabilityClasses;
 use leasehold::domain::claim_plan::Offer;
 use leasehold::store::{Query, ops};
+use testkit::places::{Place, engines};
 
-use crate::kit::{Watched, submit};
-use crate::places::{Place, engines};
+use crate::store::kit::{Watched, submit};
 
 /// Running and queued tasks are read by two statements. A task that is claimed between them could be in neither result.
 #[test]

@@ -14,10 +14,10 @@ use leasehold::domain::task::TaskApplication;
 use leasehold::domain::transition::Principal;
 use leasehold::store::ops::{ClaimOutcome, Paused, Resume, list_tasks};
 use leasehold::store::{Operation, Store};
+use testkit::places::{Db, Engine, NOW, Place, engines};
+use testkit::polling::until;
 
-use crate::kit::{claim, store, submit, task};
-use crate::places::{Db, Engine, NOW, Place, engines};
-use crate::polling::until;
+use crate::store::kit::{claim, store, submit, task};
 
 /// A pause that took longer may have given up waiting for claims in progress. The limit is 5 s.
 const WAIT: Duration = Duration::from_millis(4_500);

@@ -27,11 +27,12 @@ use leasehold::store::ops::{
 };
 use leasehold::{Config, NewTask};
 use serde_json::Value;
+use testkit::places::{Db, Engine, Place};
+use testkit::skips::skip;
 
-use crate::kit::{assert_one_path, count, path, snapshot, tables, task};
-use crate::places::{Db, Engine, Place};
-use crate::skips::skip;
-use crate::{original, plans};
+use crate::store::kit::{assert_one_path, count, path, snapshot, tables, task};
+use crate::store::original;
+use crate::store::plans;
 
 /// The Python interpreter. Without one, prints that the test is skipped.
 fn python() -> Option<String> {

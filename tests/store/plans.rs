@@ -1,12 +1,13 @@
 //! Every hot statement uses an index: on empty and large stores, before and after ANALYZE, on our own stores and on
 //! migrated ones.
 
-use crate::hot::{
+use testkit::places::{Engine, Place, Raw};
+
+use crate::store::hot::{
     self, BESIDE_KEY, EVENTS_KEY, FACTS_KEY, OUTBOX_KEY, REQUESTS_KEY, RUNS_KEY, STEPS, WORKERS_KEY,
 };
-use crate::kit::{Event, Watched, tables};
-use crate::original;
-use crate::places::{Engine, Place, Raw};
+use crate::store::kit::{Event, Watched, tables};
+use crate::store::original;
 
 const ROWS: u32 = 100_000;
 
@@ -27,7 +28,7 @@ fn a_migrated_store_serves_every_hot_statement_by_an_index() {
 
 #[test]
 fn postgres_serves_every_hot_statement_by_an_index() {
-    for engine in crate::places::engines().into_iter().filter(|e| *e == Engine::Postgres) {
+    for engine in testkit::places::engines().into_iter().filter(|e| *e == Engine::Postgres) {
         let place = Place::new(engine);
         drop(place.queue());
         check_empty_and_large(&place);

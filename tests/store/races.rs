@@ -8,9 +8,11 @@ use leasehold::domain::status::Status;
 use leasehold::ids::RandomIds;
 use leasehold::store::Moment;
 use leasehold::store::ops::{self, ClaimOutcome};
+use testkit::places::{Db, ManualClock, Place, engines, patiently};
 
-use crate::kit::{assert_one_path, at_once, change, claim, count, one, store, submit, write};
-use crate::places::{Db, ManualClock, Place, engines, patiently};
+use crate::store::kit::{
+    assert_one_path, at_once, change, claim, count, one, store, submit, write,
+};
 
 #[test]
 fn of_sixteen_claims_of_one_task_one_wins() {
@@ -202,10 +204,10 @@ fn one_pass_reaps_all_expired_leases() {
             place.queue_with(config, Arc::new(ManualClock::at(5_000.0)), Arc::new(RandomIds));
         let mut raw = place.raw();
         let numbers = match engine {
-            crate::places::Engine::Sqlite => {
+            testkit::places::Engine::Sqlite => {
                 "WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 4000)"
             }
-            crate::places::Engine::Postgres => {
+            testkit::places::Engine::Postgres => {
                 "WITH numbers (n) AS (SELECT generate_series(1, 4000))"
             }
         };

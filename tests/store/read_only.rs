@@ -7,10 +7,10 @@ use diesel::connection::SimpleConnection;
 use diesel::result::QueryResult;
 use leasehold::store::ops::{Claim, StartTask, find_task};
 use leasehold::store::{AnyConn, Job, Mode, Moment, Operation, Pending, Query, Store, StoreError};
+use testkit::polling::PATIENCE;
 
-use crate::kit::{claim, count, open_url, store, submit, task};
-use crate::opening_postgres::on_postgres;
-use crate::polling::PATIENCE;
+use crate::store::kit::{claim, count, open_url, store, submit, task};
+use crate::store::opening_postgres::on_postgres;
 
 /// Makes the connection read-only. New connections can write.
 struct Demote;

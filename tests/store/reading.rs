@@ -2,10 +2,10 @@
 
 use leasehold::store::ops::{busy_keys, list_tasks};
 use leasehold::store::{Mode, StoreError};
+use testkit::places::{Engine, Place, engines};
 
-use crate::kit::{files, open, path, snapshot, task};
-use crate::original;
-use crate::places::{Engine, Place, engines};
+use crate::store::kit::{files, open, path, snapshot, task};
+use crate::store::original;
 
 #[test]
 fn reading_changes_the_database_file_only_to_merge_the_log_at_the_end() {

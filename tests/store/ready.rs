@@ -6,9 +6,9 @@ use leasehold::domain::capability::CapabilityClasses;
 use leasehold::domain::claim_plan::{Offer, in_queue_order};
 use leasehold::domain::ready::{NAME_CHARS, ReadyClass};
 use leasehold::store::ops::{Outstanding, ready_classes, ready_tasks};
+use testkit::places::{Place, Raw, engines};
 
-use crate::kit::store;
-use crate::places::{Place, Raw, engines};
+use crate::store::kit::store;
 
 /// Inserts a queued task. Each value is an SQL literal.
 fn insert(raw: &mut Raw, id: &str, [target, needs, key, at]: [&str; 4]) {

@@ -9,10 +9,12 @@ use leasehold::domain::transition::{
     StateReason, TransitionRequest, TransitionResult,
 };
 use leasehold::{Config, Error};
+use testkit::places::{Db, Place, engines};
 
-use crate::children::{self, Beside};
-use crate::kit::{assert_one_path, at_once, claim, count, snapshot, store, submit, task, write};
-use crate::places::{Db, Place, engines};
+use crate::store::children::{self, Beside};
+use crate::store::kit::{
+    assert_one_path, at_once, claim, count, snapshot, store, submit, task, write,
+};
 
 fn queue(place: &Place) -> Db {
     Db::open(&place.url, Config::default()).unwrap()

@@ -1,8 +1,9 @@
 //! `schema.rs` is written by hand. These tests compare it with the migrations of each engine.
 
-use crate::kit::path;
-use crate::original;
-use crate::places::{Engine, Place, Raw, engines};
+use testkit::places::{Engine, Place, Raw, engines};
+
+use crate::store::kit::path;
+use crate::store::original;
 
 /// A column: its table, its name, its type in `schema.rs`, whether it may be NULL.
 type Column = (String, String, String, bool);

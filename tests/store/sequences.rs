@@ -30,11 +30,11 @@ use leasehold::store::{Operation, Query, Store};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::{Config as Cases, TestCaseError, TestRunner};
+use testkit::places::{Engine, NOW, Place, engines};
 
 use self::after::Sent;
 use self::oracle::{AttemptOutcome, BACKOFF, MAX_LOST_LEASES, MAX_SENDS, Oracle, Task, agrees};
-use crate::kit::{self, task};
-use crate::places::{Engine, NOW, Place, engines};
+use crate::store::kit::{self, task};
 
 /// How long a lease lasts.
 const TTL: f64 = 10.0;

@@ -5,9 +5,9 @@ use leasehold::domain::run::Attempt;
 use leasehold::domain::status::Status;
 use leasehold::store::ops;
 use leasehold::store::ops::{StepRecord, StoreSteps, list_steps};
+use testkit::places::{Db, Place, engines};
 
-use crate::kit::{claim, submit};
-use crate::places::{Db, Place, engines};
+use crate::store::kit::{claim, submit};
 
 /// An attempt of the task `r`.
 fn attempt(attempt: i32) -> Attempt {
@@ -37,10 +37,10 @@ fn only_the_current_attempt_records_steps() {
     for engine in engines() {
         let place = Place::new(engine);
         let mut queue = place.queue();
-        let mut store = crate::kit::store(&place);
+        let mut store = crate::store::kit::store(&place);
         let mut record =
             |number, steps| store.write(&StoreSteps { attempt: attempt(number), steps }).unwrap();
-        let mut write = crate::kit::store(&place);
+        let mut write = crate::store::kit::store(&place);
         write.write(&submit("r")).unwrap();
         assert!(!record(0, vec![step(1, None)]), "the task is queued");
         write.write(&claim("r", None, "w", "f1")).unwrap();
@@ -83,7 +83,7 @@ fn only_the_current_attempt_records_steps() {
 fn a_report_is_removed_with_its_worker() {
     for engine in engines() {
         let place = Place::new(engine);
-        let mut store = crate::kit::store(&place);
+        let mut store = crate::store::kit::store(&place);
         let heartbeat = |trouble: &str| ops::Heartbeat {
             worker_id: "w".into(),
             capabilities: vec![],

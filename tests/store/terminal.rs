@@ -3,9 +3,9 @@
 use leasehold::domain::status::Status;
 use leasehold::domain::transition::Principal;
 use leasehold::store::ops::{ClaimOutcome, Counted, ExpiredLease, Reap};
+use testkit::places::{Engine, Place, Raw, engines};
 
-use crate::kit::{change, claim, snapshot, store};
-use crate::places::{Engine, Place, Raw, engines};
+use crate::store::kit::{change, claim, snapshot, store};
 
 const ENDED: [Status; 5] =
     [Status::Completed, Status::Failed, Status::TimedOut, Status::Skipped, Status::Cancelled];
@@ -98,7 +98,7 @@ fn raw_sql_cannot_change_an_ended_task_but_may_delete_it() {
 fn the_table_itself_refuses_a_lease_without_an_expiry() {
     for engine in engines() {
         let place = Place::new(engine);
-        store(&place).write(&crate::kit::submit("r")).unwrap();
+        store(&place).write(&crate::store::kit::submit("r")).unwrap();
         let mut raw = place.raw();
         let invalid: &[&str] = match engine {
             Engine::Sqlite => &["9e999", "-9e999"],

@@ -11,9 +11,9 @@ use leasehold::store::ops::{SeeCircumstances, list_tasks};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
+use testkit::places::{NOW, Place, engines};
 
-use crate::kit::{Event, Watched};
-use crate::places::{NOW, Place, engines};
+use crate::store::kit::{Event, Watched};
 
 /// A task: its row in `schedule_runs`, and perhaps one in `leasehold_tasks`.
 #[derive(Debug, Clone)]

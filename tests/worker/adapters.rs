@@ -4,11 +4,9 @@ use leasehold::Config;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::task::TaskApplication;
 use serde_json::json;
-
-use crate::bench::{Bench, on_engines, sh};
-use crate::polling::until;
-
-use crate::places::Db;
+use testkit::bench::{Bench, on_engines, sh};
+use testkit::places::Db;
+use testkit::polling::until;
 
 /// Submits tasks of an unknown kind, as a later version may store them.
 fn submit_unknown_kind(bench: &Bench, count: usize) -> Vec<String> {

@@ -3,9 +3,11 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
-use crate::bench::{Bench, PROGRAM, Worker, on_engines};
-use crate::polling::{check, until};
-use crate::support::{now, printed};
+use testkit::bench::{Bench, Worker, on_engines};
+use testkit::polling::{check, until};
+
+use crate::PROGRAM;
+use crate::worker::support::{now, printed};
 
 /// Starts a worker that finds small imitations of the agents in its `PATH`.
 fn worker(bench: &Bench, options: &[&str]) -> Worker {

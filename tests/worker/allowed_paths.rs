@@ -5,9 +5,8 @@ use std::os::unix::fs::{PermissionsExt, symlink};
 use std::process::{Command, Output};
 
 use serde_json::json;
-
-use crate::bench::{Bench, Worker, on_engines, on_postgres, on_sqlite};
-use crate::polling::until;
+use testkit::bench::{Bench, Worker, on_engines, on_postgres, on_sqlite};
+use testkit::polling::until;
 
 const JOBS: &str = "my jöbs";
 

@@ -4,11 +4,10 @@ use std::collections::BTreeSet;
 
 use rustix::process::Signal;
 use serde_json::Value;
-
-use crate::bench::{Bench, Worker, on_engines, on_sqlite, sh};
-use crate::chats::{self, shown};
-use crate::polling::{check, until};
-use crate::receiver::{Receiver, status};
+use testkit::bench::{Bench, Worker, on_engines, on_sqlite, sh};
+use testkit::chats::{self, shown};
+use testkit::polling::{check, until};
+use testkit::receiver::{Receiver, status};
 
 const ALL: [&str; 2] = ["--notify-on", "failure,account,drained"];
 const DRAINED: &str = "leasehold.queue_drained";
@@ -114,7 +113,7 @@ fn the_last_task_may_end_while_no_worker_runs() {
     on_engines(|bench| {
         let receiver = Receiver::start();
         let id = bench
-            .submit_script(&[], "touch began; until [ -e go ]; do sleep 0.02; done; touch gone");
+            .submit_script(&[], "touch began; until [ -e go ]; do sleep 0.1; done; touch gone");
         let first = worker(bench, &receiver, &[]);
         until(|| check(bench.file("began").exists(), "not started"));
         first.kill();
@@ -129,7 +128,7 @@ fn the_last_task_may_end_while_no_worker_runs() {
 fn a_worker_that_is_stopped_during_the_last_task_stores_the_report() {
     on_sqlite(|bench| {
         let receiver = Receiver::start();
-        let id = bench.submit_script(&[], "until [ -e go ]; do sleep 0.02; done");
+        let id = bench.submit_script(&[], "until [ -e go ]; do sleep 0.1; done");
         let mut stopped = worker(bench, &receiver, &[]).ready();
         bench.until_status(&id, "running");
         stopped.signal(Signal::TERM);

@@ -2,10 +2,11 @@
 
 use std::process::{Command, Output};
 
-use crate::bench::Bench;
-use crate::machine;
-use crate::polling::{check, until};
-use crate::support::printed;
+use testkit::bench::Bench;
+use testkit::machine;
+use testkit::polling::{check, until};
+
+use crate::worker::support::printed;
 
 /// Writes its process id to `starts`, and runs until the file `go` exists.
 pub(crate) const JOB: &str =

@@ -5,12 +5,11 @@ use std::os::unix::fs::MetadataExt;
 
 use leasehold::NewTask;
 use serde_json::{Value, json};
+use testkit::polling::{check, until};
+use testkit::small_disk::SmallDisk;
 
-use crate::bench::PROGRAM;
-use crate::polling::{check, until};
-use crate::skips::skip;
-use crate::small_disk::SmallDisk;
-use crate::store_files::{Home, JOB, sorted};
+use crate::PROGRAM;
+use crate::worker::store_files::{Home, JOB, sorted};
 
 fn restore(home: &Home, file: &str) -> Value {
     serde_json::from_str(&home.ok(&["restore", file, "--json"])).unwrap()
@@ -199,7 +198,7 @@ fn an_attempt_after_a_restore_has_its_own_output_and_outcome() {
 
 #[test]
 fn a_full_disk_fails_a_backup_and_a_restore_cleanly() {
-    let Some(disk) = SmallDisk::new() else { return skip("full disk: cannot mount") };
+    let Some(disk) = SmallDisk::new(2) else { return };
     let (home, file) = (Home::new(), format!("{}/b.db", disk.path().display()));
     home.ok(&["add", "true"]);
     home.ok(&["backup", &file]);

@@ -9,11 +9,10 @@ use leasehold::domain::status::Status;
 use leasehold::types::{Batch, Parameters, Principal};
 use leasehold::{Config, Error, NewTask, Queue};
 use serde_json::json;
-
-use crate::bench::{Bench, on_engines, on_sqlite};
-use crate::places::wait;
-use crate::polling::{check, until};
-use crate::receiver::Receiver;
+use testkit::bench::{Bench, on_engines, on_sqlite};
+use testkit::places::wait;
+use testkit::polling::{check, until};
+use testkit::receiver::Receiver;
 
 fn queue(bench: &Bench) -> Queue {
     let config = Config { allow_commands: AllowList::parse("sh,true"), ..Config::default() };
@@ -181,7 +180,7 @@ fn max_parallel_holds_across_workers_and_retries() {
     on_engines(|bench| {
         let queue = queue(bench);
         let line = "mkdir slot.a && slot=a || { mkdir slot.b && slot=b; } || echo {n} >>crowded
-            until test -e go; do sleep 0.02; done; rmdir slot.$slot; test -e fixed";
+            until test -e go; do sleep 0.1; done; rmdir slot.$slot; test -e fixed";
         submit(&queue, numbered(script("s", line), 6).max_parallel(2));
         let _workers = [bench.worker(&["-j", "4"]).ready(), bench.worker(&["-j", "4"]).ready()];
         for ended in ["6 failed", "6 completed"] {

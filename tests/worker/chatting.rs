@@ -3,11 +3,10 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use leasehold::domain::notification::SigningKey;
-
-use crate::bench::{Bench, on_engines, on_sqlite};
-use crate::chats::{self, TOKEN, answer, shown};
-use crate::polling::{check, until};
-use crate::receiver::Receiver;
+use testkit::bench::{Bench, on_engines, on_sqlite};
+use testkit::chats::{self, TOKEN, answer, shown};
+use testkit::polling::{check, until};
+use testkit::receiver::Receiver;
 
 const LOCAL: [&str; 2] = ["--notify-allow", "127.0.0.1"];
 

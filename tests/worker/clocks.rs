@@ -1,8 +1,9 @@
 //! Workers whose clock differs from the clock of the database server.
 
-use crate::bench::{Bench, Worker, on_postgres, sh};
-use crate::polling::until;
-use crate::support::until_logged;
+use testkit::bench::{Bench, Worker, on_postgres, sh};
+use testkit::polling::until;
+
+use crate::worker::support::until_logged;
 
 fn worker_on(bench: &Bench, url: &str, words: &[&str]) -> Worker {
     let mut program = bench.program(["worker"].iter().chain(words));
@@ -64,7 +65,7 @@ fn after_a_jump_of_the_server_s_clock_a_lease_is_renewed_before_another_worker_r
             worker_on(bench, &url, &words).ready()
         };
         let first = on_machine("one");
-        let id = bench.submit(&sh("echo start >>starts; until [ -e go ]; do sleep 0.05; done"));
+        let id = bench.submit(&sh("echo start >>starts; until [ -e go ]; do sleep 0.1; done"));
         until(|| if bench.lines("starts").len() == 1 { Ok(()) } else { Err("not started".into()) });
 
         bench.place.with_a_clock_ahead_by(3600.0);

@@ -1,8 +1,9 @@
 //! Attempts that continue earlier ones, and attempts that hang.
 
-use crate::bench::on_engines;
-use crate::polling::{check, until};
-use crate::support::printed;
+use testkit::bench::on_engines;
+use testkit::polling::{check, until};
+
+use crate::worker::support::printed;
 
 const FIRST: &str = "echo \"first {attempt}\" >>log; touch \"$LEASEHOLD_TASK_DIR/notes\"; exit 1";
 const AGAIN: &str = "echo \"again {attempt} {id}\" >>log; ls \"$LEASEHOLD_TASK_DIR\" >>log";

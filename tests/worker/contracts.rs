@@ -3,10 +3,10 @@
 use std::fs;
 
 use rustix::process::Signal;
+use testkit::bench::{Bench, on_engines};
+use testkit::polling::until;
 
-use crate::bench::{Bench, on_engines};
-use crate::polling::until;
-use crate::support::paths_below;
+use crate::worker::support::paths_below;
 
 /// The worker options for each kind of supervision: guardians, and direct children.
 const BOTH: [&[&str]; 2] = [&[], &["--supervision", "direct"]];
@@ -368,7 +368,7 @@ fn a_worker_that_does_not_allow_the_check_does_not_claim_the_task() {
         let id = submit(bench, &["--check", "[\"true\"]"], "echo >>starts");
         let mut program = bench.program(["worker", "--once"]);
         program.env("LEASEHOLD_ALLOW_COMMANDS", "sh");
-        crate::bench::Worker::start(program, bench.log_file()).leaves_with(0);
+        testkit::bench::Worker::start(program, bench.log_file()).leaves_with(0);
         let run = bench.run(&id);
         assert_eq!(run.status, "queued");
         let why = run.status_reason_summary.unwrap();

@@ -2,11 +2,11 @@
 
 use leasehold::domain::task::TaskApplication;
 use leasehold::process::machine_lock::LockDir;
+use testkit::bench::{Bench, on_engines, sh};
+use testkit::machine;
+use testkit::polling::until;
 
-use crate::bench::{Bench, on_engines, sh};
-use crate::machine;
-use crate::polling::until;
-use crate::support::{now, until_logged};
+use crate::worker::support::{now, until_logged};
 
 /// A task that keeps writing its attempt number to a file. The first attempt ignores SIGTERM and ends when the file
 /// `go` exists. A later attempt ends soon.

@@ -4,11 +4,11 @@ use leasehold::guardian::AttemptDir;
 use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
 use rustix::process::Signal;
+use testkit::bench::{Bench, on_engines, sh};
+use testkit::machine;
+use testkit::polling::until;
 
-use crate::bench::{Bench, on_engines, sh};
-use crate::machine;
-use crate::polling::until;
-use crate::support::until_logged_times;
+use crate::worker::support::until_logged_times;
 
 /// Damages the directory of the first attempt, as a power failure damages files that were never synced. The task must
 /// be requeued, and then complete.

@@ -6,11 +6,11 @@ use leasehold::guardian::AttemptDir;
 use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
 use rustix::process::Signal;
+use testkit::bench::{Bench, needing, on_engines, sh};
+use testkit::machine;
+use testkit::polling::until;
 
-use crate::bench::{Bench, needing, on_engines, sh};
-use crate::machine;
-use crate::polling::until;
-use crate::support::now;
+use crate::worker::support::now;
 
 /// A slow machine may delay a worker for seconds, so shorter leases could expire.
 const TTL: f64 = 10.0;
@@ -164,7 +164,7 @@ fn a_live_lease_is_never_reaped() {
 fn a_worker_renews_expired_leases_of_its_own_running_tasks() {
     on_engines(|bench| {
         let _worker = short_lease_worker(bench, &["--concurrency", "4"]);
-        let task = sh("echo start >>starts; until [ -e go ]; do sleep 0.05; done; exit 7");
+        let task = sh("echo start >>starts; until [ -e go ]; do sleep 0.1; done; exit 7");
         let ids = bench.submit_all(&vec![task; 4]);
         until(|| match bench.lines("starts").len() {
             4 => Ok(()),
@@ -214,7 +214,7 @@ fn a_task_does_not_start_while_the_guardian_of_its_old_attempt_is_frozen() {
 }
 
 /// Starts a worker with short leases and waits until it is ready.
-pub(crate) fn short_lease_worker(bench: &Bench, words: &[&str]) -> crate::bench::Worker {
+pub(crate) fn short_lease_worker(bench: &Bench, words: &[&str]) -> testkit::bench::Worker {
     bench.worker(&with_short_leases(words)).ready()
 }
 

@@ -5,10 +5,9 @@ use std::os::unix::fs::PermissionsExt;
 use leasehold::domain::task::TaskApplication;
 use leasehold::store::Run;
 use rustix::process::Signal;
-
-use crate::bench::{Bench, command, on_engines, on_postgres, on_sqlite, sh};
-use crate::machine;
-use crate::polling::until;
+use testkit::bench::{Bench, command, on_engines, on_postgres, on_sqlite, sh};
+use testkit::machine;
+use testkit::polling::until;
 
 /// Runs the tasks to their ends with one worker.
 fn run_all(bench: &Bench, apps: &[TaskApplication]) -> Vec<Run> {
@@ -99,7 +98,7 @@ fn a_task_that_cannot_start_fails_and_says_why() {
         let ids = bench.submit_all(&apps);
         let mut program = bench.program(["worker", "--until-empty"]);
         program.env("PATH", &bin);
-        crate::bench::Worker::start(program, bench.log_file()).leaves_with(0);
+        testkit::bench::Worker::start(program, bench.log_file()).leaves_with(0);
         for id in ids {
             let run = bench.run(&id);
             println!("{}", detail(&run));
@@ -161,7 +160,7 @@ fn a_task_sees_its_id_and_no_secret_of_the_worker() {
             program.env(name, "hunter2");
         }
         program.env("AGENT_KEY", "kept");
-        crate::bench::Worker::start(program, bench.log_file()).leaves_with(0);
+        testkit::bench::Worker::start(program, bench.log_file()).leaves_with(0);
         let run = bench.run(&id);
         let seen = detail(&run);
         assert!(seen.contains(&format!("LEASEHOLD_TASK_ID={id}\n")), "{seen}");
@@ -182,7 +181,7 @@ fn a_task_sees_its_id_and_no_secret_of_the_worker() {
 fn a_task_inherits_no_descriptor_of_the_store() {
     on_engines(|bench| {
         let worker = bench.worker(&[]).ready();
-        bench.submit(&sh("echo $$ >pid; until [ -e go ]; do sleep 0.05; done"));
+        bench.submit(&sh("echo $$ >pid; until [ -e go ]; do sleep 0.1; done"));
         let pid = until(|| bench.lines("pid").pop().ok_or("no start".into()));
         // The worker inherits some descriptors from this test program.
         let inherited = machine::open(std::process::id());
@@ -201,7 +200,7 @@ fn a_task_inherits_no_descriptor_of_the_store() {
         let close_all = "exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-";
         bench.submit(&sh(close_all));
         bench.until_all("completed");
-        if bench.place.engine == crate::places::Engine::Sqlite {
+        if bench.place.engine == testkit::places::Engine::Sqlite {
             let check = "SELECT integrity_check AS value FROM pragma_integrity_check";
             assert_eq!(bench.texts(check), ["ok"]);
         }

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use leasehold::domain::allow::AllowList;
 use leasehold::{EventReader, Runtime, RuntimeConfig};
+use testkit::bench::{Bench, command, on_engines};
+use testkit::polling::until;
 
-use crate::bench::{Bench, command, on_engines};
-use crate::dying::short_lease_worker;
-use crate::polling::until;
+use crate::worker::dying::short_lease_worker;
 
 fn runtime(bench: &Bench) -> Runtime {
     let mut config = RuntimeConfig::new(bench.place.store_url());

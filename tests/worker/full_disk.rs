@@ -5,24 +5,18 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::process::{Command, Stdio};
 
-use crate::bench::{Bench, Worker, sh};
-use crate::places::Engine;
-use crate::polling::{check, until};
-use crate::skips::skip;
-use crate::small_disk::SmallDisk;
-use crate::support::{paths_below, until_logged};
+use testkit::bench::{Bench, Worker, sh};
+use testkit::places::Engine;
+use testkit::polling::{check, until};
+use testkit::small_disk::SmallDisk;
+
+use crate::worker::support::{paths_below, until_logged};
 
 const LOST: &str = " bytes of standard output were lost: the disk was full";
 
 /// A disk that can spare the reserve.
 fn disk() -> Option<SmallDisk> {
-    let Some(disk) = SmallDisk::new() else {
-        skip("a small file system cannot be mounted here");
-        return None;
-    };
-    let resized = Command::new("mount").args(["-o", "remount,size=16m"]).arg(disk.path()).status();
-    assert!(resized.unwrap().success());
-    Some(disk)
+    SmallDisk::new(16)
 }
 
 /// Returns both outputs of a command that must succeed.

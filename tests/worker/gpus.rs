@@ -5,12 +5,12 @@ use std::process::Command;
 
 use leasehold::NewTask;
 use leasehold::domain::task::TaskApplication;
+use testkit::bench::{Bench, Worker, needing, on_engines, on_sqlite, sh};
+use testkit::machine;
+use testkit::polling::{check, until};
+use testkit::random::Chance;
 
-use crate::bench::{Bench, Worker, needing, on_engines, on_sqlite, sh};
-use crate::machine;
-use crate::polling::{check, until};
-use crate::random::Chance;
-use crate::support::printed;
+use crate::worker::support::printed;
 
 const STAND_IN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/support/nvidia-smi");
 const UUID_END: &str = "a5c3e1f-1111-2222-3333-444455556666";
@@ -33,7 +33,7 @@ fn worker(bench: &Bench, words: &[&str]) -> Worker {
 /// Appends its name and devices to `started`, and runs until the file `end-NAME` exists.
 fn held(name: &str) -> TaskApplication {
     sh(format!(
-        "echo {name} $CUDA_VISIBLE_DEVICES >> started; until [ -e end-{name} ]; do sleep 0.02; done"
+        "echo {name} $CUDA_VISIBLE_DEVICES >> started; until [ -e end-{name} ]; do sleep 0.1; done"
     ))
 }
 

@@ -2,8 +2,10 @@
 
 use std::process::{Command, Stdio};
 
-use crate::bench::{Bench, PROGRAM, on_engines, sh};
-use crate::polling::until;
+use testkit::bench::{Bench, on_engines, sh};
+use testkit::polling::until;
+
+use crate::PROGRAM;
 
 /// Whether a process is alive. A zombie is not.
 fn is_alive(pid: i32) -> bool {
@@ -26,7 +28,7 @@ fn hung_up(bench: &Bench, pipe: &str) -> (i32, String) {
         screen if screen.contains("ready") => Ok(()),
         screen => Err(screen),
     });
-    let running = bench.submit(&sh("touch begun; until [ -e go ]; do sleep 0.05; done; exit 7"));
+    let running = bench.submit(&sh("touch begun; until [ -e go ]; do sleep 0.1; done; exit 7"));
     until(|| {
         if bench.file("begun").exists() { Ok(()) } else { Err("the task has not started".into()) }
     });

@@ -1,7 +1,7 @@
 //! Known faults of lionagi's own worker, which this worker must not have.
 
-use crate::bench::{command, needing, on_engines, sh};
-use crate::places::Engine;
+use testkit::bench::{command, needing, on_engines, sh};
+use testkit::places::Engine;
 
 /// lionagi reads the clock once for several claims, and runs a task after each claim. So the third lease may have
 /// expired before its claim.
@@ -25,7 +25,7 @@ fn twenty_five_tasks_on_a_busy_key_do_not_hide_the_free_task_behind_them() {
     on_engines(|bench| {
         let keyed = |script: &str| needing("gpu-exclusive", sh(script));
         let _busy = bench.worker(&["--concurrency", "1", "--advertise", "gpu-exclusive"]).ready();
-        let holder = bench.submit(&keyed("until [ -e go ]; do sleep 0.05; done"));
+        let holder = bench.submit(&keyed("until [ -e go ]; do sleep 0.1; done"));
         bench.until_status(&holder, "running");
         bench.submit_all(&vec![keyed("true"); 25]);
         let free = bench.submit(&sh("true"));

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use crate::bench::{command, on_engines, sh};
-use crate::machine::{children, count, peak_kib, resident_kib, words};
-use crate::polling::until;
+use testkit::bench::{command, on_engines, sh};
+use testkit::machine::{children, count, peak_kib, resident_kib, words};
+use testkit::polling::until;
 
 /// To start a prober would delay the first task after a pause.
 #[test]

@@ -5,14 +5,14 @@ use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixDatagram;
 
 use rustix::process::Signal;
+use testkit::bench::{Bench, Worker, needing, on_engines, on_postgres, on_sqlite, sh};
+use testkit::machine;
+use testkit::polling::{check, until};
 
-use crate::background::{
+use crate::worker::background::{
     Background, JOB, assert_completes, kill_and_wait, until_started, worker_and_guardian,
 };
-use crate::bench::{Bench, Worker, needing, on_engines, on_postgres, on_sqlite, sh};
-use crate::machine;
-use crate::polling::{check, until};
-use crate::support::{paths_below, printed, until_logged};
+use crate::worker::support::{paths_below, printed, until_logged};
 
 const KEEP: [&str; 4] = ["--on-lease-loss", "keep", "--lease-ttl", "5s"];
 
@@ -217,7 +217,7 @@ fn keep_is_refused_where_a_lock_proves_nothing() {
         chmod(0o777).unwrap();
         assert_unsafe(bench, &[], "others can write");
         chmod(0o700).unwrap();
-        crate::studio::share(bench);
+        crate::worker::studio::share(bench);
         assert_unsafe(bench, &[], "lionagi shares the store");
     });
 }

@@ -4,8 +4,7 @@ use std::os::unix::process::CommandExt;
 use std::process::Command;
 
 use serde_json::Value;
-
-use crate::bench::{Bench, Worker, on_sqlite, sh};
+use testkit::bench::{Bench, Worker, on_sqlite, sh};
 
 /// Makes a system call fail in this program, as if the kernel did not have the call.
 fn without(call: libc::c_long, mut program: Command) -> Command {

@@ -1,7 +1,8 @@
 //! Concurrency keys.
 
-use crate::bench::{Bench, needing, on_engines, sh};
-use crate::dying::short_lease_worker;
+use testkit::bench::{Bench, needing, on_engines, sh};
+
+use crate::worker::dying::short_lease_worker;
 
 /// #9 and #18: in comparable systems two jobs overlapped. A permit expired while it was held, or a batch of claims
 /// ignored the permit.
@@ -50,7 +51,7 @@ fn a_retry_waits_while_another_task_has_its_concurrency_key() {
         let options = ["--max-failures", "1000", "--backoff", "0.3", "--backoff-cap", "0.3"];
         // The other task may need several pauses until it gets the key.
         let first = submit(bench, &options, "echo first >>order; [ -e go ]");
-        let script = "echo other >>order; until [ -e go ]; do sleep 0.02; done; echo done >>order";
+        let script = "echo other >>order; until [ -e go ]; do sleep 0.1; done; echo done >>order";
         let other = submit(bench, &[], script);
         let _worker = bench.worker(&["--concurrency", "4", "--advertise", "gpu-exclusive"]).ready();
         bench.until_status(&other, "running");

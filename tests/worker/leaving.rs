@@ -1,17 +1,17 @@
 //! Workers that exit by themselves, and arguments that a worker refuses.
 
 use rustix::process::Signal;
+use testkit::bench::{Bench, command, needing, on_engines, on_sqlite, sh};
+use testkit::machine::{thread_wakeups, until_woken};
+use testkit::places::Engine;
+use testkit::polling::until;
 
-use crate::bench::{Bench, command, needing, on_engines, on_sqlite, sh};
-use crate::machine::{thread_wakeups, until_woken};
-use crate::places::Engine;
-use crate::polling::until;
-use crate::support::{printed, until_logged};
+use crate::worker::support::{printed, until_logged};
 
 #[test]
 fn once_makes_one_tick_and_waits_for_the_tasks_it_started() {
     on_engines(|bench| {
-        let ids = bench.submit_all(&vec![sh("until [ -e go ]; do sleep 0.05; done; exit 3"); 5]);
+        let ids = bench.submit_all(&vec![sh("until [ -e go ]; do sleep 0.1; done; exit 3"); 5]);
         let mut worker = bench.worker(&["--once", "--concurrency", "2", "--log", "debug"]);
         until_logged(&worker, "claimed: 2");
         std::fs::write(bench.file("go"), "").unwrap();
@@ -71,7 +71,7 @@ fn until_empty_does_not_wait_for_scheduled_tasks_or_tasks_no_worker_can_run() {
 fn until_empty_waits_for_tasks_of_other_workers() {
     on_engines(|bench| {
         let other = bench.worker(&[]).ready();
-        let id = bench.submit(&sh("until [ -e go ]; do sleep 0.05; done"));
+        let id = bench.submit(&sh("until [ -e go ]; do sleep 0.1; done"));
         bench.until_status(&id, "running");
         let mut worker = bench.worker(&["--until-empty"]).ready();
         // Its main thread polls whether work is left.
@@ -90,7 +90,7 @@ fn until_empty_survives_a_store_that_is_unreadable_for_a_while() {
     on_sqlite(|bench| {
         let id = bench.submit(&needing("later", sh("true")));
         let mut raw = bench.place.raw();
-        let blocker = bench.submit(&sh("until [ -e go ]; do sleep 0.05; done"));
+        let blocker = bench.submit(&sh("until [ -e go ]; do sleep 0.1; done"));
         let mut worker = bench.worker(&["--until-empty"]).ready();
         bench.until_status(&blocker, "running");
         raw.run("ALTER TABLE schedule_runs RENAME TO hidden");
@@ -214,7 +214,7 @@ fn an_exited_worker_is_never_shown_as_live() {
 #[test]
 fn a_cancel_says_when_no_live_worker_can_stop_the_task() {
     on_engines(|bench| {
-        let script = "echo >>started; until [ -e go ]; do sleep 0.05; done";
+        let script = "echo >>started; until [ -e go ]; do sleep 0.1; done";
         let (left, killed) = (bench.submit(&sh(script)), bench.submit(&sh(script)));
         let mut worker = bench.worker(&["--on-stop", "detach"]).ready();
         until(|| match bench.lines("started").len() {

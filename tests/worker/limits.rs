@@ -1,12 +1,12 @@
 //! Limits that several workers share.
 
 use leasehold::NewTask;
+use testkit::bench::{Bench, on_engines};
+use testkit::limits_used::most_at_once;
+use testkit::places::Engine;
+use testkit::polling::{check, until};
 
-use crate::bench::{Bench, on_engines};
-use crate::limits_used::most_at_once;
-use crate::places::Engine;
-use crate::polling::{check, until};
-use crate::support::printed;
+use crate::worker::support::printed;
 
 fn submit(bench: &Bench, limits: &[&str], script: &str) -> String {
     let limits = limits.iter().flat_map(|limit| ["--uses", limit]).collect::<Vec<_>>();
@@ -24,7 +24,7 @@ fn a_limit_holds_for_all_workers_and_keeps_no_other_task_waiting() {
         for _ in 0..3 {
             submit(bench, &["repo:shop", "model"], "sleep 0.1");
         }
-        let held = submit(bench, &["repo:shop"], "until [ -e go ]; do sleep 0.02; done");
+        let held = submit(bench, &["repo:shop"], "until [ -e go ]; do sleep 0.1; done");
         let _workers: Vec<_> = (0..3).map(|_| bench.worker(&["--concurrency", "6"])).collect();
         // All others end although this one keeps its limit, once it has started.
         let other = bench.submit_script(&[], "true");

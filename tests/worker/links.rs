@@ -4,12 +4,12 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use rustix::process::Signal;
+use testkit::bench::{Bench, Worker, on_postgres, sh};
+use testkit::machine;
+use testkit::polling::{check, until};
+use testkit::proxy::Proxy;
 
-use crate::bench::{Bench, Worker, on_postgres, sh};
-use crate::machine;
-use crate::polling::{check, until};
-use crate::proxy::Proxy;
-use crate::support::until_logged;
+use crate::worker::support::until_logged;
 
 fn worker_through(bench: &Bench, proxy: &Proxy, words: &[&str]) -> Worker {
     let mut program: Command = bench.program(["worker"].iter().chain(words));

@@ -1,9 +1,8 @@
 //! The log of a worker.
 
 use serde_json::Value;
-
-use crate::bench::{Bench, on_engines, on_sqlite, sh};
-use crate::places::Engine;
+use testkit::bench::{Bench, on_engines, on_sqlite, sh};
+use testkit::places::Engine;
 
 fn events(log: &str) -> Vec<Value> {
     log.lines()
@@ -93,7 +92,7 @@ fn arguments_and_output_are_never_logged() {
         bench.submit_all(&[
             sh(format!("echo {secret}; exit 0")),
             sh(format!("echo {secret} >&2; exit 1")),
-            crate::bench::command("no-such-program", &[secret]),
+            testkit::bench::command("no-such-program", &[secret]),
         ]);
         let log = bench.work(&["--until-empty", "--log", "trace"]).log();
         assert!(log.contains("ended") && log.contains("launch"), "{log}");

@@ -5,15 +5,14 @@ use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-
-use crate::bench::{Bench, on_engines, on_sqlite, sh};
-use crate::machine;
-use crate::polling::until;
+use testkit::bench::{Bench, on_engines, on_sqlite, sh};
+use testkit::machine;
+use testkit::polling::until;
 
 /// A task that starts a child, writes its own pid to `starts`, and exits with `code` when the file `go` exists.
 fn waits(code: i32) -> leasehold::domain::task::TaskApplication {
     let script = format!(
-        "sleep 600 & echo $LEASEHOLD_TASK_ID $$ >>starts; until [ -e go ]; do sleep 0.05; done; exit {code}"
+        "sleep 600 & echo $LEASEHOLD_TASK_ID $$ >>starts; until [ -e go ]; do sleep 0.1; done; exit {code}"
     );
     sh(script)
 }

@@ -14,11 +14,11 @@ use leasehold::guardian::{DEFAULT_LOG_CAP, Retention};
 use leasehold::process::GuardianProgram;
 use leasehold::{Runtime, RuntimeConfig, Supervision};
 use rustix::process::Signal;
+use testkit::bench::{Bench, Worker, needing, on_engines, on_sqlite, sh};
+use testkit::machine;
+use testkit::polling::until;
 
-use crate::bench::{Bench, Worker, needing, on_engines, on_sqlite, sh};
-use crate::machine;
-use crate::polling::until;
-use crate::support::{until_logged, until_logged_times};
+use crate::worker::support::{until_logged, until_logged_times};
 
 const GPU: &str = "gpu-exclusive";
 /// With so long a tick, only the worker's own check of the locks can notice a free lock.
@@ -164,7 +164,7 @@ fn a_lock_is_held_until_the_last_process_of_a_task_has_ended() {
             let left = format!("left-{owner}");
             let script = format!(
                 "{away} sh -c 'trap \"\" TERM HUP; echo $$ >{left}; while :; do sleep 0.05; done' & \
-                 until [ -s {left} ]; do sleep 0.01; done; exit 0"
+                 until [ -s {left} ]; do sleep 0.1; done; exit 0"
             );
             let _worker = worker(bench, &["--supervision", owner]);
             let id = bench.submit(&gpu(script));
@@ -185,7 +185,7 @@ fn a_lock_is_held_after_the_death_of_the_worker_until_the_task_ends() {
         let other = Bench::new(bench.place.engine);
         let locks = bench.file("locks");
         let mut first = worker(bench, &[]);
-        let id = bench.submit(&gpu("echo $$ >pid; until [ -e go ]; do sleep 0.02; done"));
+        let id = bench.submit(&gpu("echo $$ >pid; until [ -e go ]; do sleep 0.1; done"));
         let pid = pid_in(bench, "pid");
         first.signal(Signal::KILL);
         first.exit();
@@ -217,7 +217,7 @@ fn a_task_does_not_see_its_lock_and_its_worker_keeps_no_copy_of_it() {
             let (seen, go) = (format!("seen-{owner}"), format!("go-{owner}"));
             let script = format!(
                 "for fd in /proc/$$/fd/*; do readlink $fd >>{seen}.new; done; mv {seen}.new {seen}; \
-                 until [ -e {go} ]; do sleep 0.02; done"
+                 until [ -e {go} ]; do sleep 0.1; done"
             );
             let worker = worker(bench, &["--supervision", owner]);
             let id = bench.submit(&gpu(script));
@@ -250,7 +250,8 @@ fn a_failed_start_and_a_stopped_task_free_their_lock() {
     on_engines(|bench| {
         for owner in OWNERS {
             let mut worker = worker(bench, &["--supervision", owner]);
-            let broken = bench.submit(&needing(GPU, crate::bench::command("no-such-program", &[])));
+            let broken =
+                bench.submit(&needing(GPU, testkit::bench::command("no-such-program", &[])));
             bench.until_status(&broken, "failed");
             until_taken(&lock_of(bench));
             let pid = format!("pid-{owner}");
@@ -362,7 +363,7 @@ fn an_unusable_lock_directory_is_refused_before_any_file_is_created() {
 fn an_exclusive_task_does_not_block_other_machines() {
     on_engines(|bench| {
         let (here, there) = (bench.file("here"), bench.file("there"));
-        let first = bench.submit(&gpu("until [ -e go ]; do sleep 0.05; done"));
+        let first = bench.submit(&gpu("until [ -e go ]; do sleep 0.1; done"));
         // With so long an interval the worker stores only one heartbeat, so the machine that the test sets below stays.
         let heartbeat = ["--heartbeat-ttl", "10h"];
         let _here =

@@ -9,10 +9,9 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
-
-use crate::bench::{Bench, Worker, command, on_engines, on_postgres, on_sqlite};
-use crate::machine::{children, count, is_alive};
-use crate::polling::{PATIENCE, check, until};
+use testkit::bench::{Bench, Worker, command, on_engines, on_postgres, on_sqlite};
+use testkit::machine::{children, count, is_alive};
+use testkit::polling::{PATIENCE, check, until};
 
 const AT_ONCE: usize = 16;
 

@@ -1,10 +1,9 @@
 //! Tasks whose files are on a network mount that never answers.
 
 use rustix::process::Signal;
-
-use crate::bench::{Bench, on_sqlite, sh};
-use crate::dead_mount::DeadMount;
-use crate::polling::until;
+use testkit::bench::{Bench, on_sqlite, sh};
+use testkit::dead_mount::DeadMount;
+use testkit::polling::until;
 
 const OWNERS: [&str; 2] = ["guardians", "direct"];
 
@@ -14,14 +13,16 @@ fn on_each_owner(test: impl Fn(&Bench, &str, DeadMount) + Sync) {
             for owner in OWNERS {
                 let Some(mount) = DeadMount::new() else { return };
                 let test = &test;
-                scope.spawn(move || test(&Bench::new(crate::places::Engine::Sqlite), owner, mount));
+                scope.spawn(move || {
+                    test(&Bench::new(testkit::places::Engine::Sqlite), owner, mount)
+                });
             }
         });
     });
 }
 
 #[test]
-fn a_task_whose_directory_never_answers_is_requeued_and_blocks_nobody() {
+fn as_root_a_task_whose_directory_never_answers_is_requeued_and_blocks_nobody() {
     on_each_owner(|bench, owner, mount| {
         let cwd = mount.path().to_str().unwrap().to_owned();
         let stuck = bench.submit_script(&["--cwd", &cwd], "true");
@@ -58,7 +59,7 @@ fn a_task_whose_directory_never_answers_is_requeued_and_blocks_nobody() {
 }
 
 #[test]
-fn a_worker_can_be_stopped_while_the_mount_of_an_expected_file_does_not_answer() {
+fn as_root_a_worker_can_be_stopped_while_the_mount_of_an_expected_file_does_not_answer() {
     on_each_owner(|bench, owner, mount| {
         let file = mount.path().join("report");
         let id = bench.submit_script(&["--expect-file", file.to_str().unwrap()], "true");

@@ -11,13 +11,12 @@ use leasehold::store::Notification;
 use leasehold::store::ops::{list_notifications, notification_history, notification_of};
 use rustix::net::{AddressFamily, SocketFlags, SocketType, bind, listen, socket_with};
 use rustix::process::Signal;
+use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
+use testkit::polling::until;
+use testkit::receiver::{Receiver, status};
 use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::crypto::ring;
 use tokio_rustls::rustls::pki_types::PrivatePkcs8KeyDer;
-
-use crate::bench::{Bench, Worker, on_engines, on_sqlite};
-use crate::polling::until;
-use crate::receiver::{Receiver, status};
 
 /// Submits a shell script whose notification goes to this address.
 fn submit(bench: &Bench, to: &str, options: &[&str], script: &str) -> String {

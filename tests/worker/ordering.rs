@@ -3,11 +3,12 @@
 use std::io::Write;
 use std::process::Stdio;
 
-use crate::bench::{Bench, on_engines};
-use crate::polling::{check, until};
-use crate::support::printed;
+use testkit::bench::{Bench, on_engines};
+use testkit::polling::{check, until};
 
-const UNTIL_GO: &str = "until [ -e go ]; do sleep 0.02; done";
+use crate::worker::support::printed;
+
+const UNTIL_GO: &str = "until [ -e go ]; do sleep 0.1; done";
 
 fn submit(bench: &Bench, name: &str, options: &[&str], script: &str) -> String {
     bench.submit_script(&[&["--name", name], options].concat(), script)

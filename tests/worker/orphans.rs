@@ -3,11 +3,11 @@
 use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
 use rustix::process::Signal;
+use testkit::bench::{needing, on_engines, on_sqlite, sh};
+use testkit::polling::{check, until};
 
-use crate::background::{JOB, assert_completes, until_started};
-use crate::bench::{needing, on_engines, on_sqlite, sh};
-use crate::polling::{check, until};
-use crate::support::until_logged;
+use crate::worker::background::{JOB, assert_completes, until_started};
+use crate::worker::support::until_logged;
 
 #[test]
 fn a_worker_that_started_before_the_old_one_had_left_adopts_its_task() {

@@ -5,10 +5,10 @@ use std::process::Output;
 
 use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
+use testkit::bench::{Bench, on_engines, sh};
+use testkit::polling::until;
 
-use crate::bench::{Bench, on_engines, sh};
-use crate::polling::until;
-use crate::support::paths_below;
+use crate::worker::support::paths_below;
 
 fn logs(bench: &Bench, words: &[&str]) -> Output {
     bench.program(["logs"].iter().chain(words)).output().unwrap()
@@ -34,7 +34,7 @@ fn outputs_are_printed_as_they_were_written_while_a_task_runs_and_afterwards() {
     on_engines(|bench| {
         let _worker = bench.worker(&[]).ready();
         let id = bench.submit(&sh(
-            r"printf 'a\377\033[2J\0b'; echo wrong >&2; until [ -e go ]; do sleep 0.05; done; echo end",
+            r"printf 'a\377\033[2J\0b'; echo wrong >&2; until [ -e go ]; do sleep 0.1; done; echo end",
         ));
         let begun = b"a\xff\x1b[2J\0b";
         until(|| {

@@ -2,9 +2,9 @@
 
 use leasehold::domain::pause::Scope;
 use leasehold::domain::transition::Principal;
+use testkit::bench::{command, on_engines, sh};
 
-use crate::bench::{command, on_engines, sh};
-use crate::support::{printed, until_logged};
+use crate::worker::support::{printed, until_logged};
 
 /// With a tick of an hour, workers can only notice the resume by looking for changes.
 #[test]
@@ -12,7 +12,7 @@ fn running_tasks_outlast_a_pause_and_a_resume_wakes_every_worker() {
     on_engines(|bench| {
         let workers =
             [(); 2].map(|()| bench.worker(&["--concurrency", "4", "--tick", "1h"]).ready());
-        let running = bench.submit(&sh("until [ -e go ]; do sleep 0.05; done"));
+        let running = bench.submit(&sh("until [ -e go ]; do sleep 0.1; done"));
         bench.until_status(&running, "running");
         printed(bench, &["pause", "--kind", "command"]);
         let held: Vec<String> = (0..20).map(|_| bench.submit(&command("true", &[]))).collect();

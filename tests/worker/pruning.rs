@@ -3,11 +3,12 @@
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
-use crate::bench::{Bench, on_engines, sh};
-use crate::machine::is_alive;
-use crate::places::Engine;
-use crate::polling::until;
-use crate::support::paths_below;
+use testkit::bench::{Bench, on_engines, sh};
+use testkit::machine::is_alive;
+use testkit::places::Engine;
+use testkit::polling::until;
+
+use crate::worker::support::paths_below;
 
 /// Adds `count` tasks that ended long ago, with their history, settings and attempts. Their numbers begin at `first`.
 fn add_old_tasks(bench: &Bench, first: usize, count: usize) {
@@ -52,12 +53,12 @@ fn count(bench: &Bench, what: &str) -> usize {
 const PRUNE: [&str; 5] = ["prune", "--older-than", "24h", "--history", "drop"];
 
 #[test]
-fn twenty_thousand_tasks_are_pruned_beside_a_busy_worker() {
+fn thousands_of_tasks_are_pruned_beside_a_busy_worker() {
     on_engines(|bench| {
-        const OLD: usize = 20_000;
-        add_old_tasks(bench, 1, OLD);
+        let old = testkit::repeats(20_000);
+        add_old_tasks(bench, 1, old);
         let tasks: Vec<_> = (0..150).map(|_| sh("sleep 0.02")).collect();
-        let long = bench.submit(&sh("while ! [ -e go ]; do sleep 0.02; done"));
+        let long = bench.submit(&sh("while ! [ -e go ]; do sleep 0.1; done"));
         let worker = bench.worker(&["--concurrency", "4", "--lease-ttl", "15s"]).ready();
         bench.until_status(&long, "running");
         bench.submit_all(&tasks);
@@ -65,7 +66,7 @@ fn twenty_thousand_tasks_are_pruned_beside_a_busy_worker() {
         let said = String::from_utf8_lossy(&output.stdout);
         assert_eq!(
             said,
-            format!("{OLD} tasks removed, and {} transitions\n", 2 * OLD),
+            format!("{old} tasks removed, and {} transitions\n", 2 * old),
             "{output:?}"
         );
         std::fs::write(bench.file("go"), "").unwrap();
@@ -164,7 +165,7 @@ fn a_prune_killed_at_any_moment_leaves_a_consistent_store_and_can_be_repeated() 
 #[test]
 fn the_directory_of_a_deleted_task_is_removed_after_its_retention() {
     on_engines(|bench| {
-        let id = bench.submit(&sh("echo $PPID >guardian; until [ -e go ]; do sleep 0.02; done"));
+        let id = bench.submit(&sh("echo $PPID >guardian; until [ -e go ]; do sleep 0.1; done"));
         let worker = bench.worker(&[]).ready();
         let guardian = until(|| match bench.lines("guardian").first() {
             Some(pid) => Ok(pid.parse().unwrap()),

@@ -11,11 +11,9 @@ use leasehold::clock::SystemClock;
 use leasehold::ids::RandomIds;
 use leasehold::store::Mode;
 use leasehold::store::ops::list_tasks;
-
-use crate::bench::{Bench, command, on_engines, on_sqlite};
-use crate::polling::until;
-
-use crate::places::Db;
+use testkit::bench::{Bench, command, on_engines, on_sqlite};
+use testkit::places::Db;
+use testkit::polling::until;
 
 fn reader(bench: &Bench) -> Db {
     let (clock, ids) = (Arc::new(SystemClock), Arc::new(RandomIds));

@@ -4,10 +4,8 @@ use std::fs;
 
 use leasehold::Config;
 use leasehold::store::ops::task_history;
-
-use crate::bench::{Worker, on_sqlite, sh};
-
-use crate::places::Db;
+use testkit::bench::{Worker, on_sqlite, sh};
+use testkit::places::Db;
 
 #[test]
 fn a_backup_can_be_restored_repeatedly() {

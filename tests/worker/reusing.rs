@@ -5,11 +5,12 @@
 
 use std::path::PathBuf;
 
-use crate::background::{JOB, assert_completes, kill_and_wait, until_started};
-use crate::bench::{Bench, on_sqlite};
-use crate::machine;
-use crate::polling::{check, until};
-use crate::support::{paths_below, printed, until_logged};
+use testkit::bench::{Bench, on_sqlite};
+use testkit::machine;
+use testkit::polling::{check, until};
+
+use crate::worker::background::{JOB, assert_completes, kill_and_wait, until_started};
+use crate::worker::support::{paths_below, printed, until_logged};
 
 /// Everything that a task inherits, apart from the variables that identify it.
 const INHERITED: &str = r#"umask; pwd; ls /proc/self/fd; ls -A "$LEASEHOLD_TASK_DIR"; env | grep -v '^LEASEHOLD_' | sort
@@ -120,7 +121,7 @@ fn a_task_has_only_its_own_usage_and_locks() {
 #[test]
 fn a_long_task_after_a_short_one_outlives_its_worker() {
     until(|| {
-        let bench = &Bench::new(crate::places::Engine::Sqlite);
+        let bench = &Bench::new(testkit::places::Engine::Sqlite);
         submit(bench, &[], "true");
         let id = submit(bench, &[], JOB);
         let worker = bench.worker(&["-j", "1"]);

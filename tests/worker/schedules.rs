@@ -1,9 +1,10 @@
 //! Schedules on the command line.
 
-use crate::bench::on_engines;
-use crate::support::printed;
+use testkit::bench::on_engines;
 
-fn refused(bench: &crate::bench::Bench, words: &[&str]) -> String {
+use crate::worker::support::printed;
+
+fn refused(bench: &testkit::bench::Bench, words: &[&str]) -> String {
     let output = bench.program(words).output().unwrap();
     assert!(!output.status.success(), "{words:?}");
     String::from_utf8(output.stderr).unwrap()
@@ -29,8 +30,9 @@ fn a_schedule_submits_its_task_until_it_is_paused_or_removed() {
 
         let _worker = bench.worker(&["--tick", "100ms"]).ready();
         bench.place.raw().run("UPDATE leasehold_schedules SET next_at = created_at");
-        let id =
-            crate::polling::until(|| bench.runs().pop().map(|run| run.id).ok_or("no task".into()));
+        let id = testkit::polling::until(|| {
+            bench.runs().pop().map(|run| run.id).ok_or("no task".into())
+        });
         bench.until_status(&id, "completed");
         printed(bench, &["schedule", "pause", "nightly"]);
         bench.place.raw().run("UPDATE leasehold_schedules SET next_at = created_at");

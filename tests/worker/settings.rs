@@ -4,9 +4,9 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
 use leasehold::store::Run;
+use testkit::bench::{Bench, Worker, on_engines};
 
-use crate::bench::{Bench, Worker, on_engines};
-use crate::support::printed;
+use crate::worker::support::printed;
 
 /// The error with which `submit` refuses these options.
 fn refusal(bench: &Bench, options: &[&str]) -> String {

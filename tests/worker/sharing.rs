@@ -7,13 +7,12 @@ use std::process::Output;
 use leasehold::Queue;
 use leasehold::client::{LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, LogStream};
 use leasehold::store::StoreUrl;
-
-use crate::bench::{Bench, on_engines, on_sqlite};
-use crate::places::wait;
-use crate::polling::{check, until};
+use testkit::bench::{Bench, on_engines, on_sqlite};
+use testkit::places::wait;
+use testkit::polling::{check, until};
 
 /// `gate NAME` waits for the file NAME.
-const GATE: &str = "gate() { until [ -e $1 ]; do sleep 0.05; done; }";
+const GATE: &str = "gate() { until [ -e $1 ]; do sleep 0.1; done; }";
 
 fn on_shared_stores(test: impl Fn(&Bench) + Sync) {
     on_engines(|bench| {

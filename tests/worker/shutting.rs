@@ -11,10 +11,9 @@ use leasehold::domain::task::TaskApplication;
 use leasehold::runtime::{Launched, Launcher, Orders, Outside, TaskEnd, TaskStart};
 use leasehold::store::ops::list_tasks;
 use leasehold::{Runtime, RuntimeConfig};
+use testkit::bench::on_sqlite;
+use testkit::polling::until;
 use tokio::sync::watch;
-
-use crate::bench::on_sqlite;
-use crate::polling::until;
 
 const TASKS: usize = 32;
 const ROUNDS: u32 = 40;

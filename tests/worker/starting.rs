@@ -2,12 +2,11 @@
 
 use leasehold::domain::task::TaskApplication;
 use serde_json::json;
+use testkit::bench::{Bench, Worker, command, on_engines};
+use testkit::polling::until;
+use testkit::small_disk::SmallDisk;
 
-use crate::bench::{Bench, Worker, command, on_engines};
-use crate::polling::until;
-use crate::skips::skip;
-use crate::small_disk::SmallDisk;
-use crate::support::until_logged_times;
+use crate::worker::support::until_logged_times;
 
 fn answer(bench: &Bench, words: &[&str]) -> String {
     let answer = bench.program(words).output().unwrap();
@@ -18,10 +17,7 @@ fn answer(bench: &Bench, words: &[&str]) -> String {
 #[test]
 fn a_worker_with_a_full_disk_reports_the_problem_and_leaves_its_tasks_to_others() {
     on_engines(|bench| {
-        let Some(disk) = SmallDisk::new() else {
-            skip("a small file system cannot be mounted here");
-            return;
-        };
+        let Some(disk) = SmallDisk::new(2) else { return };
         let state_dir = disk.path().to_str().unwrap();
         let full = bench.worker(&["--concurrency", "4", "--state-dir", state_dir]).ready();
         disk.fill();
@@ -59,10 +55,7 @@ fn a_worker_with_a_full_disk_reports_the_problem_and_leaves_its_tasks_to_others(
 #[test]
 fn a_task_that_needs_too_many_resources_blocks_no_other() {
     on_engines(|bench| {
-        let Some(disk) = SmallDisk::new() else {
-            skip("a small file system cannot be mounted here");
-            return;
-        };
+        let Some(disk) = SmallDisk::new(2) else { return };
         let input = bench.file("input");
         std::fs::write(&input, vec![b'x'; 4 << 20]).unwrap();
         let large = bench.submit_script(&["--stdin", input.to_str().unwrap()], "true");

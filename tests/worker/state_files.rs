@@ -7,11 +7,11 @@ use leasehold::guardian::AttemptDir;
 use leasehold::process::LockTable;
 use leasehold::store::ops::store_id;
 use rustix::process::{Pid, Signal, kill_process};
+use testkit::bench::{Bench, sh};
+use testkit::places::Engine;
+use testkit::polling::{check, until};
 
-use crate::bench::{Bench, sh};
-use crate::places::Engine;
-use crate::polling::{check, until};
-use crate::support::{paths_below, printed, until_logged};
+use crate::worker::support::{paths_below, printed, until_logged};
 
 const STATE: &str = ".local/state/leasehold";
 
@@ -188,7 +188,7 @@ fn a_worker_starts_with_all_shared_files_damaged() {
         let bench = &Bench::new(Engine::Sqlite);
         let serve = || {
             let program = bench.program(["serve", "--listen", "127.0.0.1:0"]);
-            let server = crate::bench::Worker::start(program, bench.log_file());
+            let server = testkit::bench::Worker::start(program, bench.log_file());
             until_logged(&server, "/sign-in/");
             server
         };

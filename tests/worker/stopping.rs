@@ -3,11 +3,11 @@
 use std::time::{Duration, Instant};
 
 use rustix::process::Signal;
+use testkit::bench::{Bench, Worker, command, on_engines, on_sqlite, sh};
+use testkit::machine;
+use testkit::polling::until;
 
-use crate::bench::{Bench, Worker, command, on_engines, on_sqlite, sh};
-use crate::machine;
-use crate::polling::until;
-use crate::support::until_logged;
+use crate::worker::support::until_logged;
 
 /// Writes its pid and never ends by itself.
 const HANGS: &str = "echo $$ >>pids; exec sleep 600";
@@ -43,7 +43,7 @@ fn after_the_first_signal_running_tasks_may_finish_and_none_is_claimed() {
         for (signal, starts) in [(Signal::TERM, "before-term"), (Signal::INT, "before-int")] {
             let mut worker = bench.worker(&["--concurrency", "2"]).ready();
             let go = format!("{starts}-go");
-            let wait = format!("until [ -e {go} ]; do sleep 0.05; done");
+            let wait = format!("until [ -e {go} ]; do sleep 0.1; done");
             let script = format!("echo started >>{starts}; {wait}; exit 5");
             let ids = bench.submit_all(&vec![sh(script); 4]);
             // The status is `running` a moment before the task has started.

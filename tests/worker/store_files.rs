@@ -11,14 +11,15 @@ use leasehold::store::Mode;
 use leasehold::store::ops::list_tasks;
 use leasehold::{NewTask, Queue};
 use rustix::process::Signal;
+use testkit::bench::Worker;
+use testkit::places::{Engine, Place, wait};
+use testkit::polling::{check, until};
 
-use crate::bench::{PROGRAM, Worker};
-use crate::places::{Engine, Place, wait};
-use crate::polling::{check, until};
+use crate::PROGRAM;
 
 /// Runs until the file `go` exists, or its directory is gone.
 pub(crate) const JOB: &str =
-    "echo >>starts; while [ -e starts ] && [ ! -e go ]; do sleep 0.05; done";
+    "echo >>starts; while [ -e starts ] && [ ! -e go ]; do sleep 0.1; done";
 
 /// A store in a directory of its own, to which the test has no connection.
 pub(crate) struct Home(pub Place);

@@ -5,10 +5,10 @@ use std::os::unix::fs::PermissionsExt;
 use leasehold::domain::task::TaskApplication;
 use rustix::process::Signal;
 use serde_json::json;
+use testkit::bench::{Bench, Worker, command, on_engines, sh};
+use testkit::polling::until;
 
-use crate::bench::{Bench, Worker, command, on_engines, sh};
-use crate::polling::until;
-use crate::support::until_logged;
+use crate::worker::support::until_logged;
 
 /// The columns of the table `invocations` in lionagi 0.36.0. A store of our own has only a stub of this table.
 const COLUMNS: &str = "skill TEXT NOT NULL; plugin TEXT; prompt TEXT; started_at FLOAT NOT NULL; ended_at FLOAT;
@@ -85,7 +85,7 @@ fn li_finds_an_invocation_for_its_session_which_ends_with_the_attempt() {
         share(bench);
         let id = bench.submit(&agent());
         let li = r#"echo "$LIONAGI_INVOCATION_ID $LIONAGI_STATE_DB_URL" >>said
-            until [ -e go ]; do sleep 0.05; done"#;
+            until [ -e go ]; do sleep 0.1; done"#;
         let mut worker = worker(bench, &["--until-empty"], li);
         let said = until(|| bench.lines("said").pop().ok_or("li has not said anything".into()));
         let (invocation, store) = said.split_once(' ').unwrap();
@@ -167,7 +167,7 @@ fn the_invocation_of_an_attempt_ends_although_its_worker_was_killed() {
 fn an_adopted_task_keeps_its_invocation() {
     on_engines(|bench| {
         share(bench);
-        let id = bench.submit(&sh("echo x >>starts; until [ -e go ]; do sleep 0.05; done"));
+        let id = bench.submit(&sh("echo x >>starts; until [ -e go ]; do sleep 0.1; done"));
         let first = worker(bench, &[], "");
         until(|| bench.lines("starts").pop().ok_or("it has not started".into()));
         first.kill();

@@ -3,15 +3,15 @@
 use std::fs;
 
 use rustix::process::Signal;
+use testkit::bench::{Bench, on_engines, on_postgres, on_sqlite, sh};
+use testkit::machine;
+use testkit::polling::{check, until};
+use testkit::proxy::Proxy;
 
-use crate::background::{
+use crate::worker::background::{
     Background, JOB, assert_completes, kill_and_wait, until_started, worker_and_guardian,
 };
-use crate::bench::{Bench, on_engines, on_postgres, on_sqlite, sh};
-use crate::machine;
-use crate::polling::{check, until};
-use crate::proxy::Proxy;
-use crate::support::printed;
+use crate::worker::support::printed;
 
 fn log(bench: &Bench) -> String {
     fs::read_to_string(bench.file(".local/state/leasehold/worker.log")).unwrap()

@@ -3,9 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use leasehold::clock::{Clock, SystemClock};
-
-use crate::bench::{Bench, Worker};
-use crate::polling::until;
+use testkit::bench::{Bench, Worker};
+use testkit::polling::until;
 
 /// Waits until the log of a worker contains this text.
 #[track_caller]

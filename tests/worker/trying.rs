@@ -1,7 +1,8 @@
 //! Retries, scheduled tasks, and tasks that expire in the queue.
 
-use crate::bench::{Worker, on_engines};
-use crate::support::now;
+use testkit::bench::{Worker, on_engines};
+
+use crate::worker::support::now;
 
 const QUICK: [&str; 4] = ["--backoff", "0.05", "--backoff-cap", "0.1"];
 
@@ -71,7 +72,7 @@ fn an_attempt_stopped_by_a_shutdown_does_not_count_as_a_failure() {
         for starts in 1..=3 {
             let mut worker = bench.worker(&["--drain", "0s"]).ready();
             bench.until_status(&id, "running");
-            crate::polling::until(|| match bench.lines("starts").len() {
+            testkit::polling::until(|| match bench.lines("starts").len() {
                 there if there == starts => Ok(()),
                 there => Err(there.to_string()),
             });
@@ -141,7 +142,7 @@ fn a_task_that_expires_in_the_queue_is_skipped_and_a_running_one_is_not() {
         let unwanted =
             bench.submit_script(&["--needs", "nobody-has-it", "--expires", "0.3"], "true");
         let runs =
-            bench.submit_script(&["--expires", "1h"], "while ! [ -e go ]; do sleep 0.02; done");
+            bench.submit_script(&["--expires", "1h"], "while ! [ -e go ]; do sleep 0.1; done");
         let mut worker: Worker = bench.worker(&["--tick", "1h"]);
         bench.until_status(&runs, "running");
         let passes = "UPDATE leasehold_tasks SET expires_at = 1.5 WHERE task_id = '{id}'";
@@ -149,7 +150,7 @@ fn a_task_that_expires_in_the_queue_is_skipped_and_a_running_one_is_not() {
         let run = bench.until_status(&unwanted, "skipped");
         assert_eq!(run.status_reason_code.as_deref(), Some("run.skipped.expired"));
         assert!(run.ended_at.is_some());
-        crate::polling::until(|| {
+        testkit::polling::until(|| {
             let left = "SELECT task_id AS value FROM leasehold_tasks WHERE expires_at IS NOT NULL";
             match bench.texts(left) {
                 left if left.is_empty() => Ok(()),

@@ -6,12 +6,11 @@ use std::process::{Child, Command, Stdio};
 use std::time::Instant;
 
 use rustix::process::{Pid, Signal, kill_process};
-
-use crate::bench::{Bench, on_engines};
-use crate::machine::{thread_wakeups, until_woken};
-use crate::places::Engine;
-use crate::polling::{PATIENCE, until};
-use crate::proxy::Proxy;
+use testkit::bench::{Bench, on_engines};
+use testkit::machine::{thread_wakeups, until_woken};
+use testkit::places::Engine;
+use testkit::polling::{PATIENCE, until};
+use testkit::proxy::Proxy;
 
 /// An address of the store that a test can make unreachable.
 enum Address {

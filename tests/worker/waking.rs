@@ -1,8 +1,8 @@
 //! How soon a worker reacts to new work.
 
-use crate::bench::{Worker, command, on_engines, on_postgres, sh};
-use crate::machine::{until_woken, wakeups};
-use crate::polling::until;
+use testkit::bench::{Worker, command, on_engines, on_postgres, sh};
+use testkit::machine::{until_woken, wakeups};
+use testkit::polling::until;
 
 /// With a tick of an hour, the worker can only notice the submit by looking for changes.
 #[test]
@@ -40,7 +40,7 @@ fn the_end_of_a_task_starts_the_next_one_at_once() {
 fn a_second_worker_claims_tasks_when_the_first_is_full() {
     on_engines(|bench| {
         let full = bench.worker(&["--concurrency", "1"]).ready();
-        let held = bench.submit(&sh("until [ -e go ]; do sleep 0.05; done"));
+        let held = bench.submit(&sh("until [ -e go ]; do sleep 0.1; done"));
         bench.until_status(&held, "running");
         let waiting = bench.submit(&sh("true"));
         until_woken(full.pid(), wakeups, 50);

@@ -6,10 +6,11 @@ use leasehold::domain::transition::Principal;
 use leasehold::store::ops::list_steps;
 use rustix::process::Signal;
 use serde_json::{Value, json};
+use testkit::bench::{Bench, on_engines, on_sqlite};
+use testkit::machine;
+use testkit::polling::until;
 
-use crate::bench::{Bench, PROGRAM, on_engines, on_sqlite};
-use crate::machine;
-use crate::polling::until;
+use crate::PROGRAM;
 
 /// A workflow whose steps are shell scripts.
 fn workflow(steps: &[(&str, &str)]) -> TaskApplication {
@@ -38,7 +39,7 @@ fn stored(bench: &Bench, id: &str) -> Vec<(i32, String, i32, Option<i32>)> {
 const NOTES: &str = "echo $LEASEHOLD_STEP $LEASEHOLD_ATTEMPT $$ >>steps";
 /// The same, and then waits for the file `go`.
 const WAITS: &str =
-    "echo $LEASEHOLD_STEP $LEASEHOLD_ATTEMPT $$ >>steps; until [ -e go ]; do sleep 0.05; done";
+    "echo $LEASEHOLD_STEP $LEASEHOLD_ATTEMPT $$ >>steps; until [ -e go ]; do sleep 0.1; done";
 
 fn noted(bench: &Bench) -> Vec<String> {
     let lines = bench.lines("steps");
@@ -409,7 +410,7 @@ fn steps_get_the_environment_of_their_kind_without_the_address_of_the_store() {
             .env("PATH", format!("{}:{path}", bin.display()))
             .env("LIONAGI_STATE_DB_URL", "theirs")
             .env("PGXYZZY", "secret");
-        let _worker = crate::bench::Worker::start(program, bench.log_file()).ready();
+        let _worker = testkit::bench::Worker::start(program, bench.log_file()).ready();
         let sh = |script: &str| json!({"kind": "command", "args": {"action_command": "sh", "action_command_args": ["-c", script]}});
         let id = bench.submit(&planned(json!([
             {"kind": "agent", "args": {"action_agent": "a", "action_prompt": "p"}},

@@ -1,7 +1,8 @@
 //! The default of `agent`, and replies.
 
-use crate::bench::on_postgres;
-use crate::support::{COMMIT, Repo, assert_has, exits, in_repo, in_repo_on_engines};
+use testkit::bench::on_postgres;
+
+use crate::worktrees::support::{COMMIT, Repo, assert_has, exits, in_repo, in_repo_on_engines};
 
 #[test]
 fn only_an_agent_that_may_edit_a_repository_gets_a_worktree() {

@@ -1,7 +1,7 @@
 //! Where a worktree starts.
 
-use crate::bench::PROGRAM;
-use crate::support::{COMMIT, assert_has, exits, in_repo, in_repo_on_engines};
+use crate::PROGRAM;
+use crate::worktrees::support::{COMMIT, assert_has, exits, in_repo, in_repo_on_engines};
 
 #[test]
 fn the_base_is_head_at_the_submit() {

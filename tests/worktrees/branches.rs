@@ -2,7 +2,7 @@
 
 use leasehold::types::TreeState;
 
-use crate::support::{COMMIT, assert_has, exits, gate, in_repo, in_repo_on_engines};
+use crate::worktrees::support::{COMMIT, assert_has, exits, gate, in_repo, in_repo_on_engines};
 
 #[test]
 fn parallel_tasks_each_get_a_branch_with_only_their_change() {

@@ -3,7 +3,7 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use crate::support::{gate, in_repo, in_repo_on_engines};
+use crate::worktrees::support::{gate, in_repo, in_repo_on_engines};
 
 #[test]
 fn a_worker_may_die_during_the_setup_the_task_and_the_commit() {

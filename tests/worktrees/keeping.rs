@@ -4,9 +4,11 @@ use std::path::Path;
 use std::process::Command;
 
 use leasehold::types::TreeState;
+use testkit::polling::{check, until};
 
-use crate::polling::{check, until};
-use crate::support::{COMMIT, Repo, assert_has, exits, gate, in_repo, in_repo_on_engines};
+use crate::worktrees::support::{
+    COMMIT, Repo, assert_has, exits, gate, in_repo, in_repo_on_engines,
+};
 
 #[test]
 fn new_ignored_files_keep_the_tree_until_clean_is_told() {

@@ -1,6 +1,6 @@
 //! `.worktreeinclude` and the setup command.
 
-use crate::support::{assert_has, exits, gate, in_repo, in_repo_on_engines};
+use crate::worktrees::support::{assert_has, exits, gate, in_repo, in_repo_on_engines};
 
 #[test]
 fn included_files_are_copied_and_never_committed() {

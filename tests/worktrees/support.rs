@@ -7,9 +7,8 @@ use std::process::Command;
 use futures_executor::block_on;
 use leasehold::Queue;
 use leasehold::types::{Diff, Worktree};
-
-use crate::bench::{Bench, Worker, on_engines, on_sqlite};
-use crate::polling::{check, until};
+use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
+use testkit::polling::{check, until};
 
 /// For tasks that commit, since the user has no identity.
 pub(crate) const COMMIT: &str = "git -c user.name=t -c user.email=t@example.com commit -q";
@@ -44,7 +43,7 @@ pub(crate) fn assert_has(text: impl AsRef<str>, part: &str) {
 
 /// A command line that creates the file `name` in the home directory, and waits for `NAME.go`.
 pub(crate) fn gate(name: &str) -> String {
-    format!("touch ~/{name}; until test -e ~/{name}.go; do sleep 0.02; done")
+    format!("touch ~/{name}; until test -e ~/{name}.go; do sleep 0.1; done")
 }
 
 impl<'a> Repo<'a> {

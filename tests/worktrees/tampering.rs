@@ -1,6 +1,6 @@
 //! Tasks that change git's own files.
 
-use crate::support::{COMMIT, assert_has, in_repo};
+use crate::worktrees::support::{COMMIT, assert_has, in_repo};
 
 #[test]
 fn no_hook_and_no_program_of_the_task_runs() {

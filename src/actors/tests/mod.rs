@@ -1,6 +1,6 @@
 //! Tests of the whole worker, with a manual clock, counted ids and a stub launcher.
 
-#[path = "../../../tests/support/manual.rs"]
+#[path = "../../../tests/support/src/manual.rs"]
 mod manual;
 mod pauses;
 mod restarts;

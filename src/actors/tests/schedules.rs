@@ -117,11 +117,11 @@ fn a_firing_can_skip_follow_or_replace_the_last_task() {
             bench.clock.set(HOUR);
             tick(&bench);
         }
-        crate::polling::until(|| {
+        testkit::polling::until(|| {
             wait(bench.runtime.handle().tick()).unwrap();
             let tasks = bench.read(list_tasks(Vec::new(), 10));
             let statuses: Vec<_> = tasks.iter().map(|task| task.status.as_str()).collect();
-            crate::polling::check(statuses == expected, format!("{overlap:?}: {statuses:?}"))
+            testkit::polling::check(statuses == expected, format!("{overlap:?}: {statuses:?}"))
         });
         let note = schedule(&bench).note;
         assert_eq!(

@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use tempfile::TempDir;
+pub(crate) use testkit::polling::until;
 use tokio::sync::Notify;
 
 use super::manual::{CountedIds, ManualClock};
@@ -11,7 +12,6 @@ use crate::RuntimeConfig;
 use crate::adr0071::StateDb;
 use crate::domain::ending::{EndedBy, ExecuteError, Execution};
 use crate::domain::task::TaskApplication;
-pub(crate) use crate::polling::until;
 use crate::runtime::{
     ActorTestHook, ExitReason, LaunchFailure, Launched, Launcher, Orders, Outside, Runtime,
     TaskEnd, TaskStart,
@@ -203,7 +203,7 @@ impl TestRuntime {
 pub(crate) fn wait<F: Future>(future: F) -> F::Output {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
     runtime.block_on(async {
-        tokio::time::timeout(crate::polling::PATIENCE, future).await.expect("an answer in time")
+        tokio::time::timeout(testkit::polling::PATIENCE, future).await.expect("an answer in time")
     })
 }
 

@@ -55,10 +55,11 @@ fn li_on_the_path_is_preferred() {
 #[test]
 fn a_relative_li_is_refused_and_ends_the_search_of_the_path() {
     let here = std::env::current_dir().unwrap();
-    let tree = Tree(tempfile::tempdir_in(&here).unwrap());
+    let tree = Tree::new();
     tree.program("bin/li");
     let absolute = tree.path("bin");
-    let relative = absolute.strip_prefix(&here).unwrap();
+    let to_root: PathBuf = here.iter().skip(1).map(|_| "..").collect();
+    let relative = &to_root.join(absolute.strip_prefix("/").unwrap());
     let error = find_li(&search(&[relative, &absolute], None)).unwrap_err();
     let hit = relative.join("li");
     assert!(error.attempts[0].contains(hit.to_str().unwrap()), "{error}");

@@ -21,7 +21,7 @@ use proptest::sample::Index;
 
 use super::oracle::{MAX_SENDS, STEPS, Task};
 use super::{Checked, Seen, Sequence, worker};
-use crate::kit::{self, task};
+use crate::store::kit::{self, task};
 
 /// The result of one attempt to send a notification.
 #[derive(Debug, Clone, Copy)]

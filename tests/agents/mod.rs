@@ -1,0 +1,9 @@
+//! Coding agents, by recordings of the real programs, and the environment of tasks.
+
+mod environment;
+mod failures;
+mod parsing;
+mod replies;
+mod results;
+mod shell;
+mod support;

@@ -1,0 +1,21 @@
+//! `leasehold serve` and `leasehold mcp` as their clients see them, on every engine.
+
+mod abuse;
+mod access;
+mod agents;
+mod api;
+mod batches;
+mod bounds;
+mod client;
+mod counts;
+mod edits;
+mod live;
+mod mcp;
+mod metrics;
+mod operate;
+mod proxy;
+mod report;
+mod schemas;
+mod sessions;
+mod submitters;
+mod tokens;

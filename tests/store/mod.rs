@@ -1,0 +1,35 @@
+//! Tests of the store on both engines: query plans, races, crashes, and stores that other programs wrote.
+
+mod args;
+mod batch;
+mod busy;
+mod cached;
+mod children;
+mod disk;
+mod edges;
+mod events;
+mod hot;
+mod keys;
+mod kill;
+mod kit;
+mod many;
+mod migrations;
+mod moments;
+mod notifications;
+mod opening;
+mod opening_postgres;
+mod original;
+mod outstanding;
+mod pauses;
+mod peer;
+mod plans;
+mod races;
+mod read_only;
+mod reading;
+mod ready;
+mod requests;
+mod schema;
+mod sequences;
+mod steps;
+mod terminal;
+mod whys;

@@ -1,0 +1,26 @@
+//! What the tests of leasehold share: temporary stores, real workers, mocks and polling.
+
+pub mod bench;
+pub mod chats;
+pub mod dead_mount;
+pub mod limits_used;
+pub mod machine;
+mod manual;
+pub mod places;
+pub mod polling;
+pub mod processes;
+pub mod proxy;
+pub mod random;
+pub mod receiver;
+pub mod replay;
+pub mod skips;
+pub mod small_disk;
+
+// `manual` is also compiled into the library's unit tests, where these traits have other paths.
+use leasehold::clock::Clock;
+use leasehold::ids::IdSource;
+
+/// How often a stress test repeats its work: a quarter of `full`, unless `TEST_FULL` is set.
+pub fn repeats(full: usize) -> usize {
+    if std::env::var_os("TEST_FULL").is_some() { full } else { full / 4 }
+}

@@ -1,0 +1,42 @@
+//! Waits for conditions. A test that waits too long fails, and says what it was still waiting for.
+
+use std::time::{Duration, Instant};
+
+/// The longest that a test waits. Nothing takes so long without a fault, even on a busy machine.
+pub const PATIENCE: Duration = Duration::from_secs(150);
+
+/// Calls `look` until it returns `Ok`. If that takes too long, the test fails with the last `Err`.
+#[track_caller]
+pub fn until<T>(mut look: impl FnMut() -> Result<T, String>) -> T {
+    let began = Instant::now();
+    loop {
+        match look() {
+            Ok(value) => return value,
+            Err(seen) => std::thread::sleep(pause(began, &seen)),
+        }
+    }
+}
+
+/// Like [`until`], for an async test, whose only thread must not block.
+pub async fn until_async<T>(mut look: impl FnMut() -> Result<T, String>) -> T {
+    let began = Instant::now();
+    loop {
+        match look() {
+            Ok(value) => return value,
+            Err(seen) => tokio::time::sleep(pause(began, &seen)).await,
+        }
+    }
+}
+
+/// `Ok` if the condition holds, else `seen`.
+pub fn check(condition: bool, seen: impl Into<String>) -> Result<(), String> {
+    if condition { Ok(()) } else { Err(seen.into()) }
+}
+
+/// The pause before the next look. It grows with the time waited so far, so that long waits need little processor time.
+#[track_caller]
+fn pause(began: Instant, seen: &str) -> Duration {
+    let waited = began.elapsed();
+    assert!(waited < PATIENCE, "too late; last seen: {seen}");
+    (waited / 8).clamp(Duration::from_millis(1), Duration::from_millis(50))
+}
