@@ -18,6 +18,7 @@ pub use crate::{
         notification::address::{Allowed, NotAllowable},
         notification::{AfterFailure, Backoff, Failed, KeyRefusal, Notify, SigningKey},
         notification::{DefaultReceiver, NotifyOn, ReceiverRefusal},
+        options::TaskOptions,
         pause::{Pause, PauseRefusal, Scope},
         pruning::{PruneRefusal, Pruning},
         reason::{Reason, ReasonCode},

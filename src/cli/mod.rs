@@ -340,14 +340,10 @@ mod tests {
             submit.get_arguments().filter(|arg| !beside.contains(&arg.get_id().as_str())).collect();
         assert!(options.len() > 20, "{options:?}");
         for option in options {
-            let value = match option.get_id().as_str() {
-                "priority" | "max_failures" | "open_files" | "address_space" | "cpu_seconds"
-                | "notify_attempts" | "gpus" => "1",
-                "timeout" | "idle_timeout" | "grace" | "check_timeout" | "after" | "expires"
-                | "backoff" | "backoff_cap" | "notify_within" => "1s",
-                "retry_on" | "never" => "75",
-                _ => "word",
-            };
+            let alone = clap::Arg::new("value").value_parser(option.get_value_parser().clone());
+            let alone = clap::Command::new("test").arg(alone);
+            let is_valid = |value: &&str| alone.clone().try_get_matches_from(["", value]).is_ok();
+            let value = ["1s", "75", "a=b"].into_iter().find(is_valid).unwrap_or("word");
             let mut words = vec!["leasehold", "submit", "--from", "-"];
             let long = option.get_long().map(|long| format!("--{long}"));
             match &long {

@@ -2,6 +2,7 @@
 
 use crate::domain::allow::AllowList;
 use crate::domain::json::{Map, Value};
+use crate::domain::options::Texts;
 use crate::domain::settings::TaskSettings;
 use crate::domain::task::{COMMAND, SubmitRefusal, SubmitRules, TaskSpec, WORKFLOW};
 use crate::domain::workflow;
@@ -60,7 +61,10 @@ pub(super) fn check(
     let agent = settings.agent.iter().flat_map(|agent| agent.flags.iter().chain(&agent.model));
     let words = agent.chain(settings.retry_command.iter().flatten()).map(String::len);
     let variables = settings.env.iter().map(|(name, value)| name.len() + 1 + value.len());
-    let sizes: Vec<usize> = words.chain(variables).collect();
+    let mut options = settings.options();
+    let Texts { commands, plain } = options.texts();
+    let optional = commands.into_iter().flatten().chain(plain).map(|text| text.len());
+    let sizes: Vec<usize> = words.chain(optional).chain(variables).collect();
     ARGUMENT.check(sizes.iter().copied())?;
     // Studio has recorded its own command line.
     let line = match settings.studio {

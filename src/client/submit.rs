@@ -18,7 +18,6 @@ use crate::domain::capability::{
     AGENTS, BATCHES, DEFAULT_TARGET, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours,
     is_derived, studio_token,
 };
-use crate::domain::contract::Check;
 use crate::domain::gpus;
 use crate::domain::json::Value;
 use crate::domain::kinds::{ACTION_KINDS, without_alias};
@@ -488,6 +487,7 @@ pub(super) fn checked_without_ids(
         needs.push(BATCHES.into());
     }
     needs.extend(settings.gpus.map(gpus::token));
+    needs.extend(settings.options().tokens());
     if settings.snapshot.is_some() {
         needs.push(SNAPSHOTS.into());
     }
@@ -504,11 +504,8 @@ pub(super) fn checked_without_ids(
     if settings.permitted {
         needs.insert(0, PERMITTED.into());
         let command = app.args.get("action_command").and_then(Value::as_str);
-        let check = settings.contract.iter().flat_map(|contract| &contract.check);
-        let retried = settings.retry_command.iter().flat_map(|words| words.first());
-        let others = retried.chain(settings.setup().and_then(<[String]>::first));
-        let named =
-            command.into_iter().chain(check.map(Check::program)).chain(others.map(String::as_str));
+        let others = settings.task_programs();
+        let named = command.into_iter().chain(others.iter().map(String::as_str));
         rules.to_mut().allow_commands = rules.allow_commands.union(&AllowList::of(named));
     }
     let paths = admitted.admit(&app, &settings, &mut rules)?;

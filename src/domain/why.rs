@@ -302,6 +302,12 @@ impl Findings {
                 let what = "the running workers are too old for its environment snapshot, or others can write to the store: run `leasehold restart`";
                 (what.into(), "needs a newer worker")
             }
+            _ if let Some(option) = super::options::of_token(token) => {
+                let what = format!(
+                    "the running workers are too old for its option {option}: run `leasehold restart`"
+                );
+                (what, "needs a newer worker")
+            }
             _ if token.starts_with(&studio_token("")) => {
                 let what = "it runs only on the host of the Studio that queued it: run `leasehold-studio` there";
                 (what.into(), "its Studio is not running")

@@ -46,6 +46,7 @@ use crate::domain::claim_plan::Offer;
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::kinds::Kinds;
 use crate::domain::notification::DefaultReceiver;
+use crate::domain::options;
 use crate::error::{Error, InvalidArgument};
 pub use crate::execution::{
     KillDeadline, LaunchFailure, Launched, Launcher, Orders, Stop, StopOrder, TaskEnd, TaskStart,
@@ -174,6 +175,7 @@ impl Runtime {
         let supervised = supervise(&config, &mut store, &ids, &probes)?;
         let adapters = &config.launch.adapters;
         config.advertise.extend([OURS.into(), FORMATS.into(), BATCHES.into()]);
+        config.advertise.extend(options::known_tokens());
         if config.launch.run_permitted {
             config.advertise.push(PERMITTED.into());
         }

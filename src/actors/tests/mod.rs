@@ -2,6 +2,7 @@
 
 #[path = "../../../tests/support/src/manual.rs"]
 mod manual;
+mod options;
 mod pauses;
 mod restarts;
 mod running;

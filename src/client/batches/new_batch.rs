@@ -10,6 +10,7 @@ use crate::domain::batch::{
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
+use crate::domain::options::Texts;
 use crate::domain::secret::{is_secret, masked};
 use crate::domain::settings::TaskSettings;
 
@@ -212,6 +213,7 @@ type Visitor<'a> = dyn FnMut(&mut String, Syntax) + 'a;
 
 /// Visits each text of a task that may have placeholders, always in the same order.
 fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
+    let mut options = task.settings.options();
     let TaskSettings { cwd, env, retry_command, contract, agent, worktree, .. } =
         &mut task.settings;
     let is_filled_again = retry_command.is_some();
@@ -231,7 +233,10 @@ fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
     if let Some(agent) = agent {
         texts.extend(agent.model.iter_mut().chain(&mut agent.flags));
     }
-    texts.into_iter().for_each(|text| each(text, Syntax::default()));
+    let Texts { commands, plain } = options.texts();
+    commands.into_iter().for_each(|argv| visit_command(argv.iter_mut().collect(), false, each));
+    texts.into_iter().chain(plain).for_each(|text| each(text, Syntax::default()));
+    task.settings.set_options(&options);
 }
 
 fn visit_command(words: Vec<&mut String>, is_filled_again: bool, each: &mut Visitor<'_>) {

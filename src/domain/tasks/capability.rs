@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use super::{paths, worktree};
+use super::{options, paths, worktree};
 use crate::domain::scheduling::{gpus, limit};
 
 /// Whether two workers are known to be on different machines.
@@ -75,6 +75,7 @@ pub(crate) fn is_derived(token: &str) -> bool {
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
         || gpus::of_token(token).is_some()
+        || options::of_token(token).is_some()
         || paths::of_token(token).is_some()
 }
 

@@ -10,6 +10,7 @@ pub mod event;
 pub mod idempotency_key;
 pub mod json_schema;
 pub mod kinds;
+pub(crate) mod options;
 pub mod paths;
 pub mod payload;
 pub mod programs;

@@ -9,6 +9,7 @@ use thiserror::Error;
 use super::agent_options::AgentOptions;
 use super::allow::AllowList;
 use super::contract::Contract;
+use super::options::{TaskOptions, carrier};
 use super::task::SubmitRefusal;
 use super::worktree::WorktreeOptions;
 use crate::domain::notifications::notification::Notify;
@@ -20,7 +21,7 @@ use crate::domain::text::notation::{abridged, excerpt};
 /// The highest resource limit. The kernel and the stores cannot represent larger numbers, or read them as "no limit".
 const MOST: u64 = i64::MAX.unsigned_abs();
 
-/// The settings of one task.
+/// The settings of one task. Its fields are final; later settings are in [`options`](Self::options).
 ///
 /// ```
 /// use leasehold::domain::settings::TaskSettings;
@@ -30,7 +31,7 @@ const MOST: u64 = i64::MAX.unsigned_abs();
 ///
 /// The `Debug` form does not show the values of variables.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
+#[serde(default)]
 pub struct TaskSettings {
     /// The working directory. Absent means the worker's.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -106,8 +107,10 @@ pub struct TaskSettings {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub batch: Option<String>,
     /// The values in `env` that come from the parameters of a batch. They stay stored, since a retry has no other source for them.
+    ///
+    /// One more entry holds the [`options`](Self::options).
     #[doc(hidden)]
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(flatten, with = "carrier")]
     pub parameter_env: BTreeMap<String, String>,
     /// The run of lionagi Studio that this task executes.
     #[doc(hidden)]
@@ -199,6 +202,15 @@ impl fmt::Debug for TaskSettings {
 }
 
 impl TaskSettings {
+    /// The settings that have no field here.
+    pub fn options(&self) -> TaskOptions {
+        carrier::get(&self.parameter_env)
+    }
+
+    pub(crate) fn set_options(&mut self, options: &TaskOptions) {
+        carrier::set(&mut self.parameter_env, options);
+    }
+
     /// The same settings with `***` for the value of each variable.
     #[must_use]
     pub fn without_values(&self) -> TaskSettings {
@@ -340,13 +352,16 @@ impl TaskSettings {
 
     /// The programs that these settings run.
     pub(crate) fn programs(&self) -> impl Iterator<Item = String> {
+        self.task_programs().into_iter().chain(self.notify.as_ref().and_then(Notify::command))
+    }
+
+    /// The programs that run as a part of the task, which [`permitted`](Self::permitted) covers.
+    pub(crate) fn task_programs(&self) -> Vec<String> {
         let check = self.contract.as_ref().and_then(|contract| contract.check.as_ref());
-        let notified = self.notify.as_ref().and_then(Notify::command);
-        let retried = self.retry_command.as_ref().and_then(|words| words.first().cloned());
-        let setup = self.setup().and_then(|argv| argv.first().cloned());
-        [check.map(|check| check.program().to_owned()), notified, retried, setup]
-            .into_iter()
-            .flatten()
+        let own = [check.map(|check| &check.argv[..]), self.retry_command.as_deref(), self.setup()];
+        let mut options = self.options();
+        let optional = options.texts().commands.into_iter().map(|argv| &argv[..]);
+        own.into_iter().flatten().chain(optional).filter_map(<[String]>::first).cloned().collect()
     }
 
     /// The command that prepares the task's worktree.
@@ -373,6 +388,7 @@ impl TaskSettings {
     pub fn changed_by(self, new: TaskSettings) -> TaskSettings {
         let (mut env, mut parameter_env) = (self.env, self.parameter_env);
         parameter_env.retain(|name, _| !new.env.contains_key(name));
+        carrier::merge(&mut parameter_env, &new.parameter_env);
         env.extend(new.env);
         TaskSettings {
             name: new.name.or(self.name),
@@ -469,7 +485,7 @@ mod tests {
         };
         assert_eq!(TaskSettings::parse(&settings.text()).unwrap(), settings);
         assert_eq!(TaskSettings::default().text(), "{}");
-        assert!(TaskSettings::parse(r#"{"nice": 5}"#).is_err());
+        assert!(TaskSettings::parse(r#"{"of_a_later_version": 5}"#).is_err());
     }
 
     #[test]

@@ -162,6 +162,8 @@ pub struct Spec {
     pub notify_attempts: Option<u32>,
     /// Give up the notification this long after the task has ended.
     pub notify_within: Option<Seconds>,
+    #[cfg(test)]
+    pub(crate) sample: Option<Words>,
 }
 
 /// Overwrites `setting` if the spec has a value for it.
@@ -208,8 +210,9 @@ impl Spec {
         let retry_command = self.retry_command.as_ref().filter(|words| !words.is_empty());
         set(&mut settings.retry_command, &retry_command.map(Words::argv));
         settings.env.extend(self.env.clone().unwrap_or_default());
-        let env = &settings.env;
+        let (env, options) = (&settings.env, settings.options().with(self)?);
         settings.parameter_env.retain(|name, value| env.get(name) == Some(value));
+        settings.set_options(&options);
 
         let at = |field, time: &Option<Time>| {
             time.as_ref().map(|time| time.resolve(field, now, zone)).transpose()

@@ -224,6 +224,9 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
             @if let Some(timeout) = timeout {
                 dt { "Time limit" } dd.num { (length(timeout)) @if let Some(at) = stops { ", at " (short_time(at)) } }
             }
+            @for (name, value) in settings.iter().flat_map(|settings| settings.options().given()) {
+                dt { (name) } dd { code { (harmless(&value.to_string())) } }
+            }
             @if let Some(memory) = memory { dt { "Memory" } dd.num { (memory) } }
             @if let Some(cost) = whole.reported.cost().filter(|_| whole.reported.session_id.is_none()) {
                 dt { "Cost" } dd { (cost) }

@@ -61,7 +61,7 @@ impl Words {
     }
 
     /// As [`Words::shell_line`], but the bare name of a program needs no shell.
-    pub(super) fn argv(&self) -> Vec<String> {
+    pub(crate) fn argv(&self) -> Vec<String> {
         match self {
             Words::One(word) if !Words::needs_shell(word) => self.to_vec(),
             words => words.shell_line(),

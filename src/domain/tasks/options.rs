@@ -1,0 +1,101 @@
+//! The home of new task options, since `TaskSettings` is released with all its fields and cannot gain one.
+//!
+//! A field of [`TaskOptions`] is stored, shown, edited, retried and compared for idempotency without further code. It also
+//! requires the capability `leasehold:option:NAME`, which workers advertise for each option that they know.
+//!
+//! The methods name every field, so the compiler asks for a decision about a new one. `sample` exists only in tests.
+
+pub(super) mod carrier;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::spec::{NewTaskRefusal, Spec};
+
+const TOKEN_PREFIX: &str = "leasehold:option:";
+
+/// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`] with the same names set them.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct TaskOptions {
+    #[cfg(test)]
+    pub(crate) sample: Option<Vec<String>>,
+}
+
+/// The options whose sizes are limited, and in which a batch fills placeholders.
+#[derive(Default)]
+pub(crate) struct Texts<'a> {
+    /// Programs with their arguments. A submit applies the allow-list to them.
+    pub commands: Vec<&'a mut Vec<String>>,
+    /// Other text, such as paths.
+    pub plain: Vec<&'a mut String>,
+}
+
+impl TaskOptions {
+    /// Validates and takes the options that `spec` has. The others stay.
+    #[cfg_attr(not(test), expect(unused_variables, reason = "only `sample` reads the spec"))]
+    pub(super) fn with(self, spec: &Spec) -> Result<TaskOptions, NewTaskRefusal> {
+        Ok(TaskOptions {
+            #[cfg(test)]
+            sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
+        })
+    }
+
+    pub(crate) fn texts(&mut self) -> Texts<'_> {
+        let TaskOptions {
+            #[cfg(test)]
+            sample,
+        } = self;
+        Texts {
+            #[cfg(test)]
+            commands: sample.iter_mut().collect(),
+            ..Texts::default()
+        }
+    }
+
+    /// Without the options that only label, time or limit a task. An edit of those needs no allow-list.
+    pub(crate) fn what_runs(self) -> TaskOptions {
+        TaskOptions {
+            #[cfg(test)]
+            sample: self.sample,
+        }
+    }
+
+    /// The options that are set, by name.
+    pub fn given(&self) -> Map<String, Value> {
+        // Most tasks have none, and a batch asks for each of its tasks.
+        if *self == TaskOptions::default() {
+            return Map::new();
+        }
+        let (mut given, defaults) = (self.fields(), TaskOptions::default().fields());
+        given.retain(|name, value| defaults.get(name) != Some(value));
+        given
+    }
+
+    fn fields(&self) -> Map<String, Value> {
+        match serde_json::to_value(self) {
+            Ok(Value::Object(fields)) => fields,
+            _ => Map::new(),
+        }
+    }
+
+    /// The capabilities that a task with these options requires.
+    pub(crate) fn tokens(&self) -> impl Iterator<Item = String> + use<> {
+        tokens_of(self.given())
+    }
+}
+
+/// The capabilities for all options of this version.
+pub(crate) fn known_tokens() -> impl Iterator<Item = String> {
+    tokens_of(TaskOptions::default().fields())
+}
+
+fn tokens_of(options: Map<String, Value>) -> impl Iterator<Item = String> {
+    options.into_iter().map(|(name, _)| format!("{TOKEN_PREFIX}{name}"))
+}
+
+/// The name of the option that a capability stands for.
+pub(crate) fn of_token(token: &str) -> Option<&str> {
+    token.strip_prefix(TOKEN_PREFIX)
+}
