@@ -7,7 +7,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # The user's settings must not decide what is tested.
 unset LEASEHOLD_STORE LEASEHOLD_ALLOW_COMMANDS LIONAGI_SCHEDULER_COMMAND_ALLOWLIST LIONAGI_STATE_DB_URL
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
-mkdir -p "$target"
+# The tests run as another user, who must be able to read the build.
+umask 022
+mkdir -p "$target/ci"
+as_user=$PWD/tests/support/as-user
 export CARGO_TARGET_DIR=$target CARGO_TERM_COLOR=never PYTHONDONTWRITEBYTECODE=1
 # Each crate is compiled once, so the incremental cache would only cost time.
 [[ ${CI:-} != true ]] || export CARGO_INCREMENTAL=0
@@ -29,8 +32,21 @@ cleanup=
 trap 'eval "$cleanup"' EXIT
 at_exit() { cleanup="$(printf '%q ' "$@") || true; $cleanup"; }
 
+# Two steps may need the same thing at once.
+locked() { # NAME COMMAND...
+    { flock 9 && "${@:2}"; } 9>"$target/ci/$1.lock"
+}
+
+# Runs a function once per .ci/run.
+once() { locked "$1" unless_done "$1"; }
+
+unless_done() {
+    [[ -n ${CI_RUN:-} ]] || { "$1"; return; }
+    [[ -e $CI_RUN/$1.done ]] || { "$1" && touch "$CI_RUN/$1.done"; }
+}
+
 apt_install() {
-    local get=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=60)
+    local get=(flock "$target/ci/apt.lock" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=60)
     "${get[@]}" install -y --no-install-recommends "$@" >/dev/null 2>&1 ||
         { "${get[@]}" update && "${get[@]}" install -y --no-install-recommends "$@"; } >/dev/null
 }
@@ -42,7 +58,10 @@ need() { # PROGRAM [DEBIAN_PACKAGE]
 # Installs pinned packages into a virtual environment of their own, and sets `venv` to it.
 python_tool() { # NAME REQUIREMENT...
     venv=$target/venv-$1
-    shift
+    locked "venv-$1" fill_venv "${@:2}"
+}
+
+fill_venv() { # REQUIREMENT...
     [[ $(cat "$venv/installed" 2>/dev/null) != "$*" ]] || return 0
     { python3 -m venv --clear "$venv" || { apt_install python3-venv && python3 -m venv --clear "$venv"; }; } &&
         timeout 600 "$venv/bin/pip" --quiet --disable-pip-version-check install "$@" &&
@@ -55,18 +74,28 @@ use_lionagi() {
     export LEASEHOLD_LIONAGI_PYTHON=$venv/bin/python LEASEHOLD_LIONAGI_VENV=$venv
 }
 
-# Sets LEASEHOLD to the program. Building it for a test reuses the dependencies of the tests.
+# Building for a test reuses the dependencies of the tests.
+build_program() { cargo test --locked --quiet --no-run --test idle --message-format json-render-diagnostics >"$ARTIFACTS"; }
+
+# Sets LEASEHOLD to the program, and ARTIFACTS to a file with Cargo's messages about its build.
 use_program() {
-    [[ -n ${LEASEHOLD:-} ]] || cargo test --locked --quiet --no-run --test idle
-    export LEASEHOLD=${LEASEHOLD:-$target/debug/leasehold}
+    export ARTIFACTS=$target/ci/artifacts.json LEASEHOLD=${LEASEHOLD:-$target/debug/leasehold}
+    once build_program || fail 'the program cannot be built'
 }
 
+build_wheel() {
+    rm -rf "$target/wheels" &&
+        "$venv/bin/maturin" build --locked --profile dev --features default --compression-method stored --out "$target/wheels"
+}
+
+use_maturin() { python_tool maturin maturin==1.16.0; }
+
+# Sets `built` to a wheel with the tested program.
 use_wheel() {
-    # Inside .ci/run, the wheel of an earlier step is current.
+    use_maturin || return
+    use_program
+    CARGO=$PWD/.ci/lib/prebuilt once build_wheel || fail 'the wheel cannot be built'
     built=("$target"/wheels/leasehold-*.whl)
-    [[ -n ${CI_SKIPS:-} && ${built[0]} -nt $CI_SKIPS ]] || .ci/wheel || fail 'the wheel cannot be built'
-    built=("$target"/wheels/leasehold-*.whl)
-    [[ -e ${built[0]} ]]
 }
 
 install_wheel() { "$venv/bin/pip" install --quiet --disable-pip-version-check --force-reinstall --no-deps --no-index "${built[0]}"; }
@@ -77,25 +106,25 @@ with_agents() { # DIRECTORY_OF_LEASEHOLD COMMAND...
     need npm
     need ip iproute2
     mkdir -p "$target/agents"
-    cp tests/agents/package.json "$target/agents"
-    npm install --prefix "$target/agents" --loglevel error --no-audit --no-fund --ignore-scripts
+    locked agents cp tests/agents/package.json "$target/agents"
+    locked agents npm install --prefix "$target/agents" --loglevel error --no-audit --no-fund --ignore-scripts
 
     # Not in /tmp, where Codex's sandbox allows all writes.
-    scratch=$(mktemp -d /var/tmp/leasehold-agents.XXXXXX)
+    scratch=$("$as_user" mktemp -d /var/tmp/leasehold-agents.XXXXXX)
     at_exit rm -rf "$scratch"
     claude=$modules/@anthropic-ai/claude-code-linux-$(node -p process.arch)
     AGENT_PATH=$1:$claude:$modules/.bin:$(dirname "$(command -v node)") timeout 900 tests/agents/run.sh "$scratch/run" "${@:2}"
 }
 
-# Runs `cargo test`, and reports the skips of tests/support/skips.rs.
+# Runs `cargo test`, and reports the skips of tests/support/src/skips.rs and the time of each test.
 cargo_test() {
-    local log=$target/ci-test.log reason
-    # Tests send these signals, which are ignored in the background and under `nohup`.
-    env --default-signal=HUP,INT cargo test --locked --no-fail-fast "$@" 2>&1 | tee "$log" || {
+    local log=$target/ci/cargo-test.log reason
+    TEST_TIMES=1 cargo test --locked --no-fail-fast "$@" 2>&1 | tee "$log" || {
         # A long log may be cut to its end.
         say 'the panics of this run'
         grep -A4 'panicked at' "$log" | cut -c1-500 | tail -n 80
         return 1
     }
+    [[ -z ${CI_RUN:-} ]] || sed -En 's/^test (\S+) \.\.\. ok <([0-9.]+)s>$/\2 \1/p' "$log" >>"$CI_RUN/tests"
     while read -r reason; do skip "$reason"; done < <(sed -n 's/.*SKIPPED[: ]*//p' "$log" | sort -u)
 }

@@ -40,8 +40,9 @@ as_server() { # a server refuses to run as root
 }
 
 start_own_cluster() { # [DIRECTORY_OF_INITDB [SERVER_OPTIONS]]: sets `own_port`
-    # Below the ephemeral ports: a closed connection of an earlier test could still hold one of those.
-    local bin=${1:-} port=15432
+    # Below the ephemeral ports: a closed connection of an earlier test could still hold one of those. Two steps may
+    # start a server at once, so each begins its search elsewhere.
+    local bin=${1:-} port=$((15000 + $$ % 10000))
     [[ -n $bin ]] || bin=$(server_programs) || fail "initdb is nowhere to be found"
     while (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do port=$((port + 1)); done
     own_cluster=$(mktemp -d "${TMPDIR:-/tmp}/leasehold-postgres.XXXXXX")
@@ -56,15 +57,19 @@ start_own_cluster() { # [DIRECTORY_OF_INITDB [SERVER_OPTIONS]]: sets `own_port`
     own_port=$port
 }
 
-# As `use_postgres`, with a server in memory if there is room. Most tests create and drop a store, which is slow on a disk.
+# As `use_postgres`, with servers in memory if there is room. Most tests create and drop a store, which is slow on a disk.
 use_postgres_in_memory() {
     local free_kib
     free_kib=$(df --output=avail -k /dev/shm 2>/dev/null | tail -n 1) || free_kib=0
     if [[ -z ${TEST_DATABASE_URL:-} ]] && ((free_kib > 4 << 20)) && server_programs >/dev/null; then
         need psql postgresql-client
-        # The stores are dropped too soon to gain from a vacuum.
-        TMPDIR=/dev/shm start_own_cluster '' '-c autovacuum=off'
-        use_database "$own_port"
+        # One for each test that runs workers, and the last for all other tests.
+        for _ in $(seq 0 "$RUST_TEST_THREADS"); do
+            export TEST_WORKER_DATABASE_URLS+=" ${TEST_DATABASE_URL:-}"
+            # The stores are dropped too soon to gain from a vacuum.
+            TMPDIR=/dev/shm start_own_cluster '' '-c autovacuum=off -c max_connections=200 -c max_wal_size=128MB'
+            use_database "$own_port"
+        done
     else
         use_postgres
     fi
@@ -90,11 +95,14 @@ use_postgres() {
     use_database "$port"
 }
 
+create_database() { # PORT
+    [[ -n $(sql "$1" postgres "SELECT 1 FROM pg_database WHERE datname = '$DATABASE'") ]] ||
+        sql "$1" postgres "CREATE DATABASE $DATABASE" >/dev/null
+}
+
 use_database() { # PORT
     local port=$1
-    if [[ -z $(sql "$port" postgres "SELECT 1 FROM pg_database WHERE datname = '$DATABASE'") ]]; then
-        sql "$port" postgres "CREATE DATABASE $DATABASE" >/dev/null
-    fi
+    locked database create_database "$port"
     export TEST_DATABASE_URL=postgres://postgres@127.0.0.1:$port/$DATABASE
     say "PostgreSQL $(sql "$port" "$DATABASE" 'SHOW server_version') on port $port"
 }

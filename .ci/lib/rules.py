@@ -8,6 +8,7 @@ from pathlib import Path
 
 Files = dict[str, str]
 SHARED = r"(schedule_runs|dispatch_outbox)"
+UPGRADING = "docs/guides/upgrading.md"
 STATUS_RULE = "Only change.rs writes a status"
 
 # The rule, the files that it covers, and the forbidden pattern.
@@ -48,7 +49,7 @@ PATTERNS = [
     ("A panic costs an actor", r"src/.*\.rs", r"clippy::(unwrap_used|expect_used|panic)\b"),
     ("Nothing is left to be done", r"src/.*\.rs", r"\b(todo|unimplemented|dbg)!"),
     ("A page shows text, never HTML from users", r"src/.*\.(rs|js)", r"PreEscaped|innerHTML"),
-    ("Tests report a skip through skips.rs", r"(src|tests)/(?!support/skips\.rs).*\.rs", r'"SKIPPED'),
+    ("Tests report a skip through skips.rs", r"(src|tests)/(?!support/src/skips\.rs).*\.rs", r'"SKIPPED'),
 ]
 
 
@@ -72,6 +73,17 @@ def assigns_status(code: str) -> bool:
     )
 
 
+def is_format_versioned(files: Files) -> bool:
+    """Whether the upgrade guide lists the newest migration, under a version that no earlier format has."""
+    rows = re.findall(r"(?m)^\| \d+ \| ([\d.]+) \| `(\w+)` \|", files[UPGRADING])
+    newest = max((name for name in files if name.startswith("migrations/sqlite/")), default="")
+    own = re.findall(r'(?m)^version = "([\d.]+)', files.get("Cargo.toml", ""))
+    if not (rows and own and f"-{rows[-1][1]}/" in newest):
+        return False
+    *earlier, last, current = (tuple(map(int, text.split("."))) for text in [*(row[0] for row in rows), own[0]])
+    return max(earlier, default=()) < last <= current
+
+
 def violations(files: Files) -> Iterator[tuple[str, str]]:
     """Yields each broken rule with its place."""
     for name, text in files.items():
@@ -90,6 +102,8 @@ def violations(files: Files) -> Iterator[tuple[str, str]]:
     )
     for name in sqlite ^ postgres:
         yield "Both engines have the same migrations", name
+    if UPGRADING in files and not is_format_versioned(files):
+        yield "A new migration needs a new version in Cargo.toml, and a new row under Store formats", UPGRADING
     for named in re.findall(r"`([a-z_0-9/]+\.rs)`", files.get("ARCHITECTURE.md", "")):
         if not any(name.startswith("src/") and name.endswith(f"/{named}") for name in files):
             yield "ARCHITECTURE.md names only files that exist", named

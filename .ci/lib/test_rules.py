@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from rules import PATTERNS, violations
+from rules import PATTERNS, UPGRADING, violations
 
 OPS = "src/store/ops/leases.rs"
 BROKEN = [
@@ -51,6 +51,17 @@ class RulesTest(unittest.TestCase):
         code = """update(row).filter(dsl::status.eq(Running.as_str())).set(dsl::leased_by.eq(to));
                   UPDATE schedule_runs SET leased_by = 'a' WHERE status = 'running'"""
         self.assertEqual(list(violations({OPS: code})), [])
+
+    def test_a_new_format_needs_a_new_version(self):
+        migrations = {f"migrations/{engine}/1-02_b/up.sql": "" for engine in ("sqlite", "postgres")}
+        for row, version, is_broken in [
+            ("| 4 | 0.10.0 | `02_b` |", "0.10.1", False),
+            ("| 4 | 0.10.0 | `02_b` |", "0.9.0", True),
+            ("| 4 | 0.9.0 | `02_b` |", "0.9.0", True),
+            ("", "0.10.0", True),
+        ]:
+            files = {UPGRADING: f"| 3 | 0.9.0 | `01_a` |\n{row}", "Cargo.toml": f'version = "{version}"'}
+            self.assertEqual(any(violations(migrations | files)), is_broken, (row, version))
 
     def test_a_skip_is_listed_and_fails_in_ci(self):
         with tempfile.TemporaryDirectory() as scratch:
