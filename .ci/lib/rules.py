@@ -80,7 +80,9 @@ def is_format_versioned(files: Files) -> bool:
     own = re.findall(r'(?m)^version = "([\d.]+)', files.get("Cargo.toml", ""))
     if not (rows and own and f"-{rows[-1][1]}/" in newest):
         return False
-    *earlier, last, current = (tuple(map(int, text.split("."))) for text in [*(row[0] for row in rows), own[0]])
+    *earlier, last, current = (
+        tuple(map(int, text.split("."))) for text in [*(row[0] for row in rows), own[0]]
+    )
     return max(earlier, default=()) < last <= current
 
 
@@ -103,7 +105,10 @@ def violations(files: Files) -> Iterator[tuple[str, str]]:
     for name in sqlite ^ postgres:
         yield "Both engines have the same migrations", name
     if UPGRADING in files and not is_format_versioned(files):
-        yield "A new migration needs a new version in Cargo.toml, and a new row under Store formats", UPGRADING
+        yield (
+            "A new migration needs a new version in Cargo.toml, and a new row under Store formats",
+            UPGRADING,
+        )
     for named in re.findall(r"`([a-z_0-9/]+\.rs)`", files.get("ARCHITECTURE.md", "")):
         if not any(name.startswith("src/") and name.endswith(f"/{named}") for name in files):
             yield "ARCHITECTURE.md names only files that exist", named

@@ -23,8 +23,12 @@ def describe(source: Path) -> Item:
     """Returns rustdoc's description of a checkout. The format is unstable, and only recording needs it."""
     options = ["-Zunstable-options", "--output-format=json", "--document-hidden-items", "--cap-lints=allow"]
     environment = os.environ | {"RUSTC_BOOTSTRAP": "leasehold"}
-    subprocess.check_call(["cargo", "rustdoc", "--locked", "--lib", "--", *options], cwd=source, env=environment)
-    return json.loads((source / os.environ.get("CARGO_TARGET_DIR", "target") / "doc/leasehold.json").read_text())
+    subprocess.check_call(
+        ["cargo", "rustdoc", "--locked", "--lib", "--", *options], cwd=source, env=environment
+    )
+    return json.loads(
+        (source / os.environ.get("CARGO_TARGET_DIR", "target") / "doc/leasehold.json").read_text()
+    )
 
 
 def parts(item: Item) -> tuple[str, Any]:

@@ -19,6 +19,11 @@ class InterfaceTest(unittest.TestCase):
 
     def test_verbs_and_flags(self):
         lines = {line for file in self.recorded("interface.txt") for line in file.read_text().splitlines()}
+        flags = {}
+        for line in lines:
+            verb, *listed = line.split(" -")
+            flags.setdefault(verb, set()).update(listed)
+        lines = [" -".join([verb, *listed]) for verb, listed in flags.items()]
         with Home(os.environ["LEASEHOLD"]) as home:
             self.assertEqual([part for line in lines for part in refused(home, line)], [])
             for line in (

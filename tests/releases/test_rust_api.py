@@ -48,12 +48,21 @@ class RustApiTest(unittest.TestCase):
         self.assertTrue(files)
         for file in files:
             if found := errors(file, compiler_flags()):
-                self.fail(f"this breaks programs of {file.parent.name}; see Rules in CONTRIBUTING.md\n{found}")
+                self.fail(
+                    f"this breaks programs of {file.parent.name}; see Rules in CONTRIBUTING.md\n{found}"
+                )
 
     def test_the_check_finds_breaks_and_accepts_additions(self):
         with tempfile.TemporaryDirectory() as directory:
             library, check = Path(directory, "leasehold.rs"), Path(directory, "api.rs")
-            build = ["--edition=2024", "--crate-type=lib", "--cap-lints=allow", "--out-dir", directory, library]
+            build = [
+                "--edition=2024",
+                "--crate-type=lib",
+                "--cap-lints=allow",
+                "--out-dir",
+                directory,
+                library,
+            ]
             library.write_text(LIBRARY)
             unstable = ["-Zunstable-options", "--output-format=json", "--document-hidden-items"]
             subprocess.check_call(["rustdoc", *build, *unstable], env=os.environ | {"RUSTC_BOOTSTRAP": "1"})
