@@ -65,3 +65,12 @@ fn a_batch_fills_an_option_and_stores_it_beside_its_variables() {
     assert_eq!(settings.clone().changed_by(TaskSettings::default()), settings);
     assert_eq!(TaskSettings::default().changed_by(settings.clone()).options(), settings.options());
 }
+
+#[test]
+fn a_filled_option_is_validated() {
+    let programs = Parameters::list("program", ["make", ""]).unwrap();
+    let batch = NewBatch::new(task(r#""sample": ["{program}"]"#), programs);
+    let refused = |task: NewTask| task.settings.check().err().map(|refusal| refusal.setting);
+    let found: Vec<_> = batch.tasks().unwrap().map(|task| refused(task.unwrap())).collect();
+    assert_eq!(found, [None, Some("sample")]);
+}

@@ -10,7 +10,8 @@ pub(super) mod carrier;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use super::spec::{NewTaskRefusal, Spec};
+use super::settings::SettingsRefusal;
+use super::spec::Spec;
 
 const TOKEN_PREFIX: &str = "leasehold:option:";
 
@@ -24,7 +25,6 @@ pub struct TaskOptions {
 }
 
 /// The options whose sizes are limited, and in which a batch fills placeholders.
-#[derive(Default)]
 pub(crate) struct Texts<'a> {
     /// Programs with their arguments. A submit applies the allow-list to them.
     pub commands: Vec<&'a mut Vec<String>>,
@@ -33,13 +33,31 @@ pub(crate) struct Texts<'a> {
 }
 
 impl TaskOptions {
-    /// Validates and takes the options that `spec` has. The others stay.
-    #[cfg_attr(not(test), expect(unused_variables, reason = "only `sample` reads the spec"))]
-    pub(super) fn with(self, spec: &Spec) -> Result<TaskOptions, NewTaskRefusal> {
-        Ok(TaskOptions {
+    /// Takes the options that `spec` has. The others stay.
+    pub(super) fn with(self, spec: &Spec) -> TaskOptions {
+        let Spec {
             #[cfg(test)]
-            sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
-        })
+            sample,
+            ..
+        } = spec;
+        TaskOptions {
+            #[cfg(test)]
+            sample: sample.as_ref().map(|words| words.argv()).or(self.sample),
+        }
+    }
+
+    /// Validates the options, also after a batch has filled them.
+    pub(super) fn check(&self) -> Result<(), SettingsRefusal> {
+        let TaskOptions {
+            #[cfg(test)]
+            sample,
+        } = self;
+        #[cfg(test)]
+        if sample.as_ref().is_some_and(|argv| argv.first().is_none_or(String::is_empty)) {
+            let rule = "give a program and its arguments";
+            return Err(SettingsRefusal { setting: "sample", given: "empty".into(), rule });
+        }
+        Ok(())
     }
 
     pub(crate) fn texts(&mut self) -> Texts<'_> {
@@ -47,10 +65,14 @@ impl TaskOptions {
             #[cfg(test)]
             sample,
         } = self;
-        Texts {
+        let commands: [&mut Option<Vec<String>>; _] = [
             #[cfg(test)]
-            commands: sample.iter_mut().collect(),
-            ..Texts::default()
+            sample,
+        ];
+        let plain: [&mut Option<String>; _] = [];
+        Texts {
+            commands: commands.into_iter().flatten().collect(),
+            plain: plain.into_iter().flatten().collect(),
         }
     }
 

@@ -300,6 +300,7 @@ impl TaskSettings {
             let rule = "give a program and its arguments";
             return refused("retry_command", excerpt(&format!("{words:?}")), rule);
         }
+        self.options().check()?;
         let retry = self.retry.as_ref().and_then(RetryPolicy::problem);
         let notify = || self.notify.as_ref().and_then(Notify::problem);
         let agent = || self.agent.as_ref().and_then(AgentOptions::problem);

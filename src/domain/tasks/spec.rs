@@ -210,8 +210,10 @@ impl Spec {
         let retry_command = self.retry_command.as_ref().filter(|words| !words.is_empty());
         set(&mut settings.retry_command, &retry_command.map(Words::argv));
         settings.env.extend(self.env.clone().unwrap_or_default());
-        let (env, options) = (&settings.env, settings.options().with(self)?);
+        let (env, options) = (&settings.env, settings.options().with(self));
         settings.parameter_env.retain(|name, value| env.get(name) == Some(value));
+        // Checked before it is carried as JSON, which would drop a NaN.
+        options.check()?;
         settings.set_options(&options);
 
         let at = |field, time: &Option<Time>| {
