@@ -73,21 +73,21 @@ def assigns_status(code: str) -> bool:
     )
 
 
-def is_format_versioned(files: Files) -> bool:
-    """Whether the upgrade guide lists the newest migration, under a version that no earlier format has."""
-    rows = re.findall(r"(?m)^\| \d+ \| ([\d.]+) \| `(\w+)` \|", files[UPGRADING])
-    newest = max((name for name in files if name.startswith("migrations/sqlite/")), default="")
-    own = re.findall(r'(?m)^version = "([\d.]+)', files.get("Cargo.toml", ""))
-    if not (rows and own and f"-{rows[-1][1]}/" in newest):
-        return False
-    *earlier, last, current = (
-        tuple(map(int, text.split("."))) for text in [*(row[0] for row in rows), own[0]]
-    )
-    return max(earlier, default=()) < last <= current
+def is_format_versioned(files: Files, history: str) -> bool:
+    """Whether the upgrade guide lists the newest migration, under a version that no other format ever had."""
+    rows = re.findall(r"\| \d+ \| ([\d.]+) \| `(\w+)` \|", history + files[UPGRADING])
+    newest = max(re.findall(r"(?m)^migrations/sqlite/[\d-]*-(\w+)/", "\n".join(files)))
+    [current] = re.findall(r'(?m)^version = "([\d.]+)', files["Cargo.toml"])
+    earlier = max((numbers(version) for version, migration in rows if migration != newest), default=[])
+    return any(earlier < numbers(version) <= numbers(current) for version, _ in rows)
 
 
-def violations(files: Files) -> Iterator[tuple[str, str]]:
-    """Yields each broken rule with its place."""
+def numbers(version: str) -> list[int]:
+    return [int(part) for part in version.split(".")]
+
+
+def violations(files: Files, history: str = "") -> Iterator[tuple[str, str]]:
+    """Yields each broken rule with its place. `history` has the committed changes of the upgrade guide."""
     for name, text in files.items():
         code = re.sub(r"(?m)^ *//.*", "", text)
         for rule, covered, pattern in PATTERNS:
@@ -104,7 +104,7 @@ def violations(files: Files) -> Iterator[tuple[str, str]]:
     )
     for name in sqlite ^ postgres:
         yield "Both engines have the same migrations", name
-    if UPGRADING in files and not is_format_versioned(files):
+    if UPGRADING in files and not is_format_versioned(files, history):
         yield (
             "A new migration needs a new version in Cargo.toml, and a new row under Store formats",
             UPGRADING,
@@ -118,7 +118,8 @@ def main() -> None:
     listed = subprocess.check_output(["git", "ls-files", "-zco", "--exclude-standard"], text=True)
     paths = filter(Path.is_file, map(Path, listed.split("\0")))
     files = {str(path): path.read_text(errors="replace") for path in paths}
-    sys.exit("\n".join(f"{place}: {rule}" for rule, place in violations(files)) or None)
+    history = subprocess.check_output(["git", "log", "--patch", "--", UPGRADING], text=True)
+    sys.exit("\n".join(f"{place}: {rule}" for rule, place in violations(files, history)) or None)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 """Each rule fires when it is broken, and a skip fails with CI=true."""
 
 import os
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -60,8 +61,22 @@ class RulesTest(unittest.TestCase):
             ("| 4 | 0.9.0 | `02_b` |", "0.9.0", True),
             ("", "0.10.0", True),
         ]:
-            files = {UPGRADING: f"| 3 | 0.9.0 | `01_a` |\n{row}", "Cargo.toml": f'version = "{version}"'}
-            self.assertEqual(any(violations(migrations | files)), is_broken, (row, version))
+            files = {UPGRADING: row, "Cargo.toml": f'version = "{version}"'}
+            found = violations(migrations | files, history="+| 3 | 0.9.0 | `01_a` |")
+            self.assertEqual(any(found), is_broken, (row, version))
+
+    def test_a_run_fails_unless_each_step_passes(self):
+        with tempfile.TemporaryDirectory() as scratch:
+            steps = shutil.copytree(Path(__file__).parents[1], Path(scratch, ".ci"))
+            for step in steps.iterdir():
+                if step.is_file() and step.name != "run":
+                    step.write_text("#!/bin/sh\n")
+            for script, code in (("true", 0), ("false", 1), ("kill -9 $PPID", 1)):
+                (steps / "tests").write_text(f"#!/bin/sh\n{script}\n")
+                done = subprocess.run(
+                    [steps / "run"], env={"PATH": os.defpath}, capture_output=True, check=False
+                )
+                self.assertEqual(done.returncode, code, done)
 
     def test_a_skip_is_listed_and_fails_in_ci(self):
         with tempfile.TemporaryDirectory() as scratch:
