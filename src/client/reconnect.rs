@@ -29,7 +29,10 @@ impl Reconnecting {
     /// Starts with a queue that is open.
     pub fn new(queue: Queue) -> Reconnecting {
         let (shared, file) = (Arc::clone(&queue.shared), file_id(queue.url()));
-        Reconnecting { shared, identity: queue.identity.clone(), queue: Some(queue), file }
+        // A queue that lost its file in an earlier outage would report that outage again.
+        let is_usable = queue.reader.pin().is_none_or(|pin| pin.check().is_ok());
+        let identity = queue.identity.clone();
+        Reconnecting { shared, identity, queue: is_usable.then_some(queue), file }
     }
 
     /// Repeats `read` while the store is unavailable. `on_outage` gets the error when an outage begins, and `None` when it ends.
