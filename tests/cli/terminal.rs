@@ -48,6 +48,8 @@ impl Terminal {
     fn tmux(&self, words: &[&str]) -> Output {
         let socket = self.home.path().join("tmux");
         Command::new("tmux")
+            // The user's login shell may be `nologin`.
+            .env("SHELL", "/bin/sh")
             .arg("-S")
             .arg(socket)
             .args(["-f", "/dev/null"])

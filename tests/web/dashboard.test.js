@@ -26,7 +26,7 @@ before(async () => {
   context = await browser.newContext({ viewport: { width: 1440, height: 900 }, bypassCSP: false });
   page = await context.newPage();
   page.setDefaultTimeout(60_000);
-  page.on('console', message => message.type() === 'error' && faults.push(`console: ${message.text()}`));
+  page.on('console', message => message.type() === 'error' && faults.push(`${message.text()} at ${message.location().url}`));
   page.on('pageerror', error => faults.push(`error: ${error.message}`));
   page.on('request', request => {
     if (!request.url().startsWith(`${server.url}/`) && !request.url().startsWith('data:')) faults.push(`request to ${request.url()}`);
@@ -81,13 +81,15 @@ test('a running task is stopped, and a waiting one says why', async () => {
   await cancel.dblclick();
   await page.waitForTimeout(700);
   assert.equal(isAsked, false, 'the second click of a double click counts');
-  // On a slow machine the question may be gone before the click.
-  const cancelled = page.getByText('cancelled after');
-  for (let tries = 0; tries < 20 && !await cancelled.isVisible(); tries++) {
-    await cancel.click({ timeout: 1000 }).catch(() => {});
-    await page.waitForTimeout(700);
-  }
-  await cancelled.waitFor();
+  // On a slow machine the question may be gone before the click. A second cancel would get a 409, so the page itself says when
+  // the first is sent.
+  const isSent = () => page.evaluate(() => {
+    const button = document.querySelector('button[data-post$="/cancel"]');
+    button.click();
+    return button.disabled;
+  });
+  while (!await isSent()) await page.waitForTimeout(700);
+  await page.getByText('cancelled after').waitFor();
 
   await page.goto(`${server.url}/`);
   await page.getByText('waiting for the limit gpu').waitFor();

@@ -28,7 +28,7 @@ before(async () => {
   context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   page = await context.newPage();
   page.setDefaultTimeout(60_000);
-  page.on('console', message => message.type() === 'error' && faults.push(`console: ${message.text()}`));
+  page.on('console', message => message.type() === 'error' && faults.push(`${message.text()} at ${message.location().url}`));
   page.on('pageerror', error => faults.push(`error: ${error.message}`));
   await page.goto(server.link);
   await page.waitForURL(`${server.url}/`);
