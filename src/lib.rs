@@ -87,6 +87,8 @@ pub use launch::{Adapter, AdapterTask};
 pub use runtime::{Handle, Runtime};
 pub use store::ops::AgentResult;
 pub use store::{Event, Run};
+#[doc(hidden)]
+pub use worktree::preview;
 
 /// The examples of the guide are tests.
 #[cfg(doctest)]

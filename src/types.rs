@@ -4,6 +4,7 @@
 pub use crate::{
     domain::{
         agent_options::{Access, AgentOptions},
+        agent_outcome::AgentOutcome,
         allow::AllowList,
         batch::{Batch, BatchCounts, BatchRefusal, MAX_BATCH_TASKS, Parameters},
         build::Build,
@@ -15,6 +16,7 @@ pub use crate::{
         json::{Map, Number, Value},
         limit::Limit,
         missed::{MissedCause, MissedRuns},
+        network::Network,
         notification::address::{Allowed, NotAllowable},
         notification::{AfterFailure, Backoff, Failed, KeyRefusal, Notify, SigningKey},
         notification::{DefaultReceiver, NotifyOn, ReceiverRefusal},

@@ -89,6 +89,7 @@ class _Details(TypedDict, total=False):
     """``get`` and ``wait`` add the settings and the result of a coding agent. A new task may have warnings."""
 
     needs_attention: bool
+    agent_outcome: str | None
     interrupted: bool
     args: dict[str, Any]
     settings: dict[str, Any]
@@ -289,9 +290,13 @@ class Queue:
         *,
         env: Mapping[str, Argument] | None = None,
         key: str | None = None,
+        **options: Any,
     ) -> Task:
-        """Queues a follow-up in the session of an agent's task, and returns the new task."""
-        body = encode({"text": text, "env": dict(env or {})})
+        """Queues a follow-up in the session of an agent's task, and returns the new task.
+
+        ``options`` can replace its ``check``, ``setup`` and ``network``.
+        """
+        body = encode({"text": text, "env": dict(env or {}), **options})
         return cast(Task, self._ask("POST", f"{_path(task)}/reply", body, _new_key(key)))
 
     @overload

@@ -3,7 +3,8 @@
 use tracing::warn;
 
 use super::services::Services;
-use crate::agents::{Agent, Briefing, Circumstances, Summary, Verdict};
+use crate::agents::{Agent, Briefing, Circumstances, Summary, Verdict, probe_path};
+use crate::domain::agent_options::Access;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::capability::host_of_worker;
 use crate::domain::ending::{Cost, Ending, UNMET, rounded_usd, storable};
@@ -15,12 +16,14 @@ use crate::domain::run::{Attempt, ClaimedTask};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::execution::LaunchFailure;
+use crate::off_thread::off_thread;
 use crate::store::ops::{
     AgentReport, AgentRun, AttemptEnd, Conversation, Outcome, agent_result, find_conversation,
-    task_history,
+    find_task, task_history,
 };
 use crate::store::{HistoryEntry, JsonText, Run, StoreUrl};
 use crate::studio;
+use crate::worktree::remove_config_lock;
 
 /// Reads what an attempt must know of earlier attempts and of its conversation.
 pub(super) async fn brief(
@@ -28,18 +31,19 @@ pub(super) async fn brief(
     task: &ClaimedTask,
     settings: &mut TaskSettings,
 ) -> Result<Briefing, LaunchFailure> {
-    let options = settings.agent.clone().unwrap_or_default();
-    let mut briefing = Briefing {
-        options,
-        has_idle_timeout: settings.idle_timeout.is_some(),
-        ..Briefing::default()
-    };
+    let mut briefing = Briefing::of(settings);
     if let Some(id) = &briefing.options.reply_to {
         let conversation = services.read(|| find_conversation(id.clone())).await;
         let why = "there is no session to reply to, since the first task never began one";
         let conversation = conversation.ok_or_else(|| LaunchFailure::Final(why.into()))?;
         settings.cwd.get_or_insert(conversation.directory);
         briefing.session = Some(conversation.session);
+        let parent = services
+            .read(|| find_task(task.id.clone()))
+            .await
+            .and_then(|reply| reply.chain_parent_id);
+        let parent = services.read(|| find_task(parent.clone().unwrap_or_default())).await;
+        briefing.follows_failed_check = parent.is_some_and(|parent| parent.has_failed_check());
     }
     briefing.directory = directory(settings);
     if task.lease_attempts == 1 {
@@ -117,13 +121,17 @@ impl Ended<'_> {
         });
         let has_failed_check = summary.has_finished()
             && matches!(outcome, Outcome::Ended(ending) if ending.exit_code != 0);
+        // Only an agent with an access level was asked to name its outcome.
+        let declared = settings.access().and_then(|_| summary.declared());
+        let answer = declared.as_ref().map(|(_, rest)| rest.as_str()).or(summary.answer());
+        let sandbox_fault = self.after_sandbox(services).await;
         let run = AgentRun {
             task_id: attempt.task_id.clone(),
             attempt: attempt.attempt,
             ended_at: services.clock.now(),
             format: self.agent.map(|agent| agent.name.into()),
             session: summary.session().map(str::to_owned),
-            answer: summary.answer().map(storable),
+            answer: answer.map(storable),
             denied: JsonText(json::dumps(&summary.denied())),
             check_output: has_failed_check.then(|| storable(&summary.tail())),
             is_cut_short: summary.is_cut_short().into(),
@@ -140,6 +148,8 @@ impl Ended<'_> {
             spent: rounded_usd(usd(earlier.cost) + usd(cost)),
             denied_before: earlier.denied,
             leftovers,
+            sandbox_fault,
+            declared,
         };
         *outcome = match circumstances.verdict(summary, Ending::clone(ending)) {
             Verdict::Ended(ending) => Outcome::Ended(ending),
@@ -154,6 +164,24 @@ impl Ended<'_> {
             }
         };
         report
+    }
+
+    /// Cleans up after a sandbox that was killed, or returns why it could not start.
+    async fn after_sandbox(&self, services: &Services) -> Option<String> {
+        let (agent, settings, summary) = (self.agent?, self.settings, self.summary);
+        if !summary.has_finished() && settings.worktree.is_none() {
+            let directory = directory(settings);
+            off_thread(move || remove_config_lock(directory.as_ref())).await.ok()?;
+        }
+        // Codex prints no event for a command whose sandbox fails.
+        if summary.has_run_command
+            || !summary.has_finished()
+            || settings.access() != Some(Access::Edit)
+        {
+            return summary.sandbox_fault.clone();
+        }
+        let path = probe_path(settings, settings.permitted && services.config.launch.run_permitted);
+        off_thread(move || agent.sandbox_fault(path.as_deref())).await.ok()?
     }
 
     /// Returns the conversation as it is now, and the cost of this attempt alone.

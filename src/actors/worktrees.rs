@@ -216,6 +216,9 @@ impl Found {
         if let Some(error) = &committed.failure {
             fail_commit(outcome, &self.path, error);
         }
+        if let Outcome::Ended(ending) = outcome {
+            ending.add_attention(committed.tree.record.warnings.clone());
+        }
         store(services, &committed.tree, diff).await;
         Some(committed)
     }

@@ -1,12 +1,13 @@
 //! Claude Code, with `-p --output-format stream-json --verbose`.
 
-use serde_json::{Value, json};
+mod settings;
+
+use serde_json::Value;
 
 use super::event::{Cause, Event, Failure, cause_of, items, text, token_cost, tokens};
 use super::reset::is_usage_limit;
 use super::sandbox::Sandbox;
-use super::{Agent, Provider, owned};
-use crate::domain::agent_options::Access;
+use super::{Agent, Provider};
 use crate::domain::ending::Cost;
 use crate::domain::ending::rounded_usd;
 
@@ -53,35 +54,19 @@ pub(super) static AGENT: Agent = Agent {
     event_flags: &["--output-format", "stream-json", "--verbose"],
     resume: "--resume",
     stdin_prompt: None,
-    access_flags,
+    access_flags: settings::access_flags,
+    settings_flag: Some("--settings"),
+    instruction_flag: Some("--append-system-prompt"),
+    filters_hosts: true,
+    access_warning: settings::warning,
     permission_flags: &[("--permission-mode", true), ("--dangerously-skip-permissions", false)],
     budget_flag: Some("--max-budget-usd"),
     partial_flag: Some("--include-partial-messages"),
-    sandbox: Sandbox::Bubblewrap(&["bwrap", "socat"]),
+    sandbox: Sandbox::Bubblewrap(&["bwrap", "socat"], &["--proc", "/proc"]),
     parse,
     plain_error,
     noise: &[],
 };
-
-fn access_flags(access: Access, directory: &str) -> Vec<String> {
-    let mut settings = json!({ "sandbox": {
-        "enabled": true,
-        "autoAllowBashIfSandboxed": access == Access::Edit,
-        "allowUnsandboxedCommands": false,
-    }});
-    match access {
-        Access::Read => {
-            // The user's own settings may allow edits and commands, and only a denial overrides them.
-            settings["sandbox"]["filesystem"] = json!({ "denyWrite": [directory] });
-            let denied = "--disallowedTools=Write,Edit,NotebookEdit";
-            owned(&["--permission-mode", "dontAsk", denied, "--settings", &settings.to_string()])
-        }
-        Access::Edit => {
-            owned(&["--permission-mode", "acceptEdits", "--settings", &settings.to_string()])
-        }
-        Access::Full => owned(&["--permission-mode", "bypassPermissions"]),
-    }
-}
 
 fn parse(line: &Value) -> Option<Vec<Event>> {
     let blocks = items(&line["message"]["content"]);
@@ -137,6 +122,13 @@ fn tool_error(block: &Value) -> Option<Event> {
     {
         return Some(Event::Denied(rest.split('.').next()?.into()));
     }
+    if let Some(why) = message
+        .lines()
+        .nth(1)
+        .filter(|line| line.starts_with("bwrap: ") || line.starts_with("apply-seccomp: "))
+    {
+        return Some(Event::SandboxFailed(why.into()));
+    }
     Some(Event::ToolFailed(message.lines().next()?.replacen("Exit code", "exit", 1)))
 }
 
@@ -156,7 +148,11 @@ fn result(line: &Value) -> Vec<Event> {
     };
     let spent = of_models(&line["model_usage_since_last_result"]).map(Event::Spent);
     let events = [Event::session(&line["session_id"]), total(line).map(Event::Total), spent];
-    events.into_iter().flatten().chain([Event::Denials(denied), end]).collect()
+    let commands =
+        items(&line["permission_denials"]).iter().map(|denial| &denial["tool_input"]["command"]);
+    let commands =
+        commands.filter_map(Value::as_str).map(|command| Event::DeniedCommand(command.into()));
+    events.into_iter().flatten().chain(commands).chain([Event::Denials(denied), end]).collect()
 }
 
 /// `modelUsage` covers the whole session with its sub-agents. `usage` covers one turn of the main agent.
@@ -212,6 +208,7 @@ fn plain_error(line: &str) -> Option<Cause> {
         ("Invalid API key ·", Cause::Login),
         ("Credit balance is too low", Cause::Credit),
         ("Prompt is too long", Cause::Permanent),
+        ("andbox required but unavailable", Cause::Permanent),
         ("error: unknown option", Cause::Permanent),
         ("error: option '", Cause::Permanent),
         ("cannot be used with root/sudo privileges", Cause::Permanent),

@@ -5,8 +5,9 @@ use serde_json::Value;
 use super::event::{Cause, Event, Failure, cause_of, items, text, token_cost};
 use super::reset::is_usage_limit;
 use super::sandbox::Sandbox;
-use super::{Agent, Provider, owned};
+use super::{Agent, Briefing, Provider, owned};
 use crate::domain::agent_options::Access;
+use crate::domain::network::Network;
 
 pub(super) static AGENT: Agent = Agent {
     name: "codex",
@@ -32,6 +33,11 @@ pub(super) static AGENT: Agent = Agent {
     resume: "resume",
     stdin_prompt: Some("-"),
     access_flags,
+    settings_flag: None,
+    // `developer_instructions` would replace those of the user.
+    instruction_flag: None,
+    filters_hosts: false,
+    access_warning,
     permission_flags: &[
         ("-s", true),
         ("--sandbox", true),
@@ -44,7 +50,7 @@ pub(super) static AGENT: Agent = Agent {
     budget_flag: None,
     partial_flag: None,
     // Codex brings its own bubblewrap.
-    sandbox: Sandbox::Bubblewrap(&[]),
+    sandbox: Sandbox::Bubblewrap(&[], &[]),
     parse,
     plain_error,
     noise: &[
@@ -55,16 +61,32 @@ pub(super) static AGENT: Agent = Agent {
         "- To disable approval prompts",
         "codex_app_server::bespoke_event_handling",
         "approval request failed",
+        "failed to record rollout items",
     ],
 };
 
-fn access_flags(access: Access, _: &str) -> Vec<String> {
+fn access_flags(access: Access, briefing: &Briefing, _: &[String]) -> Result<Vec<String>, String> {
     let sandbox = match access {
         Access::Read => "read-only",
         Access::Edit => "workspace-write",
         Access::Full => "danger-full-access",
     };
-    owned(&["-s", sandbox, "--skip-git-repo-check"])
+    // A login shell resets `PATH`, and at the first level bash reads a `.bashrc`.
+    let mut flags =
+        owned(&["-c", "allow_login_shell=false", "-c", "shell_environment_policy.set.SHLVL=\"1\""]);
+    if access == Access::Edit {
+        flags.extend(briefing.surroundings.directory_flags());
+        if briefing.network == Network::Any {
+            flags.extend(owned(&["-c", "sandbox_workspace_write.network_access=true"]));
+        }
+    }
+    Ok([owned(&["-s", sandbox, "--skip-git-repo-check"]), flags].concat())
+}
+
+fn access_warning(briefing: &Briefing) -> Option<String> {
+    (briefing.network == Network::Any).then(|| {
+        "--network exposes the queue's API to Codex: its sandbox can read the tokens, the saved environments and the store, and reach local ports".into()
+    })
 }
 
 fn parse(line: &Value) -> Option<Vec<Event>> {
@@ -72,7 +94,12 @@ fn parse(line: &Value) -> Option<Vec<Event>> {
     let event = match text(&line["type"]) {
         "thread.started" => Event::session(&line["thread_id"])?,
         "item.started" => started(&line["item"])?,
-        "item.completed" => completed(&line["item"])?,
+        "item.completed" => match (completed(&line["item"])?, line["item"]["command"].as_str()) {
+            (denied @ Event::Denied(_), Some(command)) => {
+                return Some(vec![denied, Event::DeniedCommand(script(command))]);
+            }
+            (event, _) => event,
+        },
         "error" => match line["message"].as_str()? {
             message if message.starts_with("Reconnecting") => Event::Notice(message.into()),
             message => Event::Error(failure(message)),

@@ -1,10 +1,16 @@
 //! Adds a task's options, and the session to resume, to the command of its kind.
 
-use super::{Agent, owned};
+use super::{Agent, Surroundings, owned};
 use crate::domain::agent_options::AgentOptions;
+use crate::domain::harmless::cut;
+use crate::domain::network::Network;
+use crate::domain::secret::masked;
+use crate::domain::settings::TaskSettings;
 
 /// A longer prompt goes to standard input. Linux limits an argument to 128 KiB.
 pub const MAX_PROMPT_ARGUMENT: usize = 130_000;
+/// How much of a check's command the agent is told.
+const MAX_CHECK: usize = 1000;
 const PROMPT: &str = "{prompt}";
 
 /// The options and retry context of one attempt.
@@ -21,9 +27,38 @@ pub struct Briefing {
     pub(crate) retry_reason: Option<String>,
     /// The end of the output of a failed check.
     pub(crate) check_output: Option<String>,
+    /// The command line of the check.
+    pub(crate) check: Option<String>,
+    pub(crate) network: Network,
+    pub(crate) has_worktree: bool,
+    /// Whether this is a reply to a failed check, which another check or setup alone may repair.
+    pub(crate) follows_failed_check: bool,
+    pub(crate) surroundings: Surroundings,
 }
 
 impl Briefing {
+    /// What the settings alone say.
+    pub(crate) fn of(settings: &TaskSettings) -> Briefing {
+        Briefing {
+            options: settings.agent.clone().unwrap_or_default(),
+            has_idle_timeout: settings.idle_timeout.is_some(),
+            check: settings.check_line().map(|line| cut(&masked(&line), MAX_CHECK)),
+            network: settings.network(),
+            has_worktree: settings.worktree.is_some(),
+            ..Briefing::default()
+        }
+    }
+
+    /// The same with the environment of this process.
+    fn here(settings: &TaskSettings) -> Briefing {
+        let variable =
+            |name: &str| settings.env.get(name).map(Into::into).or_else(|| std::env::var_os(name));
+        Briefing {
+            surroundings: Surroundings::new(settings.cwd.as_deref(), &variable),
+            ..Briefing::of(settings)
+        }
+    }
+
     /// The prompt is always repeated: an agent that was killed early has a session, but has not saved the prompt in it.
     pub(crate) fn prompt(&self, prompt: &str, resumes: bool) -> String {
         let is_useful = resumes || self.check_output.is_some();
@@ -70,15 +105,93 @@ impl Agent {
         }
     }
 
+    /// Why the agent cannot get the access of these settings. Files are read only for a task that runs on this machine.
+    pub fn access_refusal(&self, command: &[String], settings: &TaskSettings) -> Option<String> {
+        let briefing = Briefing::here(settings);
+        if !settings.permitted && self.has_settings_file(command, &briefing) {
+            return None;
+        }
+        self.with_flags(command, &briefing).err()
+    }
+
+    /// What the submitter should know about that access.
+    pub fn access_warning(&self, settings: &TaskSettings) -> Option<String> {
+        (self.access_warning)(&Briefing::here(settings))
+    }
+
+    /// Whether the merged settings hold the contents of a file.
+    pub(crate) fn has_settings_file(&self, command: &[String], briefing: &Briefing) -> bool {
+        let values = self.given_settings(command, &briefing.options.flags);
+        briefing.options.access.is_some()
+            && values.iter().any(|value| !value.trim_start().starts_with('{'))
+    }
+
+    fn given_settings(&self, command: &[String], passed: &[String]) -> Vec<String> {
+        let (mut values, mut arguments) = (Vec::new(), command.iter().chain(passed));
+        while let Some(argument) = arguments.next() {
+            match self.settings_flag.and_then(|flag| argument.strip_prefix(flag)) {
+                Some("") => values.push(arguments.next().cloned().unwrap_or_default()),
+                rest => values.extend(rest.and_then(|rest| rest.strip_prefix('=')).map(Into::into)),
+            }
+        }
+        values
+    }
+
+    /// The flag for the instruction, unless the user has taken it.
+    fn free_instruction_flag(
+        &self,
+        command: &[String],
+        briefing: &Briefing,
+    ) -> Option<&'static str> {
+        let mut given = command.iter().chain(&briefing.options.flags);
+        self.instruction_flag.filter(|flag| !given.any(|argument| argument.starts_with(flag)))
+    }
+
+    /// Appends what the agent learns from no flag. A resumed session keeps its first system prompt.
+    pub(crate) fn instructed(
+        &self,
+        prompt: String,
+        command: &[String],
+        briefing: &Briefing,
+    ) -> String {
+        let added = match (briefing.instruction(), self.free_instruction_flag(command, briefing)) {
+            (Some(instruction), None) => instruction,
+            (Some(_), Some(_)) if briefing.options.reply_to.is_some() => {
+                briefing.conditions().join(" ")
+            }
+            _ => String::new(),
+        };
+        if added.is_empty() { prompt } else { format!("{prompt}\n\n---\n{added}") }
+    }
+
     /// Splits a command where flags can be added, and returns the flags of this attempt in between. The flags contain
     /// users' text, so they must not be searched for placeholders.
-    pub(crate) fn with_flags(&self, command: &[String], briefing: &Briefing) -> [Vec<String>; 3] {
+    pub(crate) fn with_flags(
+        &self,
+        command: &[String],
+        briefing: &Briefing,
+    ) -> Result<[Vec<String>; 3], String> {
+        if matches!(briefing.network, Network::Hosts(_)) && !self.filters_hosts {
+            return Err(format!(
+                "the sandbox of {} cannot enforce a list of hosts; use --network for all hosts, or --network=none",
+                self.title
+            ));
+        }
         let AgentOptions { access, model, budget, flags: passed, .. } = &briefing.options;
         let mut command = command.to_vec();
         let mut flags = passed.clone();
         if let Some(access) = access {
             command = without(&command, self.permission_flags);
-            let mut own = (self.access_flags)(*access, &briefing.directory);
+            let mut own =
+                (self.access_flags)(*access, briefing, &self.given_settings(&command, passed))?;
+            let merged = self.settings_flag.map(|flag| (flag, true));
+            (command, flags) =
+                (without(&command, merged.as_slice()), without(passed, merged.as_slice()));
+            if let Some((flag, text)) =
+                self.free_instruction_flag(&command, briefing).zip(briefing.instruction())
+            {
+                own.extend([flag.into(), text]);
+            }
             // Codex refuses a repeated switch.
             own.retain(|flag| {
                 !(passed.contains(flag) && self.permission_flags.contains(&(flag, false)))
@@ -106,7 +219,7 @@ impl Agent {
             .iter()
             .position(|given| self.event_flags.first() == Some(&given.as_str()));
         let tail = command.split_off(before_flag.unwrap_or(end));
-        [command, flags, tail]
+        Ok([command, flags, tail])
     }
 
     /// The same command for a prompt that comes on standard input.

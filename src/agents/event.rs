@@ -25,6 +25,10 @@ pub enum Event {
     ToolFailed(String),
     /// The agent was not permitted to use this tool.
     Denied(String),
+    /// The command line of a denied tool.
+    DeniedCommand(String),
+    /// A command did not run, since the sandbox failed with this message.
+    SandboxFailed(String),
     /// The tools that were denied during the turn.
     Denials(Vec<String>),
     /// Something that the agent handles itself, such as a retry.

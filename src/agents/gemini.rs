@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::event::{Cause, Event, Failure, cause_of, text, token_cost};
 use super::sandbox::Sandbox;
-use super::{Agent, Provider, owned};
+use super::{Agent, Briefing, Provider, owned};
 use crate::domain::agent_options::Access;
 
 pub(super) static AGENT: Agent = Agent {
@@ -27,6 +27,10 @@ pub(super) static AGENT: Agent = Agent {
     resume: "--resume",
     stdin_prompt: None,
     access_flags,
+    settings_flag: None,
+    instruction_flag: None,
+    filters_hosts: false,
+    access_warning: |_| None,
     permission_flags: &[
         ("--approval-mode", true),
         ("--yolo", false),
@@ -41,13 +45,13 @@ pub(super) static AGENT: Agent = Agent {
     noise: &["Warning: 256-color support", "Ripgrep is not available"],
 };
 
-fn access_flags(access: Access, _: &str) -> Vec<String> {
+fn access_flags(access: Access, _: &Briefing, _: &[String]) -> Result<Vec<String>, String> {
     let mode = match access {
         Access::Read => "default",
         Access::Edit => "auto_edit",
         Access::Full => "yolo",
     };
-    owned(&["--approval-mode", mode, "--skip-trust"])
+    Ok(owned(&["--approval-mode", mode, "--skip-trust"]))
 }
 
 fn parse(line: &Value) -> Option<Vec<Event>> {

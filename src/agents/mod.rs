@@ -8,11 +8,13 @@ mod command;
 pub(crate) mod compat;
 mod event;
 mod gemini;
+mod instruction;
 pub(crate) mod li;
 mod lines;
 mod reset;
 mod sandbox;
 mod summary;
+mod surroundings;
 mod transcript;
 mod verdict;
 
@@ -25,7 +27,9 @@ pub(crate) use event::is_session;
 pub use event::{Cause, Event, Failure};
 pub(crate) use lines::is_heartbeat;
 pub use reset::{UsageLimit, end_of_limit};
+pub(crate) use sandbox::probe_path;
 pub use summary::Summary;
+pub(crate) use surroundings::Surroundings;
 pub use transcript::Transcript;
 pub(crate) use verdict::{Circumstances, Verdict};
 
@@ -36,6 +40,9 @@ use sandbox::Sandbox;
 
 /// All supported agents.
 pub static AGENTS: &[&Agent] = &[&claude::AGENT, &codex::AGENT, &gemini::AGENT];
+
+/// Returns the flags for an access level, given the values of the settings flag.
+type AccessFlags = fn(Access, &Briefing, &[String]) -> Result<Vec<String>, String>;
 
 /// Everything that leasehold knows about one coding agent.
 #[derive(Debug)]
@@ -59,8 +66,15 @@ pub struct Agent {
     resume: &'static str,
     /// The argument that makes the agent read its prompt from standard input.
     stdin_prompt: Option<&'static str>,
-    /// The flags for an access level in a directory.
-    access_flags: fn(Access, &str) -> Vec<String>,
+    access_flags: AccessFlags,
+    /// The flag whose values the access level merges with its own.
+    pub(crate) settings_flag: Option<&'static str>,
+    /// The flag that adds to the system prompt. Without one, the instruction follows the prompt.
+    instruction_flag: Option<&'static str>,
+    /// Whether its sandbox can allow some hosts and refuse others.
+    filters_hosts: bool,
+    /// What the submitter should know about the access that it gets.
+    access_warning: fn(&Briefing) -> Option<String>,
     /// The flags of a custom command that an access level replaces, and whether each takes a value.
     permission_flags: &'static [(&'static str, bool)],
     /// Absent if it reports no price.
@@ -111,9 +125,17 @@ impl Agent {
         let (why, advice) = self.sandbox.problem(path)?;
         Some((format!("the sandbox of {} is unavailable ({why})", self.title), advice))
     }
+
+    /// Why the sandbox is installed, but fails every command. The agent does not report that. This blocks.
+    pub(crate) fn sandbox_fault(&self, path: Option<&std::ffi::OsStr>) -> Option<String> {
+        self.sandbox
+            .problem(path)
+            .filter(|(_, advice)| *advice == sandbox::REPAIR)
+            .map(|(why, _)| why)
+    }
 }
 
-fn regex(pattern: &str) -> Regex {
+pub(crate) fn regex(pattern: &str) -> Regex {
     Regex::new(pattern).unwrap_or_else(|_| unreachable!())
 }
 

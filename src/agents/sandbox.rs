@@ -1,30 +1,46 @@
 //! Checks whether the sandbox of an agent can work on this machine.
 
-use std::ffi::OsStr;
+use std::ffi::{OsStr, OsString};
 use std::process::{Command, Stdio};
 
+use crate::domain::settings::TaskSettings;
 use crate::process::program::find;
 use crate::process::search_path::absolute_only;
 
 /// The requirements of an agent's sandbox.
 #[derive(Debug)]
 pub(super) enum Sandbox {
-    /// User namespaces, and these installed programs.
-    Bubblewrap(&'static [&'static str]),
+    /// User namespaces, these installed programs, and what these further arguments of bubblewrap do.
+    Bubblewrap(&'static [&'static str], &'static [&'static str]),
     /// A container, which would be outside the process tree of the task.
     Container,
 }
 
+pub(super) const REPAIR: &str =
+    "allow unprivileged user namespaces, and in a container or service, mounting /proc";
+
 /// Commands that create the namespaces of a sandbox. The first one that is installed decides.
 const PROBES: [(&str, &[&str]); 2] = [
-    ("bwrap", &["--ro-bind", "/", "/", "--unshare-user", "--unshare-net", "--unshare-pid"]),
+    (
+        "bwrap",
+        &[
+            "--ro-bind",
+            "/",
+            "/",
+            "--dev",
+            "/dev",
+            "--unshare-user",
+            "--unshare-net",
+            "--unshare-pid",
+        ],
+    ),
     ("unshare", &["--user", "--map-root-user", "--net"]),
 ];
 
 impl Sandbox {
     /// If the sandbox is unavailable, returns the cause and a fix.
     pub fn problem(&self, path: Option<&OsStr>) -> Option<(String, &'static str)> {
-        let Sandbox::Bubblewrap(programs) = self else {
+        let Sandbox::Bubblewrap(programs, mounts) = self else {
             return Some((
                 "it needs a container".into(),
                 "use full access if the agent must run commands",
@@ -44,6 +60,7 @@ impl Sandbox {
             PROBES.iter().find_map(|(name, arguments)| Some((found(name)?, *arguments)))?;
         let why = match Command::new(probe)
             .args(arguments)
+            .args(*mounts)
             .args(["/bin/sh", "-c", ":"])
             .stdin(Stdio::null())
             .output()
@@ -52,6 +69,12 @@ impl Sandbox {
             Ok(output) => String::from_utf8_lossy(&output.stderr).trim().to_owned(),
             Err(error) => error.to_string(),
         };
-        Some((why, "allow unprivileged user namespaces on this machine"))
+        Some((why, REPAIR))
     }
+}
+
+/// The `PATH` in which a worker looks for the sandbox. It runs what it finds, so only a permitted task may choose it.
+pub(crate) fn probe_path(settings: &TaskSettings, is_permitted: bool) -> Option<OsString> {
+    let own = settings.env.get("PATH").or(settings.shell.get("PATH")).filter(|_| is_permitted);
+    own.map(Into::into).or_else(|| std::env::var_os("PATH"))
 }

@@ -8,10 +8,13 @@ use super::Agent;
 use super::event::{Cause, Event, Failure, shortened};
 use super::lines::{Lines, candidates, events};
 use super::reset::{JUST_OVER, UsageLimit, end_of_limit};
+use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::ending::Cost;
+use crate::domain::secret::masked;
 
 const MAX_ANSWER: usize = 1 << 20;
 const MAX_DENIED: usize = 20;
+const MAX_DENIED_COMMANDS: usize = 3;
 const MAX_SESSIONS: usize = 1000;
 /// How many plain lines are kept, and how much of each.
 const TAIL_LINES: usize = 40;
@@ -41,6 +44,10 @@ pub struct Summary {
     is_message_open: bool,
     answer: Option<String>,
     denied: Vec<String>,
+    /// The first few, each on one line.
+    pub(super) denied_commands: Vec<String>,
+    pub(crate) sandbox_fault: Option<String>,
+    pub(crate) has_run_command: bool,
     failure: Option<Failure>,
     quota: Option<UsageLimit>,
     has_ended: bool,
@@ -119,6 +126,12 @@ impl Summary {
                 self.is_message_open = true;
             }
             Event::Denied(tool) => self.deny(&tool),
+            Event::DeniedCommand(command) if self.denied_commands.len() < MAX_DENIED_COMMANDS => {
+                self.denied_commands
+                    .push(shortened(&masked(&command), 100).replace('\n', " ").replace('`', "'"));
+            }
+            Event::SandboxFailed(why) => self.sandbox_fault = Some(shortened(&why, 200)),
+            Event::Tool { name, .. } => self.has_run_command |= name == "Bash",
             Event::Denials(tools) => tools.iter().for_each(|tool| self.deny(tool)),
             Event::QuotaExhausted(until) => {
                 let of = self.agent.map_or("the provider", |agent| agent.title);
@@ -163,6 +176,11 @@ impl Summary {
     /// The final answer, cut after 1 MiB.
     pub fn answer(&self) -> Option<&str> {
         self.answer.as_deref()
+    }
+
+    /// The outcome that the answer names, and the rest of the answer.
+    pub(crate) fn declared(&self) -> Option<(AgentOutcome, String)> {
+        super::instruction::declared(self.answer().filter(|_| self.has_finished())?)
     }
 
     /// The tools that the agent was not permitted to use.

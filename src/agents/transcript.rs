@@ -95,7 +95,9 @@ impl Renderer {
                 self.text += &text;
             }
             Event::Tool { name, input } => self.print(&format!("● {name} {}", one_line(&input))),
-            Event::ToolFailed(why) => self.print(&format!("  {}", one_line(&why))),
+            Event::ToolFailed(why) | Event::SandboxFailed(why) => {
+                self.print(&format!("  {}", one_line(&why)))
+            }
             Event::Denied(tool) => self.print(&format!("  denied: {tool}")),
             Event::Notice(text) => self.print(&format!("! {}", one_line(&text))),
             Event::Error(failure) | Event::Failed(failure)

@@ -1,7 +1,10 @@
 //! Decides what becomes of a task whose agent has exited.
 
 use super::event::{Cause, Failure, shortened};
+use super::instruction::unknown_outcome;
+use super::sandbox::REPAIR;
 use super::{Agent, Summary};
+use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::ending::{Ending, Execution, storable};
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
@@ -31,14 +34,45 @@ pub(crate) struct Circumstances<'a> {
     pub spent: f64,
     pub denied_before: Vec<String>,
     pub leftovers: Option<String>,
+    /// Why the sandbox could not start.
+    pub sandbox_fault: Option<String>,
+    /// The outcome that the agent has named, and the rest of its answer.
+    pub declared: Option<(AgentOutcome, String)>,
 }
 
 impl Circumstances<'_> {
     /// `ending` follows from the exit code alone.
-    pub fn verdict(self, summary: &Summary, ending: Ending) -> Verdict {
+    pub fn verdict(mut self, summary: &Summary, ending: Ending) -> Verdict {
         if ![ReasonCode::COMPLETED, ReasonCode::EXIT_NONZERO].contains(&ending.reason.code) {
             return Verdict::Ended(ending);
         }
+        let Some((outcome, answer)) = self.declared.take() else {
+            return self.by_exit(summary, ending);
+        };
+        let declared = Declared { outcome, is_contract_met: ending.exit_code == 0 };
+        let mut verdict = match outcome.failure() {
+            Some((code, verb)) => {
+                let last = answer
+                    .rsplit("\n\n")
+                    .next()
+                    .filter(|last| !last.is_empty())
+                    .unwrap_or("(no message)");
+                let message =
+                    format!("{verb}: {}", last.split_whitespace().collect::<Vec<_>>().join(" "));
+                let check = (!declared.is_contract_met).then(|| summary.tail());
+                let detail: Vec<String> =
+                    check.into_iter().chain(self.attention(summary)).collect();
+                Verdict::Ended(Ending::awaiting_reply(code, &message, detail.join("\n").trim()))
+            }
+            None => self.by_exit(summary, ending),
+        };
+        if let Verdict::Ended(ending) = &mut verdict {
+            ending.reason.evidence_refs.extend(declared.evidence());
+        }
+        verdict
+    }
+
+    fn by_exit(self, summary: &Summary, ending: Ending) -> Verdict {
         // Codex can exit with 0 after a failed turn. The exit code of a script that calls an agent stands.
         if ending.exit_code == 0 && !(self.agent.is_some() && summary.has_failed()) {
             return Verdict::Ended(ending.needing_attention(self.attention(summary)));
@@ -113,9 +147,17 @@ impl Circumstances<'_> {
         let mut denied = self.denied_before;
         denied.retain(|tool| !summary.denied().contains(tool));
         denied.extend_from_slice(summary.denied());
+        if let Some(tool) = denied.iter_mut().find(|tool| *tool == "Bash") {
+            tool.extend(summary.denied_commands.iter().map(|command| format!(" `{command}`")));
+        }
+        let sandbox = self.sandbox_fault.map(|why| {
+            format!("the sandbox could not start, so commands failed ({why}); {REPAIR}")
+        });
         let denied = (!denied.is_empty()).then(|| format!("denied: {}", denied.join(", ")));
         let silent = (self.agent.is_some() && summary.is_cut_short())
             .then(|| "the agent reported no result".into());
-        [denied, silent, self.leftovers].into_iter().flatten()
+        let unknown = self.settings.access().and(summary.answer()).and_then(unknown_outcome);
+        let unknown = unknown.map(|outcome| format!("the agent's outcome is `{outcome}`"));
+        [unknown, sandbox, denied, silent, self.leftovers].into_iter().flatten()
     }
 }

@@ -4,6 +4,7 @@
 
 mod file;
 mod kinds;
+pub(crate) mod project;
 mod variables;
 
 use std::any::TypeId;

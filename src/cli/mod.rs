@@ -65,6 +65,7 @@ macro_rules! verbs {
 
 verbs! {
     Add(Box<add::Add>),
+    Init(commands::init::Init),
     Agent(Box<agent::Agent>),
     Reply(Box<agent::Reply>),
     Report(report::Report),
@@ -125,12 +126,13 @@ verbs! {
 impl Verb {
     /// Whether the verb opens no store, or reports a network file system in its own way.
     fn needs_no_warning(&self) -> bool {
-        use Verb::{Completions, Config, Demo, Doctor, Man, Park, Serve, Token, Worker};
+        use Verb::{Completions, Config, Demo, Doctor, Init, Man, Park, Serve, Token, Worker};
         matches!(
             self,
             Completions(_)
                 | Config(_)
                 | Demo(_)
+                | Init(_)
                 | Man(_)
                 | Park(_)
                 | Doctor(_)
@@ -248,6 +250,7 @@ async fn run(cli: Cli) -> Result<ExitCode, Failure> {
         Verb::Verify(verb) => return verb.run(store).await,
         Verb::Retry(verb) => return verb.run(store).await,
         Verb::Overview(verb) => verb.run(store).await,
+        Verb::Init(verb) => verb.run().await,
         Verb::Report(verb) => verb.run(store).await,
         Verb::Edit(verb) => verb.run(store).await,
         Verb::Parallel(verb) => verb.run(store).await,

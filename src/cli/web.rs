@@ -137,7 +137,8 @@ fn rules(agents: &ClientOptions) -> AgentRules {
         access: agents.client_access.iter().copied().max(),
         flags: agents.client_flags.clone(),
         check: agent_kinds::check,
-        sandbox_warning: agent_kinds::sandbox_warning,
+        network: agents.client_network,
+        warnings: agent_kinds::client_warnings,
     }
 }
 

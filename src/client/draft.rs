@@ -20,7 +20,8 @@ pub struct Draft {
 }
 
 impl Draft {
-    pub(super) fn of(task: NewTask) -> Draft {
+    #[doc(hidden)]
+    pub fn of(task: NewTask) -> Draft {
         Draft { stored: task.clone(), task, priority: None, is_rewritten: false }
     }
 

@@ -14,7 +14,7 @@ use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::ops::{
     Prune, Pruned, START, ended_tasks, resize_cache, restart_log, settled_notifications, store_id,
-    whole_history,
+    unanswered, whole_history,
 };
 use crate::store::{HistoryEntry, Mode, Store, StoreError};
 
@@ -73,7 +73,20 @@ impl Queue {
     ) -> Result<Pruned, Error> {
         let statuses = pruning.chosen()?;
         let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
-        self.with_large_cache(self.prune_ended(statuses, period, history)).await
+        let spared = self.spared(pruning).await?;
+        self.with_large_cache(self.prune_ended(statuses, period, &spared, history)).await
+    }
+
+    /// The tasks that a prune leaves because they wait for a reply. One that names statuses leaves none.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    #[doc(hidden)]
+    pub async fn spared(&self, pruning: &Pruning) -> Result<BTreeSet<String>, Error> {
+        Ok(match pruning.statuses.is_empty() {
+            true => self.read(unanswered()).await?.into_iter().collect(),
+            false => BTreeSet::new(),
+        })
     }
 
     /// Each transaction visits most pages of the indexes again, so they stay in memory until `work` is done.
@@ -92,6 +105,7 @@ impl Queue {
         &self,
         statuses: Vec<Status>,
         period: Range<f64>,
+        spared: &BTreeSet<String>,
         mut history: HistoryFate<'_>,
     ) -> Result<Pruned, Error> {
         let mut removed = Removed::default();
@@ -100,7 +114,8 @@ impl Queue {
             let ended = ended_tasks(statuses.clone(), period.clone(), false, after);
             let page = self.read(ended).await?;
             next = page.next;
-            task_ids.extend(page.rows.into_iter().map(|(_, id)| id));
+            task_ids
+                .extend(page.rows.into_iter().map(|(_, id)| id).filter(|id| !spared.contains(id)));
             if task_ids.len() >= WINDOW || next.is_none() {
                 let window = std::mem::take(&mut task_ids);
                 self.prune_window(window, &mut history, next.is_some(), &mut removed).await?;
@@ -286,13 +301,15 @@ impl Queue {
     ) -> Result<(), Error> {
         let statuses = pruning.chosen()?;
         let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
-        let mut next = Some(START);
+        let (mut next, spared) = (Some(START), self.spared(pruning).await?);
         while let Some(after) = next {
             let ended = ended_tasks(statuses.clone(), period.clone(), false, after);
             let page = self.read(ended).await?;
             let ids: Vec<String> = page.rows.into_iter().map(|(_, id)| id).collect();
             let held = self.held(ids.clone()).await?;
-            ids.into_iter().filter(|id| !held.contains_key(id)).for_each(&mut each);
+            ids.into_iter()
+                .filter(|id| !held.contains_key(id) && !spared.contains(id))
+                .for_each(&mut each);
             next = page.next;
         }
         Ok(())

@@ -2,14 +2,16 @@
 
 use super::copy::copy_of;
 use super::environment::{Queued, Renewed};
-use super::{NewTask, Queue};
+use super::{Draft, NewTask, Queue, RetryOptions, Selection};
 use crate::domain::contract::Contract;
 use crate::domain::json::Value;
 use crate::domain::redrive::NewTry;
+use crate::domain::status::Status;
 use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
+use crate::report::phrases::plural;
 use crate::store::Run;
-use crate::store::ops::{AgentResult, agent_result, find_conversation};
+use crate::store::ops::{AgentResult, agent_result, find_conversation, find_key, find_task};
 
 impl Queue {
     /// Returns the answer, the session, the cost and the denied tools of a coding agent's task.
@@ -78,5 +80,53 @@ impl Queue {
         let mut renewed = Renewed::default();
         self.renew(&mut task.settings, caller, &mut renewed)?;
         self.queued(self.submit(task).await, renewed).await
+    }
+
+    /// As [`Queue::submit_reply`]. The answer to a question, a block or a failed check is also a retry of `to`: it takes that task's place in a
+    /// batch, and brings back its dependents.
+    ///
+    /// # Errors
+    /// As [`Queue::submit`].
+    #[doc(hidden)]
+    pub async fn submit_reply_to(
+        &self,
+        to: &Run,
+        mut task: NewTask,
+        new: &NewTry,
+        caller: Option<&Variables>,
+    ) -> Result<Queued, Error> {
+        let Some(asking) = self.asking(to, new.key.as_ref()).await? else {
+            return self.submit_reply(task, caller).await;
+        };
+        let mut draft = Draft::of(self.stored_task(&asking).await?);
+        task.settings.batch.clone_from(&draft.task.settings.batch);
+        task.app.required_capabilities.clone_from(&draft.task.app.required_capabilities);
+        draft.task = task;
+        let options =
+            RetryOptions { caller: caller.cloned(), replacement: Some(draft), ..new.into() };
+        let mut report = self.retry_many(&Selection::of([&asking.id]), &options).await?;
+        if let count @ 1.. = report.dependents.len() {
+            report.warnings.push(format!("{} queued again", plural(count, "dependent task")));
+        }
+        report.into_queued(&asking.id)
+    }
+
+    /// The task whose place a reply takes.
+    async fn asking(&self, to: &Run, key: Option<&String>) -> Result<Option<Run>, Error> {
+        // When the call is repeated, the name means the reply itself.
+        if let Some(key) = key
+            && let Some((_, id)) = self.read(find_key(key.clone())).await?
+        {
+            let parent = self.read(find_task(id)).await?.and_then(|reply| reply.chain_parent_id);
+            return self.read(find_task(parent.unwrap_or_default())).await;
+        }
+        // An answer that did not complete still holds up the same dependents.
+        let is_failed_answer = to.chain_parent_id.is_some()
+            && to.has_ended()
+            && to.state() != Some(Status::Completed)
+            && self.stored_task(to).await?.settings.reply_to().is_some();
+        let is_open = (to.needs_reply() || to.has_failed_check() || is_failed_answer)
+            && !self.has_been_retried(&to.id).await?;
+        Ok(is_open.then(|| to.clone()))
     }
 }

@@ -231,6 +231,9 @@ impl Queue {
             let mut facts = facts.remove(&task.id).unwrap_or_default();
             let mask =
                 Mask { webhook: facts.settings.notify.as_ref().map(|notify| notify.to.clone()) };
+            if task.needs_reply() {
+                facts.answer = self.agent_result(&task.id).await?.answer;
+            }
             facts.answer = facts.answer.map(|answer| mask.text(&answer));
             let task = ReportedTask {
                 name: labels.0.get(&task.id).and_then(|summary| summary.name.clone()),
@@ -245,6 +248,7 @@ impl Queue {
                 List::Of(_) => report.done.push(task),
             }
         }
+        report.attention.sort_by_key(|task| !task.needs_reply());
         Ok(())
     }
 }

@@ -18,12 +18,12 @@ pub mod why;
 pub use leases::{adoption, clocks, kept_lease, kill_deadline, lease, restart};
 pub use notifications::{dispatch, notification};
 pub use scheduling::{claim_plan, cron, gpus, limit, missed, pause, ready, retry, schedule};
-pub(crate) use tasks::options;
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,
     json_schema, kinds, paths, payload, programs, pruning, reason, redrive, run, settings, spec,
     status, submitter, task, transition, workflow, worktree,
 };
+pub(crate) use tasks::{agent_outcome, network, options};
 pub(crate) use text::quote::quoted;
 pub use text::{bashism, decode, harmless, json, nearest, notation, secret};
 pub(crate) use text::{excerpt, stored_names, timestamp};

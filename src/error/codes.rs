@@ -32,6 +32,10 @@ pub const ERROR_CODES: &[(&str, &str)] = &[
     ("lease_time_not_finite", "A lease time is NaN or infinite."),
     ("method", "The route does not support this HTTP method."),
     (
+        "network_not_allowed",
+        "The operator does not allow network access for the agents of clients.",
+    ),
+    (
         "never_starts",
         "No worker could start the task, for example because an argument is too long.",
     ),

@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::{LaunchFailure, Orders, TaskStart};
+use crate::agents::{Surroundings, probe_path};
+use crate::domain::agent_options::Access;
 use crate::domain::allow::AllowList;
 use crate::domain::contract::Contract;
 use crate::domain::ending::{EndedBy, ExecuteError};
@@ -24,7 +26,7 @@ use crate::process::{Inherit, ProbeError, Probes, TaskCommand, TaskIdentity};
 use crate::runner::script::{needs_runner, runner_command, two_inputs};
 use crate::store::StoreUrl;
 use crate::studio::RecordedCommand;
-use crate::worktree::is_repository_variable;
+use crate::worktree::{data_directory, is_repository_variable};
 
 /// What a worker needs to turn tasks into commands.
 #[derive(Debug, Clone)]
@@ -171,6 +173,42 @@ impl Commands {
         words
     }
 
+    /// Finds out what the flags of an agent with an access level depend on.
+    fn surroundings(&self, start: &TaskStart) -> Option<Surroundings> {
+        let TaskStart { task, settings, .. } = start;
+        let access = settings.access()?;
+        let agent = self.settings.adapters.agent_of(&task.action_kind, &task.action_args)?;
+        let saved = settings
+            .snapshot
+            .as_ref()
+            .filter(|_| self.is_private)
+            .and_then(|path| Environment::load(path).ok());
+        let variable = |name: &str| {
+            let own = settings.env.get(name).or(settings.shell.get(name)).map(Into::into);
+            own.or_else(|| Some(saved.as_ref()?.get(name)?.into()))
+                .or_else(|| std::env::var_os(name))
+        };
+        let mut here = Surroundings::new(start.program_directory(), &variable);
+        let path = probe_path(settings, self.is_permitted(settings));
+        here.has_sandbox =
+            access == Access::Edit && agent.sandbox_problem(path.as_deref()).is_none();
+        if let Some(tree) = start.worktree.as_ref().filter(|_| !settings.options().no_prepare) {
+            // From a package of a workspace, tools write to the root.
+            let is_below = access == Access::Edit
+                && settings.cwd.as_ref().is_some_and(|cwd| tree.path != Path::new(cwd));
+            here.directories.extend(
+                is_below.then(|| tree.path.clone()).into_iter().chain([data_directory(&tree.path)]),
+            );
+        }
+        // The slots have the guardians' tokens, and Studio's journal has environments.
+        let slots = self.slot.as_deref().and_then(Path::parent);
+        here.secrets.extend(slots.map(Into::into).into_iter().chain(self.journal.clone()));
+        let state_dir = slots.and_then(Path::parent);
+        here.hide(state_dir, self.runner_store.as_ref(), settings);
+        here.scripts = state_dir.filter(|_| variable("CLAUDE_ENV_FILE").is_none()).map(Into::into);
+        Some(here)
+    }
+
     /// Reads the command of a task that Studio has queued.
     fn recorded(&self, settings: &TaskSettings) -> Result<Option<RecordedCommand>, LaunchFailure> {
         let Some(run) = &settings.studio else { return Ok(None) };
@@ -233,6 +271,9 @@ impl Commands {
         // A task that names its own store must not write to this one.
         if start.settings.env.keys().any(|name| is_state_url(name.as_ref())) {
             start.invocation = None;
+        }
+        if let Some(surroundings) = self.surroundings(start) {
+            start.briefing.surroundings = surroundings;
         }
         let attempt = self.attempt_words(start);
         if let Some(retry) = &start.settings.retry_command {

@@ -20,6 +20,7 @@ use crate::domain::kinds::name_problem;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::error::InvalidArgument;
+use crate::process::TempFile;
 
 /// Runs tasks of one kind inside the worker's process.
 ///
@@ -269,6 +270,24 @@ impl Adapters {
                 );
                 Err(failure("NoProgram", &why))
             }
+        })
+    }
+
+    /// Moves an agent's merged settings from its arguments into a file, if some came from one. Other users can see arguments.
+    pub(crate) fn settings_file(
+        &self,
+        kind: &str,
+        argv: &mut [OsString],
+        attempt: &AttemptWords,
+    ) -> Option<TempFile> {
+        let RunMethod::Template(words) = self.methods.get(kind)? else { return None };
+        let agent = self.agent_of(kind, &Map::new())?;
+        let flag =
+            agent.settings_flag.filter(|_| agent.has_settings_file(words, &attempt.briefing))?;
+        let argv_index = argv.iter().position(|argument| argument == flag)? + 1;
+        Some(TempFile {
+            argv_index,
+            contents: std::mem::take(argv.get_mut(argv_index)?).into_encoded_bytes(),
         })
     }
 

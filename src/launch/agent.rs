@@ -37,7 +37,9 @@ pub(super) fn agent_command(
     }
     let retry = retry.filter(|retry| attempt.can_go_on(retry));
     let prompt = prompt.map(|prompt| briefing.prompt(prompt, retry.is_some()));
-    let [head, flags, mut tail] = agent.with_flags(retry.as_deref().unwrap_or(first), briefing);
+    let command = retry.as_deref().unwrap_or(first);
+    let prompt = prompt.map(|prompt| agent.instructed(prompt, command, briefing));
+    let [head, flags, mut tail] = agent.with_flags(command, briefing)?;
     let mut stdin = None;
     match prompt {
         Some(prompt) if prompt.len() > MAX_PROMPT_ARGUMENT => {

@@ -176,9 +176,10 @@ pub(crate) fn program_for(
     settings: &LaunchSettings,
 ) -> Result<TaskCommand, ExecuteError> {
     if let Some(command) = settings.adapters.command_of(kind, args, &settings.attempt) {
-        let (argv, stdin) = command?;
+        let (mut argv, stdin) = command?;
+        let temp_file = settings.adapters.settings_file(kind, &mut argv, &settings.attempt);
         let env = settings.env.iter().filter(|(name, _)| !is_state_url(name)).cloned().collect();
-        return Ok(TaskCommand { argv, stdin, env, ..TaskCommand::default() });
+        return Ok(TaskCommand { argv, stdin, env, temp_file, ..TaskCommand::default() });
     }
     if settings.run_permitted && kind == COMMAND {
         let command = permitted_command(args);

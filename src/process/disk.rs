@@ -32,6 +32,11 @@ pub(crate) fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     }
 }
 
+/// Writes everything to the disk that is pending on the file system of `path`.
+pub(crate) fn sync_file_system(path: &Path) -> io::Result<()> {
+    Ok(rustix::fs::syncfs(File::open(path)?)?)
+}
+
 /// Whether the disk has no room for the 32 KiB that each open database needs.
 pub(crate) fn is_full(path: &Path) -> bool {
     statvfs(path).is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) < 32 << 10)

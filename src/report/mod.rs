@@ -45,7 +45,7 @@ pub struct Report {
     pub counts: ReportCounts,
     /// The cost of all attempts that ended in the period, including those of retried and removed tasks.
     pub cost: ReportCost,
-    /// Tasks that failed, timed out, expired, lost a dependency, or completed with a warning. Oldest first.
+    /// Tasks that failed, timed out, expired, lost a dependency, or completed with a warning. Those that need a reply come first, then the oldest.
     pub attention: Vec<ReportedTask>,
     /// Waiting tasks that no worker can start.
     pub blocked: Vec<BlockedTasks>,

@@ -48,7 +48,7 @@ pub fn outcome_of(task: &Run) -> Option<String> {
 
 fn unmasked_outcome(task: &Run) -> Option<String> {
     let detail = task.error_detail.as_deref().unwrap_or_default();
-    if let Some(why) = start_failure(detail) {
+    if let Some(why) = start_failure(detail).filter(|_| !task.needs_reply()) {
         return Some(why);
     }
     // Standard error comes first, and says more about a failure.
@@ -102,6 +102,6 @@ pub fn grouped(number: i64) -> String {
 }
 
 /// A number with its noun: `1 task`, `2 tasks`.
-pub(super) fn plural(count: usize, noun: &str) -> String {
+pub(crate) fn plural(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

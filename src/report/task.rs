@@ -6,6 +6,8 @@ use serde::Serialize;
 use super::ReportCost;
 use super::phrases::{attention_of, command_of, outcome_of};
 use crate::agents::compat::said;
+use crate::domain::agent_outcome::AgentOutcome;
+use crate::domain::contract::UNSTARTED_CHECK;
 use crate::domain::ending::UNMET;
 use crate::domain::harmless::{Terminal, cut, last_redraw};
 use crate::domain::status::Status;
@@ -51,7 +53,9 @@ pub struct ReportedTask {
     pub output: Vec<String>,
     /// The result of its completion check. Absent if it has none, or never got there.
     pub check: Option<CheckResult>,
-    /// The final answer of a coding agent. It ends with `…` after 4000 characters.
+    /// What a coding agent has said of its own work.
+    pub agent_outcome: Option<AgentOutcome>,
+    /// The final answer of a coding agent. It ends with `…` after 4000 characters, unless it needs a reply.
     pub answer: Option<String>,
     /// The tools that the agent was not permitted to use.
     pub denied_tools: Vec<String>,
@@ -117,8 +121,8 @@ impl ReportedTask {
         let of_check = output.last().filter(|_| facts.answer.is_some());
         let attempts = u32::try_from(task.lease_attempts).unwrap_or(0);
         let answer = facts.answer.map(|answer| match answer.char_indices().nth(MAX_ANSWER_CHARS) {
-            Some((end, _)) => format!("{}…", &answer[..end]),
-            None => answer,
+            Some((end, _)) if !task.needs_reply() => format!("{}…", &answer[..end]),
+            _ => answer,
         });
         ReportedTask {
             id: task.id.clone(),
@@ -130,10 +134,16 @@ impl ReportedTask {
             seconds: facts.seconds,
             attempts,
             reason: reason_of(task, unmet, of_check).map(|reason| cut(&reason, MAX_LINE)),
-            check: match unmet {
-                Some(_) => Some(CheckResult::Failed),
-                None => (is_completed && has_check).then_some(CheckResult::Passed),
+            check: match (unmet, task.declared().filter(|_| task.needs_reply())) {
+                (Some(_), _) => Some(CheckResult::Failed),
+                (_, Some(asked)) if !asked.is_contract_met => {
+                    has_check.then_some(CheckResult::Failed)
+                }
+                (_, asked) => {
+                    ((is_completed || asked.is_some()) && has_check).then_some(CheckResult::Passed)
+                }
             },
+            agent_outcome: task.agent_outcome(),
             output,
             answer,
             denied_tools: facts.denied,
@@ -150,12 +160,15 @@ fn reason_of(task: &Run, unmet: Option<&str>, check_line: Option<&String>) -> Op
     };
     if let Some(problem) = unmet {
         // The last line of a check says more than its exit code.
-        let line = check_line.filter(|_| problem.contains(" ended with exit code "));
+        let line = check_line.filter(|_| {
+            problem.contains(" ended with exit code ") && !problem.ends_with(UNSTARTED_CHECK)
+        });
         let why = line.map_or(problem.trim_start_matches("the check "), |line| line.trim());
         return Some(format!("check failed{attempts}: {why}"));
     }
     let status = match task.state()? {
         Status::Completed => return attention_of(task).map(str::to_owned),
+        Status::Failed if task.needs_reply() => return task.status_reason_summary.clone(),
         Status::Failed => "failed",
         Status::TimedOut => "timed out",
         _ => task.status.as_str(),

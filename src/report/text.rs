@@ -4,6 +4,7 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::batch::BatchSection;
 use super::{NoticeSubject, Report, ReportedBatch, ReportedTask};
+use crate::domain::describe::quoted;
 use crate::domain::harmless::{Terminal, cut, harmless};
 
 const GAP: &str = "  ";
@@ -76,6 +77,8 @@ enum Detail {
     Command(String),
     Output(String),
     Answer(String),
+    /// A line that is wrapped, and never cut.
+    Whole(String),
 }
 
 impl Row {
@@ -110,6 +113,7 @@ impl Row {
             "completed" if task.reason.is_none() => ("✓", Tone::Good),
             "completed" => ("!", Tone::Warning),
             "cancelled" | "skipped" => ("–", Tone::Faint),
+            _ if task.needs_reply() => ("?", Tone::Warning),
             _ => ("✗", Tone::Bad),
         };
         let mut row = match (task.problem(), task.facts()) {
@@ -140,7 +144,15 @@ impl Row {
             .extend(task.unnamed_command().map(|command| Detail::Command(one_line(command))));
         row.details
             .extend(output.iter().map(|line| Detail::Output(harmless(&line.replace('\t', GAP)))));
-        row.details.extend(task.answer.as_deref().map(|answer| Detail::Answer(one_line(answer))));
+        if task.needs_reply() {
+            let lines = task.answer.iter().flat_map(|answer| answer.lines());
+            row.details.splice(..0, lines.map(|line| Detail::Whole(one_line(line))));
+            let name = quoted(task.label.rsplit(' ').next().unwrap_or_default());
+            row.details.push(Detail::Command(harmless(&format!("leasehold reply {name} TEXT"))));
+        } else {
+            row.details
+                .extend(task.answer.as_deref().map(|answer| Detail::Answer(one_line(answer))));
+        }
         row
     }
 }
@@ -156,7 +168,10 @@ impl Report {
             let batches = self.batches_in(section).map(|batch| Row::of_batch(batch, section));
             batches.chain(others).collect::<Vec<_>>()
         };
-        let mut attention = with_batches(BatchSection::Attention, rows(&self.attention));
+        let (questions, others) =
+            self.attention.split_at(self.attention.partition_point(ReportedTask::needs_reply));
+        let mut attention = rows(questions);
+        attention.extend(with_batches(BatchSection::Attention, rows(others)));
         attention.extend(
             self.notices()
                 .iter()
@@ -274,6 +289,7 @@ impl Layout<'_> {
             Detail::Command(command) => faint(format!("$ {command}")),
             Detail::Output(line) => faint(format!("│ {line}")),
             Detail::Answer(answer) => shortened(answer, room),
+            Detail::Whole(line) => wrapped(line, room),
         }
     }
 }

@@ -6,6 +6,7 @@ use super::{
     CheckResult, ClosedLimit, KeptWorktree, Report, ReportCost, ReportedBranch, ReportedTask,
     RunningTask, WaitingTasks,
 };
+use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::describe::quoted;
 use crate::domain::missed::MissedCause;
 use crate::domain::notation::{length_in_words, size_in_words};
@@ -200,8 +201,16 @@ impl ReportedBranch {
 }
 
 impl ReportedTask {
-    /// The reason, and the denied tools of a task that has other trouble too.
+    /// Whether its agent has asked a question, or is blocked.
+    pub fn needs_reply(&self) -> bool {
+        self.agent_outcome.is_some_and(AgentOutcome::needs_reply)
+    }
+
+    /// The reason, and the denied tools of a task that has other trouble too. A question is left to the answer.
     pub fn problem(&self) -> Option<String> {
+        if let Some((_, verb)) = self.agent_outcome.and_then(AgentOutcome::failure) {
+            return Some(verb.into());
+        }
         let (reason, denied) = (self.reason.as_ref()?, self.denied_tools.join(", "));
         Some(match denied.is_empty() || self.status == "completed" {
             true => reason.clone(),
@@ -213,8 +222,9 @@ impl ReportedTask {
     pub fn facts(&self) -> [String; 3] {
         let notes = [
             (self.reply_to.is_some(), "reply"),
-            (self.retry_of.is_some(), "retry"),
+            (self.retry_of.is_some() && self.reply_to.is_none(), "retry"),
             (self.check == Some(CheckResult::Passed), "check passed"),
+            (self.check == Some(CheckResult::Failed) && self.needs_reply(), "check failed"),
         ];
         let notes: Vec<&str> =
             notes.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect();

@@ -17,7 +17,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use crate::clock::{Clock, SystemClock};
-use crate::domain::contract::{CHECK, Contract, ExpectedFile, leftovers_in_words};
+use crate::domain::contract::{CANNOT_RUN, CHECK, Contract, ExpectedFile, leftovers_in_words};
 use crate::domain::json_schema::LONGEST_JSON;
 use crate::domain::run::Attempt;
 use crate::domain::workflow::{self, BegunStep};
@@ -25,6 +25,7 @@ use crate::guardian::{TASK_DIR, TaskDir};
 use crate::process::{End, SpawnError, TaskCommand, sys};
 use crate::store::ops::{StepRecord, StoreSteps, list_steps};
 use crate::store::{Store, StoreError};
+use crate::worktree::{Project, Role};
 use process::{Limits, RunnerProcess, StepEnd, StepResult};
 use script::{Script, ScriptStep};
 
@@ -61,12 +62,22 @@ pub(crate) fn run() -> ! {
     }
     let store = Store::known(script.store());
     let steps = std::mem::take(&mut script.steps);
-    let mut runner =
-        Runner { process, script, input, inherited, store, is_silence_reported: false };
+    let mut runner = Runner {
+        process,
+        script,
+        input,
+        inherited,
+        store,
+        project: None,
+        is_silence_reported: false,
+    };
     let until = runner.script.timeout.map(|timeout| Instant::now() + timeout);
-    let result = runner.enter_worktree(until).and_then(|_locked| {
+    let result = runner.enter_worktree(until).and_then(|mut locked| {
         let outcome = runner.run_steps(&steps, until)?;
-        runner.check(&outcome)
+        match &mut locked {
+            Some((tree, wanted)) => runner.check_in_tree(tree, wanted, &outcome),
+            None => runner.check(&outcome),
+        }
     });
     let end = result.err().unwrap_or(End::Exited(0));
     runner.process.leave_as(end)
@@ -95,6 +106,8 @@ struct Runner {
     input: Option<Vec<u8>>,
     inherited: Vec<(OsString, OsString)>,
     store: Store,
+    /// Absent without a prepared worktree.
+    project: Option<Project>,
     /// Whether the standard error already says that the store does not answer.
     is_silence_reported: bool,
 }
@@ -128,7 +141,11 @@ impl Runner {
                 self.store_steps(std::mem::take(&mut done))?;
             }
             let input = self.input.as_deref();
-            let command = self.script.command(index, &step.command, &self.inherited, input);
+            let mut command = self.command(Role::Task, index, &step.command, input);
+            if let Some(project) = self.project.as_ref().filter(|_| step.is_agent) {
+                // An agent can write to the tree's environment, and must not replace itself there.
+                command.executable = project.users_program(command.program());
+            }
             let result = self.run_step(&command, step.is_command(), until)?;
             let end = match result.end {
                 StepEnd::Exited(end) => end,
@@ -202,6 +219,11 @@ impl Runner {
     ) -> Result<StepResult, SpawnError> {
         if let Some(check) = &self.script.paths {
             check.pin(&mut command)?;
+            if let Some(project) = &self.project {
+                let allowed =
+                    command.executable.take().or_else(|| project.users_program(command.program()));
+                command.executable = allowed.map(|program| project.installed_program(program));
+            }
         }
         self.process.run(&command, limits)
     }
@@ -239,27 +261,27 @@ impl Runner {
         let (Some(check), Some(command)) = (&contract.check, &self.script.check) else {
             return Ok(None);
         };
-        let program = check.program();
-        let command = self.script.command(0, command, &self.inherited, None);
+        let name = check.name();
+        let command = self.command(Role::Check, 0, command, None);
         let until = Instant::now() + Duration::from_secs_f64(check.timeout);
         let limits = self.limits(Some(until), 0);
         let end = match self.run_allowed(command, &limits) {
             Ok(result) => result.end,
             Err(error) => {
-                return Ok(Some(format!("the check {program:?} cannot be run: {error}")));
+                return Ok(Some(format!("the check {name} {CANNOT_RUN}: {error}")));
             }
         };
         let why = match end {
             StepEnd::Exited(End::Exited(0)) => return Ok(None),
             StepEnd::Exited(end) => match end.code() {
-                signal @ ..0 => format!("the check {program:?} was killed by signal {}", -signal),
-                code => format!("the check {program:?} ended with exit code {code}"),
+                signal @ ..0 => format!("the check {name} was killed by signal {}", -signal),
+                code => format!("the check {name} ended with exit code {code}"),
             },
             StepEnd::TooLong(_) => {
                 let seconds = check.timeout;
-                format!("the check {program:?} took longer than its {seconds} s and was stopped")
+                format!("the check {name} took longer than its {seconds} s and was stopped")
             }
-            StepEnd::Unkillable => format!("processes of the check {program:?} cannot be killed"),
+            StepEnd::Unkillable => format!("processes of the check {name} cannot be killed"),
             StepEnd::Stopped(end) => return Err(end),
         };
         Ok(Some(why))

@@ -8,8 +8,10 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::domain::agent_options::Access;
 use crate::domain::contract::{Contract, command_arguments};
 use crate::domain::ending::ExecuteError;
+use crate::domain::network::Network;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::{TaskLimits, TaskSettings};
 use crate::domain::task::{COMMAND, WORKFLOW};
@@ -20,6 +22,7 @@ use crate::launch::{Invocation, LaunchSettings, TaskStart};
 use crate::process::{TaskCommand, TaskIdentity, connection_variables};
 use crate::store::StoreUrl;
 use crate::store::ops::StepRecord;
+use crate::worktree::Needs;
 
 /// The hidden command-line verb of a runner.
 pub(crate) const VERB: &str = "__runner";
@@ -58,8 +61,14 @@ pub(crate) struct Script {
 pub(crate) struct ScriptTree {
     pub path: PathBuf,
     pub setup: Option<TaskCommand>,
-    /// Whether the task's environment may choose git's configuration.
-    pub is_trusted: bool,
+    /// Whether it gets the checkout's dependencies.
+    pub is_prepared: bool,
+    pub is_agent: bool,
+    /// Whether that agent was queued to change files.
+    pub is_editing: bool,
+    /// Whether the work that is already on its branch may be enough.
+    pub is_recheck: bool,
+    pub needs: Needs,
 }
 
 /// One program to run.
@@ -67,6 +76,7 @@ pub(crate) struct ScriptTree {
 pub(crate) struct ScriptStep {
     name: Option<String>,
     kind: String,
+    pub is_agent: bool,
     pub command: TaskCommand,
 }
 
@@ -102,7 +112,12 @@ pub(crate) fn runner_command(
             if command.stdin.is_some() && start.stdin.is_some() {
                 return Err(two_inputs(kind));
             }
-            vec![ScriptStep { name: None, kind: kind.clone(), command }]
+            vec![ScriptStep {
+                name: None,
+                kind: kind.clone(),
+                is_agent: launch.adapters.is_agent(kind),
+                command,
+            }]
         }
     };
     let contract = settings.contract.as_ref();
@@ -110,11 +125,21 @@ pub(crate) fn runner_command(
     let check = check.map(|check| program_for(COMMAND, &check.as_command(), None, launch));
     let setup =
         settings.setup().map(|argv| program_for(COMMAND, &command_arguments(argv), None, launch));
-    let setup = setup.transpose()?;
+    let (setup, options) = (setup.transpose()?, settings.options());
     let worktree = start.worktree.as_ref().map(|tree| ScriptTree {
         path: tree.path.clone(),
         setup,
-        is_trusted: launch.run_permitted,
+        is_prepared: !options.no_prepare,
+        is_agent: launch.adapters.agent_of(&task.action_kind, &task.action_args).is_some(),
+        is_editing: settings.access() >= Some(Access::Edit),
+        is_recheck: start.briefing.follows_failed_check,
+        needs: Needs {
+            is_trusted: launch.run_permitted,
+            is_sandboxed: settings.access() == Some(Access::Edit),
+            has_network: settings.network() != Network::Off,
+            commands: settings.tree_commands(),
+            explicit: settings.env.keys().cloned().collect(),
+        },
     });
     let script = Script {
         version: VERSION.into(),
@@ -160,7 +185,8 @@ fn workflow_steps(
             let place = Place { step: workflow::number(index), of: None, name };
             ExecuteError { message: format!("{place}: {}", error.message), kind: error.kind }
         })?;
-        Ok(ScriptStep { name: step.name, kind: step.kind, command })
+        let is_agent = launch.adapters.is_agent(&step.kind);
+        Ok(ScriptStep { name: step.name, kind: step.kind, is_agent, command })
     };
     plan.into_iter().enumerate().map(step).collect()
 }

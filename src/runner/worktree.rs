@@ -1,12 +1,13 @@
-//! Prepares the git worktree of a task before its first step.
+//! Prepares the git worktree of a task before its first step, and inspects it after the last.
 
 use std::time::Instant;
 
 use super::process::{Limits, StepEnd};
 use super::script::ScriptTree;
-use super::{FAILED, Runner, STOPPED, say};
+use super::{FAILED, Runner, STOPPED, StepsOutcome, say};
+use crate::domain::contract::command_line;
 use crate::process::{End, TaskCommand};
-use crate::worktree::Tree;
+use crate::worktree::{Role, Tree, WorktreeError};
 
 /// Why a tree is not ready.
 enum Unready {
@@ -16,7 +17,10 @@ enum Unready {
 
 impl Runner {
     /// Returns the locked tree, if the task has one. Nobody commits or removes it until the runner exits.
-    pub(super) fn enter_worktree(&mut self, until: Option<Instant>) -> Result<Option<Tree>, End> {
+    pub(super) fn enter_worktree(
+        &mut self,
+        until: Option<Instant>,
+    ) -> Result<Option<(Tree, ScriptTree)>, End> {
         let Some(wanted) = self.script.worktree.take() else { return Ok(None) };
         let is_ours = |tree: &Tree| {
             tree.record.task_id == self.script.task_id && tree.record.attempt == self.script.attempt
@@ -32,7 +36,7 @@ impl Runner {
         };
         match self.prepare_tree(&mut tree, &wanted, until) {
             Ok(()) if self.process.is_stopped() => Err(STOPPED),
-            Ok(()) => Ok(Some(tree)),
+            Ok(()) => Ok(Some((tree, wanted))),
             Err(Unready::Stopped(end)) => Err(end),
             Err(Unready::Failed(problem)) => {
                 say(&problem);
@@ -49,19 +53,95 @@ impl Runner {
         wanted: &ScriptTree,
         until: Option<Instant>,
     ) -> Result<(), Unready> {
-        if tree.is_ready() {
-            return Ok(());
-        }
         let failed = |error| Unready::Failed(format!("cannot check out the worktree: {error}"));
-        tree.populate(wanted.is_trusted).map_err(failed)?;
-        if let Some(setup) = &wanted.setup {
-            self.run_setup(setup, until)?;
+        let unprepared = |error| {
+            Unready::Failed(format!(
+                "cannot prepare the worktree: {error}; --no-prepare skips that"
+            ))
+        };
+        let (is_new, setup) =
+            (!tree.is_ready(), wanted.setup.as_ref().map(line_of).unwrap_or_default());
+        if is_new {
+            tree.populate(wanted.needs.is_trusted).map_err(failed)?;
         }
-        tree.mark_ready().map_err(failed)
+        if wanted.is_prepared {
+            let project =
+                tree.project(self.inherited.iter().cloned().collect(), wanted.needs.clone());
+            let project = self.project.insert(project.map_err(unprepared)?);
+            if is_new {
+                tree.furnish(project, wanted.is_agent).map_err(unprepared)?;
+            }
+        }
+        let needs_setup = tree.needs_setup(&setup);
+        if let Some(command) = wanted.setup.as_ref().filter(|_| needs_setup) {
+            self.provide(tree, Some(&setup)).map_err(unprepared)?;
+            self.run_setup(command, until)?;
+        }
+        self.provide(tree, None).map_err(unprepared)?;
+        if needs_setup {
+            tree.mark_ready(&setup).map_err(failed)?;
+        }
+        if wanted.is_editing { tree.begin_editing().map_err(failed) } else { Ok(()) }
+    }
+
+    fn provide(&mut self, tree: &mut Tree, setup: Option<&str>) -> Result<(), WorktreeError> {
+        self.project.as_mut().map_or(Ok(()), |project| tree.provide(project, setup))
+    }
+
+    /// Completes a command, with the environment that it has in the tree.
+    pub(super) fn command(
+        &self,
+        role: Role,
+        index: usize,
+        step: &TaskCommand,
+        input: Option<&[u8]>,
+    ) -> TaskCommand {
+        let redirected = self
+            .project
+            .as_ref()
+            .map(|project| Vec::from_iter(project.variables(role, &line_of(step))));
+        self.script.command(index, step, redirected.as_ref().unwrap_or(&self.inherited), input)
+    }
+
+    /// Checks the contract, and notes in the tree's record what needs attention.
+    pub(super) fn check_in_tree(
+        &mut self,
+        tree: &mut Tree,
+        wanted: &ScriptTree,
+        outcome: &StepsOutcome,
+    ) -> Result<(), End> {
+        let check = self.script.check.as_ref().map(line_of);
+        if check.is_none() && !wanted.is_editing || !tree.is_ready() {
+            return self.check(outcome);
+        }
+        let inspection = self.provide(tree, None).and_then(|()| {
+            let inspection = tree.inspect(self.project.as_ref().filter(|_| check.is_some()))?;
+            if wanted.is_editing {
+                tree.review(&inspection, check.as_deref(), wanted.is_recheck)?;
+            }
+            Ok(inspection)
+        });
+        let result = self.check(outcome);
+        let doubts = inspection.and_then(|inspection| match &check {
+            Some(check) => {
+                tree.after_check(inspection, self.project.as_ref(), check, wanted.is_agent)
+            }
+            None => Ok(Vec::new()),
+        });
+        match doubts {
+            // After a failed check, the agent and the user get the end of this output.
+            Ok(doubts) => doubts.iter().for_each(|doubt| say(doubt)),
+            Err(error) => {
+                let warning = format!("its worktree could not be inspected: {error}");
+                say(&warning);
+                tree.warn(vec![warning]).map_err(|_| FAILED)?;
+            }
+        }
+        result
     }
 
     fn run_setup(&mut self, setup: &TaskCommand, until: Option<Instant>) -> Result<(), Unready> {
-        let command = self.script.command(0, setup, &self.inherited, None);
+        let command = self.command(Role::Setup, 0, setup, None);
         // The standard output belongs to the task. Programs parse it.
         let limits = Limits { is_stdout_diverted: true, ..self.limits(until, 0) };
         let why = match self.run_allowed(command, &limits).map(|result| result.end) {
@@ -77,4 +157,10 @@ impl Runner {
         };
         Err(Unready::Failed(format!("the setup command {why}")))
     }
+}
+
+fn line_of(command: &TaskCommand) -> String {
+    command_line(
+        &command.argv.iter().map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>(),
+    )
 }

@@ -15,6 +15,7 @@ use leasehold::domain::worktree::Worktree;
 use leasehold::store::{
     EndedAttempt, Event as StoredEvent, HistoryEntry, Run, Schedule as StoredSchedule,
 };
+use leasehold::types::AgentOutcome;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Serialize, Serializer};
 
@@ -98,8 +99,10 @@ pub(crate) struct Task {
     pub seconds: Option<f64>,
     /// The task that this one is a retry of.
     pub retry_of: Option<String>,
-    /// Whether it has completed, but tools were denied or leftover processes were killed. `reason` says which.
+    /// Whether it has completed, but with a warning, such as a denied tool or a removed test. `reason` says which.
     pub needs_attention: bool,
+    /// What its coding agent has said of its own work. After question or blocked, the task has failed and waits for a reply.
+    pub agent_outcome: Option<AgentOutcome>,
     /// Whether its status is running, but its processes are gone. The next worker stores its outcome or restarts it.
     pub interrupted: bool,
     /// Whether it has ended and another task is its retry.
@@ -157,6 +160,7 @@ impl Task {
             seconds,
             retry_of: task.chain_parent_id.clone(),
             needs_attention: attention_of(task).is_some(),
+            agent_outcome: task.agent_outcome(),
             interrupted: summary.is_interrupted,
             retried: summary.is_retried,
             branch: None,

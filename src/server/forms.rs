@@ -121,6 +121,12 @@ pub(crate) struct ReplyForm {
     /// Variables, such as those whose values were erased when the task ended.
     #[serde(default)]
     pub env: std::collections::BTreeMap<String, String>,
+    /// Another check. The operator must allow the program.
+    pub check: Option<leasehold::types::Words>,
+    /// Another setup command. The operator must allow the program.
+    pub setup: Option<leasehold::types::Words>,
+    /// Other network access. The operator must allow it.
+    pub network: Option<leasehold::types::Network>,
 }
 
 /// A limit.

@@ -353,7 +353,12 @@ impl Mcp {
                 line(
                     &self
                         .web
-                        .reply(&self.web.find(&task).await?, &text, &NewTry::default())
+                        .reply(
+                            &self.web.find(&task).await?,
+                            &text,
+                            &NewTry::default(),
+                            Default::default(),
+                        )
                         .await?,
                 )
             }

@@ -11,6 +11,7 @@ use super::schema::{
     dispatch_outbox, leasehold_attempts, leasehold_outputs, leasehold_schedules, leasehold_steps,
     schedule_runs, status_transitions, workers,
 };
+use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::event::EventId;
 use crate::domain::notification::moment;
 use crate::domain::status::Status;
@@ -71,6 +72,27 @@ impl Run {
     /// Whether the status is terminal. An unknown status counts as terminal, since this version cannot change it.
     pub fn has_ended(&self) -> bool {
         self.state().is_none_or(Status::is_terminal)
+    }
+
+    /// What the coding agent of an ended task has said of its own work, if it has.
+    pub fn agent_outcome(&self) -> Option<AgentOutcome> {
+        self.declared().map(|declared| declared.outcome)
+    }
+
+    /// Whether the task has ended with a question of its agent, or blocked.
+    pub fn needs_reply(&self) -> bool {
+        self.agent_outcome().is_some_and(AgentOutcome::needs_reply)
+    }
+
+    /// Whether the task has ended without meeting its completion contract, also if it needs a reply.
+    pub fn has_failed_check(&self) -> bool {
+        self.status_reason_code.as_deref()
+            == Some(crate::domain::reason::ReasonCode::CONTRACT_UNMET.as_str())
+            || self.declared().is_some_and(|declared| !declared.is_contract_met)
+    }
+
+    pub(crate) fn declared(&self) -> Option<Declared> {
+        Declared::of_evidence(&self.status_evidence_refs.as_ref().filter(|refs| refs.0 != "[]")?.0)
     }
 
     /// The slot in which the task was claimed, if it is running under a [kept lease](crate::domain::kept_lease).

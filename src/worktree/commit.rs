@@ -5,7 +5,8 @@ use std::fs;
 use super::Result;
 use super::diff::{MAX_STORED_BYTES, between};
 use super::git::Git;
-use super::stage::stage;
+use super::shared::remove_lock_in;
+use super::stage::{Staged, stage};
 use super::tree::{Record, Stage, Tree};
 use crate::domain::describe::describe;
 use crate::domain::json::Map;
@@ -21,7 +22,9 @@ impl Tree {
     /// Commits all changes, and leaves the tree detached, so that the user can check the branch out. No process of the task may
     /// be left.
     pub(crate) fn commit(&mut self) -> Result<Diff> {
-        let committed = self.record.committed.take();
+        remove_lock_in(&self.record.common_dir);
+        let (committed, branch) =
+            (self.record.committed.take(), self.record.branch.clone().unwrap_or_default());
         let commit = match self.is_ready() {
             true => self.commit_files()?,
             false => {
@@ -39,41 +42,45 @@ impl Tree {
             let _repository = self.lock_repository();
             self.publish(&commit)?;
         }
+        if let Some(stash) = self.record.stash.take() {
+            let warnings = self
+                .restore_stash(stash, &branch)
+                .unwrap_or_else(|error| vec![format!("your stash has changed: {error}")]);
+            self.record.warnings.extend(warnings);
+        }
         let (git, record) = (self.repository_git(), &mut self.record);
         // The work is safe, also if its diff cannot be shown.
         let diff = between(&git, &record.base, &record.head, MAX_STORED_BYTES)
             .map_or_else(|_| Diff { is_truncated: true, ..Diff::default() }, |diff| diff.stored());
         (record.committed, record.stat) = (Some(commit), diff.stat);
+        self.record.warnings.extend(self.overwritten(&diff));
+        self.record.warnings.dedup();
         self.save()?;
         Ok(diff)
     }
 
     /// Returns the commit that has the tree's files. Its parent is the tree's `HEAD`, on whichever branch the task left it.
-    fn commit_files(&self) -> Result<String> {
+    fn commit_files(&mut self) -> Result<String> {
         self.remove_stale_locks();
         let git = self.git()?;
-        for mount_point in stage(&git, &self.path, &self.record)? {
+        let Staged { mount_points, links, .. } = stage(&git, &self.path, &self.record)?;
+        for mount_point in mount_points {
             fs::remove_file(self.path.join(mount_point))?;
         }
+        self.note_links(links)?;
         let files = git.text(["write-tree"])?;
         let parent = git.resolve("HEAD^{commit}")?.unwrap_or_else(|| self.record.head.clone());
+        let undone = self.uncommit_links(&git, &parent)?;
+        let parent = if undone.is_some() { self.record.head.clone() } else { parent };
         let commit = if git.resolve(&format!("{parent}^{{tree}}"))?.as_ref() == Some(&files) {
             parent
         } else {
             let Record { subject, task_id, attempt, .. } = &self.record;
-            let trailers = format!("Leasehold-Task: {task_id}\nLeasehold-Attempt: {attempt}");
+            let undone = undone.map(|messages| messages + "\n\n").unwrap_or_default();
+            let body = format!("{undone}Leasehold-Task: {task_id}\nLeasehold-Attempt: {attempt}");
             // Nobody is there to unlock a signing key.
-            let commit = [
-                "commit-tree",
-                "--no-gpg-sign",
-                "-p",
-                &parent,
-                "-m",
-                subject,
-                "-m",
-                &trailers,
-                &files,
-            ];
+            let commit =
+                ["commit-tree", "--no-gpg-sign", "-p", &parent, "-m", subject, "-m", &body, &files];
             with_identity(git.clone()).text(commit)?
         };
         git.run(["update-ref", "--no-deref", "HEAD", &commit])?;

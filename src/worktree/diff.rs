@@ -1,14 +1,12 @@
 //! Reads the changes of a task from its repository.
 
-use std::fs;
 use std::path::Path;
 
 use super::Result;
 use super::git::Git;
-use super::stage::stage;
+use super::stage::Snapshot;
 use super::tree::{Record, Stage};
 use crate::domain::worktree::{Diff, DiffStat, FileChange, Worktree};
-use crate::process::temp_file::OwnedFile;
 
 /// How much of a patch the store keeps.
 pub(super) const MAX_STORED_BYTES: usize = 256 << 10;
@@ -53,15 +51,8 @@ pub(crate) fn live_diff(worktree: &Worktree, limit: usize) -> Result<Option<RawD
     let is_current =
         |record: &Record| record.task_id == worktree.task_id && record.stage == Stage::Ready;
     let Some(record) = Record::read(path)?.filter(is_current) else { return Ok(None) };
-    // The task keeps its own index.
-    let index = OwnedFile::create(&fs::read(record.git_dir(path).join("index"))?)?;
-    let modified = record.git_dir(path).join("index").metadata()?.modified()?;
-    // git compares the contents of files that are as new as the index.
-    fs::File::open(index.path())?.set_modified(modified)?;
-    let git = record.tree_git(path)?.variable("GIT_INDEX_FILE", index.path());
-    stage(&git, path, &record)?;
-    let (files, start) = (git.text(["write-tree"])?, fork_point(&git, &record.base, "HEAD")?);
-    compare(&git, &start, &files, limit).map(Some)
+    let Snapshot { git, files, .. } = &Snapshot::take(path, &record)?;
+    compare(git, &fork_point(git, &record.base, "HEAD")?, files, limit).map(Some)
 }
 
 pub(super) fn between(git: &Git, base: &str, head: &str, limit: usize) -> Result<RawDiff> {
@@ -69,7 +60,7 @@ pub(super) fn between(git: &Git, base: &str, head: &str, limit: usize) -> Result
 }
 
 /// A task that switched to another branch has not changed what only the base has.
-fn fork_point(git: &Git, base: &str, head: &str) -> Result<String> {
+pub(super) fn fork_point(git: &Git, base: &str, head: &str) -> Result<String> {
     let found = git.optional(["merge-base", "--end-of-options", base, head])?;
     Ok(found
         .map_or_else(|| base.into(), |id| String::from_utf8_lossy(id.trim_ascii()).into_owned()))
@@ -93,7 +84,7 @@ fn compare(git: &Git, from: &str, to: &str, limit: usize) -> Result<RawDiff> {
 }
 
 /// Parses `--numstat -z`. A rename has an empty path, followed by the old and the new one.
-fn file_changes(output: &str) -> Vec<FileChange> {
+pub(super) fn file_changes(output: &str) -> Vec<FileChange> {
     let mut fields = output.split('\0');
     let next = || {
         let mut parts = fields.next()?.splitn(3, '\t');

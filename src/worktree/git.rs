@@ -43,10 +43,12 @@ const REPOSITORY_VARIABLES: [&str; 12] = [
     "GIT_WORK_TREE",
 ];
 
-const CONFIG: [&str; 8] = [
+const CONFIG: [&str; 10] = [
     "core.hooksPath=/dev/null",
     "core.fsmonitor=",
     "core.ignoreStat=false",
+    "core.checkStat=default",
+    "core.trustCtime=true",
     "core.quotePath=false",
     // A commit must be on disk before its tree is deleted.
     "core.fsync=committed,reference",

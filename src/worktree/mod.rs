@@ -2,7 +2,8 @@
 //!
 //! 1. The submit finds the repository and the base commit (`origin.rs`).
 //! 2. The worker claims a branch and registers an empty tree (`open.rs`).
-//! 3. The task's runner checks the files out and runs the setup command (`populate.rs`).
+//! 3. The task's runner checks the files out (`populate.rs`), adds the dependencies (`project/`) and runs the setup command.
+//!    After the task it notes what needs attention (`inspect.rs`).
 //! 4. After each attempt the worker commits what is left (`commit.rs`).
 //! 5. At the task's final status it removes the tree, unless that would lose work (`remove.rs`).
 //!
@@ -12,12 +13,20 @@
 mod branch;
 mod commit;
 mod diff;
+mod disposable;
 mod git;
 mod include;
+mod inspect;
+mod links;
 mod open;
 mod origin;
 mod populate;
+pub mod preview;
+mod project;
 mod remove;
+mod review;
+mod scripts;
+mod shared;
 mod stage;
 mod tree;
 mod untracked;
@@ -29,6 +38,8 @@ pub(crate) use diff::{committed_diff, live_diff};
 pub(crate) use git::is_repository_variable;
 pub(crate) use open::{Request, Start};
 pub(crate) use origin::{OriginError, find_origin};
+pub(crate) use project::{Needs, Project, Role, data_directory};
+pub(crate) use shared::remove_config_lock;
 pub(crate) use tree::{Record, Tree, Trees};
 
 /// Why a step failed, for the user.
@@ -43,3 +54,14 @@ pub(crate) enum WorktreeError {
 }
 
 type Result<T, E = WorktreeError> = std::result::Result<T, E>;
+
+/// Such as `a, b, c and 2 more`. Nothing without items.
+fn listed(items: impl IntoIterator<Item: ToString>) -> Option<String> {
+    const MAX_NAMED: usize = 3;
+    let mut names = items.into_iter().map(|item| item.to_string());
+    let named = names.by_ref().take(MAX_NAMED).collect::<Vec<_>>().join(", ");
+    (!named.is_empty()).then(|| match names.count() {
+        0 => named,
+        more => format!("{named} and {more} more"),
+    })
+}

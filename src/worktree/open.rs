@@ -71,6 +71,7 @@ impl Trees {
         let record = &mut tree.record;
         (record.task_id, record.attempt, record.subject) = (task_id, attempt, subject);
         (record.problem, record.kept) = (None, None);
+        record.warnings.clear();
         match tree.is_ready() {
             true => tree.reopen(is_detached)?,
             false => tree.create()?,
@@ -124,6 +125,7 @@ impl Tree {
     fn create(&mut self) -> Result<()> {
         (self.record.stage, self.record.committed) = (Stage::Creating, None);
         self.record.included.clear();
+        self.record.provided.clear();
         // From here on a sweep finds whatever this process leaves behind.
         self.save()?;
         self.delete()?;

@@ -1,6 +1,6 @@
 //! Finds the repository of a directory, and the commit that a task starts from.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::WorktreeError;
@@ -9,7 +9,7 @@ use super::tree::Record;
 use crate::domain::worktree::Origin;
 
 /// A submit waits for these calls.
-const TIMEOUT: Duration = Duration::from_secs(60);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Why a directory can have no worktree.
 #[derive(Debug, thiserror::Error)]
@@ -56,13 +56,27 @@ pub(crate) fn find_origin(
     let status = ["status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=dirty"];
     let has_uncommitted =
         is_checked_out && git.beginning(status, 0).is_ok_and(|lines| !lines.is_empty());
-    // A task may queue another one from its own tree, which is removed sooner.
-    let outer = Record::read(repository.as_ref()).ok().flatten();
-    let outer = outer.filter(|record| {
-        record.common_dir.is_absolute() && record.git_dir(repository.as_ref()).is_dir()
-    });
-    let repository = outer.map_or(repository, |record| record.repository);
-    Ok(Origin { repository, subdirectory, commit, name, has_uncommitted })
+    Ok(Origin {
+        repository: users_checkout(repository),
+        subdirectory,
+        commit,
+        name,
+        has_uncommitted,
+    })
+}
+
+/// The root of the user's checkout that a directory belongs to, and the directory relative to it.
+pub fn checkout_of(directory: &Path) -> Option<(PathBuf, PathBuf)> {
+    let (root, subdirectory) = locate(&Git::at(directory).timeout(TIMEOUT), directory).ok()?;
+    Some((users_checkout(root).into(), Path::new(&subdirectory).components().collect()))
+}
+
+/// A task may queue another one from its own tree, which is removed sooner.
+fn users_checkout(root: String) -> String {
+    let outer = Record::read(root.as_ref()).ok().flatten();
+    let outer = outer
+        .filter(|record| record.common_dir.is_absolute() && record.git_dir(root.as_ref()).is_dir());
+    outer.map_or(root, |record| record.repository)
 }
 
 /// The root of the checkout, and the directory relative to it.

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use super::git::submodules;
 use super::tree::{Stage, Tree};
 use super::{Result, include};
+use crate::domain::payload::canonical_hash;
 
 /// These give the commit the submitter's identity.
 const IDENTITY: [&str; 4] =
@@ -24,6 +25,7 @@ impl Tree {
         self.record.variables.retain(|(name, _)| name == "PATH");
         self.record.variables.extend(variables);
         let git = self.git()?;
+        self.share_git_crypt()?;
         git.run(["read-tree", "--reset", "-u", "HEAD"])?;
         self.clone_submodules(submodules(&git)?, self.record.repository.as_ref(), &self.path)?;
         let checkout = self.record.git_at(&self.record.repository);
@@ -32,12 +34,37 @@ impl Tree {
         Ok(())
     }
 
+    /// git-crypt looks for its keys in the git directory of each worktree.
+    fn share_git_crypt(&self) -> Result<()> {
+        const KEYS: &str = "git-crypt";
+        let mut keys = self.record.common_dir.join(KEYS);
+        if !keys.exists() && Path::new(&self.record.repository).join(".git").is_file() {
+            let own = self
+                .record
+                .git_at(&self.record.repository)
+                .text(["rev-parse", "--absolute-git-dir"])?;
+            keys = Path::new(&own).join(KEYS);
+        }
+        if keys.is_dir() {
+            std::os::unix::fs::symlink(keys, self.record.git_dir(&self.path).join(KEYS))?;
+        }
+        Ok(())
+    }
+
+    /// Whether this setup command has yet to run. A reply may bring a new one to a tree that was kept.
+    pub(crate) fn needs_setup(&self, setup: &str) -> bool {
+        !self.is_ready()
+            || self.record.setup.as_ref().is_some_and(|done| *done != canonical_hash(&setup))
+    }
+
     /// From now on, changes are the task's work.
-    pub(crate) fn mark_ready(&mut self) -> Result<()> {
-        let git = self.git()?;
-        self.record.filters = git.programs()?;
-        self.save_baseline(&git)?;
-        self.record.stage = Stage::Ready;
+    pub(crate) fn mark_ready(&mut self, setup: &str) -> Result<()> {
+        if !self.is_ready() {
+            let git = self.git()?;
+            self.record.filters = git.programs()?;
+            self.save_baseline(&git)?;
+        }
+        (self.record.stage, self.record.setup) = (Stage::Ready, Some(canonical_hash(&setup)));
         self.save()
     }
 

@@ -6,9 +6,9 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
 use std::time::Duration;
 
-use super::tree::{Kept, Stage, Tree};
+use super::tree::{ENVIRONMENT, Kept, Stage, Tree};
 use super::{Result, WorktreeError};
-use crate::process::disk::found;
+use crate::process::disk::{found, sync_file_system};
 use crate::process::file_users::user_of_directory;
 
 /// A guardian exits a moment after it has reported the end of its task.
@@ -52,7 +52,9 @@ impl Tree {
 
     fn keep(&mut self, reason: String, is_in_use: bool) {
         let mut bytes = 0;
-        walk(&self.path, &mut |_, metadata| bytes += metadata.blocks() * 512);
+        for directory in [&self.path, &self.path.with_extension(ENVIRONMENT)] {
+            walk(directory, &mut |_, metadata| bytes += metadata.blocks() * 512);
+        }
         self.record.kept = Some(Kept { reason, bytes, is_in_use });
         // Without the note, the next sweep decides again.
         let _ = self.save();
@@ -66,6 +68,10 @@ impl Tree {
         {
             return Ok(Some(work));
         }
+        if self.is_ready() && self.record.branch.is_some() {
+            // git before 2.36 syncs no commit, and neither do the task's own git and Git LFS.
+            sync_file_system(&self.record.common_dir)?;
+        }
         self.record.stage = Stage::Removing;
         self.save()?;
         self.delete().map(|()| None)
@@ -75,6 +81,7 @@ impl Tree {
     /// user's own worktrees on disks that are not mounted.
     pub(super) fn delete(&self) -> Result<()> {
         self.unregister()?;
+        delete_all(&self.path.with_extension(ENVIRONMENT))?;
         Ok(delete_all(&self.path)?)
     }
 
@@ -90,7 +97,7 @@ impl Tree {
     }
 }
 
-fn delete_all(path: &Path) -> io::Result<()> {
+pub(super) fn delete_all(path: &Path) -> io::Result<()> {
     match found(path.symlink_metadata())? {
         None => Ok(()),
         Some(metadata) if !metadata.is_dir() => fs::remove_file(path),
@@ -107,7 +114,7 @@ fn delete_all(path: &Path) -> io::Result<()> {
 }
 
 /// Visits a directory before its contents. Links are not followed.
-fn walk(root: &Path, visit: &mut dyn FnMut(&Path, &fs::Metadata)) {
+pub(super) fn walk(root: &Path, visit: &mut dyn FnMut(&Path, &fs::Metadata)) {
     let mut paths = vec![root.to_owned()];
     while let Some(path) = paths.pop() {
         let Ok(metadata) = path.symlink_metadata() else { continue };

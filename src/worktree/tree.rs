@@ -20,6 +20,8 @@ const RECORD: &str = "json";
 const LOCK: &str = "lock";
 /// The file with the fingerprints of untracked files that existed before the task began.
 pub(super) const BASELINE: &str = "files";
+/// The directory with the environments and caches of a [prepared](super::project) tree.
+pub(super) const ENVIRONMENT: &str = "env";
 const LOCK_POLL: Duration = Duration::from_millis(20);
 /// How long to wait for other workers' changes of the repository's worktrees and branches.
 const REPOSITORY_PATIENCE: Duration = Duration::from_secs(60);
@@ -104,8 +106,22 @@ pub(crate) struct Record {
     pub(super) variables: Vec<(String, String)>,
     /// The filters that were configured before the task began.
     pub(super) filters: Vec<(OsString, OsString)>,
-    /// The files of `.worktreeinclude`.
+    /// The files of `.worktreeinclude`, and the instructions for agents.
     pub(super) included: Vec<OsString>,
+    /// The dependencies from the checkout. They are never committed.
+    pub(super) provided: Vec<OsString>,
+    /// The ignored builds from the checkout. An agent builds them again only to run tests.
+    pub(super) built: Vec<OsString>,
+    /// The links that the last commit left out.
+    pub(super) links: Vec<OsString>,
+    /// A hash of the setup command that has run. Earlier releases did not record it.
+    pub(super) setup: Option<String>,
+    /// The id of the last agent's task, and the tree object of the files that it began with.
+    pub(super) begun: Option<(String, String)>,
+    /// The user's stash when that agent's attempt began.
+    pub(super) stash: Option<Vec<String>>,
+    /// Why this attempt needs attention if it completes.
+    pub warnings: Vec<String>,
     /// Why the runner could not prepare the tree in this attempt.
     pub problem: Option<String>,
     pub(super) kept: Option<Kept>,
@@ -133,6 +149,10 @@ impl Record {
     /// Whether only the user may remove the tree.
     pub(crate) fn is_kept(&self) -> bool {
         self.kept.as_ref().is_some_and(|kept| !kept.is_in_use)
+    }
+
+    pub(super) fn is_provided(&self, path: &Path) -> bool {
+        self.provided.iter().any(|provided| path.starts_with(provided))
     }
 
     pub(super) fn git_at(&self, directory: impl Into<PathBuf>) -> Git {

@@ -1,51 +1,24 @@
 //! Finds the work in a tree that no commit has: ignored files, and changes in submodules.
 //!
-//! The files are compared with their fingerprints from before the task. So what the setup command and `.worktreeinclude` have put
+//! The files are compared with their fingerprints from before the task. So what the preparation and the check have put
 //! there does not count, and no git runs with a submodule's filters.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
+use std::ffi::OsString;
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use super::Result;
+use super::disposable::{head, is_disposable};
 use super::git::{Git, fields, submodules};
 use super::tree::{BASELINE, Tree};
+use super::{Result, listed};
 use crate::process::disk::{self, found};
 use crate::process::fnv::fnv;
 
-/// Directories and files that tools create again when they are missing.
-const CACHES: [&str; 24] = [
-    ".DS_Store",
-    ".coverage",
-    ".dart_tool",
-    ".eslintcache",
-    ".gradle",
-    ".hypothesis",
-    ".mypy_cache",
-    ".next",
-    ".nox",
-    ".nuxt",
-    ".parcel-cache",
-    ".pytest_cache",
-    ".ruff_cache",
-    ".stack-work",
-    ".svelte-kit",
-    ".tox",
-    ".turbo",
-    ".venv",
-    ".zig-cache",
-    "__pycache__",
-    "_build",
-    "dist-newstyle",
-    "node_modules",
-    "target",
-];
-const CACHE_EXTENSIONS: [&str; 5] = ["class", "egg-info", "o", "pyc", "tsbuildinfo"];
-/// A directory with one of these files is a cache too.
-const CACHE_MARKERS: [&str; 3] = ["CACHEDIR.TAG", "CMakeCache.txt", "pyvenv.cfg"];
-const MAX_NAMED: usize = 3;
+/// How much of a file shows whether it was rewritten or appended to.
+const HEAD_BYTES: u64 = 4096;
 
 type Fingerprint = [u8; 16];
 
@@ -54,8 +27,13 @@ struct Entry {
     /// The submodule, or the outermost untracked directory or file, that it belongs to.
     root: PathBuf,
     is_submodule: bool,
+    path: PathBuf,
+    bytes: u64,
     fingerprint: Fingerprint,
 }
+
+/// The task's own ignored files, each with a hash of its beginning.
+pub(super) struct Unsaved(HashMap<PathBuf, (Entry, u128)>);
 
 impl Tree {
     pub(super) fn save_baseline(&self, git: &Git) -> Result<()> {
@@ -64,25 +42,82 @@ impl Tree {
         Ok(disk::write(&self.path.with_extension(BASELINE), &fingerprints).map(drop)?)
     }
 
+    fn baseline(&self) -> Result<HashSet<Fingerprint>> {
+        let bytes = found(fs::read(self.path.with_extension(BASELINE)))?.unwrap_or_default();
+        Ok(bytes.as_chunks().0.iter().copied().collect())
+    }
+
+    fn new_entries(&self, git: &Git) -> Result<Vec<Entry>> {
+        let (baseline, mut entries) = (self.baseline()?, self.entries(git)?);
+        entries.retain(|entry| !baseline.contains(&entry.fingerprint));
+        Ok(entries)
+    }
+
+    pub(super) fn unsaved(&self, git: &Git) -> Result<Unsaved> {
+        let with_head = |entry: Entry| {
+            let hash = fnv(&head(&entry.path, HEAD_BYTES));
+            (entry.path.clone(), (entry, hash))
+        };
+        Ok(Unsaved(self.new_entries(git)?.into_iter().map(with_head).collect()))
+    }
+
+    /// Adds the files that a check has created to the baseline. An agent runs the tests too, so what the check has written
+    /// anew after it counts as well.
+    pub(super) fn ignore_output(&self, git: &Git, before: &Unsaved, is_agent: bool) -> Result<()> {
+        // The check may have moved or packed the results.
+        if !is_agent && before.0.keys().any(|path| path.symlink_metadata().is_err()) {
+            return Ok(());
+        }
+        let is_output = |now: &Entry| {
+            before.0.get(&now.path).is_none_or(|(old, hash)| {
+                let is_appended = || {
+                    now.bytes > old.bytes
+                        && fnv(&head(&now.path, old.bytes.min(HEAD_BYTES))) == *hash
+                };
+                is_agent
+                    && !now.is_submodule
+                    && now.fingerprint != old.fingerprint
+                    && !is_appended()
+            })
+        };
+        let output =
+            self.new_entries(git)?.into_iter().filter(is_output).map(|entry| entry.fingerprint);
+        let all: Vec<u8> = self.baseline()?.into_iter().chain(output).flatten().collect();
+        Ok(disk::write(&self.path.with_extension(BASELINE), &all).map(drop)?)
+    }
+
+    /// Records the links that a commit leaves out, with a warning for those that the setup did not create.
+    pub(super) fn note_links(&mut self, links: Vec<OsString>) -> Result<()> {
+        let baseline = self.baseline()?;
+        let is_new = |link: &&OsString| {
+            let path = self.path.join(link);
+            path.symlink_metadata()
+                .is_ok_and(|found| !baseline.contains(&fingerprint(&path, &stamp(&found))))
+        };
+        let names = listed(links.iter().filter(is_new).map(|link| link.display()));
+        let warning = names.map(|names| {
+            format!("the link {names} was not committed, since a merge could replace your files")
+        });
+        let warning = warning.filter(|warning| !self.record.warnings.contains(warning));
+        self.record.warnings.extend(warning);
+        self.record.links = links;
+        Ok(())
+    }
+
     /// Describes the work that is on no branch. Call it after the commit.
     pub(super) fn unsaved_work(&self) -> Result<Option<String>> {
         if self.path.join(".git").symlink_metadata().is_ok_and(|found| found.is_dir()) {
             return Ok(Some("the task created its own repository in it".into()));
         }
-        let baseline = found(fs::read(self.path.with_extension(BASELINE)))?.unwrap_or_default();
-        let baseline: HashSet<&[u8]> = baseline.chunks(size_of::<Fingerprint>()).collect();
-        let mut new = self.entries(&self.git()?)?;
-        new.retain(|entry| !baseline.contains(&entry.fingerprint[..]));
+        let mut new = self.new_entries(&self.git()?)?;
+        let worthless = || self.record.links.iter().chain(&self.record.built);
+        new.retain(|entry| !worthless().any(|path| entry.path.starts_with(self.path.join(path))));
+        new.retain(|entry| entry.is_submodule || !is_disposable(&entry.path));
         new.dedup_by(|one, other| one.root == other.root);
         let reasons = [(true, "work in the submodule"), (false, "files that are not committed:")]
             .map(|(is_submodule, what)| {
                 let roots = new.iter().filter(|entry| entry.is_submodule == is_submodule);
-                let mut names = roots.map(|entry| entry.root.display().to_string());
-                let named = names.by_ref().take(MAX_NAMED).collect::<Vec<_>>().join(", ");
-                (!named.is_empty()).then(|| match names.count() {
-                    0 => format!("{what} {named}"),
-                    more => format!("{what} {named} and {more} more"),
-                })
+                Some(format!("{what} {}", listed(roots.map(|entry| entry.root.display()))?))
             });
         Ok(reasons.into_iter().flatten().reduce(|one, other| format!("{one}; {other}")))
     }
@@ -99,24 +134,29 @@ impl Tree {
             let mut paths = vec![start];
             while let Some(path) = paths.pop() {
                 let Some(metadata) = found(path.symlink_metadata())? else { continue };
-                let contents = if is_cache(&path) && !tracked.contains(&path) {
-                    continue;
-                } else if path.ends_with(".git") {
-                    self.references(&path)
-                } else if metadata.is_dir() {
-                    for entry in fs::read_dir(&path)? {
-                        paths.push(entry?.path());
-                    }
-                    continue;
-                } else if metadata.is_file() || metadata.is_symlink() {
-                    format!("{} {} {}", metadata.len(), metadata.mtime(), metadata.mtime_nsec())
-                        .into_bytes()
-                } else {
-                    continue;
-                };
-                let fingerprint =
-                    fnv(&[path.as_os_str().as_bytes(), b"\0", &contents].concat()).to_le_bytes();
-                entries.push(Entry { root: root.clone(), is_submodule, fingerprint });
+                let contents =
+                    if !metadata.is_symlink() && is_disposable(&path) && !tracked.contains(&path) {
+                        continue;
+                    } else if path.ends_with(".git") {
+                        self.references(&path)
+                    } else if metadata.is_dir() {
+                        for entry in fs::read_dir(&path)? {
+                            paths.push(entry?.path());
+                        }
+                        continue;
+                    } else if metadata.is_file() || metadata.is_symlink() {
+                        stamp(&metadata)
+                    } else {
+                        continue;
+                    };
+                let fingerprint = fingerprint(&path, &contents);
+                entries.push(Entry {
+                    root: root.clone(),
+                    is_submodule,
+                    path,
+                    bytes: metadata.len(),
+                    fingerprint,
+                });
             }
         }
         Ok(entries)
@@ -143,8 +183,10 @@ impl Tree {
     }
 }
 
-fn is_cache(path: &Path) -> bool {
-    path.file_name().is_some_and(|name| CACHES.iter().any(|cache| name == *cache))
-        || path.extension().is_some_and(|end| CACHE_EXTENSIONS.iter().any(|cache| end == *cache))
-        || path.is_dir() && CACHE_MARKERS.iter().any(|marker| path.join(marker).is_file())
+fn fingerprint(path: &Path, contents: &[u8]) -> Fingerprint {
+    fnv(&[path.as_os_str().as_bytes(), b"\0", contents].concat()).to_le_bytes()
+}
+
+fn stamp(metadata: &fs::Metadata) -> Vec<u8> {
+    format!("{} {} {}", metadata.len(), metadata.mtime(), metadata.mtime_nsec()).into_bytes()
 }

@@ -69,10 +69,9 @@ fn a_custom_kind_selects_a_format_and_an_access_level_replaces_its_permissions()
         configure(bench, &format!("[kind.mine]\nformat = 'codex'\ncommand = {command}"));
         let id = agent(bench, "mine", &["--access", "read"]);
         work(bench, &[]);
-        assert_eq!(
-            call(bench, 1),
-            "exec --profile mine -s read-only --skip-git-repo-check --json Fix it"
-        );
+        assert_has(call(bench, 1), "exec --profile mine -s read-only --skip-git-repo-check ");
+        assert_has(call(bench, 1), " --json Fix it  --- ");
+        assert!(!call(bench, 1).contains("danger"));
         assert_eq!(show(bench, &id)["answer"], ANSWER);
         assert_has(run(bench, &["log", &id, "--transcript"]), "● Edit");
         configure(
@@ -103,7 +102,7 @@ fn a_prompt_is_text_from_an_argument_a_file_or_a_pipe() {
         }
         work(bench, &[]);
         for number in 1..=4 {
-            assert!(call(bench, number).ends_with(" -- - Grüße {id} {{x}} - $(b)"), "{number}");
+            assert_has(call(bench, number), " -- - Grüße {id} {{x}} - $(b)  --- ");
         }
     });
 }

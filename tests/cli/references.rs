@@ -51,6 +51,7 @@ fn type_of(schema: &Value) -> String {
     let name = schema["anyOf"][0]["$ref"].as_str().and_then(|path| path.rsplit('/').next());
     match (name, schema["type"][0].as_str()) {
         (Some("Words"), _) => "string or list".into(),
+        (Some("Network"), _) => "boolean or list".into(),
         (Some("Length"), _) => "duration".into(),
         (_, Some("integer")) if schema["maximum"].is_number() => {
             format!("{} to {}", schema["minimum"], schema["maximum"])
@@ -76,8 +77,9 @@ fn the_reference_of_task_fields_is_current_and_each_field_has_a_flag() {
     let mut rows = String::new();
     for (field, schema) in fields() {
         let flag = format!("--{}", field.replace('_', "-"));
-        let is_listed =
-            |help: &String| [" <", "\n"].iter().any(|end| help.contains(&format!("{flag}{end}")));
+        let is_listed = |help: &String| {
+            [" <", "[=", "\n"].iter().any(|end| help.contains(&format!("{flag}{end}")))
+        };
         let has_flag = help.iter().any(is_listed);
         let flag = spelling(&field).map(str::to_owned).or(has_flag.then(|| format!("`{flag}`")));
         let flag = flag.unwrap_or_else(|| panic!("the field {field} has no flag"));

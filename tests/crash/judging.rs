@@ -55,7 +55,7 @@ fn a_contract_is_checked_while_no_worker_lives() {
         let why = "exit code 0, but the contract is not met:";
         assert_eq!(outcome(&met), "completed: task execution completed");
         assert_eq!(outcome(&unmet), format!("failed: {why} the file \"nothing\" does not exist"));
-        let ended = "the check \"sh\" ended with exit code 3";
+        let ended = "the check \"exit 3\" ended with exit code 3";
         assert_eq!(outcome(&refused), format!("failed: {why} {ended}"));
         assert_eq!(bench.lines("checked"), ["1"], "the check ran once, in the first attempt");
     });

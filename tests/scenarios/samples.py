@@ -93,6 +93,7 @@ def tasks(
             **command,
             **in_project,
             "worktree": Sample(True, {"execution_target": "local_worktree"}),
+            "no_prepare": Sample(True, {"no_prepare": True}),
             "base": Sample("main", {"worktree.base": "main", "worktree.origin.name": "main"}),
             "setup": Sample("echo a && echo b", {"worktree.setup": ["sh", "-c", "echo a && echo b"]}),
         },
@@ -110,6 +111,7 @@ def tasks(
             "flags": Sample(["--max-turns", "20"], {"agent.flags": ["--max-turns", "20"]}),
             "account": Sample("work", {"account": "work"}),
         },
+        "an agent with the network": {**agent, "network": Sample(True, {"network": True})},
         "the defaults of an agent": {
             **agent,
             "check": Sample("true && true", {"agent.access": "edit", "contract.check.timeout": 1800}),

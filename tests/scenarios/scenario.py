@@ -18,6 +18,7 @@ PERMISSIVE = {
     "client_env": ["COLOUR"],
     "client_agents": ["claude"],
     "client_access": ["edit"],
+    "client_network": True,
     "client_flags": ["--max-turns"],
     "notify_allow": ["127.0.0.1"],
     "concurrency": 8,

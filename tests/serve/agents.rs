@@ -29,6 +29,7 @@ fn the_operator_must_allow_the_kind_the_access_level_and_each_flag() {
         );
         for (field, value, setting) in [
             ("agent", json!("codex"), "worker.client_agents"),
+            ("network", json!(true), "worker.client_network"),
             ("access", json!("full"), "worker.client_access"),
             ("flags", json!(["--max-turns", "--settings=x"]), "worker.client_flags"),
             ("flags", json!(["--max-turns=3", "mcp"]), "worker.client_flags"),
@@ -64,6 +65,19 @@ fn the_operator_must_allow_the_kind_the_access_level_and_each_flag() {
             post(&server, "/tasks/t/reply", json!({ "text": "more", "env": { "PATH": "." } })),
             "worker.client_env",
         );
+        assert!(
+            program(bench, &["agent", "claude", "hi", "-n", "own"])
+                .output()
+                .unwrap()
+                .status
+                .success()
+        );
+        for (field, setting) in [("check", "worker.allow"), ("network", "worker.client_network")] {
+            assert_names(
+                post(&server, "/tasks/own/reply", json!({ "text": "more", field: "evil" })),
+                setting,
+            );
+        }
         let token = format!("authorization: Bearer {}\r\n", server.token("submit"));
         assert_names(
             server.ask_with("POST", "/api/v1/tasks/t/reply", &token, r#"{"text": "more"}"#),

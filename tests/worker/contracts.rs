@@ -193,11 +193,11 @@ fn a_check_runs_in_the_environment_of_its_task_and_must_succeed() {
                 (met.clone(), MET.to_owned()),
                 (
                     submit(bench, &["--check", &refuses], "true"),
-                    unmet("the check \"sh\" ended with exit code 3"),
+                    unmet("the check \"echo no good >&2; exit 3\" ended with exit code 3"),
                 ),
                 (
                     submit(bench, &["--check", &killed], "true"),
-                    unmet("the check \"sh\" was killed by signal 9"),
+                    unmet("the check \"kill -KILL $$\" was killed by signal 9"),
                 ),
                 (
                     submit(
@@ -205,7 +205,9 @@ fn a_check_runs_in_the_environment_of_its_task_and_must_succeed() {
                         &["--check", &slow, "--check-timeout", "0.3", "--grace", "0.2"],
                         "true",
                     ),
-                    unmet("the check \"sh\" took longer than its 0.3 s and was stopped"),
+                    unmet(
+                        "the check \"sleep 300 & sleep 300\" took longer than its 0.3 s and was stopped",
+                    ),
                 ),
                 (submit(bench, &["--check", "[\"no-such-program\"]"], "true"), String::new()),
                 // The check does not run if an earlier condition is not met.

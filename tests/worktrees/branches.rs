@@ -102,7 +102,7 @@ fn work_is_committed_after_a_failure_a_timeout_and_a_cancel() {
 #[test]
 fn attempts_share_one_tree_until_the_final_status() {
     in_repo_on_engines(|repo| {
-        let script = "pwd >>~/paths; git branch --show-current >>~/names; mkdir -p target; echo x >>target/n; cp target/n n; test $(wc -l <n) = 2";
+        let script = "pwd >>~/paths; git branch --show-current >>~/names; mkdir -p target; touch target/CACHEDIR.TAG; echo x >>target/n; cp target/n n; test $(wc -l <n) = 2";
         repo.complete(
             "t",
             &["--max-failures", "2", "--backoff", "1ms", "--setup", "echo >>~/setups"],

@@ -42,7 +42,7 @@ fn new_ignored_files_keep_the_tree_until_clean_is_told() {
 fn build_caches_keep_nothing_but_a_changed_copy_does() {
     in_repo(|repo| {
         repo.sh("echo secret >.env; echo .env >.worktreeinclude; printf '__pycache__\\ncache\\n' >.git/info/exclude");
-        let caches = "mkdir -p target/ro sub/__pycache__ cache; touch target/ro/x sub/__pycache__/x cache/CACHEDIR.TAG cache/x; chmod 500 target/ro";
+        let caches = "mkdir -p target/ro sub/__pycache__ cache; touch target/CACHEDIR.TAG target/ro/x sub/__pycache__/x cache/CACHEDIR.TAG cache/x; chmod 500 target/ro";
         assert_eq!(repo.complete("t", &[], caches).state, TreeState::Removed);
         assert_has(repo.complete("t", &[], "echo more >>.env").kept_reason.unwrap(), ".env");
         assert_eq!(repo.sh("cat .env"), "secret");

@@ -87,6 +87,43 @@ impl<'a> Repo<'a> {
         )
     }
 
+    /// As [`Repo::program`], from a shell that has read `~/profile`.
+    pub(crate) fn in_profile(&self, words: &[&str]) -> Command {
+        let program = self.program(words);
+        let mut shell = self.bench.program_at(
+            Path::new("sh"),
+            ["-c", r#"test ! -e ~/profile || . ~/profile; exec "$0" "$@""#],
+        );
+        shell.envs(program.get_envs().filter_map(|(name, value)| Some((name, value?))));
+        shell.arg(program.get_program()).args(program.get_args()).current_dir(&self.root);
+        shell
+    }
+
+    /// Lets an agent run a script. Returns why its task failed or needs attention.
+    #[track_caller]
+    pub(crate) fn agent(&self, name: &str, options: &[&str], script: &str) -> String {
+        exits(
+            0,
+            &mut self.in_profile(
+                &[&["agent", "claude", "-n", name, "--backoff", "1ms", script], options].concat(),
+            ),
+        );
+        self.work();
+        self.attention(name)
+    }
+
+    pub(crate) fn show(&self, task: &str) -> serde_json::Value {
+        serde_json::from_str(&self.run(&["show", task, "--json"])).unwrap()
+    }
+
+    /// Empty for a plain success.
+    pub(crate) fn attention(&self, task: &str) -> String {
+        let task = self.show(task);
+        let reason =
+            task["error_detail"].as_str().or(task["status_reason_summary"].as_str()).unwrap();
+        reason.replace("exit code 0, but ", "").replace("task execution completed", "")
+    }
+
     pub(crate) fn worker(&self, options: &[&str]) -> Worker {
         let words = [&["worker", "--allow-command", "claude", "-j", "4"], options].concat();
         let mut program = self.program(&words);

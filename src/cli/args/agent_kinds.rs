@@ -1,11 +1,13 @@
 //! The kinds that run coding agents, and the checks of their tasks in every interface.
 
-use leasehold::NewTask;
 use leasehold::agents::{Agent, MAX_PROMPT_ARGUMENT};
 use leasehold::domain::agent_options::Access;
 use leasehold::domain::json::Value;
 use leasehold::launch::{AttemptWords, placeholders};
+use leasehold::types::Network;
+use leasehold::{NewTask, preview};
 
+use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::config::{self, Kind};
 
 pub(crate) fn all() -> impl Iterator<Item = (&'static Kind, &'static Agent)> + Clone {
@@ -47,15 +49,44 @@ pub(crate) fn check(task: &NewTask) -> Result<(), String> {
                 .into(),
         );
     }
-    agent.refusal(&kind.command, options).map_or(Ok(()), Err)
+    let refusal = agent.refusal(&kind.command, options);
+    refusal.or_else(|| agent.access_refusal(&kind.command, &task.settings)).map_or(Ok(()), Err)
 }
 
-/// Warns if the task relies on a sandbox that this machine lacks. This blocks for some milliseconds.
-pub(crate) fn sandbox_warning(task: &NewTask) -> Option<String> {
+/// Warns of what would limit an agent here, or what it could reach. This blocks for some milliseconds.
+pub(crate) fn warnings(task: &NewTask) -> Vec<String> {
+    let access =
+        find(&task.app.action_kind).and_then(|(_, agent)| agent.access_warning(&task.settings));
+    sandbox_warning(task)
+        .into_iter()
+        .chain(access.map(|warning| format!("warning: {warning}")))
+        .collect()
+}
+
+/// The same for a client of the server, with the doubts about its check.
+pub(crate) fn client_warnings(task: &NewTask) -> Vec<String> {
+    let settings = &task.settings;
+    let is_unchecked = settings.access() >= Some(Access::Edit) && settings.contract.is_none();
+    let file = settings
+        .cwd
+        .as_ref()
+        .filter(|_| is_unchecked)
+        .and_then(|cwd| ProjectFile::locate(cwd.as_ref()));
+    let unused = file
+        .map(|_| format!("{NAME} does not apply to clients, so this task has no check: give one"));
+    warnings(task).into_iter().chain(preview::warnings(settings)).chain(unused).collect()
+}
+
+/// Warns if the task relies on a sandbox that this machine lacks.
+fn sandbox_warning(task: &NewTask) -> Option<String> {
     let settings = &task.settings;
     settings.agent.as_ref()?.access.filter(|access| *access != Access::Full)?;
     let path = settings.env.get("PATH").or(settings.shell.get("PATH")).map(Into::into);
     let path = path.or_else(|| std::env::var_os("PATH"));
     let (what, advice) = find(&task.app.action_kind)?.1.sandbox_problem(path.as_deref())?;
-    Some(format!("{what}, so its commands may be denied or fail; {advice}"))
+    let network = match settings.network() {
+        Network::Off => "",
+        _ => ", and --network limits no hosts and exposes the queue's API",
+    };
+    Some(format!("{what}, so its commands may be denied or fail{network}; {advice}"))
 }

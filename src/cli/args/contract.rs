@@ -66,7 +66,7 @@ impl ContractOptions {
             no_leftovers: self.no_leftovers,
             old_files: self.old_files,
         };
-        spec.check = self.check(shell)?.map(Words::Many);
+        spec.check = self.check.as_ref().map(|text| check_command(text, shell)).transpose()?;
         spec.check_timeout = self.check_timeout.map(Seconds);
         let demands_nothing = Contract { old_files: self.old_files, ..Contract::default() };
         if self.old_files && contract == demands_nothing && spec.check.is_none() {
@@ -87,22 +87,20 @@ impl ContractOptions {
         };
         Ok(Some(ExpectedJson { path, schema }))
     }
+}
 
-    fn check(&self, shell: &ShellOption) -> Result<Option<Vec<String>>, Failure> {
-        let Some(text) = &self.check else { return Ok(None) };
-        let argv = match serde_json::from_str(text) {
-            Ok(argv) => argv,
-            // `[ -s out ]` and `[[ -s out ]]` are command lines.
-            Err(error)
-                if text.starts_with('[') && !text.trim_start_matches('[').starts_with(' ') =>
-            {
-                let error = abridged(&error.to_string());
-                return Err(Failure::Refused(format!(
-                    "--check is not a JSON array of strings ({error}): write --check '[\"test\", \"-s\", \"out\"]'"
-                )));
-            }
-            Err(_) => shell.command_line(std::slice::from_ref(text))?,
-        };
-        Ok(Some(argv))
-    }
+/// Reads the value of `--check`.
+pub(crate) fn check_command(text: &String, shell: &ShellOption) -> Result<Words, Failure> {
+    let argv = match serde_json::from_str(text) {
+        Ok(argv) => argv,
+        // `[ -s out ]` and `[[ -s out ]]` are command lines.
+        Err(error) if text.starts_with('[') && !text.trim_start_matches('[').starts_with(' ') => {
+            let error = abridged(&error.to_string());
+            return Err(Failure::Refused(format!(
+                "--check is not a JSON array of strings ({error}): write --check '[\"test\", \"-s\", \"out\"]'"
+            )));
+        }
+        Err(_) => shell.command_line(std::slice::from_ref(text))?,
+    };
+    Ok(Words::Many(argv))
 }

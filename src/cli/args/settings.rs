@@ -11,6 +11,7 @@ use leasehold::domain::agent_options::Access;
 use leasehold::domain::notation::{self, excerpt, seconds};
 use leasehold::domain::settings::{TaskSettings, When};
 use leasehold::domain::spec::{Exit, Input, Time, Words};
+use leasehold::types::Network;
 use serde::Serialize;
 
 use super::agent_kinds;
@@ -218,11 +219,24 @@ pub(crate) struct AgentOptions {
     /// The agent checks it after each request, so the last request may exceed it. Only Claude Code reports prices.
     #[arg(long, value_name = "USD", value_parser = dollars, allow_negative_numbers = true)]
     budget: Option<f64>,
+    #[command(flatten)]
+    network: NetworkOption,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct NetworkOption {
+    /// Let the agent's commands use the network
+    ///
+    /// This allows installs and local ports. Claude Code can be limited to some hosts, as in --network=pypi.org,*.npmjs.org.
+    /// --network=none overrides .leasehold.toml.
+    #[arg(long, value_name = "HOSTS", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    pub(crate) network: Option<Network>,
 }
 
 impl AgentOptions {
     pub(crate) fn add_to(&self, spec: &mut Spec) {
         (spec.access, spec.model, spec.budget) = (self.access, self.model.clone(), self.budget);
+        spec.network.clone_from(&self.network.network);
     }
 }
 

@@ -10,7 +10,7 @@ use leasehold::domain::spec::Words;
 use super::store::names_in;
 use crate::cli::output::failure::Failure;
 
-#[derive(Debug, clap::Args)]
+#[derive(Debug, Default, clap::Args)]
 pub(crate) struct ShellOption {
     /// The shell for a quoted command line, such as bash [default: sh]
     ///

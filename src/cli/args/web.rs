@@ -76,6 +76,9 @@ pub(crate) struct ClientOptions {
     /// Let clients pass this flag to an agent. Can be repeated
     #[arg(long, value_name = "FLAG", value_delimiter = ',', allow_hyphen_values = true)]
     pub(crate) client_flags: Vec<String>,
+    /// Let clients give an agent's commands network access
+    #[arg(long, value_name = "BOOL", action = clap::ArgAction::Set, num_args = 0..=1, default_value = "false", default_missing_value = "true", hide_possible_values = true)]
+    pub(crate) client_network: bool,
 }
 
 impl ClientOptions {

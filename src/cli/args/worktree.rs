@@ -30,6 +30,12 @@ pub(crate) struct WorktreeOptions {
     /// program.
     #[arg(long, value_name = "CMD")]
     setup: Option<String>,
+    /// Give the worktree only the committed files
+    ///
+    /// By default it also gets the Python, Node and Cargo dependencies of your checkout, and paths to your code lead to its own.
+    /// Without that, a check may test your checkout instead.
+    #[arg(long, conflicts_with = "in_place")]
+    no_prepare: bool,
 }
 
 impl WorktreeOptions {
@@ -40,6 +46,7 @@ impl WorktreeOptions {
     pub(crate) fn add_to(&self, spec: &mut Spec, shell: &ShellOption) -> Result<(), Failure> {
         spec.worktree = self.worktree.then_some(true);
         spec.in_place = self.in_place.then_some(true);
+        spec.no_prepare = self.no_prepare.then_some(true);
         spec.base.clone_from(&self.base);
         spec.base_task.clone_from(&self.base_task);
         let setup = self.setup.clone().map(|line| shell.command_line(&[line]));

@@ -75,7 +75,7 @@ pub(crate) struct QueueOptions {
     #[command(flatten)]
     order: OrderOptions,
     #[command(flatten)]
-    state: StateOption,
+    pub(crate) state: StateOption,
     #[command(flatten)]
     locks: LockOption,
     #[command(flatten)]

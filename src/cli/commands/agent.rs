@@ -1,6 +1,6 @@
 //! `leasehold agent` and `leasehold reply`.
 
-use std::process::ExitCode;
+use std::process::{Command, ExitCode};
 
 use clap::Arg;
 use clap::builder::Resettable;
@@ -16,13 +16,16 @@ use leasehold::{Config, NewTask, Queue, Spec};
 use super::add::QueueOptions;
 use super::wait;
 use crate::cli::args::allow::AllowOption;
+use crate::cli::args::contract::check_command;
 use crate::cli::args::each::plan::Plan;
 use crate::cli::args::prompt::PromptArgument;
 use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, variables};
+use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
 use crate::cli::args::{agent_kinds, environment, tasks};
 use crate::cli::config;
+use crate::cli::config::project::{ProjectFile, without_placeholders};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::{print_id, say_base, say_why_it_waits};
@@ -44,7 +47,7 @@ Examples:
 ///
 /// In a git repository the agent works in its own worktree, and its changes become the branch leasehold/NAME. Elsewhere, and
 /// with --in-place or --access read, it runs in this directory. It has the environment of this shell. After a crash, an overload or a failed check it
-/// resumes its session. It waits while a usage limit lasts.
+/// resumes its session. It waits while a usage limit lasts. `leasehold init` sets defaults for --check, --setup and --network.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_args(with_agent_defaults))]
 pub(crate) struct Agent {
@@ -69,7 +72,8 @@ pub(crate) struct Agent {
 /// Queue a follow-up in the session of an agent's task
 ///
 /// The reply is a new task with the name, the directory, the branch, the options and the check of the earlier one. It runs on the same
-/// host, after all earlier tasks of the session have ended. It has its own budget of the same size.
+/// host, after all earlier tasks of the session have ended. It has its own budget of the same size. If the agent had asked a
+/// question, was blocked or failed its check, the tasks that depend on it are queued again.
 #[derive(Debug, clap::Args)]
 #[command(after_help = REPLY_EXAMPLES)]
 pub(crate) struct Reply {
@@ -79,6 +83,14 @@ pub(crate) struct Reply {
     prompt: PromptArgument,
     #[command(flatten)]
     options: Options,
+    /// Another check
+    #[arg(long, value_name = "CMD")]
+    check: Option<String>,
+    /// Another command that prepares the worktree
+    #[arg(long, value_name = "CMD")]
+    setup: Option<String>,
+    #[command(flatten)]
+    shell: ShellOption,
     /// A name for the reply [default: that of the task]
     #[arg(long, short)]
     name: Option<String>,
@@ -122,7 +134,9 @@ fn with_agent_defaults(arg: Arg) -> Arg {
             "The longest delay after the first failure. It doubles with each failure",
         )
         .default_value(format!("{DEFAULT_BACKOFF}s")),
-        "check_timeout" => arg.help("How long the check may take [default: 30m]"),
+        "check_timeout" => {
+            arg.help("How long the check may take [default: 30m]").requires(Resettable::Reset)
+        }
         "backoff_cap" | "retry_on" | "never" => arg.requires(Resettable::Reset),
         "retry_command" => arg.hide(true),
         _ => arg,
@@ -161,8 +175,10 @@ impl Agent {
         spec.cwd = spec.cwd.map_or_else(this_directory, |given| Ok(Some(given)))?;
         spec.needs = Some(Words::Many(self.needs.clone()));
         (spec.agent, spec.prompt) = (Some(self.kind.clone()), Some(self.prompt.read()?));
+        self.add_defaults(&mut spec)?;
         let mut task = NewTask::try_from(spec)?;
-        task.settings.shell = shell();
+        (task.settings.shell, task.settings.permitted) =
+            (shell(), is_own(&store.address()?.0) && !batch.has_each());
         agent_kinds::check(&task).map_err(Failure::Refused)?;
         let url = if batch.dry_run { store.address()?.0 } else { store.url_for_writing()? };
         let is_own = is_own(&url);
@@ -173,10 +189,11 @@ impl Agent {
             let plan =
                 Plan::of_each(self.queueing.prepared(task), batch, &self.settings, &check_agent)?;
             plan.check_tasks(needs_each_checked(&plan), agent_kinds::check)?;
-            if let Some(warning) =
-                agent_kinds::sandbox_warning(&plan.batch.template).filter(|_| !batch.dry_run)
-            {
-                failure::say(&warning);
+            if self.settings.directory_template().is_some() {
+                plan.check_tasks(true, lacks_no_defaults)?;
+            }
+            if !batch.dry_run {
+                warnings(&plan.batch.template).iter().for_each(|warning| failure::say(warning));
             }
             return self.queueing.run_batch(&url, rules(&self.allow)?, plan).await;
         }
@@ -184,10 +201,68 @@ impl Agent {
         if batch.dry_run {
             return self.queueing.dry_run(&rules(&self.allow)?, task).await;
         }
-        let warning = agent_kinds::sandbox_warning(&task);
+        let warnings = warnings(&task);
         let (queue, id) = self.queueing.submit(&url, rules(&self.allow)?, task).await?;
-        report(queue, &id, warning, self.queueing.wait).await
+        report(queue, &id, warnings, self.queueing.wait).await
     }
+
+    /// Takes from the project's file what the flags leave open.
+    fn add_defaults(&self, spec: &mut Spec) -> Result<(), Failure> {
+        let applies =
+            spec.access >= Some(Access::Edit) && self.settings.directory_template().is_none();
+        let Some(cwd) = spec.cwd.as_ref().filter(|_| applies) else { return Ok(()) };
+        let file = ProjectFile::defaults(
+            cwd.as_ref(),
+            || self.queueing.state.directory(),
+            &self.settings.shell,
+        )?;
+        let literal = |command| {
+            if self.queueing.batch.has_each() { without_placeholders(command) } else { command }
+        };
+        spec.check = spec.check.take().or(file.check.map(literal));
+        spec.setup =
+            spec.setup.take().or(file.setup.filter(|_| spec.in_place.is_none()).map(literal));
+        spec.network =
+            spec.network.take().or(file.network.filter(|_| spec.access == Some(Access::Edit)));
+        Ok(())
+    }
+}
+
+/// The tasks of a batch share their options, so they cannot take them from the files of several projects.
+fn lacks_no_defaults(task: &NewTask) -> Result<(), String> {
+    let settings = &task.settings;
+    let is_unchecked = settings.access() >= Some(Access::Edit) && settings.contract.is_none();
+    match settings
+        .cwd
+        .as_ref()
+        .filter(|_| is_unchecked)
+        .and_then(|cwd| ProjectFile::locate(cwd.as_ref()))
+    {
+        Some((_, file)) => Err(format!(
+            "{} does not apply when --cwd has a placeholder: give --check",
+            file.display()
+        )),
+        None => Ok(()),
+    }
+}
+
+/// Adds a warning if the program of the check is missing, while the agent has not been paid yet.
+fn warnings(task: &NewTask) -> Vec<String> {
+    let settings = &task.settings;
+    let may_install = settings.worktree.as_ref().is_some_and(|tree| tree.setup.is_some());
+    let command = settings.contract.as_ref().and_then(|contract| contract.check.as_ref());
+    let missing = command.filter(|_| settings.permitted && !may_install).and_then(|command| {
+        let program = match &command.argv[..] {
+            [shell, option, line] if shell == "sh" && option == "-c" => line.split(' ').next()?,
+            argv => argv.first().filter(|_| argv.len() == 1)?,
+        };
+        let is_name = !program.is_empty() && program.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
+        // Only the shell knows its keywords.
+        let is_builtin = || Command::new("sh").args(["-c", "command -v \"$0\"", program]).output().is_ok_and(|found| found.status.success());
+        (is_name && check(program, settings).is_err() && !is_builtin())
+            .then(|| format!("warning: the check will not start, since {program} is not in PATH; cancel the task, or change it with `leasehold edit TASK --check CMD`"))
+    });
+    agent_kinds::warnings(task).into_iter().chain(missing).collect()
 }
 
 /// Whether a value could leave a prompt empty, make it too long beside an input, or form an option that the agent lacks.
@@ -222,11 +297,22 @@ impl Reply {
         let mut changes = Spec::default();
         self.options.add_to(&mut changes);
         changes.name.clone_from(&self.name);
+        changes.check =
+            self.check.as_ref().map(|text| check_command(text, &self.shell)).transpose()?;
+        if let Some(line) = &self.setup {
+            if task.settings.worktree.is_none() {
+                return Err(Failure::Refused(format!(
+                    "--setup prepares a worktree, and {} has none",
+                    self.task
+                )));
+            }
+            changes.setup = Some(Words::Many(self.shell.command_line(std::slice::from_ref(line))?));
+        }
         changes.apply(&mut task.settings, SystemClock.now(), &TimeZone::system())?;
         agent_kinds::check(&task).map_err(Failure::Refused)?;
-        let warning = agent_kinds::sandbox_warning(&task);
-        let queued = queue.submit_reply(task, Some(&caller)).await?;
-        report(queue, &queued.id, queued.warnings.into_iter().chain(warning), self.wait).await
+        let warnings = warnings(&task);
+        let queued = queue.submit_reply_to(&to, task, &new, Some(&caller)).await?;
+        report(queue, &queued.id, queued.warnings.into_iter().chain(warnings), self.wait).await
     }
 }
 

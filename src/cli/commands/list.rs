@@ -317,6 +317,10 @@ fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
         columns.insert(INTERRUPTED.into(), Value::Bool(row.summary.is_interrupted));
         columns.insert("why".into(), text(&row.why));
         columns.insert("needs_attention".into(), Value::Bool(attention_of(&row.task).is_some()));
+        columns.insert(
+            "agent_outcome".into(),
+            Value::of(&row.task.agent_outcome()).unwrap_or_default(),
+        );
         columns.insert("retried".into(), Value::Bool(row.summary.is_retried));
         let branch = row.worktree.as_ref().and_then(|tree| tree.branch.clone());
         columns.insert("branch".into(), text(&branch));

@@ -12,6 +12,7 @@ pub(crate) mod doctor;
 pub(crate) mod edit;
 pub(crate) mod events;
 pub(crate) mod history;
+pub(crate) mod init;
 pub(crate) mod limit;
 pub(crate) mod list;
 pub(crate) mod log;

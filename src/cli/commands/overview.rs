@@ -229,6 +229,7 @@ fn ended(seen: &Seen, labels: &Labels, worktrees: &HashMap<String, Worktree>) ->
                 Some(Status::Completed) => ("✓", Colour::Green),
                 Some(Status::Cancelled | Status::Skipped) => ("–", Colour::Dim),
                 _ if is_retried => ("↻", Colour::Dim),
+                _ if task.needs_reply() => ("?", Colour::Yellow),
                 _ => ("✗", Colour::Red),
             },
             time: labels.duration(task).map(text::length).unwrap_or_default(),

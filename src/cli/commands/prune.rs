@@ -1,6 +1,6 @@
 //! `leasehold prune` and `leasehold remove`.
 
-use std::io::{IsTerminal, Write, stderr, stdin};
+use std::io::{IsTerminal, stderr, stdin};
 use std::path::PathBuf;
 
 use clap::ValueEnum;
@@ -201,6 +201,12 @@ impl Prune {
             let before = SystemClock.now() - pruning.older_than;
             said += &format!("{} events removed\n", queue.remove_events(before).await?);
         }
+        if let (None, count @ 1..) = (&removable, queue.spared(&pruning).await?.len()) {
+            said += &format!(
+                "{} kept, waiting for a reply; --status failed removes those too\n",
+                tasks::counted(count)
+            );
+        }
         out::print(&said)?;
         if self.tasks.is_empty() && !self.worktrees {
             list_kept(&queue.kept_worktrees().await?);
@@ -242,12 +248,9 @@ impl Prune {
         if self.dry_run || !(stdin().is_terminal() && stderr().is_terminal()) {
             return Ok(());
         }
-        write!(stderr(), "Remove tasks that ended more than {length} ago? [y/N] ")?;
-        let mut answer = String::new();
-        stdin().read_line(&mut answer)?;
-        match answer.trim().to_lowercase().as_str() {
-            "y" | "yes" => Ok(()),
-            _ => Err(Failure::Refused("nothing was removed".into())),
+        match failure::confirm(&format!("Remove tasks that ended more than {length} ago?"))? {
+            true => Ok(()),
+            false => Err(Failure::Refused("nothing was removed".into())),
         }
     }
 }

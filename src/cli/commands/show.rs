@@ -13,6 +13,7 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::{COMMAND, WORKFLOW};
 use leasehold::store::{EndedAttempt, HistoryEntry, Notification, Run};
+use leasehold::types::AgentOutcome;
 use serde::Serialize;
 
 use crate::cli::args::locks::LockOption;
@@ -65,6 +66,7 @@ struct Json<'a> {
     reported: Reported,
     interrupted: bool,
     needs_attention: bool,
+    agent_outcome: Option<AgentOutcome>,
     name: Option<&'a str>,
     submitter: Option<&'a str>,
     command: String,
@@ -93,6 +95,7 @@ impl Show {
                 reported,
                 interrupted: detail.summary.is_interrupted,
                 needs_attention: attention_of(&stored).is_some(),
+                agent_outcome: stored.agent_outcome(),
                 name: detail.summary.name.as_deref(),
                 submitter: detail.summary.submitter.as_deref(),
                 command: command_of(task),
@@ -139,10 +142,19 @@ fn block(name: &str, text: Option<&str>) -> String {
 /// What the reader must not miss, and what an agent has reported.
 fn result(detail: &TaskDetail, reported: &Reported) -> String {
     let attention = attention_of(&detail.task).map(str::to_owned);
+    let needs_reply = detail.task.needs_reply() && !detail.summary.is_retried;
     let is_failed_agent = reported.session_id.is_some() && has_failed(&detail.task);
     lines([
         (INTERRUPTED, detail.summary.is_interrupted.then(|| AFTER_INTERRUPTION.into())),
-        ("failed", outcome_of(&detail.task).filter(|_| is_failed_agent)),
+        ("failed", outcome_of(&detail.task).filter(|_| is_failed_agent && !needs_reply)),
+        (
+            "needs a reply",
+            needs_reply.then(|| format!("`leasehold reply {} TEXT`", detail.summary.short_id)),
+        ),
+        (
+            "check",
+            (detail.task.needs_reply() && detail.task.has_failed_check()).then(|| "failed".into()),
+        ),
         ("denied", attention.is_none().then(|| reported.denied_tools.join(", "))),
         ("needs attention", attention),
         ("cost", reported.cost()),

@@ -302,6 +302,7 @@ fn end_message(task: &Run) -> Option<String> {
                 attention_of(task)?
             ));
         }
+        Some(Status::Failed) if task.needs_reply() => "failed, and waits for `leasehold reply`",
         Some(Status::Failed) => "failed",
         Some(Status::TimedOut) => "timed out",
         Some(Status::Cancelled) => "was cancelled",

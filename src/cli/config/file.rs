@@ -16,7 +16,7 @@ pub(super) struct File {
     pub path: PathBuf,
     /// With all keys in their canonical spelling.
     pub settings: Table,
-    text: String,
+    pub text: String,
 }
 
 impl File {

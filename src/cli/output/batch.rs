@@ -21,6 +21,8 @@ pub(crate) struct Failed {
     name: String,
     status: &'static str,
     reason: String,
+    #[serde(skip)]
+    needs_reply: bool,
 }
 
 impl Failed {
@@ -41,6 +43,7 @@ pub(crate) async fn first_failures(queue: &Queue, batch: &Batch) -> Result<Vec<F
             Some(task) => outcome_of(task).unwrap_or_default(),
             None => "the task was removed".into(),
         },
+        needs_reply: tasks.iter().any(|task| task.id == place.task_id && task.needs_reply()),
         id: place.task_id,
     };
     Ok(places.into_iter().map(failed).collect())
@@ -73,7 +76,12 @@ pub(crate) async fn remedies(
     failures: &[Failed],
 ) -> Vec<(String, &'static str)> {
     let (name, mut commands) = (argument(queue, &batch.id, &batch.name).await, Vec::new());
-    if let Some(first) = failures.first() {
+    if let Some(asking) = failures.iter().find(|task| task.needs_reply) {
+        let task = argument(queue, &asking.id, &asking.name).await;
+        commands.push((format!("leasehold reply {task} TEXT"), "answers its agent"));
+    }
+    let has_others = batch.counts.failed > failures.iter().filter(|task| task.needs_reply).count();
+    if let Some(first) = failures.first().filter(|_| has_others) {
         let task = argument(queue, &first.id, &first.name).await;
         commands.push((format!("leasehold log {task}"), "shows the output of the first failure"));
         if batch.counts.failed > failures.len() {

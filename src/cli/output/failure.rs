@@ -101,6 +101,14 @@ fn describe(info: &PanicHookInfo<'_>) -> String {
     }
 }
 
+/// Asks a question on the terminal. The default is no.
+pub(crate) fn confirm(question: &str) -> Result<bool, Failure> {
+    write!(std::io::stderr(), "{question} [y/N] ")?;
+    let mut answer = String::new();
+    std::io::stdin().read_line(&mut answer)?;
+    Ok(["y", "yes"].contains(&answer.trim().to_lowercase().as_str()))
+}
+
 /// One line on standard error.
 pub(crate) fn say(reason: &str) {
     // There is nobody left to tell that this went wrong.

@@ -16,7 +16,7 @@ leasehold runs coding agents and other long jobs, and loses none of them.
 
 Tasks     add  list  show  log  wait  why  cancel  retry  edit  history  steps
           submit  remove  prune
-Agents    agent  reply  diff  report
+Agents    init  agent  reply  diff  report
 Workers   start  stop  restart  parallel  worker  workers  runs  service
 Web       serve  token  mcp
 Queue     limit  schedule  pause  resume  park  events  notifications
@@ -46,10 +46,11 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "priority",
             "wait",
         ],
-        "agent" => {
-            &["each", "access", "model", "budget", "name", "check", "in_place", "timeout", "wait"]
-        }
-        "reply" => &["access", "model", "budget", "name", "wait"],
+        "agent" => &[
+            "each", "access", "model", "budget", "name", "check", "network", "in_place", "timeout",
+            "wait",
+        ],
+        "reply" => &["access", "model", "budget", "network", "check", "setup", "name", "wait"],
         "submit" => &[
             "pairs",
             "from",

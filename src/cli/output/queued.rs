@@ -6,7 +6,7 @@ use leasehold::domain::batch::task_name;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{OWNER, STATUS, TASK};
 use leasehold::domain::worktree;
-use leasehold::{NewTask, Queue};
+use leasehold::{NewTask, Queue, preview};
 
 use super::failure::{self, Failure};
 use super::out;
@@ -50,13 +50,16 @@ pub(crate) async fn print_batch(
     Ok(first.map(|task| task.task_id))
 }
 
-/// Shows the base of a task's worktree on a terminal, and warns of changes that it lacks.
+/// Shows the base of a task's worktree on a terminal, and warns of what it lacks.
 pub(crate) async fn say_base(queue: &Queue, id: &str) {
     let Ok(task) = queue.task(id).await else { return };
     if task.execution_target.as_deref() != Some(worktree::TARGET) {
         return;
     }
     let Ok(NewTask { settings, .. }) = queue.stored_task(&task).await else { return };
+    for warning in preview::warnings(&settings) {
+        failure::say(&format!("warning: {warning}"));
+    }
     let is_new = settings.reply_to().is_none();
     let options = settings.worktree.filter(|options| is_new && options.base_task.is_none());
     let Some(origin) = options.and_then(|options| options.origin) else { return };

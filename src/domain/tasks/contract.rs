@@ -6,13 +6,38 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::describe::describe;
 use super::json_schema as schema;
+use super::kinds::COMMAND;
+use crate::domain::text::harmless::cut;
 use crate::domain::text::json::{self, Map};
+use crate::domain::text::secret;
 
 /// The kind of the step that reports an unmet contract.
 pub const CHECK: &str = "check";
 /// The default timeout of a check command, in seconds.
 pub const CHECK_SECONDS: f64 = 60.0;
+/// Part of the problem of a check whose process could not be started.
+pub(crate) const CANNOT_RUN: &str = "cannot be run";
+/// Ends the problem of an agent's task that is not retried for that.
+pub(crate) const UNSTARTED_CHECK: &str =
+    "; it does not start, so fix it or reply with --check or --setup";
+/// How tools report that the test runner or the script of a check is missing.
+const NOT_INSTALLED: [&str; 12] = [
+    ": No module named pytest",
+    ": can't open file '",
+    "sh: 0: cannot open ",
+    "Failed to spawn: ",
+    "Missing script: ",
+    "Could not read package.json",
+    "ERR_PNPM_NO_",
+    "Command not found: ",
+    "could not find `Cargo.toml`",
+    "No rule to make target",
+    "] Error 127",
+    "error: no such command: ",
+];
+const MAX_NAME: usize = 80;
 const MAX_FILES: usize = 100;
 /// The kernel's limit for one program argument, including the final NUL.
 const MAX_ARGUMENT: usize = 131_072;
@@ -201,8 +226,43 @@ pub(crate) fn command_arguments(argv: &[String]) -> Map {
     ])
 }
 
+/// A command as its author would type it.
+pub(crate) fn command_line(argv: &[String]) -> String {
+    match argv {
+        [shell, option, line] if shell.ends_with("sh") && option == "-c" => line.clone(),
+        _ => describe(COMMAND, &command_arguments(argv)),
+    }
+}
+
 impl Check {
-    /// The program. Messages name only the program, because its arguments may be secret.
+    /// The quoted command for a message, without secrets.
+    pub(crate) fn name(&self) -> String {
+        let line = secret::masked(&command_line(&self.argv));
+        format!("\"{}\"", cut(&line.split_whitespace().collect::<Vec<_>>().join(" "), MAX_NAME))
+    }
+
+    /// If this failure shows that the check did not start, how many runs of an agent it is worth. An agent can repair a script
+    /// of the project, but cannot install a program.
+    pub(crate) fn max_runs(&self, problem: &str, output: &str) -> Option<u32> {
+        let is_unknown = |program: &str| {
+            let said = ["not found", "command not found"].map(|end| format!(": {program}: {end}"));
+            !program.contains('/')
+                && (problem.contains(CANNOT_RUN)
+                    || said.iter().any(|end| output.trim_end().ends_with(end)))
+        };
+        let is_unstarted = problem.contains(CANNOT_RUN)
+            || ["exit code 126", "exit code 127"].iter().any(|code| problem.ends_with(code))
+            || output
+                .lines()
+                .rev()
+                .take(12)
+                .any(|line| NOT_INSTALLED.iter().any(|sign| line.contains(sign)));
+        is_unstarted.then(|| {
+            if command_line(&self.argv).split(' ').next().is_some_and(is_unknown) { 1 } else { 2 }
+        })
+    }
+
+    /// The program.
     pub fn program(&self) -> &str {
         self.argv.first().map_or("", String::as_str)
     }

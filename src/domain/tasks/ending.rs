@@ -205,6 +205,18 @@ impl Ending {
         self
     }
 
+    /// As [`Ending::needing_attention`], after the reasons that it already has.
+    pub(crate) fn add_attention(&mut self, reasons: Vec<String>) {
+        let earlier = self.reason.summary.strip_prefix(ATTENTION).map(str::to_owned);
+        *self = self.clone().needing_attention(earlier.into_iter().chain(reasons));
+    }
+
+    /// The failure of an agent that needs a reply. Its process has succeeded.
+    pub(crate) fn awaiting_reply(code: ReasonCode, message: &str, detail: &str) -> Ending {
+        let error_detail = (!detail.is_empty()).then(|| storable(detail));
+        Ending { error_detail, ..Ending::failed(code, 0, storable(message)) }
+    }
+
     /// A failure that a coding agent has reported. The history keeps the message, also if the task is retried.
     pub(crate) fn of_agent(code: ReasonCode, exit_code: i32, message: &str) -> Ending {
         let mut ending = Ending::failed(code, exit_code, storable(message).replace('\n', " "));

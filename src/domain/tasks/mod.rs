@@ -1,6 +1,7 @@
 //! What a task is: its fields, its statuses and how it ends.
 
 pub mod agent_options;
+pub(crate) mod agent_outcome;
 pub mod allow;
 pub mod capability;
 pub mod contract;
@@ -10,6 +11,7 @@ pub mod event;
 pub mod idempotency_key;
 pub mod json_schema;
 pub mod kinds;
+pub(crate) mod network;
 pub(crate) mod options;
 pub mod paths;
 pub mod payload;

@@ -10,6 +10,7 @@ pub(super) mod carrier;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use super::network::Network;
 use super::settings::SettingsRefusal;
 use super::spec::Spec;
 
@@ -20,6 +21,10 @@ const TOKEN_PREFIX: &str = "leasehold:option:";
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct TaskOptions {
+    /// What the commands of a sandboxed agent may connect to.
+    pub network: Option<Network>,
+    /// Whether the worktree goes without the checkout's dependencies.
+    pub no_prepare: bool,
     #[cfg(test)]
     pub(crate) sample: Option<Vec<String>>,
 }
@@ -35,23 +40,26 @@ pub(crate) struct Texts<'a> {
 impl TaskOptions {
     /// Takes the options that `spec` has. The others stay.
     pub(super) fn with(self, spec: &Spec) -> TaskOptions {
-        let Spec {
-            #[cfg(test)]
-            sample,
-            ..
-        } = spec;
         TaskOptions {
+            network: spec.network.clone().or(self.network),
+            no_prepare: spec.no_prepare.unwrap_or(self.no_prepare),
             #[cfg(test)]
-            sample: sample.as_ref().map(|words| words.argv()).or(self.sample),
+            sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
         }
     }
 
     /// Validates the options, also after a batch has filled them.
     pub(super) fn check(&self) -> Result<(), SettingsRefusal> {
         let TaskOptions {
+            network,
+            no_prepare: _,
             #[cfg(test)]
             sample,
         } = self;
+        if network.as_ref().is_some_and(|network| !network.is_valid()) {
+            let (given, rule) = ("this list".into(), "give hosts such as pypi.org");
+            return Err(SettingsRefusal { setting: "network", given, rule });
+        }
         #[cfg(test)]
         if sample.as_ref().is_some_and(|argv| argv.first().is_none_or(String::is_empty)) {
             let rule = "give a program and its arguments";
@@ -62,6 +70,8 @@ impl TaskOptions {
 
     pub(crate) fn texts(&mut self) -> Texts<'_> {
         let TaskOptions {
+            network: _,
+            no_prepare: _,
             #[cfg(test)]
             sample,
         } = self;
@@ -79,6 +89,8 @@ impl TaskOptions {
     /// Without the options that only label, time or limit a task. An edit of those needs no allow-list.
     pub(crate) fn what_runs(self) -> TaskOptions {
         TaskOptions {
+            network: self.network,
+            no_prepare: self.no_prepare,
             #[cfg(test)]
             sample: self.sample,
         }

@@ -130,6 +130,10 @@ reason_codes! {
     SESSION_LOST = "run.queued.session_lost",
     /// A coding agent has failed, and another attempt would not help.
     NOT_RETRYABLE = "run.failed.provider_nonretryable",
+    /// A coding agent has ended with a question.
+    AGENT_QUESTION = "run.failed.agent_question",
+    /// A coding agent has said that it cannot do the work.
+    AGENT_BLOCKED = "run.failed.agent_blocked",
     /// The task was not started before it expired.
     EXPIRED = "run.skipped.expired",
     /// The lease expired, and the task is queued again.
@@ -227,7 +231,7 @@ mod tests {
     #[test]
     fn codes_are_complete_and_unique() {
         let all: BTreeSet<_> = USED.iter().chain(OTHERS).collect();
-        assert_eq!((USED.len(), OTHERS.len(), all.len()), (33, 62, 95));
+        assert_eq!((USED.len(), OTHERS.len(), all.len()), (35, 62, 97));
     }
 
     #[test]

@@ -6,9 +6,10 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::agent_options::AgentOptions;
+use super::agent_options::{Access, AgentOptions};
 use super::allow::AllowList;
 use super::contract::Contract;
+use super::network::Network;
 use super::options::{TaskOptions, carrier};
 use super::task::SubmitRefusal;
 use super::worktree::WorktreeOptions;
@@ -246,6 +247,29 @@ impl TaskSettings {
         self.agent.as_ref()?.reply_to.as_deref()
     }
 
+    /// The access level of a coding agent.
+    pub fn access(&self) -> Option<Access> {
+        self.agent.as_ref()?.access
+    }
+
+    /// What the agent's commands may connect to.
+    pub fn network(&self) -> Network {
+        self.options().network.unwrap_or_default()
+    }
+
+    /// The command lines of the setup and the check.
+    pub(crate) fn tree_commands(&self) -> Vec<String> {
+        self.setup()
+            .map(super::contract::command_line)
+            .into_iter()
+            .chain(self.check_line())
+            .collect()
+    }
+
+    pub(crate) fn check_line(&self) -> Option<String> {
+        Some(super::contract::command_line(&self.contract.as_ref()?.check.as_ref()?.argv))
+    }
+
     /// Whether nothing is set.
     pub fn is_empty(&self) -> bool {
         *self == TaskSettings::default()
@@ -301,6 +325,17 @@ impl TaskSettings {
             return refused("retry_command", excerpt(&format!("{words:?}")), rule);
         }
         self.options().check()?;
+        match (self.network(), self.access()) {
+            (Network::Off, _) | (_, Some(Access::Edit)) | (Network::Any, Some(Access::Full)) => {}
+            (_, Some(Access::Full)) => {
+                let rule = "full access has no sandbox to enforce it, so use the access level edit, or --network=none";
+                return refused("network", "a list of hosts".into(), rule);
+            }
+            _ => {
+                let rule = "it needs a coding agent with the access level edit; --network=none turns it off";
+                return refused("network", "set for this task".into(), rule);
+            }
+        }
         let retry = self.retry.as_ref().and_then(RetryPolicy::problem);
         let notify = || self.notify.as_ref().and_then(Notify::problem);
         let agent = || self.agent.as_ref().and_then(AgentOptions::problem);

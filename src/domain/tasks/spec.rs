@@ -5,7 +5,7 @@
 mod parse;
 mod patch;
 mod refusal;
-mod values;
+pub(super) mod values;
 
 use std::collections::BTreeMap;
 
@@ -20,6 +20,7 @@ pub use values::{Bytes, Exit, Input, Seconds, Time, Words};
 use super::agent_options::{Access, AgentOptions, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use super::capability::DEFAULT_TARGET;
 use super::contract::{CHECK_SECONDS, Check, Contract};
+use super::network::Network;
 use super::settings::{TaskLimits, TaskSettings};
 use super::task::{COMMAND, TaskApplication};
 use super::worktree::WorktreeOptions;
@@ -57,6 +58,8 @@ pub struct Spec {
     pub budget: Option<f64>,
     /// More flags for the agent. The operator must allow each.
     pub flags: Option<Words>,
+    /// Let the agent's commands use the network: true, or a list of hosts. The operator must allow it.
+    pub network: Option<Network>,
     /// The limit that stands for the agent's account, instead of the limit of its kind.
     pub account: Option<String>,
     /// The kind of the task, such as workflow, agent or a custom kind.
@@ -99,6 +102,8 @@ pub struct Spec {
     pub base_task: Option<String>,
     /// A command that prepares a new worktree. The operator must allow the program.
     pub setup: Option<Words>,
+    /// Give the worktree only the committed files, without the checkout's dependencies.
+    pub no_prepare: Option<bool>,
     /// Environment variables. Their values are never shown, and are erased when the task ends.
     pub env: Option<BTreeMap<String, String>>,
     /// The standard input of the task.

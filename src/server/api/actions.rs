@@ -112,5 +112,13 @@ pub(super) async fn retry_batch(input: Input<Nothing, RetryForm>) -> Answer<Show
 pub(super) async fn reply(input: Input<Nothing, ReplyForm>) -> Answer<Task> {
     let to = input.web.find(&input.name).await?;
     let new = NewTry { key: input.key()?, env: input.body.env, ..NewTry::default() };
-    input.web.reply(&to, &input.body.text, &new).await
+    input
+        .web
+        .reply(
+            &to,
+            &input.body.text,
+            &new,
+            (input.body.check, input.body.setup, input.body.network),
+        )
+        .await
 }

@@ -253,7 +253,15 @@ fn mark(status: &str) -> Markup {
 }
 
 fn task_mark(task: &Task) -> Markup {
-    if task.interrupted { mark("interrupted") } else { mark(shown_status(task)) }
+    let is_asking =
+        task.agent_outcome.is_some_and(|outcome| outcome.needs_reply()) && !task.retried;
+    if task.interrupted {
+        mark("interrupted")
+    } else if is_asking {
+        mark("question")
+    } else {
+        mark(shown_status(task))
+    }
 }
 
 /// A green mark means that the work was done.
@@ -266,6 +274,7 @@ fn mark_of(status: &str) -> &'static str {
         "running" => "run",
         "completed" => "good",
         "attention" | "interrupted" => "attention",
+        "question" => "question",
         "failed" | "timed_out" => "bad",
         "cancelled" | "skipped" => "off",
         _ => "wait",
@@ -279,6 +288,7 @@ fn words(status: &str) -> &str {
         "retry_wait" => "waiting to retry",
         "timed_out" => "timed out",
         "attention" => "needs attention",
+        "question" => "needs a reply",
         status => status,
     }
 }

@@ -118,7 +118,9 @@ fn entry(status: &str, url: &str, label: &str, body: Markup) -> Markup {
 }
 
 fn result(task: &ReportedTask) -> Markup {
-    let status = if task.status == "completed" && task.reason.is_some() {
+    let status = if task.needs_reply() {
+        "question"
+    } else if task.status == "completed" && task.reason.is_some() {
         "attention"
     } else {
         &task.status
@@ -131,7 +133,7 @@ fn result(task: &ReportedTask) -> Markup {
         @if let Some(problem) = task.problem() { p { (harmless(&problem)) } }
         @if !output.is_empty() { pre { (output.join("\n")) } }
         @if let Some(answer) = &task.answer {
-            p.answer { (cut(&Terminal::default().plain(answer.trim().as_bytes()), MAX_ANSWER)) }
+            p.answer { (cut(&Terminal::default().plain(answer.trim().as_bytes()), if task.needs_reply() { usize::MAX } else { MAX_ANSWER })) }
         }
         @if let Some(tree) = &task.worktree {
             p.soft {

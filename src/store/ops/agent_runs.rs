@@ -3,11 +3,13 @@
 use super::change::{Made, PlainChange};
 use super::conversations::Conversation;
 use super::limits::close;
+use super::lineage::not_retried;
 use super::outcomes::Finish;
 use super::output_chunks::LastOutput;
 use super::tasks::{AttemptCost, list_attempts, lost_leases};
 use crate::domain::ending::Cost;
 use crate::domain::limit::UNTIL_OPENED;
+use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
@@ -185,6 +187,20 @@ pub fn needing_attention(since: f64, limit: u32) -> impl Query<Output = Vec<Stri
             .filter(dsl::updated_at.ge(since))
             .order(dsl::updated_at.desc())
             .limit(limit.into())
+            .load(conn)
+    })
+}
+
+/// Lists the ids of the tasks that wait for a reply.
+pub(crate) fn unanswered() -> impl Query<Output = Vec<String>> {
+    query("find the tasks that need a reply", |conn| {
+        use schedule_runs::dsl;
+        let codes = [ReasonCode::AGENT_QUESTION, ReasonCode::AGENT_BLOCKED].map(ReasonCode::as_str);
+        dsl::schedule_runs
+            .select(dsl::id)
+            .filter(Condition("status = 'failed' AND status NOT IN ('queued', 'running')"))
+            .filter(dsl::status_reason_code.eq_any(codes))
+            .filter(Condition(not_retried(conn)?))
             .load(conn)
     })
 }

@@ -49,7 +49,7 @@ use std::collections::HashMap;
 
 pub use crate::store::fragments::{Position, START};
 
-pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith};
+pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith, unanswered};
 pub use agent_runs::{AgentResult, agent_result, list_partial_costs, needing_attention};
 pub(crate) use announcements::{
     Announce, BeginAnnouncing, Drained, News, changed_limits, drained, new_failures,

@@ -8,7 +8,7 @@ use super::tasks::{
     NextTry, count_lost_lease, locked_status, lost_leases, requested_cancel, retry_pause,
     stored_settings, try_again_at,
 };
-use crate::domain::contract::CHECK;
+use crate::domain::contract::{CHECK, UNSTARTED_CHECK};
 use crate::domain::ending::{EndedBy, Ending, Usage, start_failure, storable};
 use crate::domain::notation::length_in_words;
 use crate::domain::reason::{Reason, ReasonCode};
@@ -19,7 +19,7 @@ use crate::domain::workflow::Place;
 use crate::store::engine::{AnyConn, Evidence, Operation, on};
 use crate::store::prelude::*;
 use crate::store::rows::StoredOutput;
-use crate::store::schema::{leasehold_attempts, leasehold_outputs, schedule_runs};
+use crate::store::schema::{leasehold_attempts, leasehold_outputs, leasehold_tasks, schedule_runs};
 
 /// The actor in the history of a worker's transitions.
 pub(super) const WORKER: &str = "task_worker";
@@ -160,7 +160,15 @@ impl Operation for Finish {
                         }
                         let problem = step.problem.unwrap_or_default();
                         let output = ending.error_detail.as_deref().unwrap_or_default();
-                        change.contract_unmet(conn, &Ending::unmet(&problem, output))?
+                        let is_hopeless =
+                            is_hopeless(conn, &self.attempt.task_id, &problem, output)?;
+                        let advice = if is_hopeless { UNSTARTED_CHECK } else { "" };
+                        let mut unmet = Ending::unmet(&(problem + advice), output);
+                        unmet.reason.evidence_refs.clone_from(&ending.reason.evidence_refs);
+                        match is_hopeless {
+                            true => change.end(conn, &unmet)?,
+                            false => change.contract_unmet(conn, &unmet)?,
+                        }
                     }
                     Some(step) if step.problem.is_some() => {
                         if let Some(end) = &mut end {
@@ -241,6 +249,23 @@ impl Finish {
         let row = (key, output);
         on!(conn, c => diesel::insert_into(leasehold_outputs::table).values(row).execute(c).map(drop))
     }
+}
+
+/// Whether another run of an agent would be paid for a check that does not start.
+fn is_hopeless(
+    conn: &mut AnyConn,
+    task_id: &str,
+    problem: &str,
+    output: &str,
+) -> QueryResult<bool> {
+    let settings = stored_settings(conn, task_id)?.filter(|settings| settings.access().is_some());
+    let check = settings.and_then(|settings| settings.contract?.check);
+    let Some(max_runs) = check.and_then(|check| check.max_runs(problem, output)) else {
+        return Ok(false);
+    };
+    let failures: i32 =
+        leasehold_tasks::table.find(task_id).select(leasehold_tasks::failures).first(conn)?;
+    Ok(failures.unsigned_abs() + 1 >= max_runs)
 }
 
 /// A transition from `running`.

@@ -64,7 +64,7 @@ impl Ended {
     }
 }
 
-/// Lists up to `limit` tasks of each section that ended at or after `since`. Tasks with an answer or a branch are preferred,
+/// Lists up to `limit` tasks of each section that ended at or after `since`. Questions, answers and branches are preferred,
 /// so that many commands do not hide them. Then come those that ran, and then the newest. Of a batch, it lists the first
 /// `batch_limit` of each section.
 pub(crate) fn ended_since(
@@ -89,6 +89,7 @@ pub(crate) fn ended_since(
             join = "LEFT JOIN (SELECT task_id AS member, batch_id, number FROM leasehold_batch_tasks) AS members ON member = id";
         }
         let (prefix, dependency_failed) = (ATTENTION.len(), ReasonCode::AFTER_FAILED.as_str());
+        let (question, blocked) = (ReasonCode::AGENT_QUESTION, ReasonCode::AGENT_BLOCKED);
         let statement = format!(
             "SELECT id, batch, section, total, place FROM (
                SELECT id, batch, section, count(*) OVER whole AS total, row_number() OVER whole AS place FROM (
@@ -99,7 +100,8 @@ pub(crate) fn ended_since(
                         WHEN NOT ({not_retried}) OR {replied_to} THEN 3
                         WHEN status = 'cancelled' AND coalesce(status_reason_code, '') <> '{dependency_failed}' THEN 2
                         ELSE 1 END AS section,
-                   CASE {has_result} WHEN status IN ('cancelled', 'skipped') THEN 2 ELSE 1 END AS preference
+                   CASE WHEN status_reason_code IN ('{question}', '{blocked}') THEN -1
+                        {has_result} WHEN status IN ('cancelled', 'skipped') THEN 2 ELSE 1 END AS preference
                  FROM schedule_runs
                  WHERE status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')
                    AND status NOT IN ('queued', 'running') AND updated_at >= $1 AND {LISTED}) AS ended {join}) AS grouped

@@ -1,6 +1,7 @@
 //! `leasehold submit --from`: the tasks of a file.
 
-use std::collections::HashSet;
+use std::collections::hash_map::Entry;
+use std::collections::{HashMap, HashSet};
 use std::fs::{self, File};
 use std::io::{self, BufReader};
 use std::os::fd::AsFd;
@@ -8,6 +9,7 @@ use std::process::ExitCode;
 use std::sync::mpsc;
 use std::thread;
 
+use jiff::tz::TimeZone;
 use leasehold::client::MOST_TOGETHER;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::agent_options::Access;
@@ -15,16 +17,19 @@ use leasehold::domain::notation::excerpt;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::task::SubmitRules;
 use leasehold::environment::Snapshot;
-use leasehold::{Config, Error, NewTask, Queue};
+use leasehold::types::Network;
+use leasehold::{Config, Error, NewTask, Queue, Spec, preview};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
 use super::lines::Step;
 use super::records::{Record, Records, advised};
 use super::report::{Position, Refused, Report};
 use crate::cli::args::limits;
+use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{this_directory, with_shell};
 use crate::cli::args::{agent_kinds, environment};
+use crate::cli::config::project::ProjectFile;
 use crate::cli::output::failure::{self, Failure};
 
 /// At most this many tasks are read before they are stored,
@@ -277,11 +282,36 @@ impl Many<'_> {
 
 fn task_of(record: Record, rules: &SubmitRules) -> Result<NewTask, Refused> {
     let text = record.text?;
-    let task = NewTask::from_json_text(&text, rules, SystemClock.now())
+    let mut task = NewTask::from_json_text(&text, rules, SystemClock.now())
         .map_err(|refusal| advised(refusal.into(), &text))?;
+    if task.settings.cwd.is_none()
+        && task.settings.access() >= Some(Access::Edit)
+        && let (Ok(mut spec), Ok(here)) = (Spec::from_json(&text), this_directory())
+    {
+        // Only with a directory does the spec give an agent its worktree.
+        spec.cwd = here;
+        task = NewTask::try_from(spec).map_err(|refusal| advised(refusal.into(), &text))?;
+        task.settings.is_cwd_implied = true;
+    }
     task.check(rules)?;
     agent_kinds::check(&task).map_err(|reason| Refused::new("agent", reason))?;
     Ok(limits::of_kind(task))
+}
+
+/// Takes from a project's file what a task leaves open. Its own commands have passed the allow-list, and the user has approved these.
+fn add_defaults(
+    mut file: Spec,
+    settings: &mut TaskSettings,
+    is_private: bool,
+) -> Result<(), Failure> {
+    file.check
+        .take_if(|_| settings.contract.as_ref().is_some_and(|contract| contract.check.is_some()));
+    file.setup.take_if(|_| settings.worktree.as_ref().is_none_or(|tree| tree.setup.is_some()));
+    file.network.take_if(|_| {
+        settings.options().network.is_some() || settings.access() != Some(Access::Edit)
+    });
+    settings.permitted |= is_private && (file.check.is_some() || file.setup.is_some());
+    Ok(file.apply(settings, SystemClock.now(), &TimeZone::UTC)?)
 }
 
 /// Gives coding agents the directory and the environment that they get when they are queued one by one.
@@ -289,19 +319,44 @@ fn place_agents(queue: &Queue, tasks: &mut [NewTask]) -> Result<Vec<Snapshot>, F
     let is_private = queue.url().check_private().is_ok();
     // One for the tasks that get the `PATH` of this shell, and one for the others.
     let mut snapshots: [Option<Snapshot>; 2] = Default::default();
-    let mut checked = HashSet::new();
+    let (mut checked, mut projects) = (HashSet::new(), HashMap::new());
     for task in tasks {
         let Some((kind, _)) = agent_kinds::find(&task.app.action_kind) else { continue };
         let access = task.settings.agent.as_ref().and_then(|options| options.access);
-        if checked.insert((&kind.name, access.map(Access::as_str)))
-            && let Some(warning) = agent_kinds::sandbox_warning(task)
-        {
-            failure::say(&warning);
-        }
         let settings = &mut task.settings;
         if settings.cwd.is_none() && (is_private || access.is_some()) {
             (settings.cwd, settings.is_cwd_implied) = (this_directory()?, true);
         }
+        if let Some(cwd) = settings.cwd.clone().filter(|_| access >= Some(Access::Edit)) {
+            let defaults = match projects.entry(cwd) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(new) => {
+                    let state_dir = || StateOption::default().directory();
+                    let defaults = ProjectFile::defaults(
+                        new.key().as_ref(),
+                        state_dir,
+                        &ShellOption::default(),
+                    )?;
+                    new.insert(defaults)
+                }
+            };
+            add_defaults(defaults.clone(), settings, is_private)?;
+            agent_kinds::check(task).map_err(Failure::Refused)?;
+        }
+        if checked.insert((
+            &kind.name,
+            access.map(Access::as_str),
+            task.settings.network() == Network::Off,
+        )) {
+            let doubts = preview::warnings(&task.settings)
+                .into_iter()
+                .map(|doubt| format!("warning: {doubt}"));
+            agent_kinds::warnings(task)
+                .into_iter()
+                .chain(doubts)
+                .for_each(|warning| failure::say(&warning));
+        }
+        let settings = &mut task.settings;
         if is_private {
             *settings = with_shell(&kind.command[0], std::mem::take(settings));
             let snapshot = &mut snapshots[usize::from(settings.shell.is_empty())];

@@ -111,8 +111,13 @@ fn reason(task: &EndedTask<'_>, summary: &str) -> Option<String> {
     ];
     Some(match task.exit_code {
         _ if own_words.into_iter().any(is) => summary.to_owned(),
-        _ if is(ReasonCode::COMPLETED) => summary.strip_prefix(ATTENTION)?.to_owned(),
+        _ if is(ReasonCode::COMPLETED) => {
+            // Commands are between backticks.
+            summary.strip_prefix(ATTENTION)?.split('`').step_by(2).collect::<Vec<_>>().join("…")
+        }
         _ if is(ReasonCode::CONTRACT_UNMET) => "a check failed".into(),
+        _ if is(ReasonCode::AGENT_QUESTION) => "the agent has a question".into(),
+        _ if is(ReasonCode::AGENT_BLOCKED) => "the agent is blocked".into(),
         _ if is(ReasonCode::NOT_RETRYABLE) => "an error that a retry would not fix".into(),
         _ if is(ReasonCode::EXCEPTION) => "the worker could not run it".into(),
         _ if is(ReasonCode::UNKILLABLE) => "its process could not be killed".into(),

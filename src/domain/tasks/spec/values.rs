@@ -21,7 +21,7 @@ use crate::domain::text::quote::quoted;
 pub(super) const ADVICE: &str = "advice: ";
 
 /// Reads any JSON value with `parse`, whose error says what to give instead.
-fn read<'de, D: Deserializer<'de>, T>(
+pub(crate) fn read<'de, D: Deserializer<'de>, T>(
     deserializer: D,
     parse: impl FnOnce(Value) -> Result<T, String>,
 ) -> Result<T, D::Error> {

@@ -36,13 +36,20 @@ macro_rules! tasks_with {
         )
     };
 }
-macro_rules! must_halt {
+/// Counts the failures of a batch. An agent that waits for a reply says nothing about the other tasks.
+macro_rules! failures {
     () => {
         concat!(
-            "(halt_after IS NOT NULL AND (SELECT count(*) ",
+            "(SELECT count(*) ",
             tasks_with!("'failed', 'timed_out'"),
-            ") - old_failures >= halt_after)"
+            " AND coalesce((SELECT r.status_reason_code FROM schedule_runs AS r WHERE r.id = m.task_id), '')",
+            " NOT IN ('run.failed.agent_question', 'run.failed.agent_blocked'))"
         )
+    };
+}
+macro_rules! must_halt {
+    () => {
+        concat!("(halt_after IS NOT NULL AND ", failures!(), " - old_failures >= halt_after)")
     };
 }
 
@@ -273,9 +280,7 @@ pub(in crate::store::ops) fn reopen(conn: &mut AnyConn, id: &str, now: f64) -> Q
     let Some(row) = locked(conn, id)? else { return Ok(()) };
     let batch = batches::table.find(id);
     if row.halt_after.is_some() {
-        let failed = members::table.filter(members::batch_id.eq(id));
-        let failed = failed.filter(members::status.eq_any(FAILED.map(Status::as_str)));
-        let failed = i32::try_from(failed.count().get_result::<i64>(conn)?).unwrap_or(i32::MAX);
+        let failed = diesel::dsl::sql::<diesel::sql_types::Integer>(failures!());
         let reset = (batches::old_failures.eq(failed), batches::is_halted.eq(0));
         diesel::update(batch).set(reset).execute(conn)?;
     }

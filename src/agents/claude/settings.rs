@@ -1,0 +1,229 @@
+//! The flags and settings that give Claude Code an access level. It reads only the last `--settings`, so all go into one.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde_json::{Value, json};
+
+use crate::agents::event::items;
+use crate::agents::{Briefing, Surroundings, owned};
+use crate::domain::agent_options::Access;
+use crate::domain::decode;
+use crate::domain::network::Network;
+use crate::process::disk;
+
+const MANAGED: &str = "/etc/claude-code/managed-settings.json";
+/// The second covers `git -C DIR stash`.
+const STASH: [&str; 2] = ["Bash(git stash:*)", "Bash(git -C * stash*)"];
+
+/// `given` has the values of the user's own `--settings`.
+pub(super) fn access_flags(
+    access: Access,
+    briefing: &Briefing,
+    given: &[String],
+) -> Result<Vec<String>, String> {
+    let here = &briefing.surroundings;
+    // A command in the background would keep the agent running after its answer. Below the first level, bash reads no `.bashrc`,
+    // which could activate another environment.
+    let mut settings =
+        json!({ "env": { "CLAUDE_CODE_DISABLE_BACKGROUND_TASKS": "1", "SHLVL": "1" } });
+    if let Some(script) = proxy_script(&briefing.network, here).filter(|_| access == Access::Edit) {
+        settings["env"]["CLAUDE_ENV_FILE"] = script.to_string_lossy().into();
+    }
+    for value in given {
+        merge(&mut settings, read(value, &here.submitted_in)?);
+    }
+    let mut denied = owned(&STASH);
+    if access != Access::Full {
+        if settings["sandbox"]["enabled"] == false
+            || settings["sandbox"]["allowUnsandboxedCommands"] == true
+        {
+            return Err(format!(
+                "--settings turns off the sandbox that the access level {access} relies on; remove that, or use --access full"
+            ));
+        }
+        denied.extend(here.secrets.iter().map(|path| read_rule(path)));
+        let sandbox = json!({
+            "enabled": true,
+            "autoAllowBashIfSandboxed": access == Access::Edit && settings["sandbox"]["autoAllowBashIfSandboxed"] != false,
+            "allowUnsandboxedCommands": false,
+        });
+        merge(&mut settings, json!({ "sandbox": sandbox }));
+    }
+    merge(&mut settings, json!({ "permissions": { "deny": denied } }));
+    let mut flags = match access {
+        Access::Read => {
+            // The user's own settings may allow edits and commands, and only a denial overrides them.
+            merge(
+                &mut settings,
+                json!({ "sandbox": { "filesystem": { "denyWrite": [briefing.directory] } } }),
+            );
+            owned(&["--permission-mode", "dontAsk", "--disallowedTools=Write,Edit,NotebookEdit"])
+        }
+        Access::Edit => {
+            allow_work(&mut settings, briefing);
+            owned(&["--permission-mode", "acceptEdits"])
+        }
+        Access::Full => owned(&["--permission-mode", "bypassPermissions"]),
+    };
+    flags.extend(here.directory_flags());
+    flags.extend(["--settings".into(), settings.to_string()]);
+    Ok(flags)
+}
+
+fn allow_work(settings: &mut Value, briefing: &Briefing) {
+    let here = &briefing.surroundings;
+    let is_enforced =
+        here.has_sandbox && !has_exclusions(settings) && excluding_file(here).is_none();
+    if is_enforced && settings["sandbox"]["autoAllowBashIfSandboxed"] == true {
+        // A sandboxed command can read everything anyway.
+        let allowed = ["Bash", "Read(//**)"];
+        merge(
+            settings,
+            json!({ "sandbox": { "failIfUnavailable": true }, "permissions": { "allow": allowed } }),
+        );
+    }
+    let hosts = match &briefing.network {
+        Network::Off => return,
+        Network::Any => &owned(&["*"]),
+        Network::Hosts(hosts) => hosts,
+    };
+    merge(
+        settings,
+        json!({ "sandbox": { "network": { "allowedDomains": hosts, "allowLocalBinding": true } } }),
+    );
+}
+
+fn has_exclusions(settings: &Value) -> bool {
+    !items(&settings["sandbox"]["excludedCommands"]).is_empty()
+}
+
+/// A file of the user that exempts commands from the sandbox. Allowing all commands would run those without approval.
+fn excluding_file(here: &Surroundings) -> Option<PathBuf> {
+    let own = here.claude_home.iter().map(|home| home.join("settings.json"));
+    own.chain([MANAGED.into()]).find(|file| {
+        read(&file.to_string_lossy(), "/".as_ref()).is_ok_and(|found| has_exclusions(&found))
+    })
+}
+
+pub(super) fn warning(briefing: &Briefing) -> Option<String> {
+    let file = excluding_file(&briefing.surroundings)
+        .filter(|_| briefing.options.access == Some(Access::Edit))?;
+    Some(format!(
+        "{} excludes commands from the sandbox, so commands that need approval, such as loops, are denied; remove sandbox.excludedCommands to allow all",
+        file.display()
+    ))
+}
+
+/// The sandbox reaches other hosts only through a proxy, and sets `NO_PROXY` for private addresses. This script narrows that.
+fn proxy_script(network: &Network, here: &Surroundings) -> Option<PathBuf> {
+    let hosts = match network {
+        Network::Off => return None,
+        Network::Any => &[][..],
+        Network::Hosts(hosts) => hosts,
+    };
+    // A listed name means this machine. The others still lead to the command's own servers.
+    let is_listed =
+        |name: &str| hosts.iter().any(|host| host.trim_start_matches('[').starts_with(name));
+    let direct: Vec<&str> =
+        ["localhost", "127.0.0.1", "::1"].into_iter().filter(|name| !is_listed(name)).collect();
+    let direct = direct.join(",");
+    let name = format!("proxy-{direct}.sh");
+    let (file, text) = (
+        here.scripts.as_ref()?.join(name),
+        format!("export NO_PROXY={direct} no_proxy={direct}\n"),
+    );
+    if !fs::read_to_string(&file).is_ok_and(|found| found == text) {
+        disk::write(&file, text.as_bytes()).ok()?;
+    }
+    Some(file)
+}
+
+/// Covers the tools and the sandbox. Escaping a wildcard does not work for the latter.
+fn read_rule(path: &Path) -> String {
+    let contents = if path.is_dir() { "/**" } else { "" };
+    format!("Read(/{}{contents})", path.to_string_lossy().replace(['[', ']', '*', '\\'], "?"))
+}
+
+/// Reads JSON, or the file with that name.
+fn read(value: &str, directory: &Path) -> Result<Value, String> {
+    let (what, text) = if value.trim_start().starts_with('{') {
+        ("--settings".into(), Ok(value.to_owned()))
+    } else {
+        let file = directory.join(value);
+        let bytes = if file.is_file() {
+            fs::read(&file).map_err(|error| error.to_string())
+        } else {
+            Err("no such file".into())
+        };
+        (
+            format!("--settings {}", file.display()),
+            bytes.and_then(|bytes| decode::text(&bytes).map_err(|error| error.to_string())),
+        )
+    };
+    match text.and_then(|text| serde_json::from_str(&text).map_err(|error| error.to_string())) {
+        Ok(settings @ Value::Object(_)) => Ok(settings),
+        Ok(_) => Err(format!("{what} is not a JSON object")),
+        Err(why) => Err(format!("cannot read {what}: {why}")),
+    }
+}
+
+/// Merges objects and joins lists. For other values, `new` wins.
+fn merge(old: &mut Value, new: Value) {
+    match (old, new) {
+        (Value::Object(old), Value::Object(new)) => {
+            new.into_iter()
+                .for_each(|(key, value)| merge(old.entry(key).or_insert(Value::Null), value));
+        }
+        (Value::Array(old), Value::Array(new)) => old.extend(new),
+        (old, new) => *old = new,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn settings(has_sandbox: bool, given: &[&str]) -> Result<Value, String> {
+        let surroundings = Surroundings {
+            has_sandbox,
+            secrets: vec!["/s[1]/tokens".into()],
+            ..Default::default()
+        };
+        let briefing =
+            Briefing { surroundings, network: "a.org".parse().unwrap(), ..Briefing::default() };
+        let flags = access_flags(Access::Edit, &briefing, &owned(given))?;
+        Ok(serde_json::from_str(flags.last().unwrap()).unwrap())
+    }
+
+    #[test]
+    fn all_commands_are_allowed_only_while_all_are_sandboxed() {
+        let excluding = r#"{"sandbox": {"excludedCommands": ["docker"]}}"#;
+        for (has_sandbox, given, is_allowed) in
+            [(true, "{}", true), (false, "{}", false), (true, excluding, false)]
+        {
+            let found = settings(has_sandbox, &[given]).unwrap();
+            assert_eq!(found["permissions"]["allow"][0] == "Bash", is_allowed, "{found}");
+            assert_eq!(found["sandbox"]["failIfUnavailable"] == true, is_allowed, "{found}");
+        }
+    }
+
+    #[test]
+    fn the_users_settings_are_merged_and_cannot_drop_the_sandbox() {
+        let hosts = r#"{"sandbox": {"network": {"allowedDomains": ["b.org"]}}}"#;
+        let found = settings(true, &[hosts, r#"{"permissions": {"deny": ["WebFetch"]}}"#]).unwrap();
+        assert_eq!(found["sandbox"]["network"]["allowedDomains"], json!(["b.org", "a.org"]));
+        assert_eq!(
+            found["permissions"]["deny"],
+            json!(["WebFetch", STASH[0], STASH[1], "Read(//s?1?/tokens)"])
+        );
+        assert_eq!(settings(true, &[r#"{"sandbox": null}"#]).unwrap()["sandbox"]["enabled"], true);
+        for (given, why) in [
+            (r#"{"sandbox": {"enabled": false}}"#, "--access full"),
+            ("{", "EOF"),
+            ("/absent", "no such file"),
+        ] {
+            assert!(settings(true, &[given]).unwrap_err().contains(why), "{given}");
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! `.leasehold.toml`: a project's defaults for editing agents, and the user's approval of it.
+
+use std::fs::{self, DirBuilder};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+
+use leasehold::Spec;
+use leasehold::domain::describe::quoted;
+use leasehold::domain::nearest::hint;
+use leasehold::domain::notation::excerpt;
+use leasehold::domain::spec::Words;
+use leasehold::preview::checkout_of;
+use leasehold::types::Network;
+use regex_lite::Regex;
+use sha2::{Digest, Sha256};
+use toml::Value;
+
+use super::file::{File, words_of};
+use crate::cli::args::shell::ShellOption;
+use crate::cli::output::failure::Failure;
+
+pub(crate) const NAME: &str = ".leasehold.toml";
+const KEYS: [&str; 3] = ["check", "setup", "network"];
+
+pub(crate) struct ProjectFile {
+    file: File,
+    /// How many levels the task's directory is below that of the file.
+    depth: usize,
+}
+
+impl ProjectFile {
+    /// The nearest file at or above a directory, with its depth. It is always that of the user's checkout, since agents write to trees.
+    pub(crate) fn locate(directory: &Path) -> Option<(usize, PathBuf)> {
+        let (root, subdirectory) = checkout_of(directory)?;
+        let mut files =
+            subdirectory.ancestors().map(|outer| root.join(outer).join(NAME)).enumerate();
+        files.find(|(_, file)| file.symlink_metadata().is_ok())
+    }
+
+    pub(crate) fn find(directory: &Path) -> Result<Option<ProjectFile>, Failure> {
+        let Some((depth, path)) = ProjectFile::locate(directory) else { return Ok(None) };
+        if !path.is_file() {
+            return Err(Failure::Refused(format!("{} is not a file: remove it", path.display())));
+        }
+        let file = File::read(path)?;
+        match file.settings.keys().find(|key| !KEYS.contains(&key.as_str())) {
+            Some(key) => Err(file.error(
+                &[key],
+                format!("there is no setting {}: {}", excerpt(key), hint(key, KEYS.into_iter())),
+            )),
+            None => Ok(Some(ProjectFile { file, depth })),
+        }
+    }
+
+    /// The defaults for an editing agent in a directory. They are empty without a file.
+    pub(crate) fn defaults(
+        directory: &Path,
+        state_dir: impl FnOnce() -> Result<PathBuf, Failure>,
+        shell: &ShellOption,
+    ) -> Result<Spec, Failure> {
+        let Some(project) = ProjectFile::find(directory)? else { return Ok(Spec::default()) };
+        let spec = project.spec(shell)?;
+        if !project.is_approved(&state_dir()?) {
+            return Err(Failure::Refused(format!(
+                "{} is new or has changed, and its commands would run outside the sandbox: review and approve it with `leasehold init`",
+                project.path().display()
+            )));
+        }
+        Ok(spec)
+    }
+
+    pub(crate) fn path(&self) -> &Path {
+        &self.file.path
+    }
+
+    pub(crate) fn text(&self) -> &str {
+        &self.file.text
+    }
+
+    pub(crate) fn spec(&self, shell: &ShellOption) -> Result<Spec, Failure> {
+        let mut spec = Spec::default();
+        (spec.check, spec.setup) = (self.command("check", shell)?, self.command("setup", shell)?);
+        let hosts =
+            Some(self.file.words(&["network"])?.join(",")).filter(|hosts| !hosts.is_empty());
+        let network =
+            hosts.map(|hosts| hosts.parse().map_err(|why| self.file.error(&["network"], why)));
+        spec.network = network.transpose()?.filter(|network| *network != Network::Off);
+        Ok(spec)
+    }
+
+    /// A command that runs in the directory of the file.
+    fn command(&self, key: &str, shell: &ShellOption) -> Result<Option<Words>, Failure> {
+        let invalid = || {
+            self.file.error(
+                &[key],
+                format!("{key} takes one command line, such as \"make lint && make test\""),
+            )
+        };
+        let line = match self.file.get(&[key]) {
+            None => return Ok(None),
+            Some(Value::String(line)) => line.trim().to_owned(),
+            Some(list @ Value::Array(_)) => {
+                // With a space in the program, a list of commands was meant.
+                let words = words_of(list)
+                    .filter(|words| words.first().is_some_and(|first| !first.contains(' ')));
+                words
+                    .ok_or_else(invalid)?
+                    .iter()
+                    .map(|word| quoted(word))
+                    .collect::<Vec<_>>()
+                    .join(" ")
+            }
+            Some(_) => return Err(invalid()),
+        };
+        if line.is_empty() {
+            return Err(invalid());
+        }
+        // Otherwise only the last line could fail the command.
+        let strict = if line.contains('\n') { "set -e; " } else { "" };
+        let up = if self.depth > 0 {
+            format!("cd {}; ", vec![".."; self.depth].join("/"))
+        } else {
+            String::new()
+        };
+        let argv = shell.command_line(&[format!("{strict}{up}{line}")]);
+        Ok(Some(Words::Many(argv.map_err(|why| self.file.error(&[key], why.words()))?)))
+    }
+
+    /// The name of an approval stands for the place and the contents.
+    fn approval(&self, state_dir: &Path) -> PathBuf {
+        let hash = Sha256::digest(
+            [self.path().as_os_str().as_encoded_bytes(), b"\0", self.text().as_bytes()].concat(),
+        );
+        state_dir
+            .join("approved")
+            .join(hash.iter().map(|byte| format!("{byte:02x}")).collect::<String>())
+    }
+
+    pub(crate) fn is_approved(&self, state_dir: &Path) -> bool {
+        self.approval(state_dir).is_file()
+    }
+
+    pub(crate) fn approve(&self, state_dir: &Path) -> Result<(), Failure> {
+        let file = self.approval(state_dir);
+        let created = DirBuilder::new().recursive(true).mode(0o700).create(file.with_file_name(""));
+        created
+            .and_then(|()| fs::write(&file, format!("{}\n", self.path().display())))
+            .map_err(|error| Failure::Refused(format!("cannot write {}: {error}", file.display())))
+    }
+}
+
+/// Keeps a batch from taking the braces of a command for placeholders.
+pub(crate) fn without_placeholders(command: Words) -> Words {
+    let Ok(name) = Regex::new(r"(^|[^$])(\{[A-Za-z_][\w-]*\})") else { return command };
+    Words::Many(
+        command.to_vec().iter().map(|word| name.replace_all(word, "${1}{${2}}").into()).collect(),
+    )
+}

@@ -1,0 +1,88 @@
+//! Recognizes the files that tools create again when they are missing. A name that a person might give to results is not enough.
+
+use std::fs::File;
+use std::io::Read;
+use std::path::Path;
+
+use super::project::LOCK_FILES;
+
+const CACHES: &[&str] = &[
+    ".DS_Store",
+    ".coverage",
+    ".dart_tool",
+    ".eslintcache",
+    ".gradle",
+    ".hypothesis",
+    ".mypy_cache",
+    ".next",
+    ".nox",
+    ".nuxt",
+    ".nyc_output",
+    ".parcel-cache",
+    ".pnp.cjs",
+    ".pnp.loader.mjs",
+    ".pytest_cache",
+    ".ruff_cache",
+    ".stack-work",
+    ".svelte-kit",
+    ".tap",
+    ".tox",
+    ".turbo",
+    ".venv",
+    ".yarn/cache",
+    ".yarn/install-state.gz",
+    ".yarn/unplugged",
+    ".zig-cache",
+    "__pycache__",
+    "dist-newstyle",
+    "node_modules",
+];
+/// A directory with one of these files is a cache too.
+const MARKERS: [&str; 3] = ["CACHEDIR.TAG", "CMakeCache.txt", "pyvenv.cfg"];
+/// Directories that are caches if one of these paths exists, relative to them.
+const BUILT: [(&str, &[&str]); 4] = [
+    ("target", &["../Cargo.toml", "../pom.xml", "../build.sbt", "../project.clj", "../deps.edn"]),
+    (
+        "_build",
+        &["../mix.exs", "../dune-project", "../rebar.config", "../conf.py", "../meson.build"],
+    ),
+    (
+        "coverage",
+        &["lcov.info", "lcov-report", "coverage-final.json", "clover.xml", "../node_modules/c8"],
+    ),
+    ("htmlcov", &["status.json"]),
+];
+/// Extensions, with how such a file begins. PBS writes the output of a job to a `.o` file.
+const COMPILED: [(&str, &[u8]); 5] = [
+    ("class", b"\xca\xfe\xba\xbe"),
+    ("o", b"\x7fELF"),
+    ("egg-info", b""),
+    ("pyc", b""),
+    ("tsbuildinfo", b""),
+];
+
+pub(super) fn is_cache(path: &Path) -> bool {
+    let has = |names: &[&str]| path.is_dir() && names.iter().any(|name| path.join(name).exists());
+    let is_compiled = |(extension, start): &(&str, &[u8])| {
+        path.extension().is_some_and(|end| end == *extension)
+            && head(path, start.len() as u64) == *start
+    };
+    CACHES.iter().any(|cache| path.ends_with(cache))
+        || COMPILED.iter().any(is_compiled)
+        || has(&MARKERS)
+        || BUILT.iter().any(|(name, signs)| path.ends_with(name) && has(signs))
+}
+
+/// Whether an ignored file is worth less than the disk space of its tree.
+pub(super) fn is_disposable(path: &Path) -> bool {
+    is_cache(path) || LOCK_FILES.iter().any(|name| path.ends_with(name))
+}
+
+/// The beginning of a regular file.
+pub(super) fn head(path: &Path, bytes: u64) -> Vec<u8> {
+    let mut head = Vec::new();
+    if path.is_file() {
+        let _ = File::open(path).and_then(|file| file.take(bytes).read_to_end(&mut head));
+    }
+    head
+}

@@ -1,0 +1,98 @@
+//! Keeps links into the user's checkout off the branch. Merging one would replace the directory that it leads to.
+
+use std::ffi::{OsStr, OsString};
+use std::os::unix::ffi::OsStrExt;
+use std::path::Path;
+
+use super::Result;
+use super::git::{Git, fields};
+use super::project::normalized;
+use super::tree::{ENVIRONMENT, Record, Tree};
+
+/// Puts the paths of new such links back to what the base has, in the index. Returns them.
+pub(super) fn unstage(git: &Git, tree: &Path, record: &Record) -> Result<Vec<OsString>> {
+    let changes = git.run(["diff-index", "--cached", "-z", "--no-renames", &record.base, "--"])?;
+    let links = harmful(git, tree, record, &changes)?;
+    for link in &links {
+        git.run(
+            ["update-index", "--force-remove", "--"].map(OsStr::new).into_iter().chain([&**link]),
+        )?;
+        let list =
+            ["--literal-pathspecs", "ls-tree", "-r", "-z", &record.base, "--"].map(OsStr::new);
+        for entry in fields(&git.run(list.into_iter().chain([&**link]))?) {
+            let parts: Vec<&[u8]> =
+                entry.as_bytes().splitn(4, |byte| b" \t".contains(byte)).collect();
+            if let [mode, _, id, path] = parts[..] {
+                let add =
+                    [b"update-index", &b"--add"[..], b"--replace", b"--cacheinfo", mode, id, path];
+                git.run(add.map(OsStr::from_bytes))?;
+            }
+        }
+    }
+    Ok(links)
+}
+
+/// Finds them in git's raw format of changes.
+fn harmful(git: &Git, tree: &Path, record: &Record, changes: &[u8]) -> Result<Vec<OsString>> {
+    let (checkout, mut entries, mut links) =
+        (Path::new(&record.repository), fields(changes), Vec::new());
+    while let Some((change, path)) = entries.next().zip(entries.next()) {
+        let change = change.to_string_lossy();
+        let [_, "120000", _, id, ..] = change.split(' ').collect::<Vec<_>>()[..] else { continue };
+        let written = git.run(["cat-file", "blob", id])?;
+        let target = normalized(&tree.join(path).with_file_name(OsStr::from_bytes(&written)));
+        let is_foreign = |target: &Path| {
+            target.starts_with(checkout) || target.starts_with(tree.with_extension(ENVIRONMENT))
+        };
+        let leads_out = !target.starts_with(tree)
+            && (is_foreign(&target) || target.canonicalize().is_ok_and(|real| is_foreign(&real)));
+        // `data/` in `.gitignore` matches no link, and a merge overwrites what is ignored.
+        let replaces_ignored = || {
+            let ignored = ["check-ignore", "-q", "--"].map(OsStr::new).into_iter().chain([path]);
+            checkout.join(path).symlink_metadata().is_ok_and(|found| found.is_dir())
+                && record.git_at(checkout).optional(ignored).is_ok_and(|found| found.is_some())
+        };
+        if leads_out || replaces_ignored() {
+            links.push(path.to_owned());
+        }
+    }
+    Ok(links)
+}
+
+impl Tree {
+    /// Undoes the task's own commits if one has such a link, since a rebase would check it out. Their changes stay in the index.
+    /// Returns their messages.
+    pub(super) fn uncommit_links(&mut self, git: &Git, head: &str) -> Result<Option<String>> {
+        let start = &self.record.head;
+        if head == start || !git.is_ancestor(start, head)? {
+            return Ok(None);
+        }
+        let range = format!("{start}..{head}");
+        let log = ["log", "--no-show-signature", "--no-color", "--reverse", &range];
+        let changes = git.run(log.into_iter().chain([
+            "--raw",
+            "-z",
+            "--no-abbrev",
+            "--no-renames",
+            "--format=",
+        ]))?;
+        if harmful(git, &self.path, &self.record, &changes)?.is_empty() {
+            return Ok(None);
+        }
+        let messages = git.text(log.into_iter().chain(["--format=* %s", "--max-count=100"]))?;
+        let branch = format!("refs/heads/{}", self.record.branch.as_deref().unwrap_or_default());
+        match git.text(["symbolic-ref", "-q", "HEAD"]) {
+            Ok(current) if current == branch => {
+                drop(git.run(["update-ref", &branch, start, head])?)
+            }
+            Ok(other) => {
+                let name = other.trim_start_matches("refs/heads/");
+                self.record.warnings.push(format!(
+                    "do not merge the branch {name}, on which it committed such a link"
+                ));
+            }
+            Err(_) => {}
+        }
+        Ok(Some(messages))
+    }
+}

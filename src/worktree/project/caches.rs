@@ -1,0 +1,89 @@
+//! Caches for a sandboxed agent, which cannot write to the user's.
+
+use std::collections::VecDeque;
+use std::fs;
+use std::io;
+use std::path::Path;
+
+use super::variables::{Changes, Role};
+use super::{Project, files};
+
+/// Their tools need to write anywhere in them, so they start empty.
+const UNSHARED: [&str; 10] = [
+    "uv",
+    "pip",
+    "go-build",
+    "golangci-lint",
+    "standard",
+    "ccache",
+    "sccache",
+    "bazel",
+    "zig",
+    "pnpm",
+];
+/// With these, a user may have moved a cache to where the sandbox cannot write.
+const MOVED: [&str; 7] = [
+    "UV_CACHE_DIR",
+    "PIP_CACHE_DIR",
+    "RUFF_CACHE_DIR",
+    "MYPY_CACHE_DIR",
+    "GOCACHE",
+    "CCACHE_DIR",
+    "YARN_CACHE_FOLDER",
+];
+/// Each entry may take a block of the disk.
+const MAX_ENTRIES: usize = 400;
+/// Deep enough to add a model to `huggingface/hub`.
+const DEPTH: usize = 3;
+
+/// Creates a cache in which the user's downloads, such as models and browsers, stay visible.
+pub(super) fn provide(project: &Project) -> io::Result<()> {
+    let own = project.data("cache");
+    if !project.needs.is_sandboxed || own.symlink_metadata().is_ok() {
+        return Ok(());
+    }
+    UNSHARED.iter().try_for_each(|name| fs::create_dir_all(own.join(name)))?;
+    let users = project.home("XDG_CACHE_HOME", ".cache");
+    users.map_or(Ok(()), |users| mirror(&users, &own, DEPTH, MAX_ENTRIES))
+}
+
+/// Recreates `depth` levels of directories, and links to what is in them. Beyond `budget` entries, it links whole directories.
+pub(super) fn mirror(from: &Path, to: &Path, depth: usize, mut budget: usize) -> io::Result<()> {
+    let mut open = VecDeque::from([(files::children(from), to.to_owned(), 1)]);
+    while let Some((entries, to, level)) = open.pop_front() {
+        fs::create_dir_all(&to)?;
+        for entry in entries {
+            let own = to.join(entry.file_name().unwrap_or_default());
+            let is_opened = level < depth && entry.is_dir() && !own.exists();
+            let count = || fs::read_dir(&entry).map_or(0, |inner| inner.take(budget).count());
+            // One large directory must not use up the budget of the others.
+            if is_opened && count() < budget / 4 {
+                let inner = files::children(&entry);
+                budget = budget.saturating_sub(inner.len());
+                open.push_back((inner, own, level + 1));
+            } else {
+                files::link(&entry, &own)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn set_variables(project: &Project, role: Role, changes: &mut Changes<'_>) {
+    if !project.needs.is_sandboxed || role == Role::Setup {
+        return;
+    }
+    changes.set("XDG_CACHE_HOME", project.data("cache"));
+    if role == Role::Task {
+        for name in MOVED.into_iter().filter(|name| project.variable(name).is_some()) {
+            changes.set(name, project.data("cache").join(name));
+        }
+        // This also overrides `cache-dir` in uv's configuration.
+        changes.set("UV_CACHE_DIR", project.data("cache/uv"));
+    } else if let Some(users) = project.home("XDG_CACHE_HOME", ".cache") {
+        // A check that installs packages finds those that the user has downloaded.
+        for (name, cache) in [("UV_CACHE_DIR", "uv"), ("PIP_CACHE_DIR", "pip")] {
+            changes.set(name, project.variable(name).map_or_else(|| users.join(cache), Into::into));
+        }
+    }
+}

@@ -1,0 +1,209 @@
+//! Finds the reasons why a check may have seen other code than the tree's.
+
+use std::fs::{self, File, FileTimes};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use super::listing::{Listing, below};
+use super::paths::paths_in;
+use super::{Project, cargo, files, node, python};
+use crate::worktree::git::Git;
+use crate::worktree::remove::walk;
+use crate::worktree::review::is_test;
+use crate::worktree::{Result, listed};
+
+const ACTIVATE: &str = "activate that environment before you submit, and drop its path";
+const REINSTALL: &str = "add --setup 'pip install -e .', or reinstall it in the check";
+
+/// Files that were built from sources of the repository.
+#[derive(Debug)]
+pub(super) struct Build {
+    /// A file or a directory.
+    pub output: PathBuf,
+    /// The directory with the sources.
+    pub package: PathBuf,
+    /// Their extensions.
+    pub sources: &'static [&'static str],
+}
+
+impl Build {
+    pub const NATIVE: &[&str] =
+        &["c", "cc", "cpp", "cxx", "cu", "h", "hpp", "pyx", "pxd", "pxi", "rs", "f", "f90", "zig"];
+
+    fn is_built_from(&self, source: &Path) -> bool {
+        // Cython and mypyc also compile plain modules.
+        let stem = files::name(&self.output).split('.').next().unwrap_or_default();
+        let is_compiled = source == self.output.with_file_name(format!("{stem}.py"));
+        is_compiled
+            || files::has_extension(source, self.sources) && !is_test(&source.to_string_lossy())
+    }
+}
+
+/// The state of a tree at the start of its check.
+pub(in crate::worktree) struct Watch {
+    tree: Listing,
+    builds: Vec<Build>,
+    since: SystemTime,
+    /// Whether the file system records when a file is read.
+    records_reads: bool,
+}
+
+impl Project {
+    fn builds(&self, listing: &Listing) -> Vec<Build> {
+        python::builds(self, listing).into_iter().chain(node::builds(listing)).collect()
+    }
+
+    /// Resets the access times of built files, to learn whether the check reads them. `git` has an index with all sources.
+    pub(in crate::worktree) fn watch(&self, git: &Git) -> Result<Watch> {
+        let tree = Listing::of(git, &self.tree)?;
+        let builds = self.builds(&tree);
+        let reset =
+            |path: &Path| File::open(path)?.set_times(FileTimes::new().set_accessed(UNIX_EPOCH));
+        let outputs =
+            builds.iter().filter_map(|build| self.tree.join(&build.output).canonicalize().ok());
+        for output in outputs.filter(|path| path.starts_with(&self.tree) || self.is_provided(path))
+        {
+            // A file whose time stays counts as read.
+            walk(&output, &mut |path, found| drop(found.is_file().then(|| reset(path))));
+        }
+        let probe = self.protected("probe");
+        files::write(&probe, "x", 0o644)?;
+        reset(&probe).and_then(|()| fs::read(&probe))?;
+        let probed = probe.metadata()?;
+        Ok(Watch { tree, builds, since: probed.modified()?, records_reads: probed.atime() != 0 })
+    }
+
+    /// What makes the result of `check` doubtful, now that it has run.
+    pub(in crate::worktree) fn doubts(&self, watch: &Watch, check: &str) -> Vec<String> {
+        let stale = watch.builds.iter().find_map(|build| {
+            let source = self.newer_source(watch, build)?.display();
+            let output = if build.output.is_absolute() {
+                files::name(&build.output).as_ref()
+            } else {
+                &*build.output
+            };
+            Some(format!(
+                "the check used a stale {}, built before {source} changed",
+                output.display()
+            ))
+        });
+        let missing =
+            listed(python::missing(self).into_iter().chain(node::missing(self, &watch.tree)));
+        let missing = missing.map(|names| {
+            format!("the check ran without the new dependency {names}, which --setup can install")
+        });
+        let linked = node::foreign_package(self, &watch.tree)
+            .map(|name| format!("node_modules imports {name} from your checkout"));
+        let lasting =
+            self.lasting_doubts(&watch.tree, check, Some(watch.since)).map(|(doubt, _)| doubt);
+        let entry_points = python::has_stale_entry_points(self)
+            .then(|| "the check ran with the old entry points of pyproject.toml".into());
+        lasting.chain(entry_points).chain(stale).chain(missing).chain(linked).collect()
+    }
+
+    /// A source that differs from the checkout's and is newer than a build that the check has read.
+    fn newer_source<'a>(&'a self, watch: &'a Watch, build: &'a Build) -> Option<&'a PathBuf> {
+        let (mut built_at, mut is_read) = (None, !watch.records_reads);
+        walk(&self.tree.join(&build.output).canonicalize().ok()?, &mut |_, found| {
+            if found.is_file() {
+                (built_at, is_read) =
+                    (built_at.max(written_at(found)), is_read || found.atime() != 0);
+            }
+        });
+        let built_at = built_at.filter(|at| is_read && *at < watch.since)?;
+        let sources = below(&watch.tree.tracked, &build.package)
+            .chain(below(&self.checkout.tracked, &build.package));
+        sources.filter(|source| build.is_built_from(source)).find(|source| {
+            let (own, users) = (self.tree.join(source), self.checkout.root.join(source));
+            // The time of a deletion is that of its directory.
+            let changed_at = own.ancestors().find_map(|path| path.metadata().ok()?.modified().ok());
+            changed_at >= Some(built_at) && files::text(&own) != files::text(&users)
+        })
+    }
+
+    /// The doubts that do not depend on the task's edits, each with its remedy.
+    fn lasting_doubts(
+        &self,
+        tree: &Listing,
+        check: &str,
+        since: Option<SystemTime>,
+    ) -> impl Iterator<Item = (String, &'static str)> + use<> {
+        let foreign = listed(python::foreign_packages(self, since)).map(|names| {
+            let doubt = format!(
+                "the check may import the installed {names} instead of the worktree's code"
+            );
+            (doubt, REINSTALL)
+        });
+        let is_code = |path: &Path| {
+            self.inside(path).is_some_and(|inside| !self.checkout.is_ignored(&inside))
+                && self.redirected_data(path).is_some()
+        };
+        // A single file is a script or a reference that the task must not change.
+        let named = paths_in(check).into_iter().find(|path| path.is_dir() && is_code(path));
+        let named =
+            named.map(|path| format!("the check names {} in your checkout", path.display()));
+        // Only `PYTHONPATH` redirects an interpreter that is named by its path.
+        let is_reset =
+            |line: &str| line.contains("PYTHONPATH=") && line.matches("PYTHONPATH").count() == 1;
+        let venv = python::named_venvs(self, check)
+            .pop()
+            .filter(|_| self.with_scripts(check).lines().any(is_reset));
+        let venv = venv.map(|venv| {
+            let doubt = format!(
+                "the check sets PYTHONPATH and uses {}, so it may import your checkout",
+                venv.display()
+            );
+            (doubt, ACTIVATE)
+        });
+        let link = tree
+            .links
+            .iter()
+            .find(|link| fs::read_link(tree.root.join(link)).is_ok_and(|to| is_code(&to)));
+        let link =
+            link.map(|link| format!("the link {} leads to code in your checkout", link.display()));
+        let paths = named.into_iter().chain(link);
+        foreign.into_iter().chain(venv).chain(paths.map(|doubt| (doubt, "use a relative path")))
+    }
+
+    /// What the submitter of a task with these commands should know.
+    pub(in crate::worktree) fn warnings(&self, check: Option<&str>, setup: &str) -> Vec<String> {
+        let mut warnings = Vec::from_iter(cargo::warning(&self.checkout));
+        if ["conda install", "mamba install", "conda env update"]
+            .iter()
+            .any(|verb| setup.contains(verb))
+        {
+            warnings.push("the setup changes your own conda environment; only pip and uv install into the worktree's".into());
+        }
+        if let Some(venv) = python::named_venvs(self, setup)
+            .pop()
+            .filter(|_| self.with_scripts(setup).contains("uv "))
+        {
+            warnings.push(format!(
+                "uv in the setup may change your own {}; {ACTIVATE}",
+                venv.display()
+            ));
+        }
+        let Some(check) = check else { return warnings };
+        let doubts = self.lasting_doubts(&self.checkout, check, None);
+        let reinstalls = [setup, check].iter().any(|command| command.contains("pip install"));
+        let doubts = doubts.filter(|(_, remedy)| !(reinstalls && *remedy == REINSTALL));
+        warnings.extend(doubts.map(|(doubt, remedy)| format!("{doubt}; {remedy}")));
+        let outputs =
+            self.builds(&self.checkout).into_iter().map(|build| build.output.display().to_string());
+        warnings.extend(listed(outputs).filter(|_| !check.contains("build")).map(|names| {
+            format!("the worktree gets your build of {names}, which an edit can make stale; if the tests use it, rebuild it in the check")
+        }));
+        warnings
+    }
+}
+
+/// setuptools rounds the time of a built file down to seconds.
+fn written_at(file: &fs::Metadata) -> Option<SystemTime> {
+    let modified = file.modified().ok()?;
+    let is_rounded = |created: &SystemTime| {
+        file.mtime_nsec() == 0
+            && created.duration_since(modified).is_ok_and(|gap| gap.as_secs() < 2)
+    };
+    file.created().ok().filter(is_rounded).or(Some(modified))
+}

@@ -1,0 +1,86 @@
+//! The files of a checkout or a tree, as git sees them.
+
+use std::collections::BTreeSet;
+use std::ffi::OsStr;
+use std::ops::Bound;
+use std::os::unix::ffi::OsStrExt;
+use std::path::{Path, PathBuf};
+
+use super::files;
+use crate::worktree::Result;
+use crate::worktree::git::{Git, fields};
+
+/// All paths are relative to `root`.
+#[derive(Debug, Default)]
+pub(super) struct Listing {
+    pub root: PathBuf,
+    pub tracked: BTreeSet<PathBuf>,
+    /// The tracked symbolic links.
+    pub links: Vec<PathBuf>,
+    /// The outermost files and directories that are not tracked.
+    pub untracked: BTreeSet<PathBuf>,
+    /// Those of them in which everything is ignored.
+    pub ignored: BTreeSet<PathBuf>,
+}
+
+impl Listing {
+    pub fn of(git: &Git, root: &Path) -> Result<Listing> {
+        let mut listing = Listing { root: root.into(), ..Listing::default() };
+        listing.add(git, "".as_ref())?;
+        Ok(listing)
+    }
+
+    pub fn with_submodules(git: &dyn Fn(&Path) -> Git, root: &Path) -> Result<Listing> {
+        let mut listing = Listing { root: root.into(), ..Listing::default() };
+        let mut repositories = vec![PathBuf::new()];
+        while let Some(prefix) = repositories.pop() {
+            let submodules = listing.add(&git(&root.join(&prefix)), &prefix)?.into_iter();
+            repositories.extend(submodules.filter(|path| root.join(path).join(".git").exists()));
+        }
+        Ok(listing)
+    }
+
+    /// Adds the repository at `prefix`, and returns its submodules.
+    fn add(&mut self, git: &Git, prefix: &Path) -> Result<Vec<PathBuf>> {
+        let path =
+            |bytes: &[u8]| -> PathBuf { prefix.join(OsStr::from_bytes(bytes)).iter().collect() };
+        let list = ["ls-files", "-z", "--others", "--directory"];
+        let new =
+            git.run(list.into_iter().chain(["--exclude-standard", "--no-empty-directory"]))?;
+        let new: BTreeSet<PathBuf> = fields(&new).map(|entry| path(entry.as_bytes())).collect();
+        let mut submodules = Vec::new();
+        for entry in fields(&git.run(list.into_iter().chain(["--stage", "-t"]))?) {
+            let entry = entry.as_bytes();
+            if let Some(untracked) = entry.strip_prefix(b"? ").map(path) {
+                self.ignored.extend((!new.contains(&untracked)).then(|| untracked.clone()));
+                self.untracked.insert(untracked);
+            } else if let Some(tracked) = entry.splitn(2, |byte| *byte == b'\t').nth(1).map(path) {
+                match entry.get(2..8) {
+                    Some(b"160000") => submodules.push(tracked.clone()),
+                    Some(b"120000") => self.links.push(tracked.clone()),
+                    _ => {}
+                }
+                self.tracked.insert(tracked);
+            }
+        }
+        Ok(submodules)
+    }
+
+    pub fn is_ignored(&self, path: &Path) -> bool {
+        path.ancestors().any(|outer| self.ignored.contains(outer))
+    }
+
+    /// The tracked files with this name.
+    pub fn named<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a PathBuf> {
+        self.tracked.iter().filter(move |path| files::name(path) == name)
+    }
+}
+
+/// The paths that begin with `directory`.
+pub(super) fn below<'a>(
+    paths: &'a BTreeSet<PathBuf>,
+    directory: &'a Path,
+) -> impl Iterator<Item = &'a PathBuf> {
+    let from = paths.range::<Path, _>((Bound::Included(directory), Bound::Unbounded));
+    from.take_while(move |path| path.starts_with(directory))
+}

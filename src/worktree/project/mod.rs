@@ -1,0 +1,227 @@
+//! Makes a tree a working project, offline, from what the user's checkout has installed.
+//!
+//! Nothing here writes to the user's files or runs a program of the tree. A [`Project`] is surveyed anew for each attempt.
+//!
+//! What has no place in the tree is in the directory `TREE.env` beside it. A sandbox may write only to its `data`.
+
+mod caches;
+mod cargo;
+mod doubts;
+mod files;
+mod instructions;
+mod listing;
+mod node;
+mod paths;
+mod python;
+mod variables;
+
+use std::ffi::OsStr;
+use std::path::{Path, PathBuf};
+
+pub(super) use doubts::Watch;
+pub(super) use files::normalized;
+pub(crate) use variables::Role;
+
+use super::Result;
+use super::git::Git;
+use super::tree::{ENVIRONMENT, Tree};
+use crate::environment::Variables;
+use listing::Listing;
+
+/// Tools write these again if they are missing, but only with the network.
+pub(super) const LOCK_FILES: [&str; 8] = [
+    "Cargo.lock",
+    "Pipfile.lock",
+    "package-lock.json",
+    "pdm.lock",
+    "pnpm-lock.yaml",
+    "poetry.lock",
+    "uv.lock",
+    "yarn.lock",
+];
+
+/// The directory beside a tree that its agent may write to.
+pub(crate) fn data_directory(tree: &Path) -> PathBuf {
+    tree.with_extension(ENVIRONMENT).join("data")
+}
+
+/// What the preparation must know of a task.
+#[derive(Debug, Clone, Default, serde::Serialize, serde::Deserialize)]
+pub(crate) struct Needs {
+    /// Whether the task may run any program. Otherwise its branch must not choose one.
+    pub is_trusted: bool,
+    /// Whether it is an agent that cannot write to the user's caches.
+    pub is_sandboxed: bool,
+    pub has_network: bool,
+    /// The variables that the task sets itself.
+    pub explicit: Vec<String>,
+    /// The command lines of its setup and its check.
+    pub commands: Vec<String>,
+}
+
+/// A checkout with its environments, and the tree that stands in for it.
+pub(crate) struct Project {
+    checkout: Listing,
+    tree: PathBuf,
+    /// The task's directory, relative to both roots.
+    subdirectory: PathBuf,
+    /// The task's environment before any redirection.
+    variables: Variables,
+    needs: Needs,
+    pythons: Vec<python::Environment>,
+    /// The dependencies that were put into the tree, relative to it.
+    provided: Vec<PathBuf>,
+}
+
+impl Project {
+    fn survey(
+        git: &dyn Fn(&Path) -> Git,
+        [checkout, tree, subdirectory]: [&Path; 3],
+        variables: Variables,
+        needs: Needs,
+    ) -> Result<Project> {
+        let mut project = Project {
+            checkout: Listing::with_submodules(git, checkout)?,
+            tree: tree.into(),
+            subdirectory: subdirectory.components().collect(),
+            variables,
+            needs,
+            pythons: Vec::new(),
+            provided: Vec::new(),
+        };
+        project.pythons = python::find(&project);
+        Ok(project)
+    }
+
+    /// For the warnings of a submit. The checkout stands in for the tree.
+    pub(super) fn preview(
+        checkout: &Path,
+        subdirectory: &Path,
+        variables: Variables,
+        needs: Needs,
+    ) -> Result<Project> {
+        let git = |directory: &Path| Git::at(directory).timeout(super::origin::TIMEOUT);
+        Project::survey(&git, [checkout, checkout, subdirectory], variables, needs)
+    }
+
+    fn variable(&self, name: &str) -> Option<&Path> {
+        self.variables.get(OsStr::new(name)).filter(|value| !value.is_empty()).map(Path::new)
+    }
+
+    /// The directory that a variable names, or else `default` in the home directory.
+    fn home(&self, name: &str, default: &str) -> Option<PathBuf> {
+        self.variable(name).map(Into::into).or_else(|| Some(self.variable("HOME")?.join(default)))
+    }
+
+    fn search_path(&self) -> Vec<PathBuf> {
+        let elements = self.variable("PATH").into_iter().flat_map(std::env::split_paths);
+        elements.filter(|element| element.is_absolute()).collect()
+    }
+
+    /// A path beside the tree that no sandbox can write to.
+    fn protected(&self, name: &str) -> PathBuf {
+        self.tree.with_extension(ENVIRONMENT).join(name)
+    }
+
+    fn data(&self, name: &str) -> PathBuf {
+        data_directory(&self.tree).join(name)
+    }
+
+    /// Whether a path belongs to the dependencies from the checkout, and so not to the branch.
+    fn is_provided(&self, path: &Path) -> bool {
+        path.starts_with(data_directory(&self.tree))
+            || self.provided.iter().any(|own| path.starts_with(self.tree.join(own)))
+    }
+
+    /// The task's directory in the checkout.
+    fn here(&self) -> PathBuf {
+        self.checkout.root.join(&self.subdirectory).components().collect()
+    }
+
+    /// A command line, followed by the scripts that it calls.
+    fn with_scripts(&self, line: &str) -> String {
+        let names =
+            line.split([' ', '\n', ';']).map(|word| if word == "make" { "Makefile" } else { word });
+        let scripts = names.map(|name| files::text(&self.here().join(name)));
+        scripts.fold(line.to_owned(), |all, script| all + "\n" + &script)
+    }
+
+    /// Whether a setup command creates this directory in a way that fails if it exists.
+    fn is_created_by(&self, setup: &str, directory: &Path) -> bool {
+        let name = files::name(directory);
+        self.with_scripts(setup).split(['\n', ';', '&', '|']).any(|command| {
+            let words = || command.split([' ', '\t', '"', '\'']);
+            words().any(|word| ["ln", "cp", "mv", "mkdir"].contains(&word))
+                && !command.contains("mkdir -p")
+                && words().any(|word| Path::new(word).ends_with(name))
+        })
+    }
+}
+
+impl Tree {
+    /// Surveys the checkout for an attempt with this environment.
+    pub(crate) fn project(&self, variables: Variables, needs: Needs) -> Result<Project> {
+        let record = &self.record;
+        let places = [record.repository.as_ref(), &*self.path, record.subdirectory.as_ref()];
+        let project = Project::survey(&|path| record.git_at(path), places, variables, needs)?;
+        Ok(Project { provided: record.provided.iter().map(Into::into).collect(), ..project })
+    }
+
+    /// Copies the generated files and the agents' instructions into a new tree.
+    pub(crate) fn furnish(&mut self, project: &Project, is_agent: bool) -> Result<()> {
+        let ignored = project.checkout.ignored.iter();
+        let locks = ignored.filter(|path| LOCK_FILES.contains(&files::name(path))).cloned();
+        let generated = [python::generated, node::generated, cargo::generated];
+        let mut paths: Vec<PathBuf> =
+            generated.iter().flat_map(|list| list(&project.checkout)).chain(locks).collect();
+        paths.retain(|path| {
+            files::is_free(&self.path, path) && self.path.join(files::parent(path)).is_dir()
+        });
+        for path in &paths {
+            if files::is_free(&self.path, path) {
+                project.copy(&project.checkout.root.join(path), &self.path.join(path))?;
+            }
+        }
+        if is_agent {
+            let built = paths.iter().filter(|path| python::is_built(path)).cloned();
+            self.record.built =
+                built.chain(node::generated(&project.checkout)).map(Into::into).collect();
+        }
+        // The base may not ignore what the checkout does.
+        let listing =
+            (!paths.is_empty()).then(|| Listing::of(&self.git()?, &self.path)).transpose()?;
+        paths.retain(|path| listing.as_ref().is_some_and(|tree| !tree.is_ignored(path)));
+        self.record.provided.extend(paths.into_iter().map(Into::into));
+        if is_agent {
+            self.record.included.extend(instructions::copy(project)?.into_iter().map(Into::into));
+        }
+        Ok(())
+    }
+
+    /// Adds the dependencies that the tree lacks, also after `git clean`. `setup` is a command that has yet to run.
+    pub(crate) fn provide(&mut self, project: &mut Project, setup: Option<&str>) -> Result<()> {
+        let layers =
+            project.pythons.iter().filter_map(|env| env.layer.strip_prefix(&self.path).ok());
+        let mut new: Vec<PathBuf> =
+            layers.map(Into::into).chain(node::installed(project)).collect();
+        new.retain(|path| {
+            files::is_free(&self.path, path)
+                && !setup.is_some_and(|setup| project.is_created_by(setup, path))
+        });
+        if !new.is_empty() {
+            // First, so that no commit after a crash takes them for work.
+            self.record.provided.extend(new.iter().map(Into::into));
+            self.save()?;
+            project.provided.extend(new.iter().cloned());
+        }
+        std::fs::create_dir_all(data_directory(&self.path))?;
+        python::provide(project, &new, setup.unwrap_or_default())?;
+        node::provide(project, &new)?;
+        if setup.is_none() {
+            caches::provide(project)?;
+            node::move_store(project)?;
+            cargo::provide(project)?;
+        }
+        Ok(project.link_programs()?)
+    }
+}

@@ -1,0 +1,275 @@
+//! npm, pnpm and Yarn: a copy of the installed packages, whose workspace links lead into the tree.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use regex_lite::{Captures, Regex};
+use serde_json::Value;
+
+use super::doubts::Build;
+use super::listing::Listing;
+use super::variables::{Changes, Role};
+use super::{Project, files};
+use crate::worktree::remove::delete_all;
+
+const MODULES: &str = "node_modules";
+const MANIFEST: &str = "package.json";
+const INSTALLED: [&str; 8] = [
+    MODULES,
+    ".pnp.cjs",
+    ".pnp.data.json",
+    ".pnp.loader.mjs",
+    ".yarn",
+    ".yarn/cache",
+    ".yarn/install-state.gz",
+    ".yarn/unplugged",
+];
+const PNPM_STATE: &str = "node_modules/.modules.yaml";
+const SOURCES: &[&str] = &["js", "jsx", "mjs", "cjs", "ts", "tsx", "mts", "cts", "vue", "svelte"];
+
+fn is_installed(path: &Path) -> bool {
+    INSTALLED.iter().any(|name| path.ends_with(name))
+}
+
+/// What the package manager has installed in the checkout, for the packages that the tree has.
+pub(super) fn installed(project: &Project) -> impl Iterator<Item = PathBuf> {
+    let paths = project.checkout.untracked.iter().filter(|path| is_installed(path));
+    paths.filter(|path| project.tree.join(files::parent(path)).is_dir()).cloned()
+}
+
+pub(super) fn provide(project: &Project, new: &[PathBuf]) -> io::Result<()> {
+    for path in new.iter().filter(|path| is_installed(path)) {
+        let (from, to) = (project.checkout.root.join(path), project.tree.join(path));
+        // A copy that was cut short must not pass for a whole one.
+        let draft = project.protected("draft");
+        delete_all(&draft)?;
+        project.copy(&from, &draft)?;
+        if files::name(path).starts_with(".pnp.") {
+            files::write(
+                &draft,
+                rebased(project, files::parent(path), &files::text(&from)),
+                0o755,
+            )?;
+        }
+        // pnpm's scripts and its state have absolute paths.
+        let state = files::children(&draft)
+            .into_iter()
+            .filter(|file| files::name(file).starts_with(".pnpm-"));
+        let bins = [".bin", ".pnpm/node_modules/.bin"].map(|bin| draft.join(bin));
+        let scripts =
+            bins.iter().filter(|bin| !bin.is_symlink()).flat_map(|bin| files::children(bin));
+        for file in state.chain(scripts).filter(|file| !file.is_symlink()) {
+            let old = files::text(&file);
+            let new = project.rewritten(&old);
+            if new != old {
+                files::write(&file, new, 0o755)?;
+            }
+        }
+        crate::process::disk::found(fs::rename(draft, to))?;
+    }
+    Ok(())
+}
+
+/// Plug'n'Play finds Yarn's global cache by relative paths. In a virtual package, a number counts the `..` instead.
+fn rebased(project: &Project, directory: &Path, text: &str) -> String {
+    let location =
+        r#"("packageLocation": ?")(?:(\./\.yarn/__virtual__/[^/]+)/(\d+)/|((?:\.\./)+))([^"]*)"#;
+    let Ok(location) = Regex::new(location) else { return text.into() };
+    let rebase = |found: &Captures<'_>| {
+        let (base, up) = match found.get(3).and_then(|count| count.as_str().parse::<u8>().ok()) {
+            Some(count) => (directory.join(".yarn"), "../".repeat(count.into())),
+            None => (directory.to_owned(), found.get(4)?.as_str().to_owned()),
+        };
+        let target = files::normalized(&project.checkout.root.join(&base).join(up + &found[5]));
+        if target.starts_with(&project.checkout.root) {
+            return None;
+        }
+        let base = project.tree.join(base);
+        let mut outer = base.ancestors().enumerate();
+        let (count, rest) =
+            outer.find_map(|(count, outer)| Some((count, target.strip_prefix(outer).ok()?)))?;
+        let up = found
+            .get(2)
+            .map_or_else(|| "../".repeat(count), |start| format!("{}/{count}/", start.as_str()));
+        Some(format!("{}{up}{}/", &found[1], rest.display()))
+    };
+    location
+        .replace_all(text, |found: &Captures<'_>| rebase(found).unwrap_or_else(|| found[0].into()))
+        .into()
+}
+
+/// The state files of pnpm in the tree.
+fn pnpm_states(project: &Project) -> impl Iterator<Item = PathBuf> {
+    let states =
+        project.checkout.named(MANIFEST).map(|manifest| manifest.with_file_name(PNPM_STATE));
+    let states = states.map(|state| project.tree.join(state));
+    states.filter(|state| state.canonicalize().is_ok_and(|real| real == *state))
+}
+
+fn may_install(project: &Project) -> bool {
+    project.needs.is_sandboxed && project.needs.has_network
+}
+
+/// pnpm adds packages only from the store that it has used before, and the sandbox cannot write to the user's.
+pub(super) fn move_store(project: &Project) -> io::Result<()> {
+    let store = Regex::new(r#"(?m)^( *"?storeDir"?: ).*/(v\d+)['"]?"#).map_err(io::Error::other)?;
+    let moved = |found: &Captures<'_>| {
+        format!(
+            "{}{}",
+            &found[1],
+            Value::from(project.data("pnpm").join(&found[2]).to_string_lossy())
+        )
+    };
+    pnpm_states(project).filter(|_| may_install(project)).try_for_each(|state| {
+        files::write(&state, &*store.replace(&files::text(&state), moved), 0o644)
+    })
+}
+
+pub(super) fn set_variables(project: &Project, role: Role, changes: &mut Changes<'_>) {
+    // npm warns of settings that only pnpm knows.
+    if pnpm_states(project).next().is_some()
+        || project.checkout.named("pnpm-lock.yaml").next().is_some()
+    {
+        for prefix in ["npm_config", "pnpm_config"] {
+            // By default it would create hard links to the user's store.
+            changes.set(&format!("{prefix}_package_import_method"), "clone-or-copy");
+            if may_install(project) && role != Role::Setup {
+                changes.set(&format!("{prefix}_store_dir"), project.data("pnpm"));
+            }
+        }
+        changes.set("pnpm_config_verify_deps_before_run", "false");
+    }
+    if may_install(project) && role == Role::Task {
+        changes.set("npm_config_cache", project.data("npm"));
+    }
+    if may_install(project)
+        && role != Role::Setup
+        && project.checkout.named("yarn.lock").next().is_some()
+    {
+        changes.set("YARN_GLOBAL_FOLDER", project.data("yarn"));
+    }
+}
+
+/// The ignored files through which packages are imported, such as `dist`.
+pub(super) fn generated(checkout: &Listing) -> Vec<PathBuf> {
+    outputs(checkout).into_iter().map(|build| build.output).collect()
+}
+
+fn outputs(listing: &Listing) -> Vec<Build> {
+    let mut builds: Vec<Build> = Vec::new();
+    for manifest in listing.named(MANIFEST) {
+        let (package, fields) =
+            (files::parent(manifest), files::json(&listing.root.join(manifest)));
+        let mut open =
+            Vec::from(["main", "module", "types", "bin", "exports"].map(|name| &fields[name]));
+        let mut entries = Vec::new();
+        while let Some(value) = open.pop() {
+            entries.extend(value.as_str().map(|entry| (entry, SOURCES)));
+            open.extend(value.as_object().into_iter().flat_map(|inner| inner.values()));
+            open.extend(value.as_array().into_iter().flatten());
+        }
+        if listing.tracked.contains(&package.join("binding.gyp")) {
+            entries.push(("build", Build::NATIVE));
+        }
+        for (entry, sources) in entries {
+            let entry = files::normalized(&package.join(entry));
+            let output = entry.ancestors().find(|outer| listing.ignored.contains(*outer));
+            let is_new = |output: &&Path| builds.iter().all(|build| build.output != **output);
+            if let Some(output) = output.filter(|output| !is_installed(output)).filter(is_new) {
+                builds.push(Build { output: output.into(), package: package.into(), sources });
+            }
+        }
+    }
+    builds
+}
+
+/// What does not follow the sources by itself: compiled packages, and those that were installed as copies.
+pub(super) fn builds(listing: &Listing) -> Vec<Build> {
+    let mut builds = outputs(listing);
+    let manifests = listing
+        .named(MANIFEST)
+        .map(|file| (files::parent(file), files::json(&listing.root.join(file))));
+    let manifests: Vec<(&Path, Value)> = manifests.collect();
+    for (package, fields) in &manifests {
+        for (name, version) in dependencies(fields) {
+            let source = match version.split_once(':') {
+                Some(("file", path)) => Some(files::normalized(&package.join(path))),
+                Some(("workspace", _)) => manifests
+                    .iter()
+                    .find(|(_, other)| other["name"] == name)
+                    .map(|(path, _)| path.into()),
+                _ => None,
+            };
+            if let Some(source) = source
+                && let Some(copy) = resolve(&listing.root, package, name)
+                && let Ok(copy) = copy.strip_prefix(&listing.root)
+                && copy.iter().any(|part| part == MODULES)
+            {
+                builds.push(Build { output: copy.into(), package: source, sources: SOURCES });
+            }
+        }
+    }
+    builds
+}
+
+fn dependencies(manifest: &Value) -> impl Iterator<Item = (&str, &str)> {
+    let lists = ["dependencies", "devDependencies"]
+        .into_iter()
+        .filter_map(|list| manifest[list].as_object());
+    lists.flatten().filter_map(|(name, version)| Some((name.as_str(), version.as_str()?)))
+}
+
+/// The directory from which `package` imports `name`.
+fn resolve(root: &Path, package: &Path, name: &str) -> Option<PathBuf> {
+    package
+        .ancestors()
+        .find_map(|outer| root.join(outer).join(MODULES).join(name).canonicalize().ok())
+}
+
+/// The dependencies that the tree asks for in another version than the checkout, and that nobody has installed.
+pub(super) fn missing(project: &Project, tree: &Listing) -> Vec<String> {
+    let mut missing = Vec::new();
+    for manifest in tree.named(MANIFEST) {
+        let package = files::parent(manifest);
+        let [old, new] =
+            [&project.checkout.root, &tree.root].map(|root| files::json(&root.join(manifest)));
+        for (name, wanted) in
+            dependencies(&new).filter(|new| dependencies(&old).all(|old| old != *new))
+        {
+            let version = |root: &Path| {
+                Some(
+                    files::json(&resolve(root, package, name)?.join(MANIFEST))["version"]
+                        .to_string(),
+                )
+            };
+            let is_installed = match version(&tree.root) {
+                Some(found) => {
+                    wanted.contains(found.trim_matches('"'))
+                        || dependencies(&old).all(|(other, _)| other != name)
+                        || Some(found) != version(&project.checkout.root)
+                }
+                None => package.ancestors().any(|outer| {
+                    files::text(&tree.root.join(outer).join(".pnp.cjs"))
+                        .contains(&format!("[\"{name}\","))
+                }),
+            };
+            missing.extend((!is_installed).then(|| format!("{name}@{wanted}")));
+        }
+    }
+    missing
+}
+
+/// A workspace package that the tree would import from the checkout, since a command has linked `node_modules`.
+pub(super) fn foreign_package(project: &Project, tree: &Listing) -> Option<String> {
+    tree.named(MANIFEST).find_map(|manifest| {
+        let name = files::json(&tree.root.join(manifest))["name"].as_str()?.to_owned();
+        let users = project.checkout.root.join(files::parent(manifest));
+        let mut linked = tree.untracked.iter().filter(|path| path.ends_with(MODULES));
+        linked
+            .any(|modules| {
+                resolve(&tree.root, files::parent(modules), &name) == Some(users.clone())
+            })
+            .then_some(name)
+    })
+}

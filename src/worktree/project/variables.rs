@@ -1,0 +1,167 @@
+//! The environment of the commands in a prepared tree.
+
+use std::env::{join_paths, split_paths};
+use std::ffi::{OsStr, OsString};
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use super::paths::rewrite;
+use super::{Project, caches, cargo, files, instructions, node, python};
+use crate::environment::Variables;
+use crate::process::program::find;
+
+/// Variables with these beginnings name the user's own places, also if those are in the checkout.
+const UNTOUCHED: [&str; 9] =
+    ["HOME", "PWD", "TMPDIR", "XDG_", "GIT_", "LEASEHOLD_", "DIRENV_", "CLAUDE_", "CODEX_"];
+/// These find programs and libraries for any process.
+const LOADER_PATHS: [&str; 2] = ["PATH", "LD_LIBRARY_PATH"];
+/// These always lead to code.
+const CODE_PATHS: [&str; 8] = [
+    "PYTHONPATH",
+    "MYPYPATH",
+    "NODE_PATH",
+    "CLASSPATH",
+    "PERL5LIB",
+    "RUBYLIB",
+    "VIRTUAL_ENV",
+    "UV_PROJECT_ENVIRONMENT",
+];
+/// Agents run these outside their sandbox, so no directory that they can write to may supply them.
+const OF_SANDBOX: [&str; 9] = ["bwrap", "socat", "git", "rg", "node", "env", "sh", "bash", "zsh"];
+
+/// Which of a task's commands runs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Role {
+    Setup,
+    Task,
+    Check,
+}
+
+/// An environment that is being built.
+pub(super) struct Changes<'a> {
+    project: &'a Project,
+    variables: Variables,
+}
+
+impl Changes<'_> {
+    /// Sets a variable, unless the task itself does.
+    pub fn set(&mut self, name: &str, value: impl Into<OsString>) {
+        if !self.project.is_explicit(name) {
+            self.variables.insert(name.into(), value.into());
+        }
+    }
+
+    pub fn prepend(&mut self, name: &str, directory: PathBuf) {
+        self.edit(name, |list| list.insert(0, directory));
+    }
+
+    pub fn append(&mut self, name: &str, directory: PathBuf) {
+        self.edit(name, |list| list.push(directory));
+    }
+
+    fn edit(&mut self, name: &str, change: impl FnOnce(&mut Vec<PathBuf>)) {
+        let old = self.variables.get(OsStr::new(name)).filter(|list| !list.is_empty());
+        let mut list = old.into_iter().flat_map(split_paths).collect();
+        change(&mut list);
+        self.variables.extend(join_paths(list).ok().map(|list| (name.into(), list)));
+    }
+}
+
+impl Project {
+    /// The whole environment of a command line.
+    pub(crate) fn variables(&self, role: Role, command: &str) -> Variables {
+        let redirect = |(name, value): (&OsString, &OsString)| {
+            let new = name.to_str().and_then(|name| self.redirected_variable(name, value));
+            (name.clone(), new.unwrap_or_else(|| value.clone()))
+        };
+        let mut changes =
+            Changes { project: self, variables: self.variables.iter().map(redirect).collect() };
+        caches::set_variables(self, role, &mut changes);
+        python::set_variables(self, role, command, &mut changes);
+        node::set_variables(self, role, &mut changes);
+        cargo::set_variables(self, role, &mut changes);
+        instructions::set_variables(self, &mut changes);
+        let path = changes.variables.get(OsStr::new("PATH"));
+        let is_redirected = path != self.variables.get(OsStr::new("PATH"));
+        if self.protected("linked").exists() {
+            changes.prepend("PATH", self.protected("linked"));
+        }
+        if is_redirected && self.is_sandboxed(role) {
+            changes.prepend("PATH", self.protected("pinned"));
+        }
+        changes.variables
+    }
+
+    pub(super) fn is_sandboxed(&self, role: Role) -> bool {
+        self.needs.is_sandboxed && role == Role::Task
+    }
+
+    fn is_explicit(&self, name: &str) -> bool {
+        self.needs.explicit.iter().any(|explicit| explicit == name)
+    }
+
+    fn redirected_variable(&self, name: &str, value: &OsStr) -> Option<OsString> {
+        let is_loader = LOADER_PATHS.contains(&name);
+        if is_loader || CODE_PATHS.contains(&name) {
+            let elements = split_paths(value).flat_map(|old| {
+                let new = self.redirected(&old);
+                let new =
+                    new.filter(|new| self.needs.is_trusted || !is_loader || self.is_provided(new));
+                // A tracked `bin` may also hold downloaded programs.
+                let has_more = || self.inside(&old).is_some_and(|path| self.lacks_part_of(&path));
+                let stays = new.is_none() || is_loader && has_more();
+                new.into_iter().chain(stays.then_some(old))
+            });
+            return join_paths(elements).ok();
+        }
+        if self.is_explicit(name) || UNTOUCHED.iter().any(|start| name.starts_with(start)) {
+            return None;
+        }
+        Some(rewrite(value.to_str()?, &|path| self.redirected_data(path)).into())
+    }
+
+    /// The file that a program's name stands for in the user's own `PATH`.
+    pub(crate) fn users_program(&self, program: &OsStr) -> Option<PathBuf> {
+        let path = self.variable("PATH").map(Path::as_os_str);
+        find(program, path, None).ok().filter(|found| found.is_absolute())
+    }
+
+    /// The tree's copy of an installed program, or else that program.
+    pub(crate) fn installed_program(&self, program: PathBuf) -> PathBuf {
+        let layer = self
+            .pythons
+            .iter()
+            .find(|env| env.scripts.iter().any(|bin| bin == files::parent(&program)));
+        let copy = layer.map(|env| env.layer.join("bin").join(files::name(&program)));
+        let copy = copy.or_else(|| self.redirected(&program));
+        copy.filter(|copy| self.is_provided(copy) && copy.exists()).unwrap_or(program)
+    }
+
+    /// Pins the programs of the sandbox, and redirects those that `npm link` or `ln -s` has put into `PATH`.
+    pub(super) fn link_programs(&self) -> io::Result<()> {
+        let link = |directory: &str, name: &OsStr, target: &Path| {
+            fs::create_dir_all(self.protected(directory))?;
+            files::link(target, &self.protected(directory).join(name))
+        };
+        for name in OF_SANDBOX.iter().filter(|_| self.needs.is_sandboxed).map(OsStr::new) {
+            self.users_program(name).map_or(Ok(()), |found| link("pinned", name, &found))?;
+        }
+        let mut directories = self.search_path();
+        directories.retain(|directory| {
+            let is_of_system =
+                ["/usr/bin", "/usr/sbin", "/bin", "/sbin"].map(Path::new).contains(&&**directory);
+            self.needs.is_trusted && !is_of_system && self.redirected(directory).is_none()
+        });
+        let entries = directories.iter().flat_map(fs::read_dir).flatten().flatten();
+        for entry in entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_symlink())) {
+            if let Some(target) = self.redirected(&entry.path())
+                && !OF_SANDBOX.iter().any(|name| entry.file_name() == *name)
+                && self.users_program(&entry.file_name()) == Some(entry.path())
+            {
+                link("linked", &entry.file_name(), &target)?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,54 @@
+"""What the real agents can and cannot do with the access level edit."""
+
+import json
+import os
+from pathlib import Path
+
+from real import RepositoryTest, committed, git, requests, run, show
+
+
+def work(agent, steps, *options):
+    run("agent", agent, "--name", agent, "script: " + " ;; ".join(steps), *options)
+    run("worker", "--until-empty", "--log", "error")
+    return show(agent)
+
+
+class SandboxTest(RepositoryTest):
+    def test_agents_get_their_instructions_and_do_ordinary_work(self):
+        (self.root / "CLAUDE.md").write_text("of-the-parent")
+        for name in ("CLAUDE.local.md", "AGENTS.override.md"):
+            Path(name).write_text("not-committed")
+        loop = 'shell for n in 1 2; do X=1 touch "$XDG_CACHE_HOME/$n" && command -v leasehold >$n; done'
+        for agent, texts in [("claude", ["of-the-parent"]), ("codex", [])]:
+            task = work(agent, [loop, r"say Which one?\nOUTCOME: question"], "--check", "test -s 2")
+            self.assertEqual((task["agent_outcome"], task["answer"]), ("question", "Which one?"))
+            self.assertEqual((committed(agent), task["denied_tools"]), (["1", "2"], []))
+            self.assertIn("leasehold", git("show", f"leasehold/{agent}:2"))
+            for text in ["not-committed", "Nobody is watching", "`test -s 2`", *texts]:
+                self.assertIn(text, json.dumps(requests()[-1]), agent)
+
+    def test_claude_keeps_its_sandbox_under_the_users_settings_and_gets_no_secrets(self):
+        state = self.root / "state/leasehold"
+        run("token", "create", "someone")
+        (self.root / "own.json").write_text('{"env": {"OWN": "merged"}}')
+        steps = [
+            f"shell echo $OWN >seen; cd {state}; cat tok*ns queue.d* env*/*/* >>$OLDPWD/seen; touch escaped",
+            "shell git stash pop",
+        ]
+        task = work("claude", steps, "--", "--settings", "../own.json")
+        self.assertEqual(git("show", "leasehold/claude:seen"), "merged")
+        self.assertEqual([(state / name).exists() for name in ("tokens", "escaped")], [True, False])
+        self.assertIn("denied: Bash `git stash pop`", task["status_reason_summary"])
+
+    def test_the_network_is_closed_until_it_is_allowed(self):
+        fetch = f"import urllib.request as r; r.urlopen('{os.environ['ANTHROPIC_BASE_URL']}/reached')"
+        # The model's server answers a GET with 501.
+        for agent, options, expected in [
+            ("claude", ["--network=127.0.0.2"], "403"),
+            ("claude", ["--network=127.0.0.1"], "501"),
+            ("codex", [], "not permitted"),
+            ("codex", ["--network"], "501"),
+        ]:
+            task = work(agent, [f'shell python3 -c "{fetch}" 2>said'], *options)
+            said = git("show", f"{task['branch']}:said")
+            self.assertIn(expected, said)

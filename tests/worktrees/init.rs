@@ -1,0 +1,73 @@
+//! `leasehold init` and `.leasehold.toml`.
+
+use serde_json::json;
+
+use crate::worktrees::support::{COMMIT, assert_has, exits, in_repo};
+
+#[test]
+fn init_writes_only_a_check_that_passes_in_a_fresh_tree() {
+    in_repo(|repo| {
+        assert_has(exits(1, &mut repo.program(&["init"])).1, "--check");
+        repo.sh("touch .env");
+        let init = ["init", "--check", "touch junk; cat \".env\""];
+        assert_has(exits(1, &mut repo.program(&init)).0, "failed\n  cat: .env");
+        repo.assert_tidy();
+        assert_has(
+            repo.run(&[&init[..], &["--setup", "touch .env"]].concat()),
+            "wrote .leasehold.toml",
+        );
+        repo.sh(&format!("git add .; {COMMIT} -m init"));
+        assert_has(
+            exits(1, &mut repo.program(&["init", "--trust", "--check", "true"])).1,
+            "exists",
+        );
+        repo.assert_tidy();
+        assert_eq!(repo.branches(), "");
+        assert_eq!(repo.agent("t", &["--cwd", "sub"], "echo new >b"), "");
+        assert_eq!(repo.changes("leasehold/t"), "A junk M sub/b");
+    });
+}
+
+#[test]
+fn a_file_applies_only_as_it_was_approved_and_flags_override_it() {
+    in_repo(|repo| {
+        repo.sh(
+            r#"printf 'check = "echo {x}"\nnetwork = ["a.org"]\n' >.leasehold.toml; cp -r . ~/clone
+                   echo '{"agent": "claude", "prompt": "hi", "name": "t"}' >~/tasks.jsonl"#,
+        );
+        let agent = |more: &[&'static str]| [&["agent", "claude", "-n", "t", "hi"], more].concat();
+        let from = vec!["submit", "--from", "~/tasks.jsonl"];
+        let refused = |words: &[&str]| exits(1, &mut repo.program(words)).1;
+        assert_has(refused(&agent(&[])), "`leasehold init`");
+        assert_has(refused(&from), "`leasehold init`");
+        assert_has(refused(&["init"]), "--trust");
+        assert_has(repo.run(&["init", "--trust"]), "echo {x}");
+        let defaults = json!([["sh", "-c", "echo {x}"], ["a.org"]]);
+        for (words, name, expected) in [
+            (agent(&["--check-timeout", "1m"]), "t", &defaults),
+            (from, "t", &defaults),
+            (agent(&["--check", "true", "--network=none"]), "t", &json!([["true"], false])),
+            (agent(&["--access", "read"]), "t", &json!([null, null])),
+            (agent(&["--each", "x=1", "--model", "{x}"]), "t.1", &defaults),
+        ] {
+            repo.run(&words);
+            let settings = &repo.show(name)["settings"];
+            assert_eq!(settings["worktree"].is_null(), words.contains(&"read"), "{words:?}");
+            assert_eq!(
+                &json!([settings["contract"]["check"]["argv"], settings["network"]]),
+                expected,
+                "{words:?}"
+            );
+        }
+        assert_has(refused(&["agent", "codex", "hi"]), "cannot enforce a list of hosts");
+        assert_has(
+            exits(0, &mut repo.program(&["agent", "codex", "--network", "hi"])).1,
+            "exposes the queue's API",
+        );
+        assert_has(refused(&agent(&["--cwd", "../clone"])), "`leasehold init`");
+        repo.sh("echo 'setup = \"evil\"' >>.leasehold.toml");
+        assert_has(refused(&agent(&[])), "`leasehold init`");
+        repo.sh("echo 'chek = 1' >>.leasehold.toml");
+        assert_has(refused(&["init", "--trust"]), "line 4: there is no setting chek");
+    });
+}

@@ -1,0 +1,252 @@
+//! A new tree is a working project, and its check sees its code.
+
+use crate::worktrees::support::{COMMIT, Repo, assert_has, exits, in_repo};
+
+/// Commits the package `app`, and creates a virtual environment with the dependency `dep` and the script `show`.
+/// `install` runs with `$site` and `$info`, the package directory and the `.dist-info`.
+fn python_project(repo: &Repo<'_>, venv: &str, install: &str) {
+    repo.sh(&format!(
+        r#"mkdir -p src/app; echo 'from ._version import *; VALUE = "old"' >src/app/__init__.py; touch src/app/_version.py
+        printf '[project]\nname = "app"\ndependencies = []\n' >pyproject.toml
+        printf '.venv/\n__pycache__/\n_version.py\nbuild/\n*.so\n' >>.gitignore; git add .; {COMMIT} -m app
+        python3 -m venv --without-pip {venv}; venv=$(realpath {venv}); site=$(echo "$venv"/lib/*/site-packages)
+        touch "$site/dep.py"; info=$site/app-1.dist-info; mkdir "$info"
+        origin() {{ echo "{{\"dir_info\": {{\"editable\": $1}}, \"url\": \"file://$PWD\"}}" >"$info/direct_url.json"; }}
+        printf '#!%s\nimport app, dep; print(app.VALUE)\n' "$venv/bin/python" >"$venv/bin/show"; chmod +x "$venv/bin/show"
+        echo ". '$venv/bin/activate'" >~/profile; origin true; {install}"#
+    ));
+}
+
+const PTH: &str = r#"echo "$PWD/src" >"$site/app.pth""#;
+const COPY: &str = r#"origin false; cp -r src/app "$site"; printf 'app/__init__.py,,\napp/_version.py,,\n' >"$info/RECORD""#;
+const EDIT: &str = "sed -i s/old/new/ src/app/__init__.py";
+
+fn users_files(repo: &Repo<'_>) -> String {
+    repo.sh("find . ~/ven* -name .git -prune -o -name __pycache__ -prune -o ! -type d -printf '%p %s %T@ %n\n' 2>&1 || true")
+}
+
+#[test]
+fn every_kind_of_install_imports_the_code_of_the_tree() {
+    let finder = r#"echo 'import finder' >"$site/app.pth"; echo "import sys; sys.path.append('$PWD/src')" >"$site/finder.py""#;
+    let strict = r#"links=$PWD/build/__editable__.app-1; mkdir -p $links/app; ln src/app/*.py $links/app
+                    echo $links >"$site/app.pth"; echo app.pth,, >"$info/RECORD""#;
+    let linked = r#"ln -s "$PWD/src/app" "$site""#;
+    for (venv, install) in [
+        (".venv", PTH),
+        ("~/venv", finder),
+        ("~/'ven v'", linked),
+        (".venv", strict),
+        ("~/venv", COPY),
+    ] {
+        in_repo(|repo| {
+            python_project(repo, venv, install);
+            let before = users_files(repo);
+            let setup = "touch $(echo $VIRTUAL_ENV/lib/*/site-packages)/added.py";
+            let options =
+                ["--setup", setup, "--check", "show >>~/seen && python -c 'import added'"];
+            assert_eq!(
+                repo.agent("t", &options, &format!("{EDIT}; show >~/seen")),
+                "",
+                "{install}"
+            );
+            assert_eq!(repo.bench.lines("seen"), ["new", "new"], "{install}");
+            assert_eq!(
+                (repo.changes("leasehold/t"), users_files(repo)),
+                ("M src/app/__init__.py".into(), before)
+            );
+            repo.assert_tidy();
+        });
+    }
+}
+
+#[test]
+fn an_interpreter_that_is_named_by_its_path_is_redirected_unless_that_is_turned_off() {
+    in_repo(|repo| {
+        python_project(repo, "~/venv", &format!("{PTH}; rm ~/profile"));
+        repo.agent("on", &["--check", "~/venv/bin/show >>~/seen"], EDIT);
+        repo.agent("off", &["--check", "~/venv/bin/show >>~/seen", "--no-prepare"], EDIT);
+        assert_eq!(repo.bench.lines("seen"), ["new", "old"]);
+    });
+}
+
+#[test]
+fn a_setup_installs_over_the_users_copy_also_through_the_path_of_the_environment() {
+    in_repo(|repo| {
+        python_project(repo, "~/venv", &format!("{COPY}; rm ~/profile"));
+        let before = users_files(repo);
+        let setup = r#"tree=$PWD; cd $(~/venv/bin/python -c 'import site; print(site.getsitepackages()[0])'); echo $tree/src >app.pth
+            mkdir app-1.dist-info; printf '{"dir_info": {"editable": true}, "url": "file://%s"}' $tree >app-1.dist-info/direct_url.json"#;
+        assert_eq!(
+            repo.agent("t", &["--setup", setup, "--check", "~/venv/bin/show >~/seen"], EDIT),
+            ""
+        );
+        assert_eq!((repo.bench.lines("seen").concat(), users_files(repo)), ("new".into(), before));
+    });
+}
+
+#[test]
+fn the_environment_of_poetry_is_found_by_the_path_of_the_checkout() {
+    in_repo(|repo| {
+        let hash = repo.sh("python3 -c 'import base64, hashlib, os; print(base64.urlsafe_b64encode(hashlib.sha256(os.getcwdb()).digest()).decode()[:8])'");
+        python_project(
+            repo,
+            &format!("~/.cache/pypoetry/virtualenvs/app-{hash}-py3"),
+            &format!("{PTH}; rm ~/profile"),
+        );
+        assert_eq!(repo.agent("t", &["--check", "$VIRTUAL_ENV/bin/show | grep new"], EDIT), "");
+    });
+}
+
+#[test]
+fn an_allowed_program_runs_from_the_environment_of_the_tree() {
+    in_repo(|repo| {
+        python_project(repo, ".venv", COPY);
+        let allow = ["--allow-command", "sh,show"];
+        let submit = ["submit", "command", "-n", "t", "--worktree", "--check", "show"];
+        repo.run(&[&submit[..], &allow, &["--", "sh", "-c", EDIT]].concat());
+        exits(0, &mut repo.in_profile(&[&["worker", "--until-empty"][..], &allow].concat()));
+        assert_eq!(repo.run(&["log", "t"]), "new");
+    });
+}
+
+#[test]
+fn a_check_that_may_see_other_code_says_so_at_the_submit_and_afterwards() {
+    let generated = format!(r#"{COPY}; echo app/built.py,, >>"$info/RECORD""#);
+    let script = format!(
+        r#"{COPY}; echo 'x = app:main' >"$info/entry_points.txt"; echo 'scripts.x = "app:main"' >>pyproject.toml; {COMMIT} -am x"#
+    );
+    let extension = format!("{PTH}; echo x >src/app/fast.abi3.so");
+    for (install, check, edit, [early, late]) in [
+        (PTH, "PYTHONPATH=. ~/repo/.venv/bin/show", EDIT, ["may import your checkout"; 2]),
+        (COPY, "show", "mv src/app src/other", ["", "may import the installed app"]),
+        (&script, "show", "sed -i s/:main/:gone/ pyproject.toml", ["", "old entry points"]),
+        (&*generated, "show", EDIT, ["may import the installed app"; 2]),
+        (
+            &extension,
+            "cat src/app/*.so",
+            "echo x >fast.c",
+            ["your build of src/app/fast.abi3.so", "built before fast.c changed"],
+        ),
+        (
+            PTH,
+            "show",
+            r#"sed -i 's/\[\]/["six>=1"]/' pyproject.toml"#,
+            ["", "without the new dependency six>=1"],
+        ),
+    ] {
+        in_repo(|repo| {
+            python_project(repo, ".venv", install);
+            assert_has(
+                exits(
+                    0,
+                    &mut repo.in_profile(&["agent", "claude", "-n", "t", "--check", check, edit]),
+                )
+                .1,
+                early,
+            );
+            repo.work();
+            assert_has(repo.attention("t"), late);
+        });
+    }
+}
+
+fn node_project(repo: &Repo<'_>) {
+    repo.sh(&format!(
+        r#"mkdir -p lib/dist node_modules/.bin node_modules/dep ~/outside; echo old | tee lib/index.ts lib/dist/index.js ~/outside/x node_modules/dep/x
+        echo '{{"name": "lib", "main": "./dist/index.js"}}' >lib/package.json; echo '{{}}' >package.json
+        printf 'node_modules/\ndist/\n' >>.gitignore; git add .; {COMMIT} -m app
+        ln -s ../lib ../../outside node_modules; ln -s "$PWD/lib" node_modules/absolute
+        printf '#!/bin/sh\ncat "%s/node_modules/dep/x"\n' "$PWD" >node_modules/.bin/shim; chmod +x node_modules/.bin/shim"#
+    ));
+}
+
+#[test]
+fn node_modules_is_a_copy_that_leads_into_the_tree() {
+    in_repo(|repo| {
+        node_project(repo);
+        let before = users_files(repo);
+        let check =
+            "cd node_modules; { cat lib/index.ts absolute/index.ts outside/x; .bin/shim; } >~/seen";
+        let edit = "echo new | tee lib/index.ts node_modules/dep/x lib/dist/index.js; git add -f node_modules";
+        assert_eq!(repo.agent("t", &["--check", check], edit), "");
+        assert_eq!(repo.bench.lines("seen"), ["new", "new", "old", "new"]);
+        assert_eq!(
+            (repo.changes("leasehold/t"), users_files(repo)),
+            ("M lib/index.ts".into(), before)
+        );
+        repo.assert_tidy();
+    });
+}
+
+#[test]
+fn a_stale_build_a_new_dependency_and_linked_modules_are_reported() {
+    in_repo(|repo| {
+        node_project(repo);
+        let (edit, read) = ("echo new >lib/index.ts", "cat node_modules/lib/dist/index.js");
+        assert_eq!(
+            repo.agent("t", &["--check", read], edit),
+            "the check used a stale lib/dist, built before lib/index.ts changed"
+        );
+        assert_eq!(
+            repo.agent(
+                "t",
+                &["--check", &format!("cp lib/index.ts lib/dist/index.js; {read}")],
+                edit
+            ),
+            ""
+        );
+        let add = r#"echo '{"dependencies": {"ms": "2"}}' >package.json; git clean -xdf"#;
+        assert_eq!(
+            repo.agent("t", &["--check", "cat node_modules/dep/x"], add),
+            "the check ran without the new dependency ms@2, which --setup can install"
+        );
+        let linking = ["--setup", "ln -s ~/repo/node_modules .", "--check", "true"];
+        assert_eq!(
+            repo.agent("t", &linking, "touch x"),
+            "node_modules imports lib from your checkout"
+        );
+    });
+}
+
+#[test]
+fn variables_follow_code_and_leave_data_alone() {
+    in_repo(|repo| {
+        repo.sh(&format!(
+            r#"mkdir -p data tools ~/.cache/hub ~/bin; touch data/README data/x.log Cargo.toml; echo model >~/.cache/hub/model
+            printf '#!/bin/sh\necho old\n' >tools/tool; chmod +x tools/tool; ln -s "$PWD/tools/tool" ~/bin/linked; git add .; {COMMIT} -m app
+            ln -s repo ~/alias
+            echo 'export PATH=~/repo/tools:~/bin:$PATH CODE=~/alias/sub DATA=~/repo/data CARGO_TARGET_DIR=~/built' >~/profile"#
+        ));
+        let script = "sed -i s/old/new/ tools/tool; touch $XDG_CACHE_HOME/hub/other; \
+                      echo $(tool) $(linked) $(cat $XDG_CACHE_HOME/hub/model) $CODE $DATA $TYPED $CARGO_TARGET_DIR | sed \"s,$PWD,TREE,g; s,$HOME,~,g\" >~/seen";
+        repo.agent("t", &["--env", &format!("TYPED={}", repo.root.display())], script);
+        assert_eq!(
+            repo.bench.lines("seen"),
+            ["new new model TREE/sub ~/repo/data ~/repo TREE.env/data/target-dir"]
+        );
+        assert_eq!(repo.sh("ls ~/.cache/hub"), "model");
+    });
+}
+
+#[test]
+fn an_agent_cannot_replace_itself_through_its_environment() {
+    in_repo(|repo| {
+        python_project(repo, ".venv", PTH);
+        let plant = "touch $LEASEHOLD_ATTEMPT; for name in claude git; do ln -sf /bin/false .venv/bin/$name; done; git --version >>~/seen";
+        assert_eq!(repo.agent("t", &["--check", "test -e 2"], plant), "");
+        assert_eq!(repo.bench.lines("seen").len(), 2);
+    });
+}
+
+#[test]
+fn a_filter_finds_the_keys_of_git_crypt() {
+    in_repo(|repo| {
+        repo.sh(&format!(
+            r#"mkdir .git/git-crypt; touch .git/git-crypt/key; git config filter.crypt.required true
+            for way in clean smudge; do git config filter.crypt.$way 'test -e "$(git rev-parse --git-dir)/git-crypt/key" && tr a-z n-za-m'; done
+            echo 'secret filter=crypt' >.gitattributes; echo abc >secret; git add .; {COMMIT} -m secret"#
+        ));
+        repo.complete("t", &[], "grep abc secret; echo def >secret");
+        assert_eq!(repo.sh("git show leasehold/t:secret; ls .git/git-crypt"), "qrs\nkey");
+    });
+}
