@@ -21,6 +21,7 @@ pub const STEPS: &str = "the key of leasehold_steps";
 pub const FACTS_KEY: &str = "the key of status_transitions";
 pub const EVENTS_KEY: &str = "the key of leasehold_events";
 pub const REQUESTS_KEY: &str = "the key of leasehold_transition_keys";
+pub const BATCH_KEY: &str = "the key of leasehold_batch_tasks";
 const QUEUE: &str = "leasehold_queue";
 const READY: &str = "leasehold_ready";
 const LEASES: &str = "leasehold_leases";
@@ -278,6 +279,8 @@ pub const ALL: [Hot; 34] = [
             "leasehold_batch_ends",
             BATCH_STATUSES,
             BATCH_STATUSES,
+            RUNS_KEY,
+            BATCH_KEY,
             BATCH_STATUSES,
         ],
         run: |on, tag| {

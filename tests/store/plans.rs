@@ -4,7 +4,8 @@
 use testkit::places::{Engine, Place, Raw};
 
 use crate::store::hot::{
-    self, BESIDE_KEY, EVENTS_KEY, FACTS_KEY, OUTBOX_KEY, REQUESTS_KEY, RUNS_KEY, STEPS, WORKERS_KEY,
+    self, BATCH_KEY, BESIDE_KEY, EVENTS_KEY, FACTS_KEY, OUTBOX_KEY, REQUESTS_KEY, RUNS_KEY, STEPS,
+    WORKERS_KEY,
 };
 use crate::store::kit::{Event, Watched, tables};
 use crate::store::original;
@@ -293,6 +294,8 @@ fn index_in(line: &str) -> Option<&str> {
         "sqlite_autoindex_leasehold_transition_keys_1" | "leasehold_transition_keys_pkey" => {
             Some(REQUESTS_KEY)
         }
+        "PRIMARY" if line.contains("(batch_id=? AND number=?)") => Some(BATCH_KEY),
+        "leasehold_batch_tasks_pkey" => Some(BATCH_KEY),
         "INTEGER" | "leasehold_events_pkey" => Some(EVENTS_KEY),
         "leasehold_meta_pkey" | "sqlite_autoindex_leasehold_meta_1" => None,
         index => Some(index),

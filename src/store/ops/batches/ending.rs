@@ -42,7 +42,9 @@ macro_rules! failures {
         concat!(
             "(SELECT count(*) ",
             tasks_with!("'failed', 'timed_out'"),
-            " AND coalesce((SELECT r.status_reason_code FROM schedule_runs AS r WHERE r.id = m.task_id), '')",
+            // The index of statuses lacks `m.task_id`. For that column SQLite would read the whole batch.
+            " AND coalesce((SELECT r.status_reason_code FROM schedule_runs AS r WHERE r.id = (SELECT t.task_id",
+            " FROM leasehold_batch_tasks AS t WHERE t.batch_id = m.batch_id AND t.number = m.number)), '')",
             " NOT IN ('run.failed.agent_question', 'run.failed.agent_blocked'))"
         )
     };
