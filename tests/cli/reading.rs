@@ -113,7 +113,15 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "devices",
         ];
         let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial"];
-        let summary = ["name", "submitter", "needs_attention", "interrupted", "retried", "branch"];
+        let summary = [
+            "name",
+            "submitter",
+            "needs_attention",
+            "interrupted",
+            "retried",
+            "branch",
+            "agent_outcome",
+        ];
         let mut expected = cli.columns_of("schedule_runs");
         expected.extend(only_shown.into_iter().chain(cost).chain(summary).map(String::from));
         assert_eq!(keys(&run), expected);

@@ -51,9 +51,9 @@ class Worktrees(Scenario):
         self.ended(task, status="completed", branch=f"leasehold/{name}")
         reply = via.reply(task, "Second")
         self.ended(reply, status="completed", branch=f"leasehold/{name}")
-        # The stand-in appends its arguments to a file.
-        self.assertEqual([line.split()[-1] for line in self.agreed("diff", reply)], ["First", "Second"])
-        self.assertEqual(len(self.agreed("diff", task)), 1)
+        # The stand-in appends its arguments to a file. The pages shorten such long lines.
+        self.assertEqual([line.split()[-1] for line in self.http.diff(reply)], ["First", "Second"])
+        self.assertEqual(len(self.http.diff(task)), 1)
 
     def test_an_agent_can_stay_in_place(self) -> None:
         project = self.server.repository("in-place")

@@ -70,7 +70,10 @@ fn each_outcome_has_its_section_and_its_reason() {
         assert_eq!(named(&report["done"], "checked")["check"], "passed");
         assert!(named(&report["done"], "flaky")["retry_of"].is_string());
         let unmet = named(&report["attention"], "unmet");
-        assert_eq!(unmet["reason"], "check failed after 2 attempts: \"sh\" ended with exit code 1");
+        assert_eq!(
+            unmet["reason"],
+            "check failed after 2 attempts: \"echo first >&2; echo 2 tests fail; exit 1\" ended with exit code 1"
+        );
         assert_eq!(
             (&unmet["check"], &unmet["output"]),
             (&json!("failed"), &json!(["first", "2 tests fail"]))
@@ -120,7 +123,7 @@ fn agents_have_answers_and_costs_and_a_reply_settles_a_warning() {
         work(bench);
         let first = report(bench);
         let denied = named(&first["attention"], "fix");
-        assert_eq!(denied["reason"], "denied: Write, Bash");
+        assert_eq!(denied["reason"], r#"denied: Write, Bash `python3 -c "open(\"b.txt\",\"w\")"`"#);
         assert_eq!(denied["denied_tools"], json!(["Write", "Bash"]));
         assert_has(first["headline"].as_str().unwrap(), &["0 done, 1 needs attention · $0.018"]);
 
@@ -161,7 +164,10 @@ fn the_reason_of_an_agent_is_the_last_line_of_its_check() {
         work(bench);
         let tasks = &report(bench)["attention"];
         assert_eq!(named(tasks, "loud")["reason"], "check failed: 2 tests fail");
-        assert_eq!(named(tasks, "silent")["reason"], "check failed: \"sh\" ended with exit code 5");
+        assert_eq!(
+            named(tasks, "silent")["reason"],
+            "check failed: \"true; exit 5\" ended with exit code 5"
+        );
         assert_eq!(named(tasks, "silent")["output"], json!([]));
     });
 }
