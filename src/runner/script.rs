@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use super::worktree::line_of;
 use crate::domain::agent_options::Access;
 use crate::domain::contract::{Contract, command_arguments};
 use crate::domain::ending::ExecuteError;
@@ -61,6 +62,8 @@ pub(crate) struct Script {
 pub(crate) struct ScriptTree {
     pub path: PathBuf,
     pub setup: Option<TaskCommand>,
+    /// The task's own command line, if it is a plain command.
+    pub command: Option<String>,
     /// Whether it gets the checkout's dependencies.
     pub is_prepared: bool,
     pub is_agent: bool,
@@ -129,6 +132,7 @@ pub(crate) fn runner_command(
     let worktree = start.worktree.as_ref().map(|tree| ScriptTree {
         path: tree.path.clone(),
         setup,
+        command: steps.first().filter(|step| step.is_command()).map(|step| line_of(&step.command)),
         is_prepared: !options.no_prepare,
         is_agent: launch.adapters.agent_of(&task.action_kind, &task.action_args).is_some(),
         is_editing: settings.access() >= Some(Access::Edit),

@@ -62,7 +62,7 @@ impl Runner {
         let (is_new, setup) =
             (!tree.is_ready(), wanted.setup.as_ref().map(line_of).unwrap_or_default());
         if is_new {
-            tree.populate(wanted.needs.is_trusted).map_err(failed)?;
+            tree.populate(wanted.needs.is_trusted, wanted.is_prepared).map_err(failed)?;
         }
         if wanted.is_prepared {
             let project =
@@ -77,7 +77,7 @@ impl Runner {
             self.provide(tree, Some(&setup)).map_err(unprepared)?;
             self.run_setup(command, until)?;
         }
-        self.provide(tree, None).map_err(unprepared)?;
+        self.provide(tree, wanted.command.as_deref()).map_err(unprepared)?;
         if needs_setup {
             tree.mark_ready(&setup).map_err(failed)?;
         }
@@ -159,7 +159,7 @@ impl Runner {
     }
 }
 
-fn line_of(command: &TaskCommand) -> String {
+pub(super) fn line_of(command: &TaskCommand) -> String {
     command_line(
         &command.argv.iter().map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>(),
     )

@@ -78,6 +78,19 @@ pub(super) fn is_disposable(path: &Path) -> bool {
     is_cache(path) || LOCK_FILES.iter().any(|name| path.ends_with(name))
 }
 
+/// Whether a path has the name of a test report, or of what a compiler writes.
+pub(super) fn is_generated(path: &Path) -> bool {
+    const ENDS: [&str; 12] = [
+        ".log", ".xml", ".html", ".info", ".tap", ".js", ".mjs", ".cjs", ".d.ts", ".map", ".css",
+        ".so",
+    ];
+    let text = path.to_string_lossy();
+    ENDS.iter().any(|end| text.ends_with(end))
+        || ["cover", "test-re", "build/"]
+            .iter()
+            .any(|start| text.starts_with(start) || text.contains(&format!("/{start}")))
+}
+
 /// The beginning of a regular file.
 pub(super) fn head(path: &Path, bytes: u64) -> Vec<u8> {
     let mut head = Vec::new();

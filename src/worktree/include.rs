@@ -15,7 +15,12 @@ use crate::process::disk::found;
 const FILE: &str = ".worktreeinclude";
 
 /// Returns the copied paths. `git` runs in the user's `checkout`.
-pub(super) fn copy(git: &Git, checkout: &Path, tree: &Path) -> Result<Vec<OsString>> {
+pub(super) fn copy(
+    git: &Git,
+    checkout: &Path,
+    tree: &Path,
+    is_prepared: bool,
+) -> Result<Vec<OsString>> {
     let file = checkout.join(FILE);
     let unreadable =
         |why: &dyn std::fmt::Display| WorktreeError::Failed(format!("{}: {why}", file.display()));
@@ -37,7 +42,17 @@ pub(super) fn copy(git: &Git, checkout: &Path, tree: &Path) -> Result<Vec<OsStri
     let ignored = git.run(list.into_iter().chain(["--exclude-standard"]))?;
     let ignored: HashSet<_> = fields(&ignored).collect();
     let mut copied = Vec::new();
-    for path in fields(&named).filter(|path| ignored.contains(path)) {
+    // A plain copy of these would lead to the checkout, and take the place of the prepared ones.
+    let is_dependency = |path: &Path| {
+        let mut directories = path.ancestors().filter(|part| part.file_name().is_some());
+        is_prepared
+            && directories.any(|part| {
+                part.ends_with("node_modules") || checkout.join(part).join("pyvenv.cfg").exists()
+            })
+    };
+    for path in
+        fields(&named).filter(|path| ignored.contains(path) && !is_dependency(path.as_ref()))
+    {
         let failed = |error| {
             WorktreeError::Failed(format!("cannot copy {} for {FILE}: {error}", path.display()))
         };

@@ -18,7 +18,7 @@ const CONFIGURATION: [&str; 5] =
 impl Tree {
     /// Checks out the files and the submodules, and copies the included files. Later git calls for this tree use the identity in
     /// this process's environment, and its configuration if `is_trusted`.
-    pub(crate) fn populate(&mut self, is_trusted: bool) -> Result<()> {
+    pub(crate) fn populate(&mut self, is_trusted: bool, is_prepared: bool) -> Result<()> {
         let names = IDENTITY.iter().chain(CONFIGURATION.iter().filter(|_| is_trusted));
         let variables =
             names.filter_map(|name| Some(((*name).to_owned(), std::env::var(name).ok()?)));
@@ -30,7 +30,7 @@ impl Tree {
         self.clone_submodules(submodules(&git)?, self.record.repository.as_ref(), &self.path)?;
         let checkout = self.record.git_at(&self.record.repository);
         self.record.included =
-            include::copy(&checkout, self.record.repository.as_ref(), &self.path)?;
+            include::copy(&checkout, self.record.repository.as_ref(), &self.path, is_prepared)?;
         Ok(())
     }
 

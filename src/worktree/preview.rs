@@ -78,7 +78,7 @@ impl Trial {
             let tree = trees.open(request)?;
             let mut trial = Trial { directory: tree.directory(), tree: None, project: None };
             let tree = trial.tree.insert(tree);
-            tree.populate(true)?;
+            tree.populate(true, true)?;
             let needs = Needs {
                 is_trusted: true,
                 is_sandboxed: true,

@@ -83,10 +83,16 @@ impl Tree {
             let overlaps = |changed: Vec<u8>| {
                 fields(&stashed).any(|path| fields(&changed).any(|other| other == path))
             };
-            if overlaps(checkout.run(["diff", &self.record.base].into_iter().chain(names))?) {
+            let differs = |commit: &str| {
+                checkout.run(["diff", commit].into_iter().chain(names)).map(overlaps)
+            };
+            let is_on_branch = overlaps(between(&self.record.base, &self.record.head)?);
+            let is_popped_by_user = !stashed.is_empty() && !differs(entry)?
+                || !is_on_branch && differs(&self.record.base)?;
+            if is_popped_by_user {
                 continue;
             }
-            warnings.push(if overlaps(between(&self.record.base, &self.record.head)?) {
+            warnings.push(if is_on_branch {
                 git.run(["update-ref", "--create-reflog", "-m", &subject_of(entry)?, "refs/stash", entry])?;
                 "it popped your stash, which is restored but may be part of the branch".into()
             } else {

@@ -10,7 +10,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use super::disposable::{head, is_disposable};
+use super::disposable::{head, is_disposable, is_generated};
 use super::git::{Git, fields, submodules};
 use super::tree::{BASELINE, Tree};
 use super::{Result, listed};
@@ -61,11 +61,11 @@ impl Tree {
         Ok(Unsaved(self.new_entries(git)?.into_iter().map(with_head).collect()))
     }
 
-    /// Adds the files that a check has created to the baseline. An agent runs the tests too, so what the check has written
-    /// anew after it counts as well.
+    /// Adds the files that a check has created to the baseline. An agent runs the tests too, so reports and builds that the
+    /// check has written anew count as well.
     pub(super) fn ignore_output(&self, git: &Git, before: &Unsaved, is_agent: bool) -> Result<()> {
         // The check may have moved or packed the results.
-        if !is_agent && before.0.keys().any(|path| path.symlink_metadata().is_err()) {
+        if before.0.keys().any(|path| path.symlink_metadata().is_err()) {
             return Ok(());
         }
         let is_output = |now: &Entry| {
@@ -75,6 +75,7 @@ impl Tree {
                         && fnv(&head(&now.path, old.bytes.min(HEAD_BYTES))) == *hash
                 };
                 is_agent
+                    && is_generated(now.path.strip_prefix(&self.path).unwrap_or(&now.path))
                     && !now.is_submodule
                     && now.fingerprint != old.fingerprint
                     && !is_appended()
@@ -110,8 +111,13 @@ impl Tree {
             return Ok(Some("the task created its own repository in it".into()));
         }
         let mut new = self.new_entries(&self.git()?)?;
-        let worthless = || self.record.links.iter().chain(&self.record.built);
-        new.retain(|entry| !worthless().any(|path| entry.path.starts_with(self.path.join(path))));
+        let is_worthless = |path: &Path| {
+            let is_rebuilt =
+                || is_generated(path) || Path::new(&self.record.repository).join(path).exists();
+            self.record.links.iter().any(|link| path == link)
+                || self.record.built.iter().any(|build| path.starts_with(build)) && is_rebuilt()
+        };
+        new.retain(|entry| !entry.path.strip_prefix(&self.path).is_ok_and(is_worthless));
         new.retain(|entry| entry.is_submodule || !is_disposable(&entry.path));
         new.dedup_by(|one, other| one.root == other.root);
         let reasons = [(true, "work in the submodule"), (false, "files that are not committed:")]

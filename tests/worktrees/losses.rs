@@ -75,11 +75,16 @@ fn results_are_no_caches_and_no_output_of_the_check() {
 #[test]
 fn the_users_stash_and_configuration_survive_an_agent() {
     in_repo(|repo| {
-        let before = repo.sh("echo mine >a; git stash -q; git stash list --format='%H %gs'");
+        let before =
+            repo.sh("echo mine >a; git stash -q; echo later >a; git stash list --format='%H %gs'");
         assert_has(repo.agent("t", &[], "git stash; git stash pop"), "popped your stash");
         assert_eq!(repo.sh("git stash list --format='%H %gs'"), before);
         assert_eq!(
-            repo.agent("t", &[], "echo other >a; git -C ~/repo stash pop"),
+            repo.agent(
+                "t",
+                &[],
+                "echo other >a; git -C ~/repo checkout a; git -C ~/repo stash pop"
+            ),
             "",
             "the user may pop it"
         );
@@ -107,6 +112,17 @@ fn work_that_a_merge_would_lose_or_overwrite_is_named() {
             ),
         ] {
             assert_has(repo.agent("t", &[], script), expected);
+        }
+    });
+}
+
+#[test]
+fn an_agents_results_are_no_build_and_no_output_of_the_check() {
+    in_repo(|repo| {
+        repo.sh(&format!(r#"mkdir out; touch out/a.js; echo out/ >.gitignore; echo '{{"main": "out/a.js"}}' >package.json; git add .; {COMMIT} -m out"#));
+        for check in ["true", "gzip out/x.csv", "echo 2 >out/x.csv"] {
+            repo.agent("t", &["--check", check], "echo 1 >out/x.csv");
+            assert_eq!(repo.show("t")["worktree"]["state"], "kept", "{check}");
         }
     });
 }

@@ -118,6 +118,7 @@ fn a_check_that_may_see_other_code_says_so_at_the_submit_and_afterwards() {
     let extension = format!("{PTH}; echo x >src/app/fast.abi3.so");
     for (install, check, edit, [early, late]) in [
         (PTH, "PYTHONPATH=. ~/repo/.venv/bin/show", EDIT, ["may import your checkout"; 2]),
+        (PTH, "cd ~/repo && show", EDIT, ["repo in your checkout"; 2]),
         (COPY, "show", "mv src/app src/other", ["", "may import the installed app"]),
         (&script, "show", "sed -i s/:main/:gone/ pyproject.toml", ["", "old entry points"]),
         (&*generated, "show", EDIT, ["may import the installed app"; 2]),
@@ -164,6 +165,7 @@ fn node_project(repo: &Repo<'_>) {
 fn node_modules_is_a_copy_that_leads_into_the_tree() {
     in_repo(|repo| {
         node_project(repo);
+        repo.sh(&format!("install -m 0 a node_modules/closed; echo node_modules >.worktreeinclude; git add .; {COMMIT} -m more"));
         let before = users_files(repo);
         let check =
             "cd node_modules; { cat lib/index.ts absolute/index.ts outside/x; .bin/shim; } >~/seen";
@@ -248,5 +250,16 @@ fn a_filter_finds_the_keys_of_git_crypt() {
         ));
         repo.complete("t", &[], "grep abc secret; echo def >secret");
         assert_eq!(repo.sh("git show leasehold/t:secret; ls .git/git-crypt"), "qrs\nkey");
+    });
+}
+
+#[test]
+fn untracked_programs_stay_in_the_path_and_deleted_ones_leave_it() {
+    in_repo(|repo| {
+        repo.sh(&format!(
+            "mkdir own; cp /bin/true sub/gone; git add .; {COMMIT} -m tool; cp /bin/true sub/beside; cp /bin/true own/apart
+             echo 'PATH=~/repo/sub:~/repo/own:$PATH' >~/profile"
+        ));
+        assert_eq!(repo.agent("t", &["--check", "beside && apart && ! gone"], "rm sub/gone"), "");
     });
 }

@@ -98,10 +98,13 @@ fn has_exclusions(settings: &Value) -> bool {
     !items(&settings["sandbox"]["excludedCommands"]).is_empty()
 }
 
-/// A file of the user that exempts commands from the sandbox. Allowing all commands would run those without approval.
+/// A file of the user or the project that exempts commands from the sandbox. Allowing all commands would run those without approval.
 fn excluding_file(here: &Surroundings) -> Option<PathBuf> {
     let own = here.claude_home.iter().map(|home| home.join("settings.json"));
-    own.chain([MANAGED.into()]).find(|file| {
+    let names = [".claude/settings.json", ".claude/settings.local.json"];
+    let of_project =
+        here.submitted_in.ancestors().flat_map(|outer| names.map(|name| outer.join(name)));
+    own.chain(of_project).chain([MANAGED.into()]).find(|file| {
         read(&file.to_string_lossy(), "/".as_ref()).is_ok_and(|found| has_exclusions(&found))
     })
 }

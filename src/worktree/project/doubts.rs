@@ -105,8 +105,9 @@ impl Project {
     /// A source that differs from the checkout's and is newer than a build that the check has read.
     fn newer_source<'a>(&'a self, watch: &'a Watch, build: &'a Build) -> Option<&'a PathBuf> {
         let (mut built_at, mut is_read) = (None, !watch.records_reads);
-        walk(&self.tree.join(&build.output).canonicalize().ok()?, &mut |_, found| {
-            if found.is_file() {
+        walk(&self.tree.join(&build.output).canonicalize().ok()?, &mut |path, found| {
+            // A type check writes these without building anything.
+            if found.is_file() && !files::has_extension(path, &["tsbuildinfo", "ts", "map"]) {
                 (built_at, is_read) =
                     (built_at.max(written_at(found)), is_read || found.atime() != 0);
             }
@@ -140,7 +141,9 @@ impl Project {
                 && self.redirected_data(path).is_some()
         };
         // A single file is a script or a reference that the task must not change.
-        let named = paths_in(check).into_iter().find(|path| path.is_dir() && is_code(path));
+        let named = paths_in(&self.with_home(check))
+            .into_iter()
+            .find(|path| path.is_dir() && is_code(path));
         let named =
             named.map(|path| format!("the check names {} in your checkout", path.display()));
         // Only `PYTHONPATH` redirects an interpreter that is named by its path.

@@ -112,7 +112,7 @@ impl Project {
     ) -> io::Result<Vec<(PathBuf, PathBuf)>> {
         fs::create_dir(to)?;
         let mut directories = Vec::new();
-        for entry in fs::read_dir(from)? {
+        for entry in readable(fs::read_dir(from))?.into_iter().flatten() {
             let entry = entry?;
             let (source, copy, kind) =
                 (entry.path(), to.join(entry.file_name()), entry.file_type()?);
@@ -134,9 +134,17 @@ impl Project {
     }
 }
 
+/// What the user cannot read, such as a file that a container has left, is of no use in the checkout either.
+fn readable<T>(opened: io::Result<T>) -> io::Result<Option<T>> {
+    match opened {
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(None),
+        other => found(other),
+    }
+}
+
 /// The copy keeps its time, so that build tools see it as older than the tree's sources.
 fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
-    let mut source = File::open(from)?;
+    let Some(mut source) = readable(File::open(from))? else { return Ok(()) };
     let metadata = source.metadata()?;
     let mut copy = create(to, metadata.mode())?;
     io::copy(&mut source, &mut copy)?;

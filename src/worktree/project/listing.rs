@@ -70,6 +70,10 @@ impl Listing {
         path.ancestors().any(|outer| self.ignored.contains(outer))
     }
 
+    pub fn is_untracked(&self, path: &Path) -> bool {
+        path.ancestors().any(|outer| self.untracked.contains(outer))
+    }
+
     /// The tracked files with this name.
     pub fn named<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a PathBuf> {
         self.tracked.iter().filter(move |path| files::name(path) == name)

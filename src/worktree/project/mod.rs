@@ -28,6 +28,8 @@ use super::tree::{ENVIRONMENT, Tree};
 use crate::environment::Variables;
 use listing::Listing;
 
+/// A larger file on a command line is data.
+const MAX_SCRIPT_BYTES: u64 = 256 << 10;
 /// Tools write these again if they are missing, but only with the network.
 pub(super) const LOCK_FILES: [&str; 8] = [
     "Cargo.lock",
@@ -142,17 +144,28 @@ impl Project {
     fn with_scripts(&self, line: &str) -> String {
         let names =
             line.split([' ', '\n', ';']).map(|word| if word == "make" { "Makefile" } else { word });
-        let scripts = names.map(|name| files::text(&self.here().join(name)));
+        let paths = names.map(|name| self.here().join(name));
+        let small =
+            paths.filter(|path| path.metadata().is_ok_and(|found| found.len() <= MAX_SCRIPT_BYTES));
+        let scripts = small.map(|path| files::text(&path));
         scripts.fold(line.to_owned(), |all, script| all + "\n" + &script)
     }
 
-    /// Whether a setup command creates this directory in a way that fails if it exists.
+    /// Spells out the home directory in shell code or a makefile.
+    fn with_home(&self, text: &str) -> String {
+        let home = format!("{}/", self.variable("HOME").unwrap_or("".as_ref()).display());
+        let spellings = ["~/", "$HOME/", "${HOME}/", "$(HOME)/"].into_iter();
+        spellings.fold(text.replace('\t', " "), |text, spelling| text.replace(spelling, &home))
+    }
+
+    /// Whether a command creates this directory in a way that fails if it exists.
     fn is_created_by(&self, setup: &str, directory: &Path) -> bool {
         let name = files::name(directory);
         self.with_scripts(setup).split(['\n', ';', '&', '|']).any(|command| {
             let words = || command.split([' ', '\t', '"', '\'']);
-            words().any(|word| ["ln", "cp", "mv", "mkdir"].contains(&word))
-                && !command.contains("mkdir -p")
+            words().any(|word| {
+                ["ln", "cp", "mv", "mkdir", "--copies", "--always-copy"].contains(&word)
+            }) && !command.contains("mkdir -p")
                 && words().any(|word| Path::new(word).ends_with(name))
         })
     }

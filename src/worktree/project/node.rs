@@ -11,6 +11,7 @@ use super::doubts::Build;
 use super::listing::Listing;
 use super::variables::{Changes, Role};
 use super::{Project, files};
+use crate::process::disk::found;
 use crate::worktree::remove::delete_all;
 
 const MODULES: &str = "node_modules";
@@ -20,9 +21,9 @@ const INSTALLED: [&str; 8] = [
     ".pnp.cjs",
     ".pnp.data.json",
     ".pnp.loader.mjs",
-    ".yarn",
     ".yarn/cache",
     ".yarn/install-state.gz",
+    ".yarn/releases",
     ".yarn/unplugged",
 ];
 const PNPM_STATE: &str = "node_modules/.modules.yaml";
@@ -34,8 +35,23 @@ fn is_installed(path: &Path) -> bool {
 
 /// What the package manager has installed in the checkout, for the packages that the tree has.
 pub(super) fn installed(project: &Project) -> impl Iterator<Item = PathBuf> {
-    let paths = project.checkout.untracked.iter().filter(|path| is_installed(path));
-    paths.filter(|path| project.tree.join(files::parent(path)).is_dir()).cloned()
+    let paths = project
+        .checkout
+        .untracked
+        .iter()
+        .filter(|path| is_installed(path) || path.ends_with(".yarn"));
+    // The rest of `.yarn`, such as patches, is work.
+    let parts = |path: &PathBuf| match path.ends_with(".yarn") {
+        true => files::children(&project.checkout.root.join(path))
+            .iter()
+            .map(|part| path.join(files::name(part)))
+            .collect(),
+        false => vec![path.clone()],
+    };
+    paths
+        .filter(|path| project.tree.join(files::parent(path)).is_dir())
+        .flat_map(parts)
+        .filter(|path| is_installed(path))
 }
 
 pub(super) fn provide(project: &Project, new: &[PathBuf]) -> io::Result<()> {
@@ -66,7 +82,8 @@ pub(super) fn provide(project: &Project, new: &[PathBuf]) -> io::Result<()> {
                 files::write(&file, new, 0o755)?;
             }
         }
-        crate::process::disk::found(fs::rename(draft, to))?;
+        fs::create_dir_all(files::parent(&to))?;
+        found(fs::rename(draft, to))?;
     }
     Ok(())
 }

@@ -24,7 +24,7 @@ impl Project {
         (!is_ours && !relative.starts_with(".git")).then_some(relative)
     }
 
-    /// Where a path to code leads in the tree. Nothing if it stays: outside the checkout, or to ignored files that the tree lacks.
+    /// Where a path to code leads in the tree. Nothing if it stays: outside the checkout, or to untracked files that the tree lacks.
     pub(super) fn redirected(&self, path: &Path) -> Option<PathBuf> {
         let moved = |path: PathBuf| {
             let mut venvs = self.pythons.iter().filter(|env| env.is_venv);
@@ -37,9 +37,11 @@ impl Project {
                 let new = self.tree.join(&relative);
                 let is_built = |part: &Path| {
                     part.ends_with("target")
+                        && (part == relative
+                            || relative.iter().any(|name| name == "debug" || name == "release"))
                         && self.tree.join(part).with_file_name("Cargo.toml").exists()
                 };
-                let follows = !self.checkout.is_ignored(&relative)
+                let follows = !self.checkout.is_untracked(&relative)
                     || self.is_provided(&new)
                     || new.exists()
                     || relative.ancestors().any(is_built);

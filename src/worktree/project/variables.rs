@@ -6,9 +6,11 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use super::listing::below;
 use super::paths::rewrite;
 use super::{Project, caches, cargo, files, instructions, node, python};
 use crate::environment::Variables;
+use crate::process::disk::found;
 use crate::process::program::find;
 
 /// Variables with these beginnings name the user's own places, also if those are in the checkout.
@@ -108,9 +110,9 @@ impl Project {
                 let new = self.redirected(&old);
                 let new =
                     new.filter(|new| self.needs.is_trusted || !is_loader || self.is_provided(new));
-                // A tracked `bin` may also hold downloaded programs.
+                // A tracked `lib` may also hold downloaded libraries.
                 let has_more = || self.inside(&old).is_some_and(|path| self.lacks_part_of(&path));
-                let stays = new.is_none() || is_loader && has_more();
+                let stays = new.is_none() || name == "LD_LIBRARY_PATH" && has_more();
                 new.into_iter().chain(stays.then_some(old))
             });
             return join_paths(elements).ok();
@@ -148,6 +150,20 @@ impl Project {
             self.users_program(name).map_or(Ok(()), |found| link("pinned", name, &found))?;
         }
         let mut directories = self.search_path();
+        // A tracked `bin` may also hold downloaded programs.
+        for bin in directories.iter().filter_map(|directory| self.inside(directory)) {
+            for path in
+                below(&self.checkout.untracked, &bin).filter(|path| files::parent(path) == bin)
+            {
+                let name = path.file_name().unwrap_or_default();
+                found(fs::remove_file(self.protected("linked").join(name)))?;
+                if let Some(program) =
+                    self.users_program(name).filter(|_| !self.tree.join(path).exists())
+                {
+                    link("linked", name, &program)?;
+                }
+            }
+        }
         directories.retain(|directory| {
             let is_of_system =
                 ["/usr/bin", "/usr/sbin", "/bin", "/sbin"].map(Path::new).contains(&&**directory);

@@ -156,14 +156,10 @@ pub(super) fn find(project: &Project) -> Vec<Environment> {
 
 /// The virtual environments that a command line or its scripts name by an absolute path.
 pub(super) fn named_venvs(project: &Project, line: &str) -> Vec<PathBuf> {
-    let home = format!("{}/", project.variable("HOME").unwrap_or("".as_ref()).display());
-    let spellings = ["~/", "$HOME/", "${HOME}/", "$(HOME)/"].into_iter();
-    let text =
-        spellings.fold(project.with_scripts(line), |text, spelling| text.replace(spelling, &home));
     let venv_of = |path: &PathBuf| {
         Some(path.ancestors().take(3).find(|outer| outer.join(CONFIG).exists())?.into())
     };
-    paths_in(&text.replace('\t', " ")).iter().filter_map(venv_of).collect()
+    paths_in(&project.with_home(&project.with_scripts(line))).iter().filter_map(venv_of).collect()
 }
 
 /// The environment that Poetry or Pipenv keeps for a directory. They find it by a hash of the path, which differs in the tree.
@@ -209,11 +205,17 @@ pub(super) fn provide(project: &Project, new: &[PathBuf], setup: &str) -> io::Re
     }
     if is_used(&project.checkout) {
         let roots = [&project.checkout.root, &project.tree].map(|root| literal(root)).join(", ");
+        let untracked =
+            project.checkout.untracked.iter().filter(|path| !path.ends_with("__pycache__"));
+        let untracked =
+            untracked.map(|path| project.checkout.root.join(path)).filter(|path| path.is_dir());
+        let untracked: String = untracked.map(|path| literal(&path.join("")) + ", ").collect();
         let venvs = project.pythons.iter().filter(|env| env.is_venv);
         let layers: String = venvs
             .map(|env| format!("{}: {}, ", literal(&env.prefix), literal(&env.layer)))
             .collect();
-        let calls = format!("enter_layer({{{layers}}})\nredirect({roots})\nrun_next()");
+        let calls =
+            format!("enter_layer({{{layers}}})\nredirect({roots}, [{untracked}])\nrun_next()");
         let hook = format!("{}\n\n{calls}\n", include_str!("sitecustomize.py"));
         files::write(&project.protected("python/sitecustomize.py"), hook, 0o644)?;
     }

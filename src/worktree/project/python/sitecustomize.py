@@ -20,13 +20,13 @@ def enter_layer(layers: "dict[str, str]") -> None:
         os.execv(layer + "/bin/python", [layer + "/bin/python", *arguments])
 
 
-def redirect(checkout: str, tree: str) -> None:
+def redirect(checkout: str, tree: str, untracked: "list[str]") -> None:
     def moved(path: str) -> str:
         real = os.path.realpath(path)
         if not (real + "/").startswith(checkout + "/") or "/site-packages" in real:
             return path
         new = tree + real[len(checkout) :]
-        return new if os.path.exists(new) or os.path.exists(new + ".py") else path
+        return path if (real + "/").startswith(tuple(untracked)) and not os.path.exists(new) else new
 
     sys.path[:] = [moved(path) for path in sys.path]
     for name, module in list(sys.modules.items()):
