@@ -73,7 +73,8 @@ impl Sandbox {
     }
 }
 
-/// The `PATH` in which a worker looks for the sandbox. It runs what it finds, so only a permitted task may choose it.
+/// The `PATH` used to find the sandbox programs. The worker runs them, so it uses a task's own `PATH` only if that task
+/// is allowed to run.
 pub(crate) fn probe_path(settings: &TaskSettings, is_permitted: bool) -> Option<OsString> {
     let own = settings.env.get("PATH").or(settings.shell.get("PATH")).filter(|_| is_permitted);
     own.map(Into::into).or_else(|| std::env::var_os("PATH"))

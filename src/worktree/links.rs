@@ -46,7 +46,7 @@ fn harmful(git: &Git, tree: &Path, record: &Record, changes: &[u8]) -> Result<Ve
         };
         let leads_out = !target.starts_with(tree)
             && (is_foreign(&target) || target.canonicalize().is_ok_and(|real| is_foreign(&real)));
-        // `data/` in `.gitignore` matches no link, and a merge overwrites what is ignored.
+        // The pattern `data/` does not ignore a symlink named `data`. Merging that link would replace the user's directory.
         let replaces_ignored = || {
             let ignored = ["check-ignore", "-q", "--"].map(OsStr::new).into_iter().chain([path]);
             checkout.join(path).symlink_metadata().is_ok_and(|found| found.is_dir())

@@ -1,4 +1,4 @@
-//! Follows a check through `package.json` and makefiles, to the files that define what it runs.
+//! Finds the scripts and configuration files that a check uses, including those called from `package.json` or a makefile.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ static LAUNCHER: LazyLock<Regex> = LazyLock::new(|| {
         r"^(-.*|\w+=.*|\d+[smh]?|\.|(.*/)?(source|exec|env|timeout|time|nice|(ba|z|da)?sh|python[\d.]*|node|tsx|npx|ruby|perl|uv|poetry|run|if|then|do))$",
     )
 });
-/// Programs with the file that defines what they run.
+/// Task and test runners, each with the name of its configuration file.
 const DEFINITIONS: [(&str, &str); 7] = [
     ("make", "gnumakefile"),
     ("just", "justfile"),

@@ -47,7 +47,8 @@ pub(super) fn provide(project: &Project) -> io::Result<()> {
     users.map_or(Ok(()), |users| mirror(&users, &own, DEPTH, MAX_ENTRIES))
 }
 
-/// Recreates `depth` levels of directories, and links to what is in them. Beyond `budget` entries, it links whole directories.
+/// Mirrors `from` in `to`, with real directories for the first `depth` levels and symlinks to their contents.
+/// A directory with too many entries for `budget` becomes a single symlink.
 pub(super) fn mirror(from: &Path, to: &Path, depth: usize, mut budget: usize) -> io::Result<()> {
     let mut open = VecDeque::from([(files::children(from), to.to_owned(), 1)]);
     while let Some((entries, to, level)) = open.pop_front() {

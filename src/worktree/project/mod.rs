@@ -1,8 +1,8 @@
 //! Makes a tree a working project, offline, from what the user's checkout has installed.
 //!
-//! Nothing here writes to the user's files or runs a program of the tree. A [`Project`] is surveyed anew for each attempt.
+//! Nothing here writes to the user's files or runs a program from the worktree. Each attempt inspects the [`Project`] again.
 //!
-//! What has no place in the tree is in the directory `TREE.env` beside it. A sandbox may write only to its `data`.
+//! Caches and other support files go in `TREE.env`, next to the worktree. Within it, a sandboxed agent can write only to `data/`.
 
 mod caches;
 mod cargo;

@@ -167,7 +167,7 @@ pub(super) fn copy_editables(project: &Project, site: &Path, own: &Path) -> io::
             if files::has_extension(&file, &["py", "json"]) {
                 files::write(&to, project.rewritten(&files::text(&from)), 0o644)?;
             } else if file.ends_with("RECORD") {
-                // An uninstall deletes what it lists.
+                // Uninstalling deletes every file in RECORD, so drop absolute paths: they point to the user's files.
                 let record = files::text(&from);
                 let relative =
                     record.split_inclusive('\n').filter(|line| !line.starts_with(['/', '"']));
