@@ -5,6 +5,7 @@ use std::fs;
 use super::Result;
 use super::diff::{MAX_STORED_BYTES, between};
 use super::git::Git;
+use super::links::make_relative;
 use super::shared::remove_lock_in;
 use super::stage::{Staged, stage};
 use super::tree::{Record, Stage, Tree};
@@ -68,6 +69,7 @@ impl Tree {
             fs::remove_file(self.path.join(mount_point))?;
         }
         self.note_links(links)?;
+        make_relative(&git, &self.path, &self.record)?;
         let files = git.text(["write-tree"])?;
         let parent = git.resolve("HEAD^{commit}")?.unwrap_or_else(|| self.record.head.clone());
         let undone = self.uncommit_links(&git, &parent)?;

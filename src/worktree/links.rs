@@ -1,8 +1,10 @@
 //! Keeps links into the user's checkout off the branch. Merging one would replace the directory that it leads to.
 
 use std::ffi::{OsStr, OsString};
+use std::fs;
 use std::os::unix::ffi::OsStrExt;
-use std::path::Path;
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
 
 use super::Result;
 use super::git::{Git, fields};
@@ -11,8 +13,7 @@ use super::tree::{ENVIRONMENT, Record, Tree};
 
 /// Puts the paths of new such links back to what the base has, in the index. Returns them.
 pub(super) fn unstage(git: &Git, tree: &Path, record: &Record) -> Result<Vec<OsString>> {
-    let changes = git.run(["diff-index", "--cached", "-z", "--no-renames", &record.base, "--"])?;
-    let links = harmful(git, tree, record, &changes)?;
+    let links = harmful(git, tree, record, &staged(git, record)?)?;
     for link in &links {
         git.run(
             ["update-index", "--force-remove", "--"].map(OsStr::new).into_iter().chain([&**link]),
@@ -32,13 +33,41 @@ pub(super) fn unstage(git: &Git, tree: &Path, record: &Record) -> Result<Vec<OsS
     Ok(links)
 }
 
-/// Finds them in git's raw format of changes.
+fn staged(git: &Git, record: &Record) -> Result<Vec<u8>> {
+    git.run(["diff-index", "--cached", "-z", "--no-renames", &record.base, "--"])
+}
+
+/// The object ids and paths of the links in git's raw format of changes.
+fn changed_links(changes: &[u8]) -> impl Iterator<Item = (&str, &OsStr)> {
+    let mut entries = fields(changes);
+    std::iter::from_fn(move || entries.next().zip(entries.next())).filter_map(|(change, path)| {
+        match change.to_str()?.split(' ').collect::<Vec<_>>()[..] {
+            [_, "120000", _, id, ..] => Some((id, path)),
+            _ => None,
+        }
+    })
+}
+
+/// Makes the absolute links within the tree relative, since they would dangle after its removal.
+pub(super) fn make_relative(git: &Git, tree: &Path, record: &Record) -> Result<()> {
+    for (_, path) in changed_links(&staged(git, record)?) {
+        let (link, directory) = (tree.join(path), Path::new(path).with_file_name(""));
+        let target = normalized(&fs::read_link(&link).unwrap_or_default());
+        let Ok(target) = target.strip_prefix(tree) else { continue };
+        let shared = directory.iter().zip(target).take_while(|(a, b)| a == b).count();
+        let up = directory.iter().skip(shared).map(|_| OsStr::new(".."));
+        let relative: PathBuf = up.chain(target.iter().skip(shared)).collect();
+        fs::remove_file(&link)?;
+        symlink(if target == directory { ".".into() } else { relative }, &link)?;
+        git.run(["update-index", "--"].map(OsStr::new).into_iter().chain([path]))?;
+    }
+    Ok(())
+}
+
+/// The changed links that a merge must not get.
 fn harmful(git: &Git, tree: &Path, record: &Record, changes: &[u8]) -> Result<Vec<OsString>> {
-    let (checkout, mut entries, mut links) =
-        (Path::new(&record.repository), fields(changes), Vec::new());
-    while let Some((change, path)) = entries.next().zip(entries.next()) {
-        let change = change.to_string_lossy();
-        let [_, "120000", _, id, ..] = change.split(' ').collect::<Vec<_>>()[..] else { continue };
+    let (checkout, mut links) = (Path::new(&record.repository), Vec::new());
+    for (id, path) in changed_links(changes) {
         let written = git.run(["cat-file", "blob", id])?;
         let target = normalized(&tree.join(path).with_file_name(OsStr::from_bytes(&written)));
         let is_foreign = |target: &Path| {

@@ -29,6 +29,22 @@ fn no_commit_of_the_branch_has_a_link_into_the_checkout() {
 }
 
 #[test]
+fn absolute_links_within_the_tree_work_after_the_merge() {
+    in_repo(|repo| {
+        repo.complete(
+            "t",
+            &[],
+            "ln -s $PWD/a sub/up; ln -s $PWD/sub/b sub/near; ln -s $PWD root; ln -s /usr far",
+        );
+        assert_eq!(
+            repo.sh("git merge -q leasehold/t; readlink sub/up sub/near root far"),
+            "../a\nb\n.\n/usr"
+        );
+        repo.assert_tidy();
+    });
+}
+
+#[test]
 fn every_edit_is_committed_whatever_the_index_says() {
     in_repo(|repo| {
         for hide in [
