@@ -12,7 +12,6 @@ use super::worktree::line_of;
 use crate::domain::agent_options::Access;
 use crate::domain::contract::{Contract, command_arguments};
 use crate::domain::ending::ExecuteError;
-use crate::domain::network::Network;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::{TaskLimits, TaskSettings};
 use crate::domain::task::{COMMAND, WORKFLOW};
@@ -137,13 +136,7 @@ pub(crate) fn runner_command(
         is_agent: launch.adapters.agent_of(&task.action_kind, &task.action_args).is_some(),
         is_editing: settings.access() >= Some(Access::Edit),
         is_recheck: start.briefing.follows_failed_check,
-        needs: Needs {
-            is_trusted: launch.run_permitted,
-            is_sandboxed: settings.access() == Some(Access::Edit),
-            has_network: settings.network() != Network::Off,
-            commands: settings.tree_commands(),
-            explicit: settings.env.keys().cloned().collect(),
-        },
+        needs: Needs::of(settings, launch.run_permitted),
     });
     let script = Script {
         version: VERSION.into(),

@@ -12,7 +12,7 @@ use super::{Result, WorktreeError};
 use crate::domain::decode;
 use crate::process::disk::found;
 
-const FILE: &str = ".worktreeinclude";
+pub(super) const FILE: &str = ".worktreeinclude";
 
 /// Returns the copied paths. `git` runs in the user's `checkout`.
 pub(super) fn copy(

@@ -18,7 +18,7 @@ fn own_variables() -> Variables {
     std::env::vars_os().filter(|(name, _)| !is_repository_variable(name)).collect()
 }
 
-/// Why the check of this task may see other code than its tree has, judging by the environment of this process.
+/// Why this task may miss data, or see other code than its tree has, judging by the environment of this process.
 pub fn warnings(settings: &TaskSettings) -> Vec<String> {
     let is_prepared = settings.worktree.is_some() && !settings.options().no_prepare;
     let place =
@@ -27,11 +27,7 @@ pub fn warnings(settings: &TaskSettings) -> Vec<String> {
     let mut variables = own_variables();
     let given = settings.shell.iter().chain(&settings.env).filter(|_| settings.permitted);
     variables.extend(given.map(|(name, value)| (name.into(), value.into())));
-    let needs = Needs {
-        is_trusted: settings.permitted,
-        commands: settings.tree_commands(),
-        ..Needs::default()
-    };
+    let needs = Needs::of(settings, settings.permitted);
     let (check, setup) = (settings.check_line(), settings.setup().map(command_line));
     let project = Project::preview(&checkout, &subdirectory, variables, needs);
     project

@@ -231,6 +231,40 @@ fn variables_follow_code_and_leave_data_alone() {
 }
 
 #[test]
+fn a_variable_for_both_code_and_data_warns_and_follows_the_code_only_for_a_check() {
+    in_repo(|repo| {
+        repo.sh("echo 'export ROOT=~/repo' >~/profile; echo data/ >.git/info/exclude");
+        for (change, options, warning, place) in [
+            ("mkdir __pycache__; touch .env __pycache__/x", &[][..], None, "tree"),
+            (
+                "mkdir data; touch data/x",
+                &[],
+                Some("still leads to your checkout, since the worktree lacks data"),
+                "checkout",
+            ),
+            ("true", &["--check", "true"], Some("leads to the worktree, which lacks data"), "tree"),
+            ("echo data/ >.worktreeinclude", &[], None, "tree"),
+        ] {
+            repo.sh(change);
+            let add = [
+                "add",
+                "-n",
+                "t",
+                "--worktree",
+                "test $ROOT = ~/repo && echo checkout || echo tree",
+            ];
+            let said = exits(0, &mut repo.in_profile(&[&add[..4], options, &add[4..]].concat())).1;
+            assert_eq!(
+                said.split_once("$ROOT ").and_then(|(_, rest)| rest.split(';').next()),
+                warning
+            );
+            repo.work();
+            assert_eq!(repo.run(&["log", "t"]), place, "{change}");
+        }
+    });
+}
+
+#[test]
 fn an_agent_cannot_replace_itself_through_its_environment() {
     in_repo(|repo| {
         python_project(repo, ".venv", PTH);

@@ -172,6 +172,7 @@ impl Project {
     /// What the submitter of a task with these commands should know.
     pub(in crate::worktree) fn warnings(&self, check: Option<&str>, setup: &str) -> Vec<String> {
         let mut warnings = Vec::from_iter(cargo::warning(&self.checkout));
+        warnings.extend(self.ambiguous_variables());
         if ["conda install", "mamba install", "conda env update"]
             .iter()
             .any(|verb| setup.contains(verb))

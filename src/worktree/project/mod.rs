@@ -25,6 +25,9 @@ pub(crate) use variables::Role;
 use super::Result;
 use super::git::Git;
 use super::tree::{ENVIRONMENT, Tree};
+use crate::domain::agent_options::Access;
+use crate::domain::network::Network;
+use crate::domain::settings::TaskSettings;
 use crate::environment::Variables;
 use listing::Listing;
 
@@ -55,10 +58,27 @@ pub(crate) struct Needs {
     /// Whether it is an agent that cannot write to the user's caches.
     pub is_sandboxed: bool,
     pub has_network: bool,
+    /// Whether a variable that leads to both code and missing data keeps its value.
+    #[serde(default)]
+    pub prefers_data: bool,
     /// The variables that the task sets itself.
     pub explicit: Vec<String>,
     /// The command lines of its setup and its check.
     pub commands: Vec<String>,
+}
+
+impl Needs {
+    pub(crate) fn of(settings: &TaskSettings, is_trusted: bool) -> Needs {
+        Needs {
+            is_trusted,
+            is_sandboxed: settings.access() == Some(Access::Edit),
+            has_network: settings.network() != Network::Off,
+            // An agent or a check must never run the code of the checkout.
+            prefers_data: settings.access().is_none() && settings.check_line().is_none(),
+            explicit: settings.env.keys().cloned().collect(),
+            commands: settings.tree_commands(),
+        }
+    }
 }
 
 /// A checkout with its environments, and the tree that stands in for it.
@@ -135,6 +155,14 @@ impl Project {
             || self.provided.iter().any(|own| path.starts_with(self.tree.join(own)))
     }
 
+    /// The ignored files that each new tree gets a copy of.
+    fn generated(&self) -> Vec<PathBuf> {
+        let ignored = self.checkout.ignored.iter();
+        let locks = ignored.filter(|path| LOCK_FILES.contains(&files::name(path))).cloned();
+        let lists = [python::generated, node::generated, cargo::generated];
+        lists.iter().flat_map(|list| list(&self.checkout)).chain(locks).collect()
+    }
+
     /// The task's directory in the checkout.
     fn here(&self) -> PathBuf {
         self.checkout.root.join(&self.subdirectory).components().collect()
@@ -182,11 +210,7 @@ impl Tree {
 
     /// Copies the generated files and the agents' instructions into a new tree.
     pub(crate) fn furnish(&mut self, project: &Project, is_agent: bool) -> Result<()> {
-        let ignored = project.checkout.ignored.iter();
-        let locks = ignored.filter(|path| LOCK_FILES.contains(&files::name(path))).cloned();
-        let generated = [python::generated, node::generated, cargo::generated];
-        let mut paths: Vec<PathBuf> =
-            generated.iter().flat_map(|list| list(&project.checkout)).chain(locks).collect();
+        let mut paths = project.generated();
         paths.retain(|path| {
             files::is_free(&self.path, path) && self.path.join(files::parent(path)).is_dir()
         });

@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 
 use super::listing::below;
 use super::{Project, files};
-use crate::worktree::disposable::is_cache;
+use crate::worktree::disposable::{is_cache, is_generated};
+use crate::worktree::include;
 
 /// What may surround a path in a variable or a script. Those that a path is least likely to contain come first.
 const DELIMITERS: [&[char]; 5] =
@@ -58,12 +59,42 @@ impl Project {
             return Some(new);
         };
         let tracked = || below(&self.checkout.tracked, &relative);
-        let is_code = new == self.tree || tracked().any(|file| files::has_extension(file, &CODE));
         let is_built = self.checkout.is_ignored(&relative) && !new.exists();
         // A directory that only has a `.gitkeep` is meant for results.
         let has_files =
             new.is_file() || tracked().any(|file| !files::name(file).starts_with(".git"));
-        (is_code || is_built || has_files && !self.lacks_part_of(&relative)).then_some(new)
+        (self.has_code(&relative) || is_built || has_files && !self.lacks_part_of(&relative))
+            .then_some(new)
+    }
+
+    fn has_code(&self, directory: &Path) -> bool {
+        directory.as_os_str().is_empty()
+            || below(&self.checkout.tracked, directory)
+                .any(|file| files::has_extension(file, &CODE))
+    }
+
+    /// The data that a new tree lacks in a directory that also has code, such as `data` in the root.
+    ///
+    /// It depends only on the checkout, so the submit and all attempts agree.
+    pub(super) fn data_beside_code(&self, path: &Path) -> Vec<PathBuf> {
+        let Some(directory) = self.inside(path).filter(|inside| self.has_code(inside)) else {
+            return Vec::new();
+        };
+        let patterns = files::text(&self.checkout.root.join(include::FILE));
+        let included = patterns.lines().map(|line| line.trim().trim_matches(['/', '*']).into());
+        let copied: Vec<PathBuf> = included.chain(self.generated()).collect();
+        let is_data = |path: &&PathBuf| {
+            let real = self.checkout.root.join(path);
+            let is_hidden = path.iter().any(|name| name.as_encoded_bytes().starts_with(b"."));
+            let is_source =
+                files::has_extension(path, &CODE) || files::has_extension(path, &["md"]);
+            !(is_hidden
+                || is_source
+                || is_generated(path)
+                || is_cache(&real)
+                || copied.contains(path))
+        };
+        below(&self.checkout.untracked, &directory).filter(is_data).cloned().collect()
     }
 
     /// Whether the checkout has untracked files in this directory that the tree lacks.

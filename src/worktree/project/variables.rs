@@ -7,15 +7,18 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::listing::below;
-use super::paths::rewrite;
+use super::paths::{paths_in, rewrite};
 use super::{Project, caches, cargo, files, instructions, node, python};
 use crate::environment::Variables;
 use crate::process::disk::found;
 use crate::process::program::find;
+use crate::worktree::listed;
 
 /// Variables with these beginnings name the user's own places, also if those are in the checkout.
 const UNTOUCHED: [&str; 9] =
     ["HOME", "PWD", "TMPDIR", "XDG_", "GIT_", "LEASEHOLD_", "DIRENV_", "CLAUDE_", "CODEX_"];
+/// Shells, editors and launchers record the current directory in variables with these beginnings.
+const OF_TOOLS: [&str; 7] = ["OLDPWD", "INIT_CWD", "npm_", "VSCODE_", "MISE_", "PYENV_", "_"];
 /// These find programs and libraries for any process.
 const LOADER_PATHS: [&str; 2] = ["PATH", "LD_LIBRARY_PATH"];
 /// These always lead to code.
@@ -117,10 +120,36 @@ impl Project {
             });
             return join_paths(elements).ok();
         }
-        if self.is_explicit(name) || UNTOUCHED.iter().any(|start| name.starts_with(start)) {
+        if self.is_untouched(name) {
             return None;
         }
-        Some(rewrite(value.to_str()?, &|path| self.redirected_data(path)).into())
+        let stays =
+            |path: &Path| self.needs.prefers_data && !self.data_beside_code(path).is_empty();
+        Some(
+            rewrite(value.to_str()?, &|path| self.redirected_data(path).filter(|_| !stays(path)))
+                .into(),
+        )
+    }
+
+    fn is_untouched(&self, name: &str) -> bool {
+        self.is_explicit(name) || UNTOUCHED.iter().any(|start| name.starts_with(start))
+    }
+
+    /// Warns of each variable that leads to both code and missing data, since no value is right for both.
+    pub(super) fn ambiguous_variables(&self) -> impl Iterator<Item = String> {
+        self.variables.iter().filter_map(|(name, value)| {
+            let name = name.to_str()?;
+            let is_search_path = LOADER_PATHS.contains(&name) || CODE_PATHS.contains(&name);
+            if is_search_path || self.is_untouched(name) || OF_TOOLS.iter().any(|start| name.starts_with(start)) {
+                return None;
+            }
+            let data = paths_in(value.to_str()?).into_iter().flat_map(|path| self.data_beside_code(&path));
+            let data = listed(data.map(|path| path.display().to_string()))?;
+            Some(match self.needs.prefers_data {
+                true => format!("${name} still leads to your checkout, since the worktree lacks {data}; use relative paths for code"),
+                false => format!("${name} leads to the worktree, which lacks {data}; if the task needs that, use a separate variable for it, or .worktreeinclude"),
+            })
+        })
     }
 
     /// The file that a program's name stands for in the user's own `PATH`.
