@@ -11,7 +11,9 @@ use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
 use crate::report::phrases::plural;
 use crate::store::Run;
-use crate::store::ops::{AgentResult, agent_result, find_conversation, find_key, find_task};
+use crate::store::ops::{
+    AgentResult, agent_result, find_conversation, find_key, find_task, latest_retry,
+};
 
 impl Queue {
     /// Returns the answer, the session, the cost and the denied tools of a coding agent's task.
@@ -95,7 +97,8 @@ impl Queue {
         new: &NewTry,
         caller: Option<&Variables>,
     ) -> Result<Queued, Error> {
-        let Some(asking) = self.asking(to, new.key.as_ref()).await? else {
+        let Some(asking) = self.asking(to, task.settings.reply_to(), new.key.as_ref()).await?
+        else {
             return self.submit_reply(task, caller).await;
         };
         let mut draft = Draft::of(self.stored_task(&asking).await?);
@@ -112,7 +115,12 @@ impl Queue {
     }
 
     /// The task whose place a reply takes.
-    async fn asking(&self, to: &Run, key: Option<&String>) -> Result<Option<Run>, Error> {
+    async fn asking(
+        &self,
+        to: &Run,
+        conversation: Option<&str>,
+        key: Option<&String>,
+    ) -> Result<Option<Run>, Error> {
         // When the call is repeated, the name means the reply itself.
         if let Some(key) = key
             && let Some((_, id)) = self.read(find_key(key.clone())).await?
@@ -120,13 +128,18 @@ impl Queue {
             let parent = self.read(find_task(id)).await?.and_then(|reply| reply.chain_parent_id);
             return self.read(find_task(parent.unwrap_or_default())).await;
         }
-        // An answer that did not complete still holds up the same dependents.
-        let is_failed_answer = to.chain_parent_id.is_some()
-            && to.has_ended()
-            && to.state() != Some(Status::Completed)
-            && self.stored_task(to).await?.settings.reply_to().is_some();
-        let is_open = (to.needs_reply() || to.has_failed_check() || is_failed_answer)
-            && !self.has_been_retried(&to.id).await?;
-        Ok(is_open.then(|| to.clone()))
+        if !self.has_been_retried(&to.id).await? && (to.needs_reply() || to.has_failed_check()) {
+            return Ok(Some(to.clone()));
+        }
+        // An earlier answer that failed or was cancelled still holds up the same dependents.
+        let latest = self.read(latest_retry(to.id.clone())).await?.unwrap_or_default();
+        let failed = self.read(find_task(latest)).await?.filter(|task| {
+            task.chain_parent_id.is_some()
+                && task.has_ended()
+                && task.state() != Some(Status::Completed)
+        });
+        let Some(failed) = failed else { return Ok(None) };
+        let is_answer = self.stored_task(&failed).await?.settings.reply_to() == conversation;
+        Ok(is_answer.then_some(failed))
     }
 }

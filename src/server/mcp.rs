@@ -21,6 +21,7 @@ use leasehold::domain::redrive::NewTry;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, short};
 use leasehold::store::Run;
+use leasehold::types::{Network, Words};
 use leasehold::{NewTask, Spec};
 use rmcp::model::*;
 use rmcp::service::{RequestContext, RoleServer};
@@ -98,6 +99,12 @@ struct Reply {
     task: String,
     /// The follow-up prompt.
     text: String,
+    /// Another check. The operator must allow the program.
+    check: Option<Words>,
+    /// Another setup command. The operator must allow the program.
+    setup: Option<Words>,
+    /// Other network access. The operator must allow it.
+    network: Option<Network>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -349,18 +356,9 @@ impl Mcp {
             }
             "reply" => {
                 self.need(Scope::Operate)?;
-                let Reply { task, text } = read(arguments)?;
-                line(
-                    &self
-                        .web
-                        .reply(
-                            &self.web.find(&task).await?,
-                            &text,
-                            &NewTry::default(),
-                            Default::default(),
-                        )
-                        .await?,
-                )
+                let Reply { task, text, check, setup, network } = read(arguments)?;
+                let (task, changes) = (self.web.find(&task).await?, (check, setup, network));
+                line(&self.web.reply(&task, &text, &NewTry::default(), changes).await?)
             }
             other => return Err(Problem::invalid(format!("there is no tool {other:?}"))),
         };

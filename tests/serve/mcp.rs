@@ -205,6 +205,9 @@ fn an_agent_gets_the_access_that_the_operator_allows() {
                 );
                 assert_eq!(result.matches(ANSWER).count(), 1, "{result}");
                 assert_eq!(replay::call(bench, 1).contains("acceptEdits"), can_edit);
+                let checked = json!({ "task": "t", "text": "more", "check": "forbidden" });
+                let (why, is_error) = told(&client, "reply", checked).await;
+                assert!(is_error && why.contains("forbidden"), "{why}");
                 told(&client, "reply", json!({ "task": "t", "text": "more" })).await;
                 told(&client, "wait", json!({ "task": "t" })).await;
                 assert!(replay::call(bench, 2).ends_with("-- more"));

@@ -165,3 +165,22 @@ fn a_reply_that_only_repairs_the_check_completes_and_brings_back_the_dependents(
         assert_eq!(["t", "next"].map(|name| repo.attention(name)), ["", ""]);
     });
 }
+
+#[test]
+fn a_question_can_be_answered_again_after_a_cancelled_reply() {
+    in_repo(|repo| {
+        let id = repo.run(&[
+            "agent",
+            "claude",
+            "-n",
+            "t",
+            "echo OUTCOME: question >~/answer-$LEASEHOLD_TASK_ID",
+        ]);
+        repo.run(&["add", "-n", "next", "--after-task", "t", "true"]);
+        repo.work();
+        repo.run(&["cancel", &repo.run(&["reply", &id, "a typo"])]);
+        repo.run(&["reply", &id, "touch x"]);
+        repo.work();
+        assert_eq!(["t", "next"].map(|name| repo.show(name)["status"].clone()), ["completed"; 2]);
+    });
+}

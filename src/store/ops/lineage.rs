@@ -82,6 +82,13 @@ pub(super) fn latest(members: &[Member]) -> Option<&Member> {
     last.max_by(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)))
 }
 
+/// Finds the id of the task that stands for this one: its latest retry, or itself.
+pub(crate) fn latest_retry(id: String) -> impl Query<Output = Option<String>> {
+    query("find the latest retry of a task", move |conn| {
+        Ok(latest(&lineage(conn, &id)?).map(|member| member.id.clone()))
+    })
+}
+
 /// Returns a condition for rows of `schedule_runs` that have no retry, not even a removed one.
 pub(super) fn not_retried(conn: &mut AnyConn) -> QueryResult<&'static str> {
     macro_rules! childless {

@@ -89,7 +89,7 @@ pub use leases::{
 };
 pub(crate) use limits::missing_limit;
 pub use limits::{CloseLimit, RemoveLimit, SetLimit, list_limits};
-pub(crate) use lineage::retried_among;
+pub(crate) use lineage::{latest_retry, retried_among};
 pub(crate) use listing::{
     Search, Settled, agent_results, count_matches, matching_positions, search_page, settled_page,
     tasks_with_ids, waiting_needs,
