@@ -44,7 +44,8 @@ class SandboxTest(RepositoryTest):
         fetch = f"import urllib.request as r; r.urlopen('{os.environ['ANTHROPIC_BASE_URL']}/reached')"
         # The model's server answers a GET with 501. Unless it is listed, 127.0.0.1 is the sandbox's own.
         for agent, options, expected in [
-            ("claude", ["--network=127.0.0.2"], "refused"),
+            ("claude", ["--network=127.0.0.10"], "refused"),
+            ("claude", ["--network=127.0.0.1:1"], "403"),
             ("claude", ["--network=127.0.0.1"], "501"),
             ("codex", [], "not permitted"),
             ("codex", ["--network"], "501"),

@@ -126,8 +126,11 @@ fn proxy_script(network: &Network, here: &Surroundings) -> Option<PathBuf> {
         Network::Hosts(hosts) => hosts,
     };
     // A listed name means this machine. The others still lead to the command's own servers.
-    let is_listed =
-        |name: &str| hosts.iter().any(|host| host.trim_start_matches('[').starts_with(name));
+    let is_listed = |name: &str| {
+        let mut rests =
+            hosts.iter().filter_map(|host| host.trim_start_matches('[').strip_prefix(name));
+        rests.any(|rest| rest.is_empty() || rest.starts_with([':', ']']))
+    };
     let direct: Vec<&str> =
         ["localhost", "127.0.0.1", "::1"].into_iter().filter(|name| !is_listed(name)).collect();
     let direct = direct.join(",");
