@@ -69,5 +69,7 @@ fn a_file_applies_only_as_it_was_approved_and_flags_override_it() {
         assert_has(refused(&agent(&[])), "`leasehold init`");
         repo.sh("echo 'chek = 1' >>.leasehold.toml");
         assert_has(refused(&["init", "--trust"]), "line 4: there is no setting chek");
+        repo.sh("echo 'check = \"make\u{a0}test\"' >.leasehold.toml");
+        assert_has(refused(&["init"]), "replace the no-break");
     });
 }

@@ -5,6 +5,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use leasehold::Spec;
+use leasehold::domain::decode::lookalike;
 use leasehold::domain::describe::quoted;
 use leasehold::domain::nearest::hint;
 use leasehold::domain::notation::excerpt;
@@ -17,7 +18,7 @@ use toml::Value;
 
 use super::file::{File, words_of};
 use crate::cli::args::shell::ShellOption;
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 
 pub(crate) const NAME: &str = ".leasehold.toml";
 const KEYS: [&str; 3] = ["check", "setup", "network"];
@@ -114,6 +115,13 @@ impl ProjectFile {
         };
         if line.is_empty() {
             return Err(invalid());
+        }
+        let mut unquoted = line.split(['"', '\'']).step_by(2);
+        if let Some(advice) = unquoted.find_map(lookalike) {
+            let why = format!(
+                "{key} has a character that the shell takes literally: {advice}, or quote it"
+            );
+            failure::say(&format!("warning: {}", self.file.error(&[key], why).words()));
         }
         // Otherwise only the last line could fail the command.
         let strict = if line.contains('\n') { "set -e; " } else { "" };
