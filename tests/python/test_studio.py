@@ -4,12 +4,13 @@ import json
 import os
 import random
 import signal
+import sqlite3
 import subprocess
 import time
 import unittest
 import uuid
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import closing, suppress
 from http.client import HTTPException
 from pathlib import Path
 from urllib.error import URLError
@@ -74,6 +75,17 @@ for name in ("create_invocation", "create_schedule_run_and_advance", "update_sta
 write, call = journal.Journal.write, bridge.call
 journal.Journal.write = lambda self, run, record: (write(self, run, record), reached(run, *record))
 bridge.call = lambda *args, **more: (call(*args, **more), args[0] == "submit" and reached(*args))[0]
+"""
+# Before it stores an outcome, Studio creates the file `ending` and waits for `locked`.
+HOLD_OUTCOME = """
+import asyncio, pathlib
+from leasehold._studio.rows import Rows
+end = Rows.end_invocation
+async def held(*args):
+    pathlib.Path("ending").touch()
+    while not pathlib.Path("locked").exists(): await asyncio.sleep(0.05)
+    return await end(*args)
+Rows.end_invocation = held
 """
 
 
@@ -390,6 +402,18 @@ class RecoveryTest(Bench):
         self.settled()
         self.assertEqual(self.lines(), ["first", "second"])
         self.assert_first_attempts(2)
+
+    def test_a_locked_store_only_delays_an_outcome(self):
+        self.start(prelude=HOLD_OUTCOME)
+        run = self.launch(job("a", 0, 0))
+        self.until((self.home / "ending").exists)
+        with closing(sqlite3.connect(self.home / ".lionagi/state.db", timeout=120)) as other:
+            other.execute("BEGIN IMMEDIATE")
+            self.touch("locked")
+            self.until(lambda: f"Run {run}" in self.log())
+        self.settled()
+        self.assertIn(f"Run {run}: the store is busy", self.log())
+        self.assertEqual((self.statuses(run), self.lines()), (["completed"], ["a"]))
 
     def test_damaged_records_pruned_tasks_and_deleted_schedules_end_their_runs(self):
         self.start()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sqlite3
 import time
 from collections.abc import Collection
 from dataclasses import dataclass, field, replace
@@ -186,6 +187,15 @@ class Rows:
             override_justification="The status of the task in the queue differs.",
         )
         return written
+
+
+def is_busy(error: Exception) -> bool:
+    """Whether the wait for SQLite's write lock timed out.
+
+    That is normal under load: lionagi takes the lock whenever it opens the store, and the lock is not fair.
+    """
+    cause = getattr(error, "orig", error)
+    return isinstance(cause, sqlite3.OperationalError) and "database is locked" in str(cause)
 
 
 def _is_claim(entry: Json) -> bool:

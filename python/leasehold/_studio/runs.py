@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from .._queue import ENDED, Error, Queue
 from . import Json, bridge, log
 from .journal import Journal
-from .rows import CANCELLED, KILLED, Rows, Task
+from .rows import CANCELLED, KILLED, Rows, Task, is_busy
 
 # All in seconds.
 POLL = 0.25
@@ -104,8 +104,11 @@ class Runs:
                 return
             except Error as error:
                 log.warning("Run %s: %s; retrying in %g s", run.invocation, error, backoff)
-            except Exception:
-                log.exception("Run %s cannot be followed; retrying in %g s", run.invocation, backoff)
+            except Exception as error:
+                if is_busy(error):
+                    log.warning("Run %s: the store is busy; retrying in %g s", run.invocation, backoff)
+                else:
+                    log.exception("Run %s cannot be followed; retrying in %g s", run.invocation, backoff)
             run.failures += 1
             run.accepted.set()
             await asyncio.sleep(backoff)
