@@ -79,6 +79,10 @@ impl Runner {
         }
         self.provide(tree, wanted.command.as_deref()).map_err(unprepared)?;
         if needs_setup {
+            self.project
+                .iter()
+                .try_for_each(|project| project.mark_prepared())
+                .map_err(unprepared)?;
             tree.mark_ready(&setup).map_err(failed)?;
         }
         if wanted.is_editing { tree.begin_editing().map_err(failed) } else { Ok(()) }
@@ -115,9 +119,17 @@ impl Runner {
             return self.check(outcome);
         }
         let inspection = self.provide(tree, None).and_then(|()| {
-            let inspection = tree.inspect(self.project.as_ref().filter(|_| check.is_some()))?;
+            let mut inspection = tree.inspect()?;
             if wanted.is_editing {
-                tree.review(&inspection, check.as_deref(), wanted.is_recheck)?;
+                tree.review(
+                    &inspection,
+                    self.project.as_ref(),
+                    check.as_deref(),
+                    wanted.is_recheck,
+                )?;
+            }
+            if check.is_some() {
+                inspection.watch(self.project.as_ref(), wanted.is_editing)?;
             }
             Ok(inspection)
         });

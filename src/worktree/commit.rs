@@ -54,7 +54,7 @@ impl Tree {
         let diff = between(&git, &record.base, &record.head, MAX_STORED_BYTES)
             .map_or_else(|_| Diff { is_truncated: true, ..Diff::default() }, |diff| diff.stored());
         (record.committed, record.stat) = (Some(commit), diff.stat);
-        self.record.warnings.extend(self.overwritten(&diff));
+        self.record.warnings.extend(self.overwritten());
         self.record.warnings.dedup();
         self.save()?;
         Ok(diff)

@@ -2,21 +2,43 @@
 
 use std::collections::HashSet;
 use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
 
-use super::Result;
 use super::disposable::is_cache;
 use super::git::fields;
-use super::project::{Project, Watch};
+use super::project::{Project, Watch, mark_unread};
+use super::remove::delete_all;
 use super::review::review;
 use super::stage::Snapshot;
 use super::tree::Tree;
 use super::untracked::Unsaved;
+use super::{Result, listed};
+
+const REPORTS: [&str; 4] = ["junit.xml", "coverage.xml", "coverage.json", "lcov.info"];
 
 /// The tree as its task has left it.
 pub(crate) struct Inspection {
     snapshot: Snapshot,
     unsaved: Unsaved,
     watch: Option<Watch>,
+    /// The ignored files of an agent whose access times were reset.
+    ignored: Vec<PathBuf>,
+}
+
+impl Inspection {
+    /// Prepares to learn which files the check reads. Nothing else may read the tree before the check.
+    pub(crate) fn watch(&mut self, project: Option<&Project>, is_editing: bool) -> Result<()> {
+        self.watch = project.map(|project| project.watch(&self.snapshot.git)).transpose()?;
+        for file in self.unsaved.files().filter(|_| is_editing) {
+            if file.extension().is_some_and(|end| end == "py") {
+                // Python would read the bytecode instead.
+                delete_all(&file.with_file_name("__pycache__"))?;
+            }
+            self.ignored.extend(mark_unread(file).is_ok().then(|| file.into()));
+        }
+        Ok(())
+    }
 }
 
 impl Tree {
@@ -31,18 +53,21 @@ impl Tree {
     }
 
     /// Call it between the task and its check.
-    pub(crate) fn inspect(&self, project: Option<&Project>) -> Result<Inspection> {
+    pub(crate) fn inspect(&self) -> Result<Inspection> {
         let snapshot = Snapshot::take(&self.path, &self.record)?;
-        // First, since it reads files that are watched.
-        let unsaved = self.unsaved(&snapshot.git)?;
-        let watch = project.map(|project| project.watch(&snapshot.git)).transpose()?;
-        Ok(Inspection { unsaved, snapshot, watch })
+        Ok(Inspection {
+            unsaved: self.unsaved(&snapshot.git)?,
+            snapshot,
+            watch: None,
+            ignored: Vec::new(),
+        })
     }
 
     /// Notes why the work of an editing agent needs attention.
     pub(crate) fn review(
         &mut self,
         inspection: &Inspection,
+        project: Option<&Project>,
         check: Option<&str>,
         is_recheck: bool,
     ) -> Result<()> {
@@ -52,32 +77,49 @@ impl Tree {
         if !has_work && self.record.begun.as_ref().is_some_and(|(_, begun)| begun == files) {
             warnings.insert(0, "the agent made no changes".into());
         }
+        let drift = project.map(|project| project.drift(git)).transpose()?.unwrap_or_default();
+        self.record.edited_dependencies = listed(drift.edited.iter().map(|file| file.display()));
+        warnings.extend(
+            self.record
+                .edited_dependencies
+                .iter()
+                .map(|names| format!("it edited {names}, which is not on the branch")),
+        );
+        warnings.extend(listed(drift.undeclared).map(|names| {
+            format!("it installed and imported {names} without declaring that dependency")
+        }));
         self.warn(warnings)
     }
 
     /// Sets the output of the check apart from the work. Notes and returns the doubts about its result.
     pub(crate) fn after_check(
         &mut self,
-        Inspection { snapshot, unsaved, watch }: Inspection,
+        Inspection { snapshot, unsaved, watch, mut ignored }: Inspection,
         project: Option<&Project>,
         check: &str,
         is_agent: bool,
     ) -> Result<Vec<String>> {
+        ignored.retain(|file| file.metadata().is_ok_and(|found| found.atime() != 0));
         let doubts = project.zip(watch).map(|(project, watch)| project.doubts(&watch, check));
         // Otherwise a project that does not ignore `__pycache__` would get it on the branch.
         let new = snapshot.git.run(["ls-files", "-z", "--others", "--exclude-standard"])?;
         let old: HashSet<_> = fields(&snapshot.untracked).collect();
         let mut new: Vec<_> =
-            fields(&new).filter(|file| !old.contains(file)).map(std::path::Path::new).collect();
+            fields(&new).filter(|file| !old.contains(file)).map(Path::new).collect();
         new.retain(|file| {
             let mut parts = file.ancestors().filter(|part| part.file_name().is_some());
-            !self.record.is_provided(file) && parts.any(|part| is_cache(&self.path.join(part)))
+            let is_report = is_agent && REPORTS.iter().any(|name| file.ends_with(name));
+            !self.record.is_provided(file)
+                && (is_report || parts.any(|part| is_cache(&self.path.join(part))))
         });
         for file in new {
             let _ = fs::remove_file(self.path.join(file));
         }
         self.ignore_output(&snapshot.git, &unsaved, is_agent)?;
-        let doubts = doubts.unwrap_or_default();
+        let mut doubts = doubts.unwrap_or_default();
+        doubts.extend(self.ignored_inputs(&unsaved, &ignored).map(|names| {
+            format!("the check read {names}, which git ignores, so the branch lacks it")
+        }));
         self.warn(doubts.clone()).map(|()| doubts)
     }
 

@@ -77,9 +77,8 @@ fn harmful(git: &Git, tree: &Path, record: &Record, changes: &[u8]) -> Result<Ve
             && (is_foreign(&target) || target.canonicalize().is_ok_and(|real| is_foreign(&real)));
         // The pattern `data/` does not ignore a symlink named `data`. Merging that link would replace the user's directory.
         let replaces_ignored = || {
-            let ignored = ["check-ignore", "-q", "--"].map(OsStr::new).into_iter().chain([path]);
             checkout.join(path).symlink_metadata().is_ok_and(|found| found.is_dir())
-                && record.git_at(checkout).optional(ignored).is_ok_and(|found| found.is_some())
+                && !record.displaced([path]).is_empty()
         };
         if leads_out || replaces_ignored() {
             links.push(path.to_owned());

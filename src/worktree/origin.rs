@@ -54,6 +54,8 @@ pub(crate) fn find_origin(
     let is_checked_out = base.is_none() || git.resolve("HEAD")?.as_ref() == Some(&commit);
     // Only a warning depends on this, and any output is enough.
     let status = ["status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=dirty"];
+    // The project file is read from the checkout, so it needs no commit.
+    let status = status.into_iter().chain(["--", ":/", ":(top,exclude,glob)**/.leasehold.toml"]);
     let has_uncommitted =
         is_checked_out && git.beginning(status, 0).is_ok_and(|lines| !lines.is_empty());
     Ok(Origin {

@@ -1,13 +1,15 @@
 //! Repairs what an agent has done to the parts of the repository that it shares with the user.
 
+use std::collections::BTreeSet;
+use std::ffi::OsStr;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use super::disposable::is_cache;
 use super::git::{Git, fields};
 use super::stage::is_mount_point;
-use super::tree::Tree;
+use super::tree::{Record, Tree};
 use super::{Result, listed};
-use crate::domain::worktree::Diff;
 
 /// Removes the `config.lock` that a killed sandbox leaves, with which `git config` and `git push -u` fail. git's own is writable.
 pub(crate) fn remove_config_lock(directory: &Path) {
@@ -25,25 +27,52 @@ pub(super) fn remove_lock_in(common_dir: &Path) {
     }
 }
 
+impl Record {
+    /// The ignored files of the checkout that git would silently delete to check out these new files.
+    pub(super) fn displaced<'a>(
+        &self,
+        new: impl IntoIterator<Item = &'a OsStr>,
+    ) -> BTreeSet<PathBuf> {
+        let checkout = Path::new(&self.repository);
+        let in_the_way = |file: &'a OsStr| {
+            let blocks = |part: &&Path| {
+                checkout
+                    .join(part)
+                    .symlink_metadata()
+                    .is_ok_and(|found| *part == file || !found.is_dir())
+            };
+            Path::new(file).ancestors().find(blocks)
+        };
+        let taken: Vec<&Path> = new.into_iter().filter_map(in_the_way).collect();
+        if taken.is_empty() {
+            return BTreeSet::new();
+        }
+        let list = ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"];
+        let ignored = self.git_at(checkout).run(list).unwrap_or_default();
+        let mut displaced = BTreeSet::new();
+        for ignored in fields(&ignored).map(Path::new) {
+            displaced
+                .extend(taken.iter().filter(|path| path.starts_with(ignored)).map(PathBuf::from));
+            if taken.iter().any(|path| ignored.starts_with(path))
+                && !is_cache(&checkout.join(ignored))
+            {
+                displaced.insert(ignored.into());
+            }
+        }
+        displaced
+    }
+}
+
 impl Tree {
-    /// Warns of files on the branch that the checkout has and ignores, such as after `git add -f .env`. A merge overwrites them.
-    pub(super) fn overwritten(&self, diff: &Diff) -> Option<String> {
-        let checkout = Path::new(&self.record.repository);
-        let new = diff
-            .files
-            .iter()
-            .filter(|file| file.old_path.is_some() || file.deletions.unwrap_or(0) == 0);
-        let mut paths = new
-            .map(|file| file.path.as_str())
-            .filter(|path| checkout.join(path).exists())
-            .peekable();
-        paths.peek()?;
-        let ignored = self
-            .record
-            .git_at(checkout)
-            .text(["check-ignore", "--"].into_iter().chain(paths))
+    /// Warns of the user's ignored files that a merge would overwrite, such as after `git add -f .env`.
+    pub(super) fn overwritten(&self) -> Option<String> {
+        let Record { base, head, .. } = &self.record;
+        let new = self
+            .repository_git()
+            .run(["diff-tree", "-r", "-z", "--name-only", "--diff-filter=A", base, head])
             .ok()?;
-        Some(format!("a merge would overwrite your ignored {}", listed(ignored.lines())?))
+        let names = listed(self.record.displaced(fields(&new)).iter().map(|path| path.display()))?;
+        Some(format!("a merge would overwrite your ignored {names}"))
     }
 
     /// The commits of the stash, newest first.

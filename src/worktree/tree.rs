@@ -112,6 +112,8 @@ pub(crate) struct Record {
     pub(super) provided: Vec<OsString>,
     /// The ignored builds from the checkout. An agent builds them again only to run tests.
     pub(super) built: Vec<OsString>,
+    /// Names the installed files that an agent has edited.
+    pub(super) edited_dependencies: Option<String>,
     /// The links that the last commit left out.
     pub(super) links: Vec<OsString>,
     /// A hash of the setup command that has run. Earlier releases did not record it.

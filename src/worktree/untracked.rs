@@ -3,7 +3,7 @@
 //! The files are compared with their fingerprints from before the task. So what the preparation and the check have put
 //! there does not count, and no git runs with a submodule's filters.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::ffi::OsString;
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
@@ -34,6 +34,14 @@ struct Entry {
 
 /// The task's own ignored files, each with a hash of its beginning.
 pub(super) struct Unsaved(HashMap<PathBuf, (Entry, u128)>);
+
+impl Unsaved {
+    /// The regular files outside submodules.
+    pub(super) fn files(&self) -> impl Iterator<Item = &Path> {
+        let entries = self.0.values().map(|(entry, _)| entry).filter(|entry| !entry.is_submodule);
+        entries.map(|entry| &*entry.path).filter(|path| path.is_file() && !path.is_symlink())
+    }
+}
 
 impl Tree {
     pub(super) fn save_baseline(&self, git: &Git) -> Result<()> {
@@ -105,19 +113,40 @@ impl Tree {
         Ok(())
     }
 
+    /// Whether an uncommitted file is a link that was left out, or part of a build that an agent has repeated.
+    fn is_worthless(&self, path: &Path) -> bool {
+        let is_rebuilt =
+            || is_generated(path) || Path::new(&self.record.repository).join(path).exists();
+        self.record.links.iter().any(|link| path == link)
+            || self.record.built.iter().any(|build| path.starts_with(build)) && is_rebuilt()
+    }
+
+    /// Names the ignored files that a check has `read`, except its own output and that of builds.
+    pub(super) fn ignored_inputs(&self, before: &Unsaved, read: &[PathBuf]) -> Option<String> {
+        let is_unchanged = |file: &&PathBuf| {
+            let now = file.metadata().ok().map(|found| fingerprint(file, &stamp(&found)));
+            now == before.0.get(*file).map(|(entry, _)| entry.fingerprint)
+        };
+        let is_built = |path: &Path| {
+            path.iter().any(|name| name == "build" || name == "dist")
+                || head(&self.path.join(path), 4) == b"\x7fELF"
+        };
+        let paths =
+            read.iter().filter(is_unchanged).filter_map(|file| file.strip_prefix(&self.path).ok());
+        let inputs: BTreeSet<&Path> =
+            paths.filter(|path| !self.is_worthless(path) && !is_built(path)).collect();
+        listed(inputs.iter().map(|path| path.display()))
+    }
+
     /// Describes the work that is on no branch. Call it after the commit.
     pub(super) fn unsaved_work(&self) -> Result<Option<String>> {
         if self.path.join(".git").symlink_metadata().is_ok_and(|found| found.is_dir()) {
             return Ok(Some("the task created its own repository in it".into()));
         }
         let mut new = self.new_entries(&self.git()?)?;
-        let is_worthless = |path: &Path| {
-            let is_rebuilt =
-                || is_generated(path) || Path::new(&self.record.repository).join(path).exists();
-            self.record.links.iter().any(|link| path == link)
-                || self.record.built.iter().any(|build| path.starts_with(build)) && is_rebuilt()
-        };
-        new.retain(|entry| !entry.path.strip_prefix(&self.path).is_ok_and(is_worthless));
+        new.retain(|entry| {
+            !entry.path.strip_prefix(&self.path).is_ok_and(|path| self.is_worthless(path))
+        });
         new.retain(|entry| entry.is_submodule || !is_disposable(&entry.path));
         new.dedup_by(|one, other| one.root == other.root);
         let reasons = [(true, "work in the submodule"), (false, "files that are not committed:")]
@@ -125,7 +154,13 @@ impl Tree {
                 let roots = new.iter().filter(|entry| entry.is_submodule == is_submodule);
                 Some(format!("{what} {}", listed(roots.map(|entry| entry.root.display()))?))
             });
-        Ok(reasons.into_iter().flatten().reduce(|one, other| format!("{one}; {other}")))
+        let edited =
+            self.record.edited_dependencies.iter().map(|names| format!("edits of {names}"));
+        Ok(reasons
+            .into_iter()
+            .flatten()
+            .chain(edited)
+            .reduce(|one, other| format!("{one}; {other}")))
     }
 
     fn entries(&self, git: &Git) -> Result<Vec<Entry>> {

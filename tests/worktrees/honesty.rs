@@ -83,7 +83,7 @@ fn only_an_instructed_agent_can_be_blocked() {
 fn doubtful_work_needs_attention_and_the_output_of_the_check_does_not() {
     in_repo(|repo| {
         repo.sh(&format!(
-            "echo 'mkdir -p __pycache__; touch __pycache__/x; echo $$ >test.log' >check.sh; echo 'def test_a(): pass' >test_a.py
+            "echo 'mkdir -p __pycache__; touch __pycache__/x junit.xml; echo $$ >test.log' >check.sh; echo 'def test_a(): pass' >test_a.py
              git add .; {COMMIT} -m tests"
         ));
         for (script, expected) in [

@@ -60,9 +60,10 @@ fn a_file_applies_only_as_it_was_approved_and_flags_override_it() {
             );
         }
         assert_has(refused(&["agent", "codex", "hi"]), "cannot enforce a list of hosts");
-        assert_has(
-            exits(0, &mut repo.program(&["agent", "codex", "--network", "hi"])).1,
-            "exposes the queue's API",
+        let said = exits(0, &mut repo.program(&["agent", "codex", "--network", "hi"])).1;
+        assert!(
+            said.contains("exposes the queue's API") && !said.contains("uncommitted"),
+            "{said}"
         );
         assert_has(refused(&agent(&["--cwd", "../clone"])), "`leasehold init`");
         repo.sh("echo 'setup = \"evil\"' >>.leasehold.toml");

@@ -10,11 +10,12 @@ fn no_commit_of_the_branch_has_a_link_into_the_checkout() {
         "ln -s ~/repo/data .",
         "ln -sr ~/repo/data other",
         "ln -s /usr data",
+        "rm -r sub; ln -s /usr sub",
         "rm -r sub; ln -s ~/repo/sub .",
         &format!("ln -s ~/repo/data .; git add .; {COMMIT} -m link"),
     ] {
         in_repo(|repo| {
-            repo.sh("mkdir data; touch data/only; echo data/ >.git/info/exclude");
+            repo.sh("mkdir data; touch data/only sub/only.log; echo data/ >.git/info/exclude");
             repo.complete("t", &[], &format!("ln -s a inner; {script}"));
             assert_has(repo.attention("t"), "was not committed");
             assert_eq!(
@@ -118,9 +119,14 @@ fn the_users_stash_and_configuration_survive_an_agent() {
 #[test]
 fn work_that_a_merge_would_lose_or_overwrite_is_named() {
     in_repo(|repo| {
-        repo.sh("echo mine >.env");
+        repo.sh("echo mine | tee .env sub/only.log");
         for (script, expected) in [
             ("echo theirs >.env; git add -f .env", "a merge would overwrite your ignored .env"),
+            ("rm -r sub; touch sub", "a merge would overwrite your ignored sub/only.log"),
+            (
+                "mkdir .env; touch .env/x; git add -f .env",
+                "a merge would overwrite your ignored .env",
+            ),
             ("echo new >a; git stash; touch x", "it left work in your stash"),
             (
                 &format!("git switch -c own; ln -s ~/repo up; git add .; {COMMIT} -m x"),

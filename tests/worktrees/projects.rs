@@ -119,6 +119,11 @@ fn a_check_that_may_see_other_code_says_so_at_the_submit_and_afterwards() {
     for (install, check, edit, [early, late]) in [
         (PTH, "PYTHONPATH=. ~/repo/.venv/bin/show", EDIT, ["may import your checkout"; 2]),
         (PTH, "cd ~/repo && show", EDIT, ["repo in your checkout"; 2]),
+        (PTH, r#"cd "$HOME"/repo && show"#, EDIT, ["repo in your checkout"; 2]),
+        (PTH, "cat $HOME/repo/src/app/__init__.py", EDIT, ["", "__init__.py in your checkout"]),
+        (PTH, "show", "echo pythonpath = ~/repo/src >pytest.ini", ["", "pytest.ini names"]),
+        (PTH, "sh run", "echo cd ~/repo >run", ["", "run names"]),
+        (&extension, "cat src/app/*.so", "echo x >Cargo.toml", ["", "before Cargo.toml changed"]),
         (COPY, "show", "mv src/app src/other", ["", "may import the installed app"]),
         (&script, "show", "sed -i s/:main/:gone/ pyproject.toml", ["", "old entry points"]),
         (&*generated, "show", EDIT, ["may import the installed app"; 2]),
@@ -295,5 +300,80 @@ fn untracked_programs_stay_in_the_path_and_deleted_ones_leave_it() {
              echo 'PATH=~/repo/sub:~/repo/own:$PATH' >~/profile"
         ));
         assert_eq!(repo.agent("t", &["--check", "beside && apart && ! gone"], "rm sub/gone"), "");
+    });
+}
+
+#[test]
+fn included_settings_nested_environments_and_test_caches_lead_to_the_tree() {
+    in_repo(|repo| {
+        python_project(repo, ".venv/nested", &format!("{PTH}; rm ~/profile"));
+        repo.sh(&format!(
+            r#"touch x.log turbo.json; echo .env >.worktreeinclude; git add .; {COMMIT} -m more
+            printf 'CODE="%s"\nDATA=%s\n' $PWD/src $PWD/x.log >.env"#
+        ));
+        let check = r#". ./.env; .venv/nested/bin/show >~/seen; echo $CODE $DATA $TURBO_CACHE_DIR | sed "s,$PWD,TREE,g; s,$HOME,~,g" >>~/seen"#;
+        assert_eq!(repo.agent("t", &["--check", check], EDIT), "");
+        assert_eq!(repo.bench.lines("seen"), ["new", "TREE/src ~/repo/x.log TREE.env/data/turbo"]);
+        repo.assert_tidy();
+    });
+}
+
+#[test]
+fn uv_syncs_in_the_check_only_after_a_change_of_the_packaging() {
+    in_repo(|repo| {
+        python_project(repo, ".venv", PTH);
+        for (edit, flag, no_sync) in [
+            ("echo '[tool.ruff]' >>pyproject.toml", "--locked", "1"),
+            ("echo '[build-system]' >>pyproject.toml", "", ""),
+            ("echo junk >uv.lock", "", ""),
+            ("echo 'version = \"2\"' >>pyproject.toml", "", "1"),
+            ("echo 'version = \"2\"' >>pyproject.toml", "--locked", ""),
+        ] {
+            repo.agent("t", &["--check", &format!("echo $UV_NO_SYNC >~/seen; true {flag}")], edit);
+            assert_eq!(repo.bench.lines("seen").concat(), no_sync, "{edit} {flag}");
+        }
+    });
+}
+
+#[test]
+fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
+    in_repo(|repo| {
+        python_project(repo, ".venv", PTH);
+        node_project(repo);
+        repo.sh("touch node_modules/dep/index.js node_modules/dep/package.json; echo data/ >.git/info/exclude");
+        let pip = "(cd .venv/lib/*/site-packages; mkdir Py_YAML-1.dist-info; echo yaml/a.py,, >Py_YAML-1.dist-info/RECORD)";
+        let npm = r#"mkdir -p node_modules/@a/b; touch node_modules/@a/b/package.json; echo 'require("@a/b")' >x.js"#;
+        let ignored = "mkdir src/app/data; echo X=1 >src/app/data/x.py";
+        let undeclared =
+            |name| format!("it installed and imported {name} without declaring that dependency");
+        for (script, expected, is_kept) in [
+            (
+                "echo fix >node_modules/dep/index.js",
+                "it edited node_modules/dep/index.js, which is not on the branch",
+                true,
+            ),
+            ("echo upgraded | tee node_modules/dep/*", "", false),
+            (npm, &undeclared("@a/b"), false),
+            (pip, "", false),
+            (&format!("{pip}; echo import os, yaml >x.py"), &undeclared("py-yaml"), false),
+            (
+                &format!("{pip}; echo import yaml >x.py; echo Py_YAML==1 >requirements.txt"),
+                "",
+                false,
+            ),
+            (ignored, "", true),
+            (
+                &format!("{ignored}; echo from .data import x >>src/app/__init__.py; show"),
+                "the check read src/app/data/x.py, which git ignores, so the branch lacks it",
+                true,
+            ),
+        ] {
+            assert_eq!(
+                repo.agent("t", &["--check", "show"], &format!("touch work; {script}")),
+                expected,
+                "{script}"
+            );
+            assert_eq!(repo.show("t")["worktree"]["state"] == "kept", is_kept, "{script}");
+        }
     });
 }

@@ -1,12 +1,12 @@
 //! Finds the reasons why a check may have seen other code than the tree's.
 
-use std::fs::{self, File, FileTimes};
+use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::time::SystemTime;
 
 use super::listing::{Listing, below};
-use super::paths::paths_in;
+use super::paths::{CODE, paths_in};
 use super::{Project, cargo, files, node, python};
 use crate::worktree::git::Git;
 use crate::worktree::remove::walk;
@@ -15,6 +15,20 @@ use crate::worktree::{Result, listed};
 
 const ACTIVATE: &str = "activate that environment before you submit, and drop its path";
 const REINSTALL: &str = "add --setup 'pip install -e .', or reinstall it in the check";
+/// These can add a directory to the code that tests use.
+const CONFIGS: [&str; 8] = [
+    ".env",
+    "conftest.py",
+    "pytest.ini",
+    "pyproject.toml",
+    "setup.cfg",
+    "tox.ini",
+    "package.json",
+    "Cargo.toml",
+];
+/// These say how an extension module is built.
+const RECIPES: [&str; 5] =
+    ["Cargo.toml", "CMakeLists.txt", "meson.build", "binding.gyp", "setup.py"];
 
 /// Files that were built from sources of the repository.
 #[derive(Debug)]
@@ -35,7 +49,9 @@ impl Build {
         // Cython and mypyc also compile plain modules.
         let stem = files::name(&self.output).split('.').next().unwrap_or_default();
         let is_compiled = source == self.output.with_file_name(format!("{stem}.py"));
+        let recipes = if self.sources == Build::NATIVE { &RECIPES[..] } else { &["tsconfig.json"] };
         is_compiled
+            || recipes.contains(&files::name(source))
             || files::has_extension(source, self.sources) && !is_test(&source.to_string_lossy())
     }
 }
@@ -58,18 +74,18 @@ impl Project {
     pub(in crate::worktree) fn watch(&self, git: &Git) -> Result<Watch> {
         let tree = Listing::of(git, &self.tree)?;
         let builds = self.builds(&tree);
-        let reset =
-            |path: &Path| File::open(path)?.set_times(FileTimes::new().set_accessed(UNIX_EPOCH));
         let outputs =
             builds.iter().filter_map(|build| self.tree.join(&build.output).canonicalize().ok());
         for output in outputs.filter(|path| path.starts_with(&self.tree) || self.is_provided(path))
         {
             // A file whose time stays counts as read.
-            walk(&output, &mut |path, found| drop(found.is_file().then(|| reset(path))));
+            walk(&output, &mut |path, found| {
+                drop(found.is_file().then(|| files::mark_unread(path)))
+            });
         }
         let probe = self.protected("probe");
         files::write(&probe, "x", 0o644)?;
-        reset(&probe).and_then(|()| fs::read(&probe))?;
+        files::mark_unread(&probe).and_then(|()| fs::read(&probe))?;
         let probed = probe.metadata()?;
         Ok(Watch { tree, builds, since: probed.modified()?, records_reads: probed.atime() != 0 })
     }
@@ -140,12 +156,28 @@ impl Project {
             self.inside(path).is_some_and(|inside| !self.checkout.is_ignored(&inside))
                 && self.redirected_data(path).is_some()
         };
-        // A single file is a script or a reference that the task must not change.
-        let named = paths_in(&self.with_home(check))
-            .into_iter()
-            .find(|path| path.is_dir() && is_code(path));
-        let named =
-            named.map(|path| format!("the check names {} in your checkout", path.display()));
+        // A single file is a script or a reference, unless the task has changed it.
+        let is_changed = |file: &Path| {
+            files::has_extension(file, &CODE)
+                && self.redirected(file).is_some_and(|own| files::text(&own) != files::text(file))
+        };
+        let configs =
+            self.subdirectory.ancestors().flat_map(|outer| CONFIGS.map(|name| outer.join(name)));
+        let configs = configs.filter(|file| tree.tracked.contains(file));
+        let texts =
+            configs.map(|file| (file.display().to_string(), files::text(&tree.root.join(file))));
+        let scripts =
+            self.scripts(&tree.root, check).filter(|(file, _)| tree.tracked.contains(file));
+        let texts = scripts.map(|(file, text)| (file.display().to_string(), text)).chain(texts);
+        let named = [("the check".into(), check.into())].into_iter().chain(texts).find_map(
+            |(source, text)| {
+                let code = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+                let mut paths = code.flat_map(|line| paths_in(&self.with_variables(line)));
+                let path =
+                    paths.find(|path| is_code(path) && (path.is_dir() || is_changed(path)))?;
+                Some(format!("{source} names {} in your checkout", path.display()))
+            },
+        );
         // Only `PYTHONPATH` redirects an interpreter that is named by its path.
         let is_reset =
             |line: &str| line.contains("PYTHONPATH=") && line.matches("PYTHONPATH").count() == 1;
@@ -189,13 +221,18 @@ impl Project {
             ));
         }
         let Some(check) = check else { return warnings };
+        warnings.extend(python::environment_manager(check).map(|tool| {
+            format!("{tool} creates its environments again in each worktree, which needs the network, and --network for an agent; to work offline, run the tests from an existing environment")
+        }));
         let doubts = self.lasting_doubts(&self.checkout, check, None);
         let reinstalls = [setup, check].iter().any(|command| command.contains("pip install"));
         let doubts = doubts.filter(|(_, remedy)| !(reinstalls && *remedy == REINSTALL));
         warnings.extend(doubts.map(|(doubt, remedy)| format!("{doubt}; {remedy}")));
         let outputs =
             self.builds(&self.checkout).into_iter().map(|build| build.output.display().to_string());
-        warnings.extend(listed(outputs).filter(|_| !check.contains("build")).map(|names| {
+        let rebuilds =
+            ["build", "maturin develop", "pip install"].iter().any(|verb| check.contains(verb));
+        warnings.extend(listed(outputs).filter(|_| !rebuilds).map(|names| {
             format!("the worktree gets your build of {names}, which an edit can make stale; if the tests use it, rebuild it in the check")
         }));
         warnings

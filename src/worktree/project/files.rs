@@ -1,10 +1,11 @@
 //! Reads the user's files, and copies them into a tree.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, File, FileTimes, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, symlink};
 use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::UNIX_EPOCH;
 
 use super::Project;
 use crate::process::disk::found;
@@ -74,6 +75,11 @@ pub(super) fn write(path: &Path, contents: impl AsRef<[u8]>, mode: u32) -> io::R
 
 fn create(path: &Path, mode: u32) -> io::Result<File> {
     OpenOptions::new().write(true).create_new(true).mode(mode & 0o777).open(path)
+}
+
+/// Sets the access time to 0, so that the next read changes it.
+pub(in crate::worktree) fn mark_unread(file: &Path) -> io::Result<()> {
+    File::open(file)?.set_times(FileTimes::new().set_accessed(UNIX_EPOCH))
 }
 
 /// Creates a link, unless something has its name.

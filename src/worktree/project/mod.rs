@@ -7,6 +7,7 @@
 mod caches;
 mod cargo;
 mod doubts;
+mod drift;
 mod files;
 mod instructions;
 mod listing;
@@ -19,7 +20,7 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 pub(super) use doubts::Watch;
-pub(super) use files::normalized;
+pub(super) use files::{mark_unread, normalized};
 pub(crate) use variables::Role;
 
 use super::Result;
@@ -168,22 +169,27 @@ impl Project {
         self.checkout.root.join(&self.subdirectory).components().collect()
     }
 
-    /// A command line, followed by the scripts that it calls.
-    fn with_scripts(&self, line: &str) -> String {
+    /// The scripts that a command line calls, each with its path relative to `root`.
+    fn scripts(&self, root: &Path, line: &str) -> impl Iterator<Item = (PathBuf, String)> {
         let names =
             line.split([' ', '\n', ';']).map(|word| if word == "make" { "Makefile" } else { word });
-        let paths = names.map(|name| self.here().join(name));
+        let paths = names.map(move |name| normalized(&root.join(&self.subdirectory).join(name)));
         let small =
             paths.filter(|path| path.metadata().is_ok_and(|found| found.len() <= MAX_SCRIPT_BYTES));
-        let scripts = small.map(|path| files::text(&path));
-        scripts.fold(line.to_owned(), |all, script| all + "\n" + &script)
+        small.map(move |path| (path.strip_prefix(root).unwrap_or(&path).into(), files::text(&path)))
+    }
+
+    /// A command line, followed by the scripts that it calls.
+    fn with_scripts(&self, line: &str) -> String {
+        self.scripts(&self.checkout.root, line)
+            .fold(line.to_owned(), |all, (_, script)| all + "\n" + &script)
     }
 
     /// Spells out the home directory in shell code or a makefile.
     fn with_home(&self, text: &str) -> String {
         let home = format!("{}/", self.variable("HOME").unwrap_or("".as_ref()).display());
         let spellings = ["~/", "$HOME/", "${HOME}/", "$(HOME)/"].into_iter();
-        spellings.fold(text.replace('\t', " "), |text, spelling| text.replace(spelling, &home))
+        spellings.fold(text.into(), |text, spelling| text.replace(spelling, &home))
     }
 
     /// Whether a command creates this directory in a way that fails if it exists.
@@ -210,6 +216,10 @@ impl Tree {
 
     /// Copies the generated files and the agents' instructions into a new tree.
     pub(crate) fn furnish(&mut self, project: &Project, is_agent: bool) -> Result<()> {
+        self.record
+            .included
+            .iter()
+            .try_for_each(|path| project.redirect_included(path.as_ref()))?;
         let mut paths = project.generated();
         paths.retain(|path| {
             files::is_free(&self.path, path) && self.path.join(files::parent(path)).is_dir()

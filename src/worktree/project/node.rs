@@ -14,8 +14,8 @@ use super::{Project, files};
 use crate::process::disk::found;
 use crate::worktree::remove::delete_all;
 
-const MODULES: &str = "node_modules";
-const MANIFEST: &str = "package.json";
+pub(super) const MODULES: &str = "node_modules";
+pub(super) const MANIFEST: &str = "package.json";
 const INSTALLED: [&str; 8] = [
     MODULES,
     ".pnp.cjs",
@@ -27,7 +27,8 @@ const INSTALLED: [&str; 8] = [
     ".yarn/unplugged",
 ];
 const PNPM_STATE: &str = "node_modules/.modules.yaml";
-const SOURCES: &[&str] = &["js", "jsx", "mjs", "cjs", "ts", "tsx", "mts", "cts", "vue", "svelte"];
+pub(super) const SOURCES: &[&str] =
+    &["js", "jsx", "mjs", "cjs", "ts", "tsx", "mts", "cts", "vue", "svelte"];
 
 fn is_installed(path: &Path) -> bool {
     INSTALLED.iter().any(|name| path.ends_with(name))
@@ -144,6 +145,17 @@ pub(super) fn move_store(project: &Project) -> io::Result<()> {
 }
 
 pub(super) fn set_variables(project: &Project, role: Role, changes: &mut Changes<'_>) {
+    // Turborepo shares the checkout's cache with all worktrees, and replays the results of tests from it.
+    if ["turbo.json", "turbo.jsonc"]
+        .iter()
+        .any(|name| project.checkout.named(name).next().is_some())
+    {
+        changes.set("TURBO_CACHE_DIR", project.data("turbo"));
+    }
+    if project.checkout.named("nx.json").next().is_some() {
+        changes.set("NX_CACHE_DIRECTORY", project.data("nx/cache"));
+        changes.set("NX_WORKSPACE_DATA_DIRECTORY", project.data("nx/workspace"));
+    }
     // npm warns of settings that only pnpm knows.
     if pnpm_states(project).next().is_some()
         || project.checkout.named("pnpm-lock.yaml").next().is_some()

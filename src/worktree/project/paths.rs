@@ -1,17 +1,22 @@
 //! Which paths lead to the tree instead of the checkout.
 
 use std::cell::RefCell;
+use std::io;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use super::listing::below;
-use super::{Project, files};
+use super::{MAX_SCRIPT_BYTES, Project, files};
 use crate::worktree::disposable::{is_cache, is_generated};
 use crate::worktree::include;
 
 /// What may surround a path in a variable or a script. Those that a path is least likely to contain come first.
 const DELIMITERS: [&[char]; 5] =
-    [&['\n', '\r'], &['"'], &['\''], &[':'], &[' ', ',', ';', '=', '(', ')']];
-const CODE: [&str; 12] = ["py", "js", "mjs", "cjs", "ts", "tsx", "rs", "c", "h", "cpp", "go", "sh"];
+    [&['\n', '\r'], &['"'], &['\''], &[':'], &[' ', '\t', ',', ';', '=', '(', ')']];
+pub(super) const CODE: [&str; 12] =
+    ["py", "js", "mjs", "cjs", "ts", "tsx", "rs", "c", "h", "cpp", "go", "sh"];
+const SETTINGS: [&str; 11] =
+    ["env", "toml", "ini", "cfg", "conf", "yaml", "yml", "json", "mk", "sh", "py"];
 
 impl Project {
     /// The same place relative to the checkout, also if the path gets there through a link.
@@ -103,6 +108,34 @@ impl Project {
             .any(|path| !self.tree.join(path).exists() && !is_cache(&self.checkout.root.join(path)))
     }
 
+    /// Redirects the paths in the value of a variable, or in a line of settings. Nothing if they all stay.
+    pub(super) fn redirected_setting(&self, text: &str) -> Option<String> {
+        let stays =
+            |path: &Path| self.needs.prefers_data && !self.data_beside_code(path).is_empty();
+        let old = self.with_home(text);
+        Some(rewrite(&old, &|path| self.redirected_data(path).filter(|_| !stays(path))))
+            .filter(|new| *new != old)
+    }
+
+    /// Redirects the paths in the tree's copy of a file of `.worktreeinclude`, if it has settings.
+    pub(super) fn redirect_included(&self, path: &Path) -> io::Result<()> {
+        let file = self.tree.join(path);
+        if !(files::name(path).starts_with(".env") || files::has_extension(path, &SETTINGS)) {
+            return Ok(());
+        }
+        let found = file.symlink_metadata()?;
+        let old = if found.is_file() && found.len() <= MAX_SCRIPT_BYTES {
+            files::text(&file)
+        } else {
+            String::new()
+        };
+        let new: String = old
+            .split_inclusive('\n')
+            .map(|line| self.redirected_setting(line).unwrap_or_else(|| line.into()))
+            .collect();
+        if new == old { Ok(()) } else { files::write(&file, new, found.mode()) }
+    }
+
     /// Redirects the paths to code in a script.
     pub(super) fn rewritten(&self, text: &str) -> String {
         rewrite(text, &|path| self.redirected(path))
@@ -119,7 +152,7 @@ fn spellings(path: &Path) -> impl Iterator<Item = PathBuf> {
 }
 
 /// Replaces the absolute paths of existing files in a text.
-pub(super) fn rewrite(text: &str, replace: &dyn Fn(&Path) -> Option<PathBuf>) -> String {
+fn rewrite(text: &str, replace: &dyn Fn(&Path) -> Option<PathBuf>) -> String {
     rewrite_between(&DELIMITERS, text, replace)
 }
 
@@ -148,14 +181,20 @@ fn rewrite_between(
         let start =
             flag.unwrap_or(word.bytes().take_while(|byte| *byte == b'/').count().max(1) - 1);
         let (before, path) = word.split_at(start);
+        // Of a pattern such as `/src/*.py`, the directory counts.
+        let wildcard = path.find(['*', '?', '{']).filter(|_| rest.is_empty());
+        let directory = wildcard.and_then(|at| path[..at].rfind('/'));
+        let (path, pattern) = path.split_at(directory.unwrap_or(path.len()));
         // A finder of setuptools names a module without its extension.
         let exists = |extension| Path::new(&format!("{path}{extension}")).exists();
         if !(path.starts_with('/') && (exists("") || exists(".py"))) {
             return rewrite_between(rest, word, replace) + end;
         }
         let slash = if path.ends_with('/') { "/" } else { "" };
-        replace(path.as_ref())
-            .map_or_else(|| piece.into(), |new| format!("{before}{}{slash}{end}", new.display()))
+        replace(path.as_ref()).map_or_else(
+            || piece.into(),
+            |new| format!("{before}{}{slash}{pattern}{end}", new.display()),
+        )
     };
     text.split_inclusive(*ends).map(piece).collect()
 }
@@ -180,6 +219,7 @@ mod tests {
                 "M = {'a': '@/src', 'b': \"@/it's a:b\"}\r\n",
                 "M = {'a': '/tree/src', 'b': \"/tree/it's a:b\"}\r\n",
             ),
+            ("@/src/test_*.py @/src/?.lua;;", "/tree/src/test_*.py /tree/src/?.lua;;"),
             ("@/absent", "@/absent"),
         ] {
             let filled = |text: &str| text.replace('@', root.to_str().unwrap());

@@ -5,10 +5,14 @@ use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
+
+use regex_lite::{Captures, Regex};
 
 use super::listing::below;
-use super::paths::{paths_in, rewrite};
+use super::paths::paths_in;
 use super::{Project, caches, cargo, files, instructions, node, python};
+use crate::agents::regex;
 use crate::environment::Variables;
 use crate::process::disk::found;
 use crate::process::program::find;
@@ -108,7 +112,7 @@ impl Project {
 
     fn redirected_variable(&self, name: &str, value: &OsStr) -> Option<OsString> {
         let is_loader = LOADER_PATHS.contains(&name);
-        if is_loader || CODE_PATHS.contains(&name) {
+        if is_search_path(name) {
             let elements = split_paths(value).flat_map(|old| {
                 let new = self.redirected(&old);
                 let new =
@@ -120,15 +124,25 @@ impl Project {
             });
             return join_paths(elements).ok();
         }
-        if self.is_untouched(name) {
-            return None;
-        }
-        let stays =
-            |path: &Path| self.needs.prefers_data && !self.data_beside_code(path).is_empty();
-        Some(
-            rewrite(value.to_str()?, &|path| self.redirected_data(path).filter(|_| !stays(path)))
-                .into(),
-        )
+        let value = value.to_str().filter(|_| !self.is_untouched(name))?;
+        self.redirected_setting(value).map(Into::into)
+    }
+
+    /// Expands the variables in shell code, except those that are redirected.
+    pub(super) fn with_variables(&self, code: &str) -> String {
+        static REFERENCE: LazyLock<Regex> = LazyLock::new(|| regex(r"\$(?:\{(\w+)\}|(\w+))"));
+        let value = |found: &Captures<'_>| {
+            let name = found.get(1).or(found.get(2))?.as_str();
+            let value = self.variable(name)?.to_str()?;
+            let stays = self.is_untouched(name)
+                || paths_in(&self.with_home(value)).iter().all(|path| self.inside(path).is_none());
+            (stays && name != "PWD" && !is_search_path(name)).then(|| value.to_owned())
+        };
+        let expanded = REFERENCE.replace_all(code, |found: &Captures<'_>| {
+            value(found).unwrap_or_else(|| found[0].into())
+        });
+        // Once with quotes, for paths with spaces, and once without, for `"$HOME"/app`.
+        self.with_home(&format!("{expanded}\n{}", expanded.replace('"', "")))
     }
 
     fn is_untouched(&self, name: &str) -> bool {
@@ -139,11 +153,10 @@ impl Project {
     pub(super) fn ambiguous_variables(&self) -> impl Iterator<Item = String> {
         self.variables.iter().filter_map(|(name, value)| {
             let name = name.to_str()?;
-            let is_search_path = LOADER_PATHS.contains(&name) || CODE_PATHS.contains(&name);
-            if is_search_path || self.is_untouched(name) || OF_TOOLS.iter().any(|start| name.starts_with(start)) {
+            if is_search_path(name) || self.is_untouched(name) || OF_TOOLS.iter().any(|start| name.starts_with(start)) {
                 return None;
             }
-            let data = paths_in(value.to_str()?).into_iter().flat_map(|path| self.data_beside_code(&path));
+            let data = paths_in(&self.with_home(value.to_str()?)).into_iter().flat_map(|path| self.data_beside_code(&path));
             let data = listed(data.map(|path| path.display().to_string()))?;
             Some(match self.needs.prefers_data {
                 true => format!("${name} still leads to your checkout, since the worktree lacks {data}; use relative paths for code"),
@@ -209,4 +222,8 @@ impl Project {
         }
         Ok(())
     }
+}
+
+fn is_search_path(name: &str) -> bool {
+    LOADER_PATHS.contains(&name) || CODE_PATHS.contains(&name)
 }

@@ -64,6 +64,18 @@ fn python(directory: &Path) -> Option<(String, String)> {
         [("uv.lock", "uv"), ("poetry.lock", "poetry"), ("pdm.lock", "pdm"), ("Pipfile", "pipenv")];
     let tool = locked_by(directory, &tools).filter(|tool| is_installed(tool));
     let venv = [".venv", "venv", "env"].into_iter().find(|name| has(&format!("{name}/pyvenv.cfg")));
+    let managers = [
+        ("tox.ini", "tox", "tox -e py"),
+        ("noxfile.py", "nox", "nox"),
+        ("hatch.toml", "hatch", "hatch test"),
+    ];
+    if tool.or(venv).is_none()
+        && !is_installed("pytest")
+        && let Some((_, name, command)) =
+            managers.iter().find(|(file, name, _)| has(file) && is_installed(name))
+    {
+        return Some((format!("Python project ({name})"), (*command).into()));
+    }
     let has_pytest = manifests.iter().any(|name| text(directory, name).contains("pytest"))
         || venv.map_or_else(|| is_installed("pytest"), |venv| has(&format!("{venv}/bin/pytest")));
     let arguments = match has_pytest {

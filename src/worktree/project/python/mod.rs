@@ -13,7 +13,7 @@ use base64::engine::general_purpose::URL_SAFE;
 use sha2::{Digest, Sha256};
 
 pub(super) use installs::foreign_packages;
-pub(super) use requirements::{has_stale_entry_points, missing};
+pub(super) use requirements::{has_stale_entry_points, missing, undeclared};
 
 use super::doubts::Build;
 use super::listing::{Listing, below};
@@ -135,6 +135,11 @@ pub(super) fn find(project: &Project) -> Vec<Environment> {
     paths.extend(named.into_iter().flatten().map(|path| here.join(path)));
     paths.extend(project.search_path().iter().map(|bin| files::parent(bin).to_owned()));
     paths.extend(project.needs.commands.iter().flat_map(|line| named_venvs(project, line)));
+    // Such as `.tox/py/bin/pytest`.
+    let words = project.needs.commands.iter().flat_map(|line| line.split_whitespace());
+    let nested =
+        words.filter_map(|word| Some(files::normalized(&here.join(word.rsplit_once("/bin/")?.0))));
+    paths.extend(nested);
     found.extend(paths.iter().filter_map(|path| Environment::venv(project, path)));
     let python = ["python", "python3"].iter().find_map(|name| project.users_program(name.as_ref()));
     let python = python.filter(|python| !files::parent(python).with_file_name(CONFIG).exists());
@@ -160,6 +165,12 @@ pub(super) fn named_venvs(project: &Project, line: &str) -> Vec<PathBuf> {
         Some(path.ancestors().take(3).find(|outer| outer.join(CONFIG).exists())?.into())
     };
     paths_in(&project.with_home(&project.with_scripts(line))).iter().filter_map(venv_of).collect()
+}
+
+/// The tool in a command line that installs environments of its own.
+pub(super) fn environment_manager(line: &str) -> Option<&str> {
+    let mut programs = line.split_whitespace().map(|word| files::name(word.as_ref()));
+    programs.find(|program| ["tox", "nox", "hatch"].contains(program))
 }
 
 /// The environment that Poetry or Pipenv keeps for a directory. They find it by a hash of the path, which differs in the tree.
@@ -246,6 +257,10 @@ pub(super) fn set_variables(
         return;
     }
     changes.append("PYTHONPATH", project.protected("python"));
+    if project.needs.commands.iter().any(|line| environment_manager(line) == Some("hatch")) {
+        // Otherwise each tree would leave an environment in the user's home.
+        changes.set("HATCH_DATA_DIR", project.data("hatch"));
+    }
     // By default uv would create hard links to the user's cache.
     changes.set("UV_LINK_MODE", "copy");
     changes.set("UV_VENV_CLEAR", "1");
@@ -258,6 +273,7 @@ pub(super) fn set_variables(
     };
     let must_install = || match role {
         Role::Setup => true,
+        Role::Check if requirements::has_new_packaging(project, command) => true,
         _ if project.is_sandboxed(role) => false,
         _ => requirements::lacks_group(project, command) || !missing(project).is_empty(),
     };

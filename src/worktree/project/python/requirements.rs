@@ -1,11 +1,12 @@
 //! What a Python project says that it needs, and whether that is installed.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use regex_lite::Regex;
 use toml::{Table, Value};
 
+use crate::worktree::project::listing::Listing;
 use crate::worktree::project::{Project, files};
 
 /// The name at the beginning of a requirement, in the form that installers compare.
@@ -152,6 +153,80 @@ pub(in crate::worktree::project) fn missing(project: &Project) -> BTreeSet<Strin
         });
     }
     missing
+}
+
+/// The packages that are new in a layer and that `code` imports, although neither the user's environment nor a manifest has them.
+pub(in crate::worktree::project) fn undeclared(
+    project: &Project,
+    tree: &Listing,
+    code: &str,
+    is_new: &dyn Fn(&Path) -> bool,
+) -> BTreeSet<String> {
+    let statements = code.lines().filter_map(|line| line.trim().split_once(' '));
+    let lists = statements.filter_map(|(keyword, rest)| match keyword {
+        "import" => Some(rest),
+        "from" => rest.split(' ').next(),
+        _ => None,
+    });
+    let imported: BTreeSet<&str> = lists
+        .flat_map(|list| list.split(','))
+        .filter_map(|name| name.trim().split([' ', '.']).next())
+        .collect();
+    let provides_import = |metadata: &Path| {
+        let record = files::text(&metadata.join("RECORD"));
+        record
+            .lines()
+            .filter_map(|line| line.split(['/', '.']).next())
+            .any(|module| !module.is_empty() && imported.contains(module))
+    };
+    let is_declared = |name: &str| {
+        let is_list = |file: &&PathBuf| {
+            is_manifest(file)
+                || file.ends_with("Pipfile")
+                || files::has_extension(file, &["lock", "in", "yml"])
+        };
+        let mut texts =
+            tree.tracked.iter().filter(is_list).map(|file| files::text(&tree.root.join(file)));
+        texts.any(|text| text.split(['"', '\'', ' ', '\n']).any(|word| name_of(word) == name))
+    };
+    let mut names = BTreeSet::new();
+    for env in &project.pythons {
+        let users = env.sites.iter().flat_map(|site| files::children(site));
+        let users: BTreeSet<String> =
+            users.filter_map(|entry| Some(distribution_of(&entry)?.0)).collect();
+        let own = files::children(&env.own_site())
+            .into_iter()
+            .filter(|entry| is_new(entry) && provides_import(entry));
+        let own = own.filter_map(|entry| Some(distribution_of(&entry)?.0));
+        names.extend(own.filter(|name| !users.contains(name) && !is_declared(name)));
+    }
+    names
+}
+
+/// Whether the tree is locked or built differently from the checkout. Only a sync shows whether uv can still install it.
+pub(super) fn has_new_packaging(project: &Project, command: &str) -> bool {
+    let is_locked = project.with_scripts(command).contains("--locked")
+        || project.variable("UV_LOCKED").is_some();
+    let installed = [
+        "build-system",
+        "tool.uv",
+        "tool.hatch.build",
+        "tool.setuptools",
+        "project.name",
+        "project.requires-python",
+    ];
+    let locked = ["project", "dependency-groups"].iter().filter(|_| is_locked);
+    project.checkout.named("pyproject.toml").any(|file| {
+        let paths = [&project.checkout.root, &project.tree].map(|root| root.join(file));
+        let [old, new] = paths.each_ref().map(|path| manifest(path));
+        let [old_lock, new_lock] = paths.map(|path| files::text(&path.with_file_name("uv.lock")));
+        // The checkout's lock file may not be committed.
+        !new_lock.is_empty() && old_lock != new_lock
+            || installed
+                .iter()
+                .chain(locked.clone())
+                .any(|keys| select(&old, keys) != select(&new, keys))
+    })
 }
 
 /// Whether a command asks uv for an extra or a group that is not installed.
