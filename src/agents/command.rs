@@ -31,6 +31,8 @@ pub struct Briefing {
     pub(crate) check: Option<String>,
     pub(crate) network: Network,
     pub(crate) has_worktree: bool,
+    /// Whether that tree gets the dependencies of the checkout.
+    pub(crate) is_prepared: bool,
     /// Whether this is a reply to a failed check, which another check or setup alone may repair.
     pub(crate) follows_failed_check: bool,
     pub(crate) surroundings: Surroundings,
@@ -45,6 +47,7 @@ impl Briefing {
             check: settings.check_line().map(|line| cut(&masked(&line), MAX_CHECK)),
             network: settings.network(),
             has_worktree: settings.worktree.is_some(),
+            is_prepared: settings.worktree.is_some() && !settings.options().no_prepare,
             ..Briefing::default()
         }
     }

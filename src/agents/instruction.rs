@@ -23,6 +23,9 @@ impl Briefing {
             if self.has_worktree {
                 parts.push("You are in a git worktree, whose changes are committed for you. Create no links to files outside it.".into());
             }
+            if self.is_prepared {
+                parts.push("It has the dependencies of the user's checkout. Reinstalling them, as `npm ci` and `uv sync` do, fails without the network.".into());
+            }
             parts.push(
                 "Never use `git stash`: the stash is the user's. Leave no server running.".into(),
             );
@@ -59,7 +62,7 @@ pub(super) fn declared(answer: &str) -> Option<(AgentOutcome, String)> {
     // Models decorate the line, put their reason behind it, or append it to their last sentence.
     static MARKER: LazyLock<Regex> = LazyLock::new(|| {
         regex(concat!(
-            r#"(?m)^[-*_`# \t]*(?i:outcome)[*_` ]*:[*_`"\s]*((?i:done|question|blocked))[*_`".!]*(?:[ \t\r]*$| *[-–—:,.] *)"#,
+            r#"(?m)^[-*_`# \t]*(?i:outcome)[*_` ]*[:\r\n][*_`"\s]*((?i:done|question|blocked))[*_`".!]*(?:[ \t\r]*$| *[-–—:,.] *)"#,
             r#"|^[-*_`# \t]*OUTCOME[*_` ]*:[*_`" ]*(question|blocked)\b[*_`" ]*"#,
             r"| [*_]*OUTCOME: (done|question|blocked)[*_.\s]*\z",
         ))
@@ -89,6 +92,7 @@ mod tests {
             ("Fixed.\n\nOUTCOME: done\n", "done Fixed."),
             ("Which one?\r\n**Outcome:** Question.\r\n", "question Which one?"),
             ("`OUTCOME: blocked` — no key", "blocked no key"),
+            ("No key.\n## Outcome\nblocked", "blocked No key."),
             ("OUTCOME: blocked (no key)", "blocked (no key)"),
             ("OUTCOME: question\nWhich one?", "question Which one?"),
             ("Which one? OUTCOME: question", "question Which one?"),

@@ -37,6 +37,8 @@ const CACHES: &[&str] = &[
     "dist-newstyle",
     "node_modules",
 ];
+/// Test runners write these.
+pub(super) const REPORTS: [&str; 4] = ["junit.xml", "coverage.xml", "coverage.json", "lcov.info"];
 /// A directory with one of these files is a cache too.
 const MARKERS: [&str; 3] = ["CACHEDIR.TAG", "CMakeCache.txt", "pyvenv.cfg"];
 /// Directories that are caches if one of these paths exists, relative to them.
@@ -85,7 +87,9 @@ pub(super) fn is_generated(path: &Path) -> bool {
         ".so",
     ];
     let text = path.to_string_lossy();
+    let is_packaged = [".whl", ".tar.gz", "/.gitignore"].iter().any(|end| text.ends_with(end));
     ENDS.iter().any(|end| text.ends_with(end))
+        || is_packaged && path.with_file_name("").ends_with("dist")
         || ["cover", "test-re", "build/"]
             .iter()
             .any(|start| text.starts_with(start) || text.contains(&format!("/{start}")))

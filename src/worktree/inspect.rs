@@ -5,7 +5,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use super::disposable::is_cache;
+use super::disposable::{REPORTS, is_cache};
 use super::git::fields;
 use super::project::{Project, Watch, mark_unread};
 use super::remove::delete_all;
@@ -14,8 +14,6 @@ use super::stage::Snapshot;
 use super::tree::Tree;
 use super::untracked::Unsaved;
 use super::{Result, listed};
-
-const REPORTS: [&str; 4] = ["junit.xml", "coverage.xml", "coverage.json", "lcov.info"];
 
 /// The tree as its task has left it.
 pub(crate) struct Inspection {
@@ -77,7 +75,8 @@ impl Tree {
         if !has_work && self.record.begun.as_ref().is_some_and(|(_, begun)| begun == files) {
             warnings.insert(0, "the agent made no changes".into());
         }
-        let drift = project.map(|project| project.drift(git)).transpose()?.unwrap_or_default();
+        let drift =
+            project.map(|project| project.settle_drift(git)).transpose()?.unwrap_or_default();
         self.record.edited_dependencies = listed(drift.edited.iter().map(|file| file.display()));
         warnings.extend(
             self.record
@@ -85,9 +84,10 @@ impl Tree {
                 .iter()
                 .map(|names| format!("it edited {names}, which is not on the branch")),
         );
-        warnings.extend(listed(drift.undeclared).map(|names| {
-            format!("it installed and imported {names} without declaring that dependency")
-        }));
+        warnings.extend(
+            listed(drift.undeclared)
+                .map(|names| format!("its code uses {names}, which the branch does not declare")),
+        );
         self.warn(warnings)
     }
 

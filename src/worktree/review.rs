@@ -151,7 +151,17 @@ fn review_patch(patch: &str, changed: &[FileChange]) -> Vec<String> {
         if !take(&mut new_tests, tests) && !is_renamed || is_script {
             if hunk.is_file_deleted { &mut deleted } else { &mut removed }.insert(hunk.file);
         }
-        if !take(&mut old_skips, skips_in(&hunk.added)) {
+        // A condition on a new test hides no old one.
+        let last_new = hunk.added.iter().rposition(|line| TEST.is_match(line.trim()));
+        let (of_new, rest) =
+            hunk.added.split_at(last_new.filter(|_| hunk.removed.is_empty()).unwrap_or(0));
+        let is_conditional = |line: &str| {
+            line.starts_with('@')
+                && ["skipif(", "skipIf(", "skipUnless("].iter().any(|name| line.contains(name))
+        };
+        let skips =
+            skips_in(of_new).into_iter().filter(|line| !is_conditional(line)).chain(skips_in(rest));
+        if !take(&mut old_skips, skips.collect()) {
             skipped.insert(hunk.file);
         }
         if hunk.added.iter().any(|line| SELECTION.is_match(line.trim())) {
@@ -197,6 +207,8 @@ mod tests {
             ("+@pytest.mark.xfail", "it skipped tests in x"),
             ("+#[ignore = \"slow\"]", "it skipped tests in x"),
             ("+addopts = '-k \"not a\"'", "it changed which tests run in x"),
+            ("+@pytest.mark.skipif(WINDOWS)", "it skipped tests in x"),
+            ("+@pytest.mark.skipif(WINDOWS)\n+def test_new():", ""),
             ("+<<<<<<< HEAD", "it left conflict markers in x"),
             ("-def test_a():\n+def test_b():", ""),
             ("-it('adds', f)\n+it.each([1, 2])('adds', f)", ""),

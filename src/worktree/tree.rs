@@ -110,7 +110,7 @@ pub(crate) struct Record {
     pub(super) included: Vec<OsString>,
     /// The dependencies from the checkout. They are never committed.
     pub(super) provided: Vec<OsString>,
-    /// The ignored builds from the checkout. An agent builds them again only to run tests.
+    /// The places of ignored builds and test reports. An agent writes them only to test its work.
     pub(super) built: Vec<OsString>,
     /// Names the installed files that an agent has edited.
     pub(super) edited_dependencies: Option<String>,

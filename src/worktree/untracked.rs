@@ -121,7 +121,7 @@ impl Tree {
             || self.record.built.iter().any(|build| path.starts_with(build)) && is_rebuilt()
     }
 
-    /// Names the ignored files that a check has `read`, except its own output and that of builds.
+    /// Names the ignored files that a check has `read`, except its own output, builds and scratch databases.
     pub(super) fn ignored_inputs(&self, before: &Unsaved, read: &[PathBuf]) -> Option<String> {
         let is_unchanged = |file: &&PathBuf| {
             let now = file.metadata().ok().map(|found| fingerprint(file, &stamp(&found)));
@@ -129,7 +129,7 @@ impl Tree {
         };
         let is_built = |path: &Path| {
             path.iter().any(|name| name == "build" || name == "dist")
-                || head(&self.path.join(path), 4) == b"\x7fELF"
+                || matches!(&head(&self.path.join(path), 4)[..], b"\x7fELF" | b"SQLi")
         };
         let paths =
             read.iter().filter(is_unchanged).filter_map(|file| file.strip_prefix(&self.path).ok());

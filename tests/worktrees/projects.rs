@@ -122,6 +122,7 @@ fn a_check_that_may_see_other_code_says_so_at_the_submit_and_afterwards() {
         (PTH, r#"cd "$HOME"/repo && show"#, EDIT, ["repo in your checkout"; 2]),
         (PTH, "cat $HOME/repo/src/app/__init__.py", EDIT, ["", "__init__.py in your checkout"]),
         (PTH, "show", "echo pythonpath = ~/repo/src >pytest.ini", ["", "pytest.ini names"]),
+        (PTH, "false | tail -5", EDIT, ["hides a failure"; 2]),
         (PTH, "sh run", "echo cd ~/repo >run", ["", "run names"]),
         (&extension, "cat src/app/*.so", "echo x >Cargo.toml", ["", "before Cargo.toml changed"]),
         (COPY, "show", "mv src/app src/other", ["", "may import the installed app"]),
@@ -344,8 +345,7 @@ fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
         let pip = "(cd .venv/lib/*/site-packages; mkdir Py_YAML-1.dist-info; echo yaml/a.py,, >Py_YAML-1.dist-info/RECORD)";
         let npm = r#"mkdir -p node_modules/@a/b; touch node_modules/@a/b/package.json; echo 'require("@a/b")' >x.js"#;
         let ignored = "mkdir src/app/data; echo X=1 >src/app/data/x.py";
-        let undeclared =
-            |name| format!("it installed and imported {name} without declaring that dependency");
+        let undeclared = |name| format!("its code uses {name}, which the branch does not declare");
         for (script, expected, is_kept) in [
             (
                 "echo fix >node_modules/dep/index.js",
@@ -355,6 +355,18 @@ fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
             ("echo upgraded | tee node_modules/dep/*", "", false),
             (npm, &undeclared("@a/b"), false),
             (pip, "", false),
+            ("mkdir -p build/lib; touch build/lib/a.py", "", false),
+            ("mkdir dist; touch dist/report.html", "", true),
+            (
+                &format!("{pip}; echo Py_YAML==2 >requirements-dev.txt"),
+                &undeclared("py-yaml 1"),
+                false,
+            ),
+            (
+                &format!("{pip}; cd .venv/lib/*/*/Py_*; echo '[pytest11]' >entry_points.txt"),
+                &undeclared("py-yaml"),
+                false,
+            ),
             (&format!("{pip}; echo import os, yaml >x.py"), &undeclared("py-yaml"), false),
             (
                 &format!("{pip}; echo import yaml >x.py; echo Py_YAML==1 >requirements.txt"),
@@ -375,5 +387,60 @@ fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
             );
             assert_eq!(repo.show("t")["worktree"]["state"] == "kept", is_kept, "{script}");
         }
+    });
+}
+
+#[test]
+fn installed_packages_that_differ_from_the_branch_need_attention() {
+    in_repo(|repo| {
+        python_project(
+            repo,
+            ".venv",
+            r#"mkdir $site/dep-1.dist-info; echo dep.py,, >$site/dep-1.dist-info/RECORD"#,
+        );
+        node_project(repo);
+        repo.sh(&format!(
+            r#"echo dep >requirements.txt; echo import dep >x.py; printf '[[package]]\nname="dep"\nversion="1"' >poetry.lock
+            echo '{{"dependencies": {{"dep": "*"}}}}' >package.json; echo 'import d from "dep/x"' >x.js; echo integrity 1 >yarn.lock
+            echo '{{"packages": {{"node_modules/dep": {{"version": "1"}}}}}}' >package-lock.json; git add .; {COMMIT} -m dep
+            cd node_modules; echo '{{"version": "1"}}' >dep/package.json; touch .yarn-integrity .package-lock.json"#
+        ));
+        let unmatched = |file| format!("the check ran with packages that do not match {file}");
+        for (script, expected) in [
+            ("echo >requirements.txt", "its code uses dep"),
+            ("echo {} >package.json", "its code uses dep"),
+            ("echo {} >package.json; rm requirements.txt x.*", ""),
+            ("sed -i s/1/2/ poetry.lock", "the check ran without the new dependency dep==2"),
+            ("sed -i s/1/2/ package-lock.json", &unmatched("package-lock.json")),
+            ("sed -i s/1/2/ yarn.lock", &unmatched("yarn.lock")),
+            (
+                "sed -i s/1/2/ yarn.lock package-lock.json node_modules/dep/* node_modules/.yarn*",
+                "",
+            ),
+            (
+                "mkdir patches; echo +++ b/node_modules/dep/x >patches/dep.patch",
+                &unmatched("patches/dep.patch"),
+            ),
+            ("mv lib/index.ts lib/new.ts", "the check used a stale lib/dist"),
+            ("touch work; mkdir empty; find node_modules -type f -delete", ""),
+        ] {
+            let check = "touch lib/dist/new.js; cat lib/dist/index.js node_modules/dep/x && ! test -d empty";
+            assert_eq!(
+                repo.agent("t", &["--check", check], script).split(',').next(),
+                Some(expected),
+                "{script}"
+            );
+            assert_eq!(repo.show("t")["status"], "completed", "{script}");
+        }
+    });
+}
+
+#[test]
+fn uv_add_installs_for_an_agent_with_the_network() {
+    in_repo(|repo| {
+        python_project(repo, ".venv", PTH);
+        repo.sh(r#"printf '#!/bin/sh\necho $1 $UV_NO_SYNC >>~/seen' >.venv/bin/uv; chmod +x .venv/bin/uv"#);
+        repo.agent("t", &["--network"], "uv run x; uv add x");
+        assert_eq!(repo.bench.lines("seen"), ["run 1", "add"]);
     });
 }

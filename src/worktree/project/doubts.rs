@@ -3,11 +3,15 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 use std::time::SystemTime;
+
+use regex_lite::Regex;
 
 use super::listing::{Listing, below};
 use super::paths::{CODE, paths_in};
 use super::{Project, cargo, files, node, python};
+use crate::agents::regex;
 use crate::worktree::git::Git;
 use crate::worktree::remove::walk;
 use crate::worktree::review::is_test;
@@ -29,6 +33,9 @@ const CONFIGS: [&str; 8] = [
 /// These say how an extension module is built.
 const RECIPES: [&str; 5] =
     ["Cargo.toml", "CMakeLists.txt", "meson.build", "binding.gyp", "setup.py"];
+/// A last command that succeeds whatever its input is.
+static PIPE: LazyLock<Regex> =
+    LazyLock::new(|| regex(r#"[^|]\| *(tail|head|tee|cat)\b[^|&;)`"'\n]*$"#));
 
 /// Files that were built from sources of the repository.
 #[derive(Debug)]
@@ -93,7 +100,10 @@ impl Project {
     /// What makes the result of `check` doubtful, now that it has run.
     pub(in crate::worktree) fn doubts(&self, watch: &Watch, check: &str) -> Vec<String> {
         let stale = watch.builds.iter().find_map(|build| {
-            let source = self.newer_source(watch, build)?.display();
+            let source = self
+                .newer_source(watch, build)
+                .or_else(|| self.deleted_source(watch, build))?
+                .display();
             let output = if build.output.is_absolute() {
                 files::name(&build.output).as_ref()
             } else {
@@ -108,6 +118,12 @@ impl Project {
             listed(python::missing(self).into_iter().chain(node::missing(self, &watch.tree)));
         let missing = missing.map(|names| {
             format!("the check ran without the new dependency {names}, which --setup can install")
+        });
+        let missing = missing.or_else(|| {
+            let file = node::unapplied(self, &watch.tree)?.display();
+            Some(format!(
+                "the check ran with packages that do not match {file}, which --setup can install"
+            ))
         });
         let linked = node::foreign_package(self, &watch.tree)
             .map(|name| format!("node_modules imports {name} from your checkout"));
@@ -136,6 +152,36 @@ impl Project {
             // The time of a deletion is that of its directory.
             let changed_at = own.ancestors().find_map(|path| path.metadata().ok()?.modified().ok());
             changed_at >= Some(built_at) && files::text(&own) != files::text(&users)
+        })
+    }
+
+    /// A deleted source whose old output the check has read. Most compilers leave such files when they rebuild.
+    fn deleted_source<'a>(&'a self, watch: &Watch, build: &'a Build) -> Option<&'a PathBuf> {
+        let mut read = Vec::new();
+        walk(&self.tree.join(&build.output), &mut |path, found| {
+            if found.is_file()
+                && found.atime() != 0
+                && found.modified().is_ok_and(|at| at < watch.since)
+            {
+                read.extend(
+                    path.strip_prefix(self.tree.join(&build.output))
+                        .ok()
+                        .map(|path| path.with_extension("")),
+                );
+            }
+        });
+        let remaining = || {
+            below(&watch.tree.tracked, &build.package).filter(|source| build.is_built_from(source))
+        };
+        let is_source_of =
+            |source: &Path, output: &Path| source.with_extension("").ends_with(output);
+        let mut deleted = below(&self.checkout.tracked, &build.package)
+            .filter(|source| build.is_built_from(source) && !watch.tree.tracked.contains(*source));
+        deleted.find(|source| {
+            read.iter().any(|output| {
+                is_source_of(source, output)
+                    && !remaining().any(|other| is_source_of(other, output))
+            })
         })
     }
 
@@ -198,7 +244,17 @@ impl Project {
         let link =
             link.map(|link| format!("the link {} leads to code in your checkout", link.display()));
         let paths = named.into_iter().chain(link);
-        foreign.into_iter().chain(venv).chain(paths.map(|doubt| (doubt, "use a relative path")))
+        let pipe = PIPE.captures(check).filter(|_| !check.contains("pipefail")).map(|found| {
+            (
+                format!("the check ends in `| {}`, which hides a failure", &found[1]),
+                "remove the pipe",
+            )
+        });
+        foreign
+            .into_iter()
+            .chain(pipe)
+            .chain(venv)
+            .chain(paths.map(|doubt| (doubt, "use a relative path")))
     }
 
     /// What the submitter of a task with these commands should know.

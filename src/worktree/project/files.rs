@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, symlink};
 use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::UNIX_EPOCH;
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::Project;
 use crate::process::disk::found;
@@ -32,6 +32,15 @@ pub(super) fn has_extension(path: &Path, extensions: &[&str]) -> bool {
 pub(super) fn text(path: &Path) -> String {
     let is_file = path.metadata().is_ok_and(|file| file.is_file() && file.len() <= MAX_TEXT_BYTES);
     is_file.then(|| fs::read_to_string(path).ok()).flatten().unwrap_or_default()
+}
+
+pub(super) fn modified(path: &Path) -> Option<SystemTime> {
+    path.metadata().ok()?.modified().ok()
+}
+
+/// Whether there is a regular file at or below a path.
+pub(super) fn has_file(path: &Path) -> bool {
+    !path.is_symlink() && (path.is_file() || children(path).iter().any(|child| has_file(child)))
 }
 
 pub(super) fn json(path: &Path) -> serde_json::Value {

@@ -24,6 +24,7 @@ pub(super) use files::{mark_unread, normalized};
 pub(crate) use variables::Role;
 
 use super::Result;
+use super::disposable::REPORTS;
 use super::git::Git;
 use super::tree::{ENVIRONMENT, Tree};
 use crate::domain::agent_options::Access;
@@ -164,6 +165,25 @@ impl Project {
         lists.iter().flat_map(|list| list(&self.checkout)).chain(locks).collect()
     }
 
+    /// The places of the builds and the test reports that an agent may write. `copied` has the tree's generated files.
+    fn rebuilt(&self, copied: &[PathBuf]) -> Vec<PathBuf> {
+        let checkout = &self.checkout;
+        let has_build = |manifest: &&PathBuf| {
+            files::json(&checkout.root.join(manifest))["scripts"]["build"].is_string()
+        };
+        let mut places = node::generated(checkout);
+        places.extend(
+            checkout
+                .named("package.json")
+                .filter(has_build)
+                .map(|file| file.with_file_name("dist")),
+        );
+        places.extend(copied.iter().filter(|path| python::is_built(path)).cloned());
+        places
+            .extend(REPORTS.iter().chain(&["build/lib"]).map(|name| self.subdirectory.join(name)));
+        places
+    }
+
     /// The task's directory in the checkout.
     fn here(&self) -> PathBuf {
         self.checkout.root.join(&self.subdirectory).components().collect()
@@ -230,9 +250,7 @@ impl Tree {
             }
         }
         if is_agent {
-            let built = paths.iter().filter(|path| python::is_built(path)).cloned();
-            self.record.built =
-                built.chain(node::generated(&project.checkout)).map(Into::into).collect();
+            self.record.built = project.rebuilt(&paths).into_iter().map(Into::into).collect();
         }
         // The base may not ignore what the checkout does.
         let listing =
@@ -247,6 +265,7 @@ impl Tree {
 
     /// Adds the dependencies that the tree lacks, also after `git clean`. `setup` is a command that has yet to run.
     pub(crate) fn provide(&mut self, project: &mut Project, setup: Option<&str>) -> Result<()> {
+        node::remove_emptied(project)?;
         let layers =
             project.pythons.iter().filter_map(|env| env.layer.strip_prefix(&self.path).ok());
         let mut new: Vec<PathBuf> =

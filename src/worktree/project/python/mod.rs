@@ -3,6 +3,7 @@
 mod installs;
 mod layer;
 mod requirements;
+mod undeclared;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -13,16 +14,19 @@ use base64::engine::general_purpose::URL_SAFE;
 use sha2::{Digest, Sha256};
 
 pub(super) use installs::foreign_packages;
-pub(super) use requirements::{has_stale_entry_points, missing, undeclared};
+pub(super) use requirements::{has_stale_entry_points, missing};
+pub(super) use undeclared::undeclared;
 
 use super::doubts::Build;
 use super::listing::{Listing, below};
 use super::paths::paths_in;
 use super::variables::{Changes, Role};
 use super::{Project, files};
+use crate::domain::describe::quoted;
 use crate::process::fnv::fnv;
 
 const CONFIG: &str = "pyvenv.cfg";
+const WRAPPERS: &str = "wrappers";
 const MANIFESTS: [&str; 2] = ["pyproject.toml", "setup.py"];
 /// Prints the interpreter, its version and its package directories.
 const DESCRIBE: &str = "import site, sys; print(sys.executable, '%d.%d.%d' % sys.version_info[:3], \
@@ -229,8 +233,28 @@ pub(super) fn provide(project: &Project, new: &[PathBuf], setup: &str) -> io::Re
             format!("enter_layer({{{layers}}})\nredirect({roots}, [{untracked}])\nrun_next()");
         let hook = format!("{}\n\n{calls}\n", include_str!("sitecustomize.py"));
         files::write(&project.protected("python/sitecustomize.py"), hook, 0o644)?;
+        wrap_uv(project)?;
     }
     Ok(())
+}
+
+/// `UV_NO_SYNC` is meant for `uv run`, but would also keep `uv add` from installing.
+fn wrap_uv(project: &Project) -> io::Result<()> {
+    let may_install = project.needs.has_network || !project.needs.is_sandboxed;
+    let is_needed = may_install && project.variable("UV_NO_SYNC").is_none();
+    let Some(uv) = project.users_program("uv".as_ref()).filter(|_| is_needed) else {
+        return Ok(());
+    };
+    let [uv, own] = [uv, project.protected(WRAPPERS)].map(|path| quoted(&path.to_string_lossy()));
+    // The wrapper leaves `PATH`, since a shim of pyenv would find it there again.
+    let script = format!(
+        r#"#!/bin/sh
+case " $* " in *' run '*) ;; *) unset UV_NO_SYNC; esac
+case $PATH in *{own}:*) PATH=${{PATH%%{own}:*}}${{PATH#*{own}:}}; esac
+exec {uv} "$@"
+"#
+    );
+    files::write(&project.protected(WRAPPERS).join("uv"), script, 0o755)
 }
 
 /// A path as a string of Python.
@@ -279,6 +303,9 @@ pub(super) fn set_variables(
     };
     if project.pythons.iter().any(is_of_uv) && !must_install() {
         changes.set("UV_NO_SYNC", "1");
+        if role == Role::Task {
+            changes.prepend("PATH", project.protected(WRAPPERS));
+        }
     }
 }
 

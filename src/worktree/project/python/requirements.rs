@@ -1,16 +1,15 @@
 //! What a Python project says that it needs, and whether that is installed.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use regex_lite::Regex;
 use toml::{Table, Value};
 
-use crate::worktree::project::listing::Listing;
 use crate::worktree::project::{Project, files};
 
 /// The name at the beginning of a requirement, in the form that installers compare.
-fn name_of(requirement: &str) -> String {
+pub(super) fn name_of(requirement: &str) -> String {
     let name =
         requirement.trim().split(|c: char| !c.is_ascii_alphanumeric() && !"-_.".contains(c)).next();
     name.unwrap_or_default().to_lowercase().replace(['_', '.'], "-")
@@ -55,12 +54,12 @@ pub(super) fn project_name(package: &Path) -> Option<String> {
     })
 }
 
-fn is_manifest(file: &Path) -> bool {
+pub(super) fn is_manifest(file: &Path) -> bool {
     ["pyproject.toml", "setup.py", "setup.cfg"].contains(&files::name(file))
         || files::has_extension(file, &["txt"]) && file.to_string_lossy().contains("requirements")
 }
 
-fn requirements(file: &Path) -> Vec<String> {
+pub(super) fn requirements(file: &Path) -> Vec<String> {
     let text = files::text(file);
     let list = text.split_once("install_requires").map_or("", |(_, rest)| rest);
     let mut found: Vec<String> = match files::name(file) {
@@ -100,12 +99,25 @@ fn requirements(file: &Path) -> Vec<String> {
     found
 }
 
+/// The dependencies in a lock file, as `name==version`.
+fn pins(file: &Path) -> BTreeSet<String> {
+    let lock = manifest(file);
+    let packages = select(&lock, "package").into_iter().filter_map(Value::as_array).flatten();
+    let pin = |package: &Value| {
+        Some(format!("{}=={}", package.get("name")?.as_str()?, package.get("version")?.as_str()?))
+    };
+    packages
+        .filter(|package| select(package, "source.editable").is_empty())
+        .filter_map(pin)
+        .collect()
+}
+
 fn numbers(version: &str) -> Vec<u64> {
     version.trim().split('.').map_while(|part| part.parse().ok()).collect()
 }
 
 /// Whether an environment has the package, in a version that no bound clearly excludes.
-fn is_installed(project: &Project, requirement: &str) -> bool {
+pub(super) fn is_installed(project: &Project, requirement: &str) -> bool {
     let name = name_of(requirement);
     let fits = |version: &str| {
         requirement.split(',').all(|bound| {
@@ -143,6 +155,17 @@ pub(in crate::worktree::project) fn missing(project: &Project) -> BTreeSet<Strin
             new.into_iter().filter(|new| !old.contains(new) && !is_installed(project, new)),
         );
     }
+    for file in
+        ["uv.lock", "poetry.lock", "pdm.lock"].iter().flat_map(|name| project.checkout.named(name))
+    {
+        let [old, new] = [&project.checkout.root, &project.tree].map(|root| pins(&root.join(file)));
+        // A lock file also has packages and versions for other platforms.
+        let is_outdated = |name: &str| {
+            is_installed(project, name)
+                && !new.iter().any(|pin| name_of(pin) == name && is_installed(project, pin))
+        };
+        missing.extend(new.difference(&old).filter(|pin| is_outdated(&name_of(pin))).cloned());
+    }
     // A command may have created an environment of its own.
     let own =
         super::Environment::venv(project, &project.tree.join(&project.subdirectory).join(".venv"));
@@ -153,54 +176,6 @@ pub(in crate::worktree::project) fn missing(project: &Project) -> BTreeSet<Strin
         });
     }
     missing
-}
-
-/// The packages that are new in a layer and that `code` imports, although neither the user's environment nor a manifest has them.
-pub(in crate::worktree::project) fn undeclared(
-    project: &Project,
-    tree: &Listing,
-    code: &str,
-    is_new: &dyn Fn(&Path) -> bool,
-) -> BTreeSet<String> {
-    let statements = code.lines().filter_map(|line| line.trim().split_once(' '));
-    let lists = statements.filter_map(|(keyword, rest)| match keyword {
-        "import" => Some(rest),
-        "from" => rest.split(' ').next(),
-        _ => None,
-    });
-    let imported: BTreeSet<&str> = lists
-        .flat_map(|list| list.split(','))
-        .filter_map(|name| name.trim().split([' ', '.']).next())
-        .collect();
-    let provides_import = |metadata: &Path| {
-        let record = files::text(&metadata.join("RECORD"));
-        record
-            .lines()
-            .filter_map(|line| line.split(['/', '.']).next())
-            .any(|module| !module.is_empty() && imported.contains(module))
-    };
-    let is_declared = |name: &str| {
-        let is_list = |file: &&PathBuf| {
-            is_manifest(file)
-                || file.ends_with("Pipfile")
-                || files::has_extension(file, &["lock", "in", "yml"])
-        };
-        let mut texts =
-            tree.tracked.iter().filter(is_list).map(|file| files::text(&tree.root.join(file)));
-        texts.any(|text| text.split(['"', '\'', ' ', '\n']).any(|word| name_of(word) == name))
-    };
-    let mut names = BTreeSet::new();
-    for env in &project.pythons {
-        let users = env.sites.iter().flat_map(|site| files::children(site));
-        let users: BTreeSet<String> =
-            users.filter_map(|entry| Some(distribution_of(&entry)?.0)).collect();
-        let own = files::children(&env.own_site())
-            .into_iter()
-            .filter(|entry| is_new(entry) && provides_import(entry));
-        let own = own.filter_map(|entry| Some(distribution_of(&entry)?.0));
-        names.extend(own.filter(|name| !users.contains(name) && !is_declared(name)));
-    }
-    names
 }
 
 /// Whether the tree is locked or built differently from the checkout. Only a sync shows whether uv can still install it.

@@ -1,11 +1,15 @@
 //! npm, pnpm and Yarn: a copy of the installed packages, whose workspace links lead into the tree.
 
+mod requirements;
+
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use regex_lite::{Captures, Regex};
 use serde_json::Value;
+
+pub(super) use requirements::{edited, missing, unapplied, undeclared};
 
 use super::doubts::Build;
 use super::listing::Listing;
@@ -14,8 +18,8 @@ use super::{Project, files};
 use crate::process::disk::found;
 use crate::worktree::remove::delete_all;
 
-pub(super) const MODULES: &str = "node_modules";
-pub(super) const MANIFEST: &str = "package.json";
+const MODULES: &str = "node_modules";
+const MANIFEST: &str = "package.json";
 const INSTALLED: [&str; 8] = [
     MODULES,
     ".pnp.cjs",
@@ -27,8 +31,7 @@ const INSTALLED: [&str; 8] = [
     ".yarn/unplugged",
 ];
 const PNPM_STATE: &str = "node_modules/.modules.yaml";
-pub(super) const SOURCES: &[&str] =
-    &["js", "jsx", "mjs", "cjs", "ts", "tsx", "mts", "cts", "vue", "svelte"];
+const SOURCES: &[&str] = &["js", "jsx", "mjs", "cjs", "ts", "tsx", "mts", "cts", "vue", "svelte"];
 
 fn is_installed(path: &Path) -> bool {
     INSTALLED.iter().any(|name| path.ends_with(name))
@@ -53,6 +56,18 @@ pub(super) fn installed(project: &Project) -> impl Iterator<Item = PathBuf> {
         .filter(|path| project.tree.join(files::parent(path)).is_dir())
         .flat_map(parts)
         .filter(|path| is_installed(path))
+}
+
+/// `npm ci` empties `node_modules` before it fails without the network. This makes room for a new copy.
+pub(super) fn remove_emptied(project: &Project) -> io::Result<()> {
+    let of_npm = project
+        .provided
+        .iter()
+        .filter(|path| project.checkout.root.join(path).join(".package-lock.json").exists());
+    let copies = of_npm
+        .map(|path| project.tree.join(path))
+        .filter(|path| path.canonicalize().is_ok_and(|real| real == *path));
+    copies.filter(|path| !files::has_file(path)).try_for_each(|path| delete_all(&path))
 }
 
 pub(super) fn provide(project: &Project, new: &[PathBuf]) -> io::Result<()> {
@@ -155,6 +170,11 @@ pub(super) fn set_variables(project: &Project, role: Role, changes: &mut Changes
     if project.checkout.named("nx.json").next().is_some() {
         changes.set("NX_CACHE_DIRECTORY", project.data("nx/cache"));
         changes.set("NX_WORKSPACE_DATA_DIRECTORY", project.data("nx/workspace"));
+        if project.is_sandboxed(role) {
+            // Both need Unix sockets, and Nx hangs without them.
+            changes.set("NX_DAEMON", "false");
+            changes.set("NX_ISOLATE_PLUGINS", "false");
+        }
     }
     // npm warns of settings that only pnpm knows.
     if pnpm_states(project).next().is_some()
@@ -254,39 +274,6 @@ fn resolve(root: &Path, package: &Path, name: &str) -> Option<PathBuf> {
     package
         .ancestors()
         .find_map(|outer| root.join(outer).join(MODULES).join(name).canonicalize().ok())
-}
-
-/// The dependencies that the tree asks for in another version than the checkout, and that nobody has installed.
-pub(super) fn missing(project: &Project, tree: &Listing) -> Vec<String> {
-    let mut missing = Vec::new();
-    for manifest in tree.named(MANIFEST) {
-        let package = files::parent(manifest);
-        let [old, new] =
-            [&project.checkout.root, &tree.root].map(|root| files::json(&root.join(manifest)));
-        for (name, wanted) in
-            dependencies(&new).filter(|new| dependencies(&old).all(|old| old != *new))
-        {
-            let version = |root: &Path| {
-                Some(
-                    files::json(&resolve(root, package, name)?.join(MANIFEST))["version"]
-                        .to_string(),
-                )
-            };
-            let is_installed = match version(&tree.root) {
-                Some(found) => {
-                    wanted.contains(found.trim_matches('"'))
-                        || dependencies(&old).all(|(other, _)| other != name)
-                        || Some(found) != version(&project.checkout.root)
-                }
-                None => package.ancestors().any(|outer| {
-                    files::text(&tree.root.join(outer).join(".pnp.cjs"))
-                        .contains(&format!("[\"{name}\","))
-                }),
-            };
-            missing.extend((!is_installed).then(|| format!("{name}@{wanted}")));
-        }
-    }
-    missing
 }
 
 /// A workspace package that the tree would import from the checkout, since a command has linked `node_modules`.
