@@ -14,7 +14,9 @@ use crate::store::Run;
 use crate::store::ops::{
     ForgetTree, StoreWorktree, needed_bases, store_id, stored_diff, worktrees_of, worktrees_on_disk,
 };
-use crate::worktree::{OriginError, Tree, WorktreeError, committed_diff, find_origin, live_diff};
+use crate::worktree::{
+    OriginError, Record, Tree, WorktreeError, committed_diff, find_origin, live_diff,
+};
 
 /// How long `clean` waits for a worker that is checking a tree.
 const LOCK_PATIENCE: Duration = Duration::from_secs(5);
@@ -147,11 +149,8 @@ impl Queue {
             (PathBuf::from(&worktree.path), worktree.task_id.clone(), self.read(store_id()).await?);
         let remove = move || {
             // Others can write to a shared store. Only the record on this host shows that the path is a tree of ours.
-            let tree = if path.with_extension("json").exists() {
-                Tree::lock(&path, LOCK_PATIENCE)?
-            } else {
-                None
-            };
+            let tree =
+                if Record::file(&path).exists() { Tree::lock(&path, LOCK_PATIENCE)? } else { None };
             let is_ours =
                 |tree: &Tree| tree.record.store_id == store_id && tree.record.task_id == task_id;
             let Some(mut tree) = tree.filter(is_ours) else { return Ok(None) };

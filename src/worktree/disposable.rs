@@ -35,6 +35,7 @@ const CACHES: &[&str] = &[
     ".zig-cache",
     "__pycache__",
     "dist-newstyle",
+    "dist/.gitignore",
     "node_modules",
 ];
 /// Test runners write these.
@@ -87,7 +88,7 @@ pub(super) fn is_generated(path: &Path) -> bool {
         ".so",
     ];
     let text = path.to_string_lossy();
-    let is_packaged = [".whl", ".tar.gz", "/.gitignore"].iter().any(|end| text.ends_with(end));
+    let is_packaged = [".whl", ".tar.gz"].iter().any(|end| text.ends_with(end));
     ENDS.iter().any(|end| text.ends_with(end))
         || is_packaged && path.with_file_name("").ends_with("dist")
         || ["cover", "test-re", "build/"]

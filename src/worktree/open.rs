@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 
 use super::git::TIMEOUT;
-use super::tree::{Record, Stage, Tree, Trees, take_lock};
+use super::tree::{RECORD, Record, Stage, Tree, Trees, take_lock};
 use super::{Result, WorktreeError};
 use crate::domain::run::Attempt;
 use crate::domain::worktree::{Origin, Worktree};
@@ -63,6 +63,7 @@ impl Trees {
         if tree.record.task_id == task_id && tree.record.attempt > attempt {
             return Err(WorktreeError::Failed("a later attempt has the worktree".into()));
         }
+        found(fs::rename(Record::file(&tree.path), tree.path.with_extension(RECORD)))?;
         let is_detached = tree.record.committed.is_some();
         if tree.is_ready() && is_detached {
             // The user may have worked in a kept tree.

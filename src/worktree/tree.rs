@@ -16,7 +16,9 @@ use crate::domain::worktree::{DiffStat, TreeState, Worktree};
 use crate::process::disk::{self, DirectoryLock, found};
 use crate::process::fnv::fnv;
 
-const RECORD: &str = "json";
+pub(super) const RECORD: &str = "record";
+/// Earlier releases use this extension. In a tree, `node .` loads `TREE.json` instead of the project, and succeeds.
+const OLD_RECORD: &str = "json";
 const LOCK: &str = "lock";
 /// The file with the fingerprints of untracked files that existed before the task began.
 pub(super) const BASELINE: &str = "files";
@@ -54,7 +56,8 @@ impl Trees {
     pub(crate) fn records(&self) -> Vec<(PathBuf, Record)> {
         let files =
             fs::read_dir(&self.directory).into_iter().flatten().flatten().map(|entry| entry.path());
-        let trees = files.filter(|file| file.extension().is_some_and(|end| end == RECORD));
+        let trees = files
+            .filter(|file| file.extension().is_some_and(|end| end == RECORD || end == OLD_RECORD));
         trees
             .map(|file| file.with_extension(""))
             .filter_map(|path| Some((Record::read(&path).ok()??, path)))
@@ -139,8 +142,14 @@ pub(super) struct Kept {
 }
 
 impl Record {
+    /// The old name stays until the next attempt, since the processes of this one may be of an earlier release.
+    pub(crate) fn file(path: &Path) -> PathBuf {
+        let [new, old] = [RECORD, OLD_RECORD].map(|extension| path.with_extension(extension));
+        if old.exists() && !new.exists() { old } else { new }
+    }
+
     pub(super) fn read(path: &Path) -> Result<Option<Record>> {
-        let file = path.with_extension(RECORD);
+        let file = Record::file(path);
         let damaged =
             |error| WorktreeError::Failed(format!("{} is damaged: {error}", file.display()));
         found(fs::read(&file))?
@@ -216,7 +225,7 @@ impl Tree {
         let draft = self.path.with_extension("new");
         disk::write(&draft, &serde_json::to_vec(&self.record).map_err(io::Error::from)?)?
             .sync_all()?;
-        fs::rename(draft, self.path.with_extension(RECORD))?;
+        fs::rename(draft, Record::file(&self.path))?;
         Ok(File::open(self.path.parent().unwrap_or(&self.path))?.sync_all()?)
     }
 
@@ -274,7 +283,7 @@ impl Tree {
     /// Deletes the record of a removed tree. Call it when the store knows of the removal.
     pub(crate) fn forget_if_removed(self) {
         if self.record.stage == Stage::Removing && self.record.kept.is_none() {
-            for extension in [BASELINE, RECORD, LOCK] {
+            for extension in [BASELINE, RECORD, OLD_RECORD, LOCK] {
                 // A record that stays is found again by the next sweep.
                 let _ = fs::remove_file(self.path.with_extension(extension));
             }

@@ -444,3 +444,22 @@ fn uv_add_installs_for_an_agent_with_the_network() {
         assert_eq!(repo.bench.lines("seen"), ["run 1", "add"]);
     });
 }
+
+#[test]
+fn node_finds_no_json_beside_a_tree_also_after_an_upgrade() {
+    in_repo(|repo| {
+        let attention =
+            repo.agent("t", &["--check", "test ! -e $PWD.json"], "touch x kept.log; pwd >~/tree");
+        assert_eq!(attention, "");
+        repo.sh("mv $(cat ~/tree).record $(cat ~/tree).json");
+        repo.run(&["reply", "t", "cp kept.log y"]);
+        repo.work();
+        assert_eq!(
+            (repo.attention("t"), repo.changes("leasehold/t")),
+            ("".into(), "A x A y".into())
+        );
+        repo.sh("mv $(cat ~/tree).record $(cat ~/tree).json");
+        repo.run(&["clean", "--worktrees"]);
+        repo.assert_tidy();
+    });
+}

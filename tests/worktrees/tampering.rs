@@ -80,7 +80,7 @@ fn a_tree_that_became_a_link_to_the_checkout_is_not_followed() {
 #[test]
 fn a_task_whose_record_is_damaged_fails_and_keeps_its_work() {
     in_repo(|repo| {
-        for damage in ["echo x >$PWD.json", "rm $PWD.json"] {
+        for damage in ["echo x >$PWD.record", "rm $PWD.record"] {
             let id = repo.add("t", &[], &format!("touch x; {damage}"));
             repo.work();
             repo.run(&["clean", "--worktrees"]);
