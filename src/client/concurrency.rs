@@ -10,9 +10,6 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn concurrency(&self, worker_id: &str) -> Result<Option<usize>, Error> {
-        if !self.is_complete() {
-            return Ok(None);
-        }
         let report = self.read(list_reports()).await?.into_iter().find(|(id, _)| id == worker_id);
         Ok(report.and_then(|(_, report)| usize::try_from(report.concurrency?).ok()))
     }
@@ -22,9 +19,6 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn concurrency_override(&self, worker_id: &str) -> Result<Option<usize>, Error> {
-        if !self.is_complete() {
-            return Ok(None);
-        }
         let wanted = self.read(glance(worker_id.to_owned())).await?.wanted_concurrency;
         Ok(wanted.and_then(|wanted| usize::try_from(wanted).ok()))
     }

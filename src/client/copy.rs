@@ -25,10 +25,7 @@ impl Queue {
     }
 
     pub(super) async fn settings_of(&self, task: &Run) -> Result<Option<StoredSettings>, Error> {
-        match self.is_complete() {
-            true => Ok(self.read(find_settings(task.id.clone())).await?),
-            false => Ok(None),
-        }
+        self.read(find_settings(task.id.clone())).await
     }
 }
 

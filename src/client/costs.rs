@@ -11,9 +11,6 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn costs(&self) -> Result<Vec<AttemptCost>, Error> {
-        if !self.is_complete() {
-            return Ok(Vec::new());
-        }
         let mut costs = self.read(list_removed_costs()).await?;
         costs.extend(self.read(list_costs()).await?);
         costs.extend(self.read(list_partial_costs()).await?);

@@ -70,10 +70,8 @@ impl Queue {
         if id.contains('\0') {
             return Ok(graph);
         }
-        if self.is_complete() {
-            self.explore(&mut graph, Side::Dependencies).await?;
-            self.explore(&mut graph, Side::Dependents).await?;
-        }
+        self.explore(&mut graph, Side::Dependencies).await?;
+        self.explore(&mut graph, Side::Dependents).await?;
         graph.spread();
         self.describe_nodes(&mut graph.nodes).await?;
         Ok(graph)

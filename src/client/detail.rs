@@ -117,12 +117,9 @@ impl Queue {
     /// [`Error::NotFound`] when there is no such task.
     pub async fn detail(&self, id: &str) -> Result<TaskDetail, Error> {
         let task = self.task(id).await?;
-        let (mut stored, mut after, mut notification) = (None, Vec::new(), None);
-        if self.is_complete() {
-            stored = self.read(find_settings(id.to_owned())).await?;
-            after = self.read(dependencies_of(id.to_owned())).await?;
-            notification = self.read(notification_of(id.to_owned())).await?;
-        }
+        let stored = self.read(find_settings(id.to_owned())).await?;
+        let after = self.read(dependencies_of(id.to_owned())).await?;
+        let notification = self.read(notification_of(id.to_owned())).await?;
         let settings = match &stored {
             Some(stored) => stored.settings.clone().ok(),
             None => Some(TaskSettings::default()),
@@ -176,7 +173,7 @@ impl Queue {
         let submitters = self.submitters(ids.clone()).await?;
         let starts = self.read(starts_of(ids)).await?;
         let mut reports = HashMap::new();
-        if self.is_complete() && tasks.iter().any(|task| task.leased_by.is_some()) {
+        if tasks.iter().any(|task| task.leased_by.is_some()) {
             reports.extend(self.read(list_reports()).await?);
         }
         let summary = |task: &Run| TaskSummary {

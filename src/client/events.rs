@@ -24,9 +24,6 @@ impl Queue {
     /// # Errors
     /// [`Error::Cursor`] if events after `after` were removed, so that some would be missed.
     pub async fn events(&self, after: Option<EventId>, limit: u32) -> Result<Vec<Event>, Error> {
-        if !self.is_complete() {
-            return Ok(Vec::new());
-        }
         Ok(self.read(list_events(after, limit)).await??)
     }
 
@@ -35,9 +32,6 @@ impl Queue {
     /// # Errors
     /// As [`Queue::events`].
     pub async fn latest_events(&self, count: u32) -> Result<Vec<Event>, Error> {
-        if !self.is_complete() {
-            return Ok(Vec::new());
-        }
         self.events(self.read(event_before(count)).await?, count).await
     }
 
@@ -46,7 +40,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn newest_event(&self) -> Result<Option<EventId>, Error> {
-        if self.is_complete() { self.read(newest_event()).await } else { Ok(None) }
+        self.read(newest_event()).await
     }
 
     /// Follows all events after one that was seen.

@@ -8,9 +8,7 @@ use crate::environment::Environment;
 use super::{NewTask, Queue};
 use crate::domain::capability::{SNAPSHOTS, are_permitted};
 use crate::domain::claim_plan::required_tokens;
-use crate::domain::gpus;
 use crate::domain::limit::{Limit, used};
-use crate::domain::payload;
 use crate::domain::programs::Programs;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret::masked;
@@ -18,6 +16,7 @@ use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::{Finding, Key, SeenLimit, SeenWorker, Surroundings, View, explain};
 use crate::domain::workflow::{self, BegunStep, Progress};
+use crate::domain::{gpus, payload};
 use crate::error::Error;
 use crate::process::machine_lock::LockState;
 use crate::store::ops::{
@@ -64,7 +63,7 @@ impl Queue {
             keys: queued().filter_map(|task| task.concurrency_key.clone()).collect(),
             workflows: workflows.map(|task| task.id.clone()).collect(),
             places: queued().filter_map(place).collect(),
-            is_complete: self.is_complete(),
+            ..SeeCircumstances::default()
         };
         let circumstances = self.read(query).await?;
         let mut around = self.surroundings(&circumstances);
@@ -104,7 +103,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn progress(&self, task: &Run) -> Result<Option<Progress>, Error> {
-        if task.action_kind != WORKFLOW || !self.is_complete() {
+        if task.action_kind != WORKFLOW {
             return Ok(None);
         }
         let rows = self.read(list_steps(task.id.clone())).await?;
@@ -119,7 +118,6 @@ impl Queue {
         let submit = self.shared.checked(task.into())?;
         let (spec, settings, after) = (submit.spec, submit.settings, submit.after);
         if let Some(key) = &spec.idempotency_key
-            && self.is_complete()
             && let Some((hash, existing)) = self.read(find_key(key.as_str().into())).await?
         {
             let stdin = submit.stdin.as_deref();
@@ -132,7 +130,6 @@ impl Queue {
         }
         let query = SeeCircumstances {
             keys: spec.concurrency_key.iter().cloned().collect(),
-            is_complete: self.is_complete(),
             ..SeeCircumstances::default()
         };
         let circumstances = self.read(query).await?;

@@ -75,10 +75,7 @@ impl Queue {
         if word.is_empty() || word.contains('\0') {
             return Err(missing);
         }
-        let named = match self.is_complete() {
-            true => self.read(called(word.to_owned(), preference())).await?,
-            false => None,
-        };
+        let named = self.read(called(word.to_owned(), preference())).await?;
         let named = match named {
             Some(Called::Batch(batch)) => return Ok(Named::Batch(batch)),
             Some(Called::Task(id)) => Some(id),
@@ -151,9 +148,6 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     #[doc(hidden)]
     pub async fn newest_names(&self, limit: u32) -> Result<Vec<String>, Error> {
-        if !self.is_complete() {
-            return Ok(Vec::new());
-        }
         let tasks = self.read(newest_tasks(None, limit)).await?;
         let names = self.read(names_of(tasks.into_iter().map(|task| task.id).collect())).await?;
         let batches = self.batches(None, SUGGESTED_BATCHES).await?;

@@ -15,7 +15,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn gpus(&self) -> Result<BTreeMap<String, WorkerGpus>, Error> {
-        if self.is_complete() { self.read(list_gpus()).await } else { Ok(BTreeMap::new()) }
+        self.read(list_gpus()).await
     }
 
     /// Counts the queued tasks that need more GPUs than any live worker has, by the number that they need.
@@ -27,9 +27,6 @@ impl Queue {
         let tokens = workers.iter().flat_map(|worker| &worker.capabilities);
         let most = tokens.filter_map(|token| gpus::of_token(token)).max().unwrap_or(0);
         let mut counts = BTreeMap::new();
-        if !self.is_complete() {
-            return Ok(counts);
-        }
         for class in self.read(ready_classes(String::new())).await?.rows {
             let needs = class.task(String::new(), None).required_capabilities;
             let needed = gpus::needed(needs.as_deref());

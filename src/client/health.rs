@@ -52,7 +52,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn check_events(&self) -> Result<Option<HeldBack>, Error> {
-        if self.is_complete() { self.read(ops::check_feed()).await } else { Ok(None) }
+        self.read(ops::check_feed()).await
     }
 
     /// Reads the clock that leases are measured by, in Unix seconds: the server's on PostgreSQL, this host's on SQLite.

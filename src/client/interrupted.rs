@@ -28,7 +28,7 @@ impl Queue {
         let is_leased =
             |task: &&Run| task.state() == Some(Status::Running) && task.leased_by.is_some();
         let mut tasks: Vec<&Run> = tasks.into_iter().filter(is_leased).collect();
-        if tasks.is_empty() || !self.is_complete() {
+        if tasks.is_empty() {
             return Ok(HashSet::new());
         }
         let presence = self.presence();

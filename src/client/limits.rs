@@ -12,7 +12,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn limits(&self) -> Result<Vec<(Limit, usize)>, Error> {
-        if self.is_complete() { self.read(list_limits()).await } else { Ok(Vec::new()) }
+        self.read(list_limits()).await
     }
 
     /// Sets how many tasks may use a limit at once, on all workers together. `None` means any number. Running tasks go on.
@@ -101,12 +101,8 @@ impl Queue {
             let rule = "name at most 8";
             return Err(InvalidArgument { what: "a task", given, rule }.into());
         }
-        let unknown = match self.is_complete() {
-            true => {
-                self.read(missing_limit(names.iter().map(|&name| name.into()).collect())).await?
-            }
-            false => names.first().map(|&name| name.into()),
-        };
+        let unknown =
+            self.read(missing_limit(names.iter().map(|&name| name.into()).collect())).await?;
         let Some(name) = unknown else { return Ok(()) };
         let known = self.limits().await?;
         Err(missing(&name, nearest(&name, known.iter().map(|(limit, _)| limit.name.as_str()))))

@@ -322,7 +322,7 @@ impl Queue {
     pub(super) fn search(&self, text: &str) -> Option<Search> {
         let can_match = !text.contains('\0') && text.chars().count() <= MAX_SEARCH;
         let id_prefix = (text.len() >= MIN_PREFIX).then(|| text.to_owned());
-        (can_match && self.is_complete()).then(|| Search { text: text.to_owned(), id_prefix })
+        can_match.then(|| Search { text: text.to_owned(), id_prefix })
     }
 }
 

@@ -19,9 +19,6 @@ impl Queue {
         status: Option<DispatchStatus>,
         limit: u32,
     ) -> Result<Vec<Notification>, Error> {
-        if !self.is_complete() {
-            return Ok(Vec::new());
-        }
         self.read(list_notifications(status, limit)).await
     }
 
@@ -31,7 +28,7 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn find_notification(&self, id: &str) -> Result<Option<Notification>, Error> {
         // No stored id contains NUL, and PostgreSQL rejects a query that does.
-        if id.contains('\0') || !self.is_complete() {
+        if id.contains('\0') {
             return Ok(None);
         }
         if let Some(found) = self.read(find_notification(id.to_owned())).await? {

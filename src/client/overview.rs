@@ -177,7 +177,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn worker_builds(&self) -> Result<HashMap<String, Build>, Error> {
-        if self.is_complete() { self.read(list_builds()).await } else { Ok(HashMap::new()) }
+        self.read(list_builds()).await
     }
 
     /// The workers that live, as far as the store and the locks of this machine tell.
@@ -185,9 +185,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn live_workers(&self) -> Result<Vec<SeenWorker>, Error> {
-        let is_complete = self.is_complete();
-        let seen =
-            self.read(SeeCircumstances { is_complete, ..SeeCircumstances::default() }).await?;
+        let seen = self.read(SeeCircumstances::default()).await?;
         let around = self.surroundings(&seen);
         let mut workers = around.workers.clone();
         workers.retain(|worker| worker.is_live(&around));
@@ -221,10 +219,6 @@ impl Queue {
         &self,
         is_wanted: fn(&Run) -> bool,
     ) -> Result<Vec<(usize, Run)>, Error> {
-        // A store of lionagi lacks the index of the classes.
-        if !self.is_complete() {
-            return self.each(Status::Queued).await;
-        }
         let mut firsts = Vec::new();
         let classes = self.read(ready_classes(String::new())).await?.rows;
         for class in classes {

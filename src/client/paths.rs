@@ -93,7 +93,7 @@ impl Queue {
     #[doc(hidden)]
     pub async fn tasks_lacking_paths(&self) -> Result<BTreeMap<String, usize>, Error> {
         let (workers, mut counts) = (self.live_workers().await?, BTreeMap::new());
-        let mut next = (self.is_complete() && !workers.is_empty()).then(String::new);
+        let mut next = (!workers.is_empty()).then(String::new);
         while let Some(after) = next {
             let page = self.read(ready_classes(after)).await?;
             next = page.next;

@@ -65,6 +65,6 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn pauses(&self) -> Result<Vec<Pause>, Error> {
-        if self.is_complete() { self.read(list_pauses()).await } else { Ok(Vec::new()) }
+        self.read(list_pauses()).await
     }
 }

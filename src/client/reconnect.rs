@@ -73,9 +73,8 @@ impl Reconnecting {
 
     async fn open(&mut self) -> Result<Queue, Error> {
         let file = file_id(&self.shared.url);
-        // An open connection would keep reading a file that was removed or replaced, as by a restored backup. A store of
-        // lionagi gets our tables with the first write through this project.
-        let queue = match self.queue.take().filter(|old| self.file == file && old.is_complete()) {
+        // An open connection would keep reading a file that was removed or replaced, as by a restored backup.
+        let queue = match self.queue.take().filter(|_| self.file == file) {
             Some(queue) => queue,
             None => {
                 let shared = Arc::clone(&self.shared);

@@ -21,11 +21,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn agent_result(&self, id: &str) -> Result<AgentResult, Error> {
-        if self.is_complete() {
-            self.read(agent_result(id.to_owned())).await
-        } else {
-            Ok(AgentResult::default())
-        }
+        self.read(agent_result(id.to_owned())).await
     }
 
     /// Builds a follow-up for the session of a task, with the task's name and options. Erased values come from `new` or

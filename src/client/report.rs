@@ -119,9 +119,7 @@ impl Queue {
             name: limit.name,
         }));
         report.missed_runs = self.missed_runs(since).await?;
-        if self.is_complete() {
-            report.cost = ReportCost::from(&self.read(spent_since(since)).await?);
-        }
+        report.cost = ReportCost::from(&self.read(spent_since(since)).await?);
         Ok(report.with_headline())
     }
 
@@ -224,8 +222,7 @@ impl Queue {
     ) -> Result<(), Error> {
         let ids: Vec<String> = ended.iter().map(|(_, task)| task.id.clone()).collect();
         // Masking may shorten an answer, and must see the whole of a secret at the cut.
-        let mut facts =
-            self.read(task_facts(ids.clone(), 2 * MAX_ANSWER_CHARS, self.is_complete())).await?;
+        let mut facts = self.read(task_facts(ids.clone(), 2 * MAX_ANSWER_CHARS)).await?;
         let worktrees = self.worktrees(ids).await?;
         for (list, task) in ended {
             let mut facts = facts.remove(&task.id).unwrap_or_default();

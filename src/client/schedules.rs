@@ -190,7 +190,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn schedules(&self) -> Result<Vec<Schedule>, Error> {
-        if self.is_complete() { self.read(list_schedules()).await } else { Ok(Vec::new()) }
+        self.read(list_schedules()).await
     }
 
     /// Lists the scheduled times that got no task since a time in Unix seconds, with one entry for each schedule and cause.

@@ -229,7 +229,7 @@ impl Queue {
                 }
                 Err(error) => error,
             };
-            if !(missing.is_not_found() && word.contains(['*', '?', '[']) && self.is_complete()) {
+            if !(missing.is_not_found() && word.contains(['*', '?', '['])) {
                 return Err(missing);
             }
             let pattern: Vec<char> = word.chars().collect();

@@ -47,7 +47,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn attempts(&self, id: &str) -> Result<Vec<EndedAttempt>, Error> {
-        if id.contains('\0') || !self.is_complete() {
+        if id.contains('\0') {
             return Ok(Vec::new());
         }
         self.read(list_attempts(id.to_owned())).await
@@ -58,7 +58,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn steps(&self, id: &str) -> Result<Vec<StepRow>, Error> {
-        if id.contains('\0') || !self.is_complete() {
+        if id.contains('\0') {
             return Ok(Vec::new());
         }
         self.read(list_steps(id.to_owned())).await
@@ -69,9 +69,6 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn names(&self, ids: &[String]) -> Result<HashMap<String, String>, Error> {
-        if !self.is_complete() {
-            return Ok(HashMap::new());
-        }
         self.read(names_of(ids.to_vec())).await
     }
 
@@ -83,9 +80,6 @@ impl Queue {
         &self,
         ids: &[String],
     ) -> Result<HashMap<String, AgentResult>, Error> {
-        if !self.is_complete() {
-            return Ok(HashMap::new());
-        }
         self.read(agent_results(ids.to_vec())).await
     }
 

@@ -39,11 +39,8 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn workers(&self) -> Result<Vec<WorkerInfo>, Error> {
-        let (mut reports, mut builds) = (HashMap::new(), HashMap::new());
-        if self.is_complete() {
-            reports.extend(self.read(list_reports()).await?);
-            builds = self.read(list_builds()).await?;
-        }
+        let mut reports: HashMap<_, _> = self.read(list_reports()).await?.into_iter().collect();
+        let mut builds = self.read(list_builds()).await?;
         let mut gpus = self.gpus().await?;
         let info = |worker: Worker| {
             let version = builds.remove(&worker.worker_id).map(|build| build.version);

@@ -56,8 +56,7 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn worktrees(&self, ids: Vec<String>) -> Result<HashMap<String, Worktree>, Error> {
-        let found =
-            if self.is_complete() { self.read(worktrees_of(ids)).await? } else { Vec::new() };
+        let found = self.read(worktrees_of(ids)).await?;
         Ok(found.into_iter().map(|tree| (tree.task_id.clone(), tree)).collect())
     }
 
@@ -124,7 +123,7 @@ impl Queue {
     }
 
     async fn worktrees_on_disk(&self) -> Result<Vec<Worktree>, Error> {
-        if self.is_complete() { self.read(worktrees_on_disk()).await } else { Ok(Vec::new()) }
+        self.read(worktrees_on_disk()).await
     }
 
     /// Deletes the worktrees of the selected tasks that have ended, with their ignored files and submodules. Other changes are committed
@@ -193,9 +192,6 @@ impl Queue {
         &self,
         ids: Vec<String>,
     ) -> Result<HashMap<String, LeftOutReason>, Error> {
-        if !self.is_complete() {
-            return Ok(HashMap::new());
-        }
         let bases = self
             .read(needed_bases(ids.clone()))
             .await?

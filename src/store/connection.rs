@@ -20,10 +20,11 @@ use guarded::Guarded;
 pub use settings::Mode;
 
 use self::open::blame_full_disk;
-use super::compat::format1;
+use super::compat::stand_ins;
 use super::engine::{
     AnyConn, Evidence, LONGEST_WAIT, Operation, Query, TxError, Work, is_idle, lock_keys, write_tx,
 };
+use super::erased::with_stand_ins;
 use super::error::{
     StoreError, is_connection_lost, is_read_only_session, is_transaction_victim, is_unnamed,
 };
@@ -44,7 +45,7 @@ pub type TestHook = Arc<dyn Fn(&'static str, Option<&str>) + Send + Sync>;
 pub struct Store {
     url: StoreUrl,
     mode: Mode,
-    /// The state of the store when it was opened.
+    /// The state of the store when it was opened, until a reader finds it migrated.
     verdict: Verdict,
     /// Empty after a panic or a lost transaction. The next use connects again.
     conn: Option<Guarded>,
@@ -207,16 +208,8 @@ impl Store {
     fn read_with(&mut self, name: &'static str, query: &mut Work<'_>) -> Result<(), StoreError> {
         let result = match self.read_once(query)? {
             Err(error) if is_connection_lost(&error) => self.read_once(query)?,
-            result => result,
-        };
-        // Many queries need no views, and none does once another process has converted the store.
-        let result = match result {
-            Err(_) if self.verdict == Verdict::Format1 => {
-                match format1::read(open::connect(&self.url, self.mode)?, query) {
-                    Err(error) => self.read_once(query)?.map_err(|_| error),
-                    read => read,
-                }
-            }
+            // Another process may have migrated the store during the query.
+            Err(_) if self.verdict != Verdict::Ready => self.read_once(query)?,
             result => result,
         };
         result.map_err(|error| {
@@ -227,7 +220,14 @@ impl Store {
 
     fn read_once(&mut self, query: &mut Work<'_>) -> Result<QueryResult<()>, StoreError> {
         let mut conn = self.take_connection()?;
-        let result = query(&mut conn.conn);
+        let stand_ins = match self.verdict {
+            Verdict::Ready => Ok(None),
+            _ => stand_ins::find(&mut conn.conn, !self.is_complete()),
+        };
+        if let Ok(None) = stand_ins {
+            self.verdict = Verdict::Ready;
+        }
+        let result = stand_ins.and_then(|all| with_stand_ins(all, || query(&mut conn.conn)));
         if !matches!(&result, Err(error) if is_connection_lost(error)) {
             self.conn = Some(conn);
         }

@@ -11,7 +11,7 @@ use diesel::dsl::sql;
 use diesel::result::{Error as DieselError, QueryResult};
 use diesel::sql_types::Integer;
 
-use super::erased::RunQueryDsl;
+use super::erased::{RunQueryDsl, with_stand_ins};
 use super::error::StoreError;
 use super::ops::{Made, PlainChange, Submit};
 
@@ -228,7 +228,8 @@ pub(crate) fn swap_cache_size(conn: &mut AnyConn, size: i32) -> QueryResult<i32>
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(_) => Ok(size),
         AnyConn::Sqlite(c) => {
-            let before = sql::<Integer>("PRAGMA cache_size").get_result(c)?;
+            let before =
+                with_stand_ins(None, || sql::<Integer>("PRAGMA cache_size").get_result(c))?;
             c.batch_execute(&format!("PRAGMA cache_size = {size}")).map(|()| before)
         }
     }

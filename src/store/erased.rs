@@ -3,6 +3,8 @@
 //! Each statement has a type of its own. Diesel would compile its code for preparing, binding and caching again for each of them,
 //! and for each engine.
 
+use std::cell::RefCell;
+
 use diesel::backend::Backend;
 use diesel::connection::LoadConnection;
 use diesel::deserialize::FromStaticSqlRow;
@@ -22,7 +24,7 @@ pub(crate) trait RunQueryDsl<C: LoadConnection>: diesel::RunQueryDsl<C> {
     where
         Self: QueryFragment<C::Backend>,
     {
-        conn.execute_returning_count(&Erased(&self))
+        with_stand_ins(None, || conn.execute_returning_count(&Erased(&self)))
     }
 
     /// Returns all rows.
@@ -73,12 +75,49 @@ where
     Ok(rows)
 }
 
+/// What [replaces](super::compat::stand_ins) the tables of an unmigrated store.
+pub(crate) struct StandIns {
+    /// The body of a `WITH` clause.
+    pub tables: String,
+    /// Whether our indexes and functions are missing too, as in a store of lionagi.
+    pub is_bare: bool,
+}
+
+thread_local! {
+    // Queries get a plain connection of Diesel, which has no room for this.
+    static STAND_INS: RefCell<Option<StandIns>> = const { RefCell::new(None) };
+}
+
+/// Runs `work`, whose statements see these stand-ins. A `PRAGMA` needs `None`, since it cannot be a subquery.
+pub(super) fn with_stand_ins<T>(stand_ins: Option<StandIns>, work: impl FnOnce() -> T) -> T {
+    struct Restore(Option<StandIns>);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            STAND_INS.set(self.0.take());
+        }
+    }
+    let _restore = Restore(STAND_INS.replace(stand_ins));
+    work()
+}
+
+/// Whether the current query reads a store without our indexes and functions.
+pub(super) fn is_bare() -> bool {
+    STAND_INS.with_borrow(|stand_ins| stand_ins.as_ref().is_some_and(|all| all.is_bare))
+}
+
 /// Any statement.
 struct Erased<'a, DB>(&'a dyn QueryFragment<DB>);
 
 impl<DB: Backend> QueryFragment<DB> for Erased<'_, DB> {
-    fn walk_ast<'b>(&'b self, out: AstPass<'_, 'b, DB>) -> QueryResult<()> {
-        self.0.walk_ast(out)
+    fn walk_ast<'b>(&'b self, mut out: AstPass<'_, 'b, DB>) -> QueryResult<()> {
+        STAND_INS.with_borrow(|stand_ins| {
+            let Some(StandIns { tables, .. }) = stand_ins else { return self.0.walk_ast(out) };
+            // The statement may have a `WITH` of its own. Both engines keep the order of a lone subquery.
+            out.push_sql(&format!("WITH {tables} SELECT * FROM ("));
+            self.0.walk_ast(out.reborrow())?;
+            out.push_sql(") AS statement");
+            Ok(())
+        })
     }
 
     // `Kept` overrides this.

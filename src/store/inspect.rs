@@ -3,14 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use diesel::dsl::sql;
-use diesel::query_builder::QueryFragment;
 use diesel::sql_types::Text;
-use diesel::sqlite::Sqlite;
 
 use super::engine::AnyConn;
 use super::migrations;
 use super::prelude::*;
-use super::schema::{dispatch_outbox, schedule_runs, schema_meta, status_transitions, workers};
+use super::schema::{TABLES, schema_meta};
 
 /// The newest version of lionagi's schema that this program knows.
 pub(crate) const SCHEMA_VERSION: u32 = 4;
@@ -22,56 +20,19 @@ const OUTBOX: &str = "dispatch_outbox";
 
 /// The tables that leasehold shares with lionagi, and their columns.
 fn shared_tables() -> [(&'static str, Vec<String>); 4] {
-    [
-        ("schedule_runs", names(&schedule_runs::all_columns)),
-        ("status_transitions", names(&status_transitions::all_columns)),
-        ("workers", names(&workers::all_columns)),
-        (OUTBOX, names(&dispatch_outbox::all_columns)),
-    ]
+    ["schedule_runs", "status_transitions", "workers", OUTBOX].map(|table| (table, declared(table)))
 }
 
-/// The names of columns. Diesel offers them only as SQL: `` `workers`.`worker_id`, `workers`.`leased_run_id` ``.
-fn names(columns: &impl QueryFragment<Sqlite>) -> Vec<String> {
-    let sql = diesel::debug_query::<Sqlite, _>(columns).to_string();
-    sql.split('`').skip(3).step_by(4).map(str::to_owned).collect()
+fn declared(table: &str) -> Vec<String> {
+    let found = TABLES.iter().filter(|(name, _)| *name == table);
+    found.flat_map(|(_, columns)| *columns).map(|(name, _)| (*name).to_owned()).collect()
 }
 
-/// The tables that the migrations create. In a new store none of them may exist.
-const OUR_TABLES: [&str; 33] = [
-    "schedules",
-    "invocations",
-    "schedule_runs",
-    "status_transitions",
-    "workers",
-    "schema_meta",
-    "leasehold_meta",
-    "leasehold_tasks",
-    "leasehold_attempts",
-    "leasehold_keys",
-    "leasehold_pauses",
-    "leasehold_workers",
-    "leasehold_steps",
-    "dispatch_outbox",
-    "leasehold_events",
-    "leasehold_event_transitions",
-    "leasehold_transition_keys",
-    "leasehold_dispatch_keys",
-    "leasehold_limits",
-    "leasehold_dependencies",
-    "leasehold_schedules",
-    "leasehold_outputs",
-    "leasehold_output_chunks",
-    "leasehold_agent_runs",
-    "leasehold_conversations",
-    "leasehold_replies",
-    "leasehold_lineage",
-    "leasehold_removed_costs",
-    "leasehold_worktrees",
-    "leasehold_batches",
-    "leasehold_batch_tasks",
-    "leasehold_missed_runs",
-    migrations::APPLIED,
-];
+/// Whether the migrations create this table. In a new store none of them may exist.
+fn is_ours(table: &str) -> bool {
+    ["schedules", "invocations", migrations::APPLIED].contains(&table)
+        || !declared(table).is_empty()
+}
 
 /// A table of every release. Without it, Diesel's table lists only the migrations of a host.
 const META: &str = "leasehold_meta";
@@ -104,7 +65,7 @@ pub(crate) enum Verdict {
     Behind,
     /// The store needs migrations, but readers can do without them.
     Readable,
-    /// The store comes from release c796925. Writers convert it, and readers use views.
+    /// The store comes from release c796925. Writers convert it, and readers use stand-ins.
     Format1,
     /// The store cannot be converted now, since release c796925 is still using it.
     InUse(String),
@@ -118,7 +79,11 @@ impl Inspection {
     pub(crate) fn read(conn: &mut AnyConn) -> QueryResult<Inspection> {
         let mut inspection =
             Inspection { is_shared: !matches!(conn, AnyConn::Sqlite(_)), ..Inspection::default() };
-        for (table, column) in columns(conn)? {
+        let shared = shared_tables().map(|(table, _)| table);
+        let own =
+            ["schema_meta", META, FORMAT_1_TABLE, migrations::APPLIED, migrations::DIESEL_TABLE];
+        let decisive = [shared.as_slice(), &own].concat();
+        for (table, column) in columns(conn, &decisive)? {
             inspection.tables.entry(table).or_default().insert(column);
         }
         let meta = inspection.tables.get("schema_meta");
@@ -147,7 +112,7 @@ impl Inspection {
         let Some(meta) = &self.meta else {
             // The file of a Diesel host is meant to be shared. Any other file was probably named by mistake.
             let is_shared = self.is_shared || self.tables.contains_key(migrations::DIESEL_TABLE);
-            let is_conflict = |table: &&String| !is_shared || OUR_TABLES.contains(&table.as_str());
+            let is_conflict = |table: &&String| !is_shared || is_ours(table);
             return match self.tables.keys().find(is_conflict) {
                 Some(table) => {
                     let why = format!("it has a table {table:?}, but no table schema_meta");
@@ -211,13 +176,10 @@ fn check_meta(meta: &BTreeMap<String, String>) -> Option<Verdict> {
 
 /// Lists tables, each with each of its columns. Without a store these are all tables, otherwise only the decisive ones: each one
 /// takes time.
-fn columns(conn: &mut AnyConn) -> QueryResult<Vec<(String, String)>> {
-    let shared = shared_tables().map(|(table, _)| table);
-    let own = ["schema_meta", META, FORMAT_1_TABLE, migrations::APPLIED, migrations::DIESEL_TABLE];
-    let decisive = [shared.as_slice(), &own].concat();
+pub(super) fn columns(conn: &mut AnyConn, decisive: &[&str]) -> QueryResult<Vec<(String, String)>> {
     #[cfg(feature = "postgres")]
     if let AnyConn::Postgres(_) = conn {
-        let found = columns_on_postgres(conn, &decisive)?;
+        let found = columns_on_postgres(conn, decisive)?;
         if found.iter().any(|(table, _)| table == "schema_meta") {
             return Ok(found);
         }
@@ -337,7 +299,7 @@ mod tests {
             Verdict::Foreign("workers has no column leased_run_id".into())
         );
         let mut inspection = lionagi_store();
-        let columns = names(&dispatch_outbox::all_columns).into_iter().skip(1).collect();
+        let columns = declared(OUTBOX).into_iter().skip(1).collect();
         inspection.tables.insert(OUTBOX.into(), columns);
         assert_eq!(
             inspection.verdict(),

@@ -3,7 +3,7 @@
 use diesel::connection::SimpleConnection;
 use diesel::dsl::sql;
 use diesel::migration::{Migration, MigrationSource};
-use diesel::sql_types::{Bool, Text};
+use diesel::sql_types::Text;
 use diesel_migrations::{EmbeddedMigrations, embed_migrations};
 
 use super::engine::AnyConn;
@@ -19,18 +19,8 @@ pub(crate) const APPLIED: &str = "leasehold_migrations";
 pub(crate) const DIESEL_TABLE: &str = "__diesel_schema_migrations";
 /// The migration that makes the tables of ADR-0071. A store of lionagi has them.
 pub(crate) const CONTRACT: &str = "20261217000001";
-/// The last migration that all queries rely on. Readers do not migrate, so a query of a later table asks [`has`] first.
+/// The last migration whose indexes and functions the queries rely on.
 pub(crate) const READABLE: &str = "20261224000006";
-/// The migration for the results of coding agents.
-pub(crate) const AGENTS: &str = "20261225000007";
-/// The migration for the versions of workers.
-pub(crate) const VERSIONS: &str = "20261225000008";
-/// The migration for git worktrees.
-pub(crate) const WORKTREES: &str = "20261226000011";
-/// The migration for the GPUs of workers.
-pub(crate) const GPUS: &str = "20261226000015";
-/// The migration for the submitters of tasks and batches.
-pub(crate) const SUBMITTERS: &str = "20261226000016";
 
 /// The versions of all migrations, oldest first. Both engines have the same ones.
 pub(crate) fn known() -> Vec<String> {
@@ -45,26 +35,6 @@ pub(crate) fn known() -> Vec<String> {
 /// The versions that [`APPLIED`] or [`DIESEL_TABLE`] lists.
 pub(crate) fn listed_in(conn: &mut AnyConn, table: &str) -> QueryResult<Vec<String>> {
     sql::<Text>(&format!("SELECT version FROM {table}")).load(conn)
-}
-
-/// Whether the store has had this migration.
-pub(crate) fn has(conn: &mut AnyConn, version: &str) -> QueryResult<bool> {
-    let table = if has_table(conn, APPLIED)? { APPLIED } else { DIESEL_TABLE };
-    Ok(listed_in(conn, table)?.iter().any(|applied| applied == version))
-}
-
-/// Whether the store has this table. Unlike [`has`], this also works on a store of lionagi.
-pub(crate) fn has_table(conn: &mut AnyConn, table: &str) -> QueryResult<bool> {
-    let exists = match conn {
-        #[cfg(feature = "postgres")]
-        AnyConn::Postgres(_) => {
-            format!("SELECT to_regclass(quote_ident(current_schema()) || '.{table}') IS NOT NULL")
-        }
-        AnyConn::Sqlite(_) => {
-            format!("SELECT count(*) > 0 FROM sqlite_schema WHERE name = '{table}'")
-        }
-    };
-    sql::<Bool>(&exists).get_result(conn)
 }
 
 /// Creates [`APPLIED`].

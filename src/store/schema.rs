@@ -1,6 +1,17 @@
 //! The tables of both engines, written by hand. A test compares them with the migrations.
 
-diesel::table! {
+/// Declares the tables for Diesel, and lists them in `TABLES`.
+macro_rules! tables {
+    ($($table:ident $key:tt { $($column:ident -> $type:ident $(<$inner:ident>)?,)* })*) => {
+        $(diesel::table!($table $key { $($column -> $type $(<$inner>)?,)* });)*
+
+        /// The name of each table, with the name and the type of each column.
+        pub(super) const TABLES: &[(&str, &[(&str, &str)])] =
+            &[$((stringify!($table), &[$((stringify!($column), [$(stringify!($inner),)? stringify!($type)][0])),*])),*];
+    };
+}
+
+tables! {
     schedule_runs (id) {
         id -> Text,
         schedule_id -> Nullable<Text>,
@@ -30,9 +41,7 @@ diesel::table! {
         library_ref -> Nullable<Text>,
         library_content_hash -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     status_transitions (id) {
         id -> Text,
         entity_type -> Text,
@@ -47,9 +56,7 @@ diesel::table! {
         created_at -> Double,
         metadata -> Nullable<Json>,
     }
-}
 
-diesel::table! {
     workers (worker_id) {
         worker_id -> Text,
         advertised_capabilities -> Json,
@@ -57,23 +64,17 @@ diesel::table! {
         last_heartbeat_at -> Double,
         leased_run_id -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     schema_meta (key) {
         key -> Text,
         value -> Text,
     }
-}
 
-diesel::table! {
     leasehold_meta (key) {
         key -> Text,
         value -> Text,
     }
-}
 
-diesel::table! {
     leasehold_tasks (task_id) {
         task_id -> Text,
         settings -> Nullable<Json>,
@@ -94,9 +95,7 @@ diesel::table! {
         not_after -> Nullable<Double>,
         submitter -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     leasehold_attempts (task_id, attempt) {
         task_id -> Text,
         attempt -> Integer,
@@ -114,18 +113,14 @@ diesel::table! {
         output_tokens -> Nullable<BigInt>,
         cost_usd -> Nullable<Double>,
     }
-}
 
-diesel::table! {
     leasehold_keys (key) {
         key -> Text,
         payload_hash -> Text,
         task_id -> Text,
         created_at -> Double,
     }
-}
 
-diesel::table! {
     leasehold_pauses (scope, value) {
         scope -> Text,
         value -> Text,
@@ -134,9 +129,7 @@ diesel::table! {
         actor -> Text,
         reason -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     leasehold_workers (worker_id) {
         worker_id -> Text,
         kinds -> Nullable<Json>,
@@ -152,9 +145,7 @@ diesel::table! {
         committed_at -> Nullable<BigInt>,
         gpus -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     leasehold_steps (task_id, step) {
         task_id -> Text,
         step -> Integer,
@@ -166,9 +157,7 @@ diesel::table! {
         exit_code -> Nullable<Integer>,
         problem -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     dispatch_outbox (id) {
         id -> Text,
         kind -> Text,
@@ -188,9 +177,7 @@ diesel::table! {
         expires_at -> Nullable<Double>,
         updated_at -> Nullable<Double>,
     }
-}
 
-diesel::table! {
     leasehold_events (number) {
         number -> BigInt,
         stamp -> BigInt,
@@ -199,9 +186,7 @@ diesel::table! {
         status -> Nullable<Text>,
         transition_id -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     leasehold_event_transitions (transition_id) {
         transition_id -> Text,
         previous_status -> Nullable<Text>,
@@ -211,9 +196,7 @@ diesel::table! {
         actor -> Nullable<Text>,
         created_at -> Double,
     }
-}
 
-diesel::table! {
     leasehold_transition_keys (task_id, key) {
         task_id -> Text,
         key -> Text,
@@ -224,9 +207,7 @@ diesel::table! {
         status -> Text,
         created_at -> Double,
     }
-}
 
-diesel::table! {
     leasehold_dispatch_keys (dispatch_id, key) {
         dispatch_id -> Text,
         key -> Text,
@@ -236,27 +217,21 @@ diesel::table! {
         status -> Text,
         created_at -> Double,
     }
-}
 
-diesel::table! {
     leasehold_limits (name) {
         name -> Text,
         slots -> Nullable<Integer>,
         closed_until -> Nullable<Double>,
         reason -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     leasehold_dependencies (task_id, after_id) {
         task_id -> Text,
         after_id -> Text,
         must_complete -> Integer,
         ended_as -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     leasehold_schedules (name) {
         name -> Text,
         cron -> Text,
@@ -274,9 +249,7 @@ diesel::table! {
         last_task_id -> Nullable<Text>,
         note -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     leasehold_outputs (task_id, attempt) {
         task_id -> Text,
         attempt -> Integer,
@@ -286,9 +259,7 @@ diesel::table! {
         stdout_end -> Nullable<BigInt>,
         stderr_end -> Nullable<BigInt>,
     }
-}
 
-diesel::table! {
     leasehold_output_chunks (task_id, attempt, written) {
         task_id -> Text,
         attempt -> Integer,
@@ -301,9 +272,7 @@ diesel::table! {
         last_line -> Binary,
         pieces -> Binary,
     }
-}
 
-diesel::table! {
     leasehold_agent_runs (task_id, attempt) {
         task_id -> Text,
         attempt -> Integer,
@@ -315,9 +284,7 @@ diesel::table! {
         check_output -> Nullable<Text>,
         is_cut_short -> Integer,
     }
-}
 
-diesel::table! {
     leasehold_conversations (id) {
         id -> Text,
         session -> Text,
@@ -327,25 +294,19 @@ diesel::table! {
         output_tokens -> BigInt,
         cost_usd -> Double,
     }
-}
 
-diesel::table! {
     leasehold_replies (task_id) {
         task_id -> Text,
         conversation -> Text,
     }
-}
 
-diesel::table! {
     leasehold_lineage (task_id) {
         task_id -> Text,
         parent_id -> Nullable<Text>,
         created_at -> Double,
         ended_as -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     leasehold_removed_costs (task_id, number) {
         task_id -> Text,
         number -> Integer,
@@ -356,9 +317,7 @@ diesel::table! {
         output_tokens -> Nullable<BigInt>,
         cost_usd -> Nullable<Double>,
     }
-}
 
-diesel::table! {
     leasehold_worktrees (task_id) {
         task_id -> Text,
         attempt -> Integer,
@@ -381,9 +340,7 @@ diesel::table! {
         updated_at -> Double,
         diff -> Nullable<Json>,
     }
-}
 
-diesel::table! {
     leasehold_missed_runs (schedule, last_at) {
         schedule -> Text,
         last_at -> Double,
@@ -392,9 +349,7 @@ diesel::table! {
         zone -> Text,
         reason -> Text,
     }
-}
 
-diesel::table! {
     leasehold_batches (id) {
         id -> Text,
         name -> Text,
@@ -412,9 +367,7 @@ diesel::table! {
         ended_as -> Nullable<Text>,
         submitter -> Nullable<Text>,
     }
-}
 
-diesel::table! {
     leasehold_batch_tasks (batch_id, number) {
         batch_id -> Text,
         number -> Integer,

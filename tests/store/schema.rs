@@ -13,7 +13,7 @@ fn declared() -> Vec<Column> {
     let text = include_str!("../../src/store/schema.rs");
     let mut columns = Vec::new();
     let mut table = String::new();
-    for line in text.lines().map(str::trim) {
+    for line in text.lines().skip_while(|line| *line != "tables! {").map(str::trim) {
         if let Some((name, _)) = line.split_once(" (").filter(|_| line.ends_with('{')) {
             table = name.to_owned();
         } else if let Some((name, kind)) = line.split_once(" -> ") {

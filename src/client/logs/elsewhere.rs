@@ -116,10 +116,7 @@ impl Logs {
     }
 
     async fn stored_tail(&self) -> Result<Vec<LogEntry>, Error> {
-        let stored = match self.queue.is_complete() {
-            true => self.queue.read(stored_output(self.task.id.clone(), self.attempt)).await?,
-            false => None,
-        };
+        let stored = self.queue.read(stored_output(self.task.id.clone(), self.attempt)).await?;
         let Some(StoredOutput { host, stdout, stderr }) = stored else {
             return Ok(vec![LogEntry::Note(LogNote::Missing)]);
         };

@@ -6,7 +6,7 @@ pub(crate) use super::in_use::obstacle;
 use crate::domain::json;
 use crate::domain::settings::TaskSettings;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Work};
+use crate::store::engine::AnyConn;
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_tasks;
 
@@ -63,18 +63,19 @@ fn move_variables(conn: &mut AnyConn) -> QueryResult<()> {
     }
 }
 
-/// Runs a query on an unconverted store, through temporary views. They end with `conn`, so they cannot block the conversion.
-pub(crate) fn read(mut conn: AnyConn, query: &mut Work<'_>) -> QueryResult<()> {
-    let (begin, store, end) = match conn {
-        // Never committed, since a pooler would pass the views on to other clients. A view binds its tables when it is created.
-        #[cfg(feature = "postgres")]
-        AnyConn::Postgres(_) => {
-            ("BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE", "", "ROLLBACK")
-        }
-        AnyConn::Sqlite(_) => ("PRAGMA temp_store = MEMORY", "main.", ""),
-    };
-    let views = include_str!("views.sql").replace("{store}", store);
-    conn.batch_execute(begin)?;
-    let result = conn.batch_execute(&views).and_then(|()| query(&mut conn));
-    conn.batch_execute(end).and(result)
-}
+/// The tables that had other names: today's name, and that of format 1.
+pub(super) const TABLES: [(&str, &str); 2] =
+    [("leasehold_tasks", "leasehold_runs"), ("leasehold_workers", "leasehold_adapters")];
+
+/// Today's columns in our own tables of format 1: the name, the old column, and the expression that reads it.
+pub(super) const COLUMNS: [(&str, &str, &str); 5] = [
+    ("task_id", "run_id", "run_id"),
+    ("attempt", "epoch", "epoch"),
+    ("transition_id", "fact_id", "fact_id"),
+    ("ended_by", "ended_by", "replace(ended_by, 'fence', 'lost_lease')"),
+    (
+        "variables",
+        "settings",
+        r#"CASE WHEN CAST(settings AS TEXT) LIKE '%"env"%' THEN settings -> 'env' END"#,
+    ),
+];

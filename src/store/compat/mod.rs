@@ -2,6 +2,7 @@
 
 pub(super) mod format1;
 mod in_use;
+pub(super) mod stand_ins;
 
 use std::ops::Deref;
 

@@ -3,7 +3,7 @@
 use super::change::{Made, PlainChange};
 use super::conversations::Conversation;
 use super::limits::close;
-use super::lineage::not_retried;
+use super::lineage::NOT_RETRIED;
 use super::outcomes::Finish;
 use super::output_chunks::LastOutput;
 use super::tasks::{AttemptCost, list_attempts, lost_leases};
@@ -15,7 +15,6 @@ use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
 use crate::store::fragments::Condition;
-use crate::store::migrations::{AGENTS, has};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_agent_runs, leasehold_tasks, schedule_runs};
 
@@ -126,9 +125,6 @@ pub fn agent_result(task_id: String) -> impl Query<Output = AgentResult> {
             Some(Cost { input_tokens, output_tokens, usd: attempt.cost_usd, is_of_session: false })
         });
         let mut result = AgentResult { cost: costs.reduce(Cost::plus), ..AgentResult::default() };
-        if !has(conn, AGENTS)? {
-            return Ok(result);
-        }
         let runs = dsl::leasehold_agent_runs.filter(dsl::task_id.eq(&task_id));
         let runs: Vec<AgentRun> = runs.order(dsl::attempt.asc()).load(conn)?;
         // An attempt on a host that died has no row.
@@ -151,9 +147,6 @@ pub fn agent_result(task_id: String) -> impl Query<Output = AgentResult> {
 pub fn list_partial_costs() -> impl Query<Output = Vec<AttemptCost>> {
     query("read which costs are incomplete", move |conn| {
         use leasehold_agent_runs::dsl;
-        if !has(conn, AGENTS)? {
-            return Ok(Vec::new());
-        }
         let rows: Vec<(f64, Option<String>, Option<String>)> = dsl::leasehold_agent_runs
             .left_join(leasehold_tasks::table.on(leasehold_tasks::task_id.eq(dsl::task_id)))
             .left_join(schedule_runs::table.on(schedule_runs::id.eq(dsl::task_id)))
@@ -200,7 +193,7 @@ pub(crate) fn unanswered() -> impl Query<Output = Vec<String>> {
             .select(dsl::id)
             .filter(Condition("status = 'failed' AND status NOT IN ('queued', 'running')"))
             .filter(dsl::status_reason_code.eq_any(codes))
-            .filter(Condition(not_retried(conn)?))
+            .filter(Condition(NOT_RETRIED))
             .load(conn)
     })
 }

@@ -4,6 +4,7 @@ use diesel::dsl::sql;
 use diesel::sql_types::Text;
 
 use crate::store::engine::{AnyConn, Query, query};
+use crate::store::erased::with_stand_ins;
 use crate::store::inspect::Inspection;
 use crate::store::migrations;
 use crate::store::prelude::*;
@@ -38,7 +39,8 @@ pub fn check_engine() -> impl Query<Output = EngineFacts> {
         AnyConn::Postgres(c) => postgres::settings(c),
         AnyConn::Sqlite(c) => {
             let version: String = sql::<Text>("SELECT sqlite_version()").get_result(c)?;
-            let journal_mode = sql::<Text>("PRAGMA journal_mode").get_result(c)?;
+            let journal_mode =
+                with_stand_ins(None, || sql::<Text>("PRAGMA journal_mode").get_result(c))?;
             Ok(EngineFacts::Sqlite { is_sound: is_sound_sqlite(&version), version, journal_mode })
         }
     })
@@ -77,7 +79,8 @@ pub fn check_integrity() -> impl Query<Output = Vec<String>> {
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(_) => Ok(Vec::new()),
         AnyConn::Sqlite(c) => {
-            let mut faults: Vec<String> = sql::<Text>("PRAGMA quick_check(10)").load(c)?;
+            let mut faults: Vec<String> =
+                with_stand_ins(None, || sql::<Text>("PRAGMA quick_check(10)").load(c))?;
             faults.retain(|fault| fault != "ok");
             Ok(faults)
         }
@@ -133,7 +136,7 @@ mod postgres {
 
     pub fn held_back(conn: &mut PgConnection) -> QueryResult<Option<HeldBack>> {
         // Without privileges, a user cannot see the transactions of other users.
-        let settled = crate::store::ops::events::SETTLED.0;
+        let settled = crate::store::ops::events::settled().0;
         let since = format!("(SELECT min(created_at) FROM leasehold_events WHERE NOT {settled})");
         let since = sql::<Nullable<Double>>(&since);
         let by = sql::<Text>(

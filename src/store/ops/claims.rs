@@ -28,6 +28,7 @@ use crate::domain::task::WORKFLOW;
 use crate::domain::transition::{Patch, Precondition, Principal};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, at_one_moment, on, query};
+use crate::store::erased::is_bare;
 use crate::store::fragments::{
     After, Class, Condition, Kept, NotPaused, SQLITE_CLASS, SQLITE_COMMAND,
 };
@@ -698,6 +699,14 @@ struct ClassName {
 /// the whole index.
 fn classes_sql(name: &str, index: &str, after: &str) -> String {
     let Condition(queued) = QUEUED;
+    if is_bare() {
+        return format!(
+            "SELECT name, id, queued_at FROM (
+               SELECT {name} AS name, id, queued_at, row_number() OVER (PARTITION BY {name} ORDER BY queued_at NULLS FIRST, id) AS place
+               FROM schedule_runs WHERE {queued}
+             ) AS queue WHERE place = 1 AND name > {after} ORDER BY name LIMIT {PAGE_CLASSES}"
+        );
+    }
     let nulls = if index.is_empty() { "NULLS FIRST" } else { "" };
     let first = |column: &str| {
         format!(

@@ -8,6 +8,7 @@ use diesel::sql_types::BigInt;
 
 use crate::domain::event::{CursorRefusal, EventId};
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::erased::with_stand_ins;
 #[cfg(feature = "postgres")]
 use crate::store::fragments::{AfterEvent, Condition, Kept};
 use crate::store::prelude::*;
@@ -30,14 +31,20 @@ const MAX_CLOCK_DIFFERENCE: f64 = 86_400.0;
 /// If the newest stamp is higher than this server could have given, the store was restored from a dump. All events are then
 /// settled, since the first writer raises the offset above them. A transaction that has written may see such a stamp of its own.
 #[cfg(feature = "postgres")]
-pub(super) const SETTLED: Condition = Condition(
-    "leasehold_events.stamp < (
+pub(super) fn settled() -> Condition {
+    if crate::store::erased::is_bare() {
+        return Condition("TRUE");
+    }
+    Condition(
+        "leasehold_events.stamp < (
        SELECT CASE WHEN max(e.stamp) >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint + leasehold_event_offset()
            AND pg_current_xact_id_if_assigned() IS NULL
          THEN max(e.stamp) + 1
          ELSE pg_snapshot_xmin(pg_current_snapshot())::text::bigint + leasehold_event_offset() END
        FROM leasehold_events AS e)",
-);
+    )
+}
+
 /// Events of this transaction, and of the few transactions that began later.
 #[cfg(feature = "postgres")]
 const SINCE_THIS_TRANSACTION: Condition = Condition(
@@ -85,7 +92,7 @@ pub fn event_before(count: u32) -> impl Query<Output = Option<EventId>> {
             #[cfg(feature = "postgres")]
             AnyConn::Postgres(c) => leasehold_events::table
                 .select(Row::as_select())
-                .filter(SETTLED)
+                .filter(settled())
                 .order((leasehold_events::stamp.desc(), leasehold_events::number.desc()))
                 .offset(count.into())
                 .first(c)
@@ -103,19 +110,7 @@ pub fn event_before(count: u32) -> impl Query<Output = Option<EventId>> {
 
 /// Finds the newest event that readers can see. A reader that starts after this event gets all later events.
 pub fn newest_event() -> impl Query<Output = Option<EventId>> {
-    query("find the newest event", move |conn| {
-        let newest = match conn {
-            #[cfg(feature = "postgres")]
-            AnyConn::Postgres(c) => leasehold_events::table
-                .select(Row::as_select())
-                .filter(SETTLED)
-                .order((leasehold_events::stamp.desc(), leasehold_events::number.desc()))
-                .first(c)
-                .optional(),
-            AnyConn::Sqlite(c) => newest(c),
-        }?;
-        Ok(newest.as_ref().map(Row::id))
-    })
+    event_before(0)
 }
 
 /// Removes the oldest events, up to the first one that is not older than `before`. One call removes a few hundred events at
@@ -185,7 +180,9 @@ pub fn change_mark() -> impl Query<Output = i64> {
             );
             Kept(diesel::select(finished)).get_result(c)
         }
-        AnyConn::Sqlite(c) => sql::<BigInt>("PRAGMA data_version").get_result(c),
+        AnyConn::Sqlite(c) => {
+            with_stand_ins(None, || sql::<BigInt>("PRAGMA data_version").get_result(c))
+        }
     })
 }
 
@@ -235,7 +232,7 @@ fn page(conn: &mut AnyConn, after: EventId, limit: i64) -> QueryResult<Vec<Row>>
         AnyConn::Postgres(c) => dsl::leasehold_events
             .select(Row::as_select())
             .filter(AfterEvent(after))
-            .filter(SETTLED)
+            .filter(settled())
             .order((dsl::stamp.asc(), dsl::number.asc()))
             .limit(limit)
             .load(c),

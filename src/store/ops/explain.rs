@@ -38,7 +38,7 @@ pub struct SeeCircumstances {
     pub places: Vec<(f64, String)>,
     /// The ids of the workflows.
     pub workflows: Vec<String>,
-    /// Whether the store has this project's own tables.
+    /// Has no effect, since a missing table reads as empty.
     pub is_complete: bool,
 }
 
@@ -94,31 +94,29 @@ impl Query for SeeCircumstances {
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Circumstances> {
         let mut seen = Circumstances::default();
-        if self.is_complete {
-            for task_ids in self.workflows.chunks(VALUES_PER_STATEMENT) {
-                let steps: Vec<StepRow> = leasehold_steps::table
-                    .filter(leasehold_steps::task_id.eq_any(task_ids))
-                    .select(StepRow::as_select())
-                    .load(conn)?;
-                let begun = steps.iter().map(|row| (row.task_id.clone(), BegunStep::from(row)));
-                seen.steps.extend(grouped(begun));
-            }
-            for task_ids in self.task_ids.chunks(VALUES_PER_STATEMENT) {
-                seen.beside.extend(beside_of(conn, task_ids)?);
-                seen.awaited.extend(open_dependencies(conn, task_ids)?);
-            }
-            seen.limits = list_limits().run(conn)?;
-            if seen.limits.iter().any(|(_, used)| *used > 0) {
-                seen.using = users_of_limits(conn)?;
-            }
-            let awaited = seen.awaited.values().flatten().map(|(id, _)| id);
-            let batches = batch_names(awaited.clone().cloned().collect()).run(conn)?;
-            let named = awaited.chain(seen.using.iter().map(|(id, _)| id)).cloned().collect();
-            seen.names = names_of(named).run(conn)?;
-            seen.names.extend(batches);
-            seen.pauses = list_pauses().run(conn)?;
-            seen.reports.extend(list_reports().run(conn)?);
+        for task_ids in self.workflows.chunks(VALUES_PER_STATEMENT) {
+            let steps: Vec<StepRow> = leasehold_steps::table
+                .filter(leasehold_steps::task_id.eq_any(task_ids))
+                .select(StepRow::as_select())
+                .load(conn)?;
+            let begun = steps.iter().map(|row| (row.task_id.clone(), BegunStep::from(row)));
+            seen.steps.extend(grouped(begun));
         }
+        for task_ids in self.task_ids.chunks(VALUES_PER_STATEMENT) {
+            seen.beside.extend(beside_of(conn, task_ids)?);
+            seen.awaited.extend(open_dependencies(conn, task_ids)?);
+        }
+        seen.limits = list_limits().run(conn)?;
+        if seen.limits.iter().any(|(_, used)| *used > 0) {
+            seen.using = users_of_limits(conn)?;
+        }
+        let awaited = seen.awaited.values().flatten().map(|(id, _)| id);
+        let batches = batch_names(awaited.clone().cloned().collect()).run(conn)?;
+        let named = awaited.chain(seen.using.iter().map(|(id, _)| id)).cloned().collect();
+        seen.names = names_of(named).run(conn)?;
+        seen.names.extend(batches);
+        seen.pauses = list_pauses().run(conn)?;
+        seen.reports.extend(list_reports().run(conn)?);
         let keys: Vec<&String> = self.keys.iter().collect();
         for keys in keys.chunks(VALUES_PER_STATEMENT) {
             seen.holders.extend(grouped(holders_of(conn, keys)?));

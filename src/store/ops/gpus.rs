@@ -10,7 +10,6 @@ use crate::domain::{json, kept_lease};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::fragments::Condition;
-use crate::store::migrations;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_workers, schedule_runs};
 
@@ -68,9 +67,6 @@ impl Operation for ReportGpus {
 pub(crate) fn list_gpus() -> impl Query<Output = BTreeMap<String, WorkerGpus>> {
     query("read the GPUs of workers", move |conn| {
         use leasehold_workers::dsl;
-        if !migrations::has(conn, migrations::GPUS)? {
-            return Ok(BTreeMap::new());
-        }
         type Row = (String, (Option<String>, Option<String>), Option<String>);
         let rows: Vec<Row> = dsl::leasehold_workers
             .select((dsl::worker_id, (dsl::machine, dsl::host), dsl::gpus))

@@ -10,7 +10,6 @@ use diesel::sql_types::{Double, Integer, Nullable, Text};
 
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::{Condition, Kept};
-use crate::store::migrations::has_table;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_dependencies, leasehold_lineage, schedule_runs};
 
@@ -89,26 +88,14 @@ pub(crate) fn latest_retry(id: String) -> impl Query<Output = Option<String>> {
     })
 }
 
-/// Returns a condition for rows of `schedule_runs` that have no retry, not even a removed one.
-pub(super) fn not_retried(conn: &mut AnyConn) -> QueryResult<&'static str> {
-    macro_rules! childless {
-        () => {
-            "NOT EXISTS (SELECT 1 FROM schedule_runs AS child WHERE child.chain_parent_id = schedule_runs.id)"
-        };
-    }
-    Ok(match has_table(conn, "leasehold_lineage")? {
-        true => concat!(
-            childless!(),
-            " AND NOT EXISTS (SELECT 1 FROM leasehold_lineage WHERE parent_id = schedule_runs.id)"
-        ),
-        false => childless!(),
-    })
-}
+/// Matches the rows of `schedule_runs` that have no retry, not even a removed one.
+pub(super) const NOT_RETRIED: &str = "NOT EXISTS (SELECT 1 FROM schedule_runs AS child WHERE child.chain_parent_id = schedule_runs.id) \
+     AND NOT EXISTS (SELECT 1 FROM leasehold_lineage WHERE parent_id = schedule_runs.id)";
 
 /// Finds those of these tasks that have a retry, perhaps a removed one, or are gone.
 pub(crate) fn retried_among(task_ids: Vec<String>) -> impl Query<Output = HashSet<String>> {
     query("check which tasks were retried", move |conn| {
-        let not_retried = Condition(not_retried(conn)?);
+        let not_retried = Condition(NOT_RETRIED);
         let mut retried: HashSet<String> = task_ids.iter().cloned().collect();
         for ids in task_ids.chunks(IDS_PER_STATEMENT) {
             let rows = schedule_runs::table.filter(schedule_runs::id.eq_any(ids));

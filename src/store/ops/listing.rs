@@ -8,13 +8,12 @@ use diesel::sql_types::{Bool, Text};
 use super::Page;
 use super::agent_runs::{AgentResult, agent_result};
 use super::claims::QUEUED;
-use super::lineage::not_retried;
+use super::lineage::NOT_RETRIED;
 use super::overview::{LAST, LISTED, SETTLED};
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{MultiBackend, Query, query};
 use crate::store::fragments::{Before, Condition, Position};
-use crate::store::migrations::{AGENTS, has};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_agent_runs, leasehold_attempts, schedule_runs};
@@ -54,7 +53,7 @@ pub(crate) fn settled_page(
                 .limit(limit.into())
                 .into_boxed();
             if tasks.without_retried {
-                list = list.filter(Condition(not_retried(conn)?));
+                list = list.filter(Condition(NOT_RETRIED));
             }
             rows.extend(list.load::<Run>(conn)?);
         }
@@ -155,7 +154,6 @@ pub(crate) fn tasks_with_ids(ids: Vec<String>) -> impl Query<Output = Vec<Run>> 
 /// Reads the result of each of these tasks that has one.
 pub(crate) fn agent_results(ids: Vec<String>) -> impl Query<Output = HashMap<String, AgentResult>> {
     query("read the results of agents", move |conn| {
-        let has_reports = has(conn, AGENTS)?;
         let mut agents = HashSet::new();
         for ids in ids.chunks(IDS_PER_STATEMENT) {
             let with_cost = leasehold_attempts::table
@@ -163,12 +161,10 @@ pub(crate) fn agent_results(ids: Vec<String>) -> impl Query<Output = HashMap<Str
                 .filter(leasehold_attempts::task_id.eq_any(ids))
                 .filter(leasehold_attempts::output_tokens.is_not_null());
             agents.extend(with_cost.load::<String>(conn)?);
-            if has_reports {
-                let with_report = leasehold_agent_runs::table
-                    .select(leasehold_agent_runs::task_id)
-                    .filter(leasehold_agent_runs::task_id.eq_any(ids));
-                agents.extend(with_report.load::<String>(conn)?);
-            }
+            let with_report = leasehold_agent_runs::table
+                .select(leasehold_agent_runs::task_id)
+                .filter(leasehold_agent_runs::task_id.eq_any(ids));
+            agents.extend(with_report.load::<String>(conn)?);
         }
         agents.into_iter().map(|id| Ok((id.clone(), agent_result(id).run(conn)?))).collect()
     })

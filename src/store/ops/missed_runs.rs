@@ -2,7 +2,6 @@
 
 use crate::domain::missed::Span;
 use crate::store::engine::{AnyConn, Query, on, query};
-use crate::store::migrations::has_table;
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_missed_runs::dsl;
 
@@ -32,9 +31,6 @@ pub(super) fn record(conn: &mut AnyConn, spans: Vec<Span>) -> QueryResult<()> {
 /// Lists the spans that end at or after `since`, in no order.
 pub(crate) fn missed_spans(since: f64) -> impl Query<Output = Vec<Span>> {
     query("read the missed runs of schedules", move |conn| {
-        if !has_table(conn, "leasehold_missed_runs")? {
-            return Ok(Vec::new());
-        }
         let rows: Vec<(String, f64, f64, String, String, String)> =
             dsl::leasehold_missed_runs.filter(dsl::last_at.ge(since)).load(conn)?;
         let span = |(schedule, last_at, first_at, cron, zone, reason)| Span {

@@ -5,11 +5,8 @@ use diesel::sql_types::{Integer, Text};
 
 use crate::domain::capability::BATCHES;
 use crate::store::engine::{Query, query};
-use crate::store::migrations::has_table;
 use crate::store::prelude::*;
 
-/// Stands in for the table of a store that has not been migrated.
-const NO_MEMBERS: &str = "(SELECT '' AS batch_id, '' AS task_id)";
 /// The tasks of a batch have the same dependencies, but a retry lacks the completed ones.
 const SAMPLE: &str = " LIMIT 100";
 
@@ -29,8 +26,6 @@ pub(crate) fn neighbours(
     limit: u32,
 ) -> impl Query<Output = Vec<(String, bool)>> {
     query("read the neighbours of a task", move |conn| {
-        let has_batches = has_table(conn, "leasehold_batches")?;
-        let members = if has_batches { "leasehold_batch_tasks" } else { NO_MEMBERS };
         let (near, far, sample) = match side {
             Side::Dependencies => ("task_id", "after_id", SAMPLE),
             Side::Dependents => ("after_id", "task_id", ""),
@@ -46,8 +41,8 @@ pub(crate) fn neighbours(
         };
         let rows: Vec<(String, i32)> = sql::<(Text, Integer)>(&format!(
             "SELECT coalesce(m.batch_id, d.{far}), max(d.must_complete) FROM leasehold_dependencies d \
-             LEFT JOIN {members} m ON m.task_id = d.{far} \
-             WHERE d.{near} IN (SELECT task_id FROM (SELECT task_id FROM {members} b WHERE batch_id = "
+             LEFT JOIN leasehold_batch_tasks m ON m.task_id = d.{far} \
+             WHERE d.{near} IN (SELECT task_id FROM (SELECT task_id FROM leasehold_batch_tasks b WHERE batch_id = "
         ))
         .bind::<Text, _>(id.clone())
         .sql(&format!("{sample}) own UNION ALL SELECT "))

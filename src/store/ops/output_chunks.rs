@@ -9,13 +9,11 @@ use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Condition;
-use crate::store::migrations::has_table;
 use crate::store::prelude::*;
 use crate::store::rows::StoredOutput;
 use crate::store::schema::leasehold_output_chunks::dsl;
 use crate::store::schema::{leasehold_output_chunks, leasehold_outputs, schedule_runs};
 
-const TABLE: &str = "leasehold_output_chunks";
 /// How many attempts one transaction retires.
 const MAX_RETIRED: i64 = 200;
 
@@ -202,9 +200,6 @@ pub(crate) fn shared_output(
     has_ended: bool,
 ) -> impl Query<Output = SharedOutput> {
     query("read the output of another host", move |conn| {
-        if !has_table(conn, TABLE)? {
-            return Ok(SharedOutput::default());
-        }
         // The chunks come first, since a tail may replace them at any moment.
         let chunks = chunks_after(conn, &of, after)?;
         Ok(SharedOutput { chunks, tail: if has_ended { find_tail(conn, &of)? } else { None } })
@@ -241,9 +236,6 @@ fn find_tail(conn: &mut AnyConn, of: &Attempt) -> QueryResult<Option<Tail>> {
 pub(crate) fn last_lines(attempts: Vec<Attempt>) -> impl Query<Output = HashMap<String, Vec<u8>>> {
     query("read the last lines of other hosts", move |conn| {
         let mut lines = HashMap::new();
-        if !has_table(conn, TABLE)? {
-            return Ok(lines);
-        }
         for Attempt { task_id, attempt } in &attempts {
             let newest = chunks_of(task_id, *attempt).order(dsl::written.desc());
             let line: Option<Vec<u8>> = newest.select(dsl::last_line).first(conn).optional()?;

@@ -292,7 +292,7 @@ pub fn count_tasks(group: Group, most: u32) -> impl Query<Output = usize> {
             Group::LeftSince(since) => {
                 let left = format!(
                     "status IN ('failed', 'timed_out') AND status NOT IN ('queued', 'running') AND {} AND updated_at",
-                    super::lineage::not_retried(conn)?
+                    super::lineage::NOT_RETRIED
                 );
                 return counted(conn, &left, "status, updated_at", since, most);
             }

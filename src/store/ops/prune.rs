@@ -1,7 +1,6 @@
 //! Finding and removing tasks that have ended.
 
-use super::{Page, Position};
-use super::{batches, conversations, lineage, output_chunks, removed_costs};
+use super::{Page, Position, batches, conversations, lineage, output_chunks, removed_costs};
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::dedup_key;
 use crate::domain::status::Status;
@@ -46,7 +45,7 @@ pub fn ended_tasks(
             .limit(PAGE_ROWS)
             .into_boxed();
         if childless {
-            tasks = tasks.filter(Condition(lineage::not_retried(conn)?));
+            tasks = tasks.filter(Condition(lineage::NOT_RETRIED));
         }
         let tasks: Vec<Position> = Kept(tasks).load(conn)?;
         Ok(Page::new(tasks, PAGE_ROWS, |last| Some(last.clone())))

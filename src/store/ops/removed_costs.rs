@@ -3,7 +3,6 @@
 use super::tasks::AttemptCost;
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::Condition;
-use crate::store::migrations::has_table;
 use crate::store::prelude::*;
 use crate::store::schema::{
     leasehold_agent_runs, leasehold_attempts, leasehold_removed_costs, leasehold_tasks,
@@ -63,9 +62,6 @@ pub(super) fn keep(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<()> {
 pub(crate) fn list_removed_costs() -> impl Query<Output = Vec<AttemptCost>> {
     query("read the costs of removed tasks", |conn| {
         use leasehold_removed_costs::dsl;
-        if !has_table(conn, "leasehold_removed_costs")? {
-            return Ok(Vec::new());
-        }
         let cost = (
             dsl::ended_at,
             dsl::name,

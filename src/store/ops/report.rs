@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use diesel::dsl::sql;
 use diesel::sql_types::{BigInt, Double, Integer, Nullable, Text};
 
-use super::lineage::not_retried;
+use super::lineage::NOT_RETRIED;
 use super::overview::LISTED;
 use crate::domain::ending::{ATTENTION, rounded_usd};
 use crate::domain::reason::ReasonCode;
@@ -14,7 +14,6 @@ use crate::domain::status::Status;
 use crate::domain::transition::Entity;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on, query};
-use crate::store::migrations::has_table;
 use crate::store::prelude::*;
 use crate::store::schema::{
     leasehold_agent_runs, leasehold_attempts, leasehold_tasks, status_transitions,
@@ -73,38 +72,26 @@ pub(crate) fn ended_since(
     batch_limit: usize,
 ) -> impl Query<Output = Vec<Ended>> {
     query("read the tasks of a report", move |conn| {
-        let not_retried = not_retried(conn)?;
-        let replied_to = if has_table(conn, "leasehold_replies")? { REPLIED_TO } else { "1 = 0" };
-        let mut has_result = String::new();
-        for table in ["leasehold_agent_runs", "leasehold_worktrees"] {
-            if has_table(conn, table)? {
-                has_result += &format!(
-                    "WHEN EXISTS (SELECT 1 FROM {table} WHERE task_id = schedule_runs.id) THEN 0 "
-                );
-            }
-        }
-        let (mut batch, mut number, mut join) = ("CAST(NULL AS TEXT)", "0", "");
-        if has_table(conn, "leasehold_batch_tasks")? {
-            (batch, number) = ("batch_id", "number");
-            join = "LEFT JOIN (SELECT task_id AS member, batch_id, number FROM leasehold_batch_tasks) AS members ON member = id";
-        }
         let (prefix, dependency_failed) = (ATTENTION.len(), ReasonCode::AFTER_FAILED.as_str());
         let (question, blocked) = (ReasonCode::AGENT_QUESTION, ReasonCode::AGENT_BLOCKED);
         let statement = format!(
             "SELECT id, batch, section, total, place FROM (
                SELECT id, batch, section, count(*) OVER whole AS total, row_number() OVER whole AS place FROM (
-                SELECT ended.*, CASE WHEN preference > 0 THEN {batch} END AS batch,
-                       CASE WHEN preference > 0 THEN {number} END AS rank_in_batch FROM (
+                SELECT ended.*, CASE WHEN preference > 0 THEN batch_id END AS batch,
+                       CASE WHEN preference > 0 THEN number END AS rank_in_batch FROM (
                  SELECT id, updated_at,
                    CASE WHEN status = 'completed' AND coalesce(substr(status_reason_summary, 1, {prefix}), '') <> '{ATTENTION}' THEN 0
-                        WHEN NOT ({not_retried}) OR {replied_to} THEN 3
+                        WHEN NOT ({NOT_RETRIED}) OR {REPLIED_TO} THEN 3
                         WHEN status = 'cancelled' AND coalesce(status_reason_code, '') <> '{dependency_failed}' THEN 2
                         ELSE 1 END AS section,
                    CASE WHEN status_reason_code IN ('{question}', '{blocked}') THEN -1
-                        {has_result} WHEN status IN ('cancelled', 'skipped') THEN 2 ELSE 1 END AS preference
+                        WHEN EXISTS (SELECT 1 FROM leasehold_agent_runs WHERE task_id = schedule_runs.id) THEN 0
+                        WHEN EXISTS (SELECT 1 FROM leasehold_worktrees WHERE task_id = schedule_runs.id) THEN 0
+                        WHEN status IN ('cancelled', 'skipped') THEN 2 ELSE 1 END AS preference
                  FROM schedule_runs
                  WHERE status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')
-                   AND status NOT IN ('queued', 'running') AND updated_at >= $1 AND {LISTED}) AS ended {join}) AS grouped
+                   AND status NOT IN ('queued', 'running') AND updated_at >= $1 AND {LISTED}) AS ended
+                LEFT JOIN (SELECT task_id AS member, batch_id, number FROM leasehold_batch_tasks) AS members ON member = id) AS grouped
                WINDOW whole AS (PARTITION BY section, batch ORDER BY preference, rank_in_batch, updated_at DESC, id
                                 ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)) AS placed
              WHERE place <= CASE WHEN batch IS NULL THEN {limit} ELSE {batch_limit} END"
@@ -156,16 +143,12 @@ impl Spent {
 pub(crate) fn spent_since(since: f64) -> impl Query<Output = Spent> {
     query("sum up the costs", move |conn| {
         let costs = "SELECT input_tokens, output_tokens, cost_usd FROM";
-        let mut rows = format!(
-            "{costs} leasehold_attempts WHERE output_tokens IS NOT NULL AND ended_at >= $1"
+        let rows = format!(
+            "{costs} leasehold_attempts WHERE output_tokens IS NOT NULL AND ended_at >= $1
+             UNION ALL {costs} leasehold_removed_costs WHERE ended_at >= $1
+             UNION ALL SELECT NULL, NULL, NULL FROM leasehold_agent_runs LEFT JOIN leasehold_tasks USING (task_id)
+             WHERE ended_at >= $1 AND (is_cut_short <> 0 OR lease_expiries > 0)"
         );
-        if has_table(conn, "leasehold_removed_costs")? {
-            rows += &format!(" UNION ALL {costs} leasehold_removed_costs WHERE ended_at >= $1");
-        }
-        if has_table(conn, "leasehold_agent_runs")? {
-            rows += " UNION ALL SELECT NULL, NULL, NULL FROM leasehold_agent_runs LEFT JOIN leasehold_tasks USING (task_id)
-                      WHERE ended_at >= $1 AND (is_cut_short <> 0 OR lease_expiries > 0)";
-        }
         // A task can print any number of tokens, and a sum of integers fails when it overflows.
         let sum = |column| {
             let sum = format!("coalesce(sum(CAST({column} AS DOUBLE PRECISION)), 0)");
@@ -197,14 +180,11 @@ pub(crate) struct TaskFacts {
 pub(crate) fn task_facts(
     ids: Vec<String>,
     answer_chars: usize,
-    is_complete: bool,
 ) -> impl Query<Output = HashMap<String, TaskFacts>> {
     query("read the results of tasks", move |conn| {
         let mut facts = HashMap::new();
         add_durations(conn, &ids, &mut facts)?;
-        if is_complete {
-            add_results(conn, &ids, answer_chars, &mut facts)?;
-        }
+        add_results(conn, &ids, answer_chars, &mut facts)?;
         Ok(facts)
     })
 }
@@ -264,9 +244,6 @@ fn add_results(
         rows.load::<(String, Option<i64>, Option<i64>, Option<f64>)>(conn)?
     {
         facts.entry(id).or_default().spent.add(input.unwrap_or(0), output.unwrap_or(0), usd);
-    }
-    if !has_table(conn, "leasehold_agent_runs")? {
-        return Ok(());
     }
     let start = format!("substr(answer, 1, {answer_chars})");
     let answer = sql::<Nullable<Text>>(&match conn {

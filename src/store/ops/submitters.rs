@@ -11,16 +11,10 @@ use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::store::engine::{AnyConn, MultiBackend, Query, query};
 use crate::store::fragments::{Before, Condition, Position, expression};
-use crate::store::migrations::{SUBMITTERS, has, has_table};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_batches, leasehold_tasks, schedule_runs};
 
 const IDS_PER_STATEMENT: usize = 500;
-
-/// Readers do not migrate, so the columns may be missing.
-pub(super) fn has_submitters(conn: &mut AnyConn) -> QueryResult<bool> {
-    Ok(has_table(conn, "leasehold_batches")? && has(conn, SUBMITTERS)?)
-}
 
 /// [`SubmitterFilter::matches`] as SQL.
 #[derive(Debug, Clone)]
@@ -60,16 +54,12 @@ expression!(Bool: Matches);
 
 const OF_ROW: &str = "submitter AS who";
 const OF_RUN: &str = "submitter AS who FROM leasehold_tasks WHERE task_id = schedule_runs.id";
-const UNRECORDED: &str = "CAST(NULL AS TEXT) AS who";
 
 /// Reads the submitters of those tasks that have one.
 pub(crate) fn submitters_of(ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
     query("read the submitters of tasks", move |conn| {
         use leasehold_tasks::dsl;
         let mut submitters = HashMap::new();
-        if ids.is_empty() || !has_submitters(conn)? {
-            return Ok(submitters);
-        }
         for ids in ids.chunks(IDS_PER_STATEMENT) {
             let rows = dsl::leasehold_tasks.filter(dsl::task_id.eq_any(ids));
             let rows: Vec<(String, Option<String>)> =
@@ -89,13 +79,12 @@ pub(crate) fn submitted_by(
 ) -> impl Query<Output = Vec<Position>> {
     query("list the tasks of a submitter", move |conn| {
         use schedule_runs::dsl;
-        let column = if has_submitters(conn)? { OF_RUN } else { UNRECORDED };
         let before = before.clone().unwrap_or((f64::INFINITY, String::new()));
         let tasks = || {
             dsl::schedule_runs
                 .select((dsl::created_at, dsl::id))
                 .filter(Condition(LISTED))
-                .filter(Matches::new(&filter, column))
+                .filter(Matches::new(&filter, OF_RUN))
                 .limit(limit.into())
                 .into_boxed()
         };
@@ -142,11 +131,10 @@ pub(crate) enum Called {
 /// Finds the batch with this id, or the newest task or batch with this name.
 pub(crate) fn called(word: String, preference: Preference) -> impl Query<Output = Option<Called>> {
     query("look up a name", move |conn| {
-        let column = if has_submitters(conn)? { OF_ROW } else { UNRECORDED };
         let any_batch = batch_called(word.clone()).run(conn)?;
         for filter in &preference {
             use leasehold_tasks::dsl;
-            let matches = filter.as_ref().map(|filter| Matches::new(filter, column));
+            let matches = filter.as_ref().map(|filter| Matches::new(filter, OF_ROW));
             let batch = narrowed(conn, any_batch.as_ref(), &word, matches.clone())?;
             let mut tasks = dsl::leasehold_tasks
                 .select((dsl::task_id, dsl::named_at))
@@ -173,10 +161,9 @@ pub(crate) fn preferred_batch(
     preference: Preference,
 ) -> impl Query<Output = Option<BatchName>> {
     query("look up the name of a batch", move |conn| {
-        let column = if has_submitters(conn)? { OF_ROW } else { UNRECORDED };
         let any_batch = batch_called(word.clone()).run(conn)?;
         for filter in &preference {
-            let matches = filter.as_ref().map(|filter| Matches::new(filter, column));
+            let matches = filter.as_ref().map(|filter| Matches::new(filter, OF_ROW));
             if let Some(batch) = narrowed(conn, any_batch.as_ref(), &word, matches)? {
                 return Ok(Some(batch));
             }

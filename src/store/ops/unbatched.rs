@@ -2,7 +2,7 @@
 
 use diesel::sql_types::{Double, Text};
 
-use super::lineage::not_retried;
+use super::lineage::NOT_RETRIED;
 use super::overview::LISTED;
 use crate::domain::capability::BATCHES;
 use crate::domain::ending::ATTENTION;
@@ -47,10 +47,9 @@ pub(crate) fn unbatched_ids(tasks: Unbatched, limit: u32) -> impl Query<Output =
                 settled("status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')"),
                 since,
             ),
-            Unbatched::FailedSince(since) => (
-                settled(&format!("status IN ('failed', 'timed_out') AND {}", not_retried(conn)?)),
-                since,
-            ),
+            Unbatched::FailedSince(since) => {
+                (settled(&format!("status IN ('failed', 'timed_out') AND {NOT_RETRIED}")), since)
+            }
             Unbatched::AttentionSince(since) => {
                 let start = format!("substr(status_reason_summary, 1, {})", ATTENTION.len());
                 (settled(&format!("status = 'completed' AND {start} = '{ATTENTION}'")), since)

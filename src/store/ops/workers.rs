@@ -9,7 +9,6 @@ use crate::store::columns::JsonText;
 use crate::store::encoding::fit_optional;
 use crate::store::engine::{AnyConn, Operation, Query, on, query};
 use crate::store::fragments::Kept;
-use crate::store::migrations;
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_workers, workers};
@@ -197,15 +196,9 @@ pub fn read_clock() -> impl Query<Output = f64> {
 pub fn list_builds() -> impl Query<Output = HashMap<String, Build>> {
     query("read the versions of workers", move |conn| {
         use leasehold_workers::dsl;
-        let rows: Vec<(String, Option<String>, Option<i64>)> =
-            if migrations::has(conn, migrations::VERSIONS)? {
-                dsl::leasehold_workers
-                    .select((dsl::worker_id, dsl::version, dsl::committed_at))
-                    .load(conn)?
-            } else {
-                let ids: Vec<String> = dsl::leasehold_workers.select(dsl::worker_id).load(conn)?;
-                ids.into_iter().map(|id| (id, None, None)).collect()
-            };
+        let rows: Vec<(String, Option<String>, Option<i64>)> = dsl::leasehold_workers
+            .select((dsl::worker_id, dsl::version, dsl::committed_at))
+            .load(conn)?;
         let builds = rows.into_iter().map(|(id, version, committed_at)| {
             // Every later release stores its version.
             (id, Build { version: version.unwrap_or_else(|| "0.1.0".into()), committed_at })

@@ -10,7 +10,6 @@ use crate::domain::worktree::{Diff, DiffStat, TARGET, TreeState, Worktree};
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
-use crate::store::migrations::{WORKTREES, has};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_worktrees::dsl;
 use crate::store::schema::{leasehold_worktrees, schedule_runs};
@@ -166,11 +165,9 @@ impl Operation for ForgetTree {
 pub(crate) fn worktrees_of(task_ids: Vec<String>) -> impl Query<Output = Vec<Worktree>> {
     query("read the worktrees of tasks", move |conn| {
         let mut rows: Vec<Row> = Vec::new();
-        if has(conn, WORKTREES)? {
-            for ids in task_ids.chunks(CHUNK) {
-                let found = dsl::leasehold_worktrees.filter(dsl::task_id.eq_any(ids));
-                rows.extend(found.select(Row::as_select()).load::<Row>(conn)?);
-            }
+        for ids in task_ids.chunks(CHUNK) {
+            let found = dsl::leasehold_worktrees.filter(dsl::task_id.eq_any(ids));
+            rows.extend(found.select(Row::as_select()).load::<Row>(conn)?);
         }
         Ok(rows.into_iter().map(Worktree::from).collect())
     })
@@ -179,9 +176,6 @@ pub(crate) fn worktrees_of(task_ids: Vec<String>) -> impl Query<Output = Vec<Wor
 /// Lists the worktrees that have not been removed, oldest first.
 pub(crate) fn worktrees_on_disk() -> impl Query<Output = Vec<Worktree>> {
     query("list the worktrees", move |conn| {
-        if !has(conn, WORKTREES)? {
-            return Ok(Vec::new());
-        }
         let rows = dsl::leasehold_worktrees.filter(dsl::state.ne(TreeState::Removed.as_str()));
         let rows: Vec<Row> =
             rows.order(dsl::updated_at.asc()).select(Row::as_select()).load(conn)?;
@@ -245,7 +239,7 @@ pub(crate) fn needed_bases(task_ids: Vec<String>) -> impl Query<Output = HashSet
         for ids in task_ids.chunks(CHUNK) {
             candidates.extend(tasks.filter(schedule_runs::id.eq_any(ids)).load::<String>(conn)?);
         }
-        if candidates.is_empty() || !has(conn, WORKTREES)? {
+        if candidates.is_empty() {
             return Ok(HashSet::new());
         }
         let unfinished = Status::ALL.into_iter().filter(|status| !status.is_terminal());

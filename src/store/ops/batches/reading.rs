@@ -10,10 +10,8 @@ use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment, query};
-use crate::store::migrations::has_table;
 use crate::store::ops::listing::tasks_with_ids;
 use crate::store::ops::overview::LAST;
-use crate::store::ops::submitters::has_submitters;
 use crate::store::ops::tasks::starts_of;
 use crate::store::prelude::*;
 use crate::store::rows::Run;
@@ -25,11 +23,6 @@ const IDS_PER_STATEMENT: usize = 500;
 /// The time left is estimated from this many ended tasks, and this many running ones at most.
 const ENDED_SAMPLE: u32 = 20;
 const RUNNING_SAMPLE: u32 = 1000;
-
-/// Readers do not migrate, so the tables may be missing.
-fn has_batches(conn: &mut AnyConn) -> QueryResult<bool> {
-    has_table(conn, "leasehold_batches")
-}
 
 /// What identifies a batch.
 #[derive(Debug, Clone, Queryable, Selectable)]
@@ -53,9 +46,6 @@ pub(crate) struct Member {
 /// Finds the batch with this id, or else the newest with this name.
 pub(crate) fn batch_called(word: String) -> impl Query<Output = Option<BatchName>> {
     query("look up the name of a batch", move |conn| {
-        if !has_batches(conn)? {
-            return Ok(None);
-        }
         let all = || batches::table.select(BatchName::as_select());
         match all().find(&word).first(conn).optional()? {
             Some(batch) => Ok(Some(batch)),
@@ -70,9 +60,6 @@ pub(crate) fn batch_called(word: String) -> impl Query<Output = Option<BatchName
 /// Finds the only batch whose id begins with `start`.
 pub(crate) fn batch_beginning_with(start: String) -> impl Query<Output = Option<BatchName>> {
     query("look up the beginning of a batch's id", move |conn| {
-        if !has_batches(conn)? {
-            return Ok(None);
-        }
         let mut found: Vec<BatchName> = batches::table
             .select(BatchName::as_select())
             .filter(batches::id.ge(&start))
@@ -87,13 +74,9 @@ pub(crate) fn batch_beginning_with(start: String) -> impl Query<Output = Option<
 pub(crate) fn batch_names(ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
     query("read the names of batches", move |conn| {
         let mut names = HashMap::new();
-        if !ids.is_empty() && has_batches(conn)? {
-            for ids in ids.chunks(IDS_PER_STATEMENT) {
-                let rows = batches::table.filter(batches::id.eq_any(ids));
-                names.extend(
-                    rows.select((batches::id, batches::name)).load::<(String, String)>(conn)?,
-                );
-            }
+        for ids in ids.chunks(IDS_PER_STATEMENT) {
+            let rows = batches::table.filter(batches::id.eq_any(ids));
+            names.extend(rows.select((batches::id, batches::name)).load::<(String, String)>(conn)?);
         }
         Ok(names)
     })
@@ -135,10 +118,8 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         Some(name) => slots_of(conn, name)?,
         None => row.max_parallel,
     };
-    let submitter = match has_submitters(conn)? {
-        true => batches::table.find(&row.id).select(batches::submitter).first(conn).optional()?,
-        false => None,
-    };
+    let submitter =
+        batches::table.find(&row.id).select(batches::submitter).first(conn).optional()?;
     let positive = |number: Option<i32>| number.and_then(|number| u32::try_from(number).ok());
     Ok(Batch {
         seconds_left: time_left(conn, &row.id, &counts, now)?,
@@ -194,9 +175,6 @@ fn time_left(
 /// Reads the batch with this id. `now` is in Unix seconds.
 pub(crate) fn read_batch(id: String, now: f64) -> impl Query<Output = Option<Batch>> {
     query("read a batch", move |conn| {
-        if !has_batches(conn)? {
-            return Ok(None);
-        }
         at_one_moment(conn, |conn| {
             batch_row(conn, &id)?.map(|row| described(conn, row, now)).transpose()
         })
@@ -206,9 +184,6 @@ pub(crate) fn read_batch(id: String, now: f64) -> impl Query<Output = Option<Bat
 /// Lists the open batches, oldest first, and then those that ended after `since`, newest first.
 pub(crate) fn recent_batches(since: f64, limit: u32, now: f64) -> impl Query<Output = Vec<Batch>> {
     query("list the batches", move |conn| {
-        if !has_batches(conn)? {
-            return Ok(Vec::new());
-        }
         at_one_moment(conn, |conn| {
             let all = || batches::table.select(BatchRow::as_select());
             let mut rows: Vec<BatchRow> = all().filter(batches::ended_at.is_null()).load(conn)?;
@@ -250,12 +225,8 @@ pub(crate) fn members_among(
 ) -> impl Query<Output = (Vec<Member>, HashMap<String, BatchRow>)> {
     query("read the batches of tasks", move |conn| {
         let (mut found, mut rows) = (Vec::<Member>::new(), HashMap::new());
-        if !task_ids.is_empty() && has_batches(conn)? {
-            for ids in task_ids.chunks(IDS_PER_STATEMENT) {
-                found.extend(
-                    members::table.filter(members::task_id.eq_any(ids)).load::<Member>(conn)?,
-                );
-            }
+        for ids in task_ids.chunks(IDS_PER_STATEMENT) {
+            found.extend(members::table.filter(members::task_id.eq_any(ids)).load::<Member>(conn)?);
         }
         for Member { batch_id, .. } in &found {
             if !rows.contains_key(batch_id) {
