@@ -4,6 +4,8 @@
 //! and adopt. Answers get lost, guardians are killed, and users cancel. In one mode the task has a completion contract.
 //! In two modes its lease is kept by a lock (`keeping`).
 //!
+//! Its workers decide by the product's own adoption and deadline [`rules`].
+//!
 //! The chosen protocol must keep every promise and reach every possibility ([`properties`]). Each mutant has one flaw
 //! ([`flaws::Flaw`]) and must fail as [`table`] says. This proves that the tests can fail, and that each decision is
 //! needed.
@@ -12,8 +14,7 @@
 //! the full search, and add `--release`. `-- --nocapture` prints the table.
 //!
 //! Simplifications:
-//! * Time is a small integer. The grace period and the kill take no time. So the kill deadline is the time of the
-//!   request, plus the TTL, minus the margin. A task dies at its kill deadline.
+//! * Time is a small integer. The model's kill deadline is the end of the grace period, so a task dies at it.
 //! * A worker waits for one answer at a time. It reads the row and decides in one step. The database checks the
 //!   precondition of each write when it applies the write.
 //! * Messages between a worker and a guardian arrive at once. A worker that dies between an adoption and its EXTEND
@@ -34,8 +35,11 @@ mod keeping;
 pub mod properties;
 pub mod protocol;
 mod requests;
+pub mod rules;
 pub mod search;
 mod steps;
 pub mod table;
 mod worker;
 mod world;
+
+pub use world::{Row, Status};

@@ -1,14 +1,17 @@
 //! Searches of the model in `lib.rs`. That is a crate of its own, so that it is compiled with optimization.
 
+mod product;
+
 use lease_model::bounds::{Bounds, small};
 use lease_model::properties::promises;
 use lease_model::protocol::Protocol;
 use lease_model::search::{Findings, Until, first_word, search, search_all};
 use lease_model::table::{Expected, Mode, chosen, modes};
+use product::RULES;
 
 #[test]
 fn the_chosen_protocol_keeps_every_promise_and_reaches_every_possibility() {
-    for mode in modes() {
+    for mode in modes(RULES) {
         if let Expected::Clean { small } = &mode.expected {
             let findings = if full() {
                 search(mode.protocol, Until::AnyBroken)
@@ -26,7 +29,7 @@ fn the_chosen_protocol_keeps_every_promise_and_reaches_every_possibility() {
 
 #[test]
 fn each_flaw_breaks_the_promises_in_its_row_of_the_table() {
-    for mode in modes() {
+    for mode in modes(RULES) {
         if let Expected::Broken { promises, small } = mode.expected {
             let findings = search(within(&mode, small), Until::Found(promises));
             print(&mode, &findings, &[]);
@@ -39,7 +42,7 @@ fn each_flaw_breaks_the_promises_in_its_row_of_the_table() {
 
 #[test]
 fn adoption_needs_a_later_kill_deadline_and_a_free_slot_lock() {
-    for mode in modes() {
+    for mode in modes(RULES) {
         if let Expected::Unreached { possibilities, small } = mode.expected {
             let protocol = within(&mode, small);
             let findings = search(protocol, Until::AnyBroken);
@@ -52,7 +55,7 @@ fn adoption_needs_a_later_kill_deadline_and_a_free_slot_lock() {
                 assert_eq!(words, possibilities, "{name}");
             }
 
-            let control = search(chosen(protocol.bounds), Until::Found(possibilities));
+            let control = search(chosen(RULES, protocol.bounds), Until::Found(possibilities));
             for possibility in possibilities {
                 assert!(!findings.has_reached(possibility), "{name}: {possibility} is reached");
                 assert!(
@@ -66,7 +69,7 @@ fn adoption_needs_a_later_kill_deadline_and_a_free_slot_lock() {
 
 #[test]
 fn every_promise_is_broken_by_some_mutant() {
-    let modes = modes();
+    let modes = modes(RULES);
     for promise in promises() {
         let broken = |mode: &Mode| match mode.expected {
             Expected::Broken { promises, .. } => promises.contains(&first_word(promise.name)),
@@ -78,7 +81,7 @@ fn every_promise_is_broken_by_some_mutant() {
 
 #[test]
 fn the_chosen_protocol_is_searched_at_least_as_far_as_each_mutant() {
-    for mode in modes() {
+    for mode in modes(RULES) {
         if let Expected::Broken { small: narrow, .. } | Expected::Unreached { small: narrow, .. } =
             &mode.expected
         {

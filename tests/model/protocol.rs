@@ -7,13 +7,15 @@ use super::bounds::Bounds;
 use super::flaws::Flaw;
 use super::keeping::Others;
 use super::properties::{possibilities, promises};
-use super::world::{Attempt, Budget, Guardian, Life, Machine, Time, Worker, World};
+use super::rules::Rules;
+use super::world::{Budget, Guardian, Life, Time, Worker, World};
 
 /// The length of a lease.
 pub const TTL: Time = 2;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Protocol {
+    pub rules: Rules,
     pub flaw: Flaw,
     /// The lease length of A2 and A3. An upgrade may change this setting.
     pub later_ttl: Time,
@@ -44,34 +46,15 @@ impl Protocol {
         }
     }
 
-    /// The kill deadline after a claim, renewal or adoption that was sent at `sent`. The grace period and the kill take
-    /// no time in this model.
+    /// The kill deadline after a claim, renewal or adoption that was sent at `sent`.
     pub fn kill_deadline(&self, w: &World, worker: Worker, sent: Time) -> Time {
         let from = if self.has(Flaw::KillDeadlineFromAnswer) { w.now } else { sent };
-        from + self.ttl(worker) - self.margin
+        from + (self.rules.lifetime)(self.ttl(worker), self.margin)
     }
 
     /// Whether the guardian acts on its kill deadline. Only a flaw can prevent that.
     pub fn kill_deadline_works(&self, w: &World, g: &Guardian) -> bool {
         !self.has(Flaw::NoKillDeadlineWhileAlone) || w.state(g.controller).can_act()
-    }
-
-    /// Whether a worker on machine A may adopt this attempt. The row must still name the attempt and an owner on this
-    /// machine. The lease must be valid, unless only the contract check is left.
-    ///
-    /// Any owner on this machine will do. The attempt number proves that the task was claimed from this slot. The slot
-    /// lock proves that all earlier workers of the slot are dead.
-    pub fn is_adoptable(&self, w: &World, attempt: Attempt) -> bool {
-        let unexpired = w.row.expires >= w.now || self.has(Flaw::AdoptionAfterExpiry);
-        let lease_ok = unexpired || self.needs_check(w, attempt);
-        let ours = match w.row.owner {
-            Some(owner) if self.has(Flaw::OwnerFromAttemptDirectory) => {
-                w.guardian(attempt).is_some_and(|g| g.spawned_by == owner)
-            }
-            Some(owner) => owner.machine() == Machine::A,
-            None => false,
-        };
-        w.row.runs(attempt) && lease_ok && ours
     }
 }
 

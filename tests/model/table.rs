@@ -6,6 +6,7 @@ use super::bounds::{Bounds, SMALL_HORIZON, small, smallest};
 use super::flaws::Flaw;
 use super::keeping::Others;
 use super::protocol::{Protocol, TTL};
+use super::rules::Rules;
 
 pub struct Mode {
     pub number: usize,
@@ -27,42 +28,44 @@ pub enum Expected {
     Unreached { possibilities: &'static [&'static str], small: Bounds },
 }
 
-const CHOSEN: Protocol = Protocol {
-    flaw: Flaw::None,
-    later_ttl: TTL,
-    skew: 0,
-    margin: 0,
-    contract: false,
-    keep: None,
-    bounds: Bounds::FULL,
-};
-const SHORTER: Protocol = Protocol { later_ttl: 1, ..CHOSEN };
 const TWO_FAULTS: Bounds = Bounds { faults: 2, ..Bounds::FULL };
 
 /// The protocol without a flaw.
-pub fn chosen(bounds: Bounds) -> Protocol {
-    Protocol { bounds, ..CHOSEN }
+pub fn chosen(rules: Rules, bounds: Bounds) -> Protocol {
+    Protocol {
+        rules,
+        flaw: Flaw::None,
+        later_ttl: TTL,
+        skew: 0,
+        margin: 0,
+        contract: false,
+        keep: None,
+        bounds,
+    }
 }
 
-pub fn modes() -> Vec<Mode> {
-    let numbered = clean().into_iter().chain(MUTANTS.iter().map(mutant)).enumerate();
+pub fn modes(rules: Rules) -> Vec<Mode> {
+    let chosen = chosen(rules, Bounds::FULL);
+    let numbered =
+        clean(chosen).into_iter().chain(MUTANTS.iter().map(|row| mutant(chosen, row))).enumerate();
     numbered.map(|(number, mode)| Mode { number, ..mode }).collect()
 }
 
-fn clean() -> [Mode; 7] {
+fn clean(chosen: Protocol) -> [Mode; 7] {
     let mode = |decision, protocol, bounds, small| Mode {
         number: 0,
         decision,
         protocol: Protocol { bounds, ..protocol },
         expected: Expected::Clean { small },
     };
-    let skewed = Protocol { skew: 1, margin: 1, ..CHOSEN };
-    let checked = Protocol { contract: true, ..CHOSEN };
-    let kept = |others| Protocol { keep: Some(others), ..CHOSEN };
-    let control = Protocol { flaw: Flaw::OldExtendObeyed, ..SHORTER };
+    let shorter = Protocol { later_ttl: 1, ..chosen };
+    let skewed = Protocol { skew: 1, margin: 1, ..chosen };
+    let checked = Protocol { contract: true, ..chosen };
+    let kept = |others| Protocol { keep: Some(others), ..chosen };
+    let control = Protocol { flaw: Flaw::OldExtendObeyed, ..shorter };
     [
-        mode("CLEAN", CHOSEN, Bounds::FULL, small()),
-        mode("CLEAN, shorter lease after an upgrade", SHORTER, TWO_FAULTS, smallest()),
+        mode("CLEAN", chosen, Bounds::FULL, small()),
+        mode("CLEAN, shorter lease after an upgrade", shorter, TWO_FAULTS, smallest()),
         mode("CLEAN, reaper's clock 1 fast, margin 1", skewed, TWO_FAULTS, smallest()),
         mode("CLEAN, with a completion contract", checked, TWO_FAULTS, smallest()),
         mode("CLEAN, kept, other lock directories", kept(Others::Current), TWO_FAULTS, smallest()),
@@ -85,7 +88,7 @@ const MUTANTS: [Mutant; 45] = [
     ("guardian: exit record without the reason", Flaw::RecordWithoutReason, &["P6"], &[]),
 
     ("adoption ignores the owner", Flaw::AdoptionIgnoresOwner, &["P13"], &[Crash, Crash]),
-    ("adoption of an expired lease", Flaw::AdoptionAfterExpiry, &["P11"], &[Stop]),
+    ("adoption of an expired lease", Flaw::AdoptionAfterExpiry, &["P11", "P20"], &[Stop]),
     ("adoption: kill deadline counts from the answer", Flaw::AdoptionDeadlineFromAnswer, &["P2"], &[Stop]),
     ("adoption: deadline counts from the second read", Flaw::AdoptionDeadlineFromReread, &["P2"], &[Stop, LostAnswer]),
     ("adoption: no EXTEND", Flaw::NoExtendAfterAdoption, &["S1"], &[Crash]),
@@ -130,25 +133,25 @@ const MUTANTS: [Mutant; 45] = [
     ("kept: reaper ignores leftovers", Flaw::KeptReaperIgnoresLeftovers, &["P19"], &[Crash, GuardianKill, Rival]),
 ];
 
-fn mutant(&(decision, flaw, words, events): &Mutant) -> Mode {
+fn mutant(chosen: Protocol, &(decision, flaw, words, events): &Mutant) -> Mode {
     let protocol = match flaw {
         Flaw::CheckWithoutLease | Flaw::CheckWithoutKillDeadline => {
-            Protocol { flaw, contract: true, ..CHOSEN }
+            Protocol { flaw, contract: true, ..chosen }
         }
-        Flaw::NoMargin => Protocol { flaw, skew: 1, ..CHOSEN },
+        Flaw::NoMargin => Protocol { flaw, skew: 1, ..chosen },
         // With equal lease lengths the expiry could not get lower.
-        Flaw::AdoptionLowersExpiry => Protocol { flaw, ..SHORTER },
+        Flaw::AdoptionLowersExpiry => Protocol { flaw, later_ttl: 1, ..chosen },
         Flaw::KeptWithFarExpiry | Flaw::KeptWithoutTrigger => {
-            Protocol { flaw, keep: Some(Others::Previous), ..CHOSEN }
+            Protocol { flaw, keep: Some(Others::Previous), ..chosen }
         }
         Flaw::KeptWithUsualExpiry
         | Flaw::KeptWithKillDeadline
         | Flaw::KeptLockInLockDirectory
         | Flaw::KeptReaperIgnoresOwner
         | Flaw::KeptReaperIgnoresLeftovers => {
-            Protocol { flaw, keep: Some(Others::Current), ..CHOSEN }
+            Protocol { flaw, keep: Some(Others::Current), ..chosen }
         }
-        _ => Protocol { flaw, ..CHOSEN },
+        _ => Protocol { flaw, ..chosen },
     };
     let small = Bounds::of(SMALL_HORIZON, events);
     if words.iter().all(|word| word.starts_with('S')) {

@@ -3,6 +3,7 @@
 use super::flaws::Flaw;
 use super::protocol::Protocol;
 use super::requests::{Op, Outcome};
+use super::rules::{Seen, Step};
 use super::world::{
     Attempt, End, Held, Life, Machine, Phase, Status, TRACKED_ATTEMPTS, Time, Worker, World,
 };
@@ -61,23 +62,38 @@ impl Protocol {
         if let Some(g) = w.guardian_mut(attempt) {
             g.controller = worker;
         }
-        match (unanswered, w.row.owner) {
+        // The lease may have expired if only the contract check is left.
+        let ended = self.needs_check(w, attempt);
+        let is_valid = w.row.expires >= w.now || ended;
+        let seems_valid = is_valid || self.has(Flaw::AdoptionAfterExpiry);
+        let step = (self.rules.next_step)(&w.row, seems_valid, attempt, Seen::Answers);
+        let first_owner = w.guardian(attempt).map(|g| g.spawned_by);
+        let owner = w
+            .row
+            .owner
+            .filter(|_| !self.has(Flaw::OwnerFromAttemptDirectory) || w.row.owner == first_owner);
+        match (unanswered, step, owner) {
             // An adoption without an answer did succeed. It was applied at `oldest` or later.
-            (Some(oldest), _) if w.row.is_owned_in(attempt, worker) => {
+            (Some(oldest), ..) if w.row.is_owned_in(attempt, worker) => {
                 let from = if self.has(Flaw::AdoptionDeadlineFromReread) { w.now } else { oldest };
                 self.adoption_succeeded(w, worker, attempt, from);
             }
-            (_, Some(old_owner)) if self.is_adoptable(w, attempt) => {
+            (_, Step::Adopt, Some(old_owner)) => {
+                w.broken.futile_write |= !(is_valid && w.row.runs(attempt));
                 if self.has(Flaw::ExtendBeforeAdoption) {
                     let kill_deadline = self.kill_deadline(w, worker, w.now);
                     self.extend(w, worker, attempt, kill_deadline);
                 }
-                let ended = self.needs_check(w, attempt);
                 w.send(worker, Op::Adopt { attempt, old_owner, ended });
                 w.hold(worker, attempt, Some(Held::AdoptionSent { unanswered }));
             }
             // The task cannot be adopted. It may exit by itself before it is stopped, so the exit record decides.
-            _ => self.stop_unowned(w, worker, attempt),
+            (_, Step::Adopt | Step::Stop, _) => self.stop_unowned(w, worker, attempt),
+            // The product must not decide these while a guardian answers. The promises show why.
+            (_, Step::WriteEnd | Step::RequeueAsLost, _) => {
+                w.hold(worker, attempt, Some(Held::Ended { end: End::Lost, owned: false }))
+            }
+            (_, Step::Forget, _) => self.close(w, worker, attempt),
         }
     }
 
@@ -120,17 +136,23 @@ impl Protocol {
     /// Stores an outcome. The precondition is the owner and the attempt. A worker that does not own the task names the
     /// owner in the row.
     pub fn finish(&self, w: &mut World, worker: Worker, attempt: Attempt, end: End, owned: bool) {
-        let mut owner = worker;
+        let (mut owner, mut is_lost) = (worker, false);
         if !owned && !self.has(Flaw::RecordWithoutPrecondition) {
-            match w.row.owner {
-                Some(old_owner) if w.row.runs(attempt) => owner = old_owner,
-                _ => return self.close(w, worker, attempt), // the attempt is over
-            }
+            let seen = if end == End::Lost { Seen::Silent } else { Seen::Ended };
+            let step = (self.rules.next_step)(&w.row, w.row.expires >= w.now, attempt, seen);
+            (owner, is_lost) = match (step, w.row.owner) {
+                (Step::WriteEnd, Some(old_owner)) => (old_owner, false),
+                (Step::RequeueAsLost, Some(old_owner)) => (old_owner, true),
+                _ => return self.close(w, worker, attempt),
+            };
+            w.broken.futile_write |= !w.row.runs(attempt);
+            w.broken.result_lost |= is_lost && end == End::Own;
             if self.has(Flaw::OwnerFromAttemptDirectory) {
                 owner = w.guardian(attempt).map_or(owner, |g| g.spawned_by);
             }
         }
         let outcome = match end {
+            _ if is_lost => Outcome::Requeue,
             End::Own => Outcome::Completed,
             End::Cancel => Outcome::Cancelled,
             End::KillDeadline if self.has(Flaw::RecordWithoutReason) => Outcome::Completed,

@@ -268,6 +268,7 @@ pub struct Broken {
     pub false_result: bool,
     pub started_beside_leftover: bool,
     pub started_while_draining: bool,
+    pub futile_write: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
