@@ -15,27 +15,24 @@ use futures_util::future::join_all;
 use tracing::{Instrument, Span, debug, info, warn};
 
 use self::plan::Candidates;
-use super::DeathWatch;
 use super::adopt::requeue_unanswered;
 use super::awaited::{Awaited, LOOK_AGAIN, Lock};
-use super::executor;
 use super::services::task_span;
 use super::state::{Activity, State, TaskEnded};
+use super::{DeathWatch, executor};
 use crate::clock::Clock;
 use crate::domain::claim_plan::{ClaimPass, Offer};
 use crate::domain::clocks::{self, Look};
 use crate::domain::gpus::{self, EXCLUSIVE};
-use crate::domain::lease;
-use crate::domain::limit;
 use crate::domain::pause::Pauses;
 use crate::domain::run::{Attempt, QueuedTask};
 use crate::domain::status::Status;
+use crate::domain::{kept_lease, lease, limit};
 use crate::gpus::{Assignment, Round};
 use crate::process::BootTime;
 use crate::process::machine_lock::LockDir;
 use crate::store::ops::{
-    Claim as ClaimOne, ClaimOutcome, Conditions, StartGpuTask, StartKeptTask, StartTask,
-    conditions, list_pauses,
+    Claim as ClaimOne, ClaimOutcome, Conditions, StartTask, conditions, list_pauses,
 };
 use crate::store::{Lane, StoreError};
 
@@ -405,22 +402,15 @@ impl Pass {
             transition_id: services.ids.transition_id(),
         };
         let checks = self.state.lease_checks.get();
-        let start = StartTask(claim);
         let slot = self.kept_in();
         let kill_deadline = match slot {
             Some(_) => BootTime::NEVER,
             None => requested.saturating_add(services.times.time_to_deadline()),
         };
-        let answer = match slot {
-            slot if !held.devices.is_empty() => {
-                let start = StartGpuTask { start, devices: held.devices.clone(), slot };
-                services.writer.write_grouped(start, Lane::Second).await
-            }
-            Some(slot) => {
-                services.writer.write_grouped(StartKeptTask { start, slot }, Lane::Second).await
-            }
-            None => services.writer.write_grouped(start, Lane::Second).await,
-        };
+        let mut evidence = Vec::from_iter(slot.as_deref().map(kept_lease::evidence));
+        evidence.extend((!held.devices.is_empty()).then(|| gpus::evidence(&held.devices)));
+        let answer =
+            services.writer.write_grouped(StartTask((claim, evidence)), Lane::Second).await;
         // On PostgreSQL a claim is sent again after a lost connection, so any error may hide a commit.
         if let Err(error) = &answer
             && (services.shares_a_server() || matches!(error, StoreError::Interrupted))

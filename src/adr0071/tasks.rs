@@ -1,7 +1,7 @@
 //! Submitting, cancelling and changing tasks (ADR-0071 D1 to D3).
 
 use super::StateDb;
-use crate::client::checked;
+use crate::client::validate::Validator;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::idempotency_key::IdempotencyKey;
 use crate::domain::reason::{Reason, ReasonCode};
@@ -21,7 +21,8 @@ impl StateDb {
     /// # Errors
     /// [`Error::Submit`] for the first rule of ADR-0071 D1 that the task breaks. Nothing was written then.
     pub fn submit_task(&mut self, app: &TaskApplication) -> Result<String, Error> {
-        let submit = checked(app.clone().into(), &self.config, &*self.clock, &*self.ids)?;
+        let submit =
+            Validator::new(&self.config).one(app.clone().into(), &*self.clock, &*self.ids)?;
         Error::or_id(self.store.write(&submit)?, &submit)
     }
 

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::domain::ending::Cost;
+use crate::domain::words::shortened_to_bytes;
 
 /// Something that an agent reports.
 #[derive(Debug, Clone, PartialEq)]
@@ -83,7 +84,7 @@ pub enum Cause {
 
 impl Failure {
     pub(super) fn new(cause: Cause, message: &str) -> Failure {
-        Failure { cause, message: shortened(message.trim(), 2000) }
+        Failure { cause, message: shortened_to_bytes(message.trim(), 2000) }
     }
 }
 
@@ -140,12 +141,4 @@ pub(super) fn token_cost(usage: &Value, is_of_session: bool) -> Option<Cost> {
         usd: None,
         is_of_session,
     })
-}
-
-/// Cuts a text after so many bytes, and marks the cut.
-pub(super) fn shortened(text: &str, bytes: usize) -> String {
-    match text.len() > bytes {
-        true => format!("{}…", &text[..text.floor_char_boundary(bytes)]),
-        false => text.to_owned(),
-    }
 }

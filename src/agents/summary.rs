@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, VecDeque};
 use jiff::tz::TimeZone;
 
 use super::Agent;
-use super::event::{Cause, Event, Failure, shortened};
+use super::event::{Cause, Event, Failure};
 use super::lines::{Lines, candidates, events};
 use super::reset::{JUST_OVER, UsageLimit, end_of_limit};
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::ending::Cost;
 use crate::domain::secret::masked;
+use crate::domain::words::shortened_to_bytes;
 
 const MAX_ANSWER: usize = 1 << 20;
 const MAX_DENIED: usize = 20;
@@ -96,7 +97,7 @@ impl Summary {
             None if line.is_empty() => {}
             None => {
                 self.tail.drain(..self.tail.len().saturating_sub(TAIL_LINES - 1));
-                self.tail.push_back(shortened(line, TAIL_WIDTH));
+                self.tail.push_back(shortened_to_bytes(line, TAIL_WIDTH));
             }
         }
     }
@@ -115,22 +116,23 @@ impl Summary {
                 self.session.get_or_insert_with(|| id.clone());
                 self.current_session = Some(id);
             }
-            Event::Text(text) => self.message = shortened(&text, MAX_ANSWER),
+            Event::Text(text) => self.message = shortened_to_bytes(&text, MAX_ANSWER),
             Event::TextDelta(text) => {
                 if !was_open {
                     self.message.clear();
                 }
                 if let Some(room) = MAX_ANSWER.checked_sub(self.message.len()) {
-                    self.message += &shortened(&text, room);
+                    self.message += &shortened_to_bytes(&text, room);
                 }
                 self.is_message_open = true;
             }
             Event::Denied(tool) => self.deny(&tool),
             Event::DeniedCommand(command) if self.denied_commands.len() < MAX_DENIED_COMMANDS => {
-                self.denied_commands
-                    .push(shortened(&masked(&command), 100).replace('\n', " ").replace('`', "'"));
+                self.denied_commands.push(
+                    shortened_to_bytes(&masked(&command), 100).replace('\n', " ").replace('`', "'"),
+                );
             }
-            Event::SandboxFailed(why) => self.sandbox_fault = Some(shortened(&why, 200)),
+            Event::SandboxFailed(why) => self.sandbox_fault = Some(shortened_to_bytes(&why, 200)),
             Event::Tool { name, .. } => self.has_run_command |= name == "Bash",
             Event::Denials(tools) => tools.iter().for_each(|tool| self.deny(tool)),
             Event::QuotaExhausted(until) => {
@@ -152,7 +154,8 @@ impl Summary {
             }
             Event::Finished(answer) => {
                 let answer = answer.filter(|answer| !answer.is_empty());
-                let answer = shortened(answer.as_ref().unwrap_or(&self.message), MAX_ANSWER);
+                let answer =
+                    shortened_to_bytes(answer.as_ref().unwrap_or(&self.message), MAX_ANSWER);
                 self.answer = Some(answer).filter(|answer| !answer.is_empty());
                 self.has_ended = true;
                 self.tail.clear();
@@ -162,7 +165,7 @@ impl Summary {
     }
 
     fn deny(&mut self, tool: &str) {
-        let tool = shortened(tool, 100);
+        let tool = shortened_to_bytes(tool, 100);
         if self.denied.len() < MAX_DENIED && !tool.is_empty() && !self.denied.contains(&tool) {
             self.denied.push(tool);
         }
@@ -230,7 +233,7 @@ impl Summary {
         let reported = failure.filter(|failure| failure.cause == Cause::UsageLimit);
         let reported = reported.map(|Failure { message, .. }| UsageLimit {
             until: end_of_limit(&message, now, zone),
-            what: shortened(message.lines().next().unwrap_or_default(), 200),
+            what: shortened_to_bytes(message.lines().next().unwrap_or_default(), 200),
         });
         let limit = self.quota.clone().or(reported);
         // A limit that ended long before the last output did not end the attempt.

@@ -1,8 +1,9 @@
 //! Renders the output of an agent for people.
 
 use super::Agent;
-use super::event::{Event, shortened};
+use super::event::Event;
 use super::lines::{Lines, events};
+use crate::domain::words::shortened_to_bytes;
 
 /// How much of a tool's input or error is shown.
 const MAX_DETAIL: usize = 200;
@@ -128,5 +129,5 @@ impl Renderer {
 }
 
 fn one_line(text: &str) -> String {
-    shortened(text.trim(), MAX_DETAIL).replace('\n', " ")
+    shortened_to_bytes(text.trim(), MAX_DETAIL).replace('\n', " ")
 }

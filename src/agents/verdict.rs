@@ -1,6 +1,6 @@
 //! Decides what becomes of a task whose agent has exited.
 
-use super::event::{Cause, Failure, shortened};
+use super::event::{Cause, Failure};
 use super::instruction::unknown_outcome;
 use super::sandbox::REPAIR;
 use super::{Agent, Summary};
@@ -8,6 +8,7 @@ use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::ending::{Ending, Execution, storable};
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
+use crate::domain::words::shortened_to_bytes;
 
 pub(crate) enum Verdict {
     Ended(Ending),
@@ -115,7 +116,7 @@ impl Circumstances<'_> {
                     if cause == Cause::Login { agent.login } else { "add credit to the account" };
                 Verdict::AccountProblem(storable(&format!(
                     "{}; {fix}, then {}",
-                    shortened(&message, 200),
+                    shortened_to_bytes(&message, 200),
                     self.reopening()
                 )))
             }

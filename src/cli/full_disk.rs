@@ -5,12 +5,12 @@ use std::path::PathBuf;
 
 use leasehold::Queue;
 use leasehold::domain::pruning::Pruning;
+use leasehold::domain::words::plural;
 use leasehold::guardian::AttemptDir;
 use leasehold::process::reserve;
 use leasehold::process::slot::Slot;
 
 use crate::cli::args::store::StateOption;
-use crate::cli::args::tasks;
 use crate::cli::output::failure::{self, Failure};
 
 /// A state directory on a full disk. Its reserve is released until this is dropped.
@@ -66,7 +66,7 @@ impl FullDisk {
             paths.iter().filter(|path| AttemptDir::remove_at(path).is_ok()).count() > 0
         };
         if let count @ 1.. = outputs.iter().filter(delete).count() {
-            let (place, tasks) = (self.state_dir.display(), tasks::counted(count));
+            let (place, tasks) = (self.state_dir.display(), plural(count, "task"));
             failure::say(&format!("the disk of {place} is full: deleted the output of {tasks}"));
         }
     }

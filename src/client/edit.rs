@@ -73,7 +73,7 @@ impl Queue {
     pub(super) fn checked_draft(&self, draft: Draft) -> Result<Submit, Error> {
         match draft.changes_what_runs() {
             true => self.shared.checked(draft.task),
-            false => self.shared.rechecked(draft.task),
+            false => self.shared.rechecked(draft.task, Default::default()),
         }
     }
 

@@ -5,7 +5,7 @@ use std::io;
 use std::path::Path;
 
 use super::Queue;
-use super::submit::Privacy;
+use super::validate::Privacy;
 use crate::agents::Agent;
 use crate::domain::limit::used;
 use crate::domain::settings::TaskSettings;

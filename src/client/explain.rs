@@ -15,6 +15,7 @@ use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::{Finding, Key, SeenLimit, SeenWorker, Surroundings, View, explain};
+use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
 use crate::domain::{gpus, payload};
 use crate::error::Error;
@@ -248,7 +249,7 @@ fn seen_limit(limit: &Limit, seen: &Circumstances) -> SeenLimit {
 
 /// The name of a task, or the beginning of its id.
 fn label(id: &str, seen: &Circumstances) -> String {
-    seen.names.get(id).cloned().unwrap_or_else(|| id.chars().take(8).collect())
+    seen.names.get(id).cloned().unwrap_or_else(|| short_id(id))
 }
 
 /// Only commands and workflows name programs in their arguments, which may be large.

@@ -360,3 +360,16 @@ impl NewTask {
 
 #[cfg(test)]
 mod tests;
+
+impl NewTask {
+    /// The programs that the task names by path, as they are written.
+    #[doc(hidden)]
+    pub fn paths(&self) -> Vec<String> {
+        let mut found = Vec::new();
+        let _ = super::paths::visit(&self.app, &self.settings, |program| {
+            found.push(program.to_owned());
+            Ok(())
+        });
+        found
+    }
+}

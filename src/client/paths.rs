@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use super::{NewTask, Queue};
+use super::Queue;
 use crate::domain::allow::AllowList;
 use crate::domain::json::{Map, Value};
 use crate::domain::paths::{self, absolute, is_path};
@@ -53,7 +53,7 @@ impl Admitted {
 }
 
 /// Visits each program that a task names by path.
-fn visit(
+pub(super) fn visit(
     app: &TaskApplication,
     settings: &TaskSettings,
     mut each: impl FnMut(&str) -> Result<(), SubmitRefusal>,
@@ -70,19 +70,6 @@ fn visit(
         }
     }
     settings.programs().filter(|program| is_path(program)).try_for_each(|program| each(&program))
-}
-
-impl NewTask {
-    /// The programs that the task names by path, as they are written.
-    #[doc(hidden)]
-    pub fn paths(&self) -> Vec<String> {
-        let mut found = Vec::new();
-        let _ = visit(&self.app, &self.settings, |program| {
-            found.push(program.to_owned());
-            Ok(())
-        });
-        found
-    }
 }
 
 impl Queue {

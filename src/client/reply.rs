@@ -7,9 +7,9 @@ use crate::domain::contract::Contract;
 use crate::domain::json::Value;
 use crate::domain::redrive::NewTry;
 use crate::domain::status::Status;
+use crate::domain::words::plural;
 use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
-use crate::report::phrases::plural;
 use crate::store::Run;
 use crate::store::ops::{
     AgentResult, agent_result, find_conversation, find_key, find_task, latest_retry,

@@ -405,7 +405,11 @@ impl Queue {
                 new.settings.when = options.when(own.when(old));
                 new.app.idempotency_key = options.key.clone().or(new.app.idempotency_key);
                 self.resolve(&mut new, &HashSet::new(), &mut HashSet::new()).await?;
-                if is_new { self.shared.checked(new)? } else { self.shared.rechecked(new)? }
+                if is_new {
+                    self.shared.checked(new)?
+                } else {
+                    self.shared.rechecked(new, renewed.privacy.clone())?
+                }
             }
             None => {
                 let new = match is_selected {
@@ -413,7 +417,7 @@ impl Queue {
                     false => options.new_try(None, RetryOptions::default().when(old)),
                 };
                 let copy = copy_of(task, stored, &new, caller).map_err(Error::from)?;
-                self.shared.rechecked_among(copy, &renewed.privacy)?
+                self.shared.rechecked(copy, renewed.privacy.clone())?
             }
         };
         self.renew(&mut submit.settings, caller, renewed)?;
@@ -530,7 +534,10 @@ impl Queue {
     ) -> Result<(), Error> {
         let options = RetryOptions { caller: caller.cloned(), ..new.into() };
         self.shared
-            .rechecked(self.draft_retry(&self.task(id).await?, &options).await?.task)
+            .rechecked(
+                self.draft_retry(&self.task(id).await?, &options).await?.task,
+                Default::default(),
+            )
             .map(drop)
     }
 

@@ -2,7 +2,6 @@
 
 use crate::domain::allow::AllowList;
 use crate::domain::json::{Map, Value};
-use crate::domain::options::Texts;
 use crate::domain::settings::TaskSettings;
 use crate::domain::task::{COMMAND, SubmitRefusal, SubmitRules, TaskSpec, WORKFLOW};
 use crate::domain::workflow;
@@ -59,19 +58,20 @@ pub(super) fn check(
     check_labels(labels.chain(settings.notify.iter().map(|notify| &notify.to)))?;
 
     let agent = settings.agent.iter().flat_map(|agent| agent.flags.iter().chain(&agent.model));
-    let words = agent.chain(settings.retry_command.iter().flatten()).map(String::len);
     let variables = settings.env.iter().map(|(name, value)| name.len() + 1 + value.len());
     let mut options = settings.options();
-    let Texts { commands, plain } = options.texts();
-    let optional = commands.into_iter().flatten().chain(plain).map(|text| text.len());
-    let sizes: Vec<usize> = words.chain(optional).chain(variables).collect();
-    ARGUMENT.check(sizes.iter().copied())?;
+    let plain = options.texts().plain.into_iter().map(|text| text.len());
+    let sizes: Vec<usize> = agent.map(String::len).chain(plain).chain(variables).collect();
+    let mut commands: Vec<Vec<usize>> = Vec::new();
+    settings.each_command(|argv| commands.push(argv.iter().map(String::len).collect()));
+    ARGUMENT.check(sizes.iter().chain(commands.iter().flatten()).copied())?;
     // Studio has recorded its own command line.
     let line = match settings.studio {
         Some(_) => 0,
         None => longest_command_line(spec, settings, rules)?,
     };
-    COMMAND_LINE.check([line + sizes.iter().sum::<usize>()])
+    let lines = commands.iter().map(|words| words.iter().sum()).chain([line]);
+    COMMAND_LINE.check(lines.map(|line| line + sizes.iter().sum::<usize>()))
 }
 
 pub(super) fn check_labels<'a>(

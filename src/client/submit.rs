@@ -1,34 +1,18 @@
 //! Submitting tasks: one, many, or inside of a host's own transaction.
 
-use std::borrow::Cow;
 use std::collections::{HashMap, HashSet};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join;
 
-use super::paths::Admitted;
+use super::validate::Validator;
 use super::worktrees::Origins;
 use super::{Found, NewTask, Queue, Shared, graph, sizes, sleep};
 use crate::clock::Clock;
-use crate::config::Config;
-use crate::domain::allow::AllowList;
 use crate::domain::batch::is_batch_limit;
-use crate::domain::capability::{
-    AGENTS, BATCHES, DEFAULT_TARGET, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours,
-    is_derived, studio_token,
-};
-use crate::domain::gpus;
-use crate::domain::json::Value;
-use crate::domain::kinds::{ACTION_KINDS, without_alias};
-use crate::domain::limit;
-use crate::domain::paths::absolute;
-use crate::domain::payload;
-use crate::domain::programs::Programs;
-use crate::domain::settings::SettingsRefusal;
 use crate::domain::status::Status;
-use crate::domain::task::{COMMAND, SubmitRules, TaskSpec, WORKFLOW};
-use crate::domain::worktree;
+use crate::domain::{limit, payload};
 use crate::error::{Error, InvalidArgument};
 use crate::ids::IdSource;
 use crate::store::ops::{
@@ -48,14 +32,9 @@ const SHARED_IN_WORKER: usize = 250;
 /// The size of the first of several transactions. The store is idle while its tasks are checked.
 const FIRST_SHARED: usize = 250;
 
-/// Whether the store is private. Finding that out costs more than all other checks of a task, so one call does it once.
-pub(super) type Privacy = OnceLock<Result<(), String>>;
-
 /// What the tasks of one call share, so that it is looked up only once.
 struct Known {
-    rules: SubmitRules,
-    privacy: Privacy,
-    admitted: Admitted,
+    validator: Validator,
     limits: HashSet<String>,
     origins: Origins,
     /// Ids for the next tasks. They are sorted, so each transaction touches only a small part of the indexes.
@@ -63,11 +42,9 @@ struct Known {
 }
 
 impl Known {
-    fn new(config: &Config) -> Known {
+    fn new(shared: &Shared) -> Known {
         Known {
-            rules: config.submit_rules(),
-            privacy: Privacy::new(),
-            admitted: Admitted::default(),
+            validator: shared.validator(),
             limits: HashSet::new(),
             origins: Origins::default(),
             ids: Vec::new().into_iter(),
@@ -83,7 +60,7 @@ impl Queue {
     /// [`Error::Submit`] and [`Error::Settings`] for a task that breaks a rule, [`Error::KeyTaken`] if its key belongs to
     /// another task. Nothing was stored then.
     pub async fn submit(&self, task: impl Into<NewTask>) -> Result<String, Error> {
-        let (task, mut known) = (task.into().after_base(), Known::new(self.config()));
+        let (task, mut known) = (task.into().after_base(), Known::new(&self.shared));
         let submit = self.prepared(task, &HashSet::new(), &mut known).await?;
         self.store_one(&Arc::new(submit)).await
     }
@@ -93,7 +70,7 @@ impl Queue {
     /// If the store cannot be written, that is the answer for all remaining tasks.
     pub async fn submit_all(&self, tasks: Vec<NewTask>) -> Vec<Result<String, Error>> {
         let (mut answers, mut fault) = (Vec::with_capacity(tasks.len()), None::<StoreError>);
-        let mut known = Known::new(self.config());
+        let mut known = Known::new(&self.shared);
         let size = if self.shared.wake.is_some() { SHARED_IN_WORKER } else { SHARED };
         let names = awaited_names(&tasks);
         let mut first = size;
@@ -179,7 +156,7 @@ impl Queue {
             return Err(InvalidArgument { what: "a batch", given, rule }.into());
         }
         let (mut submits, mut refused) = (Vec::with_capacity(of), Vec::new());
-        let (mut keys, mut known) = (HashMap::new(), Known::new(self.config()));
+        let (mut keys, mut known) = (HashMap::new(), Known::new(&self.shared));
         let names: Vec<Option<String>> =
             tasks.iter().map(|task| task.settings.name.clone()).collect();
         let named = names.iter().flatten().cloned().collect();
@@ -234,8 +211,7 @@ impl Queue {
         }
         self.resolve(&mut task, names, &mut known.limits).await?;
         let Shared { clock, ids, .. } = &*self.shared;
-        self.shared.check_privacy(&task, &known.privacy)?;
-        let mut submit = checked_without_ids(task, &known.rules, &mut known.admitted, clock.now())?;
+        let mut submit = known.validator.validate(task, clock.now())?;
         submit.id = known.ids.next().unwrap_or_else(|| ids.task_id());
         // Only a task that waits begins with a transition. An id costs a system call.
         if submit.waits() {
@@ -382,151 +358,6 @@ impl Queue {
         }
         Ok(false)
     }
-}
-
-impl Shared {
-    pub(super) fn checked(&self, task: NewTask) -> Result<Submit, Error> {
-        self.checked_with(task, &self.config, &Privacy::new())
-    }
-
-    /// Checks a task that the store has accepted before. Its kinds and programs need no allow-list here; workers apply theirs.
-    pub(super) fn rechecked(&self, task: NewTask) -> Result<Submit, Error> {
-        self.rechecked_among(task, &Privacy::new())
-    }
-
-    /// As [`Shared::rechecked`], for one of many tasks.
-    pub(super) fn rechecked_among(
-        &self,
-        task: NewTask,
-        privacy: &Privacy,
-    ) -> Result<Submit, Error> {
-        let Programs { mut kinds, commands } = Programs::of(&task.app.action_kind, &task.app.args);
-        kinds.retain(|kind| kind != COMMAND && !ACTION_KINDS.contains(&without_alias(kind)));
-        let cwd = task.settings.cwd.as_deref();
-        let paths = task.paths().into_iter().filter_map(|program| absolute(&program, cwd));
-        let commands: Vec<_> =
-            commands.into_iter().chain(task.settings.programs()).chain(paths).collect();
-        let mut config = self.config.clone();
-        config.own_kinds.extend(kinds);
-        config.allow_commands = AllowList::of(commands.iter().map(String::as_str));
-        self.checked_with(task, &config, privacy)
-    }
-
-    fn checked_with(
-        &self,
-        task: NewTask,
-        config: &Config,
-        privacy: &Privacy,
-    ) -> Result<Submit, Error> {
-        self.check_privacy(&task, privacy)?;
-        checked(task, config, &*self.clock, &*self.ids)
-    }
-
-    /// Refuses a task that skips the allow-list, unless the store is private.
-    pub(super) fn check_privacy(&self, task: &NewTask, privacy: &Privacy) -> Result<(), Error> {
-        if task.settings.permitted
-            && let Err(why) = privacy.get_or_init(|| self.url.check_private())
-        {
-            let what = "a command without an allow-list";
-            let given = format!("submitted here, since the store {why}");
-            let rule = "or allow the command, such as LEASEHOLD_ALLOW_COMMANDS=make";
-            return Err(InvalidArgument { what, given, rule }.into());
-        }
-        Ok(())
-    }
-}
-
-/// Checks a task once and for all, and gives it an id.
-pub(crate) fn checked(
-    task: NewTask,
-    config: &Config,
-    clock: &dyn Clock,
-    ids: &dyn IdSource,
-) -> Result<Submit, Error> {
-    let (rules, at) = (config.submit_rules(), clock.now());
-    let submit = checked_without_ids(task, &rules, &mut Admitted::default(), at)?;
-    Ok(Submit { id: ids.task_id(), transition_id: ids.transition_id(), ..submit })
-}
-
-/// As [`checked`], with empty ids. A batch builds its rules and its ids once, since they cost more than the checks.
-pub(super) fn checked_without_ids(
-    task: NewTask,
-    rules: &SubmitRules,
-    admitted: &mut Admitted,
-    at: f64,
-) -> Result<Submit, Error> {
-    let NewTask { mut app, settings, stdin, after } = task;
-    let mut rules = Cow::Borrowed(rules);
-    let needs = &mut app.required_capabilities;
-    let mut limits = HashSet::new();
-    // A limit that is named twice is used once.
-    needs.retain(|token| {
-        token != PERMITTED
-            && !is_derived(token)
-            && (limit::of_token(token).is_none() || limits.insert(token.clone()))
-    });
-    // The limits come first, because the indexes store only the beginning of this list.
-    needs.sort_by_key(|token| limit::of_token(token).is_none());
-    let is_ours = are_ours(needs.iter()) || settings.permitted;
-    // lionagi would claim these tasks and fail them, so they need a worker of leasehold.
-    let is_unknown =
-        |kind: &str| rules.own_kinds.contains(kind) || [COMMAND, WORKFLOW].contains(&kind);
-    if !is_ours
-        && rules.plans
-        && (settings.need_leasehold() || stdin.is_some() || is_unknown(&app.action_kind))
-    {
-        needs.insert(0, OURS.into());
-    }
-    if settings.agent.is_some() || settings.account.is_some() {
-        needs.push(AGENTS.into());
-    }
-    if settings.notify.as_ref().is_some_and(|notify| notify.names_format()) {
-        needs.push(FORMATS.into());
-    }
-    if settings.batch.is_some() {
-        needs.push(BATCHES.into());
-    }
-    needs.extend(settings.gpus.map(gpus::token));
-    needs.extend(settings.options().tokens());
-    if settings.snapshot.is_some() {
-        needs.push(SNAPSHOTS.into());
-    }
-    if settings.worktree.is_some() {
-        if ![DEFAULT_TARGET, worktree::TARGET].contains(&app.execution_target.as_str()) {
-            let given = format!("used with the target {}", app.execution_target);
-            let rule = "leave the target out; a task with a worktree has the target local_worktree";
-            return Err(SettingsRefusal { setting: "worktree", given, rule }.into());
-        }
-        app.execution_target = worktree::TARGET.into();
-        needs.push(WORKTREES.into());
-    }
-    needs.extend(settings.studio.iter().map(|run| studio_token(&run.host)));
-    if settings.permitted {
-        needs.insert(0, PERMITTED.into());
-        let command = app.args.get("action_command").and_then(Value::as_str);
-        let others = settings.task_programs();
-        let named = command.into_iter().chain(others.iter().map(String::as_str));
-        rules.to_mut().allow_commands = rules.allow_commands.union(&AllowList::of(named));
-    }
-    let paths = admitted.admit(&app, &settings, &mut rules)?;
-    let mut spec = TaskSpec::check(&app, &rules)?;
-    spec.required_capabilities.extend(paths);
-    if settings.retry_command.is_some() && spec.action_kind != COMMAND {
-        let given = format!("set for the kind {}", spec.action_kind);
-        let rule = "set `retry` of the kind in the configuration file";
-        return Err(SettingsRefusal { setting: "retry_command", given, rule }.into());
-    }
-    if settings.agent.is_some() && !rules.own_kinds.contains(&spec.action_kind) {
-        let given = format!("set for the kind {}", spec.action_kind);
-        let rule = "access, model, budget and flags need a coding agent, such as claude";
-        return Err(SettingsRefusal { setting: "agent", given, rule }.into());
-    }
-    settings.check()?;
-    settings.permit(&rules.allow_commands)?;
-    if rules.plans {
-        sizes::check(&spec, &settings, stdin.as_deref(), &rules)?;
-    }
-    Ok(Submit { spec, settings, stdin, id: String::new(), at, transition_id: String::new(), after })
 }
 
 /// The names of those tasks for which another one of them waits.

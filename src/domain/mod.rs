@@ -17,6 +17,7 @@ pub mod why;
 // The folders sort the files. Other layers name a module without its folder.
 pub use leases::{adoption, clocks, kept_lease, kill_deadline, lease, restart};
 pub use notifications::{dispatch, notification};
+pub(crate) use scheduling::queue_time::QueueTime;
 pub use scheduling::{claim_plan, cron, gpus, limit, missed, pause, ready, retry, schedule};
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,
@@ -25,8 +26,8 @@ pub use tasks::{
 };
 pub(crate) use tasks::{agent_outcome, network, options};
 pub(crate) use text::quote::quoted;
-pub use text::{bashism, decode, harmless, json, nearest, notation, secret};
-pub(crate) use text::{excerpt, stored_names, timestamp};
+pub use text::{bashism, decode, harmless, json, nearest, notation, secret, words};
+pub(crate) use text::{excerpt, placeholders, stored_names, timestamp};
 
 pub use compat::modules::*;
 

@@ -21,6 +21,7 @@ use crate::domain::tasks::paths::of_token as path_of;
 use crate::domain::tasks::status::Status;
 use crate::domain::tasks::task::{COMMAND, WORKFLOW};
 use crate::domain::text::notation::length_in_words;
+use crate::domain::text::words::short_id;
 
 /// The result of one check.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -403,7 +404,7 @@ impl Findings {
                 );
             }
             None => {
-                let id: String = task.chars().take(8).collect();
+                let id: String = short_id(task);
                 self.block("key", what, format!("waiting for key {} held by {id}", key.key));
             }
         }

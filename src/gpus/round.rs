@@ -13,7 +13,6 @@ use super::locks::{self, DEVICE_LINE, EXCLUSIVE_LINE};
 use super::{Pool, Waiting};
 use crate::domain::claim_plan::Offer;
 use crate::domain::gpus::{self, Device, EXCLUSIVE};
-use crate::domain::notification::moment;
 use crate::domain::run::QueuedTask;
 use crate::process::machine_lock::{ByteLocks, LockDir};
 
@@ -39,7 +38,7 @@ impl Request {
         let count = gpus::needed(Some(needs));
         let is_exclusive =
             needs.contains(EXCLUSIVE) && offer.serialization_tokens(task).contains(EXCLUSIVE);
-        let since = task.queued_at.map_or(0.0, moment);
+        let since = task.place().unwrap_or(0.0);
         (count > 0 || is_exclusive).then_some(Request { count, is_exclusive, since })
     }
 }
@@ -181,7 +180,7 @@ impl Round<'_> {
 
     /// Notes that a task has found `gpu-exclusive` locked. Later tasks get no devices, so that the lock becomes free.
     pub fn wait_for_exclusive(&mut self, task: &QueuedTask) {
-        self.locked_out.get_or_insert(task.queued_at.map_or(0.0, moment));
+        self.locked_out.get_or_insert(task.place().unwrap_or(0.0));
     }
 
     fn post_tickets(&self, dir: &LockDir) -> io::Result<ByteLocks> {

@@ -1,5 +1,7 @@
 //! Why a task cannot be launched.
 
+use crate::domain::words::prefix;
+
 /// Why a task cannot be launched. The message is one line, and never contains a value from a trigger.
 /// Given values are cut after 80 characters.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -127,11 +129,8 @@ pub enum LaunchError {
 
 /// Quotes a value for a message, on one line and cut after 80 characters.
 pub(crate) fn shown(value: &str) -> String {
-    const LIMIT: usize = 80;
-    match value.char_indices().nth(LIMIT) {
-        Some((cut, _)) => format!("{:?}…", &value[..cut]),
-        None => format!("{value:?}"),
-    }
+    let start = prefix(value, 80);
+    format!("{start:?}{}", if start == value { "" } else { "…" })
 }
 
 #[cfg(test)]

@@ -1,35 +1,38 @@
 //! Placeholders such as `{prompt}` in the command of a kind or of a retry.
 
 use std::collections::BTreeSet;
-use std::sync::LazyLock;
-
-use regex_lite::{Captures, Regex};
 
 use super::text::python_str;
 use crate::domain::json::Map;
+use crate::domain::placeholders::{Piece, braced_in, pieces};
 
 /// The names in the placeholders of a command, such as `prompt` in `-p {prompt}`.
 pub fn placeholders(words: &[String]) -> BTreeSet<String> {
-    let names = words.iter().flat_map(|word| PLACEHOLDER.captures_iter(word));
-    names.filter_map(|found| Some(found.name("name")?.as_str().to_owned())).collect()
+    words
+        .iter()
+        .flat_map(|word| braced_in(word))
+        .filter(|name| is_name(name))
+        .map(str::to_owned)
+        .collect()
 }
 
-/// `${name}` belongs to the shell, and `{{name}}` is the text `{name}`.
-static PLACEHOLDER: LazyLock<Regex> = LazyLock::new(|| {
-    let pattern = r"\$\{\w+\}|\{\{(?<escaped>[a-z][a-z0-9_]*)\}\}|\{(?<name>[a-z][a-z0-9_]*)\}";
-    Regex::new(pattern).unwrap_or_else(|_| unreachable!())
-});
+fn is_name(text: &str) -> bool {
+    text.starts_with(|c: char| c.is_ascii_lowercase())
+        && text.chars().all(|c| matches!(c, 'a'..='z' | '0'..='9' | '_'))
+}
 
 /// Fills the placeholders that have a value. `is_reserved` tells which names need an escape.
 pub(super) fn substituted(word: &str, values: &Map, is_reserved: fn(&str) -> bool) -> String {
-    let value = |found: &Captures<'_>| {
-        let escaped = found.name("escaped").filter(|name| is_reserved(name.as_str()));
-        let value = found.name("name").and_then(|name| values.get(name.as_str())).map(python_str);
-        value
-            .or(escaped.map(|name| format!("{{{}}}", name.as_str())))
-            .unwrap_or_else(|| found[0].to_owned())
-    };
-    PLACEHOLDER.replace_all(word, value).into_owned()
+    let filled = pieces(word).map(|(piece, written)| match piece {
+        Piece::Placeholder(name)
+            if let Some(value) = values.get(name).filter(|_| is_name(name)) =>
+        {
+            python_str(value)
+        }
+        Piece::Escaped(name) if is_name(name) && is_reserved(name) => format!("{{{name}}}"),
+        _ => written.to_owned(),
+    });
+    filled.collect()
 }
 
 /// Fills the placeholders of a command with the arguments of a task. Placeholders inside of arguments stay.

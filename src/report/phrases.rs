@@ -100,8 +100,3 @@ pub fn grouped(number: i64) -> String {
     }
     text
 }
-
-/// A number with its noun: `1 task`, `2 tasks`.
-pub(crate) fn plural(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}

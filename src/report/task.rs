@@ -12,6 +12,7 @@ use crate::domain::ending::UNMET;
 use crate::domain::harmless::{Terminal, cut, last_redraw};
 use crate::domain::status::Status;
 use crate::domain::timestamp;
+use crate::domain::words::shortened;
 use crate::domain::worktree::Worktree;
 use crate::store::Run;
 use crate::store::ops::TaskFacts;
@@ -120,9 +121,8 @@ impl ReportedTask {
         // What follows an agent's turn is the output of its check. The output of a command has no such boundary.
         let of_check = output.last().filter(|_| facts.answer.is_some());
         let attempts = u32::try_from(task.lease_attempts).unwrap_or(0);
-        let answer = facts.answer.map(|answer| match answer.char_indices().nth(MAX_ANSWER_CHARS) {
-            Some((end, _)) if !task.needs_reply() => format!("{}…", &answer[..end]),
-            _ => answer,
+        let answer = facts.answer.map(|answer| {
+            if task.needs_reply() { answer } else { shortened(&answer, MAX_ANSWER_CHARS) }
         });
         ReportedTask {
             id: task.id.clone(),

@@ -1,7 +1,7 @@
 //! The sentences of a report. The text, the Markdown and the page differ only in their layout.
 
 use super::batch::BatchSection;
-use super::phrases::{at_least, dollars, grouped, plural};
+use super::phrases::{at_least, dollars, grouped};
 use super::{
     CheckResult, ClosedLimit, KeptWorktree, Report, ReportCost, ReportedBranch, ReportedTask,
     RunningTask, WaitingTasks,
@@ -11,6 +11,7 @@ use crate::domain::describe::quoted;
 use crate::domain::missed::MissedCause;
 use crate::domain::notation::{length_in_words, size_in_words};
 use crate::domain::timestamp;
+use crate::domain::words::{plural, short_id};
 
 /// Something other than the outcome of a task that needs attention.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -165,7 +166,7 @@ fn worktree_notice(tree: &KeptWorktree) -> Notice {
     text.extend(tree.is_on_other_host.then(|| format!(" on {}", tree.host)));
     text.extend(tree.bytes.map(|bytes| format!(" ({})", size_in_words(bytes))));
     text.extend(tree.reason.iter().map(|reason| format!(": {reason}")));
-    let id: String = tree.task_id.chars().take(8).collect();
+    let id: String = short_id(&tree.task_id);
     let effect = if tree.is_committed {
         "deletes it"
     } else {

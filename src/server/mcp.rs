@@ -517,10 +517,7 @@ fn bounded(text: &str, bytes: usize) -> String {
     if text.len() <= bytes {
         return text.to_owned();
     }
-    let start = (text.len() - bytes..text.len())
-        .find(|at| text.is_char_boundary(*at))
-        .unwrap_or(text.len());
-    format!("[…]{}", &text[start..])
+    format!("[…]{}", &text[text.ceil_char_boundary(text.len() - bytes)..])
 }
 
 /// A task in one line.

@@ -11,9 +11,9 @@ use super::schema::{
     dispatch_outbox, leasehold_attempts, leasehold_outputs, leasehold_schedules, leasehold_steps,
     schedule_runs, status_transitions, workers,
 };
+use crate::domain::QueueTime;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::event::EventId;
-use crate::domain::notification::moment;
 use crate::domain::status::Status;
 use crate::domain::workflow::BegunStep;
 
@@ -40,7 +40,7 @@ pub struct Run {
     pub status_reason_code: Option<String>,
     pub status_reason_summary: Option<String>,
     pub status_evidence_refs: Option<JsonText>,
-    /// The real time. The column holds a time that is [later](crate::domain::notification::LATER) if lionagi cannot run the
+    /// The real time. The column holds a time that is later if lionagi cannot run the
     /// task.
     #[diesel(deserialize_as = RealTime)]
     pub queued_at: Option<f64>,
@@ -103,7 +103,7 @@ impl Run {
     }
 }
 
-/// A time that may be stored [later](crate::domain::notification::LATER) than it is.
+/// Reads `queued_at` as a place in the queue.
 pub struct RealTime(Option<f64>);
 
 impl<DB: Backend> Queryable<Nullable<Double>, DB> for RealTime
@@ -113,7 +113,7 @@ where
     type Row = Option<f64>;
 
     fn build(stored: Option<f64>) -> deserialize::Result<Self> {
-        Ok(RealTime(stored.map(moment)))
+        Ok(RealTime(stored.map(|at| QueueTime(at).place())))
     }
 }
 

@@ -8,6 +8,7 @@ use leasehold::domain::json::Value;
 use leasehold::domain::schedule::ScheduledTask;
 use leasehold::domain::status::Status;
 use leasehold::domain::submitter::user_of;
+use leasehold::domain::words::short_id;
 use leasehold::report::phrases::described;
 pub(crate) use leasehold::report::phrases::{attention_of, command_of, outcome_of};
 use leasehold::store::{Run, Schedule};
@@ -63,7 +64,7 @@ pub(crate) fn duration_of(task: &Run, summary: &TaskSummary) -> Option<f64> {
 
 /// The name of a task, or a prefix of its id.
 pub(crate) fn label_of(task: &LinkedTask) -> String {
-    task.name.clone().unwrap_or_else(|| task.id.chars().take(8).collect())
+    task.name.clone().unwrap_or_else(|| short_id(&task.id))
 }
 
 /// A count, with `+` if counting stopped there.

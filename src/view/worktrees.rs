@@ -6,6 +6,7 @@ use leasehold::client::{Changes, TaskDetail};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::notation::size_in_words;
 use leasehold::domain::secret::masked;
+use leasehold::domain::words::plural;
 use leasehold::domain::worktree::{DiffStat, FileChange, TARGET, TreeState, Worktree};
 use leasehold::store::Run;
 use leasehold::{Error, Queue};
@@ -165,8 +166,7 @@ impl From<DiffStat> for Stat {
 impl Stat {
     /// Such as `2 files, +14 −3`.
     pub(crate) fn words(self) -> String {
-        let plural = if self.files == 1 { "" } else { "s" };
-        format!("{} file{plural}, +{} −{}", self.files, self.insertions, self.deletions)
+        format!("{}, +{} −{}", plural(self.files, "file"), self.insertions, self.deletions)
     }
 }
 

@@ -13,6 +13,7 @@ use crate::domain::describe::describe;
 use crate::domain::json::Map;
 use crate::domain::secret;
 use crate::domain::spec::prompt_name;
+use crate::domain::words::shortened;
 use crate::domain::worktree::Diff;
 
 const MAX_SUBJECT_CHARS: usize = 72;
@@ -117,8 +118,5 @@ pub(crate) fn commit_subject(kind: &str, args: &Map) -> String {
         .map(|line| line.trim_start_matches(['#', ' ']).trim())
         .find(|line| !line.is_empty());
     let line = secret::masked(line.unwrap_or(kind)).replace(char::is_control, " ");
-    match line.chars().count() > MAX_SUBJECT_CHARS {
-        true => line.chars().take(MAX_SUBJECT_CHARS - 1).chain(['…']).collect(),
-        false => line,
-    }
+    shortened(&line, MAX_SUBJECT_CHARS - 1)
 }

@@ -11,11 +11,11 @@ use super::Pass;
 use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer, PAGE_ROWS, in_queue_order};
 use crate::domain::gpus::{self, EXCLUSIVE};
 use crate::domain::limit::{self, Limit};
+use crate::domain::paths;
 use crate::domain::pause::Pauses;
 use crate::domain::ready::{ReadyClass, may_claim};
 use crate::domain::run::QueuedTask;
 use crate::domain::task::WORKFLOW;
-use crate::domain::{notification, paths};
 use crate::store::StoreError;
 use crate::store::ops::{
     Conditions, busy_among, find_args, queue_head, ready_classes, ready_tasks,
@@ -41,8 +41,7 @@ pub(super) struct Candidates {
 
 /// When the first task of a class was queued.
 fn queue_time(class: &ReadyClass) -> f64 {
-    let queued_at = class.head().and_then(|head| head.queued_at);
-    queued_at.map_or(f64::NEG_INFINITY, notification::moment)
+    class.head().and_then(|head| head.place()).unwrap_or(f64::NEG_INFINITY)
 }
 
 /// Whether a class needs the full plan: its name is truncated, or its tasks are workflows or need GPUs.

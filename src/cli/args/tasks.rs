@@ -1,7 +1,5 @@
 //! Finding tasks as people name them.
 
-use std::fmt::Display;
-
 use leasehold::client::Found;
 use leasehold::domain::nearest::nearest;
 use leasehold::store::Run;
@@ -56,12 +54,4 @@ pub(crate) async fn missing(queue: &Queue, word: &str) -> Failure {
     };
     let store = queue.url();
     Failure::Refused(format!("no task matches {word:?} in {store}: {hint}"))
-}
-
-/// `1 task`, or how many.
-pub(crate) fn counted(tasks: impl Display) -> String {
-    match tasks.to_string() {
-        one if one == "1" => "1 task".into(),
-        many => format!("{many} tasks"),
-    }
 }

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use leasehold::domain::describe::quoted;
+use leasehold::domain::words::plural;
 use leasehold::store::StoreUrl;
 use leasehold::store::backup::back_up;
 use serde_json::json;
@@ -53,8 +54,7 @@ impl Backup {
             let all = json!({ "file": file, "tasks": backup.tasks, "bytes": backup.bytes });
             return out::print(&text::json_object(&all)?);
         }
-        let line =
-            format!("backed up {} to {}", text::plural(backup.tasks, "task"), file.display());
+        let line = format!("backed up {} to {}", plural(backup.tasks, "task"), file.display());
         out::print(&(harmless(&line) + "\n"))
     }
 }

@@ -6,13 +6,14 @@ use leasehold::Config;
 use leasehold::client::{CancelReport, TaskRef};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, OWNER};
+use leasehold::domain::words::plural;
 
 use super::list;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::operator::operator;
+use crate::cli::args::selection;
 use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::args::{selection, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::view::harmless::harmless;
@@ -96,7 +97,7 @@ impl Cancel {
 }
 
 fn summary(report: &CancelReport) -> String {
-    let cancelled = tasks::counted(report.cancelled.len());
+    let cancelled = plural(report.cancelled.len(), "task");
     match report.stopping.len() {
         0 => format!("{cancelled} cancelled\n"),
         count => format!("{cancelled} cancelled; waiting for {count} more to exit\n"),

@@ -2,6 +2,7 @@
 
 use leasehold::client::{Changes, NoDiff};
 use leasehold::domain::describe::quoted;
+use leasehold::domain::words::plural;
 use leasehold::domain::worktree::{Diff as Changed, FileChange};
 use leasehold::store::Run;
 use unicode_width::UnicodeWidthStr;
@@ -113,7 +114,7 @@ impl Diff {
                     format!("run `leasehold diff {} | less` for all of it", quoted(&self.task))
                 }
             };
-            let count = text::plural(shown.len(), "line");
+            let count = plural(shown.len(), "line");
             failure::say(&format!("the diff is cut after {count}; {rest}"));
         }
         Ok(())
@@ -196,11 +197,11 @@ fn stat(diff: &Changed) -> String {
         let line = format!(" {name}{pad} | {:>digits$} {added}{removed}", count(file));
         line.trim_end().to_owned() + "\n"
     };
-    let mut summary = format!(" {} changed", text::plural(diff.stat.files, "file"));
+    let mut summary = format!(" {} changed", plural(diff.stat.files, "file"));
     for (lines, noun, sign) in
         [(diff.stat.insertions, "insertion", '+'), (diff.stat.deletions, "deletion", '-')]
     {
-        summary.extend((lines > 0).then(|| format!(", {}({sign})", text::plural(lines, noun))));
+        summary.extend((lines > 0).then(|| format!(", {}({sign})", plural(lines, noun))));
     }
     diff.files.iter().map(line).chain([summary + "\n"]).collect()
 }

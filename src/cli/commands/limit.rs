@@ -3,13 +3,14 @@
 use clap::Subcommand;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::limit::{Limit as Stored, UNTIL_OPENED};
+use leasehold::domain::words::plural;
 use leasehold::{Config, Queue};
 use serde::Serialize;
 
 use crate::cli::args::allow::AllowOption;
+use crate::cli::args::environment;
 use crate::cli::args::moment::Moment;
 use crate::cli::args::store::StoreOption;
-use crate::cli::args::{environment, tasks};
 use crate::cli::config;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
@@ -102,10 +103,7 @@ impl Limit {
         if let Verb::Set { name, slots: Slots(slots) } = &self.verb {
             let queue = store.write(Config::default())?;
             queue.set_limit(name, *slots).await?;
-            let answer = slots.map_or("any number of tasks".into(), |count| match count {
-                1 => "1 task".into(),
-                count => format!("{count} tasks"),
-            });
+            let answer = slots.map_or("any number of tasks".into(), |count| plural(count, "task"));
             return out::print(&format!("{name}: {answer} at a time\n"));
         }
         let queue = store.write_existing(Config {
@@ -126,7 +124,7 @@ impl Limit {
                 let mut answer = format!("{name} is open");
                 if *refresh_keys {
                     let count = queue.refresh_keys(name, &environment::caller()).await?;
-                    answer += &format!("; {} got the keys of this shell", tasks::counted(count));
+                    answer += &format!("; {} got the keys of this shell", plural(count, "task"));
                 }
                 queue.open_limit(name).await?;
                 answer

@@ -11,6 +11,7 @@ use leasehold::client::{BatchTask, MOST_COUNTED, TaskFilter, TaskGroup, TaskSumm
 use leasehold::domain::json::Value;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
+use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
 use leasehold::store::Run;
 use leasehold::types::Batch;
@@ -18,7 +19,6 @@ use leasehold::types::Batch;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::selection::{self, SubmitterOption};
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::args::tasks;
 use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::text::{self, Column};
@@ -176,7 +176,7 @@ impl List {
             if omitted > 0 && !batches.is_empty() && self.limit.is_none() {
                 failure::say(&format!(
                     "{} not listed: raise --limit, or use --csv",
-                    tasks::counted(omitted)
+                    plural(omitted, "task")
                 ));
             }
             return out::print(&text::json_array(&rows)?);

@@ -12,6 +12,7 @@ use leasehold::domain::build::Build;
 use leasehold::domain::missed::{MissedCause, MissedRuns};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
+use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
@@ -281,10 +282,7 @@ impl Line {
 /// `3 running · 214 waiting · 61 ended in 24 h · 2 workers`.
 fn summary(whole: &BatchOverview) -> String {
     let seen = &whole.tasks;
-    let workers = match seen.workers.len() {
-        1 => "1 worker".to_owned(),
-        count => format!("{count} workers"),
-    };
+    let workers = plural(seen.workers.len(), "worker");
     let failed = match whole.failed_count {
         0 => String::new(),
         count => format!(", {} failed", number(count)),

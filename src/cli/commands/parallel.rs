@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use leasehold::domain::why::SeenWorker;
+use leasehold::domain::words::plural;
 use leasehold::store::Mode;
 use leasehold::{Config, Error, Queue, RuntimeConfig};
 use serde::{Deserialize, Serialize};
@@ -11,7 +12,6 @@ use tracing::{info, warn};
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::args::tasks::counted;
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -71,7 +71,7 @@ impl Parallel {
             1 => "the worker now runs".to_owned(),
             workers => format!("each of {workers} workers now runs"),
         };
-        out::print(&format!("{who} up to {} at once\n", counted(count)))
+        out::print(&format!("{who} up to {} at once\n", plural(count, "task")))
     }
 
     async fn current(&self, store: &StoreOption) -> Result<usize, Failure> {

@@ -9,14 +9,15 @@ use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::notation::{seconds, size_in_words};
 use leasehold::domain::pruning::Pruning;
 use leasehold::domain::status::Status;
+use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
 use leasehold::{Config, Queue, Selection};
 
 use super::list;
 use crate::cli::archive::Archive;
+use crate::cli::args::selection;
 use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::StoreOption;
-use crate::cli::args::{selection, tasks};
 use crate::cli::full_disk::FullDisk;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -130,7 +131,7 @@ impl Remove {
         }
         let removed = queue.prune_many(&removable, HistoryFate::Keep).await?.tasks;
         selection::report_skipped(&removable.skipped);
-        out::print(&format!("{} removed\n", tasks::counted(removed)))
+        out::print(&format!("{} removed\n", plural(removed, "task")))
     }
 }
 
@@ -168,7 +169,7 @@ impl Prune {
                 None => queue.count_prunable(&pruning).await?,
             };
             let events = if self.events { ", and events of that age" } else { "" };
-            return out::print(&format!("{} would be removed{events}\n", tasks::counted(count)));
+            return out::print(&format!("{} would be removed{events}\n", plural(count, "task")));
         }
         let mut archive = self.archive.as_deref().map(Archive::open).transpose()?;
         match (&full_disk, &removable) {
@@ -196,7 +197,7 @@ impl Prune {
             Fate::Drop => format!(", and {} transitions", removed.history),
             Fate::Archive => format!(", and {} transitions archived", removed.history),
         };
-        let mut said = format!("{} removed{what}\n", tasks::counted(removed.tasks));
+        let mut said = format!("{} removed{what}\n", plural(removed.tasks, "task"));
         if self.events {
             let before = SystemClock.now() - pruning.older_than;
             said += &format!("{} events removed\n", queue.remove_events(before).await?);
@@ -204,7 +205,7 @@ impl Prune {
         if let (None, count @ 1..) = (&removable, queue.spared(&pruning).await?.len()) {
             said += &format!(
                 "{} kept, waiting for a reply; --status failed removes those too\n",
-                tasks::counted(count)
+                plural(count, "task")
             );
         }
         out::print(&said)?;

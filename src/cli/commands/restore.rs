@@ -6,11 +6,11 @@ use jiff::Timestamp;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::pause::{Pause, Scope};
+use leasehold::domain::words::plural;
 use leasehold::guardian::AttemptDir;
 use leasehold::process::LockTable;
 use leasehold::process::slot::Slot;
-use leasehold::store::StoreUrl;
-use leasehold::store::backup;
+use leasehold::store::{StoreUrl, backup};
 use serde_json::json;
 
 use super::backup::file_in;
@@ -74,11 +74,7 @@ impl Restore {
             return out::print(&text::json_object(&all)?);
         }
         let lines = [
-            Some(format!(
-                "restored {} from {}",
-                text::plural(restored.tasks, "task"),
-                file.display()
-            )),
+            Some(format!("restored {} from {}", plural(restored.tasks, "task"), file.display())),
             saved.map(|saved| format!("the replaced store is saved as {saved}")),
             Some("the queue is paused: check `leasehold list`, then run `leasehold resume`".into()),
         ];
@@ -106,7 +102,7 @@ fn check_idle(state_dir: &Path, store_id: &str) -> Result<(), Failure> {
     if running.is_empty() {
         return Ok(());
     }
-    let (count, pids) = (text::plural(running.len(), "task"), running.join(" "));
+    let (count, pids) = (plural(running.len(), "task"), running.join(" "));
     Err(Failure::Refused(format!(
         "cannot restore while guardians are running {count} of this store: wait for them, or run `kill -9 {pids}`, after which their tasks run again"
     )))

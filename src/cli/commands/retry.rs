@@ -7,6 +7,7 @@ use leasehold::client::{
 };
 use leasehold::domain::notation::seconds;
 use leasehold::domain::status::Status;
+use leasehold::domain::words::plural;
 use leasehold::types::Batch;
 use leasehold::{Config, Queue};
 
@@ -106,7 +107,7 @@ impl Retry {
         if report.retried.is_empty() {
             return Ok(self.nothing_to_retry(&queue, &batches, &report).await);
         }
-        failure::say(&format!("{} retried", tasks::counted(report.retried.len())));
+        failure::say(&format!("{} retried", plural(report.retried.len(), "task")));
         Ok(code)
     }
 

@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 
 use leasehold::client::Fault;
+use leasehold::domain::words::plural;
 use serde_json::{Value, json};
 
 use crate::cli::args::store::StoreOption;
@@ -48,12 +49,12 @@ impl Verify {
                 .collect();
             let verdict = match found.faults.len() {
                 0 => "nothing is wrong".to_owned(),
-                count => text::plural(count, "fault"),
+                count => plural(count, "fault"),
             };
             out::print(&format!(
                 "{lines}{}, {}: {verdict}\n",
-                text::plural(found.tasks, "task"),
-                text::plural(found.transitions, "transition")
+                plural(found.tasks, "task"),
+                plural(found.transitions, "transition")
             ))?;
         }
         Ok(if found.faults.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use leasehold::client::{Found, Selection, Stall, WaitEvent, WaitOptions, Waited};
 use leasehold::domain::notation;
 use leasehold::domain::status::Status;
+use leasehold::domain::words::plural;
 use leasehold::process::signals::is_ignored;
 use leasehold::store::Run;
 use leasehold::{Config, Error, Queue};
@@ -283,7 +284,7 @@ fn summary(Waited { ended, unfinished, removed, .. }: &Waited) -> String {
     let others = [(unfinished.len(), "unfinished".into()), (removed.len(), "removed".into())];
     let counts = outcomes.chain(others).filter(|(count, _)| *count > 0);
     let counts: Vec<String> = counts.map(|(count, what)| format!("{count} {what}")).collect();
-    format!("{}: {}", tasks::counted(total), counts.join(", "))
+    format!("{}: {}", plural(total, "task"), counts.join(", "))
 }
 
 /// Reports how a task has ended, unless all is well.

@@ -4,6 +4,7 @@ use std::collections::HashSet;
 
 use csv::{ReaderBuilder, StringRecord, Terminator};
 use leasehold::domain::notation::excerpt;
+use leasehold::domain::words::plural;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS};
 
 use super::rows::Rows;
@@ -247,9 +248,9 @@ impl Header {
     ) -> Result<Vec<String>, String> {
         let (found, width) = (cells.len(), self.names.len());
         let misfit = |found: usize, advice: &str| {
-            let cells = if found == 1 { "cell" } else { "cells" };
+            let cells = plural(found, "cell");
             format!(
-                "line {line} has {found} {cells}, but the header in line {} has {width}: {advice}",
+                "line {line} has {cells}, but the header in line {} has {width}: {advice}",
                 self.line
             )
         };

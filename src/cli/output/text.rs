@@ -6,6 +6,7 @@ use std::io::{IsTerminal, stderr, stdout};
 use std::sync::LazyLock;
 
 use leasehold::domain::json::Value;
+use leasehold::domain::words::shortened;
 use leasehold::store::HistoryEntry;
 use serde::Serialize;
 use unicode_width::UnicodeWidthStr;
@@ -91,12 +92,6 @@ fn colour_of(word: &str) -> Option<Colour> {
     })
 }
 
-/// A number with its noun: `1 task`, `2 tasks`.
-pub(crate) fn plural(count: impl ToString, noun: &str) -> String {
-    let count = count.to_string();
-    format!("{count} {noun}{}", if count == "1" { "" } else { "s" })
-}
-
 /// The value, or `-`.
 pub(crate) fn or_none(value: Option<impl ToString>) -> String {
     value.map_or_else(|| NONE.to_owned(), |value| value.to_string())
@@ -179,10 +174,7 @@ fn fit(widths: &mut [usize], most: usize) {
 
 /// Cut before it is escaped, so that no escape is cut in two.
 fn cell(value: &str) -> String {
-    match value.char_indices().nth(CELL) {
-        Some((end, _)) => harmless(&value[..end]) + "…",
-        None => harmless(value),
-    }
+    harmless(&shortened(value, CELL))
 }
 
 /// The columns of one row that hold something, each on a line.

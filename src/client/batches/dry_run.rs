@@ -2,7 +2,7 @@
 
 use super::NewBatch;
 use super::submit::Expansion;
-use crate::client::submit::checked;
+use crate::client::validate::Validator;
 use crate::client::worktrees::{Origins, with_origin};
 use crate::client::{NewTask, Queue};
 use crate::clock::{Clock, SystemClock};
@@ -52,5 +52,5 @@ impl NewBatch {
 }
 
 async fn check(task: NewTask, config: &Config, origins: &mut Origins) -> Result<Submit, Error> {
-    checked(with_origin(task, origins).await?, config, &SystemClock, &RandomIds)
+    Validator::new(config).one(with_origin(task, origins).await?, &SystemClock, &RandomIds)
 }

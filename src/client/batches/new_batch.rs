@@ -6,11 +6,11 @@ use std::sync::Arc;
 use super::MAX_BATCH_BYTES;
 use crate::client::NewTask;
 use crate::domain::batch::{
-    BatchRefusal, INDEX, Parameters, Syntax, Template, braced_in, shell_line_in, task_name,
+    BatchRefusal, INDEX, Parameters, Syntax, Template, shell_line_in, task_name,
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
-use crate::domain::options::Texts;
+use crate::domain::placeholders::braced_in;
 use crate::domain::secret::{is_secret, masked};
 use crate::domain::settings::TaskSettings;
 
@@ -213,29 +213,21 @@ type Visitor<'a> = dyn FnMut(&mut String, Syntax) + 'a;
 
 /// Visits each text of a task that may have placeholders, always in the same order.
 fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
+    visit_arguments(&mut task.app.args, task.settings.retry_command.is_some(), each);
+    task.settings
+        .edit_commands(|argv, again| visit_command(argv.iter_mut().collect(), again, each));
     let mut options = task.settings.options();
-    let TaskSettings { cwd, env, retry_command, contract, agent, worktree, .. } =
-        &mut task.settings;
-    let is_filled_again = retry_command.is_some();
-    visit_arguments(&mut task.app.args, is_filled_again, each);
-    visit_command(retry_command.iter_mut().flatten().collect(), is_filled_again, each);
+    let TaskSettings { cwd, env, contract, agent, worktree, .. } = &mut task.settings;
     let mut texts: Vec<&mut String> = cwd.iter_mut().chain(env.values_mut()).collect();
     if let Some(contract) = contract {
-        let check = contract.check.iter_mut().flat_map(|check| &mut check.argv);
-        visit_command(check.collect(), false, each);
         texts.extend(contract.files.iter_mut().map(|file| &mut file.path));
         texts.extend(contract.json.iter_mut().flat_map(|json| &mut json.path));
     }
-    if let Some(worktree) = worktree {
-        visit_command(worktree.setup.iter_mut().flatten().collect(), false, each);
-        texts.extend(&mut worktree.base);
-    }
+    texts.extend(worktree.iter_mut().flat_map(|tree| &mut tree.base));
     if let Some(agent) = agent {
         texts.extend(agent.model.iter_mut().chain(&mut agent.flags));
     }
-    let Texts { commands, plain } = options.texts();
-    commands.into_iter().for_each(|argv| visit_command(argv.iter_mut().collect(), false, each));
-    texts.into_iter().chain(plain).for_each(|text| each(text, Syntax::default()));
+    texts.into_iter().chain(options.texts().plain).for_each(|text| each(text, Syntax::default()));
     task.settings.set_options(&options);
 }
 

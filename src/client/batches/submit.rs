@@ -4,8 +4,6 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use super::NewBatch;
-use crate::client::paths::Admitted;
-use crate::client::submit::{Privacy, checked_without_ids};
 use crate::client::worktrees::Origins;
 use crate::client::{NewTask, Queue};
 use crate::config::Config;
@@ -14,12 +12,10 @@ use crate::domain::idempotency_key::IdempotencyKey;
 use crate::domain::notation::excerpt;
 use crate::domain::settings::{SettingsRefusal, TaskSettings};
 use crate::domain::task::SubmitRefusal;
-use crate::domain::{json, limit, payload};
+use crate::domain::{QueueTime, json, limit, payload};
 use crate::error::Error;
 use crate::store::JsonText;
-use crate::store::ops::{
-    BatchRow, BatchedTask, Common, Submit, SubmitBatch, Submitted, place_in_queue,
-};
+use crate::store::ops::{BatchRow, BatchedTask, Common, Submit, SubmitBatch, Submitted};
 
 /// The most bytes that the commands, prompts, variables and inputs of a batch may have together.
 pub const MAX_BATCH_BYTES: usize = 256 << 20;
@@ -155,13 +151,8 @@ impl Queue {
             *base = self.base_task(base).await?;
             bases.insert(base.clone());
         }
-        let (mut origins, privacy) = (Origins::new(), Privacy::new());
-        let rules = self.shared.config.submit_rules();
-        let mut admitted = Admitted::default();
-        let mut checked = |task| {
-            self.shared.check_privacy(&task, &privacy)?;
-            checked_without_ids(task, &rules, &mut admitted, at)
-        };
+        let (mut origins, mut validator) = (Origins::new(), self.shared.validator());
+        let mut checked = |task| validator.validate(task, at);
         let mut expansion =
             Expansion { tasks: Vec::with_capacity(of), hash, ..Expansion::default() };
         for (index, task) in batch.tasks()?.enumerate() {
@@ -201,7 +192,8 @@ impl Expansion {
                 let common = Common {
                     target: spec.execution_target,
                     needs: json::dumps(&spec.required_capabilities),
-                    queued_at: place_in_queue(settings.when.place(at), &spec.required_capabilities),
+                    queued_at: QueueTime::new(settings.when.place(at), &spec.required_capabilities)
+                        .0,
                     settings: settings.without_values().text(),
                 };
                 self.bytes += common.settings.len();

@@ -12,7 +12,7 @@ pub(crate) use progress::seconds_left;
 pub use progress::{Batch, BatchCounts};
 pub use refusal::BatchRefusal;
 pub(crate) use shell::shell_line_in;
-pub(crate) use template::{INDEX, Syntax, Template, braced_in};
+pub(crate) use template::{INDEX, Syntax, Template};
 pub use values::parse_values;
 
 /// The names of the limits of batches begin with this.

@@ -4,6 +4,7 @@
 //! substitution, it goes into a variable. So if this file misreads a line, the shell still never parses the value.
 
 use super::BatchRefusal;
+use crate::domain::text::shell::{Context, Scanner};
 
 /// The language of a shell.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,22 +40,6 @@ pub(crate) fn shell_line_in(words: &[&str]) -> Option<(usize, Shell)> {
         None
     })
 }
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Context {
-    Unquoted,
-    Single,
-    /// `$'…'`.
-    DollarSingle,
-    Double,
-    Backticks,
-    Comment,
-    HereDocument,
-    /// Variables are not expanded here, or their values are evaluated. The text says where that is.
-    Unsafe(&'static str),
-}
-
-const ARITHMETIC: Context = Context::Unsafe("in an arithmetic expression");
 
 /// Where a placeholder is.
 #[derive(Debug, Clone, Copy)]
@@ -126,109 +111,5 @@ impl Quoting {
         assignments.extend([&variable, "='", &in_quotes(), "'; "]);
         line.extend([open, "${", &variable, "}", close]);
         Ok(())
-    }
-}
-
-/// Follows the quotes and substitutions of a line.
-#[derive(Default)]
-struct Scanner {
-    open: Vec<Context>,
-    previous: Option<char>,
-    is_escaped: bool,
-    /// The here-documents that begin after this line: the delimiter of each, and whether it is quoted.
-    documents: Vec<(String, bool)>,
-    /// The current line of the first of them, once that has begun.
-    document_line: Option<String>,
-}
-
-impl Scanner {
-    fn context(&self) -> Context {
-        self.open.last().copied().unwrap_or(Context::Unquoted)
-    }
-
-    fn close(&mut self) {
-        self.open.pop();
-    }
-
-    fn at_placeholder(&mut self) -> Context {
-        self.previous = Some('_');
-        if std::mem::take(&mut self.is_escaped) {
-            return Context::Unsafe("after a backslash");
-        }
-        let Some(line) = &mut self.document_line else { return self.context() };
-        line.push('\0');
-        match self.documents.first() {
-            Some((_, true)) => Context::Unsafe("in a here-document with a quoted delimiter"),
-            _ if line.contains("$((") => ARITHMETIC,
-            _ => Context::HereDocument,
-        }
-    }
-
-    fn read(&mut self, mut text: &str) {
-        while let Some(c) = text.chars().next() {
-            text = &text[c.len_utf8()..];
-            if self.document_line.is_some() {
-                self.read_document(c);
-            } else if !std::mem::take(&mut self.is_escaped) {
-                text = self.read_code(c, text);
-            }
-            self.previous = Some(c);
-        }
-    }
-
-    fn read_document(&mut self, c: char) {
-        let Some(line) = &mut self.document_line else { return };
-        if c != '\n' {
-            return line.push(c);
-        }
-        if self.documents.first().is_some_and(|(end, _)| end == line.trim_start_matches('\t')) {
-            self.documents.remove(0);
-        }
-        self.begin_document();
-    }
-
-    fn begin_document(&mut self) {
-        self.document_line = (!self.documents.is_empty()).then(String::new);
-    }
-
-    /// Consumes `c`, and returns the unread part of `rest`.
-    fn read_code<'a>(&mut self, c: char, rest: &'a str) -> &'a str {
-        use Context::{Backticks, Comment, DollarSingle, Double, Single, Unquoted};
-        let begins_word = self.previous.is_none_or(|c| c.is_whitespace() || ";&|(".contains(c));
-        let follows_dollar = self.previous == Some('$');
-        match (self.context(), c) {
-            (Single | DollarSingle, '\'') | (Double, '"') | (Backticks, '`') => self.close(),
-            (Comment, '\n') => {
-                self.close();
-                self.begin_document();
-            }
-            (Single | Comment, _) => {}
-            (_, '\\') => self.is_escaped = true,
-            (DollarSingle, _) => {}
-            (_, '`') => self.open.push(Backticks),
-            (Double, c) if c != '(' || !follows_dollar => {}
-            (context, '(') => {
-                let is_arithmetic = context == ARITHMETIC || rest.starts_with('(');
-                self.open.push(if is_arithmetic { ARITHMETIC } else { Unquoted });
-            }
-            (Unquoted | ARITHMETIC, ')') => self.close(),
-            (ARITHMETIC, _) => {}
-            (_, '\'') => self.open.push(if follows_dollar { DollarSingle } else { Single }),
-            (_, '"') => self.open.push(Double),
-            (_, '#') if begins_word => self.open.push(Comment),
-            (_, '\n') => self.begin_document(),
-            (_, '<') if let Some(rest) = rest.strip_prefix("<<") => return rest,
-            (_, '<') if let Some(rest) = rest.strip_prefix('<') => {
-                let rest = rest.trim_start_matches(['-', ' ', '\t']);
-                let end = rest.find(|c: char| c.is_whitespace() || ";&|<>()".contains(c));
-                let (word, rest) = rest.split_at(end.unwrap_or(rest.len()));
-                let delimiter = word.replace(['\'', '"', '\\'], "");
-                let is_quoted = delimiter != word;
-                self.documents.push((delimiter, is_quoted));
-                return rest;
-            }
-            _ => {}
-        }
-        rest
     }
 }

@@ -2,6 +2,7 @@
 
 use super::BatchRefusal;
 use super::shell::{Quoting, Shell};
+use crate::domain::text::placeholders::{Piece, pieces};
 
 /// The placeholder for the number of a task, unless a column has this name.
 pub(crate) const INDEX: &str = "index";
@@ -17,7 +18,7 @@ pub(crate) struct Syntax {
     pub is_filled_again: bool,
 }
 
-/// A parsed text. `{{name}}` is the text `{name}`, and `${name}` belongs to the shell.
+/// A parsed text.
 #[derive(Debug, Clone)]
 pub(crate) struct Template {
     /// The text before each placeholder, and its column.
@@ -33,56 +34,31 @@ fn is_name(text: &str) -> bool {
         && text.chars().all(|c| c.is_alphanumeric() || matches!(c, '_' | '-'))
 }
 
-/// Splits `name}rest`.
-fn braced(text: &str) -> Option<(&str, &str)> {
-    let end = text.find(['{', '}'])?;
-    Some((&text[..end], text[end..].strip_prefix('}')?))
-}
-
-/// The texts in single braces, which are placeholders if they name a column.
-pub(crate) fn braced_in(text: &str) -> impl Iterator<Item = &str> {
-    text.match_indices('{').filter_map(|(at, _)| {
-        let (before, (name, after)) = (&text[..at], braced(&text[at + 1..])?);
-        let is_escaped = before.ends_with('{') && after.starts_with('}');
-        (!name.is_empty() && !is_escaped && !before.ends_with('$')).then_some(name)
-    })
-}
-
 impl Template {
     /// # Errors
     /// A placeholder is not in `columns`.
     pub fn parse(text: &str, columns: &[String], syntax: Syntax) -> Result<Template, BatchRefusal> {
         let column = |name: &str| columns.iter().position(|column| column == name);
         let is_of_attempt = |name: &str| syntax.is_filled_again && OF_ATTEMPT.contains(&name);
-        let (mut parts, mut literal, mut rest) = (Vec::new(), String::new(), text);
-        while let Some((before, inside)) = rest.split_once('{') {
-            literal.push_str(before);
-            let escaped = inside.strip_prefix('{').and_then(braced);
-            let escaped = escaped.and_then(|(name, after)| Some((name, after.strip_prefix('}')?)));
-            if let Some((name, after)) =
-                escaped.filter(|(name, _)| is_name(name) || column(name).is_some())
-            {
-                let (open, close) = if is_of_attempt(name) { ("{{", "}}") } else { ("{", "}") };
-                literal.extend([open, name, close]);
-                rest = after;
-                continue;
-            }
-            match braced(inside).filter(|_| !before.ends_with('$')) {
-                Some((name, after)) if let Some(column) = column(name) => {
+        let (mut parts, mut literal) = (Vec::new(), String::new());
+        for (piece, written) in pieces(text) {
+            match piece {
+                Piece::Placeholder(name) if let Some(column) = column(name) => {
                     parts.push((std::mem::take(&mut literal), column));
-                    rest = after;
                 }
-                Some((name, _)) if is_name(name) && !is_of_attempt(name) => {
+                Piece::Placeholder(name) | Piece::Escaped(name) if is_of_attempt(name) => {
+                    literal += written
+                }
+                Piece::Placeholder(name) if is_name(name) => {
                     let (name, columns) = (name.to_owned(), columns.to_vec());
                     return Err(BatchRefusal::UnknownPlaceholder { name, columns });
                 }
-                _ => {
-                    literal.push('{');
-                    rest = inside;
+                Piece::Escaped(name) if is_name(name) || column(name).is_some() => {
+                    literal.extend(["{", name, "}"])
                 }
+                _ => literal += written,
             }
         }
-        literal.push_str(rest);
         let texts = parts.iter().map(|(text, _)| text.as_str()).chain([literal.as_str()]);
         let quoting = syntax.shell.map(|shell| Quoting::of(shell, &texts.collect::<Vec<_>>()));
         Ok(Template { parts, end: literal, quoting, is_filled_again: syntax.is_filled_again })

@@ -8,7 +8,6 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::{gpus, limit};
-use crate::domain::notifications::notification;
 use crate::domain::tasks::allow::{AllowList, is_program_name};
 use crate::domain::tasks::capability::{CapabilityClasses, PATHS, are_permitted, serves_target};
 use crate::domain::tasks::kinds::Kinds;
@@ -135,7 +134,7 @@ pub fn required_tokens(text: Option<&str>) -> Option<Vec<String>> {
 
 /// Sorts tasks in the order of the queue: by time and then by id. Tasks without a time come first.
 pub fn in_queue_order(tasks: &mut [QueuedTask]) {
-    let time = |task: &QueuedTask| task.queued_at.map_or(f64::NEG_INFINITY, notification::moment);
+    let time = |task: &QueuedTask| task.place().unwrap_or(f64::NEG_INFINITY);
     tasks.sort_by(|a, b| time(a).total_cmp(&time(b)).then_with(|| a.id.cmp(&b.id)));
 }
 

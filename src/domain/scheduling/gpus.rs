@@ -10,6 +10,7 @@ pub use selection::Gpus;
 pub(crate) use selection::{Device, Listed};
 
 use crate::domain::text::json::{self, Map, Value};
+use crate::domain::text::words::plural;
 
 /// The most GPUs of a task or a worker.
 pub const MAX_GPUS: u32 = 64;
@@ -78,5 +79,5 @@ pub(crate) fn assigned(evidence: &str) -> Vec<String> {
 
 /// `1 GPU`, `4 GPUs`.
 pub fn in_words(count: usize) -> String {
-    format!("{count} GPU{}", if count == 1 { "" } else { "s" })
+    plural(count, "GPU")
 }

@@ -6,6 +6,7 @@ pub mod gpus;
 pub mod limit;
 pub mod missed;
 pub mod pause;
+pub(crate) mod queue_time;
 pub mod ready;
 pub mod retry;
 pub mod schedule;

@@ -3,6 +3,7 @@
 use super::task::{COMMAND, WORKFLOW};
 use crate::domain::text::json::{Map, Value};
 pub use crate::domain::text::quote::shell_word as quoted;
+use crate::domain::text::words::plural;
 
 /// Describes a task by its kind and its arguments.
 ///
@@ -27,10 +28,7 @@ pub fn describe(kind: &str, args: &Map) -> String {
                 words.map(|word| quoted(&word)).collect::<Vec<_>>().join(" ")
             }
         },
-        WORKFLOW => match list("steps").len() {
-            1 => "workflow of 1 step".into(),
-            count => format!("workflow of {count} steps"),
-        },
+        WORKFLOW => format!("workflow of {}", plural(list("steps").len(), "step")),
         _ => {
             let named = ["action_playbook", "action_agent", "action_prompt", "prompt"].map(text);
             let words = [kind].into_iter().chain(named).filter(|word| !word.is_empty());

@@ -3,6 +3,7 @@
 use super::ending::ExecuteError;
 use super::programs::Programs;
 use crate::domain::scheduling::limit;
+use crate::domain::scheduling::queue_time::QueueTime;
 use crate::domain::text::json::{self, Map, Value};
 
 /// One attempt of a task. Each claim begins a new attempt.
@@ -32,6 +33,11 @@ pub struct QueuedTask {
 }
 
 impl QueuedTask {
+    /// Its place in the queue, in Unix seconds.
+    pub(crate) fn place(&self) -> Option<f64> {
+        self.queued_at.map(|at| QueueTime(at).place())
+    }
+
     /// Adds what the claim has read.
     pub fn claimed(self, attempt: i32, action_args: Map) -> ClaimedTask {
         ClaimedTask {

@@ -8,13 +8,14 @@ use thiserror::Error;
 
 use super::agent_options::{Access, AgentOptions};
 use super::allow::AllowList;
-use super::contract::Contract;
+use super::contract::{Check, Contract};
 use super::network::Network;
 use super::options::{TaskOptions, carrier};
 use super::task::SubmitRefusal;
 use super::worktree::WorktreeOptions;
 use crate::domain::notifications::notification::Notify;
 use crate::domain::scheduling::gpus::{MAX_GPUS, VISIBLE_DEVICES};
+use crate::domain::scheduling::queue_time::QueueTime;
 use crate::domain::scheduling::retry::RetryPolicy;
 use crate::domain::text::json;
 use crate::domain::text::notation::{abridged, excerpt};
@@ -156,13 +157,10 @@ pub struct When {
     pub priority: i32,
 }
 
-/// One step of priority counts like this many seconds of waiting.
-const PRIORITY_SECONDS: f64 = 60.0;
-
 impl When {
     /// The time by which the queue sorts a task that is submitted `at`. Both are in Unix seconds.
     pub fn place(&self, at: f64) -> f64 {
-        at - PRIORITY_SECONDS * f64::from(self.priority)
+        QueueTime::place_of(at, self.priority)
     }
 }
 
@@ -200,6 +198,28 @@ impl fmt::Debug for TaskSettings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "TaskSettings({}, {:?})", self.without_values().text(), self.when)
     }
+}
+
+/// The one list of the commands in a task's settings, borrowed with `as_ref` or `as_mut`. The allow-list, the size limits and the
+/// placeholders of a batch apply to each.
+macro_rules! commands {
+    ($settings:ident, $options:expr, $borrow:ident) => {
+        [
+            (
+                $settings
+                    .contract
+                    .$borrow()
+                    .and_then(|it| it.check.$borrow())
+                    .map(|Check { argv, .. }| argv),
+                false,
+            ),
+            ($settings.retry_command.$borrow(), true),
+            ($settings.worktree.$borrow().and_then(|it| it.setup.$borrow()), false),
+        ]
+        .into_iter()
+        .filter_map(|(argv, is_filled)| Some((argv?, is_filled)))
+        .chain($options.texts().commands.into_iter().map(|argv| (argv as _, false)))
+    };
 }
 
 impl TaskSettings {
@@ -393,11 +413,21 @@ impl TaskSettings {
 
     /// The programs that run as a part of the task, which [`permitted`](Self::permitted) covers.
     pub(crate) fn task_programs(&self) -> Vec<String> {
-        let check = self.contract.as_ref().and_then(|contract| contract.check.as_ref());
-        let own = [check.map(|check| &check.argv[..]), self.retry_command.as_deref(), self.setup()];
+        let mut programs = Vec::new();
+        self.each_command(|argv| programs.extend(argv.first().cloned()));
+        programs
+    }
+
+    /// Visits the commands that run beside the task's own.
+    pub(crate) fn each_command(&self, mut each: impl FnMut(&[String])) {
+        commands!(self, self.options(), as_ref).for_each(|(argv, _)| each(argv));
+    }
+
+    /// As [`each_command`](Self::each_command). `each` also gets whether the worker fills placeholders in the command.
+    pub(crate) fn edit_commands(&mut self, mut each: impl FnMut(&mut [String], bool)) {
         let mut options = self.options();
-        let optional = options.texts().commands.into_iter().map(|argv| &argv[..]);
-        own.into_iter().flatten().chain(optional).filter_map(<[String]>::first).cloned().collect()
+        commands!(self, options, as_mut).for_each(|(argv, is_filled)| each(argv, is_filled));
+        self.set_options(&options);
     }
 
     /// The command that prepares the task's worktree.

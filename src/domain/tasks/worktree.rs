@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::domain::text::notation::excerpt;
 use crate::domain::text::stored_names::stored_names;
+use crate::domain::text::words::short_id;
 
 /// The execution target of tasks with a worktree.
 pub const TARGET: &str = "local_worktree";
@@ -179,7 +180,7 @@ pub struct FileChange {
 
 /// The last part of a task's branch: its name as far as git accepts it, or else the beginning of its id.
 pub(crate) fn branch_stem(name: Option<&str>, task_id: &str) -> String {
-    let id: String = task_id.chars().take(8).collect();
+    let id: String = short_id(task_id);
     let mut stem = String::new();
     for c in name.unwrap_or(&id).chars() {
         let is_plain = c.is_alphanumeric() || "_+".contains(c);

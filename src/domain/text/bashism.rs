@@ -4,6 +4,8 @@ use std::sync::LazyLock;
 
 use regex_lite::Regex;
 
+use super::shell::code_of;
+
 /// A piece of bash syntax.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Bashism {
@@ -85,83 +87,6 @@ pub fn find(line: &str) -> Vec<Bashism> {
     found
 }
 
-/// Replaces literal text by `_`, so that only what the shell interprets is left.
-fn code_of(line: &str) -> String {
-    // The characters that will close the open quotes and substitutions.
-    let (mut code, mut open, mut rest) = (String::new(), Vec::new(), line);
-    let mut documents: Vec<String> = Vec::new();
-    while let Some(c) = rest.chars().next() {
-        rest = &rest[c.len_utf8()..];
-        let is_quoted = open.last() == Some(&'"');
-        match c {
-            '\\' => {
-                code.push(if rest.starts_with('\n') { ' ' } else { '_' });
-                rest = &rest[rest.ceil_char_boundary(1)..];
-            }
-            '"' | '`' | ')' if open.last() == Some(&c) => {
-                open.pop();
-                code += if c == '"' { "_" } else { ")" };
-            }
-            '"' | '`' => {
-                open.push(c);
-                code.push(if c == '"' { '_' } else { c });
-            }
-            '$' if rest.starts_with("((") => {
-                let (expression, after) = rest.split_once("))").unwrap_or((rest, ""));
-                // Inner parentheses and operators are not those of commands.
-                code += &format!(
-                    "$((_ {}))",
-                    expression.replace(['(', ')', '<', '>', '&', '|', '='], " ")
-                );
-                rest = after;
-            }
-            '$' if rest.starts_with('(') => {
-                open.push(')');
-                code += "$(";
-                rest = &rest[1..];
-            }
-            '$' if is_quoted => {
-                let end = match rest.starts_with('{') {
-                    true => rest.find('}').map(|at| at + 1),
-                    false => rest.find(|c: char| !c.is_alphanumeric() && c != '_'),
-                };
-                let (name, after) = rest.split_at(end.unwrap_or(rest.len()));
-                code += &format!("${name}.");
-                rest = after;
-            }
-            _ if is_quoted => {}
-            '\'' => {
-                code += if code.ends_with('$') { "'" } else { "_" };
-                rest = rest.split_once('\'').map_or("", |(_, after)| after);
-            }
-            '#' if code.chars().last().is_none_or(|last| last.is_whitespace() || last == ';') => {
-                rest = &rest[rest.find('\n').unwrap_or(rest.len())..];
-            }
-            '<' if rest.starts_with('<') && !rest.starts_with("<<") && !code.ends_with('<') => {
-                let word = rest[1..]
-                    .trim_start_matches(['-', ' '])
-                    .split(|c: char| c.is_whitespace() || ";|&>)".contains(c))
-                    .next();
-                documents.extend(word.map(|word| word.replace(['\'', '"', '\\'], "")));
-                code.push(c);
-            }
-            '\n' => {
-                for delimiter in documents.drain(..) {
-                    let body =
-                        rest.split_inclusive('\n').take_while(|line| line.trim() != delimiter);
-                    rest = &rest[body.map(str::len).sum()..];
-                }
-                code.push(c);
-            }
-            _ => {
-                open.extend((c == '(').then_some(')'));
-                code.push(c);
-            }
-        }
-    }
-    code
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -216,6 +141,7 @@ mod tests {
             "a && >b",
             r#"echo "a &> b [[ {a,b} ; source x" '$RANDOM <(a)'"#,
             r"echo a \&\> b",
+            r#"echo "\$(a &> b)" \$'c' # it's"#,
             "cp source dest",
             "echo then source x",
             "a # source &> b",

@@ -1,6 +1,7 @@
 //! How values are quoted in messages: at most one short line of the input.
 
 use super::json::Value;
+use super::words::{prefix, shortened_to_bytes};
 
 /// The most characters of the input that a message quotes.
 const MAX_QUOTE: usize = 100;
@@ -25,9 +26,8 @@ pub fn shell_word(word: &str) -> String {
 /// ```
 pub fn excerpt(text: &str) -> String {
     let text = text.trim_matches(['\n', '\r']);
-    let line = text.chars().take_while(|c| !matches!(c, '\n' | '\r'));
-    let start: String = line.take(MAX_QUOTE).collect();
-    if start.len() < text.len() { start + "…" } else { start }
+    let start = prefix(text, MAX_QUOTE);
+    shortened_to_bytes(text, start.find(['\n', '\r']).unwrap_or(start.len()))
 }
 
 /// Cuts the middle out of a message that echoes a huge value, as those of parsers may. The end has the position.

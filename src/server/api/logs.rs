@@ -1,6 +1,7 @@
 //! Endpoints for the output of tasks.
 
 use actix_web::HttpResponse;
+use leasehold::domain::words::short_id;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -26,8 +27,7 @@ pub(crate) struct AttemptQuery {
 pub(super) async fn raw_log(input: Input<AttemptQuery, Nothing>) -> Answer<HttpResponse> {
     let task = input.web.find(&input.name).await?;
     let output = whole(&input.web, &task, input.query.attempt.map(Within::get)).await?;
-    let name =
-        format!("attachment; filename=\"{}.log\"", task.id.chars().take(8).collect::<String>());
+    let name = format!("attachment; filename=\"{}.log\"", short_id(&task.id));
     // Browsers would guess a type, and could run what a task has written.
     let mut response = HttpResponse::Ok();
     response.content_type("application/octet-stream").insert_header(("content-disposition", name));

@@ -7,6 +7,7 @@ use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::BatchTask;
 use leasehold::domain::batch::{Batch, BatchCounts};
 use leasehold::domain::status::Status;
+use leasehold::domain::words::shortened;
 use maud::{Markup, html};
 
 use super::post::Fields;
@@ -107,7 +108,7 @@ pub(super) fn line(batch: &Batch, reason: Option<&str>) -> Markup {
             (mark(batch.status().as_str()))
             div.what {
                 a href={ "/batches/" (batch.id) } { b { (harmless(&batch.name)) } } " "
-                code.soft { (shortened(&batch.description)) }
+                code.soft { (harmless(&shortened(&batch.description, MAX_VALUE))) }
             }
             (bar(&batch.counts))
             small.num {
@@ -133,11 +134,6 @@ fn bar(counts: &BatchCounts) -> Markup {
             @for ((class, count), start) in parts.iter().zip(starts) { rect class=(class) x=(start) width=(count) height="1" {} }
         }
     }
-}
-
-fn shortened(text: &str) -> String {
-    let start: String = text.chars().take(MAX_VALUE).collect();
-    harmless(&start) + if start.len() < text.len() { "…" } else { "" }
 }
 
 pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String>) -> HttpResponse {
@@ -250,13 +246,13 @@ fn row(place: &BatchTask, task: Option<&Task>, reader: &Reader) -> Markup {
                 th scope="row" { a href={ "/tasks/" (task.id) } { (name) } }
                 td {
                     span.state { (task_mark(task)) (words(if task.interrupted { "interrupted" } else { shown_status(task) })) }
-                    @if let Some(reason) = task.reason.as_ref().filter(|_| task.is_over()) { small { (shortened(reason)) } }
+                    @if let Some(reason) = task.reason.as_ref().filter(|_| task.is_over()) { small { (harmless(&shortened(reason, MAX_VALUE))) } }
                 }
             } @else {
                 th.soft scope="row" { (name) }
                 td.soft { (words(place.status.map_or("unknown", Status::as_str))) ", removed" }
             }
-            @for (_, value) in &place.parameters { td { code { (shortened(value)) } } }
+            @for (_, value) in &place.parameters { td { code { (harmless(&shortened(value, MAX_VALUE))) } } }
             td.num.end { @if let Some(seconds) = task.and_then(|task| task.seconds) { (length(seconds)) } }
         }
     }

@@ -10,6 +10,7 @@ use leasehold::client::{
 use leasehold::domain::redrive::RedriveRefusal;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
+use leasehold::domain::words::{plural, short_id};
 use leasehold::{Error, Queue};
 use maud::{Markup, html};
 use tokio::sync::Mutex;
@@ -160,7 +161,7 @@ impl Outcome {
             self.leave_out(&task.id, || name().unwrap_or_else(command), &reason);
         }
         if ids.len() > tasks.len() {
-            let count = tasks_counted(ids.len() - tasks.len());
+            let count = plural(ids.len() - tasks.len(), "task");
             self.notes.push(format!("{count} had already been removed."));
         }
         Ok(())
@@ -178,7 +179,7 @@ impl Outcome {
             }
             @if left_out > 0 {
                 section {
-                    h2 { "Left out " span { (tasks_counted(left_out)) } }
+                    h2 { "Left out " span { (plural(left_out, "task")) } }
                     div.card { @for (reason, named) in &self.left_out { (group(reason, named)) } }
                 }
             }
@@ -189,12 +190,7 @@ impl Outcome {
 }
 
 fn label(id: &str, name: Option<&String>) -> String {
-    name.cloned().unwrap_or_else(|| id.chars().take(8).collect())
-}
-
-/// Exact, also above the limit at which lists stop counting.
-fn tasks_counted(count: usize) -> String {
-    format!("{count} task{}", if count == 1 { "" } else { "s" })
+    name.cloned().unwrap_or_else(|| short_id(id))
 }
 
 fn in_words(reason: &LeftOutReason) -> String {
@@ -279,7 +275,7 @@ async fn confirm(queue: &Queue, chosen: &Chosen, action: Action, fields: &Fields
         let note = format!("{stopped}Tasks that need them to complete will be cancelled too.");
         (tasks.into_iter().map(|task| task.id).collect(), note)
     };
-    let question = format!("{} {}", action.verb(), tasks_counted(ids.len()));
+    let question = format!("{} {}", action.verb(), plural(ids.len(), "task"));
     if ids.is_empty() {
         outcome.title = format!("Nothing to {}", action.key());
     } else {
@@ -316,7 +312,7 @@ async fn retry(queue: &Queue, chosen: &Chosen) -> Answer<Outcome> {
     let _alone = RETRYING.lock().await;
     // No caller: the server's own environment must not refill a client's variables.
     let report = queue.retry_many(&selection, &RetryOptions::default()).await?;
-    let title = format!("Retried {}", tasks_counted(report.retried.len()));
+    let title = format!("Retried {}", plural(report.retried.len(), "task"));
     let mut outcome = Outcome { title, ..Outcome::default() };
     for (title, tasks) in
         [("queued again", &report.retried), ("dependents queued again", &report.dependents)]
@@ -335,9 +331,9 @@ async fn cancel(queue: &Queue, chosen: &Chosen) -> Answer<Outcome> {
     let report = queue.cancel_many(&chosen.selection(), &actor(queue)).await?;
     let count = report.cancelled.len() + report.stopping.len();
     let verb = if report.stopping.is_empty() { "Cancelled" } else { "Cancelling" };
-    let title = format!("{verb} {}", tasks_counted(count));
+    let title = format!("{verb} {}", plural(count, "task"));
     let foreign = |(by, tasks): (&String, &Vec<_>)| {
-        format!("{} submitted by {by}", tasks_counted(tasks.len()))
+        format!("{} submitted by {by}", plural(tasks.len(), "task"))
     };
     let notes = report.foreign.iter().take(MAX_REASONS).map(foreign).collect();
     let mut outcome = Outcome { title, notes, ..Outcome::default() };
@@ -355,7 +351,7 @@ async fn cancel(queue: &Queue, chosen: &Chosen) -> Answer<Outcome> {
 async fn remove(queue: &Queue, chosen: &Chosen) -> Answer<Outcome> {
     let removable = queue.removable(&chosen.selection()).await?;
     let removed = queue.prune_many(&removable, HistoryFate::Keep).await?.tasks;
-    let title = format!("Removed {}", tasks_counted(removed));
+    let title = format!("Removed {}", plural(removed, "task"));
     let mut outcome = Outcome { title, ..Outcome::default() };
     outcome.leave_out_all(&removable.skipped);
     outcome.seen.extend(removable.task_ids);

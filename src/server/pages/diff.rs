@@ -4,6 +4,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
 use leasehold::client::TaskDetail;
+use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Diff;
 use maud::{Markup, html};
 
@@ -81,8 +82,7 @@ pub(super) fn branch(detail: &TaskDetail, tree: Option<&TaskWorktree>, shown: &S
 }
 
 fn size(stat: Stat) -> Markup {
-    let plural = if stat.files == 1 { "" } else { "s" };
-    html! { span { (stat.files) " file" (plural) " " (counts(stat.insertions, stat.deletions)) } }
+    html! { span { (plural(stat.files, "file")) " " (counts(stat.insertions, stat.deletions)) } }
 }
 
 fn counts(insertions: u64, deletions: u64) -> Markup {
@@ -116,7 +116,7 @@ pub(super) fn diff(detail: &TaskDetail, shown: &Shown) -> Markup {
                 }
             }
             @for file in &files { (file) }
-            @if unlisted > 0 { p.cut { "… and " (grouped(unlisted.cast_signed())) " more " (if unlisted == 1 { "file" } else { "files" }) } }
+            @if unlisted > 0 { p.cut { "… and " (plural(grouped(unlisted.cast_signed()), "more file")) } }
             @if has_patch && !is_cut { p.more.soft { a href=(download) { "Download the patch" } } }
         }
     }

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use leasehold::client::{DependencyGraph, GraphNode};
+use leasehold::domain::harmless::cut;
 use leasehold::domain::status::Status;
 use maud::{Markup, html};
-use unicode_width::UnicodeWidthChar;
 
 use super::{mark_of, words};
 use crate::view::harmless::harmless;
@@ -126,7 +126,7 @@ fn node(node: &GraphNode, (x, y): Point, is_own: bool) -> Markup {
             title { (about) }
             rect width=(WIDTH) height=(HEIGHT) rx="8" {}
             text.symbol x="17" y="29" text-anchor="middle" { (symbol) }
-            text.name x="32" y="21" { (cut(&label)) }
+            text.name x="32" y="21" { (cut(&label, LABEL)) }
             text.soft x="32" y="38" { (state) }
         }
     };
@@ -135,18 +135,4 @@ fn node(node: &GraphNode, (x, y): Point, is_own: bool) -> Markup {
         @if is_own || node.status.is_none() { (shape) }
         @else { a href={ (pages) (node.id) } { (shape) } }
     }
-}
-
-fn cut(label: &str) -> String {
-    let mut width = 0;
-    let fits = |c: &char| {
-        width += c.width().unwrap_or(0);
-        width <= LABEL
-    };
-    let mut start: String = label.chars().take_while(fits).collect();
-    if start.len() < label.len() {
-        start.pop();
-        start.push('…');
-    }
-    start
 }

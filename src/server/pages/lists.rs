@@ -8,6 +8,7 @@ use leasehold::Error;
 use leasehold::client::{MOST_COUNTED, TaskCursor, TaskFilter, TaskGroup};
 use leasehold::domain::nearest::nearest;
 use leasehold::domain::status::Status;
+use leasehold::domain::words::short_id;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use leasehold::types::SubmitterFilter;
@@ -420,7 +421,7 @@ pub(super) async fn events(web: Data<Web>, request: HttpRequest) -> HttpResponse
                 @if events.is_empty() { p.note.soft { "No events yet." } }
                 @for event in &events {
                     @let status = event.status.as_deref().unwrap_or_default();
-                    @let name = names.get(&event.task_id).cloned().unwrap_or_else(|| event.task_id.chars().take(8).collect());
+                    @let name = names.get(&event.task_id).cloned().unwrap_or_else(|| short_id(&event.task_id));
                     div.line.event {
                         (mark(status))
                         div {

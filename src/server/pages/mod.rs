@@ -23,6 +23,7 @@ use actix_web::web::{self, Data, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{Found, TaskFilter, TaskGroup};
 use leasehold::domain::event::EventId;
+use leasehold::domain::words::plural;
 use leasehold::types::SubmitterFilter;
 use maud::{DOCTYPE, Markup, html};
 use serde_json::json;
@@ -363,7 +364,7 @@ fn button(name: &str, path: &str, ask: Option<&str>) -> Markup {
 
 /// `1 task`, or how many.
 fn counted(count: usize, one: &str) -> String {
-    if count == 1 { format!("1 {one}") } else { format!("{} {one}s", number(count)) }
+    plural(number(count), one)
 }
 
 /// The page that lists the tasks of a group.

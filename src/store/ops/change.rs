@@ -16,6 +16,7 @@ pub use plain::{Made, PlainChange, PlainKind};
 use statement::update_task;
 
 use super::new_notification::leave_notification;
+use super::pauses::PAUSED;
 use super::studio::end_invocation;
 use crate::domain::json;
 use crate::domain::reason::Reason;
@@ -46,6 +47,28 @@ pub(crate) struct Change<'a> {
     pub transition_id: &'a str,
     /// The machine of the worker that claims the task.
     pub machine: &'a str,
+}
+
+/// What a claim requires of a queued task: it is not paused, has not expired, and no other machine has reserved it.
+///
+/// The subquery finds the task by its id. With a join, the planner may search all expired tasks instead.
+const CLAIMABLE: [Part; 9] = [
+    Part::Sql(" AND NOT "),
+    Part::Sql(PAUSED.0),
+    Part::Sql(" AND coalesce((SELECT coalesce(expires_at > "),
+    Part::Time,
+    Part::Sql(", TRUE) AND coalesce(home_until <= "),
+    Part::Time,
+    Part::Sql(" OR home = "),
+    Part::Machine,
+    Part::Sql(", TRUE) FROM leasehold_tasks WHERE task_id = schedule_runs.id), TRUE)"),
+];
+
+/// SQL, or a value of the claim.
+enum Part {
+    Sql(&'static str),
+    Time,
+    Machine,
 }
 
 static NO_PRECONDITION: Precondition =

@@ -13,12 +13,12 @@ use super::pauses::{is_paused, list_pauses};
 use super::tasks::{StoredTask, find_settings, is_stored};
 use super::waking::{has_expired, skip};
 use super::{Page, Position};
+use crate::domain::QueueTime;
 use crate::domain::capability::is_elsewhere;
 use crate::domain::claim_plan::{Offer, PAGE_ROWS};
 use crate::domain::json::Map;
 use crate::domain::lease::DEFAULT_HEARTBEAT_TTL;
 use crate::domain::limit::{Limit, of_token};
-use crate::domain::notification::{LATER, moment};
 use crate::domain::pause::Pauses;
 use crate::domain::ready::{ReadyClass, may_claim};
 use crate::domain::reason::{Reason, ReasonCode};
@@ -229,37 +229,63 @@ impl Claim {
 
 /// Claims a task, and reads what its executor needs.
 #[derive(Debug, Clone)]
-pub struct StartTask(pub Claim);
+pub struct StartTask<C = Claim>(pub C);
 
-impl Operation for StartTask {
+/// A claim, and the evidence for its transition: the slot of a kept lease, and the task's GPUs.
+trait WithEvidence {
+    fn claim(&self) -> &Claim;
+    fn references(&self) -> &[Map] {
+        &[]
+    }
+}
+
+impl WithEvidence for Claim {
+    fn claim(&self) -> &Claim {
+        self
+    }
+}
+
+impl WithEvidence for (Claim, Vec<Map>) {
+    fn claim(&self) -> &Claim {
+        &self.0
+    }
+
+    fn references(&self) -> &[Map] {
+        &self.1
+    }
+}
+
+impl<C: WithEvidence> Operation for StartTask<C> {
     const NAME: &'static str = Claim::NAME;
 
     /// The result of the claim. The task comes with it if the claim was won.
     type Output = (ClaimOutcome, StoredTask);
 
     fn subject(&self) -> Option<&str> {
-        self.0.subject()
+        self.0.claim().subject()
     }
 
     fn exclusive_keys(&self) -> Vec<&str> {
-        self.0.exclusive_keys()
+        self.0.claim().exclusive_keys()
     }
 
     fn evidence(&self, (outcome, _): &Self::Output) -> Option<Evidence<'_>> {
-        self.0.evidence(outcome)
+        self.0.claim().evidence(outcome)
     }
 
     fn plain_change(&self) -> Option<PlainChange<'_>> {
-        let claim = &self.0;
+        let claim = self.0.claim();
         let Moment::FromNow(lease) = claim.lease_expires_at else { return None };
         let machine = claim.machine.as_deref().unwrap_or_default();
-        claim.exclusive_keys().is_empty().then_some(PlainChange {
-            task_id: &claim.task_id,
-            owner: &claim.worker_id,
-            at: claim.at,
-            transition_id: &claim.transition_id,
-            kind: PlainKind::Claim { machine, lease },
-        })
+        (claim.exclusive_keys().is_empty() && self.0.references().is_empty()).then_some(
+            PlainChange {
+                task_id: &claim.task_id,
+                owner: &claim.worker_id,
+                at: claim.at,
+                transition_id: &claim.transition_id,
+                kind: PlainKind::Claim { machine, lease },
+            },
+        )
     }
 
     fn after_plain_change(&self, made: Made) -> Option<Self::Output> {
@@ -267,20 +293,9 @@ impl Operation for StartTask {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        self.run_with(conn, Vec::new())
-    }
-}
-
-impl StartTask {
-    /// Claims with this evidence in the transition.
-    pub(super) fn run_with(
-        &self,
-        conn: &mut AnyConn,
-        evidence_refs: Vec<Map>,
-    ) -> QueryResult<(ClaimOutcome, StoredTask)> {
-        let outcome = self.0.run_with(conn, evidence_refs)?;
+        let outcome = self.0.claim().run_with(conn, self.0.references().to_vec())?;
         let ClaimOutcome::Won { .. } = outcome else { return Ok((outcome, StoredTask::default())) };
-        let id = &self.0.task_id;
+        let id = &self.0.claim().task_id;
         let args = find_args(id.clone()).run(conn)?;
         Ok((outcome, StoredTask { args, settings: find_settings(id.clone()).run(conn)? }))
     }
@@ -453,20 +468,21 @@ pub(crate) fn queue_head() -> impl Query<Output = Vec<ReadyClass>> {
             AnyConn::Postgres(_) => (POSTGRES_CLASS, ""),
             AnyConn::Sqlite(_) => (SQLITE_CLASS, "INDEXED BY leasehold_queue"),
         };
-        // The stored times of our own tasks lie far behind those that lionagi can run too.
-        let parts =
-            ["IS NULL".to_owned(), format!("< {LATER}"), format!(">= {LATER}")].map(|time| {
-                format!(
-                    "SELECT * FROM (SELECT {class} AS name, id, queued_at FROM schedule_runs {hint}
+        let ours = QueueTime::OURS;
+        let parts = ["IS NULL".to_owned(), format!("< {ours}"), format!(">= {ours}")].map(|time| {
+            format!(
+                "SELECT * FROM (SELECT {class} AS name, id, queued_at FROM schedule_runs {hint}
                  WHERE {} AND queued_at {time} ORDER BY queued_at, id LIMIT {PAGE_ROWS}) AS part",
-                    QUEUED.0
-                )
-            });
+                QUEUED.0
+            )
+        });
         let sql = parts.join(" UNION ALL ");
         let rows: Vec<ClassName> = on!(conn, c => Kept(diesel::sql_query(&sql)).load(c))?;
         let timed = |row: ClassName| Some((row.queued_at?, row.id?, row.name));
         let mut rows = rows.into_iter().map(timed).collect::<Option<Vec<_>>>().unwrap_or_default();
-        rows.sort_by(|a, b| moment(a.0).total_cmp(&moment(b.0)).then_with(|| a.1.cmp(&b.1)));
+        rows.sort_by(|a, b| {
+            QueueTime(a.0).place().total_cmp(&QueueTime(b.0).place()).then_with(|| a.1.cmp(&b.1))
+        });
         let class = |(at, id, name)| ReadyClass::new(name).beginning_with(id, Some(at));
         Ok(rows.into_iter().take(PAGE_ROWS).map(class).collect())
     })

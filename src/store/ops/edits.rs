@@ -1,11 +1,10 @@
 //! Changing a task that has not started.
 
 use super::conversations;
-use super::submits::place_in_queue;
 use super::tasks::locked_status;
+use crate::domain::QueueTime;
 use crate::domain::json::{self, Map};
-use crate::domain::notification::moment;
-use crate::domain::settings::{TaskSettings, When};
+use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Operation, on};
@@ -74,13 +73,13 @@ impl Operation for Edit {
         let (created_at, queued_at): (f64, Option<f64>) =
             task.select((dsl::created_at, dsl::queued_at)).first(conn)?;
         let place = match self.priority {
-            Some(priority) => Some(When { priority, ..When::default() }.place(created_at)),
-            None => queued_at.map(moment),
+            Some(priority) => Some(QueueTime::place_of(created_at, priority)),
+            None => queued_at.map(|at| QueueTime(at).place()),
         };
         let new = (
             dsl::action_args.eq(JsonText(json::dumps(&self.args))),
             dsl::required_capabilities.eq(JsonText(json::dumps(&self.needs))),
-            dsl::queued_at.eq(place.map(|place| place_in_queue(place, &self.needs))),
+            dsl::queued_at.eq(place.map(|place| QueueTime::new(place, &self.needs).0)),
         );
         diesel::update(task).set(new).execute(conn)?;
         if let Some(first) = self.settings.reply_to() {

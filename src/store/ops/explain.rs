@@ -13,8 +13,8 @@ use super::overview::names_of;
 use super::pauses::list_pauses;
 use super::tasks::list_workers;
 use super::workers::{WorkerReport, list_reports};
+use crate::domain::QueueTime;
 use crate::domain::limit::Limit;
-use crate::domain::notification::LATER;
 use crate::domain::pause::Pause;
 use crate::domain::why::MOST_AHEAD;
 use crate::domain::workflow::BegunStep;
@@ -133,21 +133,19 @@ pub fn count_ahead(queued_at: f64) -> impl Query<Output = usize> {
     query("count the tasks ahead in the queue", move |conn| Ok(queue_until(conn, queued_at)?.len()))
 }
 
-/// Reads the ids of the first tasks of the queue, up to a time. Tasks that lionagi cannot run are stored behind all others, so
-/// there are two parts.
+/// Reads the ids of the first tasks of the queue, up to a time.
 fn queue_until(conn: &mut AnyConn, last: f64) -> QueryResult<Vec<String>> {
     use schedule_runs::dsl;
     let mut queue: Vec<(f64, String)> = Vec::new();
-    for behind in [0.0, LATER] {
+    for (first, last) in QueueTime::up_to(last) {
         let part = dsl::schedule_runs
             .select((dsl::queued_at.assume_not_null(), dsl::id))
             .filter(QUEUED)
-            .filter(dsl::queued_at.ge(if behind > 0.0 { LATER } else { f64::MIN }))
-            .filter(dsl::queued_at.le(last + behind))
+            .filter(dsl::queued_at.between(first, last))
             .order((dsl::queued_at.asc(), dsl::id.asc()))
             .limit(MOST_AHEAD as i64);
         let part: Vec<(f64, String)> = part.load(conn)?;
-        queue.extend(part.into_iter().map(|(at, id)| (at - behind, id)));
+        queue.extend(part.into_iter().map(|(at, id)| (QueueTime(at).place(), id)));
     }
     queue.sort_by(|a, b| a.0.total_cmp(&b.0).then_with(|| a.1.cmp(&b.1)));
     queue.truncate(MOST_AHEAD);

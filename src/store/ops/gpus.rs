@@ -1,48 +1,15 @@
-//! Claims with GPUs, and the reports of workers about their devices.
+//! The reports of workers about their GPUs.
 
 use std::collections::{BTreeMap, HashMap};
-use std::path::PathBuf;
 
-use super::claims::StartTask;
 use super::overview::names_of;
 use crate::domain::gpus::{self, GpuState, WorkerGpus};
-use crate::domain::{json, kept_lease};
+use crate::domain::json;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
+use crate::store::engine::{AnyConn, Operation, Query, query};
 use crate::store::fragments::Condition;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_workers, schedule_runs};
-
-/// As [`StartTask`], and records the task's devices in the transition.
-#[derive(Debug, Clone)]
-pub(crate) struct StartGpuTask {
-    pub start: StartTask,
-    pub devices: Vec<String>,
-    /// The slot of the worker, if the lease is kept.
-    pub slot: Option<PathBuf>,
-}
-
-impl Operation for StartGpuTask {
-    const NAME: &'static str = StartTask::NAME;
-    type Output = <StartTask as Operation>::Output;
-
-    fn subject(&self) -> Option<&str> {
-        self.start.subject()
-    }
-
-    fn exclusive_keys(&self) -> Vec<&str> {
-        self.start.exclusive_keys()
-    }
-
-    fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
-        self.start.evidence(output)
-    }
-
-    fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        let kept = self.slot.as_deref().map(kept_lease::evidence);
-        self.start.run_with(conn, kept.into_iter().chain([gpus::evidence(&self.devices)]).collect())
-    }
-}
 
 /// Stores the state of a worker's GPUs, after its heartbeat.
 #[derive(Debug, Clone)]

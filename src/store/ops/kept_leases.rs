@@ -1,40 +1,14 @@
-//! Claims with a kept lease, and the running tasks that no expiry may return to the queue in time.
+//! The running tasks that no expiry may return to the queue in time.
 
 use std::path::PathBuf;
 
-use super::claims::StartTask;
 use crate::domain::kept_lease;
 use crate::domain::run::Attempt;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
+use crate::store::engine::{Query, query};
 use crate::store::fragments::Condition;
 use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
-
-/// As [`StartTask`], with a lease that never expires. The caller holds the task's lock on the store.
-#[derive(Debug, Clone)]
-pub(crate) struct StartKeptTask {
-    pub start: StartTask,
-    /// The slot of the worker.
-    pub slot: PathBuf,
-}
-
-impl Operation for StartKeptTask {
-    const NAME: &'static str = StartTask::NAME;
-    type Output = <StartTask as Operation>::Output;
-
-    fn subject(&self) -> Option<&str> {
-        self.start.subject()
-    }
-
-    fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
-        self.start.evidence(output)
-    }
-
-    fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        self.start.run_with(conn, vec![kept_lease::evidence(&self.slot)])
-    }
-}
 
 /// The lease of a running task.
 #[derive(Debug, Clone)]

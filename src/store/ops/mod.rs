@@ -81,8 +81,8 @@ pub(crate) use dependencies::{FindOwnLinks, waiting_dependents};
 pub use edits::{Edit, Edited};
 pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_event};
 pub use explain::{Beside, Circumstances, HoldingRun, SeeCircumstances, count_ahead, find_key};
-pub(crate) use gpus::{ReportGpus, StartGpuTask, list_gpus};
-pub(crate) use kept_leases::{HeldLease, StartKeptTask, held_leases};
+pub(crate) use gpus::{ReportGpus, list_gpus};
+pub(crate) use kept_leases::{HeldLease, held_leases};
 pub use leases::{
     Adopt, Counted, ExpiredLease, LowerLeases, Reap, Renew, expired_leases, running_of, see_task,
     store_id, untrue_leases,
@@ -132,8 +132,8 @@ pub(crate) use snapshots::{LastUser, SnapshotUse, outer_snapshots, snapshot_use,
 pub use steps::{StepRecord, StoreSteps, list_steps};
 pub(crate) use studio::LinkInvocation;
 pub use studio::{BeginInvocation, has_invocations};
+pub(crate) use submits::insert_together;
 pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
-pub(crate) use submits::{insert_together, place_in_queue};
 pub(crate) use submitters::{
     Called, Preference, called, preferred_batch, submitted_by, submitters_of,
 };

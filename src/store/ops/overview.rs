@@ -9,7 +9,7 @@ use diesel::sql_types::{BigInt, Double, HasSqlType, Text};
 
 use super::Page;
 use super::claims::QUEUED;
-use crate::domain::notification::LATER;
+use crate::domain::QueueTime;
 use crate::domain::status::Status;
 use crate::domain::transition::Entity;
 use crate::store::engine::{AnyConn, Query, query};
@@ -228,8 +228,8 @@ fn newest_queued(conn: &mut AnyConn, limit: u32) -> QueryResult<Vec<Run>> {
             .limit(limit.into())
             .into_boxed();
         let queue = match part {
-            0 => queue.filter(dsl::queued_at.ge(LATER)),
-            1 => queue.filter(dsl::queued_at.lt(LATER)),
+            0 => queue.filter(dsl::queued_at.ge(QueueTime::OURS)),
+            1 => queue.filter(dsl::queued_at.lt(QueueTime::OURS)),
             _ => queue.filter(dsl::queued_at.is_null()),
         };
         newest.extend(Kept(queue).load(conn)?);

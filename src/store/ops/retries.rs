@@ -18,6 +18,7 @@ use super::lineage::{latest, lineage};
 use super::schedules::open_tasks;
 use super::submits::{Submit, Submitted};
 use super::tasks::{StoredSettings, find_settings, find_task, locked_status};
+use crate::domain::QueueTime;
 use crate::domain::schedule::ScheduledTask;
 use crate::domain::settings::When;
 use crate::domain::status::Status;
@@ -81,10 +82,7 @@ fn when_of(conn: &mut AnyConn, task: &Run) -> QueryResult<When> {
     ) = row.first(conn).optional()?.unwrap_or_default();
     // After an attempt, the wake time is the end of a backoff.
     let start = wake_at.filter(|at| *at > 0.0).or(not_before).filter(|_| task.lease_attempts == 0);
-    // The priority is stored only as the task's lead in the queue.
-    let step = -When { priority: 1, ..When::default() }.place(0.0);
-    let lead = task.queued_at.map_or(0.0, |queued_at| task.created_at - queued_at);
-    let priority = (lead / step).round().clamp(-100.0, 100.0) as i32;
+    let priority = task.queued_at.map_or(0, |at| QueueTime(at).priority(task.created_at));
     Ok(When { not_before: start, expires: expires_at.or(not_after), priority })
 }
 

@@ -5,14 +5,12 @@ use super::change::{Change, swap};
 use super::conversations;
 use super::dependencies::{After, Awaited, store_dependencies, stranded_by, wait_for_retry};
 use super::tasks::locked_status;
-use crate::domain::capability::are_ours;
-use crate::domain::notification::LATER;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::domain::task::TaskSpec;
 use crate::domain::transition::Principal;
-use crate::domain::{json, payload};
+use crate::domain::{QueueTime, json, payload};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Operation, on};
 use crate::store::prelude::*;
@@ -207,13 +205,11 @@ impl Operation for Retry {
     }
 }
 
-/// The queue time as it is stored. lionagi reads only the first 5000 tasks of the queue. Tasks that it cannot run come last, or
-/// they would hide its own.
-pub(crate) fn place_in_queue(place: f64, needs: &[String]) -> f64 {
-    if are_ours(needs.iter()) { place + LATER } else { place }
-}
-
 impl Submit {
+    pub(crate) fn queued_at(&self) -> f64 {
+        QueueTime::new(self.settings.when.place(self.at), &self.spec.required_capabilities).0
+    }
+
     /// Stores the task as a child of an ended one, whose row the caller has locked.
     pub(super) fn retry_of(
         &self,
@@ -261,7 +257,7 @@ impl Submit {
             dsl::chain_depth.eq(parent.map_or(0, |parent| parent.depth.saturating_add(1))),
             dsl::fired_at.eq(self.at),
             dsl::created_at.eq(self.at),
-            dsl::queued_at.eq(place_in_queue(when.place(self.at), &spec.required_capabilities)),
+            dsl::queued_at.eq(self.queued_at()),
             dsl::concurrency_key.eq(&spec.concurrency_key),
             dsl::required_capabilities.eq(JsonText(json::dumps(&spec.required_capabilities))),
             dsl::execution_target.eq(&spec.execution_target),
@@ -430,9 +426,9 @@ SELECT '{}', 'queued', 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, va
   named_at, not_after, submitter)
 SELECT 0, 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, value ->> 5, value ->> 3, value ->> 6 FROM jsonb_each(?)";
     let tasks = submits.iter().map(|submit| {
-        let Submit { spec, settings, id, at, .. } = submit;
+        let Submit { spec, id, at, .. } = submit;
         let needs = &spec.required_capabilities;
-        let place = place_in_queue(settings.when.place(*at), needs);
+        let place = submit.queued_at();
         let (args, needs) = (json::dumps(&spec.args), json::dumps(needs));
         let library = (&spec.library_ref, &spec.library_content_hash);
         let target = &spec.execution_target;
@@ -477,9 +473,7 @@ FROM new WHERE settings IS NOT NULL";
         };
     }
     let needs = |submit: &&Submit| json::dumps(&submit.spec.required_capabilities);
-    let place = |submit: &&Submit| {
-        place_in_queue(submit.settings.when.place(submit.at), &submit.spec.required_capabilities)
-    };
+    let place = |submit: &&Submit| submit.queued_at();
     let settings = |submit: &&Submit| submit.has_settings().then(|| submit.stored_settings());
     let insert = sql_query(SQL)
         .bind::<Array<Text>, _>(column!(|submit| submit.id.as_str()))

@@ -13,6 +13,7 @@ use crate::domain::redrive::ended_in_words;
 use crate::domain::schedule::WRONG_CLOCK;
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
+use crate::domain::words::short_id;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
 use crate::store::fragments::{Condition, Kept};
 use crate::store::moment::Moment;
@@ -252,7 +253,7 @@ impl WakeTask {
             Some(name) => name,
             None => batch_row(conn, after_id)?.map(|batch| batch.name),
         };
-        let name = name.unwrap_or_else(|| after_id.chars().take(8).collect());
+        let name = name.unwrap_or_else(|| short_id(after_id));
         let why = format!("dependency {name} {}", ended_in_words(end));
         let reason = Reason::new(ReasonCode::AFTER_FAILED, why);
         let (by, [transition_id, _]) = (Principal::system(WORKER), &self.transition_ids);

@@ -2,9 +2,9 @@
 
 use leasehold::Queue;
 use leasehold::domain::describe::quoted;
+use leasehold::domain::words::plural;
 
 use super::finding::{Finding, finding, warning};
-use crate::cli::output::text::plural;
 
 /// A sweep may have thousands of paths.
 const MAX_SHOWN: usize = 5;

@@ -8,6 +8,7 @@ use leasehold::client::{EngineFacts, HeldBack, WorkerInfo};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::kill_deadline::LeaseTimes;
 use leasehold::domain::lease::is_live;
+use leasehold::domain::words::plural;
 use leasehold::store::StoreUrl;
 use leasehold::{Config, Queue};
 use rustix::fs::{Access, access};
@@ -15,7 +16,6 @@ use tokio::time::timeout;
 
 use super::finding::{Finding, PATIENCE, Trouble, finding, problem, warning};
 use crate::cli::args::store::open_for_reading;
-use crate::cli::output::text::plural;
 
 /// The oldest PostgreSQL that is tested.
 const OLDEST_SERVER: u32 = 150_000;

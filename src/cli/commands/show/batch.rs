@@ -2,6 +2,7 @@
 
 use leasehold::Queue;
 use leasehold::domain::secret::masked;
+use leasehold::domain::words::plural;
 use leasehold::process::machine_lock::LockDir;
 use leasehold::types::Batch;
 use serde::Serialize;
@@ -55,7 +56,7 @@ pub(super) async fn show(
     }
     let halt = |failures: u32| {
         let state = if batch.is_halted { "; it has halted" } else { "" };
-        format!("{}{state}", text::plural(failures, "failure"))
+        format!("{}{state}", plural(failures, "failure"))
     };
     let facts = lines([
         ("batch", Some(batch.name.clone())),

@@ -14,6 +14,7 @@ use crate::domain::tasks::worktree::{DiffStat, Worktree};
 use crate::domain::text::json::{self, Value};
 use crate::domain::text::notation::length_in_words;
 use crate::domain::text::secret::{self, masked};
+use crate::domain::text::words::{plural, short_id};
 
 const BATCH_ENDED: &str = "leasehold.batch_ended";
 const DRAINED: &str = "leasehold.queue_drained";
@@ -69,7 +70,7 @@ fn is_failure(status: &str) -> bool {
 }
 
 fn title_of(name: Option<&str>, task_id: &str, status: &str) -> String {
-    let unnamed = || format!("Task {}", task_id.chars().take(8).collect::<String>());
+    let unnamed = || format!("Task {}", short_id(task_id));
     format!("{} {}", name.map_or_else(unnamed, |name| shortened(name, 100)), ended_in_words(status))
 }
 
@@ -92,8 +93,8 @@ fn sentence(title: &str, task: &EndedTask<'_>, facts: &TaskFacts) -> String {
         Some((false, ..)) => text += " Its work is not committed.",
         Some((true, None, _)) => text += " No changes.",
         Some((true, Some(branch), DiffStat { files, insertions, deletions })) => {
-            let plural = if files == 1 { "" } else { "s" };
-            text += &format!(" Branch {branch}: {files} file{plural}, +{insertions} −{deletions}.");
+            let files = plural(files, "file");
+            text += &format!(" Branch {branch}: {files}, +{insertions} −{deletions}.");
         }
         None => {}
     }

@@ -1,5 +1,7 @@
 //! Makes text safe for chats, and cuts it to their limits.
 
+use crate::domain::text::words;
+
 /// A zero-width space. It breaks a mention or a link without changing how the text looks.
 const BREAK: char = '\u{200b}';
 const CUT_NOTE: &str = "… Run leasehold report for the rest.";
@@ -27,10 +29,7 @@ fn is_invisible(c: char) -> bool {
 pub(super) fn shortened(text: &str, max: usize) -> String {
     let words = text.split(|c: char| c.is_whitespace() || c.is_control());
     let line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
-    match line.chars().count() > max {
-        true => line.chars().take(max.saturating_sub(1)).chain(['…']).collect(),
-        false => line,
-    }
+    words::shortened(&line, max.saturating_sub(1))
 }
 
 /// Escapes one line for the Markdown of Discord and Mattermost.

@@ -13,6 +13,7 @@ use crate::domain::notification::{MESSAGE, Notify, batch_ended};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
+use crate::domain::words::plural;
 use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
 use crate::store::fragments::Condition;
 use crate::store::ops::change::{Change, swap, swap_member};
@@ -164,10 +165,8 @@ impl Operation for HaltBatch {
         if diesel::update(halting).set(batches::is_halted.eq(1)).execute(conn)? == 0 {
             return Ok(Vec::new());
         }
-        let why = match row.halt_after.unwrap_or(1) {
-            1 => format!("batch {} halted after 1 failure", row.name),
-            failures => format!("batch {} halted after {failures} failures", row.name),
-        };
+        let failures = plural(row.halt_after.unwrap_or(1), "failure");
+        let why = format!("batch {} halted after {failures}", row.name);
         let (reason, by) = (Reason::new(ReasonCode::HALTED, why), Principal::system(WORKER));
         let mut cancelled = Vec::new();
         for status in WAITING {

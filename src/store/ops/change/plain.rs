@@ -6,12 +6,12 @@ use std::collections::HashMap;
 #[cfg(feature = "postgres")]
 use std::sync::LazyLock;
 
+#[cfg(feature = "postgres")]
+use super::{CLAIMABLE, Part};
 use crate::domain::reason::Reason;
 #[cfg(feature = "postgres")]
 use crate::domain::reason::ReasonCode;
 use crate::store::ops::AttemptEnd;
-#[cfg(feature = "postgres")]
-use crate::store::ops::pauses::PAUSED;
 use crate::store::ops::tasks::StoredTask;
 #[cfg(feature = "postgres")]
 use crate::store::prelude::*;
@@ -72,7 +72,12 @@ pub struct Made {
 /// a pooler may have dropped that of the connection.
 #[cfg(feature = "postgres")]
 static SQL: LazyLock<String> = LazyLock::new(|| {
-    let (paused, started) = (PAUSED.0, ReasonCode::STARTED.as_str());
+    let claimable = CLAIMABLE.map(|part| match part {
+        Part::Sql(sql) => sql,
+        Part::Time => "a.moment",
+        Part::Machine => "a.machine",
+    });
+    let (claimable, started) = (claimable.concat(), ReasonCode::STARTED.as_str());
     format!(
         r#"WITH asked AS (
   SELECT a.* FROM set_config('lock_timeout', '5000', true), unnest(
@@ -85,12 +90,10 @@ static SQL: LazyLock<String> = LazyLock::new(|| {
   LIMIT (SELECT cardinality($1::text[]))
 ), held AS MATERIALIZED (
   SELECT a.*, a.attempt IS NULL AS is_claim FROM asked AS a CROSS JOIN LATERAL (
-    SELECT FROM schedule_runs AS r WHERE r.id = a.run_id AND CASE WHEN a.attempt IS NULL
-      THEN r.status = 'queued' AND NOT {paused} AND coalesce((
-        SELECT coalesce(t.expires_at > a.moment, TRUE) AND coalesce(t.home_until <= a.moment OR t.home = a.machine, TRUE)
-        FROM leasehold_tasks AS t WHERE t.task_id = r.id), TRUE)
-      ELSE r.status = 'running' AND r.leased_by = a.owner AND r.lease_attempts = a.attempt AND r.invocation_id IS NULL
-        AND (SELECT strpos(t.settings::text, '"notify"') > 0 FROM leasehold_tasks AS t WHERE t.task_id = r.id) IS NOT TRUE
+    SELECT FROM schedule_runs WHERE id = a.run_id AND CASE WHEN a.attempt IS NULL
+      THEN status = 'queued' {claimable}
+      ELSE status = 'running' AND leased_by = a.owner AND lease_attempts = a.attempt AND invocation_id IS NULL
+        AND (SELECT strpos(settings::text, '"notify"') > 0 FROM leasehold_tasks WHERE task_id = schedule_runs.id) IS NOT TRUE
       END
     FOR UPDATE SKIP LOCKED
   ) AS free

@@ -9,12 +9,11 @@ use diesel::query_builder::{AstPass, Query, QueryFragment, QueryId};
 use diesel::serialize::ToSql;
 use diesel::sql_types::{Double, HasSqlType, Integer, Json, Nullable, Text};
 
-use super::{AttemptNumber, Change};
+use super::{AttemptNumber, CLAIMABLE, Change, Part};
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, on};
 use crate::store::moment::MomentSql;
-use crate::store::ops::pauses::PAUSED;
 use crate::store::prelude::*;
 
 /// Returns the task's attempt and its invocation id, if the task was changed.
@@ -97,15 +96,12 @@ where
         push!(" AND leased_by = ", Text, precondition.leased_by.as_deref());
         push!(" AND lease_expires_at = ", Double, &precondition.lease_expires_at);
         push!(" AND lease_attempts = ", Integer, &precondition.lease_attempts);
-        if self.claim_expiry.is_some() {
-            out.push_sql(" AND NOT ");
-            out.push_sql(PAUSED.0);
-            // The task has not expired, and no other machine keeps it for itself. The subquery finds the task by its id. With
-            // a join, the planner may search all expired tasks instead.
-            push!(" AND coalesce((SELECT coalesce(expires_at > ", Double, Some(at));
-            push!(", TRUE) AND coalesce(home_until <= ", Double, Some(at));
-            push!(" OR home = ", Text, Some(self.change.machine));
-            out.push_sql(", TRUE) FROM leasehold_tasks WHERE task_id = schedule_runs.id), TRUE)");
+        for part in self.claim_expiry.iter().flat_map(|_| CLAIMABLE) {
+            match part {
+                Part::Sql(sql) => out.push_sql(sql),
+                Part::Time => out.push_bind_param::<Double, _>(at)?,
+                Part::Machine => out.push_bind_param::<Text, _>(self.change.machine)?,
+            }
         }
         out.push_sql(" RETURNING lease_attempts, invocation_id");
         Ok(())

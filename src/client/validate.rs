@@ -1,0 +1,183 @@
+//! Validates a new task in three steps: normalize it, derive the capabilities that route it, and authorize its programs.
+
+use std::borrow::Cow;
+use std::collections::HashSet;
+use std::sync::{Arc, OnceLock};
+
+use super::paths::Admitted;
+use super::{NewTask, Shared, sizes};
+use crate::clock::Clock;
+use crate::config::Config;
+use crate::domain::allow::AllowList;
+use crate::domain::capability::{
+    AGENTS, BATCHES, DEFAULT_TARGET, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours,
+    is_derived, studio_token,
+};
+use crate::domain::json::Value;
+use crate::domain::kinds::{ACTION_KINDS, without_alias};
+use crate::domain::paths::absolute;
+use crate::domain::programs::Programs;
+use crate::domain::settings::SettingsRefusal;
+use crate::domain::task::{COMMAND, SubmitRules, TaskSpec, WORKFLOW};
+use crate::domain::{gpus, limit, worktree};
+use crate::error::{Error, InvalidArgument};
+use crate::ids::IdSource;
+use crate::store::StoreUrl;
+use crate::store::ops::Submit;
+
+/// Whether the store is private. Finding that out costs more than all other checks of a task, so one call does it once.
+pub(super) type Privacy = Arc<OnceLock<Result<(), String>>>;
+
+/// Validates the tasks of one call, and remembers what they share.
+pub(crate) struct Validator {
+    rules: SubmitRules,
+    /// A dry run has none.
+    store: Option<(StoreUrl, Privacy)>,
+    admitted: Admitted,
+}
+
+impl Validator {
+    pub fn new(config: &Config) -> Validator {
+        Validator { rules: config.submit_rules(), store: None, admitted: Admitted::default() }
+    }
+
+    /// Validates a single task, and gives it its ids.
+    pub fn one(
+        mut self,
+        task: NewTask,
+        clock: &dyn Clock,
+        ids: &dyn IdSource,
+    ) -> Result<Submit, Error> {
+        let submit = self.validate(task, clock.now())?;
+        Ok(Submit { id: ids.task_id(), transition_id: ids.transition_id(), ..submit })
+    }
+
+    /// Leaves the ids empty. A batch creates its ids at once, since they cost more than the checks.
+    pub(super) fn validate(&mut self, mut task: NewTask, at: f64) -> Result<Submit, Error> {
+        normalize(&mut task)?;
+        derive_capabilities(&mut task, &self.rules);
+        let spec = self.authorize(&task)?;
+        let NewTask { settings, stdin, after, .. } = task;
+        Ok(Submit {
+            spec,
+            settings,
+            stdin,
+            id: String::new(),
+            at,
+            transition_id: String::new(),
+            after,
+        })
+    }
+
+    /// Applies the allow-list, the rules of the kind and the size limits.
+    fn authorize(&mut self, task: &NewTask) -> Result<TaskSpec, Error> {
+        let NewTask { app, settings, stdin, .. } = task;
+        let mut rules = Cow::Borrowed(&self.rules);
+        if settings.permitted {
+            if let Some((url, privacy)) = &self.store
+                && let Err(why) = privacy.get_or_init(|| url.check_private())
+            {
+                let what = "a command without an allow-list";
+                let given = format!("submitted here, since the store {why}");
+                let rule = "or allow the command, such as LEASEHOLD_ALLOW_COMMANDS=make";
+                return Err(InvalidArgument { what, given, rule }.into());
+            }
+            let command = app.args.get("action_command").and_then(Value::as_str);
+            let others = settings.task_programs();
+            let named = command.into_iter().chain(others.iter().map(String::as_str));
+            rules.to_mut().allow_commands = rules.allow_commands.union(&AllowList::of(named));
+        }
+        let paths = self.admitted.admit(app, settings, &mut rules)?;
+        let mut spec = TaskSpec::check(app, &rules)?;
+        spec.required_capabilities.extend(paths);
+        let kind = &spec.action_kind;
+        let refused = |setting, rule| {
+            Err(SettingsRefusal { setting, given: format!("set for the kind {kind}"), rule }.into())
+        };
+        if settings.retry_command.is_some() && kind != COMMAND {
+            return refused("retry_command", "set `retry` of the kind in the configuration file");
+        }
+        if settings.agent.is_some() && !rules.own_kinds.contains(kind) {
+            let rule = "access, model, budget and flags need a coding agent, such as claude";
+            return refused("agent", rule);
+        }
+        settings.check()?;
+        settings.permit(&rules.allow_commands)?;
+        if rules.plans {
+            sizes::check(&spec, settings, stdin.as_deref(), &rules)?;
+        }
+        Ok(spec)
+    }
+}
+
+/// Removes the capabilities that a copy of a stored task brings along, orders the others, and sets the target.
+fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), SettingsRefusal> {
+    let mut limits = HashSet::new();
+    // A limit that is named twice is used once.
+    app.required_capabilities.retain(|token| {
+        token != PERMITTED
+            && !is_derived(token)
+            && (limit::of_token(token).is_none() || limits.insert(token.clone()))
+    });
+    // The limits come first, because the indexes store only the beginning of this list.
+    app.required_capabilities.sort_by_key(|token| limit::of_token(token).is_none());
+    if settings.worktree.is_some() {
+        if ![DEFAULT_TARGET, worktree::TARGET].contains(&app.execution_target.as_str()) {
+            let given = format!("used with the target {}", app.execution_target);
+            let rule = "leave the target out; a task with a worktree has the target local_worktree";
+            return Err(SettingsRefusal { setting: "worktree", given, rule });
+        }
+        app.execution_target = worktree::TARGET.into();
+    }
+    Ok(())
+}
+
+/// Keeps the task from workers that would ignore a part of it.
+fn derive_capabilities(NewTask { app, settings, stdin, .. }: &mut NewTask, rules: &SubmitRules) {
+    let (needs, kind) = (&mut app.required_capabilities, app.action_kind.as_str());
+    let is_our_kind = rules.own_kinds.contains(kind) || [COMMAND, WORKFLOW].contains(&kind);
+    if settings.permitted {
+        needs.insert(0, PERMITTED.into());
+    } else if !are_ours(needs.iter())
+        && rules.plans
+        && (is_our_kind || stdin.is_some() || settings.need_leasehold())
+    {
+        // lionagi would claim the task and fail it.
+        needs.insert(0, OURS.into());
+    }
+    let token = |is_needed: bool, token: &str| is_needed.then(|| token.to_owned());
+    needs.extend(token(settings.agent.is_some() || settings.account.is_some(), AGENTS));
+    needs.extend(token(settings.notify.iter().any(|notify| notify.names_format()), FORMATS));
+    needs.extend(token(settings.batch.is_some(), BATCHES));
+    needs.extend(settings.gpus.map(gpus::token));
+    needs.extend(settings.options().tokens());
+    needs.extend(token(settings.snapshot.is_some(), SNAPSHOTS));
+    needs.extend(token(settings.worktree.is_some(), WORKTREES));
+    needs.extend(settings.studio.iter().map(|run| studio_token(&run.host)));
+}
+
+impl Shared {
+    pub(super) fn validator(&self) -> Validator {
+        let store = Some((self.url.clone(), Privacy::default()));
+        Validator { store, ..Validator::new(&self.config) }
+    }
+
+    pub(super) fn checked(&self, task: NewTask) -> Result<Submit, Error> {
+        self.validator().one(task, &*self.clock, &*self.ids)
+    }
+
+    /// Checks a task that the store has accepted before. Its kinds and programs need no allow-list here; workers apply theirs.
+    pub(super) fn rechecked(&self, task: NewTask, privacy: Privacy) -> Result<Submit, Error> {
+        let Programs { mut kinds, commands } = Programs::of(&task.app.action_kind, &task.app.args);
+        kinds.retain(|kind| kind != COMMAND && !ACTION_KINDS.contains(&without_alias(kind)));
+        let cwd = task.settings.cwd.as_deref();
+        let paths = task.paths().into_iter().filter_map(|program| absolute(&program, cwd));
+        let commands: Vec<_> =
+            commands.into_iter().chain(task.settings.programs()).chain(paths).collect();
+        let mut config = self.config.clone();
+        config.own_kinds.extend(kinds);
+        config.allow_commands = AllowList::of(commands.iter().map(String::as_str));
+        let store = Some((self.url.clone(), privacy));
+        Validator { store, ..Validator::new(&config) }.one(task, &*self.clock, &*self.ids)
+    }
+}

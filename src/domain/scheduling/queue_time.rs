@@ -1,0 +1,43 @@
+//! The column `queued_at`, which orders the queue.
+//!
+//! lionagi sorts by this column alone, so it encodes three things. A task's *place* is the time of its submission, less a minute for
+//! each step of priority. And since lionagi reads only the first 5000 tasks of the queue, those that it cannot run are stored 317
+//! years later, or they would hide its own. Our readers merge the two parts.
+
+use crate::domain::tasks::capability::are_ours;
+
+const PRIORITY_SECONDS: f64 = 60.0;
+
+/// A value of `queued_at` as it is stored.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct QueueTime(pub f64);
+
+impl QueueTime {
+    /// Where the part of the queue begins that only our workers serve.
+    pub const OURS: f64 = 1e10;
+
+    /// For a task at this place that requires these capabilities.
+    pub fn new(place: f64, needs: &[String]) -> QueueTime {
+        QueueTime(if are_ours(needs.iter()) { place + Self::OURS } else { place })
+    }
+
+    /// The place, in Unix seconds.
+    pub fn place(self) -> f64 {
+        if self.0 >= Self::OURS { self.0 - Self::OURS } else { self.0 }
+    }
+
+    /// The stored values of all places up to `last`, in each part of the queue.
+    pub fn up_to(last: f64) -> [(f64, f64); 2] {
+        [(f64::MIN, last), (Self::OURS, Self::OURS + last)]
+    }
+
+    /// The place of a task that is submitted at this time.
+    pub fn place_of(created_at: f64, priority: i32) -> f64 {
+        created_at - PRIORITY_SECONDS * f64::from(priority)
+    }
+
+    /// The priority, which is stored nowhere else.
+    pub fn priority(self, created_at: f64) -> i32 {
+        ((created_at - self.place()) / PRIORITY_SECONDS).round().clamp(-100.0, 100.0) as i32
+    }
+}

@@ -1,0 +1,165 @@
+//! Follows the quotes, substitutions and here-documents of a POSIX shell line.
+
+/// How the shell reads a character.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Context {
+    Unquoted,
+    Single,
+    /// `$'…'`.
+    DollarSingle,
+    Double,
+    Backticks,
+    Comment,
+    HereDocument,
+    /// Variables are not expanded here, or their values are evaluated. The text says where that is.
+    Unsafe(&'static str),
+}
+
+const ARITHMETIC: Context = Context::Unsafe("in an arithmetic expression");
+
+#[derive(Default)]
+pub(crate) struct Scanner {
+    open: Vec<Context>,
+    previous: Option<char>,
+    is_escaped: bool,
+    /// The here-documents that begin after this line: the delimiter of each, and whether it is quoted.
+    documents: Vec<(String, bool)>,
+    /// The current line of the first of them, once that has begun.
+    document_line: Option<String>,
+}
+
+impl Scanner {
+    fn context(&self) -> Context {
+        self.open.last().copied().unwrap_or(Context::Unquoted)
+    }
+
+    fn close(&mut self) {
+        self.open.pop();
+    }
+
+    pub(crate) fn at_placeholder(&mut self) -> Context {
+        self.previous = Some('_');
+        if std::mem::take(&mut self.is_escaped) {
+            return Context::Unsafe("after a backslash");
+        }
+        let Some(line) = &mut self.document_line else { return self.context() };
+        line.push('\0');
+        match self.documents.first() {
+            Some((_, true)) => Context::Unsafe("in a here-document with a quoted delimiter"),
+            _ if line.contains("$((") => ARITHMETIC,
+            _ => Context::HereDocument,
+        }
+    }
+
+    pub(crate) fn read(&mut self, mut text: &str) {
+        while self.next(&mut text).is_some() {}
+    }
+
+    /// Consumes and returns the first character. After `<<` it consumes the delimiter too.
+    fn next(&mut self, text: &mut &str) -> Option<char> {
+        let (c, is_escaped) = (text.chars().next()?, std::mem::take(&mut self.is_escaped));
+        *text = &text[c.len_utf8()..];
+        if self.document_line.is_some() {
+            self.read_document(c);
+        } else if !is_escaped {
+            *text = self.read_code(c, text);
+        }
+        self.previous = Some(if is_escaped && c != '\n' { '_' } else { c });
+        Some(c)
+    }
+
+    fn read_document(&mut self, c: char) {
+        let Some(line) = &mut self.document_line else { return };
+        if c != '\n' {
+            return line.push(c);
+        }
+        if self.documents.first().is_some_and(|(end, _)| end == line.trim_start_matches('\t')) {
+            self.documents.remove(0);
+        }
+        self.begin_document();
+    }
+
+    fn begin_document(&mut self) {
+        self.document_line = (!self.documents.is_empty()).then(String::new);
+    }
+
+    /// Consumes `c`, and returns the unread part of `rest`.
+    fn read_code<'a>(&mut self, c: char, rest: &'a str) -> &'a str {
+        use Context::{Backticks, Comment, DollarSingle, Double, Single, Unquoted};
+        let begins_word = self.previous.is_none_or(|c| c.is_whitespace() || ";&|(".contains(c));
+        let follows_dollar = self.previous == Some('$');
+        match (self.context(), c) {
+            (Single | DollarSingle, '\'') | (Double, '"') | (Backticks, '`') => self.close(),
+            (Comment, '\n') => {
+                self.close();
+                self.begin_document();
+            }
+            (Single | Comment, _) => {}
+            (_, '\\') => self.is_escaped = true,
+            (DollarSingle, _) => {}
+            (_, '`') => self.open.push(Backticks),
+            (Double, c) if c != '(' || !follows_dollar => {}
+            (context, '(') => {
+                let is_arithmetic = context == ARITHMETIC || rest.starts_with('(');
+                self.open.push(if is_arithmetic { ARITHMETIC } else { Unquoted });
+            }
+            (Unquoted | ARITHMETIC, ')') => self.close(),
+            (ARITHMETIC, _) => {}
+            (_, '\'') => self.open.push(if follows_dollar { DollarSingle } else { Single }),
+            (_, '"') => self.open.push(Double),
+            (_, '#') if begins_word => self.open.push(Comment),
+            (_, '\n') => self.begin_document(),
+            (_, '<') if let Some(rest) = rest.strip_prefix("<<") => return rest,
+            (_, '<') if let Some(rest) = rest.strip_prefix('<') => {
+                let rest = rest.trim_start_matches(['-', ' ', '\t']);
+                let end = rest.find(|c: char| c.is_whitespace() || ";&|<>()".contains(c));
+                let (word, rest) = rest.split_at(end.unwrap_or(rest.len()));
+                let delimiter = word.replace(['\'', '"', '\\'], "");
+                let is_quoted = delimiter != word;
+                self.documents.push((delimiter, is_quoted));
+                return rest;
+            }
+            _ => {}
+        }
+        rest
+    }
+}
+
+/// Replaces literal text by `_`, so that only what the shell interprets is left.
+pub(super) fn code_of(mut rest: &str) -> String {
+    use Context::{Backticks, Comment, DollarSingle, Double, Single};
+    let (mut scanner, mut code) = (Scanner::default(), String::new());
+    loop {
+        let (before, is_here_string) = (scanner.context(), rest.starts_with("<<<"));
+        let is_literal = scanner.is_escaped || scanner.document_line.is_some();
+        let Some(c) = scanner.next(&mut rest) else { return code };
+        match (before, c, scanner.context()) {
+            _ if is_literal => {}
+            (Single | DollarSingle, ..) | (.., Comment) => {}
+            (_, '\\', _) if rest.starts_with('\n') => code.push(' '),
+            (_, '\\' | '"', _) | (.., Single) => code.push('_'),
+            (Backticks, '`', _) => code.push(')'),
+            (_, '$', _) if rest.starts_with("((") => {
+                let (start, depth) = (rest, scanner.open.len());
+                while scanner.next(&mut rest).is_some() && scanner.open.len() > depth {}
+                // Inner parentheses and operators are not those of commands.
+                let operators = ['(', ')', '<', '>', '&', '|', '='];
+                code.extend([
+                    "$((_ ",
+                    &start[..start.len() - rest.len()].replace(operators, " "),
+                    "))",
+                ]);
+            }
+            (Double, '$', _) => {
+                let end = match rest.starts_with('{') {
+                    true => rest.find('}').map(|at| at + 1),
+                    false => rest.find(|c: char| !c.is_alphanumeric() && c != '_'),
+                };
+                code.extend(["$", &rest[..end.unwrap_or(rest.len())], "."]);
+            }
+            (Double, _, Double) => {}
+            _ if is_here_string => code += "<<<",
+            _ => code.push(c),
+        }
+    }
+}

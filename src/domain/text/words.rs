@@ -1,0 +1,32 @@
+//! Counts and shortened texts for people to read. [`cut`](super::harmless::cut) fits a text to a terminal's columns instead.
+
+/// A number with its noun: `1 task`, `2 tasks`.
+pub fn plural(count: impl ToString, noun: &str) -> String {
+    let count = count.to_string();
+    format!("{count} {noun}{}", if count == "1" { "" } else { "s" })
+}
+
+/// The first `max` characters.
+pub fn prefix(text: &str, max: usize) -> &str {
+    text.char_indices().nth(max).map_or(text, |(end, _)| &text[..end])
+}
+
+/// The first `max` characters, and `…` if there are more.
+///
+/// ```
+/// use leasehold::domain::words::shortened;
+/// assert_eq!([shortened("größe", 3), shortened("größe", 5)], ["grö…", "größe"]);
+/// ```
+pub fn shortened(text: &str, max: usize) -> String {
+    shortened_to_bytes(text, prefix(text, max).len())
+}
+
+/// As [`shortened`], with a limit in bytes.
+pub(crate) fn shortened_to_bytes(text: &str, bytes: usize) -> String {
+    [&text[..text.floor_char_boundary(bytes)], if bytes < text.len() { "…" } else { "" }].concat()
+}
+
+/// The start of an id, which stands for a task without a name.
+pub fn short_id(id: &str) -> String {
+    prefix(id, 8).to_owned()
+}
