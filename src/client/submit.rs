@@ -9,12 +9,10 @@ use futures_util::future::join;
 use super::validate::Validator;
 use super::worktrees::Origins;
 use super::{Found, NewTask, Queue, Shared, graph, sizes, sleep};
-use crate::clock::Clock;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::status::Status;
 use crate::domain::{limit, payload};
 use crate::error::{Error, InvalidArgument};
-use crate::ids::IdSource;
 use crate::store::ops::{
     After, FindLinks, FindOwnLinks, Missing, Submit, SubmitTasks, Submitted, find_key, is_stored,
     store_id,

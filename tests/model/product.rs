@@ -35,8 +35,8 @@ fn next_step(row: &Row, is_lease_valid: bool, attempt: u8, seen: Seen) -> Step {
 }
 
 /// A task that ignores SIGTERM lives to the end of the grace period. A second too long counts as a whole step.
-fn lifetime(ttl: u8, margin: u8) -> u8 {
+fn lifetime(ttl: i8, margin: i8) -> i8 {
     let times =
         LeaseTimes { margin: f64::from(margin) * STEP, ..LeaseTimes::of(f64::from(ttl) * STEP) };
-    ((times.time_to_deadline().as_secs_f64() + times.grace) / STEP).ceil() as u8
+    ((times.time_to_deadline().as_secs_f64() + times.grace) / STEP).ceil() as i8
 }
