@@ -25,13 +25,13 @@ use crate::ids::IdSource;
 use crate::store::StoreUrl;
 use crate::store::ops::Submit;
 
-/// Whether the store is private. Finding that out costs more than all other checks of a task, so one call does it once.
+/// Caches whether the store is private, which takes longer to check than the rest of a task.
 pub(super) type Privacy = Arc<OnceLock<Result<(), String>>>;
 
-/// Validates the tasks of one call, and remembers what they share.
+/// Validates tasks. Reuse it for a batch, since it caches the checks of paths and of the store's permissions.
 pub(crate) struct Validator {
     rules: SubmitRules,
-    /// A dry run has none.
+    /// Without a store, as in a dry run, the privacy check is skipped.
     store: Option<(StoreUrl, Privacy)>,
     admitted: Admitted,
 }
@@ -41,7 +41,7 @@ impl Validator {
         Validator { rules: config.submit_rules(), store: None, admitted: Admitted::default() }
     }
 
-    /// Validates a single task, and gives it its ids.
+    /// Validates a task and generates its ids.
     pub fn one(
         mut self,
         task: NewTask,
@@ -52,7 +52,7 @@ impl Validator {
         Ok(Submit { id: ids.task_id(), transition_id: ids.transition_id(), ..submit })
     }
 
-    /// Leaves the ids empty. A batch creates its ids at once, since they cost more than the checks.
+    /// Leaves the ids empty, so that a batch can generate them in bulk.
     pub(super) fn validate(&mut self, mut task: NewTask, at: f64) -> Result<Submit, Error> {
         normalize(&mut task)?;
         derive_capabilities(&mut task, &self.rules);
@@ -110,7 +110,7 @@ impl Validator {
     }
 }
 
-/// Removes the capabilities that a copy of a stored task brings along, orders the others, and sets the target.
+/// Drops derived capabilities left over from a stored task, sorts the rest, and sets the execution target.
 fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), SettingsRefusal> {
     let mut limits = HashSet::new();
     // A limit that is named twice is used once.
@@ -132,7 +132,7 @@ fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), Settings
     Ok(())
 }
 
-/// Keeps the task from workers that would ignore a part of it.
+/// Adds the capabilities that a worker needs to support the task's settings.
 fn derive_capabilities(NewTask { app, settings, stdin, .. }: &mut NewTask, rules: &SubmitRules) {
     let (needs, kind) = (&mut app.required_capabilities, app.action_kind.as_str());
     let is_our_kind = rules.own_kinds.contains(kind) || [COMMAND, WORKFLOW].contains(&kind);

@@ -404,7 +404,7 @@ impl Findings {
                 );
             }
             None => {
-                let id: String = short_id(task);
+                let id = short_id(task);
                 self.block("key", what, format!("waiting for key {} held by {id}", key.key));
             }
         }

@@ -166,7 +166,7 @@ fn worktree_notice(tree: &KeptWorktree) -> Notice {
     text.extend(tree.is_on_other_host.then(|| format!(" on {}", tree.host)));
     text.extend(tree.bytes.map(|bytes| format!(" ({})", size_in_words(bytes))));
     text.extend(tree.reason.iter().map(|reason| format!(": {reason}")));
-    let id: String = short_id(&tree.task_id);
+    let id = short_id(&tree.task_id);
     let effect = if tree.is_committed {
         "deletes it"
     } else {

@@ -84,7 +84,7 @@ pub(crate) struct StandIns {
 }
 
 thread_local! {
-    // Queries get a plain connection of Diesel, which has no room for this.
+    // Thread-local, because queries receive only a Diesel connection, which cannot carry extra state.
     static STAND_INS: RefCell<Option<StandIns>> = const { RefCell::new(None) };
 }
 

@@ -83,7 +83,7 @@ pub fn promises() -> Vec<Property<Protocol>> {
         Property::always("P19 no attempt runs beside leftovers of a kept one", |_, w: &World| {
             !w.guardians().any(|g| g.kept && g.leftover) || !w.guardians().any(runs)
         }),
-        // The store would reject it, and the worker would decide the same again for ever.
+        // The store would reject the write, and the worker would retry it forever.
         Property::always("P20 adoption sends no write that the row rules out", |_, w: &World| {
             !w.broken.futile_write
         }),

@@ -1,6 +1,6 @@
 //! The decisions that the model takes from the product.
 //!
-//! The tests pass them in. If this crate depended on the product, each change there would optimize it again.
+//! The tests inject them, so that a change in the product does not recompile this optimized crate.
 
 use super::world::{Attempt, Row, Time};
 
@@ -12,7 +12,7 @@ pub struct Rules {
     pub lifetime: fn(Time, Time) -> Time,
 }
 
-/// What a worker finds of a guardian.
+/// The state of a guardian, as a worker sees it.
 #[derive(Clone, Copy, Debug)]
 pub enum Seen {
     Ended,

@@ -89,7 +89,7 @@ impl Protocol {
             }
             // The task cannot be adopted. It may exit by itself before it is stopped, so the exit record decides.
             (_, Step::Adopt | Step::Stop, _) => self.stop_unowned(w, worker, attempt),
-            // The product must not decide these while a guardian answers. The promises show why.
+            // These steps are wrong while the guardian is alive. They are modelled so that a faulty rule breaks a promise.
             (_, Step::WriteEnd | Step::RequeueAsLost, _) => {
                 w.hold(worker, attempt, Some(Held::Ended { end: End::Lost, owned: false }))
             }

@@ -13,10 +13,10 @@ const PRIORITY_SECONDS: f64 = 60.0;
 pub(crate) struct QueueTime(pub f64);
 
 impl QueueTime {
-    /// Where the part of the queue begins that only our workers serve.
+    /// The offset that is added for tasks that lionagi cannot run.
     pub const OURS: f64 = 1e10;
 
-    /// For a task at this place that requires these capabilities.
+    /// Encodes a place. The required capabilities decide whether it gets the offset.
     pub fn new(place: f64, needs: &[String]) -> QueueTime {
         QueueTime(if are_ours(needs.iter()) { place + Self::OURS } else { place })
     }
@@ -26,7 +26,7 @@ impl QueueTime {
         if self.0 >= Self::OURS { self.0 - Self::OURS } else { self.0 }
     }
 
-    /// The stored values of all places up to `last`, in each part of the queue.
+    /// The two ranges of stored values for places up to `last`: without the offset, and with it.
     pub fn up_to(last: f64) -> [(f64, f64); 2] {
         [(f64::MIN, last), (Self::OURS, Self::OURS + last)]
     }

@@ -418,7 +418,7 @@ impl TaskSettings {
         programs
     }
 
-    /// Visits the commands that run beside the task's own.
+    /// Visits the check, retry and setup commands, and those in the task's options.
     pub(crate) fn each_command(&self, mut each: impl FnMut(&[String])) {
         commands!(self, self.options(), as_ref).for_each(|(argv, _)| each(argv));
     }

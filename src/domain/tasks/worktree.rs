@@ -180,7 +180,7 @@ pub struct FileChange {
 
 /// The last part of a task's branch: its name as far as git accepts it, or else the beginning of its id.
 pub(crate) fn branch_stem(name: Option<&str>, task_id: &str) -> String {
-    let id: String = short_id(task_id);
+    let id = short_id(task_id);
     let mut stem = String::new();
     for c in name.unwrap_or(&id).chars() {
         let is_plain = c.is_alphanumeric() || "_+".contains(c);

@@ -11,7 +11,7 @@ pub(crate) enum Piece<'a> {
     Text,
 }
 
-/// Splits a text. Each piece comes with its spelling.
+/// Splits the text into pieces, each with its source text.
 pub(crate) fn pieces(text: &str) -> impl Iterator<Item = (Piece<'_>, &str)> {
     let mut at = 0;
     std::iter::from_fn(move || {

@@ -1,4 +1,4 @@
-//! Counts and shortened texts for people to read. [`cut`](super::harmless::cut) fits a text to a terminal's columns instead.
+//! Plurals and truncation. To fit a terminal's width, use [`cut`](super::harmless::cut).
 
 /// A number with its noun: `1 task`, `2 tasks`.
 pub fn plural(count: impl ToString, noun: &str) -> String {
@@ -7,7 +7,7 @@ pub fn plural(count: impl ToString, noun: &str) -> String {
 }
 
 /// The first `max` characters.
-pub fn prefix(text: &str, max: usize) -> &str {
+pub(crate) fn prefix(text: &str, max: usize) -> &str {
     text.char_indices().nth(max).map_or(text, |(end, _)| &text[..end])
 }
 

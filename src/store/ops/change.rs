@@ -64,7 +64,7 @@ const CLAIMABLE: [Part; 9] = [
     Part::Sql(", TRUE) FROM leasehold_tasks WHERE task_id = schedule_runs.id), TRUE)"),
 ];
 
-/// SQL, or a value of the claim.
+/// A SQL fragment or a parameter.
 enum Part {
     Sql(&'static str),
     Time,

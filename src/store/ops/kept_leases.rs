@@ -1,4 +1,4 @@
-//! The running tasks that no expiry may return to the queue in time.
+//! Lists the leases that recovery checks without waiting for them to expire.
 
 use std::path::PathBuf;
 
