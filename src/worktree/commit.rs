@@ -13,7 +13,7 @@ use crate::domain::describe::describe;
 use crate::domain::json::Map;
 use crate::domain::secret;
 use crate::domain::spec::prompt_name;
-use crate::domain::words::shortened;
+use crate::domain::words::at_most;
 use crate::domain::worktree::Diff;
 
 const MAX_SUBJECT_CHARS: usize = 72;
@@ -118,5 +118,5 @@ pub(crate) fn commit_subject(kind: &str, args: &Map) -> String {
         .map(|line| line.trim_start_matches(['#', ' ']).trim())
         .find(|line| !line.is_empty());
     let line = secret::masked(line.unwrap_or(kind)).replace(char::is_control, " ");
-    shortened(&line, MAX_SUBJECT_CHARS - 1)
+    at_most(&line, MAX_SUBJECT_CHARS)
 }

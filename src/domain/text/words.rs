@@ -21,6 +21,13 @@ pub fn shortened(text: &str, max: usize) -> String {
     shortened_to_bytes(text, prefix(text, max).len())
 }
 
+/// As [`shortened`], but the `…` counts towards `max`.
+///
+/// A text of exactly `max` characters stays whole.
+pub(crate) fn at_most(text: &str, max: usize) -> String {
+    shortened(text, if prefix(text, max) == text { max } else { max.saturating_sub(1) })
+}
+
 /// As [`shortened`], with a limit in bytes.
 pub(crate) fn shortened_to_bytes(text: &str, bytes: usize) -> String {
     [&text[..text.floor_char_boundary(bytes)], if bytes < text.len() { "…" } else { "" }].concat()
@@ -29,4 +36,12 @@ pub(crate) fn shortened_to_bytes(text: &str, bytes: usize) -> String {
 /// The start of an id, which stands for a task without a name.
 pub fn short_id(id: &str) -> String {
     prefix(id, 8).to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_text_that_just_fits_stays_whole() {
+        assert_eq!([5, 4].map(|max| super::at_most("größe", max)), ["größe", "grö…"]);
+    }
 }

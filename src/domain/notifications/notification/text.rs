@@ -29,7 +29,7 @@ fn is_invisible(c: char) -> bool {
 pub(super) fn shortened(text: &str, max: usize) -> String {
     let words = text.split(|c: char| c.is_whitespace() || c.is_control());
     let line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
-    words::shortened(&line, max.saturating_sub(1))
+    words::at_most(&line, max)
 }
 
 /// Escapes one line for the Markdown of Discord and Mattermost.
