@@ -6,6 +6,8 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+from imports import cycles
+
 Files = dict[str, str]
 SHARED = r"(schedule_runs|dispatch_outbox)"
 UPGRADING = "docs/guides/upgrading.md"
@@ -109,6 +111,8 @@ def violations(files: Files, history: str = "") -> Iterator[tuple[str, str]]:
             "A new migration needs a new version in Cargo.toml, and a new row under Store formats",
             UPGRADING,
         )
+    for cycle in cycles(files):
+        yield "No import cycle: move what these modules share below them", cycle
     for named in re.findall(r"`([a-z_0-9/]+\.rs)`", files.get("ARCHITECTURE.md", "")):
         if not any(name.startswith("src/") and name.endswith(f"/{named}") for name in files):
             yield "ARCHITECTURE.md names only files that exist", named

@@ -53,6 +53,27 @@ class RulesTest(unittest.TestCase):
                   UPDATE schedule_runs SET leased_by = 'a' WHERE status = 'running'"""
         self.assertEqual(list(violations({OPS: code})), [])
 
+    def test_import_cycles(self):
+        files = {
+            "src/lib.rs": "pub use a::One;",
+            "src/a/mod.rs": "pub use one::One; struct Shared(two::Two);",
+            "src/a/one.rs": "use super::{Shared, two::Two};",
+            "src/a/two.rs": "",
+            "src/a/three.rs": "use crate::b::B;",
+            "src/b.rs": "",
+        }
+        for name, text, is_cycle in [
+            ("a/two", "use super::one::One;", True),
+            ("a/two", "use crate::{\n    a::{Shared, one::{self as first}},\n};", True),
+            ("a/two", "fn f() { crate::One::new() }", True),
+            ("b", "use crate::a::two::Two;", True),
+            ("a/two", "use super::Shared;", False),
+            ("a/two", 'f("super::One"); // super::One', False),
+            ("a/two", "#[cfg(test)]\nmod tests {\n    use crate::One;\n}", False),
+            ("b", "pub use crate::One;", False),
+        ]:
+            self.assertEqual(any(violations(files | {f"src/{name}.rs": text})), is_cycle, text)
+
     def test_a_new_format_needs_a_new_version(self):
         migrations = {f"migrations/{engine}/1-02_b/up.sql": "" for engine in ("sqlite", "postgres")}
         for row, version, is_broken in [

@@ -1,5 +1,6 @@
 //! One claim pass at a time: reads the queue, takes machine locks, claims tasks and starts their executors.
 
+mod awaited;
 mod plan;
 
 use std::cell::{Cell, RefCell};
@@ -15,8 +16,7 @@ use futures_util::future::join_all;
 use tracing::{Instrument, Span, debug, info, warn};
 
 use self::plan::Candidates;
-use super::adopt::requeue_unanswered;
-use super::awaited::{Awaited, LOOK_AGAIN, Lock};
+use super::recovery::adopt::requeue_unanswered;
 use super::services::task_span;
 use super::state::{Activity, State, TaskEnded};
 use super::{DeathWatch, executor};
@@ -35,6 +35,7 @@ use crate::store::ops::{
     Claim as ClaimOne, ClaimOutcome, Conditions, StartTask, conditions, list_pauses,
 };
 use crate::store::{Lane, StoreError};
+use awaited::{Awaited, LOOK_AGAIN, Lock};
 
 /// How long the tasks that a pass has left over may be claimed without another look at the queue.
 const GOOD_FOR: Duration = Duration::from_millis(100);

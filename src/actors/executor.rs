@@ -1,5 +1,13 @@
 //! One actor per running task: it starts the task, enforces the kill deadline and stores the outcome.
 
+mod agent;
+pub(super) mod outcome;
+mod output;
+pub(super) mod retention;
+pub(super) mod sharing;
+pub(crate) mod studio;
+pub(super) mod worktrees;
+
 use std::cell::Cell;
 use std::convert::Infallible;
 use std::future::pending;
@@ -12,12 +20,9 @@ use actix::{Actor, ActorContext, ActorFutureExt, AsyncContext, Context};
 use metrics::{counter, histogram};
 use tracing::{Instrument, Span, info, warn};
 
-use super::agent::brief;
-use super::outcome::{Belongings, finish, outcome_of, parts_of, read_idle_timeout};
 use super::services::task_span;
 use super::state::{Activity, Running, State};
-use super::studio::{begin_invocation, link_invocation};
-use super::{Child, DeathWatch, worktrees};
+use super::{Child, DeathWatch};
 use crate::agents::Briefing;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::ending::EndedBy;
@@ -36,6 +41,9 @@ use crate::guardian::Guardian;
 use crate::off_thread::off_thread;
 use crate::process::BootTime;
 use crate::store::ops::{AttemptEnd, Outcome, StoredTask};
+use agent::brief;
+use outcome::{Belongings, finish, outcome_of, parts_of, read_idle_timeout};
+use studio::{begin_invocation, link_invocation};
 
 /// The time between TERM and KILL, unless the task's settings say otherwise.
 const GRACE: Duration = Duration::from_secs(5);

@@ -11,39 +11,21 @@
 //! All of them but the DbActor run on one thread and share the [`State`](state::State): what runs, what is being adopted,
 //! whether the worker is stopping. So a message only says that there is something to do. No two actors wait for each other.
 //!
+//! Each module here is an actor with its helpers below it, except `state`, `services` and `recovery`, which several share.
 //! A handler does little: it calls a pure function of [`domain`](crate::domain) or one operation of the store.
 
-mod abandoned;
-mod adopt;
-mod agent;
-pub(crate) mod announcer;
-mod awaited;
 pub(crate) mod claim;
-mod compat;
 pub(crate) mod db;
-mod executor;
-pub(crate) mod exit;
+pub(crate) mod executor;
 pub(crate) mod heartbeat;
-pub(crate) mod li;
-pub(crate) mod orphans;
-mod outbox;
-mod outcome;
-mod output;
-mod ownerless;
-pub(crate) mod paths;
-mod patience;
-mod postponed;
+pub(crate) mod outbox;
 pub(crate) mod reaper;
+pub(crate) mod recovery;
 pub(crate) mod scheduler;
-mod schedules;
 pub(crate) mod services;
-mod sharing;
-mod start_trouble;
 pub(crate) mod state;
-pub(crate) mod studio;
 pub(crate) mod supervisor;
 pub(crate) mod worker;
-mod worktrees;
 
 #[cfg(test)]
 mod tests;

@@ -3,6 +3,8 @@
 //! Each is sent at least once: it is taken by a compare-and-swap for a limited time, sent, and the result is stored. If this
 //! worker dies in between, the next one sends it again. Tasks never wait for a notification.
 
+pub(crate) mod announcer;
+
 use std::collections::HashMap;
 use std::rc::Rc;
 use std::sync::atomic::Ordering;
@@ -14,9 +16,9 @@ use metrics::counter;
 use tokio::time::timeout;
 use tracing::{Instrument, Span, info, warn};
 
+use super::DeathWatch;
 use super::services::Services;
 use super::state::{Activity, Busy, State};
-use super::{DeathWatch, announcer};
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::{DEFAULT_RECEIVER, Destination, Failed, moment};
 use crate::store::ops::{

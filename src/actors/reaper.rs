@@ -1,5 +1,7 @@
 //! Requeues tasks whose leases have expired, and wakes tasks whose start time has come.
 
+mod schedules;
+
 use std::cell::Cell;
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -11,9 +13,8 @@ use tokio::task::JoinHandle;
 use tracing::{Instrument, Span, debug, info};
 
 use super::DeathWatch;
-use super::orphans;
-use super::ownerless::Ownerless;
-use super::schedules::fire_due;
+use super::recovery::orphans;
+use super::recovery::ownerless::Ownerless;
 use super::state::{Activity, State, TaskEnded, Ticked};
 use crate::clock::Clock;
 use crate::domain::clocks::{RENEWAL_WAIT, SeenLease};
@@ -25,6 +26,7 @@ use crate::store::ops::{
     expired_leases, glance, list_reports, next_due, untrue_leases,
 };
 use crate::store::{Lane, StoreError};
+use schedules::fire_due;
 
 /// The pause before the store is asked again about a task that is due by this host's clock only, in seconds.
 const LOOK_AGAIN: f64 = 0.25;

@@ -1,5 +1,9 @@
 //! What every actor is given: settings, clocks, the store, the launcher.
 
+pub(crate) mod li;
+pub(crate) mod paths;
+pub(super) mod patience;
+
 use std::fmt;
 use std::os::fd::OwnedFd;
 use std::path::{Path, PathBuf};
@@ -11,8 +15,6 @@ use tokio::sync::Notify;
 use tracing::Span;
 use tracing::span::EnteredSpan;
 
-use super::li::Li;
-use super::paths::Paths;
 use crate::client::{Queue, Shared};
 use crate::clock::Clock;
 use crate::config::RuntimeConfig;
@@ -31,6 +33,8 @@ use crate::process::presence::Presence;
 use crate::process::slot::Slot;
 use crate::store::{Moment, Query, Reader, StoreError, StoreUrl, Writer, ops};
 use crate::worktree::Trees;
+use li::Li;
+use paths::Paths;
 
 /// Called with an actor's name when it starts to handle a message. Tests make an actor panic here.
 pub type ActorTestHook = Arc<dyn Fn(&'static str) + Send + Sync>;

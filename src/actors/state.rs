@@ -1,5 +1,9 @@
 //! What a worker is doing now. All actors but the database writer run on one thread and share this.
 
+pub(crate) mod exit;
+mod postponed;
+mod start_trouble;
+
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
@@ -13,8 +17,6 @@ use tokio::task::JoinHandle;
 use tracing::{Instrument, Span, warn};
 
 use super::ChildDown;
-use super::exit::ExitReason;
-use super::postponed::Postponed;
 use super::services::Services;
 use crate::domain::clocks::{JumpGuard, Look};
 use crate::domain::ending::EndedBy;
@@ -22,6 +24,8 @@ use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::execution::Controls;
 use crate::store::StoreError;
+use exit::ExitReason;
+use postponed::Postponed;
 
 /// A task has ended for good.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,12 +8,13 @@ mod worker;
 
 use std::sync::Arc;
 
-pub use pass::Execute;
 pub use worker::{TickCounts, WorkerCall};
 
 use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::Config;
+use crate::domain::ending::{ExecuteError, Execution};
+use crate::domain::run::ClaimedTask;
 use crate::error::Error;
 use crate::ids::{IdSource, RandomIds};
 use crate::store::{Mode, Query, Store, StoreError, StoreUrl, TestHook};
@@ -95,3 +96,6 @@ impl StateDb {
         Ok(self.store.read(query)?)
     }
 }
+
+/// Runs a claimed task to its end. After an [`ExecuteError`] the task fails.
+pub type Execute<'a> = dyn FnMut(&ClaimedTask) -> Result<Execution, ExecuteError> + 'a;

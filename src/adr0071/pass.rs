@@ -1,11 +1,11 @@
 //! One claim pass: read the queue, claim what this worker may serve, run it, write how it ended (ADR-0071 D4).
 
-use super::{StateDb, WorkerCall};
+use super::{Execute, StateDb, WorkerCall};
 use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer};
-use crate::domain::ending::{Ending, ExecuteError, Execution};
+use crate::domain::ending::{Ending, Execution};
 use crate::domain::lease;
 use crate::domain::pause::Pauses;
-use crate::domain::run::{ClaimedTask, read_args};
+use crate::domain::run::read_args;
 use crate::domain::status::Status;
 use crate::domain::transition::{Patch, Precondition, Principal, Transition};
 use crate::error::Error;
@@ -14,9 +14,6 @@ use crate::store::ops::{
     Claim, ClaimOutcome, Exit, PageStart, busy_keys, claimable_tasks, find_args, last_heartbeat,
     list_pauses,
 };
-
-/// Runs a claimed task to its end. After an [`ExecuteError`] the task fails.
-pub type Execute<'a> = dyn FnMut(&ClaimedTask) -> Result<Execution, ExecuteError> + 'a;
 
 impl StateDb {
     /// Claims tasks that this worker can run, up to the limit of the call, and runs each to its end before the next claim.

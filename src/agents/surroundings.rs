@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use crate::domain::settings::TaskSettings;
-use crate::environment::state_dir_of;
+use crate::process::slot::state_dir_of;
 use crate::store::StoreUrl;
 
 /// The entries of a state directory that hold credentials.

@@ -10,11 +10,10 @@ use crate::agents::Agent;
 use crate::domain::limit::used;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
-use crate::environment::{
-    Environment, Snapshot, Variables, cleanup, directory, providers, state_dir_of,
-};
+use crate::environment::{Environment, Snapshot, Variables, cleanup, directory, providers};
 use crate::error::{Error, InvalidArgument};
 use crate::process::disk;
+use crate::process::slot::state_dir_of;
 use crate::store::ops::{Edited, list_tasks, snapshots_of};
 
 /// A task that was made from an earlier one.

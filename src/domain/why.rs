@@ -303,7 +303,7 @@ impl Findings {
                 let what = "the running workers are too old for its environment snapshot, or others can write to the store: run `leasehold restart`";
                 (what.into(), "needs a newer worker")
             }
-            _ if let Some(option) = super::options::of_token(token) => {
+            _ if let Some(option) = super::capability::option_of(token) => {
                 let what = format!(
                     "the running workers are too old for its option {option}: run `leasehold restart`"
                 );

@@ -9,9 +9,10 @@ use std::time::{Duration, SystemTime};
 
 use tracing::warn;
 
-use super::snapshot::{directory, is_locked, secrets_of, state_dir_of};
+use super::snapshot::{directory, is_locked, secrets_of};
 use crate::off_thread::off_thread;
 use crate::process::disk::found;
+use crate::process::slot::state_dir_of;
 use crate::store::ops::{LastUser, SnapshotUse, outer_snapshots, snapshot_use, snapshots_of};
 use crate::store::{Reader, StoreUrl};
 

@@ -9,7 +9,7 @@ use std::ffi::{OsStr, OsString};
 
 pub use names::is_well_known;
 pub use snapshot::Snapshot;
-pub(crate) use snapshot::{directory, state_dir_of};
+pub(crate) use snapshot::directory;
 
 use crate::agents::{AGENTS, Provider};
 use crate::process::is_withheld;

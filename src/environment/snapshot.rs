@@ -10,11 +10,11 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 use super::Environment;
-use crate::process::fnv::fnv;
+use crate::domain::fnv::fnv;
+use crate::process::slot::{ENVIRONMENTS, state_dir_of};
 use crate::process::{damage, disk};
 use crate::store::StoreUrl;
 
-const PARENT: &str = "environments";
 /// The start of a file `ID` that was saved with a file `ID.secrets`.
 const HAS_SECRETS: &[u8] = b"\0secrets\n";
 /// The end of each file, which shows that it is whole.
@@ -26,12 +26,7 @@ pub(crate) fn directory(state_dir: &Path, store: &StoreUrl) -> Option<PathBuf> {
     // Not by the id of the store: a worker on a copy would remove the snapshots that only the original knows.
     let name = fnv(fs::canonicalize(file).ok()?.as_os_str().as_bytes());
     // Tasks are found by the path of their snapshot, so each file must have only one.
-    Some(fs::canonicalize(state_dir).ok()?.join(PARENT).join(format!("{name:032x}")))
-}
-
-/// The state directory of a snapshot. Nothing for a path that is no snapshot's.
-pub(crate) fn state_dir_of(path: &Path) -> Option<&Path> {
-    path.ancestors().nth(2).filter(|parent| parent.ends_with(PARENT))?.parent()
+    Some(fs::canonicalize(state_dir).ok()?.join(ENVIRONMENTS).join(format!("{name:032x}")))
 }
 
 /// A snapshot whose tasks are being submitted. It is locked, so that nobody removes it as unused.

@@ -6,8 +6,7 @@ use super::prepare::{Commands, prepare};
 use super::{LaunchFailure, Launched, Launcher, Orders, TaskEnd, TaskStart};
 use crate::domain::ending::{EndedBy, ExecuteError, Usage};
 use crate::domain::settings::TaskSettings;
-use crate::launch::command::failure;
-use crate::launch::spawn_failure;
+use crate::launch::{failure, spawn_failure};
 use crate::process::direct::Running;
 
 /// Runs each task as a child of this process, in its own process group.

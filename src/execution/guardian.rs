@@ -16,8 +16,7 @@ use crate::guardian::{
     AttemptDir, Begun, ConnectError, ExitRecord, ForkServer, GapWatch, Guardian, GuardianEnd,
     GuardianSpec, StartError, TASK_DIR, TaskDir, kill_leftovers,
 };
-use crate::launch::command::failure;
-use crate::launch::spawn_failure;
+use crate::launch::{failure, spawn_failure};
 use crate::off_thread::off_thread;
 use crate::process::slot::check_room;
 use crate::process::{BootTime, GuardianProgram};

@@ -17,8 +17,7 @@ use super::{LaunchFailure, Orders, TaskEnd, TaskStart};
 use crate::domain::ending::{EndedBy, ExecuteError, Execution};
 use crate::domain::run::Attempt;
 use crate::guardian::{AttemptDir, DEFAULT_LOG_CAP};
-use crate::launch::command::failure;
-use crate::launch::{AdapterTask, AnyAdapter};
+use crate::launch::{AdapterTask, AnyAdapter, failure};
 use crate::off_thread::off_thread;
 use crate::process::direct::until;
 

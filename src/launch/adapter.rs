@@ -11,8 +11,8 @@ use regex_lite::Regex;
 use tokio_util::sync::CancellationToken;
 
 use super::agent::agent_command;
-use super::command::{AttemptWords, failure};
-use super::placeholders::{filled, placeholders};
+use super::failure;
+use super::placeholders::{AttemptWords, filled, placeholders};
 use crate::agents::Agent;
 use crate::domain::ending::{ExecuteError, Execution};
 use crate::domain::json::{self, Map};

@@ -1,7 +1,6 @@
 //! The command of one attempt of a coding agent.
 
-use super::command::AttemptWords;
-use super::placeholders::{filled, placeholders};
+use super::placeholders::{AttemptWords, filled, placeholders};
 use crate::agents::{Agent, MAX_PROMPT_ARGUMENT};
 use crate::domain::agent_options::AgentOptions;
 use crate::domain::json::{Map, Value};

@@ -1,15 +1,17 @@
 //! Turns a claimed task into a command that [`process`](crate::process) can run.
 
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::os::fd::OwnedFd;
 use std::time::Duration;
 
 use super::check::{LaunchKind, check_fields, path_command};
 use super::fields::Fields;
 use super::paths::PathCheck;
-use super::placeholders::{placeholders, substituted};
+use super::placeholders::AttemptWords;
+use super::studio::{STATE_URL, is_state_url};
 use super::{
-    Adapters, Invocation, LaunchContext, LaunchError, LiSearch, build_command, check_exec, find_li,
+    Adapters, Invocation, LaunchContext, LaunchError, LiSearch, build_command, check_exec, failure,
+    find_li,
 };
 use crate::agents::Briefing;
 use crate::domain::allow::AllowList;
@@ -20,9 +22,6 @@ use crate::domain::paths::is_path;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::process::{Inherit, SpawnError, TaskCommand};
-
-/// Names lionagi's own store. `li` needs it, and an allow-listed command must not see it.
-const STATE_URL: &str = "LIONAGI_STATE_DB_URL";
 
 /// The kind of the error of a task that needs `li` when `li` is missing.
 pub(crate) const LI_NOT_FOUND: &str = "LiNotFound";
@@ -90,49 +89,6 @@ pub struct LaunchSettings {
     pub attempt: AttemptWords,
     /// Whether commands run without an allow-list, if their task is [permitted](TaskSettings::permitted).
     pub run_permitted: bool,
-}
-
-/// What `{id}`, `{attempt}` and `{session}` in a command become.
-#[doc(hidden)]
-#[derive(Debug, Clone, Default)]
-pub struct AttemptWords {
-    pub id: String,
-    pub number: i32,
-    /// Whether an earlier attempt has begun on this machine.
-    pub has_begun: bool,
-    /// The session of an earlier attempt, if its output names one.
-    pub session: Option<String>,
-    pub briefing: Briefing,
-}
-
-impl AttemptWords {
-    /// Whether this placeholder gets its value from the attempt. An argument of the task with the same name comes first.
-    pub fn is_name(name: &str) -> bool {
-        ["id", "attempt", "session"].contains(&name)
-    }
-
-    /// The value of each placeholder.
-    pub fn values(&self) -> Map {
-        let session = self.session.as_deref().unwrap_or_default();
-        let values =
-            [("id", &*self.id), ("attempt", &self.number.to_string()), ("session", session)];
-        values.into_iter().map(|(name, value)| (name.into(), Value::String(value.into()))).collect()
-    }
-
-    /// Whether a command for further attempts can go on where the earlier one has ended.
-    pub fn can_go_on(&self, retry: &[String]) -> bool {
-        self.has_begun && (self.session.is_some() || !placeholders(retry).contains("session"))
-    }
-
-    /// Replaces the names in a word.
-    pub fn fill(&self, word: &str) -> String {
-        substituted(word, &self.values(), AttemptWords::is_name)
-    }
-}
-
-/// Whether this variable names the store of `li`. `li` ignores the case of the name.
-pub(crate) fn is_state_url(name: &OsStr) -> bool {
-    name.eq_ignore_ascii_case(STATE_URL)
 }
 
 /// Builds the command of a claimed task. `invocation` is the row of the task in lionagi's Studio.
@@ -235,10 +191,6 @@ pub(crate) fn permitted_command(args: &Map) -> TaskCommand {
 /// The error of a task whose process could not be started.
 pub fn spawn_failure(error: &SpawnError) -> ExecuteError {
     failure("SpawnError", error)
-}
-
-pub(crate) fn failure(kind: &str, why: &dyn std::fmt::Display) -> ExecuteError {
-    ExecuteError { kind: kind.into(), message: why.to_string() }
 }
 
 #[cfg(test)]

@@ -7,28 +7,30 @@
 //! Identifiers are checked against a small alphabet. Free text goes behind `--`. A value that
 //! cannot be made safe is refused with a [`LaunchError`].
 
-pub mod action;
 mod adapter;
 mod agent;
-mod check;
 pub(crate) mod command;
-pub mod error;
-mod fields;
-mod flow_yaml;
-pub mod li;
+mod lionagi;
 pub mod paths;
 mod placeholders;
-mod studio;
-pub mod template;
-pub mod text;
+
+pub use lionagi::{action, error, li, template, text};
+use lionagi::{check, fields, studio};
 
 pub use crate::domain::allow::AllowList;
 pub use action::{LaunchContext, build_command, check_exec};
 pub(crate) use adapter::AnyAdapter;
 pub use adapter::{Adapter, AdapterTask, Adapters};
-pub use command::{AttemptWords, LaunchSettings, TaskStart, command_for, spawn_failure};
-pub(crate) use command::{LI_NOT_FOUND, is_state_url};
+pub(crate) use command::LI_NOT_FOUND;
+pub use command::{LaunchSettings, TaskStart, command_for, spawn_failure};
 pub use error::LaunchError;
 pub use li::{LiNotFound, LiSearch, find_li};
-pub use placeholders::{filled, placeholders};
+pub use placeholders::{AttemptWords, filled, placeholders};
 pub use studio::Invocation;
+pub(crate) use studio::is_state_url;
+
+use crate::domain::ending::ExecuteError;
+
+pub(crate) fn failure(kind: &str, why: &dyn std::fmt::Display) -> ExecuteError {
+    ExecuteError { kind: kind.into(), message: why.to_string() }
+}

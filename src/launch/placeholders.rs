@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::text::python_str;
-use crate::domain::json::Map;
+use crate::agents::Briefing;
+use crate::domain::json::{Map, Value};
 use crate::domain::placeholders::{Piece, braced_in, pieces};
 
 /// The names in the placeholders of a command, such as `prompt` in `-p {prompt}`.
@@ -56,4 +57,42 @@ pub fn filled(words: &[String], args: &Map) -> Result<Vec<String>, String> {
         Ok(filled)
     };
     words.iter().map(&mut fill).collect()
+}
+
+/// What `{id}`, `{attempt}` and `{session}` in a command become.
+#[doc(hidden)]
+#[derive(Debug, Clone, Default)]
+pub struct AttemptWords {
+    pub id: String,
+    pub number: i32,
+    /// Whether an earlier attempt has begun on this machine.
+    pub has_begun: bool,
+    /// The session of an earlier attempt, if its output names one.
+    pub session: Option<String>,
+    pub briefing: Briefing,
+}
+
+impl AttemptWords {
+    /// Whether this placeholder gets its value from the attempt. An argument of the task with the same name comes first.
+    pub fn is_name(name: &str) -> bool {
+        ["id", "attempt", "session"].contains(&name)
+    }
+
+    /// The value of each placeholder.
+    pub fn values(&self) -> Map {
+        let session = self.session.as_deref().unwrap_or_default();
+        let values =
+            [("id", &*self.id), ("attempt", &self.number.to_string()), ("session", session)];
+        values.into_iter().map(|(name, value)| (name.into(), Value::String(value.into()))).collect()
+    }
+
+    /// Whether a command for further attempts can go on where the earlier one has ended.
+    pub fn can_go_on(&self, retry: &[String]) -> bool {
+        self.has_begun && (self.session.is_some() || !placeholders(retry).contains("session"))
+    }
+
+    /// Replaces the names in a word.
+    pub fn fill(&self, word: &str) -> String {
+        substituted(word, &self.values(), AttemptWords::is_name)
+    }
 }

@@ -1,68 +1,40 @@
-//! Runs one task as a process of this machine, and ends it.
+//! What the queue needs from Linux. New system calls belong here.
 //!
-//! A task ends when its leader, the process that was started, exits. Other processes may still hold
-//! its pipes. They are killed before the leader is reaped: until then, the kernel gives the number
-//! of the process group to nobody else.
-//!
-//! | part | purpose |
+//! | folder | contents |
 //! |---|---|
-//! | [`TaskCommand`] | what to start: arguments, environment, directory, temporary file |
-//! | [`child_environment`], [`Inherit`] | the environment of a task |
-//! | [`SpawnError`] | why a task could not be started, and what to do |
-//! | [`Ending`] | how a task ended, and its last output |
-//! | [`direct`] | runs a task as a direct child of this process |
-//! | [`guardian`](crate::guardian) | runs a task under a process that outlives this one |
-//! | [`cgroup`] | finds out whether each task can have its own cgroup |
-//! | [`machine_lock`] | locks of this machine, which a task holds until its last process has ended |
+//! | `spawning/` | starts a [`TaskCommand`], and reports its [`Ending`] or a [`SpawnError`] |
+//! | `locks/` | the locks of this machine, with a table of all of them |
+//! | `files/` | disks that may be full, damaged, remote or unresponsive |
+//!
+//! The files beside them ask the kernel about clocks, cgroups and other processes. Callers name each module without its folder.
 //!
 //! Nothing here knows a database, a lease or an actor.
 
-pub mod cgroup;
-pub mod damage;
-pub mod direct;
-
 pub(crate) mod boot_time;
-pub(crate) mod bounded;
+pub mod cgroup;
 pub(crate) mod children;
-mod command;
-pub(crate) mod compat;
-pub(crate) mod disk;
-mod ending;
-mod environment;
-pub(crate) mod exit_watch;
-pub mod file_system;
-pub(crate) mod file_users;
-pub(crate) mod fnv;
-pub(crate) mod helper;
-pub(crate) mod launch;
-pub(crate) mod leader;
-pub mod libpq;
-pub(crate) mod lock_table;
-pub mod machine_lock;
-mod output;
-pub(crate) mod presence;
-pub(crate) mod probe;
-pub(crate) mod program;
-mod quick_spawn;
-pub mod reserve;
-pub(crate) mod search_path;
-pub(crate) mod shared_fork;
+mod files;
+mod locks;
 pub mod signals;
-pub mod slot;
-pub(crate) mod spawn;
-pub(crate) mod spawn_error;
-pub(crate) mod sqlite_file;
-pub(crate) mod start_step;
-pub(crate) mod stdin;
+mod spawning;
 pub(crate) mod sys;
-mod tail;
-pub(crate) mod temp_file;
 pub(crate) mod tree_use;
 
+pub use files::{damage, file_system, reserve};
+pub(crate) use files::{disk, probe};
+pub(crate) use locks::{file_users, lock_table, presence, sqlite_file};
+pub use locks::{machine_lock, slot};
+pub(crate) use spawning::{
+    bounded, compat, helper, launch, leader, program, search_path, shared_fork, spawn, spawn_error,
+    start_step, stdin, temp_file,
+};
+use spawning::{command, ending, environment, tail};
+pub use spawning::{direct, libpq};
+
 pub use boot_time::BootTime;
-pub use command::{TaskCommand, TaskIdentity, TempFile};
+pub use command::{TaskCommand, TempFile};
 pub use ending::{End, Ending};
-pub use environment::{Inherit, NoVariableName, child_environment};
+pub use environment::{Inherit, NoVariableName, TaskIdentity, child_environment};
 pub(crate) use environment::{connection_variables, is_removed as is_withheld};
 pub use helper::GuardianProgram;
 pub use lock_table::LockTable;

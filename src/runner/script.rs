@@ -8,17 +8,16 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::worktree::line_of;
 use crate::domain::agent_options::Access;
-use crate::domain::contract::{Contract, command_arguments};
+use crate::domain::contract::{Contract, command_arguments, command_line};
 use crate::domain::ending::ExecuteError;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::{TaskLimits, TaskSettings};
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::workflow::{self, Place};
-use crate::launch::command::{failure, program_for};
+use crate::launch::command::program_for;
 use crate::launch::paths::PathCheck;
-use crate::launch::{Invocation, LaunchSettings, TaskStart};
+use crate::launch::{Invocation, LaunchSettings, TaskStart, failure};
 use crate::process::{TaskCommand, TaskIdentity, connection_variables};
 use crate::store::StoreUrl;
 use crate::store::ops::StepRecord;
@@ -287,4 +286,10 @@ impl ScriptStep {
             problem: None,
         }
     }
+}
+
+pub(super) fn line_of(command: &TaskCommand) -> String {
+    command_line(
+        &command.argv.iter().map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>(),
+    )
 }

@@ -3,9 +3,8 @@
 use std::time::Instant;
 
 use super::process::{Limits, StepEnd};
-use super::script::ScriptTree;
+use super::script::{ScriptTree, line_of};
 use super::{FAILED, Runner, STOPPED, StepsOutcome, say};
-use crate::domain::contract::command_line;
 use crate::process::{End, TaskCommand};
 use crate::worktree::{Role, Tree, WorktreeError};
 
@@ -169,10 +168,4 @@ impl Runner {
         };
         Err(Unready::Failed(format!("the setup command {why}")))
     }
-}
-
-pub(super) fn line_of(command: &TaskCommand) -> String {
-    command_line(
-        &command.argv.iter().map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>(),
-    )
 }

@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use tracing::{debug, error};
 
-use crate::actors::exit::ExitReason;
 use crate::actors::services::Services;
 use crate::actors::state::State;
+use crate::actors::state::exit::ExitReason;
 use crate::store::ops::Leave;
 use crate::store::{Pin, Store};
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use actix::Addr;
 use tokio::sync::broadcast;
 
-use crate::actors::announcer;
+use crate::actors::outbox::announcer;
 use crate::actors::services::Services;
 use crate::actors::state::{TaskEnded, Ticked};
 use crate::actors::supervisor::{

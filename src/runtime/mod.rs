@@ -27,12 +27,12 @@ pub use handle::Handle;
 pub use lease_loss::keeps_leases;
 use supervision::supervise;
 
-pub use crate::actors::exit::ExitReason;
-use crate::actors::li::Li;
-use crate::actors::paths::Paths;
 pub use crate::actors::services::ActorTestHook;
 use crate::actors::services::Services;
+use crate::actors::services::li::Li;
+use crate::actors::services::paths::Paths;
 use crate::actors::state::State;
+pub use crate::actors::state::exit::ExitReason;
 pub use crate::actors::state::{TaskEnded, Ticked};
 use crate::actors::supervisor::SupervisorActor;
 use crate::client::Queue;

@@ -13,9 +13,9 @@ use std::time::{Duration, Instant};
 use diesel::result::QueryResult;
 
 use super::connection::Store;
-use super::engine::{AnyConn, Evidence, Operation, TxError, check_transaction, lock_keys};
+use super::engine::{AnyConn, Evidence, TxError, check_transaction, lock_keys};
 use super::error::{StoreError, is_busy, is_connection_lost};
-use super::ops::{Made, PlainChange, Submit, insert_together};
+use super::ops::{Made, Operation, PlainChange, Submit, insert_together};
 
 /// The most jobs in a batch.
 const MAX_JOBS: usize = 256;

@@ -22,7 +22,7 @@ pub use settings::Mode;
 use self::open::blame_full_disk;
 use super::compat::stand_ins;
 use super::engine::{
-    AnyConn, Evidence, LONGEST_WAIT, Operation, Query, TxError, Work, is_idle, lock_keys, write_tx,
+    AnyConn, Evidence, LONGEST_WAIT, Query, TxError, Work, is_idle, lock_keys, write_tx,
 };
 use super::erased::with_stand_ins;
 use super::error::{
@@ -30,9 +30,9 @@ use super::error::{
 };
 use super::files::pin::Pin;
 use super::inspect::Verdict;
-use super::ops::is_stored;
 #[cfg(feature = "postgres")]
 use super::ops::{Made, PlainChange, make_plain_changes};
+use super::ops::{Operation, is_stored};
 use super::url::StoreUrl;
 
 /// How often a transaction runs if PostgreSQL rolls it back each time, for example after a deadlock.

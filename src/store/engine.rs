@@ -1,7 +1,6 @@
 //! One connection type for both engines, and the write transactions.
 
 use std::num::NonZero;
-use std::sync::Arc;
 use std::time::Duration;
 
 use diesel::connection::{
@@ -13,7 +12,6 @@ use diesel::sql_types::Integer;
 
 use super::erased::{RunQueryDsl, with_stand_ins};
 use super::error::StoreError;
-use super::ops::{Made, PlainChange, Submit};
 
 /// A connection to either engine. Statements that only one engine knows need `on!`.
 #[derive(diesel::MultiConnection)]
@@ -36,67 +34,6 @@ macro_rules! on {
     };
 }
 pub(crate) use on;
-
-/// A write to the store.
-///
-/// An operation opens no transaction. The caller may put several into one, and may run each again after a lost
-/// transaction. So `run` must depend only on `self` and on the stored rows.
-///
-/// A refusal is part of the output, and comes before the first write. An error is always an error of the database.
-pub trait Operation {
-    /// A verb phrase for messages, such as `submit a task`.
-    const NAME: &'static str;
-
-    /// The result.
-    type Output;
-
-    /// The id of the row that the operation changes, if there is only one.
-    fn subject(&self) -> Option<&str> {
-        None
-    }
-
-    /// The keys that the transaction locks before `run` begins.
-    fn exclusive_keys(&self) -> Vec<&str> {
-        Vec::new()
-    }
-
-    /// A row that is stored if and only if the `run` that returned `output` was committed.
-    ///
-    /// It tells whether a commit succeeded when its answer was lost. If `run` wrote nothing, return nothing: a row with
-    /// this id then comes from another transaction.
-    fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
-        let _ = output;
-        None
-    }
-
-    /// The change that is all of this operation's work, if it is a plain one. On PostgreSQL, one statement makes all that wait.
-    /// Those that it leaves out run as usual, also after a lost connection. So `run` must recognise its own work.
-    fn plain_change(&self) -> Option<PlainChange<'_>> {
-        None
-    }
-
-    /// The result after the statement has made the change.
-    fn after_plain_change(&self, made: Made) -> Option<Self::Output> {
-        let _ = made;
-        None
-    }
-
-    /// The tasks that this operation inserts, if that is all of its work. Those of many callers are then inserted together.
-    fn new_tasks(&self) -> &[Arc<Submit>] {
-        &[]
-    }
-
-    /// The result after the tasks were inserted.
-    fn after_insert(&self) -> Option<Self::Output> {
-        None
-    }
-
-    /// Does the work.
-    ///
-    /// # Errors
-    /// An error of the database. The caller then rolls back.
-    fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output>;
-}
 
 /// A row whose id the operation has generated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -6,9 +6,9 @@ use diesel::connection::TransactionManager;
 use diesel::result::{Error as DieselError, QueryResult};
 use thiserror::Error;
 
-use super::engine::{AnyConn, Operation, Query, Transactions, is_engine_in_transaction, lock_keys};
+use super::engine::{AnyConn, Query, Transactions, is_engine_in_transaction, lock_keys};
 use super::error::StoreError;
-use super::ops::store_id;
+use super::ops::{Operation, store_id};
 use super::url::StoreUrl;
 
 /// A Diesel connection of a host program: a `SqliteConnection`, or a `PgConnection`.

@@ -43,12 +43,13 @@ pub use columns::JsonText;
 pub use connection::{Mode, Store, TestHook};
 pub use encoding::LimitedEncoding;
 pub(crate) use encoding::limited_encoding;
-pub use engine::{AnyConn, Evidence, Operation, Query};
+pub use engine::{AnyConn, Evidence, Query};
 pub use error::StoreError;
 pub(crate) use files::pin::Pin;
 pub(crate) use host::write_in;
 pub use host::{HostConnection, HostRefusal};
 pub use moment::Moment;
+pub use ops::Operation;
 #[doc(hidden)]
 pub use process::{skip_connection_locks, skip_memory_statistics};
 pub use rows::{

@@ -4,7 +4,17 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
-use super::project::LOCK_FILES;
+/// Tools write these again if they are missing, but only with the network.
+pub(super) const LOCK_FILES: [&str; 8] = [
+    "Cargo.lock",
+    "Pipfile.lock",
+    "package-lock.json",
+    "pdm.lock",
+    "pnpm-lock.yaml",
+    "poetry.lock",
+    "uv.lock",
+    "yarn.lock",
+];
 
 const CACHES: &[&str] = &[
     ".DS_Store",

@@ -12,9 +12,9 @@ use serde::{Deserialize, Serialize};
 
 use super::git::{Git, TIMEOUT};
 use super::{Result, WorktreeError};
+use crate::domain::fnv::fnv;
 use crate::domain::worktree::{DiffStat, TreeState, Worktree};
 use crate::process::disk::{self, DirectoryLock, found};
-use crate::process::fnv::fnv;
 
 pub(super) const RECORD: &str = "record";
 /// Earlier releases use this extension. In a tree, `node .` loads `TREE.json` instead of the project, and succeeds.

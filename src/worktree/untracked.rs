@@ -14,8 +14,8 @@ use super::disposable::{head, is_disposable, is_generated};
 use super::git::{Git, fields, submodules};
 use super::tree::{BASELINE, Tree};
 use super::{Result, listed};
+use crate::domain::fnv::fnv;
 use crate::process::disk::{self, found};
-use crate::process::fnv::fnv;
 
 /// How much of a file shows whether it was rewritten or appended to.
 const HEAD_BYTES: u64 = 4096;

@@ -116,7 +116,8 @@ pub(crate) fn leave_pipe() -> bool {
 impl LogOptions {
     /// From now on events are logged.
     pub(crate) fn start(&self) -> Result<(), Failure> {
-        let filter = EnvFilter::try_new(format!("{QUIET},{}", self.log)).map_err(|error| {
+        let filter = format!("{QUIET},{}", compat::log_filter(&self.log));
+        let filter = EnvFilter::try_new(filter).map_err(|error| {
             Failure::WrongWord(format!(
                 "--log {:?} is not a log level or filter: {error}",
                 self.log

@@ -7,8 +7,7 @@ mod submit;
 
 use std::collections::HashMap;
 
-pub use new_batch::NewBatch;
-pub use submit::MAX_BATCH_BYTES;
+pub use new_batch::{MAX_BATCH_BYTES, NewBatch};
 
 use super::{Found, NewTask, Queue};
 use crate::domain::batch::{Batch, is_batch_limit, task_name};

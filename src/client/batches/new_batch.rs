@@ -3,7 +3,6 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::MAX_BATCH_BYTES;
 use crate::client::NewTask;
 use crate::domain::batch::{
     BatchRefusal, INDEX, Parameters, Syntax, Template, shell_line_in, task_name,
@@ -13,6 +12,9 @@ use crate::domain::json::{Map, Value};
 use crate::domain::placeholders::braced_in;
 use crate::domain::secret::{is_secret, masked};
 use crate::domain::settings::TaskSettings;
+
+/// The most bytes that the commands, prompts, variables and inputs of a batch may have together.
+pub const MAX_BATCH_BYTES: usize = 256 << 20;
 
 /// A batch to submit: one task for each row of parameters.
 ///

@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use super::NewBatch;
+use super::new_batch::MAX_BATCH_BYTES;
 use crate::client::worktrees::Origins;
 use crate::client::{NewTask, Queue};
 use crate::config::Config;
@@ -17,8 +18,6 @@ use crate::error::Error;
 use crate::store::JsonText;
 use crate::store::ops::{BatchRow, BatchedTask, Common, Submit, SubmitBatch, Submitted};
 
-/// The most bytes that the commands, prompts, variables and inputs of a batch may have together.
-pub const MAX_BATCH_BYTES: usize = 256 << 20;
 /// Leaves room for the number in the name of a task.
 const MAX_NAME_CHARS: usize = 93;
 

@@ -7,13 +7,16 @@ mod shell;
 mod template;
 mod values;
 
-pub use parameters::{MAX_BATCH_TASKS, Parameters};
+pub use parameters::Parameters;
 pub(crate) use progress::seconds_left;
 pub use progress::{Batch, BatchCounts};
 pub use refusal::BatchRefusal;
 pub(crate) use shell::shell_line_in;
 pub(crate) use template::{INDEX, Syntax, Template};
 pub use values::parse_values;
+
+/// The most tasks in a batch. It is stored in one transaction, for which all other writers of an SQLite store wait.
+pub const MAX_BATCH_TASKS: usize = 100_000;
 
 /// The names of the limits of batches begin with this.
 const LIMIT_PREFIX: &str = "batch:";

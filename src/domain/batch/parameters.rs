@@ -2,11 +2,8 @@
 
 use std::collections::HashSet;
 
-use super::BatchRefusal;
+use super::{BatchRefusal, MAX_BATCH_TASKS};
 use crate::domain::text::notation::excerpt;
-
-/// The most tasks in a batch. It is stored in one transaction, for which all other writers of an SQLite store wait.
-pub const MAX_BATCH_TASKS: usize = 100_000;
 
 /// The values for the placeholders of a batch, with one row for each task. All values are text.
 ///

@@ -4,8 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use super::{options, paths, worktree};
+use super::{paths, worktree};
 use crate::domain::scheduling::{gpus, limit};
+
+pub(super) const OPTION_PREFIX: &str = "leasehold:option:";
 
 /// Whether two workers are known to be on different machines.
 ///
@@ -75,7 +77,7 @@ pub(crate) fn is_derived(token: &str) -> bool {
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
         || gpus::of_token(token).is_some()
-        || options::of_token(token).is_some()
+        || option_of(token).is_some()
         || paths::of_token(token).is_some()
 }
 
@@ -185,4 +187,9 @@ impl CapabilityClasses {
         tokens.sort_unstable();
         (!tokens.is_empty()).then(|| format!("{host}:{}", tokens.join("+")))
     }
+}
+
+/// The name of the option that a capability stands for.
+pub(crate) fn option_of(token: &str) -> Option<&str> {
+    token.strip_prefix(OPTION_PREFIX)
 }

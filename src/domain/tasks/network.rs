@@ -4,15 +4,13 @@ use std::borrow::Cow;
 use std::str::FromStr;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Serialize, Serializer};
 
-use super::spec::values::read;
-use crate::domain::text::json::Value;
 use crate::domain::text::notation::excerpt;
 
 const MAX_HOSTS: usize = 200;
 const MAX_HOST_BYTES: usize = 260;
-const ADVICE: &str = "give true, false, or hosts such as pypi.org,*.npmjs.org";
+pub(super) const ADVICE: &str = "give true, false, or hosts such as pypi.org,*.npmjs.org";
 
 /// The network access of an agent's commands. In JSON it is `false`, `true` or a list of hosts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -67,24 +65,6 @@ impl Serialize for Network {
             Network::Hosts(hosts) => hosts.serialize(to),
             other => to.serialize_bool(*other == Network::Any),
         }
-    }
-}
-
-impl<'de> Deserialize<'de> for Network {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Network, D::Error> {
-        read(from, |value| match value {
-            Value::Bool(is_on) => is_on.to_string().parse(),
-            Value::String(text) => text.parse(),
-            Value::Array(hosts) if hosts.is_empty() => Ok(Network::Off),
-            Value::Array(hosts) => hosts
-                .iter()
-                .map(Value::as_str)
-                .collect::<Option<Vec<_>>>()
-                .ok_or(ADVICE)?
-                .join(",")
-                .parse(),
-            _ => Err(ADVICE.into()),
-        })
     }
 }
 

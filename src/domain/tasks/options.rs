@@ -9,14 +9,13 @@ pub(super) mod carrier;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use thiserror::Error;
 
+use super::capability::OPTION_PREFIX;
 use super::network::Network;
-use super::settings::SettingsRefusal;
-use super::spec::Spec;
+use crate::domain::text::notation::abridged;
 
-const TOKEN_PREFIX: &str = "leasehold:option:";
-
-/// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`] with the same names set them.
+/// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`](super::spec::Spec) with the same names set them.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
@@ -38,16 +37,6 @@ pub(crate) struct Texts<'a> {
 }
 
 impl TaskOptions {
-    /// Takes the options that `spec` has. The others stay.
-    pub(super) fn with(self, spec: &Spec) -> TaskOptions {
-        TaskOptions {
-            network: spec.network.clone().or(self.network),
-            no_prepare: spec.no_prepare.unwrap_or(self.no_prepare),
-            #[cfg(test)]
-            sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
-        }
-    }
-
     /// Validates the options, also after a batch has filled them.
     pub(super) fn check(&self) -> Result<(), SettingsRefusal> {
         let TaskOptions {
@@ -126,10 +115,17 @@ pub(crate) fn known_tokens() -> impl Iterator<Item = String> {
 }
 
 fn tokens_of(options: Map<String, Value>) -> impl Iterator<Item = String> {
-    options.into_iter().map(|(name, _)| format!("{TOKEN_PREFIX}{name}"))
+    options.into_iter().map(|(name, _)| format!("{OPTION_PREFIX}{name}"))
 }
 
-/// The name of the option that a capability stands for.
-pub(crate) fn of_token(token: &str) -> Option<&str> {
-    token.strip_prefix(TOKEN_PREFIX)
+/// A setting that is not valid. Nothing was stored.
+#[derive(Debug, Clone, PartialEq, Eq, Error)]
+#[error("the setting {setting} cannot be {}: {rule}", abridged(given))]
+pub struct SettingsRefusal {
+    /// The setting's name.
+    pub setting: &'static str,
+    /// The given value.
+    pub given: String,
+    /// What to give instead.
+    pub rule: &'static str,
 }

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use thiserror::Error;
 
 use super::agent_options::{Access, AgentOptions};
 use super::allow::AllowList;
 use super::contract::{Check, Contract};
 use super::network::Network;
+pub use super::options::SettingsRefusal;
 use super::options::{TaskOptions, carrier};
 use super::task::SubmitRefusal;
 use super::worktree::WorktreeOptions;
@@ -18,7 +18,7 @@ use crate::domain::scheduling::gpus::{MAX_GPUS, VISIBLE_DEVICES};
 use crate::domain::scheduling::queue_time::QueueTime;
 use crate::domain::scheduling::retry::RetryPolicy;
 use crate::domain::text::json;
-use crate::domain::text::notation::{abridged, excerpt};
+use crate::domain::text::notation::excerpt;
 
 /// The highest resource limit. The kernel and the stores cannot represent larger numbers, or read them as "no limit".
 const MOST: u64 = i64::MAX.unsigned_abs();
@@ -177,18 +177,6 @@ pub struct TaskLimits {
     /// Seconds of processor time.
     #[serde(rename = "cpu", skip_serializing_if = "Option::is_none")]
     pub cpu_seconds: Option<u64>,
-}
-
-/// A setting that is not valid. Nothing was stored.
-#[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[error("the setting {setting} cannot be {}: {rule}", abridged(given))]
-pub struct SettingsRefusal {
-    /// The setting's name.
-    pub setting: &'static str,
-    /// The given value.
-    pub given: String,
-    /// What to give instead.
-    pub rule: &'static str,
 }
 
 /// Shown instead of the value of a variable.

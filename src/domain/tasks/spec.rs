@@ -21,6 +21,7 @@ use super::agent_options::{Access, AgentOptions, DEFAULT_BACKOFF, DEFAULT_MAX_FA
 use super::capability::DEFAULT_TARGET;
 use super::contract::{CHECK_SECONDS, Check, Contract};
 use super::network::Network;
+use super::options::TaskOptions;
 use super::settings::{TaskLimits, TaskSettings};
 use super::task::{COMMAND, TaskApplication};
 use super::worktree::WorktreeOptions;
@@ -427,4 +428,16 @@ impl Spec {
 /// The argument that holds the prompt of a task, if it has one.
 pub fn prompt_name(args: &Map) -> Option<&'static str> {
     ["prompt", "action_prompt"].into_iter().find(|name| args.contains_key(*name))
+}
+
+impl TaskOptions {
+    /// Takes the options that `spec` has. The others stay.
+    fn with(self, spec: &Spec) -> TaskOptions {
+        TaskOptions {
+            network: spec.network.clone().or(self.network),
+            no_prepare: spec.no_prepare.unwrap_or(self.no_prepare),
+            #[cfg(test)]
+            sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
+        }
+    }
 }

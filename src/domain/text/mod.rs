@@ -4,6 +4,7 @@ pub mod bashism;
 pub(crate) mod calendar_names;
 pub mod decode;
 pub(crate) mod excerpt;
+pub(crate) mod fnv;
 pub mod harmless;
 pub mod json;
 pub mod nearest;

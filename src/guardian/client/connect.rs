@@ -11,6 +11,7 @@ use tokio::net::UnixStream;
 use tokio::time::{Instant, sleep, timeout_at};
 
 use super::attempt_dir::descriptor;
+use super::handle::Glimpse;
 use super::{AttemptDir, BootTime, ExitRecord, Guardian};
 use crate::guardian::protocol::files::socket_in;
 use crate::guardian::protocol::messages::{Message, VERSION};
@@ -42,19 +43,6 @@ pub enum ConnectError {
     /// The attempt's directory cannot be read.
     #[error("cannot connect to the guardian: the attempt's directory cannot be read")]
     Directory(#[source] io::Error),
-}
-
-/// The state of a guardian.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Glimpse {
-    /// The process id of the guardian, for people to read.
-    pub guardian_pid: u32,
-    /// The process id of the task's first process, for people to read.
-    pub task_pid: u32,
-    /// When the guardian kills the task, unless a worker renews.
-    pub kill_deadline: BootTime,
-    /// Whether the guardian is ending the task.
-    pub is_ending: bool,
 }
 
 impl Guardian {

@@ -9,7 +9,7 @@ use tokio::net::UnixStream;
 use tokio::time::timeout;
 
 use super::idle::IdleGuardians;
-use super::{AttemptDir, BootTime, ExitRecord, Glimpse};
+use super::{AttemptDir, BootTime, ExitRecord};
 use crate::domain::ending::EndedBy;
 use crate::guardian::protocol::messages::{Message, MessageBuffer};
 use crate::process::boot_time::nanos;
@@ -185,4 +185,17 @@ impl GuardianControl {
     pub(crate) fn send(&self, message: Message) -> io::Result<()> {
         Ok(message.send(&self.socket)?)
     }
+}
+
+/// The state of a guardian.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Glimpse {
+    /// The process id of the guardian, for people to read.
+    pub guardian_pid: u32,
+    /// The process id of the task's first process, for people to read.
+    pub task_pid: u32,
+    /// When the guardian kills the task, unless a worker renews.
+    pub kill_deadline: BootTime,
+    /// Whether the guardian is ending the task.
+    pub is_ending: bool,
 }

@@ -1,7 +1,7 @@
 //! The name of an attempt's directory.
 
+use crate::domain::fnv::fnv;
 use crate::guardian::protocol::files::hex;
-use crate::process::fnv::fnv;
 
 /// Longer ids are hashed.
 const MAX_ID_BYTES: usize = 100;

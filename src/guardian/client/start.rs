@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use super::attempt_dir::descriptor;
 use super::fork_server::ForkServer;
 use super::idle::IdleGuardians;
-use super::{AttemptDir, BootTime, Glimpse, Guardian, GuardianSpec};
+use super::{AttemptDir, BootTime, Glimpse, Guardian, GuardianSpec, StartError};
 use crate::guardian::protocol::descriptors::send;
 use crate::guardian::protocol::files::TASK_FILE;
 use crate::guardian::protocol::messages::{Message, NO_STDIN, VERSION};
@@ -26,7 +26,7 @@ use crate::process::boot_time::nanos;
 use crate::process::leader::reap_stragglers;
 use crate::process::spawn::Prepared;
 use crate::process::start_step::StartStep;
-use crate::process::{SpawnError, TempFile, disk};
+use crate::process::{TempFile, disk};
 
 /// How long after the kill deadline a guardian may take to report that it has passed.
 const ANSWER_DELAY: Duration = Duration::from_secs(2);
@@ -34,58 +34,6 @@ const ANSWER_DELAY: Duration = Duration::from_secs(2);
 const KEPT_START_TIMEOUT: Duration = Duration::from_secs(300);
 /// A guardian that has held a larger spec is not used again. Its memory would count as that of later tasks.
 const SMALL_SPEC: usize = 64 << 10;
-
-/// Why a task was not started.
-#[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum StartError {
-    /// The task cannot be started.
-    #[error(transparent)]
-    Task(#[from] SpawnError),
-    /// The kill deadline has passed. The lease must be renewed first.
-    #[error(
-        "cannot start the task: its kill deadline has passed, so another worker may hold its lease; claim the task again"
-    )]
-    DeadlinePassed,
-    /// Another guardian of this attempt lives.
-    #[error(
-        "cannot start the attempt: a guardian holds the lock of its directory; connect to that one"
-    )]
-    Locked,
-    /// The attempt has already ended or was given up.
-    #[error("cannot start the attempt: it has ended or was abandoned; claim the task again")]
-    Sealed,
-    /// The guardian program cannot be executed.
-    #[error("cannot start a guardian: {program:?} cannot be executed; name an installed leasehold")]
-    Program {
-        /// The program.
-        program: PathBuf,
-        /// Why.
-        source: io::Error,
-    },
-    /// The directory of the attempt or a socket cannot be used.
-    #[error("cannot start a guardian: the directory of the attempt or a socket cannot be used")]
-    System(#[source] io::Error),
-    /// The guardian exited before it reported that the task was started. The task may have run for a moment: call
-    /// [`kill_leftovers`](super::kill_leftovers) to be sure that nothing of it is left.
-    #[error(
-        "cannot start a guardian: {program:?} ended before it had started the task; the main of a \
-         guardian program must begin with leasehold::guardian_entry()"
-    )]
-    Died {
-        /// The program.
-        program: PathBuf,
-    },
-    /// The guardian program is not a leasehold of this version.
-    #[error(
-        "cannot start a guardian: {program:?} is not this version of leasehold; install the same version, or let its main \
-         begin with leasehold::guardian_entry()"
-    )]
-    Version {
-        /// The program.
-        program: PathBuf,
-    },
-}
 
 /// A guardian that waits for its spec. Dropping this starts no task.
 pub struct Begun {

@@ -30,4 +30,9 @@ pub(crate) mod task;
 pub(crate) mod tree;
 mod watch;
 
-use program::clock_now;
+use crate::process::BootTime;
+
+/// The boot clock in nanoseconds. It goes on while the machine sleeps.
+pub(crate) fn clock_now() -> u64 {
+    BootTime::now().as_nanos()
+}

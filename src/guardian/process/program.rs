@@ -8,6 +8,7 @@ use rustix::process::{getpid, set_child_subreaper, setsid};
 use rustix::time::{TimerfdClockId, TimerfdFlags, timerfd_create};
 
 use super::cgroup::Cgroup;
+use super::clock_now;
 use super::ending::wall_micros;
 use super::heritage::Heritage;
 use super::link::Link;
@@ -21,7 +22,7 @@ use super::watch::{Phase, Watch};
 use crate::guardian::protocol::files::{LogStream, RECORD_BYTES};
 use crate::guardian::protocol::messages::Message;
 use crate::process::start_step::{Failed, StartStep, at};
-use crate::process::{BootTime, sys};
+use crate::process::sys;
 
 /// Runs a guardian to its end.
 pub(crate) fn run(socket: &UnixStream) -> ! {
@@ -124,9 +125,4 @@ fn supervise(
     }
     watch.run()?;
     Ok(watch.finish(lock))
-}
-
-/// The boot clock in nanoseconds. It goes on while the machine sleeps.
-pub(crate) fn clock_now() -> u64 {
-    BootTime::now().as_nanos()
 }

@@ -1,5 +1,6 @@
 //! Stores an agent's report for each attempt, and combines the reports into the task's result.
 
+use super::Operation;
 use super::change::{Made, PlainChange};
 use super::conversations::Conversation;
 use super::limits::close;
@@ -13,7 +14,7 @@ use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Evidence, Query, on, query};
 use crate::store::fragments::Condition;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_agent_runs, leasehold_tasks, schedule_runs};

@@ -11,12 +11,12 @@ use diesel::sql_types::{BigInt, Bool, Double, Nullable, Text};
 use super::batches::{batch_row, due_batches};
 use super::claims::Outstanding;
 use super::events::newest_event;
-use super::limits;
 use super::new_notification::{NewNotification, closing_key, forget_closing, task_document};
 use super::outbox::{ALL, UNSENT, remove_notifications};
 use super::pauses::list_pauses;
 use super::tasks::{list_workers, stored_settings};
 use super::workers::{WorkerReport, list_reports};
+use super::{Operation, limits};
 use crate::domain::allow::AllowList;
 use crate::domain::claim_plan::{Offer, required_tokens};
 use crate::domain::dispatch::DispatchStatus;
@@ -27,7 +27,7 @@ use crate::domain::notification::{
     DEFAULT_ATTEMPTS, DEFAULT_RECEIVER, DefaultReceiver, MESSAGE, NotifyOn, limit_closed, moment,
 };
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Operation, Query, at_one_moment, on, query};
+use crate::store::engine::{AnyConn, Query, at_one_moment, on, query};
 use crate::store::prelude::*;
 use crate::store::rows::Worker;
 use crate::store::schema::{dispatch_outbox, leasehold_limits, leasehold_meta};

@@ -1,5 +1,6 @@
 //! Cancelling tasks.
 
+use super::Operation;
 use super::change::{Change, swap};
 use super::events::event_of;
 use super::tasks::{locked_status, record_cancel};
@@ -7,7 +8,7 @@ use crate::domain::event::EventId;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, TransitionRefusal};
-use crate::store::engine::{AnyConn, Evidence, Operation};
+use crate::store::engine::{AnyConn, Evidence};
 use crate::store::prelude::*;
 
 /// Cancels a waiting task, or asks the worker of a running task to stop it.

@@ -29,6 +29,9 @@ use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::schema::status_transitions;
 
+/// The actor in the history of a worker's transitions.
+pub(super) const WORKER: &str = "task_worker";
+
 /// A change of a task's status. The caller has checked that the status graph allows it.
 #[derive(Debug)]
 pub(crate) struct Change<'a> {

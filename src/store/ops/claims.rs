@@ -12,7 +12,7 @@ use super::limits::{self, empty_halted, have_room};
 use super::pauses::{is_paused, list_pauses};
 use super::tasks::{StoredTask, find_settings, is_stored};
 use super::waking::{has_expired, skip};
-use super::{Page, Position};
+use super::{Operation, Page, Position};
 use crate::domain::QueueTime;
 use crate::domain::capability::is_elsewhere;
 use crate::domain::claim_plan::{Offer, PAGE_ROWS};
@@ -27,10 +27,10 @@ use crate::domain::status::Status;
 use crate::domain::task::WORKFLOW;
 use crate::domain::transition::{Patch, Precondition, Principal};
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, at_one_moment, on, query};
+use crate::store::engine::{AnyConn, Evidence, Query, at_one_moment, on, query};
 use crate::store::erased::is_bare;
 use crate::store::fragments::{
-    After, Class, Condition, Kept, NotPaused, SQLITE_CLASS, SQLITE_COMMAND,
+    After, Class, Condition, Kept, NotPaused, QUEUED, SQLITE_CLASS, SQLITE_COMMAND,
 };
 #[cfg(feature = "postgres")]
 use crate::store::fragments::{POSTGRES_CLASS, POSTGRES_COMMAND};
@@ -40,9 +40,6 @@ use crate::store::schema::{
     leasehold_limits, leasehold_pauses, leasehold_tasks, leasehold_workers, schedule_runs, workers,
 };
 
-// Each condition repeats the text of a partial index, or else the engine does not use the index. Tasks with a schedule belong
-// to their scheduler.
-pub(super) const QUEUED: Condition = Condition("status = 'queued' AND schedule_id IS NULL");
 pub(super) const RUNNING_WITH_KEY: Condition =
     Condition("status = 'running' AND concurrency_key IS NOT NULL");
 const RUNNING: &str = "status = 'running' AND schedule_id IS NULL";

@@ -8,9 +8,9 @@ use std::collections::{HashMap, HashSet, VecDeque};
 
 use super::batches::{BatchName, batch_statuses, end_of_batch};
 use super::tasks::locked_status;
-use super::{Called, Preference, called, grouped, is_stored, missing_limit};
+use super::{Called, Operation, Preference, called, grouped, is_stored, missing_limit};
 use crate::domain::status::Status;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
+use crate::store::engine::{AnyConn, Evidence, Query, query};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_dependencies, leasehold_tasks, schedule_runs};
 

@@ -1,13 +1,13 @@
 //! Changing a task that has not started.
 
-use super::conversations;
 use super::tasks::locked_status;
+use super::{Operation, conversations};
 use crate::domain::QueueTime;
 use crate::domain::json::{self, Map};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Operation, on};
+use crate::store::engine::{AnyConn, on};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_tasks, schedule_runs};
 

@@ -6,8 +6,9 @@ use diesel::dsl::sql;
 use diesel::result::Error;
 use diesel::sql_types::BigInt;
 
+use super::Operation;
 use crate::domain::event::{CursorRefusal, EventId};
-use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::erased::with_stand_ins;
 #[cfg(feature = "postgres")]
 use crate::store::fragments::{AfterEvent, Condition, Kept};

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use diesel::dsl::count_star;
 
 use super::batches::batch_names;
-use super::claims::{QUEUED, RUNNING_WITH_KEY};
+use super::claims::RUNNING_WITH_KEY;
 use super::dependencies::open_dependencies;
 use super::grouped;
 use super::limits::{list_limits, users_of_limits};
@@ -19,7 +19,7 @@ use crate::domain::pause::Pause;
 use crate::domain::why::MOST_AHEAD;
 use crate::domain::workflow::BegunStep;
 use crate::store::engine::{AnyConn, Query, query};
-use crate::store::fragments::Condition;
+use crate::store::fragments::{Condition, QUEUED};
 use crate::store::prelude::*;
 use crate::store::rows::{StepRow, Worker};
 use crate::store::schema::{leasehold_keys, leasehold_steps, leasehold_tasks, schedule_runs};

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use super::Operation;
 use super::overview::names_of;
 use crate::domain::gpus::{self, GpuState, WorkerGpus};
 use crate::domain::json;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Operation, Query, query};
+use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::Condition;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_workers, schedule_runs};

@@ -5,20 +5,18 @@ use std::collections::HashSet;
 use diesel::dsl::{AssumeNotNull, case_when};
 
 use super::outcomes::{FromRunning, Loss};
-use super::{Page, Position};
+use super::{Operation, Page, Position};
 use crate::domain::adoption::SeenTask;
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::domain::transition::{Precondition, Principal};
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
-use crate::store::fragments::{After, Condition, Kept};
+use crate::store::engine::{AnyConn, Evidence, Query, query};
+use crate::store::fragments::{After, Condition, IDS_PER_STATEMENT, Kept};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_meta, schedule_runs};
 use crate::store::words::known_status;
 
-/// SQLite allows about 30,000 bound values in one statement.
-const IDS_PER_STATEMENT: usize = 500;
 /// Leases in one page.
 const PAGE_ROWS: i64 = 500;
 const RUNNING: Condition = Condition("status = 'running'");

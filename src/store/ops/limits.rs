@@ -8,6 +8,7 @@ use std::collections::{HashMap, HashSet};
 use diesel::dsl::sql;
 use diesel::sql_types::{BigInt, Text};
 
+use super::Operation;
 use super::batches::halted_limits;
 use super::new_notification::forget_closing;
 use crate::domain::batch::is_batch_limit;
@@ -16,7 +17,7 @@ use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::fit;
-use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::Kept;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_limits, leasehold_tasks, schedule_runs};

@@ -9,7 +9,7 @@ use diesel::dsl::exists;
 use diesel::sql_types::{Double, Integer, Nullable, Text};
 
 use crate::store::engine::{AnyConn, Query, on, query};
-use crate::store::fragments::{Condition, Kept};
+use crate::store::fragments::{Condition, IDS_PER_STATEMENT, Kept};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_dependencies, leasehold_lineage, schedule_runs};
 
@@ -19,7 +19,6 @@ SELECT id, chain_parent_id AS parent_id, created_at, status, 1 AS is_stored FROM
 UNION ALL SELECT id, chain_parent_id, created_at, status, 1 FROM schedule_runs WHERE chain_parent_id = $1
 UNION ALL SELECT task_id, parent_id, created_at, ended_as, 0 FROM leasehold_lineage WHERE task_id = $1
 UNION ALL SELECT task_id, parent_id, created_at, ended_as, 0 FROM leasehold_lineage WHERE parent_id = $1";
-const IDS_PER_STATEMENT: usize = 500;
 /// A longer lineage is kept for good, since reading it would hold up other writers.
 const MAX_FORGOTTEN: usize = 200;
 

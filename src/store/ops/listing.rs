@@ -7,19 +7,17 @@ use diesel::sql_types::{Bool, Text};
 
 use super::Page;
 use super::agent_runs::{AgentResult, agent_result};
-use super::claims::QUEUED;
 use super::lineage::NOT_RETRIED;
-use super::overview::{LAST, LISTED, SETTLED};
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{MultiBackend, Query, query};
-use crate::store::fragments::{Before, Condition, Position};
+use crate::store::fragments::{
+    Before, Condition, IDS_PER_STATEMENT, LAST, LISTED, Position, QUEUED, SETTLED,
+};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_agent_runs, leasehold_attempts, schedule_runs};
 
-/// Both engines limit the number of values in a statement.
-const IDS_PER_STATEMENT: usize = 500;
 const END: Position = (f64::INFINITY, String::new());
 
 /// Tasks that are neither queued nor running.
@@ -136,18 +134,6 @@ pub(crate) fn matching_positions(search: Search, max: u32) -> impl Query<Output 
         use schedule_runs::dsl;
         let tasks = search.tasks().select((dsl::created_at, dsl::id));
         tasks.order((dsl::created_at.desc(), dsl::id.desc())).limit(max.into()).load(conn)
-    })
-}
-
-/// Reads those of these tasks that exist.
-pub(crate) fn tasks_with_ids(ids: Vec<String>) -> impl Query<Output = Vec<Run>> {
-    query("read tasks", move |conn| {
-        let mut tasks = Vec::new();
-        for ids in ids.chunks(IDS_PER_STATEMENT) {
-            let rows = schedule_runs::table.filter(schedule_runs::id.eq_any(ids));
-            tasks.extend(rows.select(Run::as_select()).load::<Run>(conn)?);
-        }
-        Ok(tasks)
     })
 }
 

@@ -46,6 +46,11 @@ mod workers;
 mod worktrees;
 
 use std::collections::HashMap;
+use std::sync::Arc;
+
+use diesel::result::QueryResult;
+
+use super::engine::{AnyConn, Evidence};
 
 pub use crate::store::fragments::{Position, START};
 
@@ -92,7 +97,7 @@ pub use limits::{CloseLimit, RemoveLimit, SetLimit, list_limits};
 pub(crate) use lineage::{latest_retry, retried_among};
 pub(crate) use listing::{
     Search, Settled, agent_results, count_matches, matching_positions, search_page, settled_page,
-    tasks_with_ids, waiting_needs,
+    waiting_needs,
 };
 pub(crate) use missed_runs::missed_spans;
 pub(crate) use neighbours::{Side, neighbours};
@@ -101,7 +106,7 @@ pub use outbox::{
     TakeNotification, Taken, due_notifications, find_notification, list_notifications,
     next_notification, notification_history, notification_of,
 };
-pub use outcomes::{AttemptEnd, Finish, Loss, Outcome};
+pub use outcomes::{Finish, Loss, Outcome};
 pub(crate) use output_chunks::{
     LastOutput, OutputChunk, RetireChunks, SharedOutput, StoreChunks, Tail, chunk_sizes,
     ended_with_chunks, last_lines, shared_output,
@@ -113,9 +118,7 @@ pub use overview::{
 };
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
 pub(crate) use prune::resize_cache;
-pub use prune::{
-    Prune, Pruned, ended_tasks, list_children, restart_log, settled_notifications, whole_history,
-};
+pub use prune::{Prune, Pruned, ended_tasks, restart_log, settled_notifications, whole_history};
 pub(crate) use removed_costs::list_removed_costs;
 pub(crate) use report::{
     Ended, Section, Spent, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
@@ -137,10 +140,11 @@ pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
 pub(crate) use submitters::{
     Called, Preference, called, preferred_batch, submitted_by, submitters_of,
 };
+pub(crate) use tasks::tasks_with_ids;
 pub use tasks::{
-    AttemptCost, KeepHome, StoredSettings, StoredTask, find_settings, find_task, is_stored,
-    leased_attempts, list_attempts, list_costs, list_tasks, list_workers, starts_of, stored_output,
-    task_history,
+    AttemptCost, AttemptEnd, KeepHome, StoredSettings, StoredTask, find_settings, find_task,
+    is_stored, leased_attempts, list_attempts, list_children, list_costs, list_tasks, list_workers,
+    starts_of, stored_output, task_history,
 };
 pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};
 pub(crate) use unbatched::{Unbatched, unbatched_ids};
@@ -186,4 +190,65 @@ fn grouped<T>(rows: impl IntoIterator<Item = (String, T)>) -> HashMap<String, Ve
         groups.entry(id).or_default().push(value);
     }
     groups
+}
+
+/// A write to the store.
+///
+/// An operation opens no transaction. The caller may put several into one, and may run each again after a lost
+/// transaction. So `run` must depend only on `self` and on the stored rows.
+///
+/// A refusal is part of the output, and comes before the first write. An error is always an error of the database.
+pub trait Operation {
+    /// A verb phrase for messages, such as `submit a task`.
+    const NAME: &'static str;
+
+    /// The result.
+    type Output;
+
+    /// The id of the row that the operation changes, if there is only one.
+    fn subject(&self) -> Option<&str> {
+        None
+    }
+
+    /// The keys that the transaction locks before `run` begins.
+    fn exclusive_keys(&self) -> Vec<&str> {
+        Vec::new()
+    }
+
+    /// A row that is stored if and only if the `run` that returned `output` was committed.
+    ///
+    /// It tells whether a commit succeeded when its answer was lost. If `run` wrote nothing, return nothing: a row with
+    /// this id then comes from another transaction.
+    fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
+        let _ = output;
+        None
+    }
+
+    /// The change that is all of this operation's work, if it is a plain one. On PostgreSQL, one statement makes all that wait.
+    /// Those that it leaves out run as usual, also after a lost connection. So `run` must recognise its own work.
+    fn plain_change(&self) -> Option<PlainChange<'_>> {
+        None
+    }
+
+    /// The result after the statement has made the change.
+    fn after_plain_change(&self, made: Made) -> Option<Self::Output> {
+        let _ = made;
+        None
+    }
+
+    /// The tasks that this operation inserts, if that is all of its work. Those of many callers are then inserted together.
+    fn new_tasks(&self) -> &[Arc<Submit>] {
+        &[]
+    }
+
+    /// The result after the tasks were inserted.
+    fn after_insert(&self) -> Option<Self::Output> {
+        None
+    }
+
+    /// Does the work.
+    ///
+    /// # Errors
+    /// An error of the database. The caller then rolls back.
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output>;
 }

@@ -3,7 +3,7 @@
 use super::change::{DispatchChange, swap_dispatch};
 use super::new_notification::due_in;
 use super::tasks::history_of;
-use super::{Page, Position, fraction};
+use super::{Operation, Page, Position, fraction};
 use crate::domain::compat::with_both_ids;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::ending::storable;
@@ -13,7 +13,7 @@ use crate::domain::notification::{
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::transition::{Entity, Principal};
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
+use crate::store::engine::{AnyConn, Evidence, Query, query};
 use crate::store::fragments::{After, Condition};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;

@@ -1,28 +1,24 @@
 //! How attempts end: a task finishes, is requeued, or waits for another attempt.
 
-use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, swap};
-use super::fraction;
+use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, WORKER, swap};
 use super::limits::close;
 use super::steps::{failed_step, forget_steps};
 use super::tasks::{
-    NextTry, count_lost_lease, locked_status, lost_leases, requested_cancel, retry_pause,
-    stored_settings, try_again_at,
+    AttemptEnd, NextTry, count_lost_lease, locked_status, lost_leases, requested_cancel,
+    retry_pause, stored_settings, try_again_at,
 };
+use super::{Operation, fraction};
 use crate::domain::contract::{CHECK, UNSTARTED_CHECK};
-use crate::domain::ending::{EndedBy, Ending, Usage, start_failure, storable};
+use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
 use crate::domain::notation::length_in_words;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::domain::transition::{Patch, Precondition, Principal};
 use crate::domain::workflow::Place;
-use crate::store::engine::{AnyConn, Evidence, Operation, on};
+use crate::store::engine::{AnyConn, Evidence, on};
 use crate::store::prelude::*;
-use crate::store::rows::StoredOutput;
 use crate::store::schema::{leasehold_attempts, leasehold_outputs, leasehold_tasks, schedule_runs};
-
-/// The actor in the history of a worker's transitions.
-pub(super) const WORKER: &str = "task_worker";
 
 /// Stores how an attempt ended, if `owner` still has its lease.
 #[derive(Debug, Clone)]
@@ -84,19 +80,6 @@ pub enum Loss {
     Guardian,
     /// The task ran inside its worker, which died.
     Worker,
-}
-
-/// What the kernel reported about an attempt.
-#[derive(Debug, Clone, PartialEq)]
-pub struct AttemptEnd {
-    /// What ended the attempt.
-    pub ended_by: EndedBy,
-    /// The exit code; `-N` for signal N.
-    pub exit_code: i32,
-    /// The resources that the attempt used.
-    pub usage: Usage,
-    /// The end of its output, if other hosts may ask for it.
-    pub output: Option<StoredOutput>,
 }
 
 impl Operation for Finish {

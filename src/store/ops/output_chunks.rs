@@ -4,10 +4,11 @@ use std::collections::HashMap;
 
 use diesel::dsl::{Eq, Filter};
 
+use super::Operation;
 use crate::domain::excerpt::{self, Piece};
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
-use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::Condition;
 use crate::store::prelude::*;
 use crate::store::rows::StoredOutput;

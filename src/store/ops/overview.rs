@@ -8,23 +8,19 @@ use diesel::serialize::ToSql;
 use diesel::sql_types::{BigInt, Double, HasSqlType, Text};
 
 use super::Page;
-use super::claims::QUEUED;
 use crate::domain::QueueTime;
 use crate::domain::status::Status;
 use crate::domain::transition::Entity;
 use crate::store::engine::{AnyConn, Query, query};
-use crate::store::fragments::{After, Before, Condition, Kept, Position, START};
+use crate::store::fragments::{
+    After, Before, Condition, Kept, LAST, LISTED, Position, QUEUED, SETTLED, START,
+};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_tasks, schedule_runs, status_transitions};
 
 /// The texts of partial indexes.
 const RUNNING: Condition = Condition("status = 'running'");
-pub(super) const SETTLED: Condition = Condition("status NOT IN ('queued', 'running')");
-/// Leaves out the row of a schedule of Studio whose run has a task, which would show that run twice.
-pub(super) const LISTED: &str = "coalesce(execution_target, '') <> 'leasehold'";
-/// An id with this ending comes after all ids that begin like it.
-pub(super) const LAST: &str = "zz";
 /// Ids in one statement.
 const PARTS: usize = 50;
 

@@ -4,10 +4,11 @@
 //! in its scope succeeds. On PostgreSQL there is one exception: a claim may still win if its statement began before
 //! the pause was stored. [`writes_under_way`] lists the transactions of such claims.
 
+use super::Operation;
 use crate::domain::pause::{Pause, Scope};
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, PrincipalType};
-use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::Condition;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_pauses, schedule_runs};

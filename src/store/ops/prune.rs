@@ -1,13 +1,13 @@
 //! Finding and removing tasks that have ended.
 
-use super::{Page, Position, batches, conversations, lineage, output_chunks, removed_costs};
+use super::{
+    Operation, Page, Position, batches, conversations, lineage, output_chunks, removed_costs,
+};
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::dedup_key;
 use crate::domain::status::Status;
 use crate::domain::transition::Entity;
-use crate::store::engine::{
-    AnyConn, LARGE_CACHE, Operation, Query, query, swap_cache_size, with_large_cache,
-};
+use crate::store::engine::{AnyConn, LARGE_CACHE, Query, query, swap_cache_size, with_large_cache};
 use crate::store::fragments::{After, Condition, EndTime, Kept};
 use crate::store::prelude::*;
 use crate::store::rows::HistoryEntry;
@@ -49,20 +49,6 @@ pub fn ended_tasks(
         }
         let tasks: Vec<Position> = Kept(tasks).load(conn)?;
         Ok(Page::new(tasks, PAGE_ROWS, |last| Some(last.clone())))
-    })
-}
-
-/// Lists the children of a task, oldest first.
-pub fn list_children(task_id: String) -> impl Query<Output = Vec<String>> {
-    query("list the children of a task", move |conn| {
-        use schedule_runs::dsl;
-        let mut children: Vec<(f64, String)> = dsl::schedule_runs
-            .select((dsl::created_at, dsl::id))
-            .filter(dsl::chain_parent_id.eq(&task_id))
-            .load(conn)?;
-        // Sorted here: the rows are few, and the index has another order.
-        children.sort_by(|a, b| a.0.total_cmp(&b.0).then_with(|| a.1.cmp(&b.1)));
-        Ok(children.into_iter().map(|(_, id)| id).collect())
     })
 }
 

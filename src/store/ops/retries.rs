@@ -12,6 +12,7 @@ use std::sync::Arc;
 pub(crate) use graph::Obstacle;
 use graph::{Graph, Node, Step};
 
+use super::Operation;
 use super::batches::reopen;
 use super::dependencies::{After, stranded_by, unended, wait_for_retry};
 use super::lineage::{latest, lineage};
@@ -23,7 +24,7 @@ use crate::domain::schedule::ScheduledTask;
 use crate::domain::settings::When;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, query, with_large_cache};
+use crate::store::engine::{AnyConn, Evidence, Query, query, with_large_cache};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_schedules, leasehold_tasks};

@@ -4,16 +4,16 @@ use std::collections::VecDeque;
 
 use super::cancelling::Cancel;
 use super::dependencies::{After, unended};
-use super::fraction;
 use super::missed_runs;
 use super::submits::Submit;
 use super::tasks::locked_status;
+use super::{Operation, fraction};
 use crate::domain::missed::{NO_WORKER, Span};
 use crate::domain::schedule::{Overlap, ScheduledTask, Times, WRONG_CLOCK};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::ids::IdSource;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Evidence, Query, on, query};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::rows::Schedule;

@@ -2,14 +2,13 @@
 
 use crate::domain::status::Status;
 use crate::store::engine::{Query, at_one_moment, query};
-use crate::store::fragments::Condition;
+use crate::store::fragments::{Condition, IDS_PER_STATEMENT};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_tasks, schedule_runs};
 
 /// Leaves out the row of a schedule of Studio whose run has a task of its own.
 const LISTED: Condition = Condition("coalesce(execution_target, '') <> 'leasehold'");
-const IDS_PER_STATEMENT: usize = 500;
 
 /// Lists the tasks with one of these statuses, or all tasks, oldest first.
 pub(crate) fn tasks_with(statuses: Vec<Status>) -> impl Query<Output = Vec<Run>> {

@@ -1,9 +1,10 @@
 //! The steps of a workflow. Each step has one row, which belongs to the last attempt that started it.
 
+use super::Operation;
 use super::tasks::is_running_in;
 use crate::domain::run::Attempt;
 use crate::store::encoding::fit_optional;
-use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::prelude::*;
 use crate::store::rows::StepRow;
 use crate::store::schema::leasehold_steps;

@@ -3,13 +3,14 @@
 //!
 //! `li` links its sessions to that row. A store that lionagi has never opened has only a stub of the table.
 
+use super::Operation;
 use super::tasks::is_running_in;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
-use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
 use diesel::dsl::sql;

@@ -2,9 +2,9 @@
 
 use super::batches::{reopen, replace_task};
 use super::change::{Change, swap};
-use super::conversations;
 use super::dependencies::{After, Awaited, store_dependencies, stranded_by, wait_for_retry};
 use super::tasks::locked_status;
+use super::{Operation, conversations};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
@@ -12,7 +12,7 @@ use crate::domain::task::TaskSpec;
 use crate::domain::transition::Principal;
 use crate::domain::{QueueTime, json, payload};
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, on};
+use crate::store::engine::{AnyConn, Evidence, on};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_keys, leasehold_tasks, schedule_runs};
 use diesel::sql_query;

@@ -6,15 +6,14 @@ use diesel::query_builder::{AstPass, QueryFragment};
 use diesel::sql_types::{Bool, Text};
 
 use super::batches::{BatchName, batch_called};
-use super::overview::{LISTED, SETTLED};
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::store::engine::{AnyConn, MultiBackend, Query, query};
-use crate::store::fragments::{Before, Condition, Position, expression};
+use crate::store::fragments::{
+    Before, Condition, IDS_PER_STATEMENT, LISTED, Position, SETTLED, expression,
+};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_batches, leasehold_tasks, schedule_runs};
-
-const IDS_PER_STATEMENT: usize = 500;
 
 /// [`SubmitterFilter::matches`] as SQL.
 #[derive(Debug, Clone)]

@@ -1,13 +1,15 @@
 //! Reading tasks, their history and their attempts. The shared helpers for the table `leasehold_tasks` follow at the
 //! end.
 
+use super::Operation;
+use crate::domain::ending::{EndedBy, Usage};
 use crate::domain::run::Attempt;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::domain::transition::{Entity, Principal, PrincipalType};
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
-use crate::store::fragments::{After, Kept, START};
+use crate::store::engine::{AnyConn, Evidence, Query, on, query};
+use crate::store::fragments::{After, IDS_PER_STATEMENT, Kept, START};
 use crate::store::prelude::*;
 use crate::store::rows::{EndedAttempt, HistoryEntry, Run, StoredOutput, Worker};
 use crate::store::schema::{
@@ -435,4 +437,43 @@ pub fn starts_of(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, f
         }
         Ok(starts)
     })
+}
+
+/// Reads those of these tasks that exist.
+pub(crate) fn tasks_with_ids(ids: Vec<String>) -> impl Query<Output = Vec<Run>> {
+    query("read tasks", move |conn| {
+        let mut tasks = Vec::new();
+        for ids in ids.chunks(IDS_PER_STATEMENT) {
+            let rows = schedule_runs::table.filter(schedule_runs::id.eq_any(ids));
+            tasks.extend(rows.select(Run::as_select()).load::<Run>(conn)?);
+        }
+        Ok(tasks)
+    })
+}
+
+/// Lists the children of a task, oldest first.
+pub fn list_children(task_id: String) -> impl Query<Output = Vec<String>> {
+    query("list the children of a task", move |conn| {
+        use schedule_runs::dsl;
+        let mut children: Vec<(f64, String)> = dsl::schedule_runs
+            .select((dsl::created_at, dsl::id))
+            .filter(dsl::chain_parent_id.eq(&task_id))
+            .load(conn)?;
+        // Sorted here: the rows are few, and the index has another order.
+        children.sort_by(|a, b| a.0.total_cmp(&b.0).then_with(|| a.1.cmp(&b.1)));
+        Ok(children.into_iter().map(|(_, id)| id).collect())
+    })
+}
+
+/// What the kernel reported about an attempt.
+#[derive(Debug, Clone, PartialEq)]
+pub struct AttemptEnd {
+    /// What ended the attempt.
+    pub ended_by: EndedBy,
+    /// The exit code; `-N` for signal N.
+    pub exit_code: i32,
+    /// The resources that the attempt used.
+    pub usage: Usage,
+    /// The end of its output, if other hosts may ask for it.
+    pub output: Option<StoredOutput>,
 }

@@ -1,6 +1,7 @@
 //! Requested changes of a status. A request that is repeated with the same idempotency key changes the status only
 //! once.
 
+use super::Operation;
 use super::change::{AttemptNumber, Change, DispatchChange, swap, swap_dispatch};
 use super::events::event_of;
 use super::tasks::locked_status;
@@ -12,7 +13,7 @@ use crate::domain::status::Status;
 use crate::domain::transition::{
     DispatchTransition, Transition, TransitionRefusal, TransitionResult,
 };
-use crate::store::engine::{AnyConn, Evidence, Operation};
+use crate::store::engine::{AnyConn, Evidence};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::schema::{

@@ -2,11 +2,11 @@
 
 use diesel::dsl::{exists, max, min};
 
+use super::Operation;
 use super::batches::{DUE, batch_row};
-use super::change::{Change, swap};
+use super::change::{Change, WORKER, swap};
 use super::dependencies::{Awaited, awaited};
 use super::limits::next_opening;
-use super::outcomes::WORKER;
 use super::tasks::locked_status;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::redrive::ended_in_words;
@@ -14,7 +14,7 @@ use crate::domain::schedule::WRONG_CLOCK;
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::domain::words::short_id;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, query};
+use crate::store::engine::{AnyConn, Evidence, Query, query};
 use crate::store::fragments::{Condition, Kept};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;

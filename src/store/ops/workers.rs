@@ -2,12 +2,13 @@
 
 use std::collections::HashMap;
 
+use super::Operation;
 use crate::domain::build::Build;
 use crate::domain::claim_plan::targets_or_host;
 use crate::domain::json;
 use crate::store::columns::JsonText;
 use crate::store::encoding::fit_optional;
-use crate::store::engine::{AnyConn, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::Kept;
 use crate::store::moment::Moment;
 use crate::store::prelude::*;

@@ -2,14 +2,14 @@
 
 use std::collections::HashSet;
 
-use super::prune::list_children;
-use super::tasks::{is_stored, stored_settings};
+use super::Operation;
+use super::tasks::{is_stored, list_children, stored_settings};
 use crate::domain::json;
 use crate::domain::status::Status;
 use crate::domain::worktree::{Diff, DiffStat, TARGET, TreeState, Worktree};
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
+use crate::store::engine::{AnyConn, Evidence, Query, on, query};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_worktrees::dsl;
 use crate::store::schema::{leasehold_worktrees, schedule_runs};

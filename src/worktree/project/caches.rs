@@ -5,7 +5,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use super::variables::{Changes, Role};
+use super::changes::{Changes, Role};
 use super::{Project, files};
 
 /// Their tools need to write anywhere in them, so they start empty.

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use regex_lite::Regex;
 
+use super::changes::{Changes, Role};
 use super::listing::Listing;
-use super::variables::{Changes, Role};
 use super::{Project, caches, files};
 
 const CONFIGS: [&str; 2] = ["config.toml", "config"];

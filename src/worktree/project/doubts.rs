@@ -8,13 +8,13 @@ use std::time::SystemTime;
 
 use regex_lite::Regex;
 
+use super::build::Build;
 use super::listing::{Listing, below};
 use super::paths::{CODE, paths_in};
 use super::{Project, cargo, files, node, python};
 use crate::agents::regex;
 use crate::worktree::git::Git;
 use crate::worktree::remove::walk;
-use crate::worktree::review::is_test;
 use crate::worktree::{Result, listed};
 
 const ACTIVATE: &str = "activate that environment before you submit, and drop its path";
@@ -30,38 +30,9 @@ const CONFIGS: [&str; 8] = [
     "package.json",
     "Cargo.toml",
 ];
-/// These say how an extension module is built.
-const RECIPES: [&str; 5] =
-    ["Cargo.toml", "CMakeLists.txt", "meson.build", "binding.gyp", "setup.py"];
 /// A last command that succeeds whatever its input is.
 static PIPE: LazyLock<Regex> =
     LazyLock::new(|| regex(r#"[^|]\| *(tail|head|tee|cat)\b[^|&;)`"'\n]*$"#));
-
-/// Files that were built from sources of the repository.
-#[derive(Debug)]
-pub(super) struct Build {
-    /// A file or a directory.
-    pub output: PathBuf,
-    /// The directory with the sources.
-    pub package: PathBuf,
-    /// Their extensions.
-    pub sources: &'static [&'static str],
-}
-
-impl Build {
-    pub const NATIVE: &[&str] =
-        &["c", "cc", "cpp", "cxx", "cu", "h", "hpp", "pyx", "pxd", "pxi", "rs", "f", "f90", "zig"];
-
-    fn is_built_from(&self, source: &Path) -> bool {
-        // Cython and mypyc also compile plain modules.
-        let stem = files::name(&self.output).split('.').next().unwrap_or_default();
-        let is_compiled = source == self.output.with_file_name(format!("{stem}.py"));
-        let recipes = if self.sources == Build::NATIVE { &RECIPES[..] } else { &["tsconfig.json"] };
-        is_compiled
-            || recipes.contains(&files::name(source))
-            || files::has_extension(source, self.sources) && !is_test(&source.to_string_lossy())
-    }
-}
 
 /// The state of a tree at the start of its check.
 pub(in crate::worktree) struct Watch {

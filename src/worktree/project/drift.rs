@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::time::SystemTime;
+use std::path::PathBuf;
 
-use super::listing::Listing;
+use super::listing::{Listing, Work};
 use super::{Project, files, node, python};
 use crate::worktree::Result;
 use crate::worktree::git::Git;
@@ -19,22 +18,6 @@ pub(in crate::worktree) struct Drift {
     pub edited: BTreeSet<PathBuf>,
     /// The packages that the code uses and that no manifest names.
     pub undeclared: BTreeSet<String>,
-}
-
-/// A tree after an agent's work, and the time at which that began.
-pub(super) struct Work {
-    pub tree: Listing,
-    pub since: SystemTime,
-}
-
-impl Work {
-    pub fn is_new(&self, path: &Path) -> bool {
-        files::modified(&self.tree.root.join(path)) > Some(self.since)
-    }
-
-    pub fn sources(&self, extensions: &[&str]) -> impl Iterator<Item = &PathBuf> {
-        self.tree.tracked.iter().filter(|file| files::has_extension(file, extensions))
-    }
 }
 
 impl Project {

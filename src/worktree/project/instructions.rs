@@ -4,7 +4,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::variables::Changes;
+use super::changes::Changes;
 use super::{Project, files};
 use crate::worktree::remove::walk;
 

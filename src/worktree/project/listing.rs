@@ -5,6 +5,7 @@ use std::ffi::OsStr;
 use std::ops::Bound;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use super::files;
 use crate::worktree::Result;
@@ -87,4 +88,20 @@ pub(super) fn below<'a>(
 ) -> impl Iterator<Item = &'a PathBuf> {
     let from = paths.range::<Path, _>((Bound::Included(directory), Bound::Unbounded));
     from.take_while(move |path| path.starts_with(directory))
+}
+
+/// A tree after an agent's work, and the time at which that began.
+pub(super) struct Work {
+    pub tree: Listing,
+    pub since: SystemTime,
+}
+
+impl Work {
+    pub fn is_new(&self, path: &Path) -> bool {
+        files::modified(&self.tree.root.join(path)) > Some(self.since)
+    }
+
+    pub fn sources(&self, extensions: &[&str]) -> impl Iterator<Item = &PathBuf> {
+        self.tree.tracked.iter().filter(|file| files::has_extension(file, extensions))
+    }
 }

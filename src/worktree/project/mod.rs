@@ -4,8 +4,10 @@
 //!
 //! Caches and other support files go in `TREE.env`, next to the worktree. Within it, a sandboxed agent can write only to `data/`.
 
+mod build;
 mod caches;
 mod cargo;
+mod changes;
 mod doubts;
 mod drift;
 mod files;
@@ -19,12 +21,12 @@ mod variables;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
+pub(crate) use changes::Role;
 pub(super) use doubts::Watch;
 pub(super) use files::{mark_unread, normalized};
-pub(crate) use variables::Role;
 
 use super::Result;
-use super::disposable::REPORTS;
+use super::disposable::{LOCK_FILES, REPORTS};
 use super::git::Git;
 use super::tree::{ENVIRONMENT, Tree};
 use crate::domain::agent_options::Access;
@@ -35,17 +37,6 @@ use listing::Listing;
 
 /// A larger file on a command line is data.
 const MAX_SCRIPT_BYTES: u64 = 256 << 10;
-/// Tools write these again if they are missing, but only with the network.
-pub(super) const LOCK_FILES: [&str; 8] = [
-    "Cargo.lock",
-    "Pipfile.lock",
-    "package-lock.json",
-    "pdm.lock",
-    "pnpm-lock.yaml",
-    "poetry.lock",
-    "uv.lock",
-    "yarn.lock",
-];
 
 /// The directory beside a tree that its agent may write to.
 pub(crate) fn data_directory(tree: &Path) -> PathBuf {

@@ -9,6 +9,7 @@ use std::sync::LazyLock;
 
 use regex_lite::{Captures, Regex};
 
+use super::changes::{Changes, Role};
 use super::listing::below;
 use super::paths::paths_in;
 use super::{Project, caches, cargo, files, instructions, node, python};
@@ -39,44 +40,6 @@ const CODE_PATHS: [&str; 8] = [
 /// Agents run these outside their sandbox, so no directory that they can write to may supply them.
 const OF_SANDBOX: [&str; 9] = ["bwrap", "socat", "git", "rg", "node", "env", "sh", "bash", "zsh"];
 
-/// Which of a task's commands runs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Role {
-    Setup,
-    Task,
-    Check,
-}
-
-/// An environment that is being built.
-pub(super) struct Changes<'a> {
-    project: &'a Project,
-    variables: Variables,
-}
-
-impl Changes<'_> {
-    /// Sets a variable, unless the task itself does.
-    pub fn set(&mut self, name: &str, value: impl Into<OsString>) {
-        if !self.project.is_explicit(name) {
-            self.variables.insert(name.into(), value.into());
-        }
-    }
-
-    pub fn prepend(&mut self, name: &str, directory: PathBuf) {
-        self.edit(name, |list| list.insert(0, directory));
-    }
-
-    pub fn append(&mut self, name: &str, directory: PathBuf) {
-        self.edit(name, |list| list.push(directory));
-    }
-
-    fn edit(&mut self, name: &str, change: impl FnOnce(&mut Vec<PathBuf>)) {
-        let old = self.variables.get(OsStr::new(name)).filter(|list| !list.is_empty());
-        let mut list = old.into_iter().flat_map(split_paths).collect();
-        change(&mut list);
-        self.variables.extend(join_paths(list).ok().map(|list| (name.into(), list)));
-    }
-}
-
 impl Project {
     /// The whole environment of a command line.
     pub(crate) fn variables(&self, role: Role, command: &str) -> Variables {
@@ -106,7 +69,7 @@ impl Project {
         self.needs.is_sandboxed && role == Role::Task
     }
 
-    fn is_explicit(&self, name: &str) -> bool {
+    pub(super) fn is_explicit(&self, name: &str) -> bool {
         self.needs.explicit.iter().any(|explicit| explicit == name)
     }
 

@@ -2,7 +2,7 @@
 
 use thiserror::Error;
 
-use crate::domain::tasks::settings::SettingsRefusal;
+use crate::domain::tasks::options::SettingsRefusal;
 use crate::domain::tasks::task::SubmitRefusal;
 
 /// Why a spec or its JSON text is not a task. Nothing was written.

@@ -13,6 +13,7 @@ use serde::{Deserialize, Deserializer};
 use super::refusal::{NewTaskRefusal, invalid};
 use crate::domain::tasks::agent_options::Access;
 use crate::domain::tasks::contract::Contract;
+use crate::domain::tasks::network::{self, Network};
 use crate::domain::text::json::Value;
 use crate::domain::text::notation;
 use crate::domain::text::quote::quoted;
@@ -280,4 +281,22 @@ pub(super) fn contract<'de, D: Deserializer<'de>>(input: D) -> Result<Option<Con
         }
         _ => Err("give an object with files, json, check, no_leftovers or old_files".into()),
     })
+}
+
+impl<'de> Deserialize<'de> for Network {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Network, D::Error> {
+        read(from, |value| match value {
+            Value::Bool(is_on) => is_on.to_string().parse(),
+            Value::String(text) => text.parse(),
+            Value::Array(hosts) if hosts.is_empty() => Ok(Network::Off),
+            Value::Array(hosts) => hosts
+                .iter()
+                .map(Value::as_str)
+                .collect::<Option<Vec<_>>>()
+                .ok_or(network::ADVICE)?
+                .join(",")
+                .parse(),
+            _ => Err(network::ADVICE.into()),
+        })
+    }
 }

@@ -5,8 +5,8 @@
 use diesel::dsl::exists;
 use diesel::sql_types::Text;
 
-use super::reading::{batch_members, batch_row, described, slots_of};
-use super::storing::BatchRow;
+use super::conditions::{DUE, FAILURES, MUST_HALT};
+use super::reading::{BatchRow, batch_members, batch_row, described, slots_of};
 use crate::domain::batch::task_name;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::{MESSAGE, Notify, batch_ended};
@@ -14,60 +14,18 @@ use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::domain::words::plural;
-use crate::store::engine::{AnyConn, Evidence, Operation, Query, on, query};
-use crate::store::fragments::Condition;
-use crate::store::ops::change::{Change, swap, swap_member};
+use crate::store::engine::{AnyConn, Evidence, Query, on, query};
+use crate::store::ops::Operation;
+use crate::store::ops::change::{Change, WORKER, swap, swap_member};
 use crate::store::ops::limits::{RemoveLimit, SetLimit};
 use crate::store::ops::lineage::lineage;
 use crate::store::ops::new_notification::NewNotification;
 use crate::store::ops::outbox::remove_notifications;
-use crate::store::ops::outcomes::WORKER;
 use crate::store::ops::tasks::locked_status;
 use crate::store::prelude::*;
 use crate::store::schema::{
     dispatch_outbox, leasehold_batch_tasks as members, leasehold_batches as batches,
 };
-
-macro_rules! tasks_with {
-    ($statuses:literal) => {
-        concat!(
-            "FROM leasehold_batch_tasks AS m WHERE m.batch_id = leasehold_batches.id AND m.status IN (",
-            $statuses,
-            ")"
-        )
-    };
-}
-/// Counts the failures of a batch. An agent that waits for a reply says nothing about the other tasks.
-macro_rules! failures {
-    () => {
-        concat!(
-            "(SELECT count(*) ",
-            tasks_with!("'failed', 'timed_out'"),
-            // The index of statuses lacks `m.task_id`. For that column SQLite would read the whole batch.
-            " AND coalesce((SELECT r.status_reason_code FROM schedule_runs AS r WHERE r.id = (SELECT t.task_id",
-            " FROM leasehold_batch_tasks AS t WHERE t.batch_id = m.batch_id AND t.number = m.number)), '')",
-            " NOT IN ('run.failed.agent_question', 'run.failed.agent_blocked'))"
-        )
-    };
-}
-macro_rules! must_halt {
-    () => {
-        concat!("(halt_after IS NOT NULL AND ", failures!(), " - old_failures >= halt_after)")
-    };
-}
-
-/// Batches that have too many failures.
-const MUST_HALT: Condition = Condition(must_halt!());
-/// Batches whose tasks have all ended, or whose waiting tasks must be cancelled.
-pub(in crate::store::ops) const DUE: Condition = Condition(concat!(
-    "ended_at IS NULL AND CASE WHEN EXISTS (SELECT 1 ",
-    tasks_with!("'queued', 'waiting_dependency', 'retry_wait'"),
-    ") THEN ",
-    must_halt!(),
-    " ELSE NOT EXISTS (SELECT 1 ",
-    tasks_with!("'running'"),
-    ") END"
-));
 
 const WAITING: [Status; 3] = [Status::Queued, Status::WaitingDependency, Status::RetryWait];
 const FAILED: [Status; 2] = [Status::Failed, Status::TimedOut];
@@ -112,12 +70,6 @@ pub(in crate::store::ops) fn has_status(
         }
     }
     Ok(false)
-}
-
-/// Lists the limits of the batches that may start no more tasks. A claim can come before the next [`HaltBatch`].
-pub(in crate::store::ops) fn halted_limits(conn: &mut AnyConn) -> QueryResult<Vec<String>> {
-    let halted = batches::table.filter(batches::ended_at.is_null()).filter(MUST_HALT);
-    halted.select(batches::limit_name.assume_not_null()).load(conn)
 }
 
 /// Locks a batch against its end, a retry and new dependents, and reads it.
@@ -281,7 +233,7 @@ pub(in crate::store::ops) fn reopen(conn: &mut AnyConn, id: &str, now: f64) -> Q
     let Some(row) = locked(conn, id)? else { return Ok(()) };
     let batch = batches::table.find(id);
     if row.halt_after.is_some() {
-        let failed = diesel::dsl::sql::<diesel::sql_types::Integer>(failures!());
+        let failed = diesel::dsl::sql::<diesel::sql_types::Integer>(FAILURES);
         let reset = (batches::old_failures.eq(failed), batches::is_halted.eq(0));
         diesel::update(batch).set(reset).execute(conn)?;
     }

@@ -4,22 +4,19 @@ use std::collections::HashMap;
 
 use diesel::dsl::count_star;
 
-use super::storing::BatchRow;
 use crate::domain::batch::{Batch, BatchCounts, seconds_left};
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment, query};
-use crate::store::ops::listing::tasks_with_ids;
-use crate::store::ops::overview::LAST;
-use crate::store::ops::tasks::starts_of;
+use crate::store::fragments::{IDS_PER_STATEMENT, LAST};
+use crate::store::ops::tasks::{starts_of, tasks_with_ids};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{
     leasehold_batch_tasks as members, leasehold_batches as batches, leasehold_limits,
 };
 
-const IDS_PER_STATEMENT: usize = 500;
 /// The time left is estimated from this many ended tasks, and this many running ones at most.
 const ENDED_SAMPLE: u32 = 20;
 const RUNNING_SAMPLE: u32 = 1000;
@@ -248,4 +245,24 @@ pub(crate) fn earlier_tries(parent_ids: Vec<String>) -> impl Query<Output = Vec<
         }
         Ok(tasks)
     })
+}
+
+/// A row of `leasehold_batches`, without the submitter.
+#[derive(Debug, Clone, Queryable, Selectable, Insertable)]
+#[diesel(table_name = batches, treat_none_as_default_value = false)]
+pub(crate) struct BatchRow {
+    pub id: String,
+    pub name: String,
+    pub description: String,
+    pub column_names: JsonText,
+    pub created_at: f64,
+    pub limit_name: Option<String>,
+    pub max_parallel: Option<i32>,
+    pub halt_after: Option<i32>,
+    pub old_failures: i32,
+    pub is_halted: i32,
+    pub notify: Option<JsonText>,
+    pub reopened: i32,
+    pub ended_at: Option<f64>,
+    pub ended_as: Option<String>,
 }

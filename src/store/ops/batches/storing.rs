@@ -5,10 +5,11 @@ use std::sync::Arc;
 use diesel::sql_query;
 use diesel::sql_types::{Binary, Double, Nullable, Text};
 
+use super::reading::BatchRow;
 use crate::domain::batch::task_name;
-use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, Operation, on, with_large_cache};
+use crate::store::engine::{AnyConn, Evidence, on, with_large_cache};
 use crate::store::fragments::Kept;
+use crate::store::ops::Operation;
 use crate::store::ops::limits::SetLimit;
 use crate::store::ops::submits::{Submit, Submitted, reserve};
 use crate::store::prelude::*;
@@ -17,26 +18,6 @@ use crate::store::schema::{leasehold_batches, leasehold_tasks};
 /// The tasks of one statement.
 const MAX_ROWS: usize = 1000;
 const MAX_BYTES: usize = 4 << 20;
-
-/// A row of `leasehold_batches`, without the submitter, which an older store lacks.
-#[derive(Debug, Clone, Queryable, Selectable, Insertable)]
-#[diesel(table_name = leasehold_batches, treat_none_as_default_value = false)]
-pub(crate) struct BatchRow {
-    pub id: String,
-    pub name: String,
-    pub description: String,
-    pub column_names: JsonText,
-    pub created_at: f64,
-    pub limit_name: Option<String>,
-    pub max_parallel: Option<i32>,
-    pub halt_after: Option<i32>,
-    pub old_failures: i32,
-    pub is_halted: i32,
-    pub notify: Option<JsonText>,
-    pub reopened: i32,
-    pub ended_at: Option<f64>,
-    pub ended_as: Option<String>,
-}
 
 /// The column values that the tasks of a batch usually share.
 #[derive(Debug)]

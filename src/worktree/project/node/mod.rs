@@ -11,9 +11,9 @@ use serde_json::Value;
 
 pub(super) use requirements::{edited, missing, unapplied, undeclared};
 
-use super::doubts::Build;
+use super::build::Build;
+use super::changes::{Changes, Role};
 use super::listing::Listing;
-use super::variables::{Changes, Role};
 use super::{Project, files};
 use crate::process::disk::found;
 use crate::worktree::remove::delete_all;

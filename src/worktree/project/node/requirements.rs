@@ -8,8 +8,7 @@ use regex_lite::Regex;
 
 use super::{MANIFEST, MODULES, SOURCES, dependencies, resolve};
 use crate::agents::regex;
-use crate::worktree::project::drift::Work;
-use crate::worktree::project::listing::Listing;
+use crate::worktree::project::listing::{Listing, Work};
 use crate::worktree::project::{Project, files};
 use crate::worktree::remove::walk;
 

@@ -6,10 +6,11 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use percent_encoding::percent_decode_str;
+use toml::Value;
 
-use super::requirements::{distribution_of, project_name};
+use super::requirements::{distribution_of, manifest, project_name, select};
 use super::{Environment, literal};
-use crate::worktree::project::doubts::Build;
+use crate::worktree::project::build::Build;
 use crate::worktree::project::listing::below;
 use crate::worktree::project::paths::paths_in;
 use crate::worktree::project::{Project, files};
@@ -148,14 +149,6 @@ pub(super) fn has_copy(project: &Project, env: &Environment) -> bool {
         .any(|install| install.metadata.join(URL).exists() && !install.copies().is_empty())
 }
 
-/// The `entry_points.txt` of each install.
-pub(super) fn entry_points(project: &Project, env: &Environment) -> Vec<String> {
-    effective(project, env)
-        .iter()
-        .map(|install| files::text(&install.metadata.join("entry_points.txt")))
-        .collect()
-}
-
 /// Copies the editable installs into a layer, so that an installer replaces them there.
 pub(super) fn copy_editables(project: &Project, site: &Path, own: &Path) -> io::Result<()> {
     for install in installs(project, site).iter().filter(|install| install.is_editable) {
@@ -255,4 +248,34 @@ pub(super) fn extensions(project: &Project) -> Vec<Build> {
         }));
     }
     builds
+}
+
+/// The `entry_points.txt` of each install.
+fn entry_points(project: &Project, env: &Environment) -> Vec<String> {
+    effective(project, env)
+        .iter()
+        .map(|install| files::text(&install.metadata.join("entry_points.txt")))
+        .collect()
+}
+
+/// Whether the tree has changed or removed an entry point that an environment still has.
+pub(in crate::worktree::project) fn has_stale_entry_points(project: &Project) -> bool {
+    project.checkout.named("pyproject.toml").any(|file| {
+        let [old, new] = [&project.checkout.root, &project.tree].map(|root| {
+            let manifest = manifest(&root.join(file));
+            let tables = ["project.scripts", "project.entry-points.*", "tool.poetry.scripts"];
+            let entries = tables
+                .iter()
+                .flat_map(|keys| select(&manifest, keys))
+                .filter_map(Value::as_table)
+                .flatten();
+            entries
+                .filter_map(|(name, target)| Some(format!("{name}={}", target.as_str()?)))
+                .collect::<BTreeSet<_>>()
+        });
+        old.difference(&new).any(|entry| {
+            let mut installed = project.pythons.iter().flat_map(|env| entry_points(project, env));
+            installed.any(|list| list.replace(' ', "").lines().any(|line| line == entry))
+        })
+    })
 }

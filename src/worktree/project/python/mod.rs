@@ -13,17 +13,17 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE;
 use sha2::{Digest, Sha256};
 
-pub(super) use installs::foreign_packages;
-pub(super) use requirements::{has_stale_entry_points, missing};
+pub(super) use installs::{foreign_packages, has_stale_entry_points};
+pub(super) use requirements::missing;
 pub(super) use undeclared::undeclared;
 
-use super::doubts::Build;
+use super::build::Build;
+use super::changes::{Changes, Role};
 use super::listing::{Listing, below};
 use super::paths::paths_in;
-use super::variables::{Changes, Role};
 use super::{Project, files};
 use crate::domain::describe::quoted;
-use crate::process::fnv::fnv;
+use crate::domain::fnv::fnv;
 
 const CONFIG: &str = "pyvenv.cfg";
 const WRAPPERS: &str = "wrappers";

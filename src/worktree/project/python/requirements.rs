@@ -23,12 +23,12 @@ pub(super) fn distribution_of(metadata: &Path) -> Option<(String, &str)> {
     Some((name_of(parts.next()?), parts.next().unwrap_or_default()))
 }
 
-fn manifest(file: &Path) -> Value {
+pub(super) fn manifest(file: &Path) -> Value {
     Value::Table(files::text(file).parse::<Table>().unwrap_or_default())
 }
 
 /// The values at a path of keys. `*` stands for every key.
-fn select<'a>(value: &'a Value, keys: &str) -> Vec<&'a Value> {
+pub(super) fn select<'a>(value: &'a Value, keys: &str) -> Vec<&'a Value> {
     keys.split('.').fold(vec![value], |values, key| {
         let entries = values.into_iter().filter_map(Value::as_table).flatten();
         entries.filter(|(name, _)| key == "*" || *name == key).map(|(_, value)| value).collect()
@@ -223,27 +223,4 @@ pub(super) fn lacks_group(project: &Project, command: &str) -> bool {
     let mut wanted =
         keys.flat_map(|keys| manifests().flat_map(move |file| strings(&manifest(&file), &keys)));
     wanted.any(|requirement| !requirement.contains(';') && !is_installed(project, &requirement))
-}
-
-/// Whether the tree has changed or removed an entry point that an environment still has.
-pub(in crate::worktree::project) fn has_stale_entry_points(project: &Project) -> bool {
-    project.checkout.named("pyproject.toml").any(|file| {
-        let [old, new] = [&project.checkout.root, &project.tree].map(|root| {
-            let manifest = manifest(&root.join(file));
-            let tables = ["project.scripts", "project.entry-points.*", "tool.poetry.scripts"];
-            let entries = tables
-                .iter()
-                .flat_map(|keys| select(&manifest, keys))
-                .filter_map(Value::as_table)
-                .flatten();
-            entries
-                .filter_map(|(name, target)| Some(format!("{name}={}", target.as_str()?)))
-                .collect::<BTreeSet<_>>()
-        });
-        old.difference(&new).any(|entry| {
-            let mut installed =
-                project.pythons.iter().flat_map(|env| super::installs::entry_points(project, env));
-            installed.any(|list| list.replace(' ', "").lines().any(|line| line == entry))
-        })
-    })
 }

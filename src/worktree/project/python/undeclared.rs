@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::requirements::{distribution_of, is_installed, is_manifest, name_of, requirements};
-use crate::worktree::project::drift::Work;
+use crate::worktree::project::listing::Work;
 use crate::worktree::project::{Project, files};
 
 /// Plugins that an agent may install for its own test runs. Tests do not depend on them.

@@ -1,0 +1,236 @@
+//! Loads an agent's context before an attempt, and builds its report afterwards.
+
+use tracing::warn;
+
+use crate::actors::services::Services;
+use crate::agents::{Agent, Briefing, Circumstances, Summary, Verdict, probe_path};
+use crate::domain::agent_options::Access;
+use crate::domain::batch::is_batch_limit;
+use crate::domain::capability::host_of_worker;
+use crate::domain::ending::{Cost, Ending, UNMET, rounded_usd, storable};
+use crate::domain::json::{self, Value};
+use crate::domain::kinds::COMMAND;
+use crate::domain::limit::used;
+use crate::domain::reason::{Reason, ReasonCode};
+use crate::domain::run::{Attempt, ClaimedTask};
+use crate::domain::settings::TaskSettings;
+use crate::domain::status::Status;
+use crate::execution::LaunchFailure;
+use crate::off_thread::off_thread;
+use crate::store::ops::{
+    AgentReport, AgentRun, AttemptEnd, Conversation, Outcome, agent_result, find_conversation,
+    find_task, task_history,
+};
+use crate::store::{HistoryEntry, JsonText, Run, StoreUrl};
+use crate::studio;
+use crate::worktree::remove_config_lock;
+
+/// Reads what an attempt must know of earlier attempts and of its conversation.
+pub(crate) async fn brief(
+    services: &Services,
+    task: &ClaimedTask,
+    settings: &mut TaskSettings,
+) -> Result<Briefing, LaunchFailure> {
+    let mut briefing = Briefing::of(settings);
+    if let Some(id) = &briefing.options.reply_to {
+        let conversation = services.read(|| find_conversation(id.clone())).await;
+        let why = "there is no session to reply to, since the first task never began one";
+        let conversation = conversation.ok_or_else(|| LaunchFailure::Final(why.into()))?;
+        settings.cwd.get_or_insert(conversation.directory);
+        briefing.session = Some(conversation.session);
+        let parent = services
+            .read(|| find_task(task.id.clone()))
+            .await
+            .and_then(|reply| reply.chain_parent_id);
+        let parent = services.read(|| find_task(parent.clone().unwrap_or_default())).await;
+        briefing.follows_failed_check = parent.is_some_and(|parent| parent.has_failed_check());
+    }
+    briefing.directory = directory(settings);
+    if task.lease_attempts == 1 {
+        return Ok(briefing);
+    }
+    let earlier = services.read(|| agent_result(task.id.clone())).await;
+    if let Some(budget) = &mut briefing.options.budget {
+        let left = rounded_usd(*budget - usd(earlier.cost));
+        if left <= 0.0 {
+            return Err(LaunchFailure::Final(Verdict::exhausted(*budget)));
+        }
+        *budget = left;
+    }
+    let history = services.read(|| task_history(task.id.clone())).await;
+    briefing.retry_reason = history.iter().rev().find_map(retry_reason);
+    if briefing.retry_reason.as_ref().is_some_and(|reason| reason.starts_with(UNMET)) {
+        briefing.check_output = Some(earlier.check_output.unwrap_or_default());
+    }
+    Ok(briefing)
+}
+
+/// Why an attempt ended, unless it never got to the work.
+fn retry_reason(entry: &HistoryEntry) -> Option<String> {
+    let is_idle = [ReasonCode::START_FAILED, ReasonCode::SESSION_LOST]
+        .map(ReasonCode::as_str)
+        .contains(&&*entry.reason_code);
+    if is_idle || entry.previous_status.as_deref() != Some(Status::Running.as_str()) {
+        return None;
+    }
+    if entry.reason_code == ReasonCode::ACCOUNT.as_str() {
+        // The stored reason has instructions for the user, which the agent must not follow.
+        return Some("the provider rejected the account".into());
+    }
+    let summary = entry.reason_summary.as_deref()?;
+    let cause =
+        summary.rsplit_once("): next attempt").and_then(|(start, _)| start.split_once(" ("));
+    Some(cause.map_or(summary, |(_, cause)| cause).to_owned())
+}
+
+fn directory(settings: &TaskSettings) -> String {
+    let of_worker =
+        || std::env::current_dir().unwrap_or_else(|_| "/".into()).to_string_lossy().into_owned();
+    settings.cwd.clone().unwrap_or_else(of_worker)
+}
+
+fn usd(cost: Option<Cost>) -> f64 {
+    cost.and_then(|cost| cost.usd).unwrap_or(0.0)
+}
+
+/// An attempt that has ended, with its task.
+pub(crate) struct Ended<'a> {
+    pub attempt: &'a Attempt,
+    pub task: &'a Run,
+    pub settings: &'a TaskSettings,
+    /// Absent if the task has no format. Its command may still call an agent.
+    pub agent: Option<&'static Agent>,
+    pub summary: &'a Summary,
+    /// Whether the attempt was given a session of an earlier one.
+    pub has_resumed: bool,
+}
+
+impl Ended<'_> {
+    /// Corrects the outcome and the cost by what the agent has reported.
+    pub async fn report(
+        &self,
+        services: &Services,
+        outcome: &mut Outcome,
+        end: Option<&mut AttemptEnd>,
+    ) -> AgentReport {
+        let Ended { attempt, settings, summary, .. } = *self;
+        let (conversation, cost) = self.conversation(services).await;
+        let leftovers = end.and_then(|end| {
+            end.usage.cost = cost;
+            end.usage.leftovers_in_words()
+        });
+        let has_failed_check = summary.has_finished()
+            && matches!(outcome, Outcome::Ended(ending) if ending.exit_code != 0);
+        // Only an agent with an access level was asked to name its outcome.
+        let declared = settings.access().and_then(|_| summary.declared());
+        let answer = declared.as_ref().map(|(_, rest)| rest.as_str()).or(summary.answer());
+        let sandbox_fault = self.after_sandbox(services).await;
+        let run = AgentRun {
+            task_id: attempt.task_id.clone(),
+            attempt: attempt.attempt,
+            ended_at: services.clock.now(),
+            format: self.agent.map(|agent| agent.name.into()),
+            session: summary.session().map(str::to_owned),
+            answer: answer.map(storable),
+            denied: JsonText(json::dumps(&summary.denied())),
+            check_output: has_failed_check.then(|| storable(&summary.tail())),
+            is_cut_short: summary.is_cut_short().into(),
+        };
+        let mut report = AgentReport { run, conversation, closes: None };
+        let Outcome::Ended(ending) = outcome else { return report };
+        let (earlier, limits) =
+            (services.read(|| agent_result(attempt.task_id.clone())).await, self.limits());
+        let circumstances = Circumstances {
+            agent: self.agent,
+            settings,
+            has_resumed: self.has_resumed,
+            limits: &limits,
+            spent: rounded_usd(usd(earlier.cost) + usd(cost)),
+            denied_before: earlier.denied,
+            leftovers,
+            sandbox_fault,
+            declared,
+        };
+        *outcome = match circumstances.verdict(summary, Ending::clone(ending)) {
+            Verdict::Ended(ending) => Outcome::Ended(ending),
+            Verdict::StartOver => Outcome::Requeued(Reason::new(
+                ReasonCode::SESSION_LOST,
+                "the agent's session is lost; starting over",
+            )),
+            Verdict::AccountProblem(why) => {
+                warn!(why, "closing the limit of the account");
+                report.closes = Some((limits, why.clone()));
+                Outcome::Requeued(Reason::new(ReasonCode::ACCOUNT, why))
+            }
+        };
+        report
+    }
+
+    /// Cleans up after a sandbox that was killed, or returns why it could not start.
+    async fn after_sandbox(&self, services: &Services) -> Option<String> {
+        let (agent, settings, summary) = (self.agent?, self.settings, self.summary);
+        if !summary.has_finished() && settings.worktree.is_none() {
+            let directory = directory(settings);
+            off_thread(move || remove_config_lock(directory.as_ref())).await.ok()?;
+        }
+        // Codex prints no event for a command whose sandbox fails.
+        if summary.has_run_command
+            || !summary.has_finished()
+            || settings.access() != Some(Access::Edit)
+        {
+            return summary.sandbox_fault.clone();
+        }
+        let path = probe_path(settings, settings.permitted && services.config.launch.run_permitted);
+        off_thread(move || agent.sandbox_fault(path.as_deref())).await.ok()?
+    }
+
+    /// Returns the conversation as it is now, and the cost of this attempt alone.
+    async fn conversation(&self, services: &Services) -> (Option<Conversation>, Option<Cost>) {
+        let Some(session) = self.summary.session() else { return (None, self.summary.cost(None)) };
+        let id = self.settings.reply_to().unwrap_or(&self.task.id);
+        let before = services.read(|| find_conversation(id.to_owned())).await;
+        let counted =
+            before.filter(|before| before.session == session).map(|before| before.counted());
+        let total = self.summary.session_total().or(counted);
+        let is_shared = matches!(services.config.store, StoreUrl::Postgres(_));
+        let conversation = Conversation {
+            id: id.to_owned(),
+            session: session.to_owned(),
+            host: is_shared.then(|| host_of_worker(&services.worker_id).to_owned()),
+            directory: directory(self.settings),
+            input_tokens: total.map_or(0, |total| total.input_tokens),
+            output_tokens: total.map_or(0, |total| total.output_tokens),
+            cost_usd: usd(total),
+        };
+        // Before a reply, the user may have continued the session in a terminal. That is not the cost of the reply.
+        let counted = counted.filter(|_| self.attempt.attempt > 1 || !self.summary.has_own_cost());
+        (Some(conversation), self.summary.cost(counted))
+    }
+
+    /// The limits that stand for the task's account: the one that it names as such, or the one with the name of its kind or
+    /// program, or else all that it uses.
+    pub fn limits(&self) -> Vec<String> {
+        let needs = self.task.required_capabilities.as_ref().map_or("", |needs| needs.0.as_str());
+        // The caps of Studio and of a batch stand for no account.
+        let uses: Vec<String> = used(needs)
+            .filter(|name| !name.starts_with(studio::PREFIX) && !is_batch_limit(name))
+            .map(str::to_owned)
+            .collect();
+        let kind = self.task.action_kind.as_str();
+        // The prompt of an agent may mention any limit.
+        let args = if self.agent.is_none() || kind == COMMAND {
+            self.task.action_args.value()
+        } else {
+            Value::Null
+        };
+        let args = json::dumps(&args);
+        let names =
+            [self.settings.account.as_deref(), Some(kind), self.agent.map(|agent| agent.name)];
+        let mut names =
+            names.into_iter().flatten().chain(args.split(|c: char| !c.is_ascii_alphanumeric()));
+        match names.find(|name| uses.iter().any(|limit| limit == name)) {
+            Some(name) => vec![name.to_owned()],
+            None => uses,
+        }
+    }
+}

@@ -1,0 +1,284 @@
+//! Reads the output of an ended attempt: what an agent has reported, and whether it reached a usage limit.
+
+use std::path::PathBuf;
+use std::time::UNIX_EPOCH;
+
+use jiff::tz::TimeZone;
+use tracing::{info, warn};
+
+use super::agent::Ended;
+use crate::actors::services::Services;
+use crate::agents::{Agent, Summary, UsageLimit, end_of_limit, li};
+use crate::config::host_name;
+use crate::domain::json;
+use crate::domain::kinds::need_li;
+use crate::domain::limit::LONGEST_PAUSE;
+use crate::domain::notation;
+use crate::domain::reason::ReasonCode;
+use crate::domain::run::Attempt;
+use crate::domain::settings::TaskSettings;
+use crate::environment::Environment;
+use crate::guardian::{AttemptDir, LogStream, TaskDir};
+use crate::off_thread::off_thread;
+use crate::process::slot::Slot;
+use crate::store::ops::{
+    AgentReport, AttemptEnd, KeepHome, Outcome, find_settings, find_task, task_history,
+};
+use crate::store::{HistoryEntry, Lane, StoredOutput};
+
+/// How much of the end of each output is read. The last events of an agent fit into it.
+const END: u64 = 256 << 10;
+/// How long a task is parked if the provider names no end time, in seconds.
+const UNKNOWN_PAUSE: f64 = 1800.0;
+/// The shortest pause, unless the task itself has asked for a shorter one.
+const SHORTEST_PAUSE: f64 = 30.0;
+/// After this many pauses, a usage limit in the output is ignored. The text may mean something else.
+const MOST_PARKED: usize = 20;
+/// How long a task stays reserved for the machine that has its session, in seconds.
+const HOME: f64 = 3600.0;
+
+/// Whether this attempt and earlier ones certainly left nothing to read. The caller can then skip a blocking read.
+pub(crate) fn is_silent(services: &Services, Attempt { task_id, attempt }: &Attempt) -> bool {
+    services.slots.first().map(Slot::path).is_none_or(|slot| {
+        *attempt == 1
+            && AttemptDir::has_ended_without_logs(slot, task_id, 1)
+            && !TaskDir::of(slot, task_id).is_some_and(|dir| dir.has_notes())
+    })
+}
+
+/// Reads the output of an ended attempt and adds its cost to `end`. Returns the outcome as the output corrects it, and what an
+/// agent has reported.
+pub(crate) async fn look(
+    services: &Services,
+    attempt: &Attempt,
+    is_silent: bool,
+    mut outcome: Outcome,
+    end: &mut Option<AttemptEnd>,
+) -> (Outcome, Option<AgentReport>) {
+    if end.is_none() && !matches!(outcome, Outcome::Lost { .. }) {
+        return (outcome, None);
+    }
+    let mut seen = match is_silent {
+        true => Seen::default(),
+        false => {
+            let (slots, of) = (services.slot_paths(), attempt.clone());
+            off_thread(move || Seen::of(slots, &of)).await.unwrap_or_default()
+        }
+    };
+    if let Some(end) = end {
+        end.usage.cost = seen.summary.cost(None);
+        // The user of a private store can read the whole output in the state directory.
+        if services.is_store_shared {
+            end.output = seen.last.take();
+        }
+        if let (Some(count), Outcome::Ended(ending)) = (seen.leftovers, &mut outcome) {
+            end.usage.leftovers = Some(count.saturating_add(end.usage.leftovers.unwrap_or(0)));
+            *ending = ending.clone().after(&end.usage);
+        }
+    }
+    let has_failed = match &outcome {
+        // Codex exits with 0 also after a turn that has failed.
+        Outcome::Ended(ending) => ending.exit_code != 0 || seen.summary.has_failed(),
+        Outcome::TimedOut | Outcome::Silent { .. } | Outcome::Requeued(_) => true,
+        Outcome::Lost { .. } => seen.session.is_some(),
+        _ => false,
+    };
+    let may_run_again = has_failed || seen.wish.is_some();
+    if !may_run_again && !seen.is_of_agent() {
+        return (outcome, None);
+    }
+    let Some(task) = services.read(|| find_task(attempt.task_id.clone())).await else {
+        return (outcome, None);
+    };
+    let stored = services.read(|| find_settings(task.id.clone())).await;
+    let settings = stored.and_then(|stored| stored.settings.ok()).unwrap_or_default();
+    // Workers of earlier releases, and those without guardians, record no format.
+    let adapters = &services.config.launch.adapters;
+    seen.agent = seen
+        .agent
+        .or_else(|| adapters.agent_of(&task.action_kind, task.action_args.value().as_object()?));
+    if let (true, Outcome::Ended(ending)) = (seen.output.is_empty(), &outcome) {
+        // Without a guardian there are only the last bytes of the output.
+        seen.output = ending.error_detail.clone().unwrap_or_default();
+        seen.summary = Summary::of(seen.agent, &seen.output, "");
+    }
+    let can_resume = adapters.can_go_on(&task.action_kind) || settings.retry_command.is_some();
+    let ended = Ended {
+        attempt,
+        task: &task,
+        settings: &settings,
+        agent: seen.agent,
+        summary: &seen.summary,
+        has_resumed: can_resume && seen.has_resumed,
+    };
+    let now = services.clock.now();
+    if may_run_again && matches!(outcome, Outcome::Ended(_)) {
+        outcome = parked(services, &ended, &seen, now).await.unwrap_or(outcome);
+    }
+    let report = match seen.is_of_agent() {
+        true => Some(ended.report(services, &mut outcome, end.as_mut()).await),
+        false => None,
+    };
+    if may_run_again && (can_resume || settings.worktree.is_some()) {
+        let next = match &outcome {
+            Outcome::Parked { until, .. } => *until,
+            // Nobody knows when the account will work again.
+            Outcome::Requeued(reason) if reason.code == ReasonCode::ACCOUNT => now + LONGEST_PAUSE,
+            _ => now,
+        };
+        keep_home(services, &task.id, seen.session, next + HOME).await;
+    }
+    (outcome, report)
+}
+
+/// Decides whether the task waits for the end of a usage limit.
+async fn parked(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -> Option<Outcome> {
+    let has_asked = seen.wish.is_some();
+    // A time such as `in 2 hours` counts from the moment when the agent wrote it. That moment may be long ago.
+    let written_at = seen.written_at.map_or(now, |at| at.min(now));
+    let UsageLimit { until, what } =
+        seen.wish.clone().or_else(|| reached(services, ended, &seen.output, written_at))?;
+    if !has_asked {
+        let history = services.read(|| task_history(ended.task.id.clone())).await;
+        let is_parked = |entry: &&HistoryEntry| entry.reason_code == ReasonCode::PARKED.as_str();
+        if history.iter().filter(is_parked).count() >= MOST_PARKED {
+            return None;
+        }
+    }
+    let shortest = if has_asked { 0.0 } else { SHORTEST_PAUSE };
+    let until = until.unwrap_or(now + UNKNOWN_PAUSE).clamp(now + shortest, now + LONGEST_PAUSE);
+    info!(until, what, "parked");
+    Some(Outcome::Parked { until, why: what, closes: ended.limits() })
+}
+
+/// What an ended attempt has left in its directory and in that of its task.
+#[derive(Default)]
+struct Seen {
+    /// The ends of both outputs.
+    output: String,
+    /// The same for other hosts, if anything was written.
+    last: Option<StoredOutput>,
+    agent: Option<&'static Agent>,
+    summary: Summary,
+    /// Whether an earlier attempt had left it a session.
+    has_resumed: bool,
+    /// The leftover processes that a runner has killed.
+    leftovers: Option<i32>,
+    /// When it last wrote something, in Unix seconds.
+    written_at: Option<f64>,
+    /// The task itself has asked for a pause.
+    wish: Option<UsageLimit>,
+    /// The session of a coding agent, with which another attempt can go on.
+    session: Option<String>,
+}
+
+impl Seen {
+    fn is_of_agent(&self) -> bool {
+        self.agent.is_some() || self.summary.session().is_some() || self.has_resumed
+    }
+
+    fn of(slots: Vec<PathBuf>, attempt: &Attempt) -> Seen {
+        let number = attempt.attempt.into();
+        let find = |slot: &PathBuf| AttemptDir::find(slot, &attempt.task_id, number).ok().flatten();
+        let Some((slot, dir)) = slots.iter().find_map(|slot| Some((slot, find(slot)?))) else {
+            return Seen::default();
+        };
+        let task_dir = TaskDir::of(slot, &attempt.task_id);
+        let (wish, leftovers) =
+            task_dir.map(|dir| (dir.wish(), dir.leftovers())).unwrap_or_default();
+        let resumed = (number > 1)
+            .then(|| AttemptDir::session_before(slot, &attempt.task_id, number)?)
+            .flatten();
+        let Ok(Some(written_at)) = dir.written_at() else {
+            return Seen { wish, leftovers, session: resumed, ..Seen::default() };
+        };
+        let read = |stream| {
+            let (bytes, _) = dir.last_bytes(stream, END).unwrap_or_default();
+            let tail = bytes[bytes.len().saturating_sub(StoredOutput::BYTES)..].to_vec();
+            (String::from_utf8_lossy(&bytes).into_owned(), tail)
+        };
+        let (stdout, stdout_tail) = read(LogStream::Stdout);
+        let (stderr, stderr_tail) = read(LogStream::Stderr);
+        let agent = dir.agent();
+        // A long output names its session only at its beginning.
+        let session = (agent.is_some() || stdout.contains("{\"")).then(|| dir.session()).flatten();
+        let whole =
+            (agent.is_some() || session.is_some()).then(|| dir.summary(agent).ok()).flatten();
+        let summary = whole.unwrap_or_else(|| Summary::of(agent, &stdout, &stderr));
+        let written_at = written_at.duration_since(UNIX_EPOCH).ok();
+        let written_at = written_at.map(|since| since.as_secs_f64());
+        // Starting over is free only if the next attempt will see the loss too. Otherwise it would never end.
+        let has_resumed = resumed.is_some() && summary.has_lost_session() == dir.has_lost_session();
+        let session = session.or(resumed).filter(|_| !summary.has_lost_session());
+        let last = StoredOutput { host: host_name(), stdout: stdout_tail, stderr: stderr_tail };
+        Seen {
+            output: format!("{stdout}\n{stderr}"),
+            last: Some(last),
+            agent,
+            summary,
+            has_resumed,
+            leftovers,
+            written_at,
+            wish,
+            session,
+        }
+    }
+}
+
+/// Finds a usage limit in the output of a failed task.
+fn reached(services: &Services, ended: &Ended<'_>, output: &str, now: f64) -> Option<UsageLimit> {
+    let Ended { task, settings, summary, .. } = ended;
+    let (kind, zone) = (task.action_kind.as_str(), zone_of(services, settings));
+    if let Some(pattern) = services.config.launch.adapters.usage_limit_of(kind)
+        && let Some(found) = pattern.captures_iter(output).last()
+    {
+        let words = found.get(1).map_or("", |words| words.as_str());
+        let until = end_of_limit(words, now, &zone);
+        let until = until.or_else(|| notation::moment(words, now, &zone).ok());
+        // A program means seconds by 12.34, which a person could mean as a time of day.
+        let until = until.or_else(|| Some(now + notation::seconds(words).ok()?));
+        return Some(UsageLimit { until, what: found[0].trim().chars().take(200).collect() });
+    }
+    if need_li(kind)
+        && let Some(limit) = li::usage_limit(output, now, &zone)
+    {
+        return Some(limit);
+    }
+    // The agent may also be called by a script in the command.
+    let command = json::dumps(&task.action_args.value());
+    let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
+    let is_agent = ended.agent.is_some() || words.any(|word| Agent::named(word).is_some());
+    summary.usage_limit(is_agent, now, &zone)
+}
+
+/// The time zone in which a task prints times.
+fn zone_of(services: &Services, settings: &TaskSettings) -> TimeZone {
+    let is_inherited = services.config.launch.inherit.admits("TZ".as_ref());
+    let saved = || {
+        Some(Environment::load(settings.snapshot.as_ref()?).ok()?.get("TZ")?.to_str()?.to_owned())
+    };
+    let name = match settings.env.get("TZ") {
+        Some(name) => Some(name.clone()),
+        None if is_inherited => saved(),
+        None => Some("/etc/localtime".into()),
+    };
+    let Some(name) = name else { return TimeZone::system() };
+    let name = name.trim_start_matches(':');
+    let file = std::fs::read_link(name).unwrap_or_else(|_| name.into());
+    let named = file.to_str().and_then(|file| file.rsplit("zoneinfo/").next()).unwrap_or(name);
+    // The C library also falls back to UTC.
+    TimeZone::get(named).or_else(|_| TimeZone::posix(name)).unwrap_or(TimeZone::UTC)
+}
+
+/// Reserves the task for this machine until `until`. Other machines lack its session and its directory.
+async fn keep_home(services: &Services, task_id: &str, session: Option<String>, until: f64) {
+    let Some(machine) = services.machine.clone() else { return };
+    let dir = services.slots.first().and_then(|slot| TaskDir::of(slot.path(), task_id));
+    let remember = move || dir.map(|dir| dir.remember(session.as_deref()));
+    if let Ok(Some(Err(error))) = off_thread(remember).await {
+        warn!(%error, "cannot remember the session of the task");
+    }
+    let keep = KeepHome { task_id: task_id.to_owned(), machine, until };
+    // If this fails, another machine may take the task and start over.
+    let _ = services.writer.write(keep, Lane::Second).await;
+}

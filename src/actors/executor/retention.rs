@@ -1,0 +1,100 @@
+//! Removes the logs, directories and environment snapshots of ended tasks once they are old.
+
+use std::path::Path;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tracing::{info, warn};
+
+use crate::actors::services::Services;
+use crate::actors::state::State;
+use crate::domain::capability::SNAPSHOTS;
+use crate::domain::status::Status;
+use crate::environment::cleanup;
+use crate::guardian::{AttemptDir, TaskDir};
+use crate::off_thread::off_thread;
+use crate::process::slot::Slot;
+use crate::process::sys::give_memory_back;
+use crate::store::ops::{LastUser, find_task};
+
+/// How often old logs are looked for, unless they expire sooner.
+const REMOVE_EVERY: Duration = Duration::from_secs(600);
+
+/// Removes old logs now and from time to time, in all slots of the store: some workers never come back.
+pub(crate) async fn remove_old_logs(state: Rc<State>) {
+    let pause = state.services.retention.age.clamp(Duration::from_secs(1), REMOVE_EVERY);
+    loop {
+        remove_old(&state).await;
+        remove_snapshots(&state.services).await;
+        tokio::time::sleep(pause).await;
+    }
+}
+
+/// A task has ended, and its logs of this size are kept. Older ones may have to go.
+pub(crate) fn retain_logs(state: &Rc<State>, bytes: u64) {
+    state.kept_bytes.set(state.kept_bytes.get() + bytes);
+    if state.kept_bytes.get() > state.services.retention.step() {
+        state.kept_bytes.set(0);
+        let state = Rc::clone(state);
+        actix::spawn(async move { remove_old(&state).await });
+    }
+}
+
+/// Removes the directories of ended tasks, if they have not changed for as long as logs are kept.
+async fn remove_task_dirs(services: &Arc<Services>) {
+    let Some(slot) = services.slots.first().map(|slot| slot.path().to_owned()) else { return };
+    let (of, age, now) = (slot.clone(), services.retention.age, services.time());
+    let unchanged = off_thread(move || TaskDir::unchanged(&of, age, now)).await.unwrap_or_default();
+    for task_id in unchanged {
+        let Ok(task) = services.reader.read(find_task(task_id.clone())).await else { return };
+        let has_ended =
+            task.is_none_or(|task| Status::parse(&task.status).is_some_and(Status::is_terminal));
+        if let Some(dir) = TaskDir::of(&slot, &task_id).filter(|_| has_ended) {
+            let _ = off_thread(move || dir.remove()).await;
+        }
+    }
+}
+
+/// Removes the environment snapshots of tasks whose output is gone, and secrets that a crash has left.
+async fn remove_snapshots(services: &Services) {
+    if !services.offer.capabilities.contains(SNAPSHOTS) {
+        return;
+    }
+    let slot = services.slots.first().map(Slot::path);
+    let oldest = services.clock.now() - services.retention.age.as_secs_f64();
+    let has_output = |last: &LastUser| {
+        let is_kept = |slot| {
+            AttemptDir::before(slot, &last.id, i64::from(last.lease_attempts) + 1).next().is_some()
+        };
+        last.updated_at.is_some_and(|at| at > oldest)
+            && (last.lease_attempts == 0 || slot.is_none_or(is_kept))
+    };
+    let state_dir = slot.and_then(|slot| slot.ancestors().nth(2)).map(Path::to_owned);
+    cleanup::sweep(
+        &services.reader,
+        &services.config.store,
+        state_dir,
+        services.time(),
+        has_output,
+    )
+    .await;
+}
+
+async fn remove_old(state: &State) {
+    state.kept_bytes.set(0);
+    remove_task_dirs(&state.services).await;
+    let services = Arc::clone(&state.services);
+    let removed = off_thread(move || {
+        let Some(slot) = services.slots.first() else { return };
+        slot.reserve_space();
+        match slot.siblings().and_then(|all| services.retention.apply(&all, services.time())) {
+            Ok(0) => {}
+            Ok(removed) => info!(removed, "removed old logs"),
+            Err(error) => warn!(%error, "cannot scan for old logs"),
+        }
+        // The scan lists every kept attempt, and each thread that ever ran it would keep that much in its malloc arena.
+        give_memory_back();
+    });
+    let _ = removed.await;
+}

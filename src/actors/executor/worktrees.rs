@@ -1,0 +1,330 @@
+//! When a worker opens, commits and removes the git worktrees of tasks. [`worktree`](crate::worktree) does the work.
+
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::time::Duration;
+
+use tracing::{info, warn};
+
+use crate::actors::services::Services;
+use crate::actors::services::patience::{PAUSES, wait};
+use crate::actors::state::{Activity, Busy, State};
+use crate::config::host_name;
+use crate::domain::capability::host_of_worker;
+use crate::domain::ending::{Ending, Execution, storable};
+use crate::domain::reason::{Reason, ReasonCode};
+use crate::domain::run::{Attempt, ClaimedTask};
+use crate::domain::settings::TaskSettings;
+use crate::domain::status::Status;
+use crate::domain::worktree::{Diff, Origin, TreeState, Worktree, WorktreeOptions, branch_stem};
+use crate::execution::LaunchFailure;
+use crate::launch::command::TaskTree;
+use crate::launch::failure;
+use crate::off_thread::off_thread;
+use crate::store::ops::{
+    Outcome, StoreWorktree, base_worktree, find_task, latest_worktree, worktrees_of,
+};
+use crate::store::{Lane, StoreError};
+use crate::worktree::{
+    OriginError, Record, Request, Start, Tree, WorktreeError, commit_subject, find_origin,
+};
+
+/// How often trees are checked for tasks that ended while they were waiting.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(3);
+
+/// Opens the worktree of a claimed task, if it has one, and moves its directory there.
+pub(crate) async fn open(
+    services: &Services,
+    task: &ClaimedTask,
+    settings: &mut TaskSettings,
+) -> Result<Option<TaskTree>, LaunchFailure> {
+    let Some(options) = settings.worktree.clone() else { return Ok(None) };
+    let is_in_process = services.config.launch.adapters.in_process_of(&task.action_kind).is_some();
+    let Some(trees) = services.trees.clone().filter(|_| !is_in_process) else {
+        return Err(LaunchFailure::Final(
+            "a task with a worktree must run under a guardian".into(),
+        ));
+    };
+    let is_permitted = settings.permitted && services.config.launch.run_permitted;
+    if let Some(program) = settings.setup().and_then(<[String]>::first)
+        && !is_permitted
+        && !services.offer.allows(program, None)
+    {
+        return Err(LaunchFailure::NotHere(format!(
+            "this worker does not allow the setup command {program:?}"
+        )));
+    }
+    let path = settings
+        .shell
+        .get("PATH")
+        .filter(|_| is_permitted)
+        .cloned()
+        .or_else(|| std::env::var("PATH").ok());
+    let Some(mut origin) = origin(&options, settings, path.clone()).await? else {
+        settings.worktree = None;
+        return Ok(None);
+    };
+    let tree_id = settings.reply_to().unwrap_or(&task.id).to_owned();
+    let earlier = services.read(|| latest_worktree(tree_id.clone())).await;
+    let mut source = earlier.as_ref().map(|earlier| earlier.host_id.clone());
+    if let Some(earlier) = &earlier {
+        (origin.commit, origin.name) = (earlier.base.clone(), earlier.base_name.clone());
+    } else if let Some(base) = settings.base_task() {
+        (origin.commit, origin.name, source) = base_of(services, task, base).await?;
+    }
+    let host_id = host_of_worker(&services.worker_id).to_owned();
+    let is_elsewhere = services.shares_a_server() && source.is_some_and(|host| host != host_id);
+    let request = Request {
+        attempt: Attempt { task_id: task.id.clone(), attempt: task.lease_attempts },
+        stem: branch_stem(settings.name.as_deref(), &tree_id),
+        subject: commit_subject(&task.action_kind, &task.action_args),
+        start: Start { origin, earlier, may_start_over: settings.reply_to().is_none() },
+        host: host_name(),
+        host_id,
+        tree_id,
+        path,
+    };
+    let tree = match blocking(move || trees.open(request)).await {
+        Err(error @ WorktreeError::MissingCommit { .. }) if is_elsewhere => {
+            return Err(LaunchFailure::NotHere(error.to_string()));
+        }
+        opened => opened.map_err(|error| cannot_open(&error))?,
+    };
+    store(services, &tree, None).await;
+    let submitted_in = settings.cwd.replace(tree.directory().to_string_lossy().into_owned());
+    Ok(Some(TaskTree { is_reused: tree.is_ready(), path: tree.path, submitted_in }))
+}
+
+/// The repository and the base, as the submit found them or else as they are now. Nothing for an agent outside a repository.
+async fn origin(
+    options: &WorktreeOptions,
+    settings: &TaskSettings,
+    path: Option<String>,
+) -> Result<Option<Origin>, LaunchFailure> {
+    if options.origin.is_some() {
+        return Ok(options.origin.clone());
+    }
+    let (cwd, base) = (settings.cwd.clone().unwrap_or_default(), options.base.clone());
+    let directory = PathBuf::from(&cwd);
+    let found = off_thread(move || find_origin(&directory, base.as_deref(), path.as_deref())).await;
+    match found.map_err(|error| cannot_open(&error))? {
+        Err(OriginError::NoRepository) if options.is_default => Ok(None),
+        found => found.map(Some).map_err(|error| cannot_open(&format!("{cwd}: {error}"))),
+    }
+}
+
+/// The commit that a base task has left, the name of its branch, and the id of its host.
+async fn base_of(
+    services: &Services,
+    task: &ClaimedTask,
+    base: &str,
+) -> Result<(String, String, Option<String>), LaunchFailure> {
+    if let Some(first) = services.read(|| base_worktree(base.to_owned())).await {
+        // Replies add to the same branch.
+        let latest = services.read(|| latest_worktree(first.tree_id.clone())).await;
+        let Worktree { head, branch, base_name, host_id, .. } = latest.unwrap_or(first);
+        return Ok((head, branch.unwrap_or(base_name), Some(host_id)));
+    }
+    // A retry can outlive its base task.
+    let parent =
+        services.read(|| find_task(task.id.clone())).await.and_then(|task| task.chain_parent_id);
+    match services.read(|| worktrees_of(parent.iter().cloned().collect())).await.pop() {
+        Some(Worktree { base, base_name, host_id, .. }) => Ok((base, base_name, Some(host_id))),
+        None => Err(LaunchFailure::Final(format!(
+            "the base task {base} has no worktree, or was removed; submit the task again with --base BRANCH"
+        ))),
+    }
+}
+
+fn cannot_open(why: &dyn std::fmt::Display) -> LaunchFailure {
+    failure("SpawnError", &format!("cannot create the worktree: {why}")).into()
+}
+
+/// The tree of an attempt whose processes have gone.
+pub(crate) struct Found {
+    path: PathBuf,
+    attempt: Attempt,
+    /// Why the runner did not start the task.
+    problem: Option<String>,
+}
+
+/// A tree that stays locked until the outcome of its attempt is stored.
+pub(crate) struct Committed {
+    tree: Tree,
+    failure: Option<WorktreeError>,
+}
+
+pub(crate) async fn find(services: &Services, attempt: &Attempt) -> Option<Found> {
+    let trees = services.trees.clone()?;
+    let records = off_thread(move || trees.records()).await.ok()?;
+    let (path, problem) = match records.into_iter().find(|(_, record)| belongs_to(record, attempt))
+    {
+        Some((path, record)) => {
+            (path, record.problem.filter(|_| record.attempt == attempt.attempt))
+        }
+        // If the record is damaged, the task must not complete without its commit.
+        None => {
+            let stored = services.read(|| worktrees_of(vec![attempt.task_id.clone()])).await.pop();
+            let stored =
+                stored.filter(|tree| tree.attempt == attempt.attempt && !tree.is_committed)?;
+            (stored.path.into(), None)
+        }
+    };
+    Some(Found { path, attempt: attempt.clone(), problem })
+}
+
+/// An attempt that never started still ends the work of the one before.
+fn belongs_to(record: &Record, attempt: &Attempt) -> bool {
+    record.task_id == attempt.task_id && record.attempt <= attempt.attempt
+}
+
+impl Found {
+    /// The outcome of an attempt whose checkout or setup command failed.
+    pub(crate) fn failed_setup(&self, outcome: &Outcome) -> Option<Outcome> {
+        let (Some(problem), Outcome::Ended(ending)) = (&self.problem, outcome) else { return None };
+        let output = ending.error_detail.as_deref().unwrap_or_default();
+        let output =
+            output.trim_end().strip_suffix(&format!("leasehold: {problem}")).unwrap_or(output);
+        let detail = format!("SpawnError: {problem}\n{output}").trim_end().to_owned();
+        Some(Outcome::Ended(Execution { exit_code: 1, detail }.into()))
+    }
+
+    /// Commits the work. A task whose commit fails does not complete.
+    pub(crate) async fn commit(
+        self,
+        services: &Services,
+        outcome: &mut Outcome,
+    ) -> Option<Committed> {
+        let is_final = match &*outcome {
+            // The sweep waits for those processes.
+            Outcome::Ended(ending) if ending.reason.code == ReasonCode::UNKILLABLE => return None,
+            Outcome::Ended(ending) => ending.status == Status::Completed,
+            other => matches!(other, Outcome::Cancelled | Outcome::TimedOut),
+        };
+        let (path, attempt) = (self.path.clone(), self.attempt);
+        let commit = move || {
+            let missing = || WorktreeError::Failed("the record of the worktree is missing".into());
+            let tree = Tree::wait_for(&path)?.ok_or_else(missing)?;
+            Ok(belongs_to(&tree.record, &attempt).then(|| Committed::new(tree, is_final)))
+        };
+        let (committed, diff) = match blocking(commit).await {
+            Ok(committed) => committed?,
+            Err(error) => {
+                fail_commit(outcome, &self.path, &error);
+                return None;
+            }
+        };
+        if let Some(error) = &committed.failure {
+            fail_commit(outcome, &self.path, error);
+        }
+        if let Outcome::Ended(ending) = outcome {
+            ending.add_attention(committed.tree.record.warnings.clone());
+        }
+        store(services, &committed.tree, diff).await;
+        Some(committed)
+    }
+}
+
+fn fail_commit(outcome: &mut Outcome, path: &Path, error: &WorktreeError) {
+    warn!(%error, worktree = %path.display(), "cannot commit the work of a task");
+    if let Outcome::Ended(ending) = outcome
+        && ending.status == Status::Completed
+    {
+        let why = storable(&format!(
+            "cannot commit the work, which stays in {}: {error}",
+            path.display()
+        ));
+        let reason = Reason::new(ReasonCode::NOT_RETRYABLE, &why);
+        *ending = Ending { status: Status::Failed, reason, exit_code: 1, error_detail: Some(why) };
+    }
+}
+
+impl Committed {
+    /// Commits, and removes the tree if its task cannot run again. This blocks.
+    fn new(mut tree: Tree, is_final: bool) -> (Committed, Option<Diff>) {
+        let (diff, failure) =
+            tree.commit().map_or_else(|error| (None, Some(error)), |diff| (Some(diff), None));
+        let committed = Committed { tree, failure };
+        (if is_final { committed.removed() } else { committed }, diff)
+    }
+
+    fn removed(mut self) -> Committed {
+        match &self.failure {
+            Some(error) => self.tree.keep_uncommitted(error),
+            None => self.tree.remove(false),
+        }
+        if let Some(reason) = self.tree.describe().kept_reason {
+            info!(worktree = %self.tree.path.display(), reason, "keeping the worktree");
+        }
+        self
+    }
+
+    /// Unlocks the tree. If `status` is final, it is removed first.
+    pub(crate) async fn release(mut self, services: &Services, status: Option<Status>) {
+        if !status.is_some_and(Status::is_terminal) {
+            return;
+        }
+        if self.tree.describe().state == TreeState::Active {
+            let Ok(removed) = off_thread(move || self.removed()).await else { return };
+            store(services, &removed.tree, None).await;
+            self = removed;
+        }
+        self.tree.forget_if_removed();
+    }
+}
+
+/// Commits and removes the trees of tasks that ended without an attempt: by a cancel while they waited, or an expired lease.
+pub(crate) async fn sweep(state: Rc<State>, first: Busy) {
+    let (services, mut first) = (&state.services, Some(first));
+    let Some(trees) = &services.trees else { return };
+    loop {
+        let trees = trees.clone();
+        let list = move || {
+            let mut records = trees.records();
+            records.retain(|(path, record)| !record.is_kept() || !path.exists());
+            records
+        };
+        for (path, record) in off_thread(list).await.unwrap_or_default() {
+            let task = services.reader.read(find_task(record.task_id.clone())).await;
+            if task.is_ok_and(|task| task.is_none_or(|task| task.has_ended())) {
+                let _busy = state.begin(Activity::Sweep);
+                sweep_one(services, path, record.task_id).await;
+            }
+        }
+        first.take();
+        tokio::time::sleep(SWEEP_INTERVAL).await;
+    }
+}
+
+async fn sweep_one(services: &Services, path: PathBuf, task_id: String) {
+    let commit = move || {
+        // Whoever holds the lock is doing this, or is a reply.
+        let tree = Tree::lock(&path, Duration::ZERO).ok()??;
+        (tree.record.task_id == task_id && tree.user().is_none())
+            .then(|| Committed::new(tree, true))
+    };
+    if let Ok(Some((committed, diff))) = off_thread(commit).await {
+        store(services, &committed.tree, diff).await;
+        committed.tree.forget_if_removed();
+    }
+}
+
+/// Stores the state of a tree. Its lock keeps these writes in order.
+async fn store(services: &Services, tree: &Tree, diff: Option<Diff>) {
+    let mut write = StoreWorktree { worktree: tree.describe(), diff, at: services.clock.now() };
+    let mut pause = PAUSES.0;
+    while let Err(error) = services.writer.write(write.clone(), Lane::First).await {
+        warn!(%error, "cannot store the worktree of a task yet");
+        // The outcome must not wait for a row that the store rejects.
+        if matches!(error, StoreError::Sql { .. }) && write.diff.take().is_none() {
+            return;
+        }
+        wait(&mut pause, PAUSES.1).await;
+    }
+}
+
+async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, WorktreeError> + Send + 'static,
+) -> Result<T, WorktreeError> {
+    off_thread(work).await?
+}

@@ -1,0 +1,116 @@
+//! Sets up a task's process between fork and exec.
+
+use std::convert::Infallible;
+use std::ffi::CString;
+use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
+use std::rc::Rc;
+
+use rustix::io::{Errno, write};
+use rustix::process::{
+    Pid, Resource, Rlimit, Signal, chdir, getppid, getrlimit, set_parent_process_death_signal,
+    setrlimit, setsid,
+};
+use rustix::thread::set_no_new_privs;
+
+use super::shared_fork::{Descriptors, SharedFork};
+use super::spawn::BUSY_PAUSES;
+use super::start_step::{Failed, StartStep, at};
+use crate::domain::settings::TaskLimits;
+use crate::process::sys::{self, Pointers};
+
+/// How many seconds of CPU time a task gets after SIGXCPU, before it is killed.
+const CPU_GRACE: u64 = 5;
+
+/// A program with its arguments, environment, directory and limits.
+pub(crate) struct Launch {
+    /// Empty means the directory of this process.
+    pub(crate) cwd: CString,
+    pub(crate) program: CString,
+    pub(crate) argv: Pointers,
+    pub(crate) env: Pointers,
+    pub(crate) limits: TaskLimits,
+    pub(crate) no_new_privileges: bool,
+}
+
+impl Launch {
+    /// [Runs](Self::run) in a new process that shares this one's memory, inside `cgroup` if one is given.
+    pub(crate) fn start_shared(
+        self: Rc<Self>,
+        descriptors: &Descriptors<OwnedFd>,
+        cgroup: Option<BorrowedFd<'_>>,
+        guardian: Pid,
+    ) -> Result<SharedFork, Errno> {
+        #[expect(unsafe_code, reason = "the new process shares the memory of this one")]
+        // SAFETY: `run` only reads `self` and makes system calls.
+        unsafe {
+            SharedFork::start(cgroup, descriptors, move |all| self.run(all, guardian))
+        }
+    }
+
+    /// Runs in the task's process, which may share the guardian's memory. So nothing here may allocate, lock or panic.
+    pub(crate) fn run(
+        &self,
+        [standard @ .., report]: Descriptors<BorrowedFd<'_>>,
+        guardian: Pid,
+    ) -> ! {
+        let Err((step, errno)) = self.become_task(standard, guardian);
+        let _ = write(report, &step.report(errno));
+        sys::exit(127)
+    }
+
+    /// Returns only when the program could not be executed.
+    fn become_task(
+        &self,
+        standard: [BorrowedFd<'_>; 3],
+        guardian: Pid,
+    ) -> Result<Infallible, Failed> {
+        setsid().map_err(at(StartStep::TASK))?;
+        set_parent_process_death_signal(Some(Signal::KILL)).map_err(at(StartStep::TASK))?;
+        // The guardian may have died before the death signal was set.
+        if getppid() != Some(guardian) {
+            sys::exit(127);
+        }
+        for (number, fd) in (0..).zip(standard) {
+            sys::become_standard(fd.as_raw_fd(), number).map_err(at(StartStep::DESCRIPTORS))?;
+        }
+        if !self.cwd.is_empty() {
+            chdir(self.cwd.as_c_str()).map_err(at(StartStep::CWD))?;
+        }
+        self.set_limits().map_err(at(StartStep::LIMITS))?;
+        if self.no_new_privileges {
+            set_no_new_privs(true).map_err(at(StartStep::LIMITS))?;
+        }
+        sys::hide_all_others();
+        // The signals have their default actions. A signal that came meanwhile was held back, and acts now.
+        sys::let_signals_through();
+        let mut pauses = BUSY_PAUSES.iter();
+        loop {
+            let errno = sys::execute(&self.program, &self.argv, &self.env);
+            match pauses.next() {
+                Some(pause) if errno == Errno::TXTBSY => std::thread::sleep(*pause),
+                _ => return Err((StartStep::EXEC, errno)),
+            }
+        }
+    }
+
+    fn set_limits(&self) -> Result<(), Errno> {
+        let both = |value| Rlimit { current: Some(value), maximum: Some(value) };
+        let limits = self.limits;
+        if let Some(open_files) = limits.open_files {
+            setrlimit(Resource::Nofile, both(open_files))?;
+        }
+        if let Some(address_space) = limits.address_space {
+            setrlimit(Resource::As, both(address_space))?;
+        }
+        if let Some(seconds) = limits.cpu_seconds {
+            // At the soft limit the task gets SIGXCPU, which it can handle. At the hard limit it is killed.
+            let hard = seconds.saturating_add(CPU_GRACE);
+            let hard = getrlimit(Resource::Cpu).maximum.map_or(hard, |given| given.min(hard));
+            setrlimit(
+                Resource::Cpu,
+                Rlimit { current: Some(seconds.min(hard)), maximum: Some(hard) },
+            )?;
+        }
+        Ok(())
+    }
+}
