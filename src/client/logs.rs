@@ -63,7 +63,8 @@ impl Queue {
         };
         Ok(Logs {
             queue: self.clone(),
-            store_id: self.read(store_id()).await?,
+            // A store of lionagi has no id, and no output in the state directory.
+            store_id: if self.is_complete() { self.read(store_id()).await? } else { "none".into() },
             attempt: attempt.unwrap_or(task.lease_attempts.max(1)),
             start: options.start,
             skipper: LineSkipper::new(skipped, options.splits_at_carriage_returns),

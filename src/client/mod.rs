@@ -119,7 +119,7 @@ use crate::store::{
 pub struct Queue {
     pub(crate) shared: Arc<Shared>,
     writer: Writer,
-    reader: Reader,
+    pub(crate) reader: Reader,
     identity: Option<Arc<str>>,
 }
 
@@ -204,7 +204,7 @@ impl Queue {
     /// [`Error::Argument`] if the machine has no threads left.
     #[doc(hidden)]
     pub fn reading_apart(self) -> Result<Queue, Error> {
-        let store = Store::known(self.shared.url.clone()).pinned_to(self.reader.pin());
+        let store = self.reader.same_store(self.shared.url.clone());
         Ok(Queue { reader: Reader::start(store).map_err(out_of_threads)?, ..self })
     }
 

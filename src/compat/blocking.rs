@@ -121,7 +121,7 @@ impl Queue {
     fn with_state_db<T>(&self, call: impl FnOnce(&mut StateDb) -> T) -> T {
         let shared = &self.shared;
         let cache = || shared.blocking_store.lock().unwrap_or_else(PoisonError::into_inner);
-        let store = cache().take().unwrap_or_else(|| Store::known(shared.url.clone()));
+        let store = cache().take().unwrap_or_else(|| self.reader.same_store(shared.url.clone()));
         let mut db = StateDb {
             store,
             config: shared.config.clone(),

@@ -46,7 +46,7 @@ pub struct Store {
     url: StoreUrl,
     mode: Mode,
     /// The state of the store when it was opened, until a reader finds it migrated.
-    verdict: Verdict,
+    pub(super) verdict: Verdict,
     /// Empty after a panic or a lost transaction. The next use connects again.
     conn: Option<Guarded>,
     pin: Option<Arc<Pin>>,

@@ -9,7 +9,9 @@ use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 
 use super::batch::{Job, Jobs, Pending};
+use super::inspect::Verdict;
 use super::process::Process;
+use super::url::StoreUrl;
 use super::{Operation, Pin, Query, Store, StoreError};
 
 /// How long a write may wait for a lock that another program holds.
@@ -65,6 +67,7 @@ pub struct Reader {
     calls: mpsc::Sender<Call>,
     closed: Arc<Closed>,
     pin: Option<Arc<Pin>>,
+    verdict: Verdict,
 }
 
 impl Reader {
@@ -73,9 +76,16 @@ impl Reader {
     /// # Errors
     /// The system cannot start a thread.
     pub fn start(store: Store) -> io::Result<Reader> {
-        let pin = store.pin();
+        let (pin, verdict) = (store.pin(), store.verdict.clone());
         let (calls, closed) = start_thread("leasehold-reader", store)?;
-        Ok(Reader { calls, closed, pin })
+        Ok(Reader { calls, closed, pin, verdict })
+    }
+
+    /// The same file in the same schema, with a connection that opens at first use.
+    pub(crate) fn same_store(&self, url: StoreUrl) -> Store {
+        let mut store = Store::known(url).pinned_to(self.pin());
+        store.verdict = self.verdict.clone();
+        store
     }
 
     /// See [`Store::pin`].
@@ -120,9 +130,9 @@ impl Reader {
 /// # Errors
 /// The system cannot start a thread.
 pub(crate) fn start_both(store: Store) -> io::Result<(Reader, Writer)> {
-    let pin = store.pin();
+    let (pin, verdict) = (store.pin(), store.verdict.clone());
     let (calls, closed) = start_thread("leasehold-store", store)?;
-    let reader = Reader { calls: calls.clone(), closed: Arc::clone(&closed), pin };
+    let reader = Reader { calls: calls.clone(), closed: Arc::clone(&closed), pin, verdict };
     Ok((reader, Writer::on(calls, closed)))
 }
 

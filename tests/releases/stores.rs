@@ -100,6 +100,35 @@ fn readers_see_the_same_before_and_after_the_migration() {
 }
 
 #[test]
+fn each_reading_verb_works_on_a_store_of_lionagi() {
+    let store = Fixture { place: Place::new(Engine::Sqlite), expected: Value::Null };
+    crate::store::original::copy_to(&store.place);
+    let unmigrated = schema(&store.place);
+    for line in [
+        "list --cost",
+        "events",
+        "report --since @0",
+        "workers --all",
+        "notifications",
+        "limit list",
+        "schedule list",
+        "pause --list",
+        "prune --dry-run",
+        "verify",
+        "runs",
+        "show b380",
+        "why b380",
+        "history b380",
+        "",
+    ] {
+        store.run(&line.split_whitespace().collect::<Vec<_>>());
+    }
+    let log = store.command(&["log", "b380"]).output().unwrap();
+    assert!(String::from_utf8_lossy(&log.stderr).contains("not started"), "{log:?}");
+    assert_eq!(schema(&store.place), unmigrated);
+}
+
+#[test]
 fn a_migrated_store_has_the_schema_of_a_new_one() {
     on_all(|store| {
         let [migrated, new] = [&store.place, &Place::new(store.place.engine)].map(|place| {

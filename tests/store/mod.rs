@@ -18,7 +18,7 @@ mod moments;
 mod notifications;
 mod opening;
 mod opening_postgres;
-mod original;
+pub mod original;
 mod outstanding;
 mod pauses;
 mod peer;

@@ -100,6 +100,7 @@ pub fn event_before(count: u32) -> impl Query<Output = Option<EventId>> {
                 .optional()?,
             AnyConn::Sqlite(c) => leasehold_events::table
                 .select(Row::as_select())
+                .filter(leasehold_events::number.gt(0))
                 .order(leasehold_events::number.desc())
                 .offset(count.into())
                 .first(c)

@@ -19,13 +19,10 @@ use crate::domain::pause::Pause;
 use crate::domain::why::MOST_AHEAD;
 use crate::domain::workflow::BegunStep;
 use crate::store::engine::{AnyConn, Query, query};
-use crate::store::fragments::{Condition, QUEUED};
+use crate::store::fragments::{Condition, IDS_PER_STATEMENT, QUEUED};
 use crate::store::prelude::*;
 use crate::store::rows::{StepRow, Worker};
 use crate::store::schema::{leasehold_keys, leasehold_steps, leasehold_tasks, schedule_runs};
-
-/// Values in one statement. Both engines limit their number.
-const VALUES_PER_STATEMENT: usize = 500;
 
 /// Reads what decides when these tasks start.
 #[derive(Debug, Clone, Default)]
@@ -94,7 +91,7 @@ impl Query for SeeCircumstances {
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Circumstances> {
         let mut seen = Circumstances::default();
-        for task_ids in self.workflows.chunks(VALUES_PER_STATEMENT) {
+        for task_ids in self.workflows.chunks(IDS_PER_STATEMENT) {
             let steps: Vec<StepRow> = leasehold_steps::table
                 .filter(leasehold_steps::task_id.eq_any(task_ids))
                 .select(StepRow::as_select())
@@ -102,7 +99,7 @@ impl Query for SeeCircumstances {
             let begun = steps.iter().map(|row| (row.task_id.clone(), BegunStep::from(row)));
             seen.steps.extend(grouped(begun));
         }
-        for task_ids in self.task_ids.chunks(VALUES_PER_STATEMENT) {
+        for task_ids in self.task_ids.chunks(IDS_PER_STATEMENT) {
             seen.beside.extend(beside_of(conn, task_ids)?);
             seen.awaited.extend(open_dependencies(conn, task_ids)?);
         }
@@ -118,7 +115,7 @@ impl Query for SeeCircumstances {
         seen.pauses = list_pauses().run(conn)?;
         seen.reports.extend(list_reports().run(conn)?);
         let keys: Vec<&String> = self.keys.iter().collect();
-        for keys in keys.chunks(VALUES_PER_STATEMENT) {
+        for keys in keys.chunks(IDS_PER_STATEMENT) {
             seen.holders.extend(grouped(holders_of(conn, keys)?));
         }
         seen.ahead = ahead_of(conn, &self.places)?;

@@ -47,7 +47,7 @@ pub(super) async fn check_store(url: &StoreUrl, findings: &mut Vec<Finding>) -> 
     findings.push(finding("workers", live_workers(&queue).await));
     findings.extend(gpus(&queue).await.unwrap_or_default());
     findings.extend(super::paths::paths(&queue).await);
-    if queue.is_complete() { queue.store_id().await.ok() } else { None }
+    queue.store_id().await.ok()
 }
 
 async fn open(url: &StoreUrl) -> Result<Queue, Trouble> {
