@@ -88,7 +88,7 @@ const MUTANTS: [Mutant; 45] = [
     ("guardian: exit record without the reason", Flaw::RecordWithoutReason, &["P6"], &[]),
 
     ("adoption ignores the owner", Flaw::AdoptionIgnoresOwner, &["P13"], &[Crash, Crash]),
-    ("adoption of an expired lease", Flaw::AdoptionAfterExpiry, &["P11", "P20"], &[Stop]),
+    ("adoption of an expired lease", Flaw::AdoptionAfterExpiry, &["P11"], &[Stop]),
     ("adoption: kill deadline counts from the answer", Flaw::AdoptionDeadlineFromAnswer, &["P2"], &[Stop]),
     ("adoption: deadline counts from the second read", Flaw::AdoptionDeadlineFromReread, &["P2"], &[Stop, LostAnswer]),
     ("adoption: no EXTEND", Flaw::NoExtendAfterAdoption, &["S1"], &[Crash]),
@@ -98,7 +98,7 @@ const MUTANTS: [Mutant; 45] = [
     ("adoption: no answer means adopted", Flaw::LostAnswerMeansWon, &["P2"], &[Stop, LostAnswer]),
     ("adoption: no row changed means lost", Flaw::ZeroRowsMeansLost, &["P13"], &[Stop, LostAnswer]),
     ("adoption: owner from the attempt directory", Flaw::OwnerFromAttemptDirectory, &["P13"], &[Stop, Stop]),
-    ("exit record stored without a precondition", Flaw::RecordWithoutPrecondition, &["P5", "P4"], &[Stop]),
+    ("exit record stored without a precondition", Flaw::RecordWithoutPrecondition, &["P5", "P4", "P20"], &[Stop]),
     ("adoption: a stop drops the exit record", Flaw::StopDropsRecord, &["P8"], &[Stop]),
     ("claim before the adoption is complete", Flaw::ClaimBeforeAdoption, &["P14"], &[Crash, GuardianKill, Rival]),
     ("no slot lock", Flaw::NoSlotLock, &["P16"], &[Crash]),

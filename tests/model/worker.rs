@@ -145,12 +145,12 @@ impl Protocol {
                 (Step::RequeueAsLost, Some(old_owner)) => (old_owner, true),
                 _ => return self.close(w, worker, attempt),
             };
-            w.broken.futile_write |= !w.row.runs(attempt);
             w.broken.result_lost |= is_lost && end == End::Own;
             if self.has(Flaw::OwnerFromAttemptDirectory) {
                 owner = w.guardian(attempt).map_or(owner, |g| g.spawned_by);
             }
         }
+        w.broken.futile_write |= !owned && !w.row.runs(attempt);
         let outcome = match end {
             _ if is_lost => Outcome::Requeue,
             End::Own => Outcome::Completed,
