@@ -91,16 +91,20 @@ pub(super) fn is_disposable(path: &Path) -> bool {
     is_cache(path) || LOCK_FILES.iter().any(|name| path.ends_with(name))
 }
 
-/// Whether a path has the name of a test report, or of what a compiler writes.
+/// Whether a path has the name of what a compiler or a packager writes.
+pub(super) fn is_build_output(path: &Path) -> bool {
+    let text = format!("/{}", path.display());
+    let ends = |ends: &[&str]| ends.iter().any(|end| text.ends_with(end));
+    ends(&[".js", ".mjs", ".cjs", ".d.ts", ".map", ".css", ".so"])
+        || ends(&[".whl", ".tar.gz"]) && path.with_file_name("").ends_with("dist")
+        || ends(&[".py", ".pyi", "/py.typed"]) && text.contains("/build/lib/")
+}
+
+/// Whether a path has the name of a build or a test report. A task's own results may have such a name too.
 pub(super) fn is_generated(path: &Path) -> bool {
-    const ENDS: [&str; 12] = [
-        ".log", ".xml", ".html", ".info", ".tap", ".js", ".mjs", ".cjs", ".d.ts", ".map", ".css",
-        ".so",
-    ];
     let text = path.to_string_lossy();
-    let is_packaged = [".whl", ".tar.gz"].iter().any(|end| text.ends_with(end));
-    ENDS.iter().any(|end| text.ends_with(end))
-        || is_packaged && path.with_file_name("").ends_with("dist")
+    is_build_output(path)
+        || [".log", ".xml", ".html", ".info", ".tap"].iter().any(|end| text.ends_with(end))
         || ["cover", "test-re", "build/"]
             .iter()
             .any(|start| text.starts_with(start) || text.contains(&format!("/{start}")))

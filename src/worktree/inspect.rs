@@ -99,7 +99,10 @@ impl Tree {
         check: &str,
         is_agent: bool,
     ) -> Result<Vec<String>> {
-        ignored.retain(|file| file.metadata().is_ok_and(|found| found.atime() != 0));
+        // On a `noatime` mount, nothing shows which files were read.
+        let is_known = watch.as_ref().is_none_or(|watch| watch.records_reads);
+        ignored.retain(|file| !is_known || file.metadata().is_ok_and(|found| found.atime() != 0));
+        let read = if is_known { "read" } else { "may have read" };
         let doubts = project.zip(watch).map(|(project, watch)| project.doubts(&watch, check));
         // Otherwise a project that does not ignore `__pycache__` would get it on the branch.
         let new = snapshot.git.run(["ls-files", "-z", "--others", "--exclude-standard"])?;
@@ -118,7 +121,7 @@ impl Tree {
         self.ignore_output(&snapshot.git, &unsaved, is_agent)?;
         let mut doubts = doubts.unwrap_or_default();
         doubts.extend(self.ignored_inputs(&unsaved, &ignored).map(|names| {
-            format!("the check read {names}, which git ignores, so the branch lacks it")
+            format!("the check {read} {names}, which git ignores, so the branch lacks it")
         }));
         self.warn(doubts.clone()).map(|()| doubts)
     }

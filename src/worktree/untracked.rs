@@ -10,7 +10,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use super::disposable::{head, is_disposable, is_generated};
+use super::disposable::{REPORTS, head, is_build_output, is_disposable, is_generated};
 use super::git::{Git, fields, submodules};
 use super::tree::{BASELINE, Tree};
 use super::{Result, listed};
@@ -115,8 +115,11 @@ impl Tree {
 
     /// Whether an uncommitted file is a link that was left out, or part of a build that an agent has repeated.
     fn is_worthless(&self, path: &Path) -> bool {
-        let is_rebuilt =
-            || is_generated(path) || Path::new(&self.record.repository).join(path).exists();
+        let is_rebuilt = || {
+            is_build_output(path)
+                || REPORTS.iter().any(|name| path.ends_with(name))
+                || Path::new(&self.record.repository).join(path).exists()
+        };
         self.record.links.iter().any(|link| path == link)
             || self.record.built.iter().any(|build| path.starts_with(build)) && is_rebuilt()
     }

@@ -332,6 +332,7 @@ fn uv_syncs_in_the_check_only_after_a_change_of_the_packaging() {
         ] {
             repo.agent("t", &["--check", &format!("echo $UV_NO_SYNC >~/seen; true {flag}")], edit);
             assert_eq!(repo.bench.lines("seen").concat(), no_sync, "{edit} {flag}");
+            repo.sh("rm ~/seen");
         }
     });
 }
@@ -356,6 +357,10 @@ fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
             (npm, &undeclared("@a/b"), false),
             (pip, "", false),
             ("mkdir -p build/lib; touch build/lib/a.py", "", false),
+            ("touch lib/dist/new.js", "", false),
+            ("touch lib/dist/report.html", "", true),
+            ("touch lib/dist/coverage.csv", "", true),
+            ("mkdir -p build/lib; touch build/lib/results.csv", "", true),
             ("mkdir dist; touch dist/report.html", "", true),
             (
                 &format!("{pip}; echo Py_YAML==2 >requirements-dev.txt"),

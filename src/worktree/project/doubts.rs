@@ -40,7 +40,7 @@ pub(in crate::worktree) struct Watch {
     builds: Vec<Build>,
     since: SystemTime,
     /// Whether the file system records when a file is read.
-    records_reads: bool,
+    pub records_reads: bool,
 }
 
 impl Project {
