@@ -35,10 +35,17 @@ fn packs_relocations() -> bool {
         return false;
     }
     println!("cargo:rerun-if-env-changed=LEASEHOLD_PORTABLE");
-    variable("LEASEHOLD_PORTABLE").is_empty()
-        && variable("TARGET") == variable("HOST")
-        && variable("CARGO_CFG_TARGET_ENV") == "gnu"
-        && glibc_version() >= Some((2, 36))
+    let is_native =
+        variable("TARGET") == variable("HOST") && variable("CARGO_CFG_TARGET_ENV") == "gnu";
+    let glibc = glibc_version().filter(|_| is_native);
+    let is_portable = !variable("LEASEHOLD_PORTABLE").is_empty();
+    // The linker then binds `__isoc23_strtol`, and from 2.39 on `pidfd_spawnp`, to their new versions.
+    if is_portable && glibc >= Some((2, 38)) {
+        println!(
+            "cargo:warning=despite LEASEHOLD_PORTABLE, this build needs glibc 2.38 or later; for older systems, build on one such as Debian 12"
+        );
+    }
+    !is_portable && glibc >= Some((2, 36))
 }
 
 fn glibc_version() -> Option<(u32, u32)> {

@@ -28,8 +28,8 @@ PATTERNS = [
         r"\b(hyper|hyper_util|http_body_util|tokio_rustls)::",
     ),
     (
-        "Only src/process and two files of the store have unsafe code",
-        r"src/(?!process/|store/(process|watch/postgres)\.rs).*\.rs",
+        "Only src/process, main.rs and two files of the store have unsafe code",
+        r"src/(?!process/|main\.rs|store/(process|watch/postgres)\.rs).*\.rs",
         r"\bunsafe(\s*\{|\s+(fn|impl|extern|trait))|\bunsafe_code",
     ),
     (
@@ -49,6 +49,7 @@ PATTERNS = [
     ),
     ("Expect a lint with a reason instead of allowing it", r"src/.*\.rs", r"#!?\[(cfg_attr\([^]]*)?allow\("),
     ("A panic costs an actor", r"src/.*\.rs", r"clippy::(unwrap_used|expect_used|panic)\b"),
+    ("Use rustix's fsync, since main.rs replaces that of libc", r"src/.*\.rs", r"\bsync_all\b"),
     ("Nothing is left to be done", r"src/.*\.rs", r"\b(todo|unimplemented|dbg)!"),
     ("A page shows text, never HTML from users", r"src/.*\.(rs|js)", r"PreEscaped|innerHTML"),
     ("Tests report a skip through skips.rs", r"(src|tests)/(?!support/src/skips\.rs).*\.rs", r'"SKIPPED'),

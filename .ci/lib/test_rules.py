@@ -28,6 +28,7 @@ BROKEN = [
     ("lint", OPS, "#[allow(dead_code)]"),
     ("lint", OPS, "#[cfg_attr(test, allow(dead_code))]"),
     ("panic", OPS, "#[expect(clippy::unwrap_used)]"),
+    ("fsync", OPS, "file.sync_all()?"),
     ("done", OPS, "todo!()"),
     ("HTML", "src/server/pages/a.rs", "PreEscaped(name)"),
     ("HTML", "src/server/assets/script.js", "row.innerHTML = name"),

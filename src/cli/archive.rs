@@ -7,7 +7,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use leasehold::store::HistoryEntry;
-use rustix::fs::{FlockOperation, OFlags, flock};
+use rustix::fs::{FlockOperation, OFlags, flock, fsync};
 use serde::Deserialize;
 
 use crate::cli::output::failure::Failure;
@@ -49,7 +49,7 @@ impl Archive {
             text.push('\n');
         }
         self.file.write_all(text.as_bytes())?;
-        self.file.sync_all()
+        Ok(fsync(&self.file)?)
     }
 }
 
@@ -70,7 +70,7 @@ fn open(path: &Path) -> io::Result<Archive> {
     let there = ids_at_the_end(&mut file)?;
     // The name of a file that was just made must be on the disk, too.
     let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty());
-    File::open(directory.map_or_else(|| PathBuf::from("."), Path::to_owned))?.sync_all()?;
+    fsync(File::open(directory.map_or_else(|| PathBuf::from("."), Path::to_owned))?)?;
     Ok(Archive { file, there })
 }
 

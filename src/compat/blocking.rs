@@ -24,7 +24,7 @@ use crate::domain::why::Finding;
 use crate::domain::workflow::Progress;
 use crate::error::Error;
 use crate::store::ops::{Cancelled, Exit, Paused, Pruned, Resent};
-use crate::store::{Event, Run, Store, TestHook};
+use crate::store::{Event, Run, TestHook};
 
 macro_rules! through_async_queue {
     ($($name:ident($($argument:ident: $type:ty),*) -> $output:ty = $method:ident $call:tt;)*) => {

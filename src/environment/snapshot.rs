@@ -9,6 +9,8 @@ use std::io;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
+use rustix::fs::fsync;
+
 use super::Environment;
 use crate::domain::fnv::fnv;
 use crate::process::slot::{ENVIRONMENTS, state_dir_of};
@@ -53,11 +55,11 @@ impl Snapshot {
         let lock = disk::write(path.as_ref(), &[start, &environment.to_bytes()].concat())?;
         lock.lock()?;
         if !secrets.variables.is_empty() {
-            disk::write(&secrets_of(&path), &secrets.to_bytes())?.sync_all()?;
+            fsync(disk::write(&secrets_of(&path), &secrets.to_bytes())?)?;
         }
-        lock.sync_all()?;
+        fsync(&lock)?;
         for directory in directory.ancestors().take(if is_first { 3 } else { 1 }) {
-            File::open(directory)?.sync_all()?;
+            fsync(File::open(directory)?)?;
         }
         Ok(Snapshot { path, lock })
     }

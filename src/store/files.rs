@@ -14,6 +14,8 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use rustix::fs::fsync;
+
 use super::StoreUrl;
 use crate::process::disk::{DirectoryLock, found};
 use crate::process::file_system::network_name;
@@ -67,7 +69,7 @@ pub(super) fn directory_of(path: &Path) -> &Path {
 }
 
 pub(super) fn sync_directory_of(path: &Path) -> io::Result<()> {
-    File::open(directory_of(path))?.sync_all()
+    Ok(fsync(File::open(directory_of(path))?)?)
 }
 
 /// The absolute path without symbolic links, beside which SQLite keeps the log. The file need not exist.

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rustix::fs::fsync;
 use serde::{Deserialize, Serialize};
 
 use super::git::{Git, TIMEOUT};
@@ -223,10 +224,10 @@ impl Tree {
     /// Replaces the record atomically and durably.
     pub(super) fn save(&self) -> Result<()> {
         let draft = self.path.with_extension("new");
-        disk::write(&draft, &serde_json::to_vec(&self.record).map_err(io::Error::from)?)?
-            .sync_all()?;
+        let sync = |file: File| fsync(file).map_err(io::Error::from);
+        sync(disk::write(&draft, &serde_json::to_vec(&self.record).map_err(io::Error::from)?)?)?;
         fs::rename(draft, Record::file(&self.path))?;
-        Ok(File::open(self.path.parent().unwrap_or(&self.path))?.sync_all()?)
+        Ok(sync(File::open(self.path.parent().unwrap_or(&self.path))?)?)
     }
 
     pub(super) fn git(&self) -> Result<Git> {

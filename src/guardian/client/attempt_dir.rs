@@ -7,7 +7,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use rustix::fs::{AtFlags, Mode, OFlags, open, openat, unlinkat};
+use rustix::fs::{AtFlags, Mode, OFlags, fsync, open, openat, unlinkat};
 use rustix::io::Errno;
 use rustix::rand::{GetRandomFlags, getrandom};
 use serde::{Deserialize, Serialize};
@@ -351,10 +351,10 @@ impl AttemptDir {
     pub fn sync_record(slot: &Path, task_id: &str, attempt: i64) -> io::Result<()> {
         let path = slot.join(RUNS).join(directory_name(task_id, attempt));
         let Some(record) = disk::found(File::open(path.join(RECORD)))? else { return Ok(()) };
-        record.sync_all()?;
+        fsync(&record)?;
         // Nobody else has synced the directories above the record.
         for directory in [path.as_path(), &slot.join(RUNS), slot] {
-            File::open(directory)?.sync_all()?;
+            fsync(File::open(directory)?)?;
         }
         Ok(())
     }

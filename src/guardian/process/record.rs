@@ -51,7 +51,7 @@ impl Draft {
         self.file.write_all_at(record, 0)?;
         self.file.set_len(record.len() as u64)?;
         if is_synced {
-            self.file.sync_all()?;
+            fsync(&self.file)?;
         }
         renameat(directory, RECORD_DRAFT, directory, RECORD)?;
         if is_synced { sync_parents(directory) } else { Ok(()) }
@@ -59,7 +59,7 @@ impl Draft {
 
     /// Syncs a published record to disk.
     pub(crate) fn sync(&self, directory: BorrowedFd<'_>) -> io::Result<()> {
-        self.file.sync_all()?;
+        fsync(&self.file)?;
         sync_parents(directory)
     }
 }

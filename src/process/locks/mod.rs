@@ -9,6 +9,7 @@
 //! | a byte of `ids`, for a GPU or a ticket | a guardian, or a waiting worker | the GPU is taken or reserved | `machine_lock::bytes` |
 //! | a byte of the store's directory | a worker, or a guardian | a kept lease has an owner | [`presence`] |
 //! | SQLite's own, on the store | each connection | the store is in use | [`sqlite_file`] |
+//! | a directory, briefly | one process | its turn, such as to remove old logs | `disk::DirectoryLock` |
 //! | `worktrees/TREE.lock` | whoever uses the tree | it must not be changed or removed | `worktree::tree` |
 //! | an environment snapshot | its submitter | its tasks are not stored yet | `environment::snapshot` |
 //! | the background worker's file | its supervisor | there is one per store and user | `cli::place` |

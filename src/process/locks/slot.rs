@@ -9,6 +9,7 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
+use rustix::fs::fsync;
 use serde::{Deserialize, Serialize};
 use tracing::warn;
 
@@ -134,7 +135,7 @@ impl Slot {
         }
         let mut list = OpenOptions::new().append(true).create(true).mode(0o600).open(path)?;
         list.write_all(format!("{owner}\n").as_bytes())?;
-        list.sync_all()
+        Ok(fsync(&list)?)
     }
 
     /// Removes all other owners from the list of this slot.
@@ -154,7 +155,7 @@ impl Slot {
         let written = path.with_extension("new");
         make_way_for_file(&written);
         let lines: String = owners.map(|owner| format!("{owner}\n")).collect();
-        disk::write(&written, lines.as_bytes())?.sync_all()?;
+        fsync(disk::write(&written, lines.as_bytes())?)?;
         fs::rename(&written, &path)
     }
 
@@ -209,7 +210,7 @@ const ROOM: usize = 64 << 10;
 pub fn check_room(path: &Path) -> io::Result<()> {
     let probe = path.join("probe");
     make_way_for_file(&probe);
-    let written = disk::write(&probe, &[0; ROOM]).and_then(|file| file.sync_all());
+    let written = disk::write(&probe, &[0; ROOM]).and_then(|file| Ok(fsync(&file)?));
     let removed = fs::remove_file(&probe);
     written.and(removed)
 }
@@ -259,9 +260,9 @@ pub fn host_id(state_dir: &Path, fresh: impl FnOnce() -> String) -> io::Result<S
     make_way_for_file(&path);
     let host = Host { host_id, machine_id };
     let written = path.with_extension(format!("{}.new", std::process::id()));
-    disk::write(&written, &serde_json::to_vec(&host)?)?.sync_all()?;
+    fsync(disk::write(&written, &serde_json::to_vec(&host)?)?)?;
     fs::rename(&written, &path)?;
-    File::open(state_dir)?.sync_all()?;
+    fsync(File::open(state_dir)?)?;
     Ok(host.host_id)
 }
 

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use diesel::dsl::sql;
 use diesel::sql_types::Text;
+use rustix::fs::fsync;
 
 use super::{BackupError, failed};
 use crate::process::disk::{self, found, lock, rename_new};
@@ -77,7 +78,7 @@ impl Draft {
     }
 
     pub fn sync(&self) -> Result<Metadata, BackupError> {
-        let synced = self.file.sync_all().and_then(|()| self.file.metadata());
+        let synced = fsync(&self.file).map_err(io::Error::from).and_then(|()| self.file.metadata());
         synced.map_err(failed("write", &self.shown))
     }
 

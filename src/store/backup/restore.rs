@@ -13,6 +13,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use diesel::connection::SimpleConnection;
+use rustix::fs::fsync;
 
 use super::draft::{self, Draft};
 use super::{BackupError, failed, is_open, resolve_apart};
@@ -242,7 +243,7 @@ fn save(store: &Path, label: &str) -> io::Result<Option<PathBuf>> {
             // The file system has no links.
             let mut source = File::open(&from)?;
             let mut copy = disk::write(&to, &[])?;
-            let copied = io::copy(&mut source, &mut copy).and_then(|_| copy.sync_all());
+            let copied = io::copy(&mut source, &mut copy).and_then(|_| Ok(fsync(&copy)?));
             // Closing it would release the lock on the store.
             std::mem::forget(source);
             copied.inspect_err(|_| drop(fs::remove_file(&to)))?;

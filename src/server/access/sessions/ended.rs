@@ -9,6 +9,7 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
 use leasehold::process::damage::aside;
+use rustix::fs::fsync;
 use tracing::warn;
 
 use super::COOKIE_AGE;
@@ -64,7 +65,7 @@ impl Ended {
         let directory = self.directory.join(&record.token);
         let own = create_directory(&directory)?;
         File::create(directory.join(record.file_name()))?;
-        own.sync_all()?;
+        fsync(&own)?;
         for entry in fs::read_dir(&self.directory)?.flatten() {
             let path = entry.path();
             if let Err(error) = found(prune(&path, now)) {
@@ -90,7 +91,7 @@ fn create_directory(path: &Path) -> io::Result<File> {
     }
     if !path.is_dir() {
         DirBuilder::new().recursive(true).mode(0o700).create(path)?;
-        File::open(path.join(".."))?.sync_all()?;
+        fsync(File::open(path.join(".."))?)?;
     }
     File::open(path)
 }
@@ -118,9 +119,9 @@ fn prune(directory: &Path, now: i64) -> io::Result<()> {
     if let Some(new) = new.filter(|_| new > old) {
         let draft = directory.join(CUTOFF).with_extension("new");
         fs::write(&draft, new.to_string())?;
-        File::open(&draft)?.sync_all()?;
+        fsync(File::open(&draft)?)?;
         fs::rename(draft, directory.join(CUTOFF))?;
-        File::open(directory)?.sync_all()?;
+        fsync(File::open(directory)?)?;
     }
     dropped.iter().try_for_each(|(_, path)| fs::remove_file(path))?;
     if kept.is_empty() && old.is_none_or(|cutoff| cutoff < now) {

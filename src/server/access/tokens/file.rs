@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use leasehold::domain::decode;
 use leasehold::process::damage::aside;
+use rustix::fs::fsync;
 
 use super::{Scope, Token, format};
 use crate::server::access::random;
@@ -114,14 +115,14 @@ fn publish(
             fchown(&file, owner, None)?;
         }
         file.write_all(text)?;
-        file.sync_all()?;
+        fsync(&file)?;
         install(&draft)
     })();
     // After a rename it is gone already.
     let _ = fs::remove_file(&draft);
     installed?;
     // Otherwise a power cut could bring a revoked token back.
-    File::open(directory(path))?.sync_all()
+    Ok(fsync(File::open(directory(path))?)?)
 }
 
 fn directory(path: &Path) -> &Path {
