@@ -25,8 +25,8 @@ pub(crate) use files::{disk, probe};
 pub(crate) use locks::{file_users, lock_table, presence, sqlite_file};
 pub use locks::{machine_lock, slot};
 pub(crate) use spawning::{
-    bounded, compat, helper, launch, leader, program, search_path, shared_fork, spawn, spawn_error,
-    start_step, stdin, temp_file,
+    bounded, compat, helper, launch, leader, program, search_path, spawn, spawn_error, start_step,
+    stdin, temp_file,
 };
 use spawning::{command, ending, environment, tail};
 pub use spawning::{direct, libpq};

@@ -29,32 +29,23 @@ pub(crate) fn fork() -> Result<Option<Pid>, Errno> {
 /// The kernel's `struct clone_args`.
 #[derive(Default)]
 #[repr(C)]
-pub(super) struct CloneArgs {
-    pub flags: u64,
+struct CloneArgs {
+    flags: u64,
     _ids: [u64; 3],
     exit_signal: u64,
-    pub stack: u64,
-    pub stack_size: u64,
-    _threads: [u64; 3],
+    _stack_and_threads: [u64; 5],
     cgroup: u64,
-}
-
-impl CloneArgs {
-    /// The arguments for a plain fork, into `cgroup` if one is given.
-    pub(super) fn new(cgroup: Option<BorrowedFd<'_>>) -> Self {
-        const CLONE_INTO_CGROUP: u64 = 1 << 33;
-        Self {
-            flags: cgroup.map_or(0, |_| CLONE_INTO_CGROUP),
-            exit_signal: libc::SIGCHLD as u64,
-            cgroup: cgroup.map_or(0, |cgroup| cgroup.as_raw_fd().unsigned_abs().into()),
-            ..Self::default()
-        }
-    }
 }
 
 /// As [`fork`], but the new process begins in the cgroup whose directory is given.
 pub(crate) fn fork_into(cgroup: BorrowedFd<'_>) -> Result<Option<Pid>, Errno> {
-    let args = CloneArgs::new(Some(cgroup));
+    const CLONE_INTO_CGROUP: u64 = 1 << 33;
+    let args = CloneArgs {
+        flags: CLONE_INTO_CGROUP,
+        exit_signal: libc::SIGCHLD as u64,
+        cgroup: cgroup.as_raw_fd().unsigned_abs().into(),
+        ..CloneArgs::default()
+    };
     #[expect(unsafe_code, reason = "there is no safe fork")]
     // SAFETY: as for `fork`. The new process has a copy of the memory, so it goes on here with its own stack.
     let pid = unsafe { libc::syscall(libc::SYS_clone3, &raw const args, size_of_val(&args)) };
@@ -69,10 +60,7 @@ pub(crate) struct Pointers {
 
 impl Pointers {
     pub(crate) fn new(strings: &[&CStr]) -> Self {
-        Self::owning(strings.iter().map(|string| (*string).to_owned()).collect())
-    }
-
-    pub(crate) fn owning(strings: Vec<CString>) -> Self {
+        let strings: Vec<CString> = strings.iter().map(|string| (*string).to_owned()).collect();
         let null = std::iter::once(std::ptr::null());
         let all = strings.iter().map(|string| string.as_ptr()).chain(null).collect();
         Self { all, _strings: strings }
@@ -116,11 +104,6 @@ pub(crate) fn leave_children_to_the_kernel() {
 /// Makes ended children wait until this process reaps them.
 pub(crate) fn keep_children() {
     set_action(libc::SIGCHLD, libc::SIG_DFL);
-}
-
-/// Rust programs ignore SIGPIPE, and their children would inherit that.
-pub(crate) fn restore_sigpipe() {
-    set_action(libc::SIGPIPE, libc::SIG_DFL);
 }
 
 /// `action` is `SIG_DFL` or `SIG_IGN`.

@@ -90,7 +90,7 @@ fn supervise(
     if clock_now() >= terms.kill_deadline {
         return Err((StartStep::KILL_DEADLINE, Errno::TIMEDOUT));
     }
-    let Started { pid, exec_result, shared: _shared } =
+    let Started { pid, exec_result } =
         plan.start([stdin, stdout, stderr], cgroup.as_ref()).map_err(at(StartStep::FORK))?;
     let now = clock_now();
     let mut watch = Watch {

@@ -2,7 +2,6 @@
 
 use std::ffi::CString;
 use std::os::fd::{AsFd, OwnedFd};
-use std::rc::Rc;
 
 use rustix::io::Errno;
 use rustix::pipe::{PipeFlags, pipe_with};
@@ -11,7 +10,6 @@ use rustix::process::{Pid, getpid};
 use super::cgroup::Cgroup;
 use crate::guardian::protocol::spec::{Decoder, Reuse, Terms};
 use crate::process::launch::Launch;
-use crate::process::shared_fork::SharedFork;
 use crate::process::sys::{self, Pointers};
 
 /// A decoded spec.
@@ -28,8 +26,6 @@ pub(crate) struct Started {
     pub(crate) pid: Pid,
     /// Ends without data once the program runs. Otherwise it holds the failed step and the errno.
     pub(crate) exec_result: OwnedFd,
-    /// Must be kept until the process is reaped.
-    pub(crate) shared: Option<SharedFork>,
 }
 
 impl Plan {
@@ -60,22 +56,9 @@ impl Plan {
     ) -> Result<Started, Errno> {
         let (exec_result, report) = pipe_with(PipeFlags::CLOEXEC | PipeFlags::NONBLOCK)?;
         let (descriptors, guardian) = ([stdin, stdout, stderr, report], getpid());
-        let launch = Rc::new(self.launch);
-        let start_shared = || {
-            let cgroup = cgroup.map(Cgroup::open).transpose()?;
-            let cgroup = cgroup.as_ref().map(AsFd::as_fd);
-            Rc::clone(&launch).start_shared(&descriptors, cgroup, guardian)
-        };
-        // The arguments then stay in memory as long as the task runs. That pays only for short tasks.
-        if self.reuse.may_stay
-            && self.reuse.defers_files
-            && let Ok(shared) = start_shared()
-        {
-            return Ok(Started { pid: shared.pid, exec_result, shared: Some(shared) });
-        }
         match cgroup.map_or_else(sys::fork, Cgroup::fork)? {
-            Some(pid) => Ok(Started { pid, exec_result, shared: None }),
-            None => launch.run(descriptors.each_ref().map(AsFd::as_fd), guardian),
+            Some(pid) => Ok(Started { pid, exec_result }),
+            None => self.launch.run(descriptors.each_ref().map(AsFd::as_fd), guardian),
         }
     }
 }

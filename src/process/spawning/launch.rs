@@ -2,8 +2,7 @@
 
 use std::convert::Infallible;
 use std::ffi::CString;
-use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
-use std::rc::Rc;
+use std::os::fd::{AsRawFd, BorrowedFd};
 
 use rustix::io::{Errno, write};
 use rustix::process::{
@@ -12,7 +11,6 @@ use rustix::process::{
 };
 use rustix::thread::set_no_new_privs;
 
-use super::shared_fork::{Descriptors, SharedFork};
 use super::spawn::BUSY_PAUSES;
 use super::start_step::{Failed, StartStep, at};
 use crate::domain::settings::TaskLimits;
@@ -33,26 +31,8 @@ pub(crate) struct Launch {
 }
 
 impl Launch {
-    /// [Runs](Self::run) in a new process that shares this one's memory, inside `cgroup` if one is given.
-    pub(crate) fn start_shared(
-        self: Rc<Self>,
-        descriptors: &Descriptors<OwnedFd>,
-        cgroup: Option<BorrowedFd<'_>>,
-        guardian: Pid,
-    ) -> Result<SharedFork, Errno> {
-        #[expect(unsafe_code, reason = "the new process shares the memory of this one")]
-        // SAFETY: `run` only reads `self` and makes system calls.
-        unsafe {
-            SharedFork::start(cgroup, descriptors, move |all| self.run(all, guardian))
-        }
-    }
-
-    /// Runs in the task's process, which may share the guardian's memory. So nothing here may allocate, lock or panic.
-    pub(crate) fn run(
-        &self,
-        [standard @ .., report]: Descriptors<BorrowedFd<'_>>,
-        guardian: Pid,
-    ) -> ! {
+    /// Runs in the task's process, with its standard streams and the pipe for its failure.
+    pub(crate) fn run(&self, [standard @ .., report]: [BorrowedFd<'_>; 4], guardian: Pid) -> ! {
         let Err((step, errno)) = self.become_task(standard, guardian);
         let _ = write(report, &step.report(errno));
         sys::exit(127)

@@ -15,7 +15,6 @@ use rustix::io::Errno;
 use rustix::process::Pid;
 
 use super::program::{cwd_errno_fault, cwd_fault, exec_fault, find};
-use super::quick_spawn::quick_spawn;
 use super::start_step::StartStep;
 use super::stdin::input;
 use super::temp_file::OwnedFile;
@@ -119,23 +118,18 @@ impl Prepared {
 }
 
 fn start(prepared: &Prepared, streams: &[OwnedFd; 3]) -> io::Result<Pid> {
-    let Prepared { program, argv, env, cwd } = prepared;
-    let start = || {
-        quick_spawn(program, argv, env, cwd.as_deref(), streams)
-            .unwrap_or_else(|| portable_spawn(prepared, streams))
-    };
     for pause in BUSY_PAUSES {
-        match start() {
+        match start_once(prepared, streams) {
             Err(error) if error.kind() == io::ErrorKind::ExecutableFileBusy => sleep(pause),
             started => return started,
         }
     }
-    start()
+    start_once(prepared, streams)
 }
 
 /// Do not use `pre_exec` here. With it the standard library forks instead of using `posix_spawn`, which is slow for a large
 /// process.
-fn portable_spawn(prepared: &Prepared, [stdin, stdout, stderr]: &[OwnedFd; 3]) -> io::Result<Pid> {
+fn start_once(prepared: &Prepared, [stdin, stdout, stderr]: &[OwnedFd; 3]) -> io::Result<Pid> {
     let mut process = Command::new(&prepared.program);
     if let [name, arguments @ ..] = prepared.argv.as_slice() {
         process.arg0(name).args(arguments);
@@ -188,7 +182,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_fallback_starts_the_same_process() {
+    fn a_process_gets_its_name_directory_environment_group_and_streams() {
         let script = r#"read -r _ _ _ _ group _ </proc/$$/stat; read -r line
             echo "$0 $PWD $WORDS ${HOME-unset} $((group == $$)) $line"; echo last >&2"#;
         let prepared = Prepared {
@@ -197,17 +191,12 @@ mod tests {
             env: [("WORDS".into(), "a=b c".into())].into(),
             cwd: Some("/proc".into()),
         };
-        for start in [start, portable_spawn] {
-            let (output, writer) = io::pipe().unwrap();
-            let stdin = input(Some(b"input\n")).unwrap();
-            let streams = [stdin.into(), writer.try_clone().unwrap().into(), writer.into()];
-            let pid = start(&prepared, &streams).unwrap();
-            drop(streams);
-            assert_eq!(
-                io::read_to_string(output).unwrap(),
-                "name /proc a=b c unset 1 input\nlast\n"
-            );
-            waitpid(Some(pid), WaitOptions::empty()).unwrap();
-        }
+        let (output, writer) = io::pipe().unwrap();
+        let stdin = input(Some(b"input\n")).unwrap();
+        let streams = [stdin.into(), writer.try_clone().unwrap().into(), writer.into()];
+        let pid = start(&prepared, &streams).unwrap();
+        drop(streams);
+        assert_eq!(io::read_to_string(output).unwrap(), "name /proc a=b c unset 1 input\nlast\n");
+        waitpid(Some(pid), WaitOptions::empty()).unwrap();
     }
 }
