@@ -16,6 +16,9 @@
 //!
 //! Dropping a [`Guardian`] leaves the guardian and its task running. If no worker connects again, the guardian ends the
 //! task at the kill deadline.
+//!
+//! A worker may be killed, stopped or swapped out, so it cannot guarantee that a task dies. A guardian can: it has no threads and
+//! no database connection, and its clock is monotonic.
 
 pub(crate) mod client;
 pub(crate) mod process;

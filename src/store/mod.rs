@@ -2,6 +2,9 @@
 //!
 //! Each write is an [`Operation`] and each read is a [`Query`]. An operation never opens a transaction. Its caller
 //! does, and runs the operation again if the transaction is lost.
+//!
+//! If the connection is lost during a commit, the operation's [`Evidence`] shows whether it succeeded. On SQLite, writes begin with
+//! `BEGIN IMMEDIATE`. On PostgreSQL, the server's clock decides when leases expire.
 
 pub mod backup;
 mod batch;

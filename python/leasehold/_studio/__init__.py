@@ -1,4 +1,17 @@
-"""Routes the runs of lionagi Studio through the queue. ARCHITECTURE.md describes the steps of a run."""
+"""Routes the runs of lionagi Studio through the queue.
+
+Each step is idempotent, and a restarted Studio repeats them for every record:
+
+1. A record is synced to the journal in the state directory. For a schedule, the invocation id derives from
+   the run id.
+2. Studio's rows are stored. The record has the command, its environment and its temporary file.
+3. `cli/commands/studio.rs` submits a task with the key `studio:INVOCATION`. It has no `schedule_id`, and
+   requires a capability of this host.
+4. The worker runs the recorded command. Studio polls the task, and writes its outcome to the invocation and
+   the schedule's row.
+5. A follow-up gets its own record, with an id that derives from its parent's. Then the parent's record is
+   removed.
+"""
 
 import logging
 from typing import Any

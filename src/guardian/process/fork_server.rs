@@ -2,6 +2,8 @@
 //!
 //! Forking a guardian costs a third of executing one, since nothing has to be loaded and linked again. Guardians
 //! inherit the blocked signals and the standard descriptors that are set up here.
+//!
+//! A worker has many threads, so it cannot fork safely. The fork server is this program, executed once, with one thread.
 
 use std::os::fd::OwnedFd;
 

@@ -2,6 +2,9 @@
 //!
 //! A task's own settings die with its processes, and the guardian closes all that it opened for the task. But a task may
 //! also change its parent, as `renice -p $PPID` does. Such a guardian must not start another task.
+//!
+//! A guardian stays only after a short task that left no process, since a new guardian would cost more than such a task. The next
+//! task still gets its own process, session, cgroup and directories.
 
 use std::os::fd::OwnedFd;
 

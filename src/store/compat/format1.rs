@@ -1,4 +1,6 @@
 //! Format 1, the store of release c796925. Its migrations are no ancestors of today's, so it has a conversion of its own.
+//!
+//! `migrations/format1/` leads to the state after the second current migration. Until then, readers map the old names.
 
 use diesel::connection::SimpleConnection;
 

@@ -1,4 +1,8 @@
 //! Reads and removes events, and notices changes by other processes.
+//!
+//! On PostgreSQL a transaction may commit later than one with a higher number, so a single number as the cursor would miss events.
+//! An id therefore has two parts, and readers see an event only when no older transaction is open. Triggers write the events,
+//! since lionagi changes tasks too.
 
 use std::collections::HashMap;
 

@@ -1,4 +1,7 @@
 //! Batches. `leasehold_batch_tasks` has the status of each task, and everything else is derived from it.
+//!
+//! A trigger copies the statuses. There are no counters, so workers do not compete for one row, and any program may end a task. A
+//! task that waits for a batch has one dependency, on the batch's id.
 
 mod conditions;
 mod ending;
