@@ -21,6 +21,20 @@ use crate::domain::pause::{Pauses, Scope};
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Condition(pub &'static str);
 
+/// Keeps a list of ids far below the limits of both engines on parameters.
+pub(super) const IDS_PER_STATEMENT: usize = 500;
+
+pub(super) const SETTLED: Condition = Condition("status NOT IN ('queued', 'running')");
+
+/// Leaves out the row of a schedule of Studio whose run has a task, which would show that run twice.
+pub(super) const LISTED: &str = "coalesce(execution_target, '') <> 'leasehold'";
+
+/// An id with this ending comes after all ids that begin like it.
+pub(super) const LAST: &str = "zz";
+
+/// Tasks with a schedule belong to their scheduler.
+pub(super) const QUEUED: Condition = Condition("status = 'queued' AND schedule_id IS NULL");
+
 /// A condition as SQL text, for tasks that are not paused.
 ///
 /// The statement does not read the pauses itself. The caller must know which pauses applied to each page of the queue.
@@ -221,21 +235,6 @@ macro_rules! expression {
 }
 
 pub(super) use expression;
-
-/// Keeps a list of ids far below the limits of both engines on parameters.
-pub(super) const IDS_PER_STATEMENT: usize = 500;
-
-pub(super) const SETTLED: Condition = Condition("status NOT IN ('queued', 'running')");
-
-/// Leaves out the row of a schedule of Studio whose run has a task, which would show that run twice.
-pub(super) const LISTED: &str = "coalesce(execution_target, '') <> 'leasehold'";
-
-/// An id with this ending comes after all ids that begin like it.
-pub(super) const LAST: &str = "zz";
-
-// Each condition repeats the text of a partial index, or else the engine does not use the index. Tasks with a schedule belong
-// to their scheduler.
-pub(super) const QUEUED: Condition = Condition("status = 'queued' AND schedule_id IS NULL");
 
 expression!(Bool: Condition, NotPaused<'_>, After, Before);
 expression!(Text: Class);

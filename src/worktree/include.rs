@@ -12,15 +12,9 @@ use super::{Result, WorktreeError};
 use crate::domain::decode;
 use crate::process::disk::found;
 
-pub(super) const FILE: &str = ".worktreeinclude";
+const FILE: &str = ".worktreeinclude";
 
-/// Returns the copied paths. `git` runs in the user's `checkout`.
-pub(super) fn copy(
-    git: &Git,
-    checkout: &Path,
-    tree: &Path,
-    is_prepared: bool,
-) -> Result<Vec<OsString>> {
+pub(super) fn patterns(checkout: &Path) -> Result<Vec<String>> {
     let file = checkout.join(FILE);
     let unreadable =
         |why: &dyn std::fmt::Display| WorktreeError::Failed(format!("{}: {why}", file.display()));
@@ -33,7 +27,18 @@ pub(super) fn copy(
         patterns.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
     let patterns = patterns
         .map(|line| line.strip_prefix('.').filter(|rest| rest.starts_with('/')).unwrap_or(line));
-    let patterns: Vec<String> = patterns.map(|pattern| format!("--exclude={pattern}")).collect();
+    Ok(patterns.map(str::to_owned).collect())
+}
+
+/// Returns the copied paths. `git` runs in the user's `checkout`.
+pub(super) fn copy(
+    git: &Git,
+    checkout: &Path,
+    tree: &Path,
+    is_prepared: bool,
+) -> Result<Vec<OsString>> {
+    let patterns: Vec<String> =
+        patterns(checkout)?.iter().map(|pattern| format!("--exclude={pattern}")).collect();
     if patterns.is_empty() {
         return Ok(Vec::new());
     }

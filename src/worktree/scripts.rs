@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use regex_lite::Regex;
 use serde_json::Value;
 
-use super::project::normalized;
+use super::normalized;
 use crate::agents::regex;
 use crate::domain::worktree::FileChange;
 

@@ -26,7 +26,7 @@ use crate::studio;
 use crate::worktree::remove_config_lock;
 
 /// Reads what an attempt must know of earlier attempts and of its conversation.
-pub(crate) async fn brief(
+pub(super) async fn brief(
     services: &Services,
     task: &ClaimedTask,
     settings: &mut TaskSettings,
@@ -94,7 +94,7 @@ fn usd(cost: Option<Cost>) -> f64 {
 }
 
 /// An attempt that has ended, with its task.
-pub(crate) struct Ended<'a> {
+pub(super) struct Ended<'a> {
     pub attempt: &'a Attempt,
     pub task: &'a Run,
     pub settings: &'a TaskSettings,

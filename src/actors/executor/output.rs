@@ -38,7 +38,7 @@ const MOST_PARKED: usize = 20;
 const HOME: f64 = 3600.0;
 
 /// Whether this attempt and earlier ones certainly left nothing to read. The caller can then skip a blocking read.
-pub(crate) fn is_silent(services: &Services, Attempt { task_id, attempt }: &Attempt) -> bool {
+pub(super) fn is_silent(services: &Services, Attempt { task_id, attempt }: &Attempt) -> bool {
     services.slots.first().map(Slot::path).is_none_or(|slot| {
         *attempt == 1
             && AttemptDir::has_ended_without_logs(slot, task_id, 1)
@@ -48,7 +48,7 @@ pub(crate) fn is_silent(services: &Services, Attempt { task_id, attempt }: &Atte
 
 /// Reads the output of an ended attempt and adds its cost to `end`. Returns the outcome as the output corrects it, and what an
 /// agent has reported.
-pub(crate) async fn look(
+pub(super) async fn look(
     services: &Services,
     attempt: &Attempt,
     is_silent: bool,

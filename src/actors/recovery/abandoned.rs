@@ -16,7 +16,7 @@ use crate::process::slot::Slot;
 use crate::store::ops::{Loss, Outcome, find_settings, find_task};
 
 /// Returns each attempt with its slot, and the removed directories that did not say whose they were.
-pub(crate) fn find_attempts(slots: &[Slot]) -> (Vec<(PathBuf, AttemptDir)>, Vec<PathBuf>) {
+pub(super) fn find_attempts(slots: &[Slot]) -> (Vec<(PathBuf, AttemptDir)>, Vec<PathBuf>) {
     let (mut attempts, mut removed) = (Vec::new(), Vec::new());
     for slot in slots {
         match AttemptDir::list(slot.path()) {
@@ -31,7 +31,7 @@ pub(crate) fn find_attempts(slots: &[Slot]) -> (Vec<(PathBuf, AttemptDir)>, Vec<
     (attempts, removed)
 }
 
-pub(crate) fn attempt_of(dir: &AttemptDir) -> Attempt {
+pub(super) fn attempt_of(dir: &AttemptDir) -> Attempt {
     let attempt = i32::try_from(dir.attempt()).unwrap_or(i32::MAX);
     Attempt { task_id: dir.task_id().to_owned(), attempt }
 }
@@ -50,13 +50,13 @@ fn remove(path: &Path) -> bool {
 }
 
 /// The state of an attempt's guardian.
-pub(crate) enum Found {
+pub(super) enum Found {
     Ended(Box<ExitRecord>),
     Answers(Box<Guardian>),
     Silent,
 }
 
-pub(crate) async fn look(dir: &AttemptDir) -> Found {
+pub(super) async fn look(dir: &AttemptDir) -> Found {
     if dir.is_in_process() {
         // There was no guardian, and the process is dead: its slot is ours.
         return Found::Silent;
@@ -70,7 +70,7 @@ pub(crate) async fn look(dir: &AttemptDir) -> Found {
 
 /// Kills what a silent guardian left, once it is proved dead. Returns what becomes of the task, or nothing if it must be
 /// looked at again. Sets `is_frozen` if the guardian lives and does not answer.
-pub(crate) async fn clean(dir: &AttemptDir, max: i32, is_frozen: &mut bool) -> Option<Outcome> {
+pub(super) async fn clean(dir: &AttemptDir, max: i32, is_frozen: &mut bool) -> Option<Outcome> {
     if dir.is_in_process() {
         info!("it ran inside a worker that died");
         return Some(Outcome::Lost { loss: Loss::Worker, max });
@@ -102,7 +102,7 @@ pub(crate) async fn clean(dir: &AttemptDir, max: i32, is_frozen: &mut bool) -> O
 }
 
 /// Carries out the cancel of a kept task whose guardian cannot be reached. No kill deadline would end that task.
-pub(crate) async fn kill_if_cancelled(services: &Services, dir: &AttemptDir) {
+pub(super) async fn kill_if_cancelled(services: &Services, dir: &AttemptDir) {
     let task_id = dir.task_id().to_owned();
     let settings = services.reader.read(find_settings(task_id.clone())).await;
     if !matches!(settings, Ok(Some(settings)) if settings.is_cancel_requested) {

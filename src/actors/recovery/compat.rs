@@ -12,7 +12,7 @@ use crate::store::ops::{Outcome, find_settings};
 const GRACE: f64 = 5.0;
 
 /// Sets the grace period, which an old guardian does not report.
-pub(crate) async fn restore_grace(services: &Services, dir: &AttemptDir, guardian: &mut Guardian) {
+pub(super) async fn restore_grace(services: &Services, dir: &AttemptDir, guardian: &mut Guardian) {
     if dir.is_format_1() {
         let grace = settings(services, dir).await.and_then(|settings| settings.grace);
         guardian.grace = Duration::from_secs_f64(grace.unwrap_or(GRACE));
@@ -20,7 +20,7 @@ pub(crate) async fn restore_grace(services: &Services, dir: &AttemptDir, guardia
 }
 
 /// Requeues a task that exited with 0 but was never checked. The old worker ran the checks itself, after the guardian had ended.
-pub(crate) async fn unless_unchecked(
+pub(super) async fn unless_unchecked(
     services: &Services,
     dir: &AttemptDir,
     outcome: Outcome,

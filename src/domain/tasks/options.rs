@@ -15,7 +15,8 @@ use super::capability::OPTION_PREFIX;
 use super::network::Network;
 use crate::domain::text::notation::abridged;
 
-/// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`](super::spec::Spec) with the same names set them.
+/// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`](super::spec::Spec) with the
+/// same names set them.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]

@@ -8,6 +8,7 @@ use regex_lite::Regex;
 use super::changes::{Changes, Role};
 use super::listing::Listing;
 use super::{Project, caches, files};
+use crate::worktree::normalized;
 
 const CONFIGS: [&str; 2] = ["config.toml", "config"];
 
@@ -74,7 +75,7 @@ pub(super) fn set_variables(project: &Project, role: Role, changes: &mut Changes
         (&["CARGO_BUILD_BUILD_DIR"], "build-dir"),
     ] {
         let set = names.iter().find_map(|name| project.variable(name)).map(|path| here.join(path));
-        let set = set.or_else(|| configured(key)).map(|path| files::normalized(&path));
+        let set = set.or_else(|| configured(key)).map(|path| normalized(&path));
         if let Some(shared) = set.filter(|path| !path.starts_with(&project.tree)) {
             let inside = project.inside(&shared).filter(|path| project.checkout.is_ignored(path));
             changes.set(
@@ -104,7 +105,7 @@ pub(super) fn warning(checkout: &Listing) -> Option<String> {
         let leaves = |path: &Path| path.exists() && !path.starts_with(&checkout.root);
         let text = files::text(&file);
         let mut paths = pattern.captures_iter(&text).map(|found| found[1].to_owned());
-        let path = paths.find(|path| leaves(&files::normalized(&files::parent(&file).join(path))))?;
+        let path = paths.find(|path| leaves(&normalized(&files::parent(&file).join(path))))?;
         Some(format!(
             "{} depends on {path}, which a worktree lacks; make the path absolute, or use --in-place",
             manifest.display()

@@ -3,12 +3,13 @@
 use std::fs::{self, File, FileTimes, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, symlink};
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::Project;
 use crate::process::disk::found;
+use crate::worktree::normalized;
 
 /// Larger files are no manifests or scripts.
 const MAX_TEXT_BYTES: u64 = 64 << 20;
@@ -53,19 +54,6 @@ pub(super) fn children(directory: &Path) -> Vec<PathBuf> {
     let mut paths: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
     paths.sort_by(|one, other| one.as_os_str().cmp(other.as_os_str()));
     paths
-}
-
-/// Resolves `.` and `..` without reading links.
-pub(in crate::worktree) fn normalized(path: &Path) -> PathBuf {
-    let mut normal = PathBuf::new();
-    for part in path.components() {
-        match part {
-            Component::ParentDir => drop(normal.pop()),
-            Component::CurDir => {}
-            part => normal.push(part),
-        }
-    }
-    normal
 }
 
 /// Whether `path` can be created in `tree`, and not through a link that leads elsewhere.

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::changes::Changes;
 use super::{Project, files};
+use crate::worktree::normalized;
 use crate::worktree::remove::walk;
 
 /// Claude Code also reads these above the repository. The other agents stop at its root.
@@ -70,7 +71,7 @@ fn imports(file: &Path) -> Vec<PathBuf> {
     let text = files::text(file);
     let names = text.split_whitespace().filter_map(|word| word.strip_prefix('@'));
     names
-        .map(|name| files::normalized(&files::parent(file).join(name)))
+        .map(|name| normalized(&files::parent(file).join(name)))
         .filter(|path| path.is_file())
         .collect()
 }

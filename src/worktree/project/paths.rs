@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use super::listing::below;
 use super::{MAX_SCRIPT_BYTES, Project, files};
 use crate::worktree::disposable::{is_cache, is_generated};
-use crate::worktree::include;
+use crate::worktree::{include, normalized};
 
 /// What may surround a path in a variable or a script. Those that a path is least likely to contain come first.
 const DELIMITERS: [&[char]; 5] =
@@ -85,8 +85,8 @@ impl Project {
         let Some(directory) = self.inside(path).filter(|inside| self.has_code(inside)) else {
             return Vec::new();
         };
-        let patterns = files::text(&self.checkout.root.join(include::FILE));
-        let included = patterns.lines().map(|line| line.trim().trim_matches(['/', '*']).into());
+        let patterns = include::patterns(&self.checkout.root).unwrap_or_default();
+        let included = patterns.iter().map(|line| line.trim_matches(['/', '*']).into());
         let copied: Vec<PathBuf> = included.chain(self.generated()).collect();
         let is_data = |path: &&PathBuf| {
             let real = self.checkout.root.join(path);
@@ -145,7 +145,7 @@ impl Project {
 /// A path as it is written, with its directory resolved, and fully resolved.
 fn spellings(path: &Path) -> impl Iterator<Item = PathBuf> {
     (0..3).filter(|_| path.is_absolute()).filter_map(move |step| match step {
-        0 => Some(files::normalized(path)),
+        0 => Some(normalized(path)),
         1 => Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?)),
         _ => path.canonicalize().ok(),
     })

@@ -16,6 +16,7 @@ use super::changes::{Changes, Role};
 use super::listing::Listing;
 use super::{Project, files};
 use crate::process::disk::found;
+use crate::worktree::normalized;
 use crate::worktree::remove::delete_all;
 
 const MODULES: &str = "node_modules";
@@ -114,7 +115,7 @@ fn rebased(project: &Project, directory: &Path, text: &str) -> String {
             Some(count) => (directory.join(".yarn"), "../".repeat(count.into())),
             None => (directory.to_owned(), found.get(4)?.as_str().to_owned()),
         };
-        let target = files::normalized(&project.checkout.root.join(&base).join(up + &found[5]));
+        let target = normalized(&project.checkout.root.join(&base).join(up + &found[5]));
         if target.starts_with(&project.checkout.root) {
             return None;
         }
@@ -222,7 +223,7 @@ fn outputs(listing: &Listing) -> Vec<Build> {
             entries.push(("build", Build::NATIVE));
         }
         for (entry, sources) in entries {
-            let entry = files::normalized(&package.join(entry));
+            let entry = normalized(&package.join(entry));
             let output = entry.ancestors().find(|outer| listing.ignored.contains(*outer));
             let is_new = |output: &&Path| builds.iter().all(|build| build.output != **output);
             if let Some(output) = output.filter(|output| !is_installed(output)).filter(is_new) {
@@ -243,7 +244,7 @@ pub(super) fn builds(listing: &Listing) -> Vec<Build> {
     for (package, fields) in &manifests {
         for (name, version) in dependencies(fields) {
             let source = match version.split_once(':') {
-                Some(("file", path)) => Some(files::normalized(&package.join(path))),
+                Some(("file", path)) => Some(normalized(&package.join(path))),
                 Some(("workspace", _)) => manifests
                     .iter()
                     .find(|(_, other)| other["name"] == name)

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use super::{CONFIG, Environment, installs, literal};
 use crate::domain::describe::quoted;
+use crate::worktree::normalized;
 use crate::worktree::project::{Project, files};
 
 /// Sorts before the other `.pth` files, which import from the user's packages.
@@ -62,7 +63,7 @@ fn copy_paths(project: &Project, site: &Path, from: &Path, to: &Path) -> io::Res
         } else if ["", "."].contains(&line) || line.starts_with('#') {
             lines += line;
         } else {
-            let path = files::normalized(&site.join(line.trim_end()));
+            let path = normalized(&site.join(line.trim_end()));
             let new = project.redirected(&path).filter(|_| !path.starts_with(site));
             lines += &new.unwrap_or(path).to_string_lossy();
         }

@@ -24,6 +24,7 @@ use super::paths::paths_in;
 use super::{Project, files};
 use crate::domain::describe::quoted;
 use crate::domain::fnv::fnv;
+use crate::worktree::normalized;
 
 const CONFIG: &str = "pyvenv.cfg";
 const WRAPPERS: &str = "wrappers";
@@ -97,10 +98,7 @@ impl Environment {
         let sites: Vec<PathBuf> = sites.filter(|site| site.is_dir()).collect();
         Some(Environment {
             layer: outside(project, prefix),
-            scripts: sites
-                .iter()
-                .map(|site| files::normalized(&site.join("../../../bin")))
-                .collect(),
+            scripts: sites.iter().map(|site| normalized(&site.join("../../../bin"))).collect(),
             name: format!("python{}", version.rsplit_once('.')?.0),
             config: format!(
                 "home = {}\ninclude-system-site-packages = false\nversion = {version}\n",
@@ -142,7 +140,7 @@ pub(super) fn find(project: &Project) -> Vec<Environment> {
     // Such as `.tox/py/bin/pytest`.
     let words = project.needs.commands.iter().flat_map(|line| line.split_whitespace());
     let nested =
-        words.filter_map(|word| Some(files::normalized(&here.join(word.rsplit_once("/bin/")?.0))));
+        words.filter_map(|word| Some(normalized(&here.join(word.rsplit_once("/bin/")?.0))));
     paths.extend(nested);
     found.extend(paths.iter().filter_map(|path| Environment::venv(project, path)));
     let python = ["python", "python3"].iter().find_map(|name| project.users_program(name.as_ref()));
