@@ -19,6 +19,7 @@ use crate::process::disk::{self, found};
 
 /// How much of a file shows whether it was rewritten or appended to.
 const HEAD_BYTES: u64 = 4096;
+const COMPARED_BYTES: u64 = 16 << 20;
 
 type Fingerprint = [u8; 16];
 
@@ -113,15 +114,26 @@ impl Tree {
         Ok(())
     }
 
-    /// Whether an uncommitted file is a link that was left out, or part of a build that an agent has repeated.
-    fn is_worthless(&self, path: &Path) -> bool {
-        let is_rebuilt = || {
-            is_build_output(path)
-                || REPORTS.iter().any(|name| path.ends_with(name))
-                || Path::new(&self.record.repository).join(path).exists()
+    fn is_in_build(&self, path: &Path) -> bool {
+        self.record.built.iter().any(|build| path.starts_with(build))
+    }
+
+    /// Whether an uncommitted file is a link that was left out, or one that a build or a test run would write again. `sources` has
+    /// the [`stem`] of each tracked file.
+    fn is_worthless(&self, path: &Path, sources: &HashSet<&str>) -> bool {
+        let original = Path::new(&self.record.repository).join(path);
+        let is_same = || {
+            let [old, new] =
+                [&original, &self.path.join(path)].map(|file| head(file, COMPARED_BYTES));
+            original.is_file() && old == new && (new.len() as u64) < COMPARED_BYTES
         };
+        // On a branch without changes, a different file is the work itself.
+        let is_rebuilt = self.record.head != self.record.base
+            && (is_build_output(path) || path.ends_with("index.html"))
+            && (original.exists() || sources.contains(stem(path)));
         self.record.links.iter().any(|link| path == link)
-            || self.record.built.iter().any(|build| path.starts_with(build)) && is_rebuilt()
+            || self.is_in_build(path)
+                && (is_rebuilt || REPORTS.iter().any(|name| path.ends_with(name)) || is_same())
     }
 
     /// Names the ignored files that a check has `read`, except its own output, builds and scratch databases.
@@ -137,7 +149,7 @@ impl Tree {
         let paths =
             read.iter().filter(is_unchanged).filter_map(|file| file.strip_prefix(&self.path).ok());
         let inputs: BTreeSet<&Path> =
-            paths.filter(|path| !self.is_worthless(path) && !is_built(path)).collect();
+            paths.filter(|path| !self.is_in_build(path) && !is_built(path)).collect();
         listed(inputs.iter().map(|path| path.display()))
     }
 
@@ -146,9 +158,13 @@ impl Tree {
         if self.path.join(".git").symlink_metadata().is_ok_and(|found| found.is_dir()) {
             return Ok(Some("the task created its own repository in it".into()));
         }
-        let mut new = self.new_entries(&self.git()?)?;
+        let git = self.git()?;
+        let mut new = self.new_entries(&git)?;
+        let tracked = if new.is_empty() { Vec::new() } else { git.run(["ls-files", "-z"])? };
+        // Bundlers name shared code `chunk-HASH.js`.
+        let sources = fields(&tracked).map(|file| stem(file.as_ref())).chain(["chunk"]).collect();
         new.retain(|entry| {
-            !entry.path.strip_prefix(&self.path).is_ok_and(|path| self.is_worthless(path))
+            !entry.path.strip_prefix(&self.path).is_ok_and(|path| self.is_worthless(path, &sources))
         });
         new.retain(|entry| entry.is_submodule || !is_disposable(&entry.path));
         new.dedup_by(|one, other| one.root == other.root);
@@ -225,6 +241,12 @@ impl Tree {
         let git = self.record.git_at(git_dir.parent().unwrap_or(git_dir));
         git.variable("GIT_DIR", git_dir).variable("GIT_NO_LAZY_FETCH", "1")
     }
+}
+
+/// What a source and its output have in common: `app` for `app.ts` and `app-4f2a.js.map`.
+fn stem(path: &Path) -> &str {
+    let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+    name.split(['.', '-']).next().unwrap_or(name)
 }
 
 fn fingerprint(path: &Path, contents: &[u8]) -> Fingerprint {

@@ -342,7 +342,7 @@ fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
     in_repo(|repo| {
         python_project(repo, ".venv", PTH);
         node_project(repo);
-        repo.sh("touch node_modules/dep/index.js node_modules/dep/package.json; echo data/ >.git/info/exclude");
+        repo.sh("touch lib/dist/results.csv node_modules/dep/index.js node_modules/dep/package.json; echo data/ >.git/info/exclude");
         let pip = "(cd .venv/lib/*/site-packages; mkdir Py_YAML-1.dist-info; echo yaml/a.py,, >Py_YAML-1.dist-info/RECORD)";
         let npm = r#"mkdir -p node_modules/@a/b; touch node_modules/@a/b/package.json; echo 'require("@a/b")' >x.js"#;
         let ignored = "mkdir src/app/data; echo X=1 >src/app/data/x.py";
@@ -357,7 +357,11 @@ fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
             (npm, &undeclared("@a/b"), false),
             (pip, "", false),
             ("mkdir -p build/lib; touch build/lib/a.py", "", false),
-            ("touch lib/dist/new.js", "", false),
+            ("touch lib/new.ts lib/dist/new-4f2a.js", "", false),
+            ("touch lib/dist/new.js", "", true),
+            ("touch lib/dist/results.csv", "", false),
+            ("echo new >lib/dist/results.csv", "", true),
+            ("rm work; echo new >lib/dist/index.js", "the agent made no changes", true),
             ("touch lib/dist/report.html", "", true),
             ("touch lib/dist/coverage.csv", "", true),
             ("mkdir -p build/lib; touch build/lib/results.csv", "", true),
