@@ -71,6 +71,13 @@ fn a_value_stays_text_wherever_its_placeholder_is_in_a_shell_line() {
         "head -c -1 <<END\n[{x}]\nEND",
         ": <<'END'\nit's\nEND\nprintf '[%s]' {x}",
         "f() { printf '[%s]' {x}; }; set -- 1; f 2",
+        r#"printf %s "$(case a in b) ;; (c) ;; a) printf '[%s]' {x};; esac)""#,
+        r#"printf '[%s]' "$(case a in a) : case;; esac){x}""#,
+        r#"sh -c 'printf "[%s]" {x}'"#,
+        r#"cd /&&timeout 9 bash -ec "printf '[%s]' '{x}'""#,
+        r#"sh -c ": $(echo a); printf '[%s]' \"{x}\"""#,
+        r#"sh -c "sh -c 'printf \"[%s]\" {x}'""#,
+        r#"sh -c 'printf %s "$0]"' [{x}"#,
     ];
     let of_bash = ["printf '[%s]' $'{x}'", "head -c -1 <<<[{x}]", "[[ a ]] && printf '[%s]' {x}"];
     let cases = lines.iter().flat_map(|line| [("sh", line), ("bash", line)]);
@@ -95,6 +102,7 @@ fn a_value_that_a_shell_would_evaluate_is_refused() {
         ["sh", "-c", "cat <<'END'\n{x}\nEND"],
         ["sh", "-c", "echo \\{x}"],
         ["fish", "-c", "echo {x}"],
+        ["sh", "-c", "sh -c 'echo $(date) {x}'"],
     ] {
         let refusal = filled(&command, "a[$(echo no)]").unwrap_err();
         assert!(matches!(refusal, BatchRefusal::Unquotable { .. }), "{command:?}: {refusal}");

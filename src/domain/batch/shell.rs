@@ -42,13 +42,15 @@ pub(crate) fn shell_line_in(words: &[&str]) -> Option<(usize, Shell)> {
 }
 
 /// Where a placeholder is.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 struct Position {
     context: Context,
     /// Whether the context is certain.
     is_simple: bool,
     /// Whether a bare value would merge with its neighbours, as in `$dir{x}` and `{x}>file`.
     is_tight: bool,
+    /// Its place in the line of a second shell, as in `sh -c 'echo {x}'`.
+    inner: Option<Quoting>,
 }
 
 /// How to write each value of a line.
@@ -62,15 +64,34 @@ impl Quoting {
         let position = |pair: &[&str]| {
             scanner.read(pair[0]);
             is_simple &= !COMPLEX.iter().any(|syntax| pair[0].contains(syntax));
+            let words = scanner.last_words();
+            // In `sh -c {line}`, the value is meant as code.
+            let inner = shell_line_in(&words)
+                .filter(|(at, _)| at + 1 == words.len() && !words[*at].is_empty());
+            let inner = inner.map(|(at, shell)| Quoting::of(shell, &[words[at], pair[1]]));
             let context = match shell {
                 Shell::Posix => scanner.at_placeholder(),
                 Shell::Other => Context::Unsafe("for this shell"),
             };
             let stem = pair[0].trim_end_matches(|c: char| c.is_ascii_alphanumeric() || c == '_');
             let is_tight = stem.ends_with('$') || pair[1].starts_with(['<', '>']);
-            Position { context, is_simple, is_tight }
+            Position { context, is_simple, is_tight, inner }
         };
         Quoting(texts.windows(2).map(position).collect())
+    }
+
+    /// Quotes the value for a second shell, which does not see the variables of the first.
+    fn in_place(mut self, value: &str) -> Result<String, BatchRefusal> {
+        // Such a value is no code, even if the line was misread.
+        self.0[0].is_simple |=
+            value.chars().all(|c| c.is_alphanumeric() || " ,=_./:@%+-".contains(c));
+        let (mut quoted, mut assignments) = (String::new(), String::new());
+        self.write(0, value, &mut quoted, &mut assignments)?;
+        let place = "at this place of a nested `sh -c`";
+        assignments
+            .is_empty()
+            .then_some(quoted)
+            .ok_or_else(|| BatchRefusal::Unquotable { value: value.into(), place })
     }
 
     /// Appends the value of a placeholder to `line`. `assignments` go before the line.
@@ -81,7 +102,9 @@ impl Quoting {
         line: &mut String,
         assignments: &mut String,
     ) -> Result<(), BatchRefusal> {
-        let Position { context, is_simple, is_tight } = self.0[index];
+        let Position { context, is_simple, is_tight, ref inner } = self.0[index];
+        let quoted = inner.clone().map(|inner| inner.in_place(value)).transpose()?;
+        let value = quoted.as_deref().unwrap_or(value);
         let is_plain = !value.is_empty()
             && value.chars().all(|c| c.is_alphanumeric() || "_./:@%+-".contains(c));
         let in_quotes = || value.replace('\'', r"'\''");

@@ -17,8 +17,37 @@ pub(crate) enum Context {
 
 const ARITHMETIC: Context = Context::Unsafe("in an arithmetic expression");
 
+/// The command that is being read.
+#[derive(Default)]
+struct Command {
+    /// Its finished words, without their quotes.
+    words: Vec<String>,
+    word: String,
+    /// The `case` statements around it, whose `)` closes nothing.
+    cases: usize,
+}
+
+impl Command {
+    fn end_word(&mut self, separator: char) {
+        let word = std::mem::take(&mut self.word);
+        match (self.words.is_empty(), &*word) {
+            (_, "")
+            | (true, "if" | "then" | "elif" | "else" | "while" | "until" | "do" | "{" | "!") => {}
+            (true, "case") => self.cases += 1,
+            (true, "esac") => self.cases = self.cases.saturating_sub(1),
+            _ => self.words.push(word),
+        }
+        if !matches!(separator, ' ' | '\t') {
+            self.words.clear();
+        }
+    }
+}
+
 #[derive(Default)]
 pub(crate) struct Scanner {
+    command: Command,
+    /// The commands that substitutions and subshells have interrupted.
+    outer: Vec<Command>,
     open: Vec<Context>,
     previous: Option<char>,
     is_escaped: bool,
@@ -34,7 +63,21 @@ impl Scanner {
     }
 
     fn close(&mut self) {
-        self.open.pop();
+        if let Some(Context::Unquoted | Context::Backticks | ARITHMETIC) = self.open.pop() {
+            self.command = self.outer.pop().unwrap_or_default();
+            self.command.word.push('_');
+        }
+    }
+
+    fn open_command(&mut self, context: Context) {
+        self.open.push(context);
+        self.outer.push(std::mem::take(&mut self.command));
+    }
+
+    /// The last words of the current command, without their quotes. The very last one is unfinished.
+    pub(crate) fn last_words(&self) -> Vec<&str> {
+        let Command { words, word, .. } = &self.command;
+        words[words.len().saturating_sub(16)..].iter().chain([word]).map(String::as_str).collect()
     }
 
     pub(crate) fn at_placeholder(&mut self) -> Context {
@@ -42,7 +85,10 @@ impl Scanner {
         if std::mem::take(&mut self.is_escaped) {
             return Context::Unsafe("after a backslash");
         }
-        let Some(line) = &mut self.document_line else { return self.context() };
+        let Some(line) = &mut self.document_line else {
+            self.command.word.push('_');
+            return self.context();
+        };
         line.push('\0');
         match self.documents.first() {
             Some((_, true)) => Context::Unsafe("in a here-document with a quoted delimiter"),
@@ -61,11 +107,32 @@ impl Scanner {
         *text = &text[c.len_utf8()..];
         if self.document_line.is_some() {
             self.read_document(c);
-        } else if !is_escaped {
-            *text = self.read_code(c, text);
+        } else {
+            self.read_word(c, is_escaped);
+            if !is_escaped {
+                *text = self.read_code(c, text);
+            }
         }
         self.previous = Some(if is_escaped && c != '\n' { '_' } else { c });
         Some(c)
+    }
+
+    fn read_word(&mut self, c: char, is_escaped: bool) {
+        use Context::{Backticks, Comment, DollarSingle, Double, Single, Unquoted};
+        let (context, command) = (self.context(), &mut self.command);
+        match (context, c) {
+            (_, '\n') if is_escaped => {}
+            (Double, _) if is_escaped && !"\"\\$`".contains(c) => command.word.extend(['\\', c]),
+            _ if is_escaped => command.word.push(c),
+            (Single | DollarSingle, '\'') => {}
+            (Single, _) | (Double, '\'') | (DollarSingle, '"' | '`') => command.word.push(c),
+            (Unquoted | Backticks, ' ' | '\t' | '\n' | ';' | '&' | '|' | ')') | (Comment, '\n') => {
+                command.end_word(c)
+            }
+            (Double, '(') if self.previous == Some('$') => {}
+            (Comment, _) | (_, '\\' | '\'' | '"' | '`') | (Unquoted | Backticks, '(') => {}
+            _ => command.word.push(c),
+        }
     }
 
     fn read_document(&mut self, c: char) {
@@ -97,12 +164,13 @@ impl Scanner {
             (Single | Comment, _) => {}
             (_, '\\') => self.is_escaped = true,
             (DollarSingle, _) => {}
-            (_, '`') => self.open.push(Backticks),
+            (_, '`') => self.open_command(Backticks),
             (Double, c) if c != '(' || !follows_dollar => {}
             (context, '(') => {
                 let is_arithmetic = context == ARITHMETIC || rest.starts_with('(');
-                self.open.push(if is_arithmetic { ARITHMETIC } else { Unquoted });
+                self.open_command(if is_arithmetic { ARITHMETIC } else { Unquoted });
             }
+            (Unquoted, ')') if self.command.cases > 0 => {}
             (Unquoted | ARITHMETIC, ')') => self.close(),
             (ARITHMETIC, _) => {}
             (_, '\'') => self.open.push(if follows_dollar { DollarSingle } else { Single }),
