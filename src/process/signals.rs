@@ -1,4 +1,4 @@
-//! Reads how this process handles a signal.
+//! How this process handles signals.
 
 use std::mem::MaybeUninit;
 
@@ -13,4 +13,11 @@ pub fn is_ignored(signal: Signal) -> bool {
         libc::sigaction(signal.as_raw(), std::ptr::null(), action.as_mut_ptr()) == 0
             && action.assume_init().sa_sigaction == libc::SIG_IGN
     }
+}
+
+/// Undoes what a careless parent has passed on. An ignored SIGCHLD loses the exit status of each child, and a blocked SIGTERM
+/// reaches neither this process nor its children. A host owns its signals, so only the program does this, before any thread starts.
+pub fn reset_inherited() {
+    super::sys::keep_children();
+    super::sys::let_signals_through();
 }

@@ -288,3 +288,18 @@ fn a_task_ends_without_its_error_text_when_the_store_refuses_the_text() {
         assert_eq!(run.error_detail, None);
     });
 }
+
+#[test]
+fn the_signal_settings_of_the_workers_parent_do_not_fail_a_direct_task() {
+    on_sqlite(|bench| {
+        let id = bench.submit(&sh("exec grep SigBlk /proc/self/status >mask"));
+        let mut worker = bench.program_at(
+            "env".as_ref(),
+            ["--ignore-signal=CHLD", "--block-signal=TERM", crate::PROGRAM],
+        );
+        let output =
+            worker.args(["worker", "--until-empty", "--supervision", "direct"]).output().unwrap();
+        assert_eq!(bench.run(&id).status, "completed", "{output:?}");
+        assert_eq!(bench.lines("mask"), ["SigBlk:\t0000000000000000"]);
+    });
+}
