@@ -14,6 +14,10 @@ fn main() {
     let suffix = if commit.is_empty() { String::new() } else { format!(" ({commit:.7})") };
     println!("cargo:rustc-env=BUILD_VERSION={}{suffix}", env!("CARGO_PKG_VERSION"));
     println!("cargo:rustc-env=BUILD_COMMIT_TIME={time}");
+    if Path::new("PKG-INFO").exists() {
+        // maturin's sdist has no executable files, and pip would install the script as it is.
+        let _ = output_of("chmod", &["+x", "python/leasehold.data/scripts/leasehold-studio"]);
+    }
     if packs_relocations() {
         // The program becomes smaller and starts faster. A linker that lacks the option ignores it.
         println!("cargo:rustc-link-arg-bins=-Wl,-z,pack-relative-relocs");
