@@ -32,7 +32,7 @@ pub(crate) struct Events {
     #[arg(long, value_name = "N")]
     limit: Option<u32>,
     /// Wait for more events until interrupted, also while the store is unavailable
-    #[arg(long)]
+    #[arg(short, long)]
     follow: bool,
     /// Print a JSON array of events; with --follow one JSON object per line
     ///

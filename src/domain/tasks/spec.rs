@@ -157,7 +157,7 @@ pub struct Spec {
     pub check: Option<Words>,
     /// How long the check may run. The default is 60s, or 30m for an agent.
     pub check_timeout: Option<Seconds>,
-    /// What the task must produce to count as completed: files, json, check, no_leftovers and old_files.
+    /// What the task must produce to count as completed: files, json, check (with argv and timeout), no_leftovers and old_files.
     #[serde(default, deserialize_with = "values::contract")]
     #[schemars(with = "Option<Object>")]
     pub contract: Option<Contract>,
