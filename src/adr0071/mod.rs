@@ -97,5 +97,5 @@ impl StateDb {
     }
 }
 
-/// Runs a claimed task to its end. After an [`ExecuteError`] the task fails.
+/// Runs a claimed task to completion. An [`ExecuteError`] fails the task.
 pub type Execute<'a> = dyn FnMut(&ClaimedTask) -> Result<Execution, ExecuteError> + 'a;

@@ -59,7 +59,7 @@ pub fn filled(words: &[String], args: &Map) -> Result<Vec<String>, String> {
     words.iter().map(&mut fill).collect()
 }
 
-/// What `{id}`, `{attempt}` and `{session}` in a command become.
+/// The values of `{id}`, `{attempt}` and `{session}` in a command.
 #[doc(hidden)]
 #[derive(Debug, Clone, Default)]
 pub struct AttemptWords {
@@ -73,7 +73,7 @@ pub struct AttemptWords {
 }
 
 impl AttemptWords {
-    /// Whether this placeholder gets its value from the attempt. An argument of the task with the same name comes first.
+    /// Whether the attempt provides this placeholder. A task argument with the same name takes precedence.
     pub fn is_name(name: &str) -> bool {
         ["id", "attempt", "session"].contains(&name)
     }
@@ -86,12 +86,12 @@ impl AttemptWords {
         values.into_iter().map(|(name, value)| (name.into(), Value::String(value.into()))).collect()
     }
 
-    /// Whether a command for further attempts can go on where the earlier one has ended.
+    /// Whether the retry command can resume the previous attempt.
     pub fn can_go_on(&self, retry: &[String]) -> bool {
         self.has_begun && (self.session.is_some() || !placeholders(retry).contains("session"))
     }
 
-    /// Replaces the names in a word.
+    /// Fills the placeholders in one argument.
     pub fn fill(&self, word: &str) -> String {
         substituted(word, &self.values(), AttemptWords::is_name)
     }

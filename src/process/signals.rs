@@ -15,8 +15,8 @@ pub fn is_ignored(signal: Signal) -> bool {
     }
 }
 
-/// Undoes what a careless parent has passed on. An ignored SIGCHLD loses the exit status of each child, and a blocked SIGTERM
-/// reaches neither this process nor its children. A host owns its signals, so only the program does this, before any thread starts.
+/// Resets SIGCHLD and unblocks all signals. If SIGCHLD is ignored, exit statuses are lost, and children inherit blocked signals.
+/// Call it before starting any thread. The library never calls it, since an embedding program manages its own signals.
 pub fn reset_inherited() {
     super::sys::keep_children();
     super::sys::let_signals_through();

@@ -21,15 +21,15 @@ use crate::domain::pause::{Pauses, Scope};
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Condition(pub &'static str);
 
-/// Keeps a list of ids far below the limits of both engines on parameters.
+/// The chunk size for id lists, well below both engines' limits on bind parameters.
 pub(super) const IDS_PER_STATEMENT: usize = 500;
 
 pub(super) const SETTLED: Condition = Condition("status NOT IN ('queued', 'running')");
 
-/// Leaves out the row of a schedule of Studio whose run has a task, which would show that run twice.
+/// Hides Studio's own row for a scheduled run that also has a task, so that the run is listed once.
 pub(super) const LISTED: &str = "coalesce(execution_target, '') <> 'leasehold'";
 
-/// An id with this ending comes after all ids that begin like it.
+/// Appended to an id prefix, this sorts after every id with that prefix.
 pub(super) const LAST: &str = "zz";
 
 /// Tasks with a schedule belong to their scheduler.

@@ -81,7 +81,7 @@ impl Reader {
         Ok(Reader { calls, closed, pin, verdict })
     }
 
-    /// The same file in the same schema, with a connection that opens at first use.
+    /// Another handle to this reader's store, which keeps its schema version and connects on first use.
     pub(crate) fn same_store(&self, url: StoreUrl) -> Store {
         let mut store = Store::known(url).pinned_to(self.pin());
         store.verdict = self.verdict.clone();

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
-/// Tools write these again if they are missing, but only with the network.
+/// Package managers regenerate these, but need network access to do so.
 pub(super) const LOCK_FILES: [&str; 8] = [
     "Cargo.lock",
     "Pipfile.lock",
@@ -91,7 +91,7 @@ pub(super) fn is_disposable(path: &Path) -> bool {
     is_cache(path) || LOCK_FILES.iter().any(|name| path.ends_with(name))
 }
 
-/// Whether a path has the name of what a compiler or a packager writes.
+/// Whether the path looks like compiler or packager output.
 pub(super) fn is_build_output(path: &Path) -> bool {
     let text = format!("/{}", path.display());
     let ends = |ends: &[&str]| ends.iter().any(|end| text.ends_with(end));

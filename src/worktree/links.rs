@@ -6,9 +6,10 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
+use super::Result;
 use super::git::{Git, fields};
 use super::tree::{ENVIRONMENT, Record, Tree};
-use super::{Result, normalized};
+use crate::domain::paths::normalized;
 
 /// Puts the paths of new such links back to what the base has, in the index. Returns them.
 pub(super) fn unstage(git: &Git, tree: &Path, record: &Record) -> Result<Vec<OsString>> {

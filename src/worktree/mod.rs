@@ -32,7 +32,6 @@ mod tree;
 mod untracked;
 
 use std::io;
-use std::path::{Component, Path, PathBuf};
 
 pub(crate) use commit::commit_subject;
 pub(crate) use diff::{committed_diff, live_diff};
@@ -65,17 +64,4 @@ fn listed(items: impl IntoIterator<Item: ToString>) -> Option<String> {
         0 => named,
         more => format!("{named} and {more} more"),
     })
-}
-
-/// Resolves `.` and `..` without reading links.
-fn normalized(path: &Path) -> PathBuf {
-    let mut normal = PathBuf::new();
-    for part in path.components() {
-        match part {
-            Component::ParentDir => drop(normal.pop()),
-            Component::CurDir => {}
-            part => normal.push(part),
-        }
-    }
-    normal
 }

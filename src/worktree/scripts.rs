@@ -7,8 +7,8 @@ use std::sync::LazyLock;
 use regex_lite::Regex;
 use serde_json::Value;
 
-use super::normalized;
 use crate::agents::regex;
+use crate::domain::paths::normalized;
 use crate::domain::worktree::FileChange;
 
 /// The words that may precede a script.

@@ -118,7 +118,7 @@ impl Tree {
         self.record.built.iter().any(|build| path.starts_with(build))
     }
 
-    /// Whether an uncommitted file is a link that was left out, or one that a build or a test run would write again. `sources` has
+    /// Whether an uncommitted file is safe to delete: an excluded link, or reproducible build or test output. `sources` has
     /// the [`stem`] of each tracked file.
     fn is_worthless(&self, path: &Path, sources: &HashSet<&str>) -> bool {
         let original = Path::new(&self.record.repository).join(path);
@@ -127,7 +127,7 @@ impl Tree {
                 [&original, &self.path.join(path)].map(|file| head(file, COMPARED_BYTES));
             original.is_file() && old == new && (new.len() as u64) < COMPARED_BYTES
         };
-        // On a branch without changes, a different file is the work itself.
+        // If no source changed, a modified build file was probably edited by hand.
         let is_rebuilt = self.record.head != self.record.base
             && (is_build_output(path) || path.ends_with("index.html"))
             && (original.exists() || sources.contains(stem(path)));
@@ -243,7 +243,7 @@ impl Tree {
     }
 }
 
-/// What a source and its output have in common: `app` for `app.ts` and `app-4f2a.js.map`.
+/// The file name without hash and extensions: `app` for both `app.ts` and `app-4f2a.js.map`.
 fn stem(path: &Path) -> &str {
     let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     name.split(['.', '-']).next().unwrap_or(name)

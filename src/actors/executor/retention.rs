@@ -18,10 +18,10 @@ use crate::process::slot::Slot;
 use crate::process::sys::give_memory_back;
 use crate::store::ops::{LastUser, find_task};
 
-/// How often old logs are looked for, unless they expire sooner.
+/// How often to scan for old logs. A shorter retention period shortens it.
 const REMOVE_EVERY: Duration = Duration::from_secs(600);
 
-/// Removes old logs now and from time to time, in all slots of the store: some workers never come back.
+/// Periodically removes old logs. Covers all slots of the store, since some workers never restart.
 pub(crate) async fn remove_old_logs(state: Rc<State>) {
     let pause = state.services.retention.age.clamp(Duration::from_secs(1), REMOVE_EVERY);
     loop {
@@ -31,7 +31,7 @@ pub(crate) async fn remove_old_logs(state: Rc<State>) {
     }
 }
 
-/// A task has ended, and its logs of this size are kept. Older ones may have to go.
+/// Counts a finished task's log bytes, and starts a cleanup once enough have accumulated.
 pub(crate) fn retain_logs(state: &Rc<State>, bytes: u64) {
     state.kept_bytes.set(state.kept_bytes.get() + bytes);
     if state.kept_bytes.get() > state.services.retention.step() {

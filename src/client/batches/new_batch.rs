@@ -13,7 +13,7 @@ use crate::domain::placeholders::braced_in;
 use crate::domain::secret::{is_secret, masked};
 use crate::domain::settings::TaskSettings;
 
-/// The most bytes that the commands, prompts, variables and inputs of a batch may have together.
+/// The maximum total size of a batch's commands, prompts, variables and inputs, in bytes.
 pub const MAX_BATCH_BYTES: usize = 256 << 20;
 
 /// A batch to submit: one task for each row of parameters.

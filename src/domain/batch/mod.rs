@@ -15,7 +15,7 @@ pub(crate) use shell::shell_line_in;
 pub(crate) use template::{INDEX, Syntax, Template};
 pub use values::parse_values;
 
-/// The most tasks in a batch. It is stored in one transaction, for which all other writers of an SQLite store wait.
+/// The maximum number of tasks in a batch. A batch is stored in one transaction, which blocks other writers on SQLite.
 pub const MAX_BATCH_TASKS: usize = 100_000;
 
 /// The names of the limits of batches begin with this.

@@ -49,7 +49,7 @@ struct Position {
     is_simple: bool,
     /// Whether a bare value would merge with its neighbours, as in `$dir{x}` and `{x}>file`.
     is_tight: bool,
-    /// Its place in the line of a second shell, as in `sh -c 'echo {x}'`.
+    /// The quoting for a nested shell, as in `sh -c 'echo {x}'`.
     inner: Option<Quoting>,
 }
 
@@ -80,9 +80,9 @@ impl Quoting {
         Quoting(texts.windows(2).map(position).collect())
     }
 
-    /// Quotes the value for a second shell, which does not see the variables of the first.
+    /// Quotes the value inline for a nested shell, which cannot see the outer shell's variables.
     fn in_place(mut self, value: &str) -> Result<String, BatchRefusal> {
-        // Such a value is no code, even if the line was misread.
+        // These characters cannot inject a command, even if we misparse the line.
         self.0[0].is_simple |=
             value.chars().all(|c| c.is_alphanumeric() || " ,=_./:@%+-".contains(c));
         let (mut quoted, mut assignments) = (String::new(), String::new());

@@ -29,12 +29,13 @@ pub fn absolute(program: &str, directory: Option<&str>) -> Option<String> {
     path.is_absolute().then(|| path.to_string_lossy().into_owned())
 }
 
-/// What a path means if it has no links.
+/// Resolves `.` and `..` without following symlinks.
 pub(crate) fn normalized(path: &Path) -> PathBuf {
     let mut normal = PathBuf::new();
     for component in path.components() {
         match component {
             Component::ParentDir => _ = normal.pop(),
+            Component::CurDir => {}
             other => normal.push(other),
         }
     }

@@ -431,7 +431,7 @@ pub fn prompt_name(args: &Map) -> Option<&'static str> {
 }
 
 impl TaskOptions {
-    /// Takes the options that `spec` has. The others stay.
+    /// Overrides the options that `spec` sets, and keeps the rest.
     fn with(self, spec: &Spec) -> TaskOptions {
         TaskOptions {
             network: spec.network.clone().or(self.network),

@@ -23,7 +23,7 @@ struct Command {
     /// Its finished words, without their quotes.
     words: Vec<String>,
     word: String,
-    /// The `case` statements around it, whose `)` closes nothing.
+    /// The number of open `case` statements. Inside one, `)` ends a pattern instead of a subshell.
     cases: usize,
 }
 
@@ -46,7 +46,7 @@ impl Command {
 #[derive(Default)]
 pub(crate) struct Scanner {
     command: Command,
-    /// The commands that substitutions and subshells have interrupted.
+    /// The commands that enclose the current substitution or subshell.
     outer: Vec<Command>,
     open: Vec<Context>,
     previous: Option<char>,

@@ -190,9 +190,9 @@ impl GuardianControl {
 /// The state of a guardian.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Glimpse {
-    /// The process id of the guardian, for people to read.
+    /// The guardian's process id, for display only.
     pub guardian_pid: u32,
-    /// The process id of the task's first process, for people to read.
+    /// The process id of the task's first process, for display only.
     pub task_pid: u32,
     /// When the guardian kills the task, unless a worker renews.
     pub kill_deadline: BootTime,

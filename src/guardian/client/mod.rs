@@ -57,7 +57,7 @@ pub enum StartError {
         "cannot start the task: its kill deadline has passed, so another worker may hold its lease; claim the task again"
     )]
     DeadlinePassed,
-    /// Another guardian of this attempt lives.
+    /// Another guardian is already running this attempt.
     #[error(
         "cannot start the attempt: a guardian holds the lock of its directory; connect to that one"
     )]
@@ -70,7 +70,7 @@ pub enum StartError {
     Program {
         /// The program.
         program: PathBuf,
-        /// Why.
+        /// The underlying error.
         source: io::Error,
     },
     /// The directory of the attempt or a socket cannot be used.

@@ -32,7 +32,7 @@ mod watch;
 
 use crate::process::BootTime;
 
-/// The boot clock in nanoseconds. It goes on while the machine sleeps.
+/// Nanoseconds since boot, including time spent suspended.
 pub(crate) fn clock_now() -> u64 {
     BootTime::now().as_nanos()
 }

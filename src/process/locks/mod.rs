@@ -1,19 +1,19 @@
-//! The locks of this machine. The kernel frees each when its last holder dies, so a free lock proves a death.
+//! Machine-local locks. The kernel releases them when their holder exits, so they also serve as liveness checks.
 //!
-//! | lock | holder | meaning | code |
+//! | lock | holder | purpose | code |
 //! |---|---|---|---|
-//! | `STORE/SLOT/lock` | a worker | the slot's attempts are its own | [`slot`] |
-//! | `guard.lock` of an attempt | its guardian | the guardian is alive | `guardian::process::opening` |
-//! | `TOKEN.lock` in the lock directory | a task's worker or guardian | no other task with this token runs | [`machine_lock`] |
-//! | a byte of `ids`, for an id | a worker, or a task's guardian | it may be alive | `machine_lock::id_lock` |
-//! | a byte of `ids`, for a GPU or a ticket | a guardian, or a waiting worker | the GPU is taken or reserved | `machine_lock::bytes` |
-//! | a byte of the store's directory | a worker, or a guardian | a kept lease has an owner | [`presence`] |
-//! | SQLite's own, on the store | each connection | the store is in use | [`sqlite_file`] |
-//! | a directory, briefly | one process | its turn, such as to remove old logs | `disk::DirectoryLock` |
-//! | `worktrees/TREE.lock` | whoever uses the tree | it must not be changed or removed | `worktree::tree` |
-//! | an environment snapshot | its submitter | its tasks are not stored yet | `environment::snapshot` |
-//! | the background worker's file | its supervisor | there is one per store and user | `cli::place` |
-//! | an archive, the tokens, the ended sessions | their writer | one writer at a time | `cli::archive`, `server::access` |
+//! | `STORE/SLOT/lock` | a worker | gives it sole ownership of the slot's attempts | [`slot`] |
+//! | `guard.lock` of an attempt | its guardian | shows that the guardian is alive | `guardian::process::opening` |
+//! | `TOKEN.lock` in the lock directory | a task's worker or guardian | serializes tasks with this token | [`machine_lock`] |
+//! | a byte of `ids`, for an id | a worker, or a task's guardian | shows that the worker or task may still be running | `machine_lock::id_lock` |
+//! | a byte of `ids`, for a GPU or a ticket | a guardian, or a waiting worker | assigns or reserves a GPU | `machine_lock::bytes` |
+//! | a byte of the store's directory | a worker, or a guardian | shows that a kept lease's owner is alive | [`presence`] |
+//! | SQLite's own, on the store | each connection | shows that the store is in use | [`sqlite_file`] |
+//! | a directory, briefly | any process | serializes maintenance, such as log cleanup | `disk::DirectoryLock` |
+//! | `worktrees/TREE.lock` | the process using the worktree | stops others from changing or removing it | `worktree::tree` |
+//! | an environment snapshot | its submitter | prevents cleanup until its tasks are stored | `environment::snapshot` |
+//! | the background worker's file | its supervisor | allows one background worker per store and user | `cli::place` |
+//! | an archive, the tokens, the ended sessions | the writing process | serializes writes | `cli::archive`, `server::access` |
 //!
 //! [`lock_table`] and [`file_users`] find a holder without taking its lock.
 

@@ -277,7 +277,7 @@ fn last_host_id(state_dir: &Path) -> Option<String> {
     slots.filter_map(last_of).max().map(|(_, id)| id)
 }
 
-/// The state directory of a snapshot. Nothing for a path that is no snapshot's.
+/// The state directory that contains a snapshot, or `None` if this is not a snapshot path.
 pub(crate) fn state_dir_of(path: &Path) -> Option<&Path> {
     path.ancestors().nth(2).filter(|parent| parent.ends_with(ENVIRONMENTS))?.parent()
 }

@@ -1,13 +1,13 @@
-//! Starts processes, and waits for their end.
+//! Starts processes and waits for them to exit.
 //!
-//! | way | for |
+//! | method | used for |
 //! |---|---|
 //! | [`launch`]: fork and exec | a task under a guardian, which must keep its deadline while the program loads |
 //! | [`spawn`]: `posix_spawn` | a task without a guardian, since forking a large process is slow |
 //! | [`helper`], [`bounded`]: `posix_spawn` | this program under a hidden verb, and tools that may hang |
 //!
 //! A task ends when its leader, the process that was started, exits. Other processes may still hold its pipes. They are killed before
-//! the leader is reaped: until then, the kernel gives the number of the process group to nobody else.
+//! the leader is reaped, because the kernel cannot reuse the process group id until then.
 
 pub(crate) mod bounded;
 pub(super) mod command;

@@ -224,8 +224,8 @@ pub trait Operation {
         None
     }
 
-    /// The change that is all of this operation's work, if it is a plain one. On PostgreSQL, one statement makes all that wait.
-    /// Those that it leaves out run as usual, also after a lost connection. So `run` must recognise its own work.
+    /// The operation as a single plain change, if it is one. On PostgreSQL, one statement applies all pending plain changes.
+    /// Skipped changes fall back to `run`, also after a lost connection, so `run` must detect a change that was already applied.
     fn plain_change(&self) -> Option<PlainChange<'_>> {
         None
     }

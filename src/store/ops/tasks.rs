@@ -439,7 +439,7 @@ pub fn starts_of(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, f
     })
 }
 
-/// Reads those of these tasks that exist.
+/// Reads tasks by id, skipping unknown ids.
 pub(crate) fn tasks_with_ids(ids: Vec<String>) -> impl Query<Output = Vec<Run>> {
     query("read tasks", move |conn| {
         let mut tasks = Vec::new();

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::files;
 use crate::worktree::review::is_test;
 
-/// These say how an extension module is built.
+/// Build configuration files of extension modules.
 const RECIPES: [&str; 5] =
     ["Cargo.toml", "CMakeLists.txt", "meson.build", "binding.gyp", "setup.py"];
 

@@ -8,7 +8,7 @@ use regex_lite::Regex;
 use super::changes::{Changes, Role};
 use super::listing::Listing;
 use super::{Project, caches, files};
-use crate::worktree::normalized;
+use crate::domain::paths::normalized;
 
 const CONFIGS: [&str; 2] = ["config.toml", "config"];
 

@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::Project;
+use crate::domain::paths::normalized;
 use crate::process::disk::found;
-use crate::worktree::normalized;
 
 /// Larger files are no manifests or scripts.
 const MAX_TEXT_BYTES: u64 = 64 << 20;

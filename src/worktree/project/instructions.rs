@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::changes::Changes;
 use super::{Project, files};
-use crate::worktree::normalized;
+use crate::domain::paths::normalized;
 use crate::worktree::remove::walk;
 
 /// Claude Code also reads these above the repository. The other agents stop at its root.

@@ -25,12 +25,13 @@ pub(crate) use changes::Role;
 pub(super) use doubts::Watch;
 pub(super) use files::mark_unread;
 
+use super::Result;
 use super::disposable::{LOCK_FILES, REPORTS};
 use super::git::Git;
 use super::tree::{ENVIRONMENT, Tree};
-use super::{Result, normalized};
 use crate::domain::agent_options::Access;
 use crate::domain::network::Network;
+use crate::domain::paths::normalized;
 use crate::domain::settings::TaskSettings;
 use crate::environment::Variables;
 use listing::Listing;

@@ -7,8 +7,9 @@ use std::path::{Path, PathBuf};
 
 use super::listing::below;
 use super::{MAX_SCRIPT_BYTES, Project, files};
+use crate::domain::paths::normalized;
 use crate::worktree::disposable::{is_cache, is_generated};
-use crate::worktree::{include, normalized};
+use crate::worktree::include;
 
 /// What may surround a path in a variable or a script. Those that a path is least likely to contain come first.
 const DELIMITERS: [&[char]; 5] =

@@ -14,7 +14,7 @@ macro_rules! tasks_with {
         )
     };
 }
-/// Counts the failures of a batch. An agent that waits for a reply says nothing about the other tasks.
+/// Counts a batch's failures, excluding agents that are waiting for a reply.
 macro_rules! failures {
     () => {
         concat!(

@@ -15,8 +15,8 @@ use super::build::Build;
 use super::changes::{Changes, Role};
 use super::listing::Listing;
 use super::{Project, files};
+use crate::domain::paths::normalized;
 use crate::process::disk::found;
-use crate::worktree::normalized;
 use crate::worktree::remove::delete_all;
 
 const MODULES: &str = "node_modules";

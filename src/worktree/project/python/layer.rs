@@ -6,7 +6,7 @@ use std::path::Path;
 
 use super::{CONFIG, Environment, installs, literal};
 use crate::domain::describe::quoted;
-use crate::worktree::normalized;
+use crate::domain::paths::normalized;
 use crate::worktree::project::{Project, files};
 
 /// Sorts before the other `.pth` files, which import from the user's packages.

@@ -24,7 +24,7 @@ use super::paths::paths_in;
 use super::{Project, files};
 use crate::domain::describe::quoted;
 use crate::domain::fnv::fnv;
-use crate::worktree::normalized;
+use crate::domain::paths::normalized;
 
 const CONFIG: &str = "pyvenv.cfg";
 const WRAPPERS: &str = "wrappers";
