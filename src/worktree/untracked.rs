@@ -143,13 +143,14 @@ impl Tree {
             now == before.0.get(*file).map(|(entry, _)| entry.fingerprint)
         };
         let is_built = |path: &Path| {
-            path.iter().any(|name| name == "build" || name == "dist")
+            let is_in_checkout = || Path::new(&self.record.repository).join(path).exists();
+            self.is_in_build(path) && (is_generated(path) || is_in_checkout())
+                || path.iter().any(|name| name == "build" || name == "dist")
                 || matches!(&head(&self.path.join(path), 4)[..], b"\x7fELF" | b"SQLi")
         };
         let paths =
             read.iter().filter(is_unchanged).filter_map(|file| file.strip_prefix(&self.path).ok());
-        let inputs: BTreeSet<&Path> =
-            paths.filter(|path| !self.is_in_build(path) && !is_built(path)).collect();
+        let inputs: BTreeSet<&Path> = paths.filter(|path| !is_built(path)).collect();
         listed(inputs.iter().map(|path| path.display()))
     }
 

@@ -472,3 +472,21 @@ fn node_finds_no_json_beside_a_tree_also_after_an_upgrade() {
         repo.assert_tidy();
     });
 }
+
+#[test]
+fn a_check_may_read_a_rebuilt_file_but_not_new_data_beside_it() {
+    in_repo(|repo| {
+        repo.sh(&format!(
+            r#"mkdir out; touch out/index.js; echo out/ >.git/info/exclude; echo '{{"main": "out/index.js"}}' >package.json
+            git add .; {COMMIT} -m app"#
+        ));
+        assert_eq!(
+            repo.agent(
+                "t",
+                &["--check", "cat out/*"],
+                "echo new | tee work out/index.js out/data.csv"
+            ),
+            "the check read out/data.csv, which git ignores, so the branch lacks it"
+        );
+    });
+}
