@@ -130,7 +130,7 @@ impl Tree {
         // If no source changed, a modified build file was probably edited by hand.
         let is_rebuilt = self.record.head != self.record.base
             && (is_build_output(path) || path.ends_with("index.html"))
-            && (original.exists() || sources.contains(stem(path)));
+            && (sources.contains(stem(path)) || path.extension().is_some_and(|end| end == "so"));
         self.record.links.iter().any(|link| path == link)
             || self.is_in_build(path)
                 && (is_rebuilt || REPORTS.iter().any(|name| path.ends_with(name)) || is_same())
@@ -162,8 +162,8 @@ impl Tree {
         let git = self.git()?;
         let mut new = self.new_entries(&git)?;
         let tracked = if new.is_empty() { Vec::new() } else { git.run(["ls-files", "-z"])? };
-        // Bundlers name shared code `chunk-HASH.js`.
-        let sources = fields(&tracked).map(|file| stem(file.as_ref())).chain(["chunk"]).collect();
+        let bundles = ["bundle", "chunk", "index", "main"];
+        let sources = fields(&tracked).map(|file| stem(file.as_ref())).chain(bundles).collect();
         new.retain(|entry| {
             !entry.path.strip_prefix(&self.path).is_ok_and(|path| self.is_worthless(path, &sources))
         });

@@ -203,6 +203,11 @@ fn a_stale_build_a_new_dependency_and_linked_modules_are_reported() {
             ),
             ""
         );
+        let partial = format!("{edit}; mkdir lib/dist/esm; cp lib/index.ts lib/dist/esm/index.js");
+        assert_has(
+            repo.agent("t", &["--check", read], &partial),
+            "the check used a stale lib/dist",
+        );
         let add = r#"echo '{"dependencies": {"ms": "2"}}' >package.json; git clean -xdf"#;
         assert_eq!(
             repo.agent("t", &["--check", "cat node_modules/dep/x"], add),
@@ -342,7 +347,7 @@ fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
     in_repo(|repo| {
         python_project(repo, ".venv", PTH);
         node_project(repo);
-        repo.sh("touch lib/dist/results.csv node_modules/dep/index.js node_modules/dep/package.json; echo data/ >.git/info/exclude");
+        repo.sh("touch lib/dist/own.js lib/dist/results.csv node_modules/dep/index.js node_modules/dep/package.json; echo data/ >.git/info/exclude");
         let pip = "(cd .venv/lib/*/site-packages; mkdir Py_YAML-1.dist-info; echo yaml/a.py,, >Py_YAML-1.dist-info/RECORD)";
         let npm = r#"mkdir -p node_modules/@a/b; touch node_modules/@a/b/package.json; echo 'require("@a/b")' >x.js"#;
         let ignored = "mkdir src/app/data; echo X=1 >src/app/data/x.py";
@@ -358,6 +363,7 @@ fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
             (pip, "", false),
             ("mkdir -p build/lib; touch build/lib/a.py", "", false),
             ("touch lib/new.ts lib/dist/new-4f2a.js", "", false),
+            ("echo new >lib/dist/own.js", "", true),
             ("touch lib/dist/new.js", "", true),
             ("touch lib/dist/results.csv", "", false),
             ("echo new >lib/dist/results.csv", "", true),

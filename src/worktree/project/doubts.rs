@@ -107,15 +107,21 @@ impl Project {
 
     /// A source that differs from the checkout's and is newer than a build that the check has read.
     fn newer_source<'a>(&'a self, watch: &'a Watch, build: &'a Build) -> Option<&'a PathBuf> {
-        let (mut built_at, mut is_read) = (None, !watch.records_reads);
+        let mut built_at = None;
         walk(&self.tree.join(&build.output).canonicalize().ok()?, &mut |path, found| {
+            // A partial build may have refreshed only files that the check does not use.
+            let is_used = !watch.records_reads
+                || found.atime() != 0
+                || written_at(found) >= Some(watch.since);
             // A type check writes these without building anything.
-            if found.is_file() && !files::has_extension(path, &["tsbuildinfo", "ts", "map"]) {
-                (built_at, is_read) =
-                    (built_at.max(written_at(found)), is_read || found.atime() != 0);
+            if is_used
+                && found.is_file()
+                && !files::has_extension(path, &["tsbuildinfo", "ts", "map"])
+            {
+                built_at = built_at.max(written_at(found));
             }
         });
-        let built_at = built_at.filter(|at| is_read && *at < watch.since)?;
+        let built_at = built_at.filter(|at| *at < watch.since)?;
         let sources = below(&watch.tree.tracked, &build.package)
             .chain(below(&self.checkout.tracked, &build.package));
         sources.filter(|source| build.is_built_from(source)).find(|source| {
