@@ -40,11 +40,17 @@ class StudioBench(unittest.TestCase):
                 with suppress(psutil.NoSuchProcess):
                     process.kill()
 
+    def reserve_port(self):
+        """Keeps the port bound, or another test could get it while Studio starts. Studio can still listen."""
+        holder = socket.socket()
+        self.addCleanup(holder.close)
+        holder.bind(("127.0.0.1", 0))
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        return holder.getsockname()[1]
+
     def spawn(self, *options, prelude=None, **env):
         """`prelude` is Python code that runs in Studio's process first."""
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            self.port = probe.getsockname()[1]
+        self.port = self.reserve_port()
         program = [SCRIPTS / "leasehold-studio"]
         if prelude:
             program = [SCRIPTS / "python", "-c", f"{prelude}\nfrom leasehold.studio import main; main()"]

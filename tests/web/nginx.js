@@ -4,7 +4,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,11 +20,14 @@ export function replaced(text, old, fresh) {
 export class Nginx {
   home = mkdtempSync(join(tmpdir(), 'leasehold-nginx.'));
 
-  // Holds a port until the start, since the server must know it first.
+  // The server must know the port before nginx starts. An open connection keeps other tests from getting it, but lets nginx listen.
   async reserve() {
-    this.holder = createServer().listen(0, '127.0.0.1');
-    await once(this.holder, 'listening');
-    this.port = this.holder.address().port;
+    const listener = createServer().listen(0, '127.0.0.1');
+    await once(listener, 'listening');
+    this.port = listener.address().port;
+    this.holder = connect(this.port, '127.0.0.1');
+    await once(listener, 'connection');
+    listener.close();
     return this.port;
   }
 
@@ -41,7 +44,6 @@ export class Nginx {
     const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(kind => `${kind}_temp_path ${file(kind)};`);
     writeFileSync(file('nginx.conf'), `daemon off; master_process off; pid ${file('pid')}; error_log stderr crit; events {}
       http { access_log off; ${paths.join(' ')}\n${block} }`);
-    await once(this.holder.close(), 'close');
     const words = ['-e', 'stderr', '-p', this.home, '-c', file('nginx.conf')];
     this.process = spawn('nginx', words, { env: { PATH: `${process.env.PATH}:/usr/sbin` }, stdio: ['ignore', 'ignore', 'inherit'] });
     await once(this.process, 'spawn');
@@ -63,7 +65,7 @@ export class Nginx {
   }
 
   async stop() {
-    this.holder?.close();
+    this.holder?.destroy();
     if (this.process?.kill()) await once(this.process, 'exit');
     rmSync(this.home, { recursive: true, force: true });
   }
