@@ -87,6 +87,23 @@ async def held(*args):
     return await end(*args)
 Rows.end_invocation = held
 """
+# The store is busy for a run until the file `free` exists, and then many times at each step of its preparation.
+BUSY_STORE = """
+import itertools, os, sqlite3
+from lionagi.studio.scheduler import engine
+from leasehold._studio import fires, runs
+runs.INITIAL_BACKOFF = runs.MAX_BACKOFF = 0.05
+def delay(owner, name):
+    original, calls = getattr(owner, name), itertools.count()
+    async def step(*args, **options):
+        if fires.preparing.get() and (not os.path.exists("free") or next(calls) <= fires.MAX_FAILURES):
+            raise sqlite3.OperationalError("database is locked")
+        return await original(*args, **options)
+    setattr(owner, name, step)
+delay(engine, "_resolve_action_cwd")
+for name in ("create_invocation", "create_schedule_run_and_advance", "update_status"):
+    delay(engine.scheduler._svc, name)
+"""
 
 
 def job(name, code=0, seconds=None):
@@ -414,6 +431,21 @@ class RecoveryTest(Bench):
         self.settled()
         self.assertIn(f"Run {run}: the store is busy", self.log())
         self.assertEqual((self.statuses(run), self.lines()), (["completed"], ["a"]))
+
+    def test_a_locked_store_only_delays_a_due_run(self):
+        self.start(prelude=FAST_TICKS + BUSY_STORE)
+        schedule = self.schedule("nightly", job("nightly", 0, 0))
+        self.ticks(2)
+        with closing(sqlite3.connect(self.home / ".lionagi/state.db", timeout=120)) as store, store:
+            store.execute("UPDATE schedules SET next_fire_at = ?", (time.time(),))
+        self.until(lambda: "the store is busy" in self.log())
+        self.ticks(2)
+        self.stop()
+        self.start(prelude=FAST_TICKS + BUSY_STORE)
+        self.ticks(2)
+        self.touch("free")
+        self.settled()
+        self.assertEqual((self.runs(schedule), self.lines()), ([(0, "completed", 0)], ["nightly"]))
 
     def test_damaged_records_pruned_tasks_and_deleted_schedules_end_their_runs(self):
         self.start()

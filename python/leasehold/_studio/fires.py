@@ -23,10 +23,10 @@ from lionagi.studio.services import scheduler_state
 from .._queue import Error
 from . import Json, log
 from .commands import SCHEDULES, describe
-from .rows import Outcome, Task
+from .rows import Outcome, Task, is_busy
 from .runs import Run, Runs
 
-# A fire that lionagi cannot store is given up after this many tries, while the store can be read.
+# A fire that lionagi cannot store is given up after this many tries. A busy store does not count.
 MAX_FAILURES = 10
 # A follow-up may write these without `action_`.
 SHORT_FIELDS = ("kind", "model", "prompt", "agent", "playbook")
@@ -34,6 +34,10 @@ SHORT_FIELDS = ("kind", "model", "prompt", "agent", "playbook")
 
 class Recorded(BaseException):
     """Leaves lionagi's scheduler without passing its handlers, which would store an outcome."""
+
+
+class Busy(BaseException):
+    """Carries the error of a busy store past those handlers, so that the fire is retried."""
 
 
 @dataclass
@@ -57,6 +61,15 @@ class Fire:
 
 
 preparing: ContextVar[Fire | None] = ContextVar("preparing", default=None)
+
+
+async def raising_busy(original: Callable[..., Awaitable[Any]], *args: Any, **options: Any) -> Any:
+    try:
+        return await original(*args, **options)
+    except Exception as error:
+        if preparing.get() and is_busy(error):
+            raise Busy(error) from error
+        raise
 
 
 def _derived(purpose: str, run_id: str) -> str:
@@ -104,6 +117,20 @@ class Fires:
             or fire.run.task.status in ("queued", "retry_wait")
             for fire in self._active.values()
             if fire.schedule["id"] == schedule_id
+        )
+
+    def is_claimed(self, schedule: Json) -> bool:
+        """Whether the schedule is still due only because its fire has not been stored yet."""
+        due = schedule.get("next_fire_at")
+        return (
+            due is not None
+            and schedule["trigger_type"] != "github_poll"
+            and any(
+                (fire.schedule["id"], fire.options.get("expect_next_fire_at")) == (schedule["id"], due)
+                for fire in self._active.values()
+                # The late run of a cron schedule claims the next time, and storing it does not change that.
+                if "command" not in fire.run.record
+            )
         )
 
     def _begin(self, schedule: Json, run_id: str, options: Json) -> Fire:
@@ -167,6 +194,8 @@ class Fires:
             fire.is_consumed = await self._lionagi_fire(fire.schedule, fire.run_id, **options)
         except Recorded:
             return None
+        except Busy as busy:
+            raise busy.args[0] from None
         except ValueError as error:
             log.error("Schedule %s: %s", fire.schedule["name"], error)
             return str(error)

@@ -104,12 +104,13 @@ class Runs:
                 return
             except Error as error:
                 log.warning("Run %s: %s; retrying in %g s", run.invocation, error, backoff)
+                run.failures += 1
             except Exception as error:
                 if is_busy(error):
                     log.warning("Run %s: the store is busy; retrying in %g s", run.invocation, backoff)
                 else:
                     log.exception("Run %s cannot be followed; retrying in %g s", run.invocation, backoff)
-            run.failures += 1
+                    run.failures += 1
             run.accepted.set()
             await asyncio.sleep(backoff)
             backoff = min(backoff * 2, MAX_BACKOFF)

@@ -117,6 +117,7 @@ SCHEDULES = Part(
         ENGINE + "_MAX_CHAIN_DEPTH": None,
         ENGINE + "_SCHEDULE_RUN_STATUS_FROM_INVOCATION": None,
         ENGINE + "_register_schedule_notify": "inv_id notify_on notify_command",
+        ENGINE + "_resolve_action_cwd": None,
         ENGINE + "_subprocess.spawn_and_wait": None,
         ENGINE + "_unregister_schedule_notify": "name",
         ENGINE + "short_id": None,
@@ -128,6 +129,8 @@ SCHEDULES = Part(
         SCHEDULER + "_global_slot_claims": None,
         SCHEDULER + "_running": None,
         SCHEDULER + "_signal_bus": None,
+        SCHEDULER + "_svc.list_schedules": None,
+        SCHEDULER + "_svc.update_status": None,
         SCHEDULER + "_write_occurrence": None,
         SPAWNING + "render_action_prompt": "schedule trigger_context",
         STATE + "flush_run_telemetry": "svc bus * run_id invocation_id",
@@ -249,7 +252,7 @@ class Seam(ExitStack):
             return await launches.launch(runs, argv, getattr(argv, "fields", None), **options)
 
     def _route_fires(self, runs: Runs, *, routing: bool) -> None:
-        from .fires import Fires, preparing
+        from .fires import Fires, preparing, raising_busy
 
         fires = Fires(runs, pkgutil.resolve_name(SCHEDULER + "_fire"))
         runs.adopt_fire = fires.adopt
@@ -265,7 +268,10 @@ class Seam(ExitStack):
         @self._wrap(SCHEDULER + "_write_occurrence")
         async def write_occurrence(original: Any, *args: Any, **options: Any) -> Any:
             fire = preparing.get()
-            return fire is not None and fire.is_stored or await original(*args, **options)
+            return fire is not None and fire.is_stored or await raising_busy(original, *args, **options)
+
+        self._wrap(ENGINE + "_resolve_action_cwd")(raising_busy)
+        self._wrap(SCHEDULER + "_svc.update_status")(raising_busy)
 
         @self._wrap(SPAWNING + "spawn_and_wait")
         async def spawn_and_wait(original: Any, argv: list[str], invocation_id: str, **options: Any) -> Any:
@@ -274,6 +280,11 @@ class Seam(ExitStack):
             if routing:
                 log.warning("Run %s is NOT protected: Studio starts it outside the queue", invocation_id)
             return await original(argv, invocation_id, **options)
+
+        @self._wrap(SCHEDULER + "_svc.list_schedules")
+        async def list_schedules(original: Any, *args: Any, **options: Any) -> list[Json]:
+            # The scheduler would skip these as overlapping or missed, and then refuse the delayed fire.
+            return [row for row in await original(*args, **options) if not fires.is_claimed(row)]
 
         async def without_ours(original: Any) -> list[Json]:
             """At its start, the scheduler would repeat these runs, or end them without follow-ups."""
