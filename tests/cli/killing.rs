@@ -38,7 +38,7 @@ fn every_printed_id_is_stored_though_submits_are_killed() {
 #[test]
 fn the_next_submit_finishes_a_store_whose_creation_was_killed() {
     for engine in engines() {
-        for round in 0..40 {
+        for round in (0..40).step_by(40 / testkit::repeats(40)) {
             let cli = Cli::new(engine);
             let mut child = cli.command(["submit", "agent"]).stdout(Stdio::null()).spawn().unwrap();
             std::thread::sleep(Duration::from_micros(1000 + round * 200));

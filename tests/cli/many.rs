@@ -431,6 +431,7 @@ fn a_submit_that_is_killed_and_repeated_stores_every_keyed_task_once() {
 }
 
 #[test]
+#[ignore = "a very large input: .ci/run stress"]
 fn endless_lines_and_files_are_read_in_bounded_memory() {
     let cli = Cli::new(Engine::Sqlite);
     let program = env!("CARGO_BIN_EXE_leasehold");

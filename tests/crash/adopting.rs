@@ -376,7 +376,7 @@ fn unfinished_starts_are_not_counted(bench: &Bench) {
 #[test]
 fn workers_killed_at_any_moment_lose_no_task_and_start_none_twice() {
     on_engines(|bench| {
-        let tasks: Vec<_> = (0..40)
+        let tasks: Vec<_> = (0..testkit::repeats(40))
             .map(|number| {
                 let code = number % 3;
                 let length = 1 + number % 9;

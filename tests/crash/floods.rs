@@ -35,6 +35,7 @@ fn a_process_that_keeps_the_output_open_is_ended_and_earlier_output_is_kept() {
 const LAST: usize = 24_000_000;
 
 #[test]
+#[ignore = "a very large input: .ci/run stress"]
 fn the_end_of_a_flood_of_output_is_kept_in_bounded_memory() {
     on_sqlite(|bench| {
         let worker = bench.worker(&["--concurrency", "2"]).ready();

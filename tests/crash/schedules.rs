@@ -8,7 +8,6 @@ use testkit::random::Chance;
 
 use crate::crash::aftermath::on_engines;
 
-const FIRINGS: usize = 40;
 const WORKERS: usize = 4;
 
 #[test]
@@ -19,7 +18,8 @@ fn each_firing_submits_one_task_although_its_worker_is_killed_at_that_moment() {
         assert!(bench.program(add).output().unwrap().status.success());
         let start = || bench.worker(&["--tick", "50ms"]);
         let mut workers: Vec<_> = (0..WORKERS).map(|_| start().ready()).collect();
-        for firing in 1..=FIRINGS {
+        let firings = testkit::repeats(40);
+        for firing in 1..=firings {
             let at = SystemClock.now();
             bench.place.raw().run(&format!("UPDATE leasehold_schedules SET next_at = {at}"));
             std::thread::sleep(Duration::from_millis(chance.below(80)));
@@ -32,7 +32,7 @@ fn each_firing_submits_one_task_although_its_worker_is_killed_at_that_moment() {
         }
         // Whether the tasks have ended by now does not matter here.
         drop(workers);
-        assert_eq!(bench.runs().len(), FIRINGS);
+        assert_eq!(bench.runs().len(), firings);
         bench.assert_consistent();
     });
 }

@@ -288,7 +288,7 @@ class BothStores:
         self.assertEqual(self.runs(schedule), [(0, "completed", 0), (1, "completed", 0)])
         self.assertEqual(set(self.lines()), {"claude", "then"})
 
-    def test_twenty_kills_lose_and_double_nothing(self):
+    def test_random_kills_lose_and_double_nothing(self):
         seed = int(os.environ.get("STUDIO_SEED", "71"))
         accepted, schedules = [], {}
 
@@ -307,7 +307,7 @@ class BothStores:
                         self.ask(f"/schedules/{schedules[name]}/trigger", {})
                     accepted.append(name)
 
-        for kill in range(20):
+        for kill in range(20 if "TEST_FULL" in os.environ else 5):
             rng = random.Random(f"{seed}.{kill}")
             if kill % 5 == 4:
                 # During the recovery, which begins when the worker is ready.

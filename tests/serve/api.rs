@@ -181,6 +181,7 @@ fn pages_of_a_list_have_each_task_once() {
 }
 
 #[test]
+#[ignore = "a very large input: .ci/run stress"]
 fn the_output_of_a_busy_task_is_read_and_searched() {
     on_engines(|bench| {
         let server = Server::start(bench, &[]);

@@ -10,6 +10,7 @@ const TASKS: i64 = 600_000;
 const MOST_READ: i64 = TASKS / 3 - 10_000;
 
 #[test]
+#[ignore = "a very large input: .ci/run stress"]
 fn each_page_reads_a_bounded_number_of_rows() {
     on_postgres(|bench| {
         let sql = "SELECT ((SELECT coalesce(sum(seq_tup_read), 0) FROM pg_stat_user_tables WHERE schemaname = current_schema())

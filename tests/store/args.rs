@@ -79,8 +79,9 @@ fn any_arguments_are_stored_exactly_or_refused_on_every_engine() {
     let queues: Vec<_> =
         places.iter().map(|place| std::cell::RefCell::new(place.queue())).collect();
     let stored = std::cell::Cell::new(0);
+    let cases = testkit::repeats(200) as u32;
     let mut runner =
-        TestRunner::new(Config { cases: 200, failure_persistence: None, ..Config::default() });
+        TestRunner::new(Config { cases, failure_persistence: None, ..Config::default() });
     runner
         .run(&object(json(6)), |args| {
             let Ok(Value::Object(args)) = json::parse(&args) else {

@@ -762,7 +762,8 @@ fn check_sequence(engine: Engine, actions: &[Action]) -> Checked {
     bench.compare_at_end()
 }
 
-fn check(engine: Engine, cases: u32) {
+fn check(engine: Engine, cases: usize) {
+    let cases = testkit::repeats(cases) as u32;
     let cases = Cases { cases, failure_persistence: None, ..Cases::default() };
     let sequences = prop::collection::vec(action(), 1..120);
     let result = TestRunner::new(cases).run(&sequences, |actions| check_sequence(engine, &actions));

@@ -163,8 +163,14 @@ fn list_and_why_never_disagree() {
         place.raw().run("INSERT INTO schedules (id) VALUES ('s1')");
         let (mut queue, _clock) = place.manual_queue(Config::adr0071());
         let mut runner = TestRunner::deterministic();
-        let mut seen = HashSet::new();
-        let mut check = |world: World| {
+        // The random stores must cover all these answers.
+        let mut unseen: HashSet<_> =
+            "paused no unreadable waiting next retry not its cancel".split(' ').collect();
+        for round in 0..60 {
+            if round >= testkit::repeats(60) && unseen.is_empty() {
+                break;
+            }
+            let world = world().new_tree(&mut runner).unwrap().current();
             fill(&place, &world);
             let tasks = queue.read(&list_tasks(vec![], 100)).unwrap();
             assert_eq!(tasks.len(), world.rows.len());
@@ -174,19 +180,11 @@ fn list_and_why_never_disagree() {
                 assert_eq!(found, alone, "{task:?}");
                 assert_eq!(short(&found).cloned(), expected_short(&alone), "{task:?}");
                 if let Some(words) = short(&found) {
-                    seen.insert(words.words.split(' ').next().unwrap().to_owned());
+                    unseen.remove(words.words.split(' ').next().unwrap());
                 }
             }
-        };
-        for _ in 0..60 {
-            check(world().new_tree(&mut runner).unwrap().current());
         }
-        // The random stores must cover all these answers.
-        for words in
-            ["paused", "no", "unreadable", "waiting", "next", "retry", "not", "its", "cancel"]
-        {
-            assert!(seen.contains(words), "{words}: {seen:?}");
-        }
+        assert!(unseen.is_empty(), "{unseen:?}");
     }
 }
 

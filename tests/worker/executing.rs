@@ -108,12 +108,21 @@ fn a_task_that_cannot_start_fails_and_says_why() {
     });
 }
 
-/// 700 arguments of this length are too long for the guardian protocol, and 30 are too long for the kernel.
 #[test]
 fn a_task_with_more_arguments_than_a_process_can_have_fails_at_once() {
+    assert_too_many_arguments(&[("guardians", 30), ("direct", 30)]);
+}
+
+#[test]
+#[ignore = "a very large input: .ci/run stress"]
+fn a_task_with_more_arguments_than_a_guardian_accepts_fails_at_once() {
+    assert_too_many_arguments(&[("guardians", 700)]);
+}
+
+fn assert_too_many_arguments(cases: &[(&str, usize)]) {
     on_sqlite(|bench| {
         let word = "x".repeat(100_000);
-        for (owner, count) in [("guardians", 700), ("guardians", 30), ("direct", 30)] {
+        for &(owner, count) in cases {
             let id = bench.submit(&command("true", &vec![word.as_str(); count]));
             let worker = bench.work(&["--until-empty", "--supervision", owner]);
             let run = bench.run(&id);

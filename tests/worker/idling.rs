@@ -61,6 +61,7 @@ fn five_hundred_tasks_leave_no_zombie_descriptor_or_thread() {
 }
 
 #[test]
+#[ignore = "a very large input: .ci/run stress"]
 fn a_worker_loads_the_arguments_of_the_tasks_that_it_runs_and_of_no_others() {
     on_engines(|bench| {
         let first = bench.submit(&sh("exec sleep 600"));

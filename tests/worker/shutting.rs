@@ -16,7 +16,6 @@ use testkit::polling::until;
 use tokio::sync::watch;
 
 const TASKS: usize = 32;
-const ROUNDS: u32 = 40;
 
 /// Tasks that all end at the same moment, when the test says so. They ignore a stop.
 #[derive(Debug)]
@@ -41,7 +40,8 @@ impl Launcher for AtOnce {
 fn a_shutdown_while_many_tasks_end_loses_no_outcome() {
     on_sqlite(|bench| {
         let app = TaskApplication::new("agent", "host");
-        for round in 0..ROUNDS {
+        let rounds = testkit::repeats(40);
+        for round in 0..rounds {
             bench.submit_all(&vec![app.clone(); TASKS]);
             let (tell, go) = watch::channel(false);
             let launcher = Arc::new(AtOnce { started: AtomicUsize::new(0), go });
@@ -73,7 +73,7 @@ fn a_shutdown_while_many_tasks_end_loses_no_outcome() {
             assert_eq!(runtime.join(Duration::MAX).unwrap().code(), 0);
         }
         let runs = bench.queue().read(&list_tasks(Vec::new(), u32::MAX)).unwrap();
-        assert_eq!(runs.len(), TASKS * ROUNDS as usize);
+        assert_eq!(runs.len(), TASKS * rounds);
         assert!(runs.iter().all(|run| run.status == "failed" && run.exit_code == Some(7)));
     });
 }

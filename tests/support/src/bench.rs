@@ -33,9 +33,17 @@ pub struct Bench {
     pub place: Place,
 }
 
-/// Runs a test on all engines at the same time, since tests mostly wait.
+/// Runs a test on all engines at the same time, since tests mostly wait. If its name begins with a word of
+/// `TEST_ONE_ENGINE`, it runs on the first only.
 pub fn on_engines(test: impl Fn(&Bench) + Sync) {
-    on(&engines(), test);
+    let mut engines = engines();
+    let (thread, areas) = (std::thread::current(), std::env::var("TEST_ONE_ENGINE"));
+    if let (Some(name), Ok(areas)) = (thread.name(), areas)
+        && areas.split_whitespace().any(|area| name.starts_with(area))
+    {
+        engines.truncate(1);
+    }
+    on(&engines, test);
 }
 
 /// Runs a test on SQLite only.
