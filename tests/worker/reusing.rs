@@ -5,6 +5,7 @@
 
 use std::path::PathBuf;
 
+use rustix::process::Signal;
 use testkit::bench::{Bench, on_sqlite};
 use testkit::machine;
 use testkit::polling::{check, until};
@@ -103,11 +104,19 @@ fn a_task_has_only_its_own_usage_and_locks() {
             );
             bench.texts(&sql)[0].parse().unwrap()
         };
+        // Filling the memory may always take too long. So the guardian is paused, and sees the exit before its timer.
+        let script = r#"kill -s STOP $PPID; echo $$ > "$LEASEHOLD_TASK_ID"
+            dd if=/dev/zero of=/dev/null bs=48M count=1"#;
         until(|| {
-            let needs = ["--needs", "gpu-exclusive"];
-            let large = submit(bench, &needs, "dd if=/dev/zero of=/dev/null bs=48M count=1");
+            let large = submit(bench, &["--needs", "gpu-exclusive"], script);
             let small = submit(bench, &[], "ls -l /proc/$PPID/fd");
-            bench.work(&["--until-empty", "-j", "1", "--advertise", "gpu-exclusive"]);
+            let mut worker =
+                bench.worker(&["--until-empty", "-j", "1", "--advertise", "gpu-exclusive"]);
+            let pid = until(|| bench.lines(&large).pop().ok_or("the task has not started".into()));
+            until(|| check(!machine::is_alive(pid.parse().unwrap()), "the task still runs"));
+            let [paused] = last_guardians(bench);
+            machine::signal(paused, Signal::CONT);
+            worker.leaves_with(0);
             assert!(memory(&large) > 48 << 10 && memory(&small) < 48 << 10);
             let open = printed(bench, &["log", &small]);
             assert!(open.contains(&small), "{open}");
