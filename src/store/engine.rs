@@ -92,10 +92,41 @@ impl<T, F: Fn(&mut AnyConn) -> QueryResult<T>> Query for FnQuery<F> {
 /// The longest single wait for a lock. A caller with a later deadline tries again.
 pub(crate) const LONGEST_WAIT: Duration = Duration::from_secs(5);
 
-/// How long PostgreSQL keeps a transaction open without a statement. Otherwise a host that loses its power would keep
-/// its locks for two hours. The writes of other hosts wait longer than this.
+/// Sets how long PostgreSQL keeps a transaction open without a statement. Otherwise a host that loses its power would keep
+/// its locks for two hours. The writes of other hosts wait longer than the usual limit.
 #[cfg(feature = "postgres")]
-const ABANDONED_AFTER: &str = "SET LOCAL idle_in_transaction_session_timeout = '10s'";
+fn idle_limit(extra_seconds: usize) -> String {
+    format!("SET LOCAL idle_in_transaction_session_timeout = '{}s'", 10 + extra_seconds)
+}
+
+/// Statements with large values.
+pub(crate) trait Upload {
+    /// Runs a statement that sends so many bytes, inside a transaction.
+    fn upload<T>(
+        &mut self,
+        _bytes: usize,
+        statement: impl FnOnce(&mut Self) -> QueryResult<T>,
+    ) -> QueryResult<T> {
+        statement(self)
+    }
+}
+
+impl Upload for diesel::SqliteConnection {}
+
+/// PostgreSQL counts an upload as idle time. So the limit grows by what the upload takes at 1 Mbit/s.
+#[cfg(feature = "postgres")]
+impl Upload for diesel::PgConnection {
+    fn upload<T>(
+        &mut self,
+        bytes: usize,
+        statement: impl FnOnce(&mut Self) -> QueryResult<T>,
+    ) -> QueryResult<T> {
+        let seconds @ 1.. = bytes / (128 << 10) else { return statement(self) };
+        self.batch_execute(&idle_limit(seconds))?;
+        let value = statement(self)?;
+        self.batch_execute(&idle_limit(0)).map(|()| value)
+    }
+}
 
 /// Where a write transaction failed.
 #[derive(Debug)]
@@ -134,7 +165,7 @@ pub(crate) fn at_one_moment<T>(
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(c) => {
             let level = "ISOLATION LEVEL REPEATABLE READ, READ ONLY";
-            c.batch_execute(&format!("BEGIN {level}; {ABANDONED_AFTER}"))?;
+            c.batch_execute(&format!("BEGIN {level}; {}", idle_limit(0)))?;
         }
         AnyConn::Sqlite(c) => c.batch_execute("BEGIN DEFERRED")?,
     }
@@ -205,7 +236,7 @@ pub(crate) fn begin(conn: &mut AnyConn, patience: Duration) -> QueryResult<()> {
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(c) => {
             let level = "ISOLATION LEVEL READ COMMITTED";
-            let sql = format!("BEGIN {level}; SET LOCAL lock_timeout = {wait}; {ABANDONED_AFTER}");
+            let sql = format!("BEGIN {level}; SET LOCAL lock_timeout = {wait}; {}", idle_limit(0));
             AnsiTransactionManager::begin_transaction_sql(c, &sql)
         }
         AnyConn::Sqlite(c) => {

@@ -32,4 +32,5 @@ mod schema;
 mod sequences;
 mod steps;
 mod terminal;
+mod uploads;
 mod whys;

@@ -7,7 +7,7 @@ use crate::domain::json::{self, Map};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, on};
+use crate::store::engine::{AnyConn, Upload, on};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_tasks, schedule_runs};
 
@@ -76,12 +76,14 @@ impl Operation for Edit {
             Some(priority) => Some(QueueTime::place_of(created_at, priority)),
             None => queued_at.map(|at| QueueTime(at).place()),
         };
+        let args = json::dumps(&self.args);
+        let bytes = args.len();
         let new = (
-            dsl::action_args.eq(JsonText(json::dumps(&self.args))),
+            dsl::action_args.eq(JsonText(args)),
             dsl::required_capabilities.eq(JsonText(json::dumps(&self.needs))),
             dsl::queued_at.eq(place.map(|place| QueueTime::new(place, &self.needs).0)),
         );
-        diesel::update(task).set(new).execute(conn)?;
+        on!(&mut *conn, c => c.upload(bytes, |c| diesel::update(task).set(new).execute(c)))?;
         if let Some(first) = self.settings.reply_to() {
             conversations::pin(conn, first, &self.task_id)?;
         }
@@ -93,7 +95,9 @@ impl Operation for Edit {
             leasehold_tasks::name.eq(&self.settings.name),
             leasehold_tasks::named_at.eq(self.settings.name.as_ref().map(|_| created_at)),
         );
-        on!(conn, c => {
+        // The statement has the input twice.
+        let bytes = 2 * self.stdin.as_ref().map_or(0, Vec::len);
+        on!(conn, c => c.upload(bytes, |c| {
             diesel::insert_into(leasehold_tasks::table)
                 .values((leasehold_tasks::task_id.eq(&self.task_id), more.clone()))
                 .on_conflict(leasehold_tasks::task_id)
@@ -101,6 +105,6 @@ impl Operation for Edit {
                 .set(more)
                 .execute(c)
                 .map(|_| Edited::Yes)
-        })
+        }))
     }
 }

@@ -13,7 +13,7 @@ use crate::domain::schedule::{Overlap, ScheduledTask, Times, WRONG_CLOCK};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::ids::IdSource;
-use crate::store::engine::{AnyConn, Evidence, Query, on, query};
+use crate::store::engine::{AnyConn, Evidence, Query, Upload, on, query};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::rows::Schedule;
@@ -39,9 +39,9 @@ impl Operation for AddSchedule {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<bool> {
-        let insert = on!(conn, c => {
+        let insert = on!(conn, c => c.upload(bytes_of(&self.0), |c| {
             diesel::insert_into(dsl::leasehold_schedules).values(&self.0).on_conflict_do_nothing().execute(c)
-        });
+        }));
         Ok(insert? > 0)
     }
 }
@@ -78,8 +78,13 @@ impl Operation for EditSchedule {
             dsl::variables.eq(&new.variables),
             dsl::stdin.eq(&new.stdin),
         );
-        Ok(on!(conn, c => diesel::update(schedule).set(columns).execute(c))? > 0)
+        let update = diesel::update(schedule).set(columns);
+        Ok(on!(conn, c => c.upload(bytes_of(new), |c| update.execute(c)))? > 0)
     }
+}
+
+fn bytes_of(schedule: &Schedule) -> usize {
+    schedule.task.0.len() + schedule.stdin.as_ref().map_or(0, Vec::len)
 }
 
 /// Pauses a schedule or lets it go on, or removes it.

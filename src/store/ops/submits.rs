@@ -12,7 +12,7 @@ use crate::domain::task::TaskSpec;
 use crate::domain::transition::Principal;
 use crate::domain::{QueueTime, json, payload};
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Evidence, on};
+use crate::store::engine::{AnyConn, Evidence, Upload, on};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_keys, leasehold_tasks, schedule_runs};
 use diesel::sql_query;
@@ -247,11 +247,13 @@ impl Submit {
         if let Some(parent) = parent.filter(|_| self.settings.batch.is_some()) {
             replace_task(conn, parent.id, &self.id)?;
         }
+        let args = json::dumps(&spec.args);
+        let bytes = args.len();
         let task = (
             dsl::id.eq(&self.id),
             dsl::trigger_context.eq(JsonText("{}".into())),
             dsl::action_kind.eq(&spec.action_kind),
-            dsl::action_args.eq(JsonText(json::dumps(&spec.args))),
+            dsl::action_args.eq(JsonText(args)),
             dsl::status.eq(Status::Queued.as_str()),
             dsl::chain_parent_id.eq(parent.map(|parent| parent.id)),
             dsl::chain_depth.eq(parent.map_or(0, |parent| parent.depth.saturating_add(1))),
@@ -264,7 +266,8 @@ impl Submit {
             dsl::library_ref.eq(&spec.library_ref),
             dsl::library_content_hash.eq(&spec.library_content_hash),
         );
-        on!(&mut *conn, c => diesel::insert_into(dsl::schedule_runs).values(task).execute(c))?;
+        let insert = diesel::insert_into(dsl::schedule_runs).values(task);
+        on!(&mut *conn, c => c.upload(bytes, |c| insert.execute(c)))?;
         let after = match self.settings.reply_to() {
             Some(first) => &conversations::join(conn, first, &self.id, after)?,
             None => after,
@@ -289,7 +292,12 @@ impl Submit {
             leasehold_tasks::named_at.eq(self.settings.name.as_ref().map(|_| self.at)),
             leasehold_tasks::submitter.eq(&self.settings.submitter),
         );
-        on!(conn, c => diesel::insert_into(leasehold_tasks::table).values(more).execute(c).map(drop))
+        let insert = diesel::insert_into(leasehold_tasks::table).values(more);
+        on!(conn, c => c.upload(self.input_bytes(), |c| insert.execute(c).map(drop)))
+    }
+
+    pub(super) fn input_bytes(&self) -> usize {
+        self.stdin.as_ref().map_or(0, Vec::len)
     }
 
     /// Whether it waits for its time or for other tasks.
@@ -475,10 +483,12 @@ FROM new WHERE settings IS NOT NULL";
     let needs = |submit: &&Submit| json::dumps(&submit.spec.required_capabilities);
     let place = |submit: &&Submit| submit.queued_at();
     let settings = |submit: &&Submit| submit.has_settings().then(|| submit.stored_settings());
+    let args = column!(|submit| json::dumps(&submit.spec.args));
+    let bytes = submits.iter().zip(&args).map(|(one, args)| one.input_bytes() + args.len()).sum();
     let insert = sql_query(SQL)
         .bind::<Array<Text>, _>(column!(|submit| submit.id.as_str()))
         .bind::<Array<Text>, _>(column!(|submit| submit.spec.action_kind.as_str()))
-        .bind::<Array<Text>, _>(column!(|submit| json::dumps(&submit.spec.args)))
+        .bind::<Array<Text>, _>(args)
         .bind::<Array<Double>, _>(column!(|submit| submit.at))
         .bind::<Array<Double>, _>(column!(place))
         .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.spec.concurrency_key.as_deref()))
@@ -495,7 +505,7 @@ FROM new WHERE settings IS NOT NULL";
         .bind::<Array<Nullable<Double>>, _>(column!(|submit| submit.settings.when.expires))
         .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.settings.name.as_deref()))
         .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.settings.submitter.as_deref()));
-    insert.execute(conn).map(drop)
+    conn.upload(bytes, |conn| insert.execute(conn).map(drop))
 }
 
 impl SubmitTasks {

@@ -175,6 +175,7 @@ SELECT ?1, ?2 + key, value ->> 0, 'queued', value ->> 1 FROM json_each(?3)";
         conn: &mut diesel::PgConnection,
         chunk: &Chunk<'_>,
     ) -> QueryResult<()> {
+        use crate::store::engine::Upload;
         use diesel::sql_types::{Array, BigInt};
         const SQL: &str = "WITH new AS (
   SELECT id, args, parameters, settings, variables, $6 + place AS number
@@ -218,7 +219,9 @@ SELECT $20, number, id, 'queued', parameters::json FROM new";
             .bind::<Text, _>(task_name(&self.batch.name, ""))
             .bind::<Text, _>(&self.batch.id)
             .bind::<Nullable<Text>, _>(&settings.submitter);
-        insert.execute(conn).map(drop)
+        let own: usize =
+            chunk.tasks.iter().map(|task| task.args.len() + task.parameters.len()).sum();
+        conn.upload(own + self.first.input_bytes(), |conn| insert.execute(conn).map(drop))
     }
 }
 

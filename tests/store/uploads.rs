@@ -1,0 +1,49 @@
+//! Large values on their way to PostgreSQL, which ends a transaction that seems idle.
+
+use testkit::bench::on_postgres;
+
+/// Notes the idle limit at each write of a large value, and at its commit.
+const NOTE_LIMITS: &str = "CREATE TABLE limits (value text);
+    CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+      INSERT INTO limits SELECT TG_NAME || CASE WHEN setting::int > 10000 THEN ' longer' ELSE ' usual' END
+      FROM pg_settings WHERE name = 'idle_in_transaction_session_timeout' AND length(NEW::text) > 200000;
+      RETURN NEW; END $$";
+
+#[test]
+fn the_idle_limit_is_longer_during_an_upload_only() {
+    on_postgres(|bench| {
+        let mut raw = bench.place.raw();
+        raw.run(NOTE_LIMITS);
+        for (column, table) in [
+            ("action_args", "schedule_runs"),
+            ("stdin", "leasehold_tasks"),
+            ("stdin", "leasehold_schedules"),
+        ] {
+            let when = format!("AFTER INSERT OR UPDATE OF {column} ON {table}");
+            let what = "FOR EACH ROW EXECUTE FUNCTION note()";
+            raw.run(&format!(
+                "CREATE TRIGGER upload {when} {what};
+                 CREATE CONSTRAINT TRIGGER commit {when} INITIALLY DEFERRED {what}"
+            ));
+        }
+        let word = "x".repeat(110_000);
+        std::fs::write(bench.file("input"), word.repeat(2)).unwrap();
+        for line in [
+            "add --stdin input -- cat",
+            "add -- cat WORD WORD",
+            "add --name later --after 1h --stdin input -- cat WORD WORD",
+            "edit later --priority 1",
+            "add --each n=1,2 --stdin input -- cat {n}",
+            "add --each n=1,2 -- cat {n} WORD WORD",
+            "schedule add nightly @daily -- cat WORD WORD",
+            "schedule edit nightly --cron @hourly",
+            "schedule run nightly",
+        ] {
+            let output = bench.program(line.replace("WORD", &word).split(' ')).output().unwrap();
+            assert!(output.status.success(), "{line}: {}", String::from_utf8_lossy(&output.stderr));
+            let limits = bench.texts("SELECT DISTINCT value FROM limits ORDER BY value");
+            assert_eq!(limits, ["commit usual", "upload longer"], "{line}");
+            raw.run("DELETE FROM limits");
+        }
+    });
+}
