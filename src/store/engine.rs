@@ -113,7 +113,8 @@ pub(crate) trait Upload {
 
 impl Upload for diesel::SqliteConnection {}
 
-/// PostgreSQL counts an upload as idle time. So the limit grows by what the upload takes at 1 Mbit/s.
+/// PostgreSQL counts the upload for a prepared statement as idle time, so the limit grows by what it takes at 1 Mbit/s. Other
+/// uploads have no limit at all. In both cases, keepalives detect a lost host as early as the usual limit would.
 #[cfg(feature = "postgres")]
 impl Upload for diesel::PgConnection {
     fn upload<T>(
@@ -122,7 +123,9 @@ impl Upload for diesel::PgConnection {
         statement: impl FnOnce(&mut Self) -> QueryResult<T>,
     ) -> QueryResult<T> {
         let seconds @ 1.. = bytes / (128 << 10) else { return statement(self) };
-        self.batch_execute(&idle_limit(seconds))?;
+        let keepalives = "SET LOCAL tcp_keepalives_idle = 5; SET LOCAL tcp_keepalives_interval = 1; \
+            SET LOCAL tcp_keepalives_count = 5; SET LOCAL tcp_user_timeout = '10s'";
+        self.batch_execute(&format!("{}; {keepalives}", idle_limit(seconds)))?;
         let value = statement(self)?;
         self.batch_execute(&idle_limit(0)).map(|()| value)
     }

@@ -2,10 +2,11 @@
 
 use testkit::bench::on_postgres;
 
-/// Notes the idle limit at each write of a large value, and at its commit.
+/// Notes the idle limit and the keepalive time at each write of a large value, and at its commit.
 const NOTE_LIMITS: &str = "CREATE TABLE limits (value text);
     CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
       INSERT INTO limits SELECT TG_NAME || CASE WHEN setting::int > 10000 THEN ' longer' ELSE ' usual' END
+        || ', probed after ' || current_setting('tcp_keepalives_idle')
       FROM pg_settings WHERE name = 'idle_in_transaction_session_timeout' AND length(NEW::text) > 200000;
       RETURN NEW; END $$";
 
@@ -42,7 +43,8 @@ fn the_idle_limit_is_longer_during_an_upload_only() {
             let output = bench.program(line.replace("WORD", &word).split(' ')).output().unwrap();
             assert!(output.status.success(), "{line}: {}", String::from_utf8_lossy(&output.stderr));
             let limits = bench.texts("SELECT DISTINCT value FROM limits ORDER BY value");
-            assert_eq!(limits, ["commit usual", "upload longer"], "{line}");
+            let expected = ["commit usual, probed after 5", "upload longer, probed after 5"];
+            assert_eq!(limits, expected, "{line}");
             raw.run("DELETE FROM limits");
         }
     });
