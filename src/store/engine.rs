@@ -92,16 +92,16 @@ impl<T, F: Fn(&mut AnyConn) -> QueryResult<T>> Query for FnQuery<F> {
 /// The longest single wait for a lock. A caller with a later deadline tries again.
 pub(crate) const LONGEST_WAIT: Duration = Duration::from_secs(5);
 
-/// Sets how long PostgreSQL keeps a transaction open without a statement. Otherwise a host that loses its power would keep
-/// its locks for two hours. The writes of other hosts wait longer than the usual limit.
+/// Returns the SQL that sets the transaction's idle timeout. Without it, a host that loses power would keep its locks for two
+/// hours. Other writers wait more than the default 10 s for a lock.
 #[cfg(feature = "postgres")]
 fn idle_limit(extra_seconds: usize) -> String {
     format!("SET LOCAL idle_in_transaction_session_timeout = '{}s'", 10 + extra_seconds)
 }
 
-/// Statements with large values.
+/// Keeps statements with large parameters from timing out.
 pub(crate) trait Upload {
-    /// Runs a statement that sends so many bytes, inside a transaction.
+    /// Runs a statement whose parameters have the given size. Call this inside a transaction.
     fn upload<T>(
         &mut self,
         _bytes: usize,
@@ -113,8 +113,10 @@ pub(crate) trait Upload {
 
 impl Upload for diesel::SqliteConnection {}
 
-/// PostgreSQL counts the upload for a prepared statement as idle time, so the limit grows by what it takes at 1 Mbit/s. Other
-/// uploads have no limit at all. In both cases, keepalives detect a lost host as early as the usual limit would.
+/// PostgreSQL treats a transaction as idle while it receives the parameters of a prepared statement, so a slow upload can hit
+/// the idle timeout. We extend the timeout enough for a 1 Mbit/s link.
+///
+/// The timeout does not cover unprepared statements. With TCP keepalives, the server drops a dead client after about 10 s either way.
 #[cfg(feature = "postgres")]
 impl Upload for diesel::PgConnection {
     fn upload<T>(

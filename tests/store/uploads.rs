@@ -1,8 +1,8 @@
-//! Large values on their way to PostgreSQL, which ends a transaction that seems idle.
+//! Large uploads must not hit PostgreSQL's idle timeout.
 
 use testkit::bench::on_postgres;
 
-/// Notes the idle limit and the keepalive time at each write of a large value, and at its commit.
+/// Records the idle timeout and the keepalive setting when a large value is written, and again at commit.
 const NOTE_LIMITS: &str = "CREATE TABLE limits (value text);
     CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
       INSERT INTO limits SELECT TG_NAME || CASE WHEN setting::int > 10000 THEN ' longer' ELSE ' usual' END

@@ -104,7 +104,7 @@ fn a_task_has_only_its_own_usage_and_locks() {
             );
             bench.texts(&sql)[0].parse().unwrap()
         };
-        // Filling the memory may always take too long. So the guardian is paused, and sees the exit before its timer.
+        // On a slow machine, `dd` takes too long to count as a short task. Pausing the guardian makes it see the exit first.
         let script = r#"kill -s STOP $PPID; echo $$ > "$LEASEHOLD_TASK_ID"
             dd if=/dev/zero of=/dev/null bs=48M count=1"#;
         until(|| {

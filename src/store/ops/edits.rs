@@ -95,7 +95,7 @@ impl Operation for Edit {
             leasehold_tasks::name.eq(&self.settings.name),
             leasehold_tasks::named_at.eq(self.settings.name.as_ref().map(|_| created_at)),
         );
-        // The statement has the input twice.
+        // The upsert sends stdin twice.
         let bytes = 2 * self.stdin.as_ref().map_or(0, Vec::len);
         on!(conn, c => c.upload(bytes, |c| {
             diesel::insert_into(leasehold_tasks::table)
