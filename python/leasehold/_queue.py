@@ -20,6 +20,7 @@ from urllib.parse import quote, urlencode, urlsplit
 
 from ._batch import Batch, BatchPlace, Each
 from ._fields import encode, parameters, seconds, task_id
+from ._waits import lending_slot
 
 ENDED = ("completed", "failed", "timed_out", "skipped", "cancelled")
 # In seconds: the length of one long poll, and the read timeout of a connection.
@@ -346,16 +347,17 @@ class Queue:
         """Returns a task or a batch when it has ended. Raises TimeoutError if that takes more than ``timeout`` seconds."""
         limit = math.inf if timeout is None else seconds(timeout)
         end = time.monotonic() + limit
-        while True:
-            left = round(min(WAIT, max(0, end - time.monotonic())))
-            found = cast(Task, self._ask("GET", f"{_path(task)}?wait={left}"))
-            if found["status"] in ENDED:
-                return found
-            if time.monotonic() >= end:
-                name = found["name"] or found["short_id"]
-                raise TimeoutError(f"{name} is still {found['status']} after {limit:g} s")
-            # A busy server ends a long poll at once.
-            time.sleep(0.2)
+        with lending_slot(lambda: cast(Task, self._ask("GET", _path(task)))["id"]):
+            while True:
+                left = round(min(WAIT, max(0, end - time.monotonic())))
+                found = cast(Task, self._ask("GET", f"{_path(task)}?wait={left}"))
+                if found["status"] in ENDED:
+                    return found
+                if time.monotonic() >= end:
+                    name = found["name"] or found["short_id"]
+                    raise TimeoutError(f"{name} is still {found['status']} after {limit:g} s")
+                # A busy server ends a long poll at once.
+                time.sleep(0.2)
 
     def list(self, status: str | None = None, *, limit: int | None = None, **filters: Any) -> Iterator[Task]:
         """Yields all tasks, or the first ``limit``, newest first. Pages are fetched as needed.

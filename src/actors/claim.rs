@@ -1,6 +1,7 @@
 //! One claim pass at a time: reads the queue, takes machine locks, claims tasks and starts their executors.
 
 mod awaited;
+mod lending;
 mod plan;
 
 use std::cell::{Cell, RefCell};
@@ -15,6 +16,8 @@ use actix::{Actor, AsyncContext, Context, Handler, Message, ResponseFuture, Wrap
 use futures_util::future::join_all;
 use tracing::{Instrument, Span, debug, info, warn};
 
+pub(crate) use self::lending::Lend;
+use self::lending::Loans;
 use self::plan::Candidates;
 use super::recovery::adopt::requeue_unanswered;
 use super::services::task_span;
@@ -96,6 +99,7 @@ struct Pass {
     /// When a pass last found many classes.
     crowded_at: Rc<Cell<Option<Instant>>>,
     awaited: Awaited,
+    loans: Rc<RefCell<Loans>>,
     /// What this worker can run now.
     offer: Rc<Offer>,
     /// Workflows with a step that this worker cannot start. Only their arguments say so, and those are read once.
@@ -118,6 +122,7 @@ impl ClaimActor {
             is_off: Rc::default(),
             crowded_at: Rc::default(),
             awaited: Awaited::default(),
+            loans: Rc::default(),
             offer: Rc::new(state.services.current_offer()),
             elsewhere: Rc::default(),
             state,
@@ -142,11 +147,12 @@ impl Actor for ClaimActor {
     }
 }
 
-/// Wakes the worker when an awaited lock is free.
+/// Wakes the worker when an awaited lock is free, or a task has begun to wait for others.
 async fn watch_locks(pass: Pass, locks: LockDir) {
     loop {
         tokio::time::sleep(LOOK_AGAIN).await;
-        if pass.awaited.look(&locks).await {
+        let have_waits_changed = pass.poll_waits();
+        if pass.awaited.look(&locks).await || have_waits_changed {
             pass.state.services.due.wake();
         }
     }
@@ -371,7 +377,7 @@ impl Pass {
         }
         let own = dir.take_id(&task.id).map_err(|_| Lock::AnyTask)?;
         let own = own.ok_or_else(|| Lock::Task(task.id.clone()))?;
-        let mut locks = dir.take(&tokens).map_err(Lock::Token)?;
+        let mut locks = dir.take_with_backup(&tokens).map_err(Lock::Token)?;
         locks.push(own);
         if let Some(store) = services.presence.store.as_ref().filter(|_| services.keeps_leases) {
             locks.push(store.hold(&task.id).map_err(|_| Lock::AnyTask)?);

@@ -204,7 +204,6 @@ async fn renew(state: &State) -> Result<(), StoreError> {
             });
             state.control(attempt, |controls| controls.extend(kill_deadline));
         } else {
-            warn!(task_id = %attempt.task_id, attempt = attempt.attempt, "the lease is lost");
             state.stop_lost(attempt);
         }
     }

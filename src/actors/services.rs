@@ -197,9 +197,11 @@ impl Services {
 
     /// What is known here of the worker `name`, which said that it runs on `machine`.
     pub fn owner(&self, name: &str, machine: Option<&str>) -> Owner {
+        // Not `self.machine`: if the lock file was deleted since, a free lock proves nothing.
+        let here = || self.locks.as_ref().and_then(|locks| locks.machine().ok());
         match self.locks.as_ref().map(|locks| locks.look_at_id(name)) {
             Some(LockState::Held(_)) => Owner::Alive,
-            Some(LockState::Free) if machine.is_some() && machine == self.machine.as_deref() => {
+            Some(LockState::Free) if machine.is_some() && machine == here().as_deref() => {
                 Owner::Dead
             }
             _ => Owner::Unknown,

@@ -115,7 +115,7 @@ pub(crate) struct State {
     pub is_detaching: Cell<bool>,
     /// A detaching worker still starts what it has claimed, since the next one would need a new attempt.
     pub finishes_starts: Cell<bool>,
-    /// Running tasks are being stopped, with this grace.
+    /// Running tasks are being stopped, with at most this grace.
     pub stop_grace: Cell<Option<Duration>>,
     pub jumps: RefCell<JumpGuard>,
     pub postponed: RefCell<Postponed>,
@@ -126,6 +126,8 @@ pub(crate) struct State {
     pub unanswered_claims: RefCell<HashSet<String>>,
     /// Whether the worker knows tasks that it can claim without a look at the queue.
     pub knows_more: Cell<bool>,
+    /// Whether a running task is waiting for other tasks.
+    pub has_waiting_tasks: Cell<bool>,
     /// When the tick of [`State::check_batches_soon`] comes, or came.
     batch_check: Cell<Option<Instant>>,
     /// How often cancels and lost leases were looked for.
@@ -177,6 +179,7 @@ impl State {
             claiming: RefCell::default(),
             unanswered_claims: RefCell::default(),
             knows_more: Cell::default(),
+            has_waiting_tasks: Cell::default(),
             batch_check: Cell::default(),
             lease_checks: Cell::default(),
             studio: Cell::default(),
@@ -207,6 +210,14 @@ impl State {
         }
     }
 
+    /// Whether waiting tasks should lend their slots, since the worker is healthy and has no other.
+    pub fn may_lend(&self) -> bool {
+        self.has_waiting_tasks.get()
+            && !self.is_stopping.get()
+            && self.trouble.borrow().is_none()
+            && self.free_slots() == 0
+    }
+
     /// How many tasks with GPUs a pass may try besides those that fit into the free slots.
     pub fn gpu_slots(&self) -> usize {
         let is_held_back = self.is_stopping.get() || self.trouble.borrow().is_some();
@@ -231,7 +242,7 @@ impl State {
 
     pub fn add_running(&self, attempt: Attempt, running: Running) {
         if let Some(grace) = self.stop_grace.get() {
-            running.controls.stop(EndedBy::Stop, Some(grace));
+            running.controls.shut_down(grace);
         }
         self.running.borrow_mut().insert(attempt, running);
     }
@@ -272,17 +283,19 @@ impl State {
     pub fn stop_lost(&self, attempt: &Attempt) {
         let grace = Duration::from_secs_f64(self.services.times.grace);
         self.control(attempt, |controls| {
-            controls.stop(EndedBy::LostLease, Some(grace));
+            // Storing the outcome ends the lease too.
+            if !controls.has_ended.get() && !controls.is_lease_lost.get() {
+                warn!(task_id = %attempt.task_id, attempt = attempt.attempt, "the lease is lost");
+                controls.stop(EndedBy::LostLease, Some(grace));
+            }
         });
     }
 
-    /// Stops the running tasks, or only those that no other worker could adopt.
-    pub fn stop_tasks(&self, grace: Duration, only_dying: bool) {
-        for task in
-            self.running.borrow().values().filter(|task| task.dies_with_worker || !only_dying)
-        {
-            task.controls.stop(EndedBy::Stop, Some(grace));
-        }
+    /// Stops the running tasks, or only those that no other worker could adopt. Returns the longest grace period.
+    pub fn stop_tasks(&self, max_grace: Duration, only_dying: bool) -> Duration {
+        let running = self.running.borrow();
+        let tasks = running.values().filter(|task| task.dies_with_worker || !only_dying);
+        tasks.map(|task| task.controls.shut_down(max_grace)).max().unwrap_or_default()
     }
 
     /// Keeps the worker from ending until the answer is dropped.

@@ -169,16 +169,16 @@ impl SupervisorActor {
         }
     }
 
-    fn stop_tasks(&mut self, grace: Duration) {
+    fn stop_tasks(&mut self, max_grace: Duration) {
         let state = Rc::clone(&self.state);
         let tasks = state.running().len();
+        let grace = state.stop_tasks(max_grace, false);
         if tasks > 0 {
             info!(tasks, ?grace, "stopping the remaining tasks");
         }
-        state.stop_tasks(grace, false);
         self.actors.truncate(1);
         let before = state.stop_grace.get();
-        state.stop_grace.set(Some(before.map_or(grace, |before| before.min(grace))));
+        state.stop_grace.set(Some(before.map_or(max_grace, |before| before.min(max_grace))));
         end_after(&state, grace);
         state.check_idle();
     }
@@ -302,8 +302,8 @@ impl Handler<WhenGone> for SupervisorActor {
 pub(crate) struct Shutdown {
     /// How long running tasks may take to end by themselves.
     pub drain: Duration,
-    /// The time between TERM and KILL after that.
-    pub grace: Duration,
+    /// After that they get TERM and their own grace period, but no more than this.
+    pub max_grace: Duration,
     /// Leave running tasks to their guardians, for the next worker on this host.
     pub detach: bool,
 }
@@ -312,10 +312,10 @@ impl Handler<Shutdown> for SupervisorActor {
     type Result = ();
 
     fn handle(&mut self, shutdown: Shutdown, ctx: &mut Self::Context) {
-        let Shutdown { drain, grace, detach } = shutdown;
+        let Shutdown { drain, max_grace, detach } = shutdown;
         let state = Rc::clone(&self.state);
         let _in = state.span.clone().entered();
-        info!(?drain, ?grace, tasks = state.running().len(), "shutting down");
+        info!(?drain, tasks = state.running().len(), "shutting down");
         if state.is_detaching.get() {
             return state.end(ExitReason::Shutdown);
         }
@@ -336,14 +336,13 @@ impl Handler<Shutdown> for SupervisorActor {
                 late.finishes_starts.set(false);
                 late.check_idle();
             });
-            state.stop_tasks(grace, true);
-            end_after(&state, grace);
+            end_after(&state, state.stop_tasks(max_grace, true));
             return state.check_idle();
         }
         if drain.is_zero() {
-            self.stop_tasks(grace);
+            self.stop_tasks(max_grace);
         } else {
-            ctx.run_later(drain, move |supervisor, _| supervisor.stop_tasks(grace));
+            ctx.run_later(drain, move |supervisor, _| supervisor.stop_tasks(max_grace));
         }
         if state.nothing_runs() {
             let idle = Rc::clone(&state);

@@ -11,7 +11,7 @@ use tokio::sync::oneshot;
 use tracing::{Instrument, Span, debug, warn};
 
 use super::DeathWatch;
-use super::claim::{Claim, ClaimActor, Refill};
+use super::claim::{Claim, ClaimActor, Lend, Refill};
 use super::heartbeat::{Beat, HeartbeatActor};
 use super::reaper::{Reap, ReaperActor};
 use super::state::{State, Ticked};
@@ -89,7 +89,7 @@ impl Steps {
     async fn tick(&self) -> Result<Ticked, StoreError> {
         let _ = self.state.may_tick.subscribe().wait_for(|may_tick| *may_tick).await;
         let due = &self.state.services.due;
-        if !due.must_look.swap(false, Ordering::Relaxed) {
+        if !due.must_look.swap(false, Ordering::Relaxed) && !self.state.has_waiting_tasks.get() {
             let limit = self.state.services.config.limit.min(self.state.free_slots());
             if let Some(claimed) = self.claim.send(Refill { limit }).await? {
                 return Ok(Ticked { claimed, ..Ticked::default() });
@@ -101,6 +101,9 @@ impl Steps {
         // Without a timer of ticks, no later one would start the tasks that wait for `nvidia-smi`.
         while !self.state.services.config.own_ticks && self.state.services.gpus.settle().await {
             claimed += self.claim_rounds().await?;
+        }
+        if self.state.may_lend() {
+            claimed += self.claim.send(Lend).await??;
         }
         Ok(Ticked { claimed, ..reaped })
     }

@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::io;
 use std::thread;
+use std::time::{Duration, Instant};
 
 use leasehold::process::signals::is_ignored;
 use rustix::process::{self, getpid, kill_process};
@@ -12,6 +13,9 @@ use tracing::warn;
 use super::place::Place;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::logging;
+
+/// In a shutdown, a supervised worker gets SIGTERM from the system and again from its supervisor, within this time.
+const DUPLICATE_WINDOW: Duration = Duration::from_secs(2);
 
 /// Makes this worker leave its tasks to the next one when standard input is closed.
 pub(crate) fn end_with_parent() -> io::Result<()> {
@@ -67,10 +71,13 @@ pub(crate) struct Signals {
     hangup: Option<Hangup>,
     /// What [`Signals::next`] has returned while the worker was starting.
     pub(crate) pending: Option<bool>,
+    is_supervised: bool,
+    /// How many times SIGTERM has arrived, and when it last did.
+    terminated: (u32, Instant),
 }
 
 impl Signals {
-    pub(crate) fn new(place: Option<Place>) -> Result<Signals, Failure> {
+    pub(crate) fn new(place: Option<Place>, is_supervised: bool) -> Result<Signals, Failure> {
         // Under `nohup` and without a terminal, as under a service manager, SIGHUP keeps its meaning.
         let has_terminal = File::open("/dev/tty").is_ok() && !is_ignored(process::Signal::HUP);
         let hangup = match place.filter(|_| has_terminal) {
@@ -86,6 +93,8 @@ impl Signals {
             leave: signal(SignalKind::user_defined1())?,
             hangup,
             pending: None,
+            is_supervised,
+            terminated: (0, Instant::now()),
         })
     }
 
@@ -97,7 +106,13 @@ impl Signals {
         loop {
             tokio::select! {
                 _ = self.interrupt.recv() => return false,
-                _ = self.terminate.recv() => return false,
+                _ = self.terminate.recv() => {
+                    let (count, at) = self.terminated;
+                    self.terminated = (count + 1, Instant::now());
+                    if !(self.is_supervised && count == 1 && at.elapsed() < DUPLICATE_WINDOW) {
+                        return false;
+                    }
+                }
                 _ = self.leave.recv() => return true,
                 () = hung_up(&mut self.hangup) => {}
             }

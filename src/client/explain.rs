@@ -14,7 +14,9 @@ use crate::domain::reason::ReasonCode;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
-use crate::domain::why::{Finding, Key, SeenLimit, SeenWorker, Surroundings, View, explain};
+use crate::domain::why::{
+    Finding, Key, SeenLimit, SeenWorker, Surroundings, View, explain, full_workers,
+};
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
 use crate::domain::{gpus, payload};
@@ -43,7 +45,7 @@ impl Queue {
     /// [`Error::NotFound`] when there is no such task.
     pub async fn why(&self, id: &str) -> Result<Vec<Finding>, Error> {
         let task = self.task(id).await?;
-        let found = self.why_each(&[task]).await?.pop().unwrap_or_default();
+        let found = self.findings(&[task], true).await?.pop().unwrap_or_default();
         Ok(found.into_iter().map(|found| Finding { what: masked(&found.what), ..found }).collect())
     }
 
@@ -52,6 +54,11 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn why_each(&self, tasks: &[Run]) -> Result<Vec<Vec<Finding>>, Error> {
+        // In a list, the place in the queue says more than that the workers are full.
+        self.findings(tasks, false).await
+    }
+
+    async fn findings(&self, tasks: &[Run], with_slots: bool) -> Result<Vec<Vec<Finding>>, Error> {
         let open = || tasks.iter().filter(|task| !status(task).is_terminal());
         let queued = || tasks.iter().filter(|task| status(task) == Status::Queued);
         let place = |task: &Run| match &task.schedule_id {
@@ -94,7 +101,10 @@ impl Queue {
             let lost = lost.remove(&task.id);
             let is_interrupted = interrupted.contains(&task.id);
             let view = View { is_interrupted, ..view(task, &circumstances) };
-            lost.into_iter().chain(explain(&view, &around)).chain(held_gpus(task)).collect()
+            let slots_of = |id: &str| circumstances.reports.get(id)?.concurrency?.try_into().ok();
+            let full = with_slots.then(|| full_workers(&view, &around, slots_of)).flatten();
+            let others = [held_gpus(task), failed_start(task), full].into_iter().flatten();
+            lost.into_iter().chain(explain(&view, &around)).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())
     }
@@ -189,6 +199,17 @@ fn lost_snapshot(task_id: &str, path: &str) -> Option<Finding> {
         what,
         short: "its environment snapshot is missing".into(),
     })
+}
+
+fn failed_start(task: &Run) -> Option<Finding> {
+    let has_failed = task.status_reason_code.as_deref() == Some(ReasonCode::START_FAILED.as_str());
+    let why = task
+        .status_reason_summary
+        .as_ref()
+        .filter(|_| has_failed && status(task) == Status::Queued)?;
+    let what = format!("{why}. Workers retry with a backoff of up to 10 minutes");
+    let short = format!("cannot start: {}", why.split([':', ';']).next().unwrap_or(why));
+    Some(Finding { check: "last start", blocks: true, what, short: short.into() })
 }
 
 fn held_gpus(task: &Run) -> Option<Finding> {

@@ -22,6 +22,7 @@ use tail::LineSkipper;
 use super::{Queue, sleep};
 use crate::domain::run::Attempt;
 use crate::error::{Error, InvalidArgument};
+use crate::guardian::WaitFile;
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{last_lines, store_id};
@@ -73,6 +74,7 @@ impl Queue {
             last_note: None,
             shared: None,
             polled_at: None,
+            _lends_slot: options.follows.then(|| WaitFile::create([id])).flatten(),
             task,
             options,
         })
@@ -117,6 +119,7 @@ pub struct Logs {
     /// Present while the attempt is read from the store.
     shared: Option<SharedLog>,
     polled_at: Option<Instant>,
+    _lends_slot: Option<WaitFile>,
 }
 
 #[derive(Debug)]

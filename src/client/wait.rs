@@ -15,6 +15,7 @@ use crate::domain::pause::Scope;
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::error::Error;
+use crate::guardian::WaitFile;
 use crate::store::Run;
 use crate::store::ops::{list_tasks, task_page};
 
@@ -203,6 +204,8 @@ impl Queue {
     ) -> Result<Waited, Error> {
         let mut waiter = Waiter::new(self, options, on_event);
         waiter.next_stall_check = Some(Instant::now());
+        // Inside a task, waiting for that task would never end.
+        waiter.known.extend(std::env::var("LEASEHOLD_TASK_ID"));
         // A task can be submitted and end between two scans, so new tasks are also found by their time.
         let newest = waiter.read(|queue| async move { queue.newest_submit().await }).await?;
         let mut since = newest.min(self.shared.clock.now());
@@ -231,6 +234,7 @@ impl Queue {
     ) -> Result<Batch, Error> {
         let mut waiter = Waiter::new(self, options, on_event);
         waiter.next_stall_check = Some(Instant::now());
+        let _lends_slot = WaitFile::create([id]);
         let mut rejected = HashSet::new();
         loop {
             let (is_last, began) = (waiter.time_left().is_zero(), Instant::now());
@@ -406,6 +410,8 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
 
     /// Polls until no task is pending, or until the deadline.
     async fn drain(&mut self) -> Result<(), Error> {
+        let _lends_slot =
+            WaitFile::create(self.pending.iter().map(|(_, task, _)| task.id.as_str()));
         while !self.pending.is_empty() {
             self.report_stalls().await?;
             self.pause().await;

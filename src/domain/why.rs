@@ -66,6 +66,8 @@ pub const OWNER: &str = "owner";
 pub const STATUS: &str = "status";
 /// The check for another task that must end first.
 pub const TASK: &str = "task";
+/// The check for a free slot on a worker.
+pub const SLOTS: &str = "slots";
 /// The check for a task's place in the queue.
 const PLACE: &str = "place";
 
@@ -82,6 +84,21 @@ pub fn explain(view: &View, around: &Surroundings) -> Vec<Finding> {
         found.say("step", progress.words(around.now));
     }
     found.0
+}
+
+/// Reports that every worker that could run a queued task is full. `slots_of` gives the concurrency of a worker.
+pub(crate) fn full_workers(
+    view: &View,
+    around: &Surroundings,
+    slots_of: impl Fn(&str) -> Option<usize>,
+) -> Option<Finding> {
+    let able =
+        Findings::default().workers(view, around).filter(|_| view.status == Status::Queued)?;
+    let full = |worker: &&SeenWorker| slots_of(&worker.id).filter(|slots| worker.running >= *slots);
+    let slots = able.iter().map(full).sum::<Option<usize>>().filter(|slots| *slots > 0)?;
+    let what =
+        format!("no slot is free, {slots} of {slots} in use; add more with `leasehold parallel N`");
+    Some(Finding { check: SLOTS, blocks: true, what, short: "waiting for a slot".into() })
 }
 
 #[derive(Default)]

@@ -293,6 +293,7 @@ async fn clean_up(dir: &AttemptDir, orders: &mut Orders) -> Option<Result<TaskEn
             Ok(left) if !left.unkillable.is_empty() => {
                 return Some(Err(LaunchFailure::Unkillable(left.unkillable)));
             }
+            Ok(_) if dir.was_stopping() => return Some(Err(LaunchFailure::Stopped(EndedBy::Stop))),
             Ok(left) if left.begun => return Some(Err(LaunchFailure::GuardianLost)),
             Ok(_) => return None,
             Err(error) => error,

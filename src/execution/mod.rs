@@ -178,7 +178,9 @@ pub(crate) struct Controls {
     /// The time between TERM and KILL if an order names none.
     pub grace: Cell<Duration>,
     /// Another worker may have the task, so renewals no longer count.
-    is_lease_lost: Cell<bool>,
+    pub is_lease_lost: Cell<bool>,
+    /// Only the outcome is left to store.
+    pub has_ended: Cell<bool>,
 }
 
 impl Controls {
@@ -196,7 +198,8 @@ impl Controls {
             started: Some(Box::new(started)),
         };
         let grace = Cell::new(grace);
-        (Controls { stop, kill_deadline, grace, is_lease_lost: Cell::default() }, orders)
+        let (is_lease_lost, has_ended) = Default::default();
+        (Controls { stop, kill_deadline, grace, is_lease_lost, has_ended }, orders)
     }
 
     /// Tells the task to stop. Later orders keep the first reason and can only shorten the grace. Returns whether this
@@ -216,6 +219,13 @@ impl Controls {
             is_sooner
         });
         is_first
+    }
+
+    /// Stops the task because its worker stops. Returns the grace period that it gets.
+    pub fn shut_down(&self, max_grace: Duration) -> Duration {
+        let grace = self.grace.get().min(max_grace);
+        self.stop(EndedBy::Stop, Some(grace));
+        grace
     }
 
     /// When the task is killed, unless its lease is renewed.

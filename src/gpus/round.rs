@@ -60,12 +60,18 @@ pub(crate) struct Round<'a> {
     waiters: Vec<(Request, Verdict)>,
     /// The first task that has found `gpu-exclusive` locked.
     locked_out: Option<f64>,
+    replaces_waiters: bool,
 }
 
 impl Pool {
     /// Begins a pass.
     pub fn round(&self) -> Round<'_> {
-        Round { pool: self, waiters: Vec::new(), locked_out: None }
+        Round { pool: self, waiters: Vec::new(), locked_out: None, replaces_waiters: true }
+    }
+
+    /// Begins a pass over a few chosen tasks, which leaves the reservations of the queue in place.
+    pub fn side_round(&self) -> Round<'_> {
+        Round { pool: self, waiters: Vec::new(), locked_out: None, replaces_waiters: false }
     }
 
     /// Decides about a task without taking any device. Asks `nvidia-smi` if its answer could change the verdict.
@@ -161,7 +167,7 @@ impl Round<'_> {
         let (held, mut locks) = (dir.byte_locks()?, Vec::new());
         // A task that needs `gpu-exclusive` too takes that lock alone, with its other tokens.
         if !request.is_exclusive {
-            locks.extend(dir.share(EXCLUSIVE)?);
+            locks.extend(dir.share(EXCLUSIVE)?.into_iter().flatten());
         }
         let mut has_all = request.is_exclusive || !locks.is_empty();
         for device in &devices {
@@ -174,7 +180,7 @@ impl Round<'_> {
             return Ok(Err(Verdict::Reserve(self.pool.survey().devices.clone())));
         }
         held.share(&locks::of_task(task_id))?;
-        locks.push(held.into());
+        locks.extend(held.into_descriptors());
         Ok(Ok(Assignment { devices: devices.into_iter().map(|it| it.id).collect(), locks }))
     }
 
@@ -202,6 +208,9 @@ impl Round<'_> {
 
 impl Drop for Round<'_> {
     fn drop(&mut self) {
+        if !self.replaces_waiters && self.pool.waiting().since.is_some() {
+            return;
+        }
         let is_waiting = !self.waiters.is_empty() || self.locked_out.is_some();
         let dir = self.pool.dir.as_ref().filter(|_| is_waiting);
         *self.pool.waiting() = Waiting {

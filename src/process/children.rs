@@ -54,6 +54,12 @@ pub(crate) fn has_living_members(group: Pid) -> bool {
     processes().map_or(true, |mut all| all.any(|pid| stat_of(pid).is_some_and(is_member)))
 }
 
+/// Whether a process is below this one.
+pub(crate) fn is_descendant(pid: i32) -> bool {
+    let ancestors = std::iter::successors(stat_of(pid), |stat| stat_of(stat.parent));
+    ancestors.map(|stat| stat.parent).any(|parent| parent == std::process::id().cast_signed())
+}
+
 /// Signals the group of a child that leads one and is not reaped. Signals the child itself only if it is not in its
 /// group. Otherwise it would get the signal twice.
 pub(crate) fn signal_group(leader: Pid, signal: Signal) -> Result<(), Errno> {

@@ -15,9 +15,11 @@ pub mod cgroup;
 pub(crate) mod children;
 mod files;
 mod locks;
+pub(crate) mod shutdown;
 pub mod signals;
 mod spawning;
 pub(crate) mod sys;
+pub(crate) mod tag;
 pub(crate) mod tree_use;
 
 pub use files::{damage, file_system, reserve};

@@ -21,3 +21,23 @@ pub fn reset_inherited() {
     super::sys::keep_children();
     super::sys::let_signals_through();
 }
+
+/// Calls `spawn` with SIGTERM and SIGHUP blocked in this thread. The child inherits that, so it can finish during a shutdown.
+pub(crate) fn with_shutdown_blocked<T>(spawn: impl FnOnce() -> T) -> T {
+    let (mut blocked, mut before) = (MaybeUninit::uninit(), MaybeUninit::zeroed());
+    #[expect(unsafe_code, reason = "there is no safe way to set the signal mask")]
+    // SAFETY: the set is initialised before it is read.
+    unsafe {
+        libc::sigemptyset(blocked.as_mut_ptr());
+        libc::sigaddset(blocked.as_mut_ptr(), libc::SIGTERM);
+        libc::sigaddset(blocked.as_mut_ptr(), libc::SIGHUP);
+        libc::pthread_sigmask(libc::SIG_BLOCK, blocked.as_ptr(), before.as_mut_ptr());
+    }
+    let child = spawn();
+    #[expect(unsafe_code, reason = "as above")]
+    // SAFETY: the call above has written the old mask.
+    unsafe {
+        libc::pthread_sigmask(libc::SIG_SETMASK, before.as_ptr(), std::ptr::null_mut());
+    }
+    child
+}

@@ -151,6 +151,11 @@ pub(crate) fn end_signals() -> Result<OwnedFd, Errno> {
     signals(&[libc::SIGTERM, libc::SIGINT, libc::SIGHUP, libc::SIGQUIT])
 }
 
+/// Returns a descriptor that becomes readable at the signals of a shutdown or a logout.
+pub(crate) fn shutdown_signals() -> Result<OwnedFd, Errno> {
+    signals(&[libc::SIGTERM, libc::SIGHUP])
+}
+
 fn signals(numbers: &[c_int]) -> Result<OwnedFd, Errno> {
     let mut set = MaybeUninit::uninit();
     #[expect(unsafe_code, reason = "there is no safe signalfd")]

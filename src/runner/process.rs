@@ -12,7 +12,7 @@ use rustix::event::{PollFd, PollFlags, poll};
 use rustix::fs::{OFlags, fcntl_setfl};
 use rustix::io::{Errno, fcntl_dupfd_cloexec, read};
 use rustix::process::{
-    Resource, Rlimit, Signal, getpid, kill_process, set_child_subreaper, setrlimit,
+    Resource, Rlimit, Signal, getpid, getppid, kill_process, set_child_subreaper, setrlimit,
 };
 use rustix::time::Timespec;
 
@@ -21,6 +21,7 @@ use crate::guardian::process::output::{pipe, read_pipe};
 use crate::guardian::process::task::Plan;
 use crate::guardian::process::tree::Tree;
 use crate::guardian::protocol::spec::{Encoder, Terms};
+use crate::process::shutdown::{next_sender, result_delay};
 use crate::process::spawn::Prepared;
 use crate::process::spawn_error::SpawnFault;
 use crate::process::start_step::StartStep;
@@ -74,11 +75,15 @@ pub(crate) struct StepResult {
 
 /// The process of the runner.
 pub(crate) struct RunnerProcess {
-    /// Becomes and stays readable when the runner is told to stop.
+    /// Readable when the runner is told to stop.
     stop_signals: OwnedFd,
     /// Readable when a child has changed its state.
     child_signals: OwnedFd,
     is_stopped: bool,
+    /// When the runner was signalled by another process than its parent, as in a shutdown. The step then probably got the
+    /// signal too.
+    signalled_at: Option<Instant>,
+    is_stopped_by_parent: bool,
     buffer: Box<[u8]>,
 }
 
@@ -98,6 +103,8 @@ impl RunnerProcess {
             stop_signals: sys::end_signals()?,
             child_signals: sys::child_signals()?,
             is_stopped: false,
+            signalled_at: None,
+            is_stopped_by_parent: false,
             buffer: vec![0; BUFFER].into_boxed_slice(),
         };
         Ok((process, script))
@@ -135,14 +142,16 @@ impl RunnerProcess {
         let mut tree = start(command, &prepared, limits, &mut copy)?;
         // `kill_at` is set only when the step has reached its time limit.
         let (mut is_term_sent, mut kill_at) = (false, None);
+        let began = Instant::now();
         let end = loop {
             // Check the end first: a step that ended by itself keeps its result, even if a signal came since.
             if let Some(end) = tree.leader_end() {
                 break end;
             }
             let now = Instant::now();
-            let is_late = limits.until.is_some_and(|until| now >= until);
-            if !is_term_sent && (self.is_stopped || is_late) {
+            // A second TERM could interrupt the step's checkpoint.
+            let term_at = self.signalled_at.map(|at| at + limits.grace).or(limits.until);
+            if !is_term_sent && (self.is_stopped_by_parent || term_at.is_some_and(|at| now >= at)) {
                 is_term_sent = true;
                 // The guardian or worker that stops the runner also kills it after the grace.
                 kill_at = (!self.is_stopped).then(|| now + limits.grace);
@@ -151,7 +160,7 @@ impl RunnerProcess {
             if kill_at.is_some_and(|at| now >= at) {
                 tree.kill(&mut self.buffer);
             }
-            let due = kill_at.or(limits.until.filter(|_| !is_term_sent));
+            let due = kill_at.or(term_at.filter(|_| !is_term_sent));
             let patience =
                 due.map_or(Duration::from_secs(3600), |due| due.saturating_duration_since(now));
             let patience = if kill_at.is_some() { patience.min(POLL_PAUSE) } else { patience };
@@ -159,7 +168,10 @@ impl RunnerProcess {
             copy.iter_mut().for_each(|copy| copy.pass_on(&mut self.buffer));
             tree.reap_orphans(false, &mut self.buffer);
         };
+        self.pause(result_delay(end.code(), began.elapsed()));
         let end = match (is_term_sent, kill_at) {
+            // If only the runner was signalled, its exit code is the task's result, and must not be 0.
+            (_, None) if self.signalled_at.is_some() => StepEnd::Stopped(super::STOPPED),
             (true, None) => StepEnd::Stopped(end),
             (true, Some(_)) => StepEnd::TooLong(end),
             (false, _) if self.sweep(&mut tree) => StepEnd::Exited(end),
@@ -213,7 +225,14 @@ impl RunnerProcess {
         if child_signals {
             while read(&self.child_signals, &mut *self.buffer).is_ok_and(|length| length > 0) {}
         }
-        self.is_stopped |= stop_signals;
+        while stop_signals && let Some(sender) = next_sender(&self.stop_signals) {
+            self.is_stopped = true;
+            if getppid().is_some_and(|parent| parent.as_raw_nonzero().get() == sender) {
+                self.is_stopped_by_parent = true;
+            } else {
+                self.signalled_at.get_or_insert_with(Instant::now);
+            }
+        }
     }
 
     /// Ends the runner with the exit code or the signal of a step, as if the step were the task itself.

@@ -6,7 +6,7 @@ use super::process::{Limits, StepEnd};
 use super::script::{ScriptTree, line_of};
 use super::{FAILED, Runner, STOPPED, StepsOutcome, say};
 use crate::process::{End, TaskCommand};
-use crate::worktree::{Role, Tree, WorktreeError};
+use crate::worktree::{EXIT_NO_SPACE, Role, Tree, WorktreeError};
 
 /// Why a tree is not ready.
 enum Unready {
@@ -38,10 +38,11 @@ impl Runner {
             Ok(()) => Ok(Some((tree, wanted))),
             Err(Unready::Stopped(end)) => Err(end),
             Err(Unready::Failed(problem)) => {
+                let lacks_space = tree.discard_unfinished(&problem);
                 say(&problem);
                 // The output has the reason too.
                 let _ = tree.report(&problem);
-                Err(FAILED)
+                Err(if lacks_space { End::Exited(EXIT_NO_SPACE) } else { FAILED })
             }
         }
     }

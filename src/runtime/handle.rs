@@ -17,8 +17,8 @@ use crate::error::Error;
 use crate::store::StoreError;
 use crate::store::ops::Outstanding;
 
-/// How long tasks have between `SIGTERM` and `SIGKILL` when the worker stops.
-const GRACE: Duration = Duration::from_secs(5);
+/// The longest time between `SIGTERM` and `SIGKILL` when the worker stops at once.
+const SHORT_GRACE: Duration = Duration::from_secs(2);
 /// How often a call is repeated while an actor restarts, and the pause before.
 const TRIES: u32 = 50;
 const TRY_AGAIN: Duration = Duration::from_millis(100);
@@ -108,24 +108,29 @@ impl Handle {
         announcer::flush(&self.services, &self.queue).await
     }
 
-    /// Stops the worker. Running tasks have the time of `drain` to end. The others are stopped and requeued.
+    /// Stops the worker. Running tasks have the time of `drain` to end. The others get `SIGTERM` and their grace
+    /// period, and are requeued.
     ///
     /// [`Runtime::join`](super::Runtime::join) waits for the end.
     pub fn shut_down(&self, drain: Duration) {
-        self.supervisor.do_send(Shutdown { drain, grace: GRACE, detach: false });
+        self.supervisor.do_send(Shutdown { drain, max_grace: Duration::MAX, detach: false });
     }
 
-    /// Stops the worker at once. Running tasks are killed and requeued.
+    /// Stops the worker at once. Running tasks get `SIGTERM`, `SIGKILL` within 2 s, and are requeued.
     pub fn shut_down_now(&self) {
-        let (drain, grace) = (Duration::ZERO, Duration::ZERO);
-        self.supervisor.do_send(Shutdown { drain, grace, detach: false });
+        let (drain, max_grace) = (Duration::ZERO, SHORT_GRACE);
+        self.supervisor.do_send(Shutdown { drain, max_grace, detach: false });
     }
 
     /// Stops the worker and leaves running tasks to their guardians. The next worker on this machine adopts the tasks.
     ///
     /// Without guardians this is [`Handle::shut_down`] without a drain.
     pub fn detach(&self) {
-        self.supervisor.do_send(Shutdown { drain: Duration::ZERO, grace: GRACE, detach: true });
+        self.supervisor.do_send(Shutdown {
+            drain: Duration::ZERO,
+            max_grace: Duration::MAX,
+            detach: true,
+        });
     }
 
     /// Waits until the worker has ended, for whatever reason.

@@ -22,6 +22,7 @@ use rustix::time::Timespec;
 use super::{Result, WorktreeError};
 use crate::process::children::signal_group;
 use crate::process::search_path::absolute_only;
+use crate::process::signals::with_shutdown_blocked;
 
 /// The longest call. It ends one that hangs on a dead mount or in a filter.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(1800);
@@ -187,7 +188,10 @@ impl Git {
         let verb = args.first().map(|verb| verb.to_string_lossy()).unwrap_or_default();
         let failed =
             |why: &dyn std::fmt::Display| WorktreeError::Failed(format!("git {verb}: {why}"));
-        let child = self.command()?.args(&args).spawn().map_err(|error| match error.kind() {
+        let mut command = self.command()?;
+        // A reboot must not fail the commit of a task that has just completed.
+        let child = with_shutdown_blocked(|| command.args(&args).spawn());
+        let child = child.map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => {
                 WorktreeError::Failed("git is not installed, or not in PATH".into())
             }

@@ -27,6 +27,7 @@ mod remove;
 mod review;
 mod scripts;
 mod shared;
+mod space;
 mod stage;
 mod tree;
 mod untracked;
@@ -40,6 +41,7 @@ pub(crate) use open::{Request, Start};
 pub(crate) use origin::{OriginError, find_origin};
 pub(crate) use project::{Needs, Project, Role, data_directory};
 pub(crate) use shared::remove_config_lock;
+pub(crate) use space::{EXIT_NO_SPACE, is_no_space};
 pub(crate) use tree::{Record, Tree, Trees};
 
 /// Why a step failed, for the user.
@@ -49,6 +51,10 @@ pub(crate) enum WorktreeError {
     Failed(String),
     #[error("the repository {repository} has no commit {commit}; fetch it there")]
     MissingCommit { repository: String, commit: String },
+    #[error(
+        "its worktree does not fit on the disk: it needs more than {mib} MiB in {directory}; free some space there"
+    )]
+    TooLarge { mib: u64, directory: String },
     #[error(transparent)]
     Io(#[from] io::Error),
 }

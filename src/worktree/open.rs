@@ -124,6 +124,8 @@ impl Trees {
 
 impl Tree {
     fn create(&mut self) -> Result<()> {
+        self.check_space()?;
+        self.record.too_few_bytes = None;
         (self.record.stage, self.record.committed) = (Stage::Creating, None);
         self.record.included.clear();
         self.record.provided.clear();

@@ -130,6 +130,8 @@ pub(crate) struct Record {
     pub warnings: Vec<String>,
     /// Why the runner could not prepare the tree in this attempt.
     pub problem: Option<String>,
+    /// The free space of the disk when the tree did not fit.
+    pub(super) too_few_bytes: Option<u64>,
     pub(super) kept: Option<Kept>,
 }
 

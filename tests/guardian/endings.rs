@@ -364,7 +364,7 @@ fn a_guardian_paused_by_sigstop_loses_no_output() {
         stopped(pid).await;
         std::fs::write(place.file("go"), "").unwrap();
         gone(&[task_pid(&guardian)]).await;
-        for ignored in [Signal::TERM, Signal::INT] {
+        for ignored in [Signal::USR1, Signal::INT] {
             signal(pid, ignored);
         }
         signal(pid, Signal::CONT);

@@ -18,10 +18,11 @@ fn a_task_dies_with_its_guardian_and_its_other_processes_are_killed() {
             (setsid sh -c 'echo $$ > $D/parent; env -i sh -c \"echo \\$\\$ > $D/bare; sleep 300; :\"; :' &)
             setsid sh -c 'echo $$ > $D/stopped; kill -STOP $$; exec sleep 300' &
             setsid sh -c 'echo $$ > $D/forks; while :; do sleep 0.01; done' &
+            (env -i setsid sh -c 'echo $$ > $0/orphan; exec sleep 300' $D &)
             wait; wait; wait";
         let mut guardian = start(&place, &sh(&place, script)).await;
         let mut pids = Vec::new();
-        for name in ["group", "away", "parent", "bare", "stopped", "forks"] {
+        for name in ["group", "away", "parent", "bare", "stopped", "forks", "orphan"] {
             pids.push(number_in(&place.file(name)).await);
         }
         // This process names the same task, but lacks the secret mark of the attempt.

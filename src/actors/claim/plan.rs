@@ -18,7 +18,7 @@ use crate::domain::run::QueuedTask;
 use crate::domain::task::WORKFLOW;
 use crate::store::StoreError;
 use crate::store::ops::{
-    Conditions, busy_among, find_args, queue_head, ready_classes, ready_tasks,
+    Conditions, busy_among, find_args, queue_head, queued_for, ready_classes, ready_tasks,
 };
 
 /// The maximum number of classes that one pass reads. The next pass continues where it stopped.
@@ -182,6 +182,36 @@ impl Pass {
         })
     }
 
+    /// Plans one claim among the tasks that must run before a wait for these tasks and batches can end.
+    pub(super) async fn plan_awaited(
+        &mut self,
+        ids: Vec<String>,
+        pauses: &Pauses,
+    ) -> Result<ClaimPass, StoreError> {
+        let services = Arc::clone(&self.state.services);
+        let mut queued = services.reader.read(queued_for(ids)).await?;
+        in_queue_order(&mut queued);
+        let names = queued.iter().flat_map(QueuedTask::limits).map(str::to_owned).collect();
+        let (busy, limits) =
+            services.reader.read(busy_among(services.machine.clone(), Some(names))).await?;
+        let room = self.room(limits);
+        self.check_paths(queued.iter().map(|task| (0.0, task.required_capabilities.clone()))).await;
+        let (in_flight, mut tasks) = (self.in_flight(), Vec::new());
+        for task in queued {
+            if !in_flight.contains(&task.id) && self.is_claimable(&task, pauses).await? {
+                tasks.push(task);
+            }
+        }
+        let mut plan = ClaimPlan::new(&self.offer, 1, busy).within(room);
+        plan.take_page(tasks);
+        Ok(plan.into_pass())
+    }
+
+    async fn is_claimable(&self, task: &QueuedTask, pauses: &Pauses) -> Result<bool, StoreError> {
+        let is_postponed = self.state.postponed.borrow().has(&task.id, Instant::now());
+        Ok(may_claim(task, &self.offer, pauses) && !is_postponed && self.can_start(task).await?)
+    }
+
     async fn keep_claimable(
         &mut self,
         classes: &mut Vec<ReadyClass>,
@@ -232,11 +262,7 @@ impl Pass {
             }
             for task in page.rows {
                 // Truncated class names can collide, so each task is filtered again.
-                if tasks.len() < most
-                    && may_claim(&task, &self.offer, pauses)
-                    && !self.state.postponed.borrow().has(&task.id, Instant::now())
-                    && self.can_start(&task).await?
-                {
+                if tasks.len() < most && self.is_claimable(&task, pauses).await? {
                     tasks.push(task);
                 }
             }

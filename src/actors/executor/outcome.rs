@@ -290,10 +290,13 @@ pub(crate) fn outcome_of_end(end: &TaskEnd, max: i32) -> Outcome {
         EndedBy::Silence => Outcome::Silent { exit_code: end.execution.exit_code },
         // If another worker has the task by now, the store refuses this.
         EndedBy::LostLease => Outcome::Lost { loss: Loss::Lease, max },
-        EndedBy::Stop => {
-            Outcome::Requeued(Reason::new(ReasonCode::SHUTDOWN, "the worker was shut down"))
-        }
+        EndedBy::Stop => shut_down(),
     }
+}
+
+/// A shutdown counts neither as a failure nor as a lost lease.
+pub(crate) fn shut_down() -> Outcome {
+    Outcome::Requeued(Reason::new(ReasonCode::SHUTDOWN, "the worker was shut down"))
 }
 
 /// Processes that cannot be killed may still be at work, so the task must not start again.

@@ -26,7 +26,8 @@ use crate::store::ops::{
 };
 use crate::store::{Lane, StoreError};
 use crate::worktree::{
-    OriginError, Record, Request, Start, Tree, WorktreeError, commit_subject, find_origin,
+    EXIT_NO_SPACE, OriginError, Record, Request, Start, Tree, WorktreeError, commit_subject,
+    find_origin, is_no_space,
 };
 
 /// How often trees are checked for tasks that ended while they were waiting.
@@ -88,6 +89,12 @@ pub(crate) async fn open(
         Err(error @ WorktreeError::MissingCommit { .. }) if is_elsewhere => {
             return Err(LaunchFailure::NotHere(error.to_string()));
         }
+        Err(error @ WorktreeError::TooLarge { .. }) => {
+            return Err(LaunchFailure::NotHere(error.to_string()));
+        }
+        Err(error) if is_no_space(&error.to_string()) => {
+            return Err(LaunchFailure::NoResources(format!("cannot create a worktree: {error}")));
+        }
         opened => opened.map_err(|error| cannot_open(&error))?,
     };
     store(services, &tree, None).await;
@@ -146,6 +153,7 @@ pub(crate) struct Found {
     attempt: Attempt,
     /// Why the runner did not start the task.
     problem: Option<String>,
+    is_unfinished: bool,
 }
 
 /// A tree that stays locked until the outcome of its attempt is stored.
@@ -157,20 +165,23 @@ pub(crate) struct Committed {
 pub(crate) async fn find(services: &Services, attempt: &Attempt) -> Option<Found> {
     let trees = services.trees.clone()?;
     let records = off_thread(move || trees.records()).await.ok()?;
-    let (path, problem) = match records.into_iter().find(|(_, record)| belongs_to(record, attempt))
-    {
-        Some((path, record)) => {
-            (path, record.problem.filter(|_| record.attempt == attempt.attempt))
-        }
-        // If the record is damaged, the task must not complete without its commit.
-        None => {
-            let stored = services.read(|| worktrees_of(vec![attempt.task_id.clone()])).await.pop();
-            let stored =
-                stored.filter(|tree| tree.attempt == attempt.attempt && !tree.is_committed)?;
-            (stored.path.into(), None)
-        }
-    };
-    Some(Found { path, attempt: attempt.clone(), problem })
+    let (path, is_unfinished, problem) =
+        match records.into_iter().find(|(_, record)| belongs_to(record, attempt)) {
+            Some((path, record)) => (
+                path,
+                record.is_unfinished(),
+                record.problem.filter(|_| record.attempt == attempt.attempt),
+            ),
+            // If the record is damaged, the task must not complete without its commit.
+            None => {
+                let stored =
+                    services.read(|| worktrees_of(vec![attempt.task_id.clone()])).await.pop();
+                let stored =
+                    stored.filter(|tree| tree.attempt == attempt.attempt && !tree.is_committed)?;
+                (stored.path.into(), false, None)
+            }
+        };
+    Some(Found { path, attempt: attempt.clone(), problem, is_unfinished })
 }
 
 /// An attempt that never started still ends the work of the one before.
@@ -181,7 +192,12 @@ fn belongs_to(record: &Record, attempt: &Attempt) -> bool {
 impl Found {
     /// The outcome of an attempt whose checkout or setup command failed.
     pub(crate) fn failed_setup(&self, outcome: &Outcome) -> Option<Outcome> {
-        let (Some(problem), Outcome::Ended(ending)) = (&self.problem, outcome) else { return None };
+        let Outcome::Ended(ending) = outcome else { return None };
+        if self.is_unfinished && ending.exit_code == EXIT_NO_SPACE {
+            let why = "its worktree does not fit on the disk";
+            return Some(Outcome::Requeued(Reason::new(ReasonCode::START_FAILED, why)));
+        }
+        let problem = self.problem.as_ref()?;
         let output = ending.error_detail.as_deref().unwrap_or_default();
         let output =
             output.trim_end().strip_suffix(&format!("leasehold: {problem}")).unwrap_or(output);
@@ -207,7 +223,20 @@ impl Found {
             let tree = Tree::wait_for(&path)?.ok_or_else(missing)?;
             Ok(belongs_to(&tree.record, &attempt).then(|| Committed::new(tree, is_final)))
         };
-        let (committed, diff) = match blocking(commit).await {
+        let mut pause = PAUSES.0;
+        let result = loop {
+            match blocking(commit.clone()).await {
+                // No task can start until there is space again, so waiting costs nothing.
+                Ok(Some((Committed { failure: Some(WorktreeError::Io(error)), .. }, _)))
+                    if error.kind() == std::io::ErrorKind::StorageFull =>
+                {
+                    warn!(%error, "cannot record the commit of a task yet");
+                }
+                result => break result,
+            }
+            wait(&mut pause, PAUSES.1).await;
+        };
+        let (committed, diff) = match result {
             Ok(committed) => committed?,
             Err(error) => {
                 fail_commit(outcome, &self.path, &error);

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use tracing::{info, warn};
 
-use crate::actors::executor::outcome::unkillable;
+use crate::actors::executor::outcome::{shut_down, unkillable};
 use crate::actors::services::Services;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::Attempt;
@@ -78,6 +78,7 @@ pub(super) async fn clean(dir: &AttemptDir, max: i32, is_frozen: &mut bool) -> O
     match kill_leftovers(dir).await {
         Ok(left) if !left.unkillable.is_empty() => Some(unkillable(&left.unkillable)),
         Ok(_) if matches!(dir.exit_record(), Ok(Some(_))) => None,
+        Ok(_) if dir.was_stopping() => Some(shut_down()),
         Ok(left) if !left.begun => {
             let why = "its guardian was never started";
             Some(Outcome::Requeued(Reason::new(ReasonCode::START_FAILED, why)))

@@ -8,6 +8,7 @@
 //! | a worker, and nothing replaces it | the guardian kills the task at its deadline, and any worker requeues it when the lease expires | `reaper` |
 //! | a guardian | its worker kills the leftover processes and requeues the task | `executor` |
 //! | a worker and the guardian | the next worker does the same | [`abandoned`] |
+//! | everything, in an orderly shutdown | the guardian records a stop, and this worker or the next requeues the task | `process::shutdown` |
 //! | the owner of a kept lease, and no slot has the attempt | it is requeued once its locks are free and no process is left | [`ownerless`] |
 //! | the store, and a backup was restored | the same, once at the worker's start | [`ownerless`] |
 //!

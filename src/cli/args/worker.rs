@@ -30,7 +30,7 @@ const GPUS: &str = "LEASEHOLD_GPUS";
 
 const ABOUT_SIGNALS: &str = "\
 After the first SIGINT or SIGTERM the worker stops claiming tasks, and running tasks have the --drain period to finish. \
-Then they get SIGTERM, SIGKILL five seconds later, and are requeued. A second signal kills them immediately.
+Then they get SIGTERM, SIGKILL after their grace period, and are requeued. A second signal skips the drain, and allows two seconds.
 
 SIGUSR1 stops the worker and leaves its tasks running for the next one.
 
@@ -105,7 +105,7 @@ pub(crate) struct WorkerOptions {
     /// The grace period of tasks that were submitted without --grace. Can be repeated, once for each kind [default: 5s]
     ///
     /// A task that is cancelled or times out gets SIGTERM, and SIGKILL if it is still running after its grace period, as in
-    /// --grace command=1m. Stopping the worker always allows five seconds, after --drain.
+    /// --grace command=1m. The same happens after --drain when the worker stops.
     #[arg(long, value_name = "KIND=DURATION")]
     grace: Vec<String>,
     /// Who supervises running tasks

@@ -65,7 +65,7 @@ impl Serve {
         let WorkerOptions { child, state, locks, allow, logs, .. } = &self.worker;
         let url = store.url_for_writing()?;
         logs.start()?;
-        let mut signals = Signals::new(None)?;
+        let mut signals = Signals::new(None, false)?;
         if *child {
             end_with_parent()?;
         }

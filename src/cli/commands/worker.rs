@@ -105,7 +105,8 @@ async fn work_on(
     options.logs.start()?;
     failure::log_panics();
     // Before the first claim: a signal that killed this process would leave its tasks to their leases.
-    let mut signals = Signals::new(Place::of(&config.store, &options.state).ok())?;
+    let mut signals =
+        Signals::new(Place::of(&config.store, &options.state).ok(), options.supervised)?;
     if options.child {
         end_with_parent()?;
     }
@@ -203,11 +204,15 @@ async fn watch(
         }
         () = handle.ended() => return Ok(()),
     };
+    let further_signals = async {
+        while signals.next().await {
+            handle.detach();
+        }
+        handle.shut_down_now();
+    };
     tokio::select! {
-        is_left = signals.next() => match is_left {
-            true => handle.detach(),
-            false => handle.shut_down_now(),
-        },
+        () = further_signals => {}
+        () = systemd::extend_stop_timeout(async || handle.answers().await) => {}
         () = handle.ended() => {}
     }
     done

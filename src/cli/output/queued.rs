@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use leasehold::domain::batch::task_name;
 use leasehold::domain::status::Status;
-use leasehold::domain::why::{OWNER, STATUS, TASK};
+use leasehold::domain::why::{OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
 use leasehold::{NewTask, Queue, preview};
 
@@ -76,7 +76,10 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
 /// Tells people what keeps their task from starting, if something does.
 pub(crate) async fn say_why_it_waits(queue: &Queue, id: &str) {
     let found = queue.why(id).await.unwrap_or_default();
-    let Some(finding) = found.iter().find(|finding| finding.blocks) else { return };
+    let Some(finding) = found.iter().find(|finding| finding.blocks && finding.check != SLOTS)
+    else {
+        return;
+    };
     if queue.live_workers().await.is_ok_and(|workers| workers.is_empty()) {
         return failure::say(NO_WORKER);
     }

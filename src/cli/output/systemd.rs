@@ -38,3 +38,13 @@ pub(crate) async fn watch(answers: impl AsyncFn()) {
         tokio::time::sleep(patience / 3).await;
     }
 }
+
+/// Keeps systemd waiting while a stopping worker answers, since a task's grace period may exceed `TimeoutStopSec`. Never returns.
+pub(crate) async fn extend_stop_timeout(answers: impl AsyncFn()) {
+    const EXTENSION: Duration = Duration::from_secs(30);
+    loop {
+        answers().await;
+        notify(&format!("EXTEND_TIMEOUT_USEC={}", EXTENSION.as_micros()));
+        tokio::time::sleep(EXTENSION / 6).await;
+    }
+}

@@ -16,16 +16,13 @@ use super::exit_record::ExitRecord;
 use super::names::{attempt_in, directory_name, from_hex};
 use super::spec::DEFAULT_LOG_CAP;
 use crate::guardian::protocol::files::{
-    CGROUP, LOCK, Layout, LogStream, RECORD, RECORD_DRAFT, SOCKET, TOKEN, hex,
+    CGROUP, LOCK, Layout, LogStream, RECORD, RECORD_DRAFT, SOCKET, STOPPING, TOKEN, hex,
 };
 use crate::guardian::protocol::messages::Token;
 use crate::process::compat;
 use crate::process::lock_table::LockTable;
-use crate::process::{damage, disk};
+use crate::process::{damage, disk, tag};
 
-/// The variable with the mark of an attempt. The mark grants no access. It only identifies the processes of the
-/// attempt.
-const MARK: &str = "LEASEHOLD_TASK_MARK";
 /// The directory, below a slot, of attempts whose end is stored.
 pub(crate) const KEPT: &str = "kept";
 pub(super) const RUNS: &str = "runs";
@@ -57,7 +54,7 @@ struct Identity {
     task_id: String,
     #[serde(alias = "epoch")]
     attempt: i64,
-    /// The value of [`MARK`] in the environment of the attempt's processes.
+    /// A random value in the environment of the attempt's processes. It identifies them, and grants no access.
     mark: String,
     log_cap: u64,
     /// Present if the guardian creates its files only when they are needed. The file of the token is one of them.
@@ -322,6 +319,11 @@ impl AttemptDir {
         Ok(false)
     }
 
+    /// Whether the guardian had begun to stop the task for a shutdown.
+    pub(crate) fn was_stopping(&self) -> bool {
+        self.path.join(STOPPING).exists()
+    }
+
     /// Marks the attempt as one that runs inside this worker, without a guardian.
     ///
     /// # Errors
@@ -390,7 +392,7 @@ impl AttemptDir {
     pub(crate) fn process_marks(&self) -> [(&'static str, String); 3] {
         let [task_id, attempt, mark] = match self.is_format_1 {
             true => [compat::RUN_ID, compat::EPOCH, compat::RUN_MARK],
-            false => ["LEASEHOLD_TASK_ID", "LEASEHOLD_ATTEMPT", MARK],
+            false => tag::VARIABLES,
         };
         [
             (task_id, self.task_id().to_owned()),

@@ -1,8 +1,8 @@
 //! Kills the processes that a killed guardian left.
 //!
 //! The first process of a task dies with its guardian. Other processes of the task may live on, and nobody knows their
-//! ids. They are recognized by three environment variables, one of them a secret of the attempt, or by the attempt's
-//! cgroup. Their children belong to the task, too.
+//! ids. They are recognized by the attempt's [`Tag`], by its cgroup, or by three environment variables, one of them
+//! random. Their children belong to the task, too.
 
 use std::collections::HashMap;
 use std::ffi::OsStr;
@@ -19,6 +19,7 @@ use crate::off_thread::off_thread;
 use crate::process::LockTable;
 use crate::process::cgroup::{delegated, is_cgroup};
 use crate::process::children::{children_of, has_left, processes, stat_of};
+use crate::process::tag::Tag;
 
 /// How long a dying guardian may take to release its lock.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(2);
@@ -56,7 +57,7 @@ pub enum LeftoversError {
 /// Kills every process that an attempt without a guardian left, and waits until they are gone. Afterwards no guardian
 /// can start a task in this directory.
 ///
-/// Without cgroups, a process is not found if it cleared its environment and its parent is dead.
+/// Without cgroups, an orphan is not found if it has reset both its environment and its resource limits.
 ///
 /// # Errors
 /// The guardian lives, or the processes cannot be found. Some may have been killed or stopped already.
@@ -91,6 +92,7 @@ fn sweep(dir: &AttemptDir) -> Result<Leftovers, LeftoversError> {
         }
     };
     let mut sweep = Sweep {
+        tag: Tag::new(dir.process_marks().each_ref().map(|(_, value)| value.as_str())),
         variables: dir.process_marks().map(|(name, value)| format!("{name}={value}").into_bytes()),
         cgroup: dir.cgroup_name(),
         found: HashMap::new(),
@@ -135,7 +137,8 @@ fn remove_cgroup(dir: &AttemptDir, is_empty: bool) {
 }
 
 struct Sweep {
-    /// The variables and the cgroup by which a process of the attempt is recognized.
+    /// Each of these three identifies a process of the attempt.
+    tag: Tag,
     variables: [Vec<u8>; 3],
     cgroup: String,
     /// Processes of the attempt. All of them are stopped.
@@ -143,8 +146,10 @@ struct Sweep {
 }
 
 impl Sweep {
-    /// A process whose environment and cgroup cannot be read does not count.
     fn is_marked(&self, pid: i32) -> bool {
+        if Tag::of_process(pid) == Some(self.tag) {
+            return true;
+        }
         let environ = std::fs::read(format!("/proc/{pid}/environ")).unwrap_or_default();
         let cgroups = std::fs::read_to_string(format!("/proc/{pid}/cgroup")).unwrap_or_default();
         let mut variables = self.variables.iter();

@@ -20,6 +20,7 @@ mod spec;
 mod start;
 mod superseded;
 mod task_dir;
+mod waits;
 
 pub use crate::guardian::process::facilities::Facility;
 pub use crate::guardian::protocol::files::LogStream;
@@ -39,6 +40,7 @@ pub use retention::Retention;
 pub use spec::{DEFAULT_LOG_CAP, GuardianSpec};
 pub use start::Begun;
 pub use task_dir::{TaskDir, VARIABLE as TASK_DIR};
+pub(crate) use waits::WaitFile;
 
 use std::io;
 use std::path::PathBuf;

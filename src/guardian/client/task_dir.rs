@@ -21,6 +21,8 @@ const WISH: &str = "leasehold-park.json";
 const SESSION: &str = ".leasehold-session";
 /// The file in which a runner counts the leftover processes that it has killed. The guardian never sees those.
 const LEFTOVERS: &str = ".leasehold-leftovers";
+/// The directory with a file for each wait of the task.
+pub(super) const WAITS: &str = ".leasehold-waits";
 
 /// The directory of a task, `<state directory>/tasks/<store id>/<task id>/`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -122,6 +124,7 @@ impl TaskDir {
         for name in [WISH, SESSION, LEFTOVERS] {
             let _ = fs::remove_file(self.0.join(name));
         }
+        let _ = fs::remove_dir_all(self.0.join(WAITS));
         if fs::remove_dir(&self.0).is_err() {
             // Writing to a file does not change the time of its directory.
             let _ = File::open(&self.0).and_then(|dir| dir.set_modified(now));

@@ -1,19 +1,23 @@
 //! How a guardian ends its task: TERM, KILL, the last output, the exit record.
 
 use std::os::fd::{AsFd, OwnedFd};
+use std::time::Duration;
 
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::fs::{AtFlags, unlinkat};
 use rustix::time::{ClockId, Timespec, clock_gettime};
 
 use super::heritage::Heritage;
+use super::output::create;
 use super::settling::make_logs;
 use super::watch::{Phase, Watch};
 use super::{clock_now, record};
 use crate::domain::ending::EndedBy;
-use crate::guardian::protocol::files::{SOCKET, TASK_FILE};
+use crate::guardian::protocol::files::{SOCKET, STOPPING, TASK_FILE};
 use crate::guardian::protocol::messages::{Message, Summary};
 use crate::process::End;
+use crate::process::children::is_descendant;
+use crate::process::shutdown::{next_sender, result_delay};
 use crate::process::sys::Used;
 
 const MILLISECOND: u64 = 1_000_000;
@@ -38,6 +42,9 @@ impl Watch {
     pub(crate) fn next_due(&self) -> u64 {
         match self.phase {
             Phase::Running => self.timeout_at.unwrap_or(u64::MAX).min(self.terms.kill_deadline),
+            Phase::Exited { until: at } | Phase::ShuttingDown { term_at: at, .. } => {
+                at.min(self.terms.kill_deadline)
+            }
             Phase::Lingering { term_at } => term_at,
             Phase::Terminating { kill_at } => kill_at.min(self.lease_kill_at()),
             Phase::Killing { again_at, .. } => again_at,
@@ -48,11 +55,27 @@ impl Watch {
     /// Checks whether the first process of the task has ended.
     pub(crate) fn check_leader(&mut self) {
         self.leader_end = self.leader_end.or_else(|| self.tree.leader_end());
-        if self.leader_end.is_some() && self.phase == Phase::Running {
+        if let Some(end) = self.leader_end
+            && self.phase == Phase::Running
+        {
             let now = clock_now();
             self.begin(EndedBy::Task, now);
-            self.phase =
-                Phase::Lingering { term_at: (now + LINGER).min(self.terms.kill_deadline.max(now)) };
+            let delay = result_delay(end.code(), Duration::from_nanos(now - self.started_at));
+            self.phase = Phase::Exited { until: now + delay.as_nanos() as u64 };
+        }
+        // Only after the exit: a signal that came before it must not be missed.
+        self.check_shutdown();
+    }
+
+    fn check_shutdown(&mut self) {
+        while let Some(sender) = next_sender(&self.shutdown_signals) {
+            // A task that runs `kill $PPID` would be requeued forever.
+            if matches!(self.phase, Phase::Running | Phase::Exited { .. }) && !is_descendant(sender)
+            {
+                let (now, grace) = (clock_now(), self.terms.grace);
+                self.begin(EndedBy::Stop, now);
+                self.phase = Phase::ShuttingDown { term_at: now.saturating_add(grace), grace };
+            }
         }
     }
 
@@ -65,6 +88,10 @@ impl Watch {
                 self.begin(cause, now);
                 self.terminate(now, grace);
             }
+            Phase::ShuttingDown { term_at, grace: planned } => {
+                *term_at = now.saturating_add(grace).min(*term_at);
+                *planned = grace.min(*planned);
+            }
             Phase::Terminating { kill_at } if self.cause != Some(EndedBy::Task) => {
                 *kill_at = now.saturating_add(grace).min(*kill_at);
             }
@@ -75,6 +102,9 @@ impl Watch {
     fn begin(&mut self, cause: EndedBy, now: u64) {
         self.cause = Some(cause);
         self.began_at = now;
+        if cause == EndedBy::Stop {
+            let _ = create(self.directory.as_fd(), STOPPING.as_bytes());
+        }
     }
 
     fn terminate(&mut self, now: u64, grace: u64) {
@@ -104,6 +134,19 @@ impl Watch {
                     };
                     self.stop(cause, grace);
                 }
+                Phase::Exited { .. } => {
+                    if now >= self.next_due() {
+                        let term_at = (self.began_at + LINGER).min(self.terms.kill_deadline);
+                        self.phase = Phase::Lingering { term_at };
+                    }
+                }
+                Phase::ShuttingDown { grace, .. } => {
+                    if self.has_tree_exited() {
+                        self.begin_killing(now);
+                    } else if now >= self.next_due() {
+                        self.terminate(now, grace);
+                    }
+                }
                 Phase::Lingering { term_at } => {
                     let quiet = self.outputs_ended();
                     if self.tree.reap_orphans(true, &mut self.buffer) == 0 {
@@ -113,11 +156,9 @@ impl Watch {
                     }
                 }
                 Phase::Terminating { .. } => {
-                    let has_ended = self.leader_end.is_some();
-                    let gone = has_ended && self.tree.reap_orphans(true, &mut self.buffer) == 0;
-                    if gone || now >= self.next_due() {
+                    if self.has_tree_exited() || now >= self.next_due() {
                         self.begin_killing(now);
-                    } else if has_ended {
+                    } else if self.leader_end.is_some() {
                         self.tree.terminate_the_rest(&mut self.buffer);
                     }
                 }
@@ -136,6 +177,10 @@ impl Watch {
                 return false;
             }
         }
+    }
+
+    fn has_tree_exited(&mut self) -> bool {
+        self.leader_end.is_some() && self.tree.reap_orphans(true, &mut self.buffer) == 0
     }
 
     fn outputs_ended(&self) -> bool {
@@ -200,6 +245,9 @@ impl Watch {
         if written.is_ok() {
             for output in &mut self.outputs {
                 output.remove_segments(directory);
+            }
+            if self.cause == Some(EndedBy::Stop) {
+                let _ = unlinkat(directory, STOPPING, AtFlags::empty());
             }
         }
         let _ = unlinkat(directory, SOCKET, AtFlags::empty());

@@ -8,6 +8,7 @@
 //! * The task gets its own session, descriptors 0 to 2, default signals and the given environment. It dies with its
 //!   guardian.
 //! * At the kill deadline the guardian ends the task, whether or not a worker is connected.
+//! * SIGTERM or SIGHUP means a [shutdown](crate::process::shutdown): the task is stopped, and its exit code does not count.
 //! * When the task has ended, the guardian ends everything that the task started: TERM to each process in any session,
 //!   then KILL, also to the task's cgroup.
 //! * The exit record is written before any worker hears of the end. The record is synced to disk if no worker is

@@ -79,6 +79,7 @@ fn supervise(
         timerfd_create(TimerfdClockId::Boottime, TimerfdFlags::CLOEXEC | TimerfdFlags::NONBLOCK)
             .map_err(in_watch)?;
     let signals = sys::child_signals().map_err(in_watch)?;
+    let shutdown_signals = sys::shutdown_signals().map_err(in_watch)?;
     let link = Link::new(rustix::io::fcntl_dupfd_cloexec(socket, 3).map_err(in_watch)?);
     let buffer = vec![0; RECORD_BYTES].into_boxed_slice();
     let cgroup = Cgroup::create(&plan.cgroup);
@@ -104,9 +105,11 @@ fn supervise(
         timer,
         timer_at: 0,
         signals,
+        shutdown_signals,
         listener,
         link: Some(link),
         waiting: Default::default(),
+        started_at: now,
         timeout_at: terms.timeout.map(|timeout| now.saturating_add(timeout)),
         terms,
         phase: Phase::Running,

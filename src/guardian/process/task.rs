@@ -11,6 +11,7 @@ use super::cgroup::Cgroup;
 use crate::guardian::protocol::spec::{Decoder, Reuse, Terms};
 use crate::process::launch::Launch;
 use crate::process::sys::{self, Pointers};
+use crate::process::tag::Tag;
 
 /// A decoded spec.
 pub(crate) struct Plan {
@@ -32,13 +33,16 @@ impl Plan {
     pub(crate) fn read(body: &[u8]) -> Option<Self> {
         let mut decoder = Decoder(body);
         let terms = decoder.terms()?;
+        let (cwd, program) = (decoder.string()?.into(), decoder.string()?.into());
+        let (argv, env) = (decoder.strings()?, decoder.strings()?);
         Some(Self {
             terms,
             launch: Launch {
-                cwd: decoder.string()?.into(),
-                program: decoder.string()?.into(),
-                argv: Pointers::new(&decoder.strings()?),
-                env: Pointers::new(&decoder.strings()?),
+                cwd,
+                program,
+                argv: Pointers::new(&argv),
+                env: Pointers::new(&env),
+                tag: Tag::from_environment(&env),
                 limits: terms.limits,
                 no_new_privileges: terms.no_new_privileges,
             },

@@ -33,6 +33,11 @@ const POLL_RETRY_PAUSE: Duration = Duration::from_millis(10);
 pub(crate) enum Phase {
     /// The end has not begun.
     Running,
+    /// The first process has exited. Until then, a shutdown signal still counts as the cause.
+    Exited { until: u64 },
+    /// The guardian got a shutdown signal, so the task probably did too. A second TERM could interrupt its checkpoint, so
+    /// it gets one only at `term_at`, and KILL after another `grace`.
+    ShuttingDown { term_at: u64, grace: u64 },
     /// The task has ended by itself. Its leftover processes may finish their output.
     Lingering { term_at: u64 },
     /// TERM was sent. KILL follows at `kill_at`, or earlier if the lease ends first.
@@ -62,12 +67,14 @@ pub(crate) struct Watch {
     pub(crate) timer_at: u64,
     /// Readable when a child has changed its state.
     pub(crate) signals: OwnedFd,
+    pub(crate) shutdown_signals: OwnedFd,
     /// Absent while the files are deferred.
     pub(crate) listener: Option<OwnedFd>,
     /// The connection to the worker that the guardian obeys.
     pub(crate) link: Option<Link>,
     /// Connections that have not sent their hello.
     pub(crate) waiting: [Option<Link>; MAX_WAITING],
+    pub(crate) started_at: u64,
     pub(crate) timeout_at: Option<u64>,
     pub(crate) phase: Phase,
     /// Who ended the task. `None` while it runs.
@@ -143,6 +150,7 @@ impl Watch {
         let mut fds = [
             Some(&self.timer),
             Some(&self.signals),
+            Some(&self.shutdown_signals),
             self.listener.as_ref(),
             self.exec_result.as_ref(),
             stdout.pipe.as_ref(),

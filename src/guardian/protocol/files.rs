@@ -24,6 +24,8 @@ pub(crate) const SOCKET: &str = "guard.sock";
 pub(crate) const TOKEN: &str = "token";
 /// A symbolic link to the task's cgroup, if it has one.
 pub(crate) const CGROUP: &str = "cgroup";
+/// Exists while a shutdown stops the task. If the guardian is killed meanwhile, that does not count as a crash.
+pub(crate) const STOPPING: &str = "stopping";
 /// The exit record.
 pub(crate) const RECORD: &str = "exit.json";
 /// The unfinished exit record. Its disk space is reserved before the task starts.

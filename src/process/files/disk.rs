@@ -39,7 +39,11 @@ pub(crate) fn sync_file_system(path: &Path) -> io::Result<()> {
 
 /// Whether the disk has no room for the 32 KiB that each open database needs.
 pub(crate) fn is_full(path: &Path) -> bool {
-    statvfs(path).is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) < 32 << 10)
+    free_bytes(path).is_some_and(|free| free < 32 << 10)
+}
+
+pub(crate) fn free_bytes(path: &Path) -> Option<u64> {
+    statvfs(path).ok().map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize))
 }
 
 /// Renames a file, unless `to` exists.

@@ -6,11 +6,13 @@
 //! Processes can share a lock by passing its descriptor on. The lock is free when the last copy is closed. Nothing here
 //! unlocks explicitly, because that would free the lock for all of them.
 //!
-//! The lock files are never removed. Otherwise one process could lock the removed file and another one its successor.
+//! The lock files are never removed. Otherwise one process could lock the removed file and another one its successor. In
+//! case somebody else removes them, tokens and GPUs also have backup locks.
 //!
 //! Each task and each worker also has a lock for its id, in the file `ids`. While the lock of a task is held, a process
 //! of that task may be alive on this machine. The locks of GPUs are in that file too.
 
+mod backup;
 mod bytes;
 mod holder;
 pub(crate) mod id_lock;
@@ -22,6 +24,7 @@ use std::fs;
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use rustix::fs::{
     Access, FileType, FlockOperation, Mode, OFlags, access, chmod, fchmod, flock, fstat, mkdir,
@@ -64,6 +67,8 @@ const FLAGS: OFlags =
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LockDir {
     path: PathBuf,
+    /// Separates the backup locks of different directories, and of machines that share a root directory.
+    namespace: Arc<str>,
 }
 
 /// The state of a lock.
@@ -115,7 +120,9 @@ impl LockDir {
             Ok(()) | Err(Errno::WOULDBLOCK) => {}
             Err(error) => return Err(error.into()),
         }
-        Ok(LockDir { path: std::path::absolute(path)? })
+        let (real, boot) = (fs::canonicalize(path)?, boot_id().unwrap_or_default());
+        let namespace = format!("{} {boot}", real.display()).into();
+        Ok(LockDir { path: std::path::absolute(path)?, namespace })
     }
 
     /// The path of the directory.
@@ -146,11 +153,29 @@ impl LockDir {
         tokens.iter().map(|token| take(token).ok_or_else(|| token.clone())).collect()
     }
 
+    /// As [`LockDir::take`], with the backup locks.
+    pub(crate) fn take_with_backup(
+        &self,
+        tokens: &BTreeSet<String>,
+    ) -> Result<Vec<OwnedFd>, String> {
+        let locks = self.take(tokens)?;
+        if tokens.is_empty() {
+            return Ok(locks);
+        }
+        let backup = self.backup();
+        match tokens.iter().find(|token| !backup.take(token)) {
+            Some(held) => Err(held.clone()),
+            None => Ok(backup.root.into_iter().chain(locks).collect()),
+        }
+    }
+
     /// Takes a token's lock together with others, which excludes [`LockDir::take`]. Returns nothing if that has the lock.
-    pub(crate) fn share(&self, token: &str) -> io::Result<Option<OwnedFd>> {
-        let file = self.file(token)?;
+    pub(crate) fn share(&self, token: &str) -> io::Result<Option<Vec<OwnedFd>>> {
+        let (file, backup) = (self.file(token)?, self.backup());
         match flock(&file, FlockOperation::NonBlockingLockShared) {
-            Ok(()) => Ok(Some(file)),
+            Ok(()) => {
+                Ok(backup.share(token).then(|| backup.root.into_iter().chain([file]).collect()))
+            }
             Err(Errno::WOULDBLOCK) => Ok(None),
             Err(error) => Err(error.into()),
         }
@@ -162,6 +187,7 @@ impl LockDir {
     /// checked first.
     pub fn look(&self, token: &str, known: Option<&Holder>) -> LockState {
         let looked = self.file(token).and_then(|file| match lock(&file)? {
+            true if self.backup().is_held(token) => Ok(LockState::Held(None)),
             true => Ok(LockState::Free),
             false => match holder::find(&file, &name::file_name(token), known) {
                 // The holder may have freed it since.
@@ -209,11 +235,20 @@ impl LockDir {
     }
 
     fn file(&self, token: &str) -> io::Result<OwnedFd> {
-        open_or_make(&self.path_of(token), OFlags::RDONLY, READABLE)
+        self.open_file(&self.path_of(token), OFlags::RDONLY, READABLE)
     }
 
     fn ids(&self) -> io::Result<OwnedFd> {
-        open_or_make(&self.path.join(id_lock::FILE), OFlags::RDWR, WRITABLE)
+        self.open_file(&self.path.join(id_lock::FILE), OFlags::RDWR, WRITABLE)
+    }
+
+    /// Recreates the directory if it was deleted. No task could start without it.
+    fn open_file(&self, path: &Path, access: OFlags, mode: Mode) -> io::Result<OwnedFd> {
+        if let Some(file) = disk::found(open_or_make(path, access, mode))? {
+            return Ok(file);
+        }
+        if self.path == Path::new(SHARED) { LockDir::shared() } else { LockDir::open(&self.path) }?;
+        open_or_make(path, access, mode)
     }
 }
 

@@ -9,8 +9,9 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{Mode, OFlags, open};
 
 use super::machine_lock::{LockDir, LockState, boot_id, id_lock};
-use crate::process::children::processes;
+use crate::process::children::{processes, stat_of};
 use crate::process::file_system::network_name;
+use crate::process::tag::Tag;
 
 /// Locks on the directory of a SQLite store, one byte for each worker and each kept task.
 ///
@@ -94,12 +95,25 @@ impl Presence {
     }
 }
 
-/// The tasks of which a process is alive, by the environments that this user can read. Such a process may have outlived its
-/// guardian. This blocks.
+/// The attempts that have a live process.
+#[derive(Default)]
+pub(crate) struct LiveAttempts {
+    by_environment: HashSet<(String, i32)>,
+    tags: Vec<Tag>,
+}
+
+impl LiveAttempts {
+    pub fn contains(&self, attempt: &(String, i32)) -> bool {
+        self.by_environment.contains(attempt)
+            || self.tags.iter().any(|tag| tag.is_of(&attempt.0, attempt.1))
+    }
+}
+
+/// Scans all processes, since some may have outlived their guardian. This blocks.
 ///
 /// # Errors
 /// `/proc` cannot be read.
-pub(crate) fn tasks_with_processes() -> io::Result<HashSet<(String, i32)>> {
+pub(crate) fn tasks_with_processes() -> io::Result<LiveAttempts> {
     let task_of = |pid: i32| {
         let environment = fs::read(format!("/proc/{pid}/environ")).ok()?;
         let value = |name: &[u8]| {
@@ -111,5 +125,10 @@ pub(crate) fn tasks_with_processes() -> io::Result<HashSet<(String, i32)>> {
             value(b"LEASEHOLD_ATTEMPT=")?.parse().ok()?,
         ))
     };
-    Ok(processes()?.filter_map(task_of).collect())
+    let tag_of =
+        |pid| Tag::of_process(pid).filter(|_| stat_of(pid).is_some_and(|stat| stat.is_alive));
+    Ok(LiveAttempts {
+        by_environment: processes()?.filter_map(task_of).collect(),
+        tags: processes()?.filter_map(tag_of).collect(),
+    })
 }

@@ -15,6 +15,7 @@ use super::spawn::BUSY_PAUSES;
 use super::start_step::{Failed, StartStep, at};
 use crate::domain::settings::TaskLimits;
 use crate::process::sys::{self, Pointers};
+use crate::process::tag::Tag;
 
 /// How many seconds of CPU time a task gets after SIGXCPU, before it is killed.
 const CPU_GRACE: u64 = 5;
@@ -26,6 +27,7 @@ pub(crate) struct Launch {
     pub(crate) program: CString,
     pub(crate) argv: Pointers,
     pub(crate) env: Pointers,
+    pub(crate) tag: Option<Tag>,
     pub(crate) limits: TaskLimits,
     pub(crate) no_new_privileges: bool,
 }
@@ -55,6 +57,9 @@ impl Launch {
         }
         if !self.cwd.is_empty() {
             chdir(self.cwd.as_c_str()).map_err(at(StartStep::CWD))?;
+        }
+        if let Some(tag) = self.tag {
+            tag.apply();
         }
         self.set_limits().map_err(at(StartStep::LIMITS))?;
         if self.no_new_privileges {

@@ -676,7 +676,7 @@ fn holders_on(
 
 #[derive(Queryable, Selectable)]
 #[diesel(table_name = schedule_runs)]
-struct Row {
+pub(super) struct Row {
     id: String,
     action_kind: String,
     required_capabilities: Option<JsonText>,

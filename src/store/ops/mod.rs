@@ -2,6 +2,7 @@
 
 mod agent_runs;
 mod announcements;
+mod awaited;
 mod batches;
 mod cancelling;
 mod change;
@@ -60,6 +61,7 @@ pub(crate) use announcements::{
     Announce, BeginAnnouncing, Drained, News, changed_limits, drained, new_failures,
     next_announcement,
 };
+pub(crate) use awaited::queued_for;
 pub(crate) use batches::{
     BatchName, BatchRow, BatchedTask, Common, EndBatch, HaltBatch, Member, SubmitBatch,
     batch_beginning_with, batch_members, batch_names, batch_notification, due_batches,

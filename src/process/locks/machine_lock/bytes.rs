@@ -3,6 +3,7 @@
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 
+use super::backup::BackupLocks;
 use super::{LockDir, id_lock};
 use crate::domain::fnv::fnv;
 use crate::process::BootTime;
@@ -17,36 +18,37 @@ const PERIOD_NANOS: u64 = 10_000_000_000;
 
 /// One opening of the file `ids`. It holds its locks until its last copy is closed, and does not see its own.
 #[derive(Debug)]
-pub(crate) struct ByteLocks(OwnedFd);
+pub(crate) struct ByteLocks(OwnedFd, BackupLocks);
 
 impl LockDir {
     pub(crate) fn byte_locks(&self) -> io::Result<ByteLocks> {
-        self.ids().map(ByteLocks)
+        Ok(ByteLocks(self.ids()?, self.backup()))
     }
 }
 
 impl ByteLocks {
     /// Takes a lock alone. Returns false if it is held.
     pub fn take(&self, name: &str) -> io::Result<bool> {
-        id_lock::take(self.0.as_fd(), name)
+        Ok(id_lock::take(self.0.as_fd(), name)? && self.1.take(name))
     }
 
     /// Takes a lock together with others. Returns false if a process holds it alone.
     pub fn share(&self, name: &str) -> io::Result<bool> {
         match id_lock::share(self.0.as_fd(), name) {
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(false),
-            shared => shared.map(|()| true),
+            shared => shared.map(|()| self.1.share(name)),
         }
     }
 
     /// Whether the lock is held in any way.
     pub fn is_held(&self, name: &str) -> io::Result<bool> {
-        id_lock::is_taken(self.0.as_fd(), name)
+        Ok(id_lock::is_taken(self.0.as_fd(), name)? || self.1.is_held(name))
     }
 
     /// Whether a process holds the lock alone.
     pub fn is_held_alone(&self, name: &str) -> io::Result<bool> {
-        id_lock::conflicts(self.0.as_fd(), libc::F_RDLCK, id_lock::byte_of(name), 1)
+        Ok(id_lock::conflicts(self.0.as_fd(), libc::F_RDLCK, id_lock::byte_of(name), 1)?
+            || self.1.is_held_alone(name))
     }
 
     /// Joins a line, as one that has waited since this Unix time. The ticket lasts at least 10 s.
@@ -61,11 +63,10 @@ impl ByteLocks {
     pub fn has_earlier_ticket(&self, line: &str, before: f64) -> io::Result<bool> {
         id_lock::conflicts(self.0.as_fd(), libc::F_WRLCK, start_of(line, period()), place(before))
     }
-}
 
-impl From<ByteLocks> for OwnedFd {
-    fn from(locks: ByteLocks) -> OwnedFd {
-        locks.0
+    /// The descriptors that hold the locks.
+    pub fn into_descriptors(self) -> impl Iterator<Item = OwnedFd> {
+        self.1.root.into_iter().chain([self.0])
     }
 }
 

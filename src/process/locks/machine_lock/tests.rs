@@ -173,3 +173,17 @@ fn the_lock_of_an_id_is_free_when_its_last_holder_has_ended() {
         std::thread::sleep(Duration::from_millis(1));
     }
 }
+
+#[test]
+fn tokens_and_gpus_stay_locked_after_the_directory_is_deleted() {
+    let place = tempfile::tempdir().unwrap();
+    let dir = LockDir::open(&place.path().join("locks")).unwrap();
+    let tokens = std::collections::BTreeSet::from(["token".to_owned()]);
+    let (_token, gpu) = (dir.take_with_backup(&tokens).unwrap(), dir.byte_locks().unwrap());
+    assert!(gpu.take("gpu 0").unwrap());
+    std::fs::remove_dir_all(dir.path()).unwrap();
+    assert_eq!(dir.take_with_backup(&tokens).unwrap_err(), "token");
+    assert!(dir.share("token").unwrap().is_none());
+    assert!(!dir.byte_locks().unwrap().take("gpu 0").unwrap());
+    assert!(dir.byte_locks().unwrap().take("gpu 1").unwrap());
+}

@@ -1,0 +1,57 @@
+//! Tells a task that a shutdown cut short from one that ended on its own.
+//!
+//! A reboot or a logout sends SIGTERM to every process. The exit code proves nothing then, since a task may save a
+//! checkpoint and exit with 0. The evidence is that the task's parent got the signal too, at most a moment later.
+
+use std::os::fd::OwnedFd;
+use std::time::Duration;
+
+use rustix::io::read;
+
+/// The result of a shorter run is never delayed, unless it looks terminated.
+const SHORT_RUN: Duration = Duration::from_secs(1);
+const MAX_DELAY: Duration = Duration::from_millis(250);
+pub(crate) const DELAY_IF_TERMINATED: Duration = Duration::from_secs(1);
+
+/// Whether this is the exit code of a process that SIGTERM or SIGHUP killed, or of a shell whose command it killed.
+pub(crate) fn looks_terminated(code: i32) -> bool {
+    [libc::SIGTERM, libc::SIGHUP].iter().any(|signal| code == -signal || code == 128 + signal)
+}
+
+/// How long a parent waits for its own SIGTERM before it accepts this exit code.
+pub(crate) fn result_delay(code: i32, ran_for: Duration) -> Duration {
+    if looks_terminated(code) {
+        DELAY_IF_TERMINATED
+    } else if ran_for < SHORT_RUN {
+        Duration::ZERO
+    } else {
+        (ran_for / 10).min(MAX_DELAY)
+    }
+}
+
+/// Takes the next signal from a signalfd, and returns the pid of its sender.
+pub(crate) fn next_sender(signals: &OwnedFd) -> Option<i32> {
+    let mut info = [0; size_of::<libc::signalfd_siginfo>()];
+    read(signals, &mut info).ok()?;
+    let pid = info[std::mem::offset_of!(libc::signalfd_siginfo, ssi_pid)..].first_chunk()?;
+    Some(i32::from_ne_bytes(*pid))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_long_or_terminated_runs_are_delayed() {
+        for (code, ran_for, delay) in [
+            (0, 999, 0),
+            (1, 5, 0),
+            (0, 1000, 100),
+            (3, 60_000, 250),
+            (-15, 5, 1000),
+            (143, 5, 1000),
+        ] {
+            assert_eq!(result_delay(code, Duration::from_millis(ran_for)).as_millis(), delay);
+        }
+    }
+}
