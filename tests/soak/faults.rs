@@ -17,6 +17,8 @@ pub(crate) enum Fault {
     KillWorker,
     KillGuardian,
     KillEverything,
+    Shutdown,
+    Clean,
     Restart,
     Stall,
     LockedStore,
@@ -46,7 +48,7 @@ impl Soak {
             faults.extend([Disconnect, Outage, ReadOnly]);
         }
         if self.role == Role::Crashing {
-            faults.extend([KillWorker, KillEverything, Restart]);
+            faults.extend([KillWorker, KillEverything, Shutdown, Clean, Restart]);
             if self.queue.place.engine == Engine::Sqlite {
                 faults.extend([Backup, Restore]);
             }
@@ -91,6 +93,13 @@ impl Soak {
                 queue.record("healed");
                 self.start("start");
             }
+            Fault::Shutdown => {
+                queue.record("cause *");
+                queue.shut_down();
+                queue.record("healed");
+                self.start("start");
+            }
+            Fault::Clean => self.clean(),
             Fault::Restart => drop(queue.run(&["restart"])),
             Fault::Stall => {
                 machine::stop(worker);
@@ -159,6 +168,20 @@ impl Soak {
             let has_crashed = status.code().is_none() || stderr.contains("panicked");
             assert!(!has_crashed, "{verb} {task}: {status}: {stderr}");
         }
+    }
+
+    /// Cleans while a batch is half done. Its finished row must stay, and a finished task must go.
+    fn clean(&self) {
+        let queue = &self.queue;
+        let single = queue.run(&["add", "--wait", "--", "sh", "-c", "true"]);
+        let batch =
+            queue.run(&["add", "--each", "kind=quick,gated", "--", "sh", "task.sh", "{kind}"]);
+        let (single, batch) = (single.trim(), batch.trim());
+        let rows = queue.tasks_of(batch);
+        queue.run(&["wait", &rows[0]]);
+        queue.try_run(&["clean", "--worktrees", single, batch]);
+        let left = queue.rows(&format!("id IN ('{single}', '{}')", rows[0]));
+        assert_eq!(Vec::from_iter(left.into_keys()), rows[..1]);
     }
 
     fn back_up(&self) {

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::process::ExitStatus;
 use std::time::{Duration, Instant};
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use testkit::machine;
 use testkit::places::{Engine, Place};
@@ -54,7 +55,27 @@ impl Queue {
         fs::write(queue.path("task.sh"), include_str!("task.sh")).unwrap();
         fs::write(queue.path("journal"), "").unwrap();
         fs::create_dir(queue.path("alive")).unwrap();
+        fs::create_dir(queue.path("repo")).unwrap();
+        queue.git("init -qb main");
+        queue.git("-c user.name=t -c user.email=t@example.com commit -q --allow-empty -m start");
         queue
+    }
+
+    /// Runs git in the repository of the tasks with worktrees.
+    pub(crate) fn git(&self, arguments: &str) -> String {
+        let mut git = self.place.command("git");
+        git.env("PATH", std::env::var_os("PATH").unwrap()).current_dir(self.path("repo"));
+        let output = git.args(arguments.split(' ')).output().unwrap();
+        assert!(output.status.success(), "{arguments}: {output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    /// The ids of a batch's tasks, in order.
+    pub(crate) fn tasks_of(&self, batch: &str) -> Vec<String> {
+        let sql = format!(
+            "SELECT task_id AS value FROM leasehold_batch_tasks WHERE batch_id = '{batch}' ORDER BY number"
+        );
+        self.place.raw().texts(&sql).into_iter().flatten().collect()
     }
 
     pub(crate) fn path(&self, name: &str) -> PathBuf {
@@ -162,6 +183,30 @@ impl Queue {
             processes.iter().copied().for_each(machine::kill);
             check(processes.is_empty(), format!("{processes:?} survive SIGKILL"))
         });
+    }
+
+    /// Shuts down like an init system: freezes all processes, sends SIGTERM, and kills those that take too long.
+    pub(crate) fn shut_down(&self) {
+        let send = |pids: &[u32], signal| {
+            for pid in pids {
+                // It may have exited.
+                let _ = kill_process(Pid::from_raw(pid.cast_signed()).unwrap(), signal);
+            }
+        };
+        let mut frozen = Vec::new();
+        until(|| {
+            let new: Vec<u32> =
+                self.processes().into_iter().filter(|pid| !frozen.contains(pid)).collect();
+            send(&new, Signal::STOP);
+            frozen.extend(&new);
+            check(new.is_empty(), "processes keep starting")
+        });
+        send(&frozen, Signal::TERM);
+        frozen.reverse();
+        send(&frozen, Signal::CONT);
+        let deadline = Instant::now() + Duration::from_secs(3);
+        until_slowly(|| check(self.processes().is_empty() || Instant::now() > deadline, ""));
+        self.kill_everything();
     }
 
     /// Stops the worker, and waits until no process is left.

@@ -15,7 +15,7 @@ use crate::soak::faults::Fault;
 use crate::soak::journal::Journal;
 use crate::soak::memory::Usage;
 use crate::soak::queue::{Queue, Row, until_slowly};
-use crate::soak::workload::{LIMIT, Task, add_gated, submit_wave};
+use crate::soak::workload::{LIMIT, Task, add_gated, add_tree_and_batch, submit_wave};
 
 /// Only for rounds whose fault outlasts the lease: a busy machine could lose so short a lease without any fault.
 pub(crate) const SHORT_LEASE: Duration = Duration::from_secs(5);
@@ -171,6 +171,9 @@ impl Soak {
         for wave in 0..waves {
             let pids = self.queue.until_running(&gated);
             self.check_worker(pids.0);
+            if wave == 0 {
+                tasks.extend(add_tree_and_batch(&self.queue));
+            }
             let filler = if self.role == Role::LongLived { 12 } else { 3 };
             let name = format!("{}-{wave}", self.rounds);
             tasks.extend(submit_wave(&self.queue, &mut self.chance, &name, filler));
@@ -187,6 +190,12 @@ impl Soak {
         self.until_ended(&tasks[1..2]);
         gate.unlock().unwrap();
         let rows = self.until_ended(&tasks);
+        let tree = &tasks[2].id;
+        let is_committed =
+            !self.queue.git(&format!("log --branches --oneline -- {tree}")).is_empty();
+        if rows[tree].status == "completed" && !is_committed {
+            self.fail(tree, "its work is on no branch");
+        }
         self.judge(&tasks, rows, may_lose_leases);
 
         if self.role == Role::LongLived {

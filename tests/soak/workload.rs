@@ -25,6 +25,24 @@ pub(crate) fn add_gated(queue: &Queue, expected: &'static str) -> Task {
     Task { id, expected, after: None }
 }
 
+/// Adds a task with a worktree, and a batch. The first task commits a file whose name is its id.
+pub(crate) fn add_tree_and_batch(queue: &Queue) -> Vec<Task> {
+    let script = queue.path("task.sh");
+    let tree = queue.run(&[
+        "add",
+        "--worktree",
+        "--cwd",
+        "repo",
+        "--",
+        "sh",
+        script.to_str().unwrap(),
+        "tree",
+    ]);
+    let batch = queue.run(&["add", "--each", "n=1..2", "--", "sh", "task.sh", "sleep", "0.{n}"]);
+    let ids = [tree.trim().to_owned()].into_iter().chain(queue.tasks_of(batch.trim()));
+    ids.map(|id| Task { id, expected: "completed", after: None }).collect()
+}
+
 /// Submits one of each kind of task, and `filler` short ones. `wave` makes their names unique.
 pub(crate) fn submit_wave(
     queue: &Queue,
