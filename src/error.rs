@@ -261,7 +261,9 @@ impl Error {
             Error::Retry(RedriveRefusal::NotEnded { .. }) => "not_ended",
             Error::Retry(RedriveRefusal::Scheduled(_)) => "scheduled",
             Error::Retry(RedriveRefusal::StudioResume(_)) => "studio_resume",
-            Error::Retry(RedriveRefusal::VariablesRemoved { .. }) => "variables_removed",
+            Error::Retry(
+                RedriveRefusal::VariablesRemoved { .. } | RedriveRefusal::VariablesDiffer { .. },
+            ) => "variables_removed",
             Error::Retry(RedriveRefusal::Unreadable { .. }) => "unreadable",
             Error::Retry(RedriveRefusal::OtherFailed { .. }) => "other_failed",
             Error::Retry(RedriveRefusal::AlreadyRetried { .. }) => "already_retried",

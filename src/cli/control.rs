@@ -126,18 +126,18 @@ pub(crate) fn start(
     store: &StoreOption,
     options: Vec<String>,
 ) -> Result<ExitCode, Failure> {
-    start_with(place, store, options, None)
+    start_with(place, store, options, Vec::new())
 }
 
-/// As [`start`], with a variable that this shell lacks.
+/// As [`start`], with variables that this shell lacks.
 pub(crate) fn start_with(
     place: &Place,
     store: &StoreOption,
     options: Vec<String>,
-    variable: Option<(&str, String)>,
+    variables: Vec<(&str, String)>,
 ) -> Result<ExitCode, Failure> {
     let mut worker = Command::new(env::current_exe()?);
-    worker.envs(variable);
+    worker.envs(variables);
     worker.arg("worker").arg(BACKGROUND).args(options);
     worker.envs(store.environment()?).envs(libpq::variables());
     let mut supervisor =

@@ -2,6 +2,7 @@
 
 mod archive;
 mod args;
+mod carry_over;
 mod commands;
 mod config;
 mod control;

@@ -53,16 +53,24 @@ pub(super) fn copy_of(
     if task.settings.studio.take().is_some_and(|run| run.is_resume) {
         return Err(RedriveRefusal::StudioResume(id));
     }
-    task.settings.parameter_env.retain(|name, _| !new.env.contains_key(name));
-    names.retain(|name| {
-        let value = task.settings.parameter_env.get(name).map(String::as_str);
-        let value = value.or_else(|| caller?.get(OsStr::new(name))?.to_str());
-        task.settings.env.extend(value.map(|value| (name.clone(), value.to_owned())));
-        value.is_none()
-    });
-    task.settings.env.extend(new.env.clone());
-    task.settings.when = new.when;
+    let (settings, mut differing) = (&mut task.settings, Vec::new());
+    new.env.iter().for_each(|(name, value)| settings.set_variable(name, value));
+    settings.when = new.when;
     names.retain(|name| !new.env.contains_key(name));
+    names.retain(|name| {
+        if let Some(value) = settings.parameter_env.get(name) {
+            settings.env.insert(name.clone(), value.clone());
+            return false;
+        }
+        let value = caller.and_then(|caller| caller.get(OsStr::new(name))?.to_str());
+        let Some(value) = value else { return true };
+        let differs = !settings.refill(name, value);
+        differing.extend(differs.then(|| name.clone()));
+        differs
+    });
+    if !differing.is_empty() {
+        return Err(RedriveRefusal::VariablesDiffer { id, differing, names });
+    }
     if !names.is_empty() {
         return Err(RedriveRefusal::VariablesRemoved { id, names });
     }

@@ -1,6 +1,7 @@
 //! Saves and renews the environment snapshots of tasks.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
+use std::ffi::OsStr;
 use std::io;
 use std::path::Path;
 
@@ -22,7 +23,7 @@ use crate::store::ops::{Edited, list_tasks, snapshots_of};
 pub struct Queued {
     /// The id of the new task.
     pub id: String,
-    /// Warnings about variables that could not be carried over.
+    /// Warnings about variables that were taken from the caller, or could not be carried over.
     pub warnings: Vec<String>,
 }
 
@@ -34,6 +35,8 @@ pub(super) struct Renewed {
     /// The latest renewal: the old snapshot, the names of the task's own variables, and the new snapshot.
     latest: Option<(String, Vec<String>, Option<String>)>,
     warnings: Vec<String>,
+    /// The variables that were taken from the caller.
+    refilled: BTreeSet<String>,
     pub privacy: Privacy,
 }
 
@@ -95,6 +98,7 @@ impl Queue {
         caller: Option<&Variables>,
         renewed: &mut Renewed,
     ) -> Result<(), Error> {
+        renewed.refilled.extend(settings.refilled().map(Into::into));
         let Some(old) = settings.snapshot.take() else { return Ok(()) };
         let names: Vec<String> = settings.env.keys().cloned().collect();
         if let Some((.., new)) = renewed.latest.as_ref().filter(|it| it.0 == old && it.1 == names) {
@@ -120,14 +124,21 @@ impl Queue {
             }
         };
         environment = environment.without(&settings.env);
-        caller.into_iter().for_each(|caller| environment.refill(caller));
+        renewed.refilled.extend(
+            caller.into_iter().flat_map(|caller| environment.refill(caller, &settings.env)),
+        );
         if let erased @ [_, ..] = &environment.erased()[..] {
             let names = erased.join(", ");
+            let is_set =
+                |name: &&String| caller.is_some_and(|all| all.contains_key(OsStr::new(name)));
+            let why = erased.iter().find(is_set).map(|name| {
+                format!(", and this shell's {name} is for another server or profile; pass it anyway with --env {name}")
+            });
+            let why = why.unwrap_or_default();
             renewed
                 .warnings
-                .push(format!("no value for {names}: secrets are erased when a task ends"));
+                .push(format!("no value for {names}: secrets are erased when a task ends{why}"));
         }
-        let environment = environment.without(&settings.env);
         let same = renewed.snapshots.iter().find(|(saved, _)| *saved == environment);
         settings.snapshot = same.map(|(_, snapshot)| snapshot.path());
         if settings.snapshot.is_none() {
@@ -144,11 +155,15 @@ impl Queue {
         id: Result<String, Error>,
         renewed: Renewed,
     ) -> Result<Queued, Error> {
-        let Renewed { snapshots, mut warnings, .. } = renewed;
+        let Renewed { snapshots, mut warnings, refilled, .. } = renewed;
         let snapshots: Vec<Snapshot> =
             snapshots.into_iter().map(|(_, snapshot)| snapshot).collect();
         self.release(snapshots).await;
         warnings.dedup();
+        if !refilled.is_empty() {
+            warnings
+                .push(format!("taken from this shell: {}", Vec::from_iter(refilled).join(", ")));
+        }
         Ok(Queued { id: id?, warnings })
     }
 

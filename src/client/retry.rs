@@ -43,7 +43,11 @@ pub struct RetryOptions {
     pub priority: Option<i32>,
     /// Environment variables for all new tasks. The store erases their values when a task ends.
     pub env: BTreeMap<String, String>,
-    /// The environment from which erased values are taken, unless `env` sets them.
+    /// The names in `env` whose values were copied from the caller's environment.
+    #[doc(hidden)]
+    pub copied: Vec<String>,
+    /// The environment from which erased values are taken, unless `env` sets them. A value that the old task was given explicitly
+    /// must be the same there.
     pub caller: Option<Variables>,
     /// The task to submit in place of a copy, an edited [`Queue::draft_retry`]. If it changes what runs, it is checked like
     /// any new task. It waits for the old task's dependencies as well as its own. Only for one task.
@@ -115,7 +119,7 @@ pub struct RetryReport {
     pub left_out: Vec<LeftOut>,
     /// The tasks that matched a pattern, but have completed or are unfinished.
     pub skipped: Vec<LeftOut>,
-    /// Warnings about variables that could not be carried over.
+    /// Warnings about variables that were taken from the caller, or could not be carried over.
     pub warnings: Vec<String>,
 }
 
@@ -420,6 +424,7 @@ impl Queue {
                 self.shared.rechecked(copy, renewed.privacy.clone())?
             }
         };
+        submit.settings.mark_copied(&options.copied);
         self.renew(&mut submit.settings, caller, renewed)?;
         Ok(submit)
     }

@@ -2,6 +2,7 @@
 
 pub(crate) mod cleanup;
 mod names;
+mod services;
 mod snapshot;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,8 +13,15 @@ pub use snapshot::Snapshot;
 pub(crate) use snapshot::directory;
 
 use crate::agents::{AGENTS, Provider};
-use crate::process::is_withheld;
-use names::{TOOLCHAIN, is_of_calling_agent, is_saved, looks_secret, matches};
+use crate::domain::gpus::VISIBLE_DEVICES;
+use crate::process::{Inherit, is_withheld};
+use names::{OF_LOADERS, TOOLCHAIN, is_of_calling_agent, is_saved, looks_secret, matches};
+use services::SERVICES;
+
+/// The GPUs that a worker has assigned to this task, and which the tasks that it queues must not use.
+pub(crate) const ASSIGNED_GPUS: &str = "LEASEHOLD_TASK_GPUS";
+/// A shorter secret, such as `postgres`, may be part of another value by chance.
+const MIN_UNIQUE_BYTES: usize = 16;
 
 /// Environment variables by name.
 pub type Variables = BTreeMap<OsString, OsString>;
@@ -24,13 +32,21 @@ pub struct Environment {
     variables: Variables,
     /// Secrets that the submitter had, and whose values are gone.
     erased: BTreeSet<OsString>,
+    /// Variables that contain a secret of the task itself.
+    copies: BTreeSet<OsString>,
 }
 
 impl Environment {
     /// Keeps the variables of a process that make sense in a task.
     pub fn of(mut variables: Variables) -> Environment {
+        let devices = |name| variables.get(OsStr::new(name)).and_then(|list| list.to_str());
+        if let Some((assigned, visible)) = devices(ASSIGNED_GPUS).zip(devices(VISIBLE_DEVICES))
+            && visible.split(',').any(|device| assigned.split(',').any(|own| own == device))
+        {
+            variables.retain(|name, _| !matches(&[VISIBLE_DEVICES, "CUDA_DEVICE_ORDER"], name));
+        }
         variables.retain(|name, _| is_saved(name));
-        Environment { variables, erased: BTreeSet::new() }
+        Environment { variables, ..Environment::default() }
     }
 
     /// Leaves out the variables that a task sets itself. Their values must not outlive the task here.
@@ -40,13 +56,31 @@ impl Environment {
             self.variables.remove(name);
             self.erased.remove(name);
         }
+        let explicit = explicit.iter().map(|(name, value)| (name.into(), value.into()));
+        self.copies.extend(self.holders(&explicit.collect()));
         self
+    }
+
+    /// The variables that contain one of the secrets among `others`, as in `HEADER="Bearer $TOKEN"`.
+    fn holders(&self, others: &Variables) -> Vec<OsString> {
+        let secrets = others
+            .iter()
+            .filter(|(name, value)| value.len() >= MIN_UNIQUE_BYTES && looks_secret(name, value));
+        let secrets = secrets.map(|(_, value)| value.to_string_lossy());
+        let secrets: Vec<_> = secrets.filter(|secret| !secret.starts_with('/')).collect();
+        let holders = self.variables.iter().filter(|(_, value)| {
+            secrets.iter().any(|secret| value.to_string_lossy().contains(&**secret))
+        });
+        holders.map(|(name, _)| name.clone()).collect()
     }
 
     /// Erases the values that look secret, and returns them.
     pub fn take_secrets(&mut self) -> Variables {
-        let secrets: Variables =
-            self.variables.extract_if(.., |name, value| looks_secret(name, value)).collect();
+        self.copies.extend(self.holders(&self.variables));
+        let secrets: Variables = self
+            .variables
+            .extract_if(.., |name, value| self.copies.contains(name) || looks_secret(name, value))
+            .collect();
         self.erased.extend(secrets.keys().cloned());
         secrets
     }
@@ -56,19 +90,50 @@ impl Environment {
         self.erased.iter().map(|name| name.to_string_lossy().into_owned()).collect()
     }
 
+    /// The names of the variables that have values.
+    pub fn names(&self) -> impl Iterator<Item = &OsStr> {
+        self.variables.keys().map(OsString::as_os_str)
+    }
+
     pub(crate) fn get(&self, name: &str) -> Option<&OsStr> {
         self.variables.get(OsStr::new(name)).map(OsString::as_os_str)
     }
 
-    /// Takes erased values from `caller`. A provider's key comes with the caller's URL.
-    pub(crate) fn refill(&mut self, caller: &Variables) {
+    /// Takes erased values from `caller`, except those that the task sets itself. Returns the names of the variables that changed.
+    ///
+    /// The key of a coding agent comes with the caller's URL. For other services that could turn staging into production, so their
+    /// keys are taken only if the caller has selected the same server or profile.
+    pub(crate) fn refill(
+        &mut self,
+        caller: &Variables,
+        explicit: &BTreeMap<String, String>,
+    ) -> BTreeSet<String> {
+        let (before, mut caller) = (self.variables.clone(), caller.clone());
+        caller.retain(|name, _| !name.to_str().is_some_and(|name| explicit.contains_key(name)));
         for provider in providers() {
-            let lacks_account = self.erased.iter().any(|name| provider.selects_account(name));
-            if lacks_account && !chosen(caller, provider.keys).is_empty() {
-                self.replace_account(provider, caller);
+            if self.lacks_account(provider) && !chosen(&caller, provider.keys).is_empty() {
+                self.replace_account(provider, &caller);
             }
         }
-        self.fill(caller);
+        for service in SERVICES {
+            let mut endpoints = chosen(&caller, service.endpoints);
+            endpoints.retain(|name, _| !self.erased.contains(name));
+            if endpoints != chosen(&self.variables, service.endpoints) {
+                caller.retain(|name, _| !matches(service.keys, name));
+            } else if self.lacks_account(service) && !chosen(&caller, service.keys).is_empty() {
+                self.erased.retain(|name| !matches(service.keys, name));
+                self.erased
+                    .extend(caller.keys().filter(|name| matches(service.keys, name)).cloned());
+            }
+        }
+        self.fill(&caller);
+        let names = before.keys().chain(self.variables.keys());
+        let changed = names.filter(|name| before.get(*name) != self.variables.get(*name));
+        changed.map(|name| name.to_string_lossy().into_owned()).collect()
+    }
+
+    fn lacks_account(&self, provider: &Provider) -> bool {
+        self.erased.iter().any(|name| provider.selects_account(name))
     }
 
     fn fill(&mut self, values: &Variables) {
@@ -91,21 +156,37 @@ impl Environment {
         explicit: &BTreeMap<String, String>,
     ) -> Variables {
         self.variables.extend(explicit.iter().map(|(name, value)| (name.into(), value.into())));
-        for provider in providers() {
-            if self.has_own_account(provider, &worker) {
-                worker.retain(|name, _| {
-                    !provider.selects_account(name) && !matches(provider.others, name)
-                });
-            } else {
-                // An empty URL would send the worker's key to the default one.
-                self.variables.retain(|name, _| !provider.selects_account(name));
-            }
-        }
+        self.displace(&mut worker);
         worker.retain(|name, _| {
-            !is_withheld(name) && !is_of_calling_agent(name) && !matches(TOOLCHAIN, name)
+            !is_of_calling_agent(name) && !matches(TOOLCHAIN, name) && !matches(OF_LOADERS, name)
         });
         worker.extend(self.variables);
         worker
+    }
+
+    /// Removes the worker's variables of each group in which the task has its own account.
+    fn displace(&mut self, worker: &mut Variables) {
+        let (mut own, borrowed): (Vec<_>, Vec<_>) =
+            providers().partition(|provider| self.has_own_account(provider, worker));
+        // An empty URL would send the worker's key to the default one.
+        self.variables.retain(|name, value| {
+            !value.is_empty() || !borrowed.iter().any(|provider| provider.selects_account(name))
+        });
+        own.extend(SERVICES.iter().filter(|service| match self.lacks_account(service) {
+            true => {
+                let mut endpoints = chosen(worker, service.endpoints);
+                endpoints.retain(|name, _| !self.erased.contains(name));
+                endpoints != chosen(&self.variables, service.endpoints)
+                    || !chosen(&self.variables, service.keys).is_empty()
+            }
+            false => self.names().any(|name| service.selects_account(name)),
+        }));
+        worker.retain(|name, _| {
+            !is_withheld(name)
+                && !own
+                    .iter()
+                    .any(|group| group.selects_account(name) || matches(group.others, name))
+        });
     }
 
     fn has_own_account(&self, provider: &Provider, worker: &Variables) -> bool {
@@ -121,6 +202,17 @@ impl Provider {
     fn selects_account(&self, name: &OsStr) -> bool {
         matches(self.keys, name) || matches(self.endpoints, name)
     }
+}
+
+/// What a task without a snapshot inherits from this worker, if its own variables select an account.
+pub(crate) fn beside(explicit: &BTreeMap<String, String>, worker: &Inherit) -> Option<Variables> {
+    let selects = |name: &String| {
+        providers().chain(SERVICES).any(|group| group.selects_account(name.as_ref()))
+    };
+    let mut worker = explicit.keys().any(selects).then(|| worker.variables().collect())?;
+    let variables = explicit.iter().map(|(name, value)| (name.into(), value.into())).collect();
+    Environment { variables, ..Environment::default() }.displace(&mut worker);
+    Some(worker)
 }
 
 pub(crate) fn providers() -> impl Iterator<Item = &'static Provider> {
@@ -153,7 +245,15 @@ mod tests {
             ("CLAUDE_CONFIG_DIR=s", "key=w", "CLAUDE_CONFIG_DIR=s"),
             ("ANTHROPIC_MODEL=s", "key=w", "ANTHROPIC_MODEL=s key=w"),
             ("", "VIRTUAL_ENV=w CONDA_PREFIX=w CUDA_VISIBLE_DEVICES=w", "CUDA_VISIBLE_DEVICES=w"),
-            ("TMUX=s CLAUDECODE=1 LEASEHOLD_STEP=1 PGPASSWORD=s", "CLAUDECODE=1 PGUSER=w", ""),
+            ("TMUX=s CLAUDECODE=1 LEASEHOLD_STEP=1", "CLAUDECODE=1 PGUSER=w", ""),
+            ("PGHOST=s PGPASSWORD=s", "PGUSER=w", "PGHOST=s PGPASSWORD=s"),
+            ("DIRENV_DIFF=s __MISE_DIFF=s", "DIRENV_DIFF=w", ""),
+            ("AWS_PROFILE=s", "AWS_ACCESS_KEY_ID=w AWS_REGION=w", "AWS_PROFILE=s"),
+            ("AWS_ACCESS_KEY_ID=s", "AWS_SESSION_TOKEN=w AWS_PROFILE=w", "AWS_ACCESS_KEY_ID=s"),
+            ("AWS_REGION=s", "AWS_PROFILE=w", "AWS_REGION=s AWS_PROFILE=w"),
+            ("GITHUB_TOKEN=s HTTP_PROXY=", "GH_TOKEN=w http_proxy=w", "GITHUB_TOKEN=s HTTP_PROXY="),
+            ("LEASEHOLD_TASK_GPUS=1,2 CUDA_VISIBLE_DEVICES=2 CUDA_DEVICE_ORDER=s", "", ""),
+            ("LEASEHOLD_TASK_GPUS=1 CUDA_VISIBLE_DEVICES=", "", "CUDA_VISIBLE_DEVICES="),
         ] {
             let found =
                 Environment::of(variables(submitter)).over(variables(worker), &BTreeMap::new());
@@ -174,10 +274,17 @@ mod tests {
             ("key=s url=s", "", "key=w url=w", "url=s"),
             ("key=s url=s", "", "key=w url=s", "key=w url=s"),
             ("key=s", "url=c", "key=w url=w", "key=w url=w"),
+            ("PGHOST=s PGPASSWORD=s", "PGHOST=c PGPASSWORD=c", "", "PGHOST=s"),
+            ("PGHOST=s PGPASSWORD=s", "PGHOST=s PGPASSWORD=c", "", "PGHOST=s PGPASSWORD=c"),
+            ("GH_HOST=s GH_TOKEN=s", "", "GH_HOST=s GH_TOKEN=w", "GH_HOST=s GH_TOKEN=w"),
+            ("GH_TOKEN=s", "GITHUB_TOKEN=c", "GH_TOKEN=w", "GITHUB_TOKEN=c"),
+            ("AWS_ACCESS_KEY_ID=s", "", "AWS_PROFILE=w", ""),
+            ("HF_TOKEN_PATH=/s", "HF_TOKEN_PATH=/c", "HF_TOKEN=w", "HF_TOKEN_PATH=/s"),
+            ("GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=s GIT_CONFIG_VALUE_0=s", "", "", ""),
         ] {
             let mut environment = Environment::of(variables(submitter));
             environment.take_secrets();
-            environment.refill(&variables(caller));
+            environment.refill(&variables(caller), &BTreeMap::new());
             let found = environment.over(variables(worker), &BTreeMap::new());
             assert_eq!(found, variables(expected), "{submitter}, {caller}, {worker}");
         }
@@ -185,8 +292,8 @@ mod tests {
 
     #[test]
     fn secrets_are_known_by_name_or_by_value() {
-        let secret =
-            "HF_TOKEN=1 STRIPE_KEY=1 DB_PASS=1 DB=postgres://me:pw@db/x CACHE=redis://:pw@db";
+        let secret = "HF_TOKEN=0123456789abcdef COPY=a:0123456789abcdef \
+             STRIPE_KEY=1 DB_PASS=1 DB=postgres://me:pw@db/x CACHE=redis://:pw@db";
         let public = "PATH=/opt/secret:/bin MONKEY=1 MAX_TOKENS=9 DOCS=https://example.org:8080/a";
         let mut environment = Environment::of(variables(&format!("{secret} {public}")));
         assert_eq!(environment.take_secrets(), variables(secret));

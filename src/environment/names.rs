@@ -3,6 +3,7 @@
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 
+use super::services::SERVICES;
 use crate::agents::AGENTS;
 use crate::domain::secret::{is_secret, masked};
 use crate::process::is_withheld;
@@ -33,6 +34,7 @@ const OF_SESSION: &[&str] = &[
     "SSH_CONNECTION",
     "SSH_TTY",
     "STY",
+    "SUDO_COMMAND",
     "TERM",
     "TERMCAP",
     "TERM_*",
@@ -44,6 +46,17 @@ const OF_SESSION: &[&str] = &[
     "WINDOWID",
     "WT_SESSION",
     "ZELLIJ*",
+];
+
+/// Tools that load an environment keep an encoded copy of it here, secrets included, to undo their changes at the next prompt.
+pub(super) const OF_LOADERS: &[&str] = &[
+    "DIRENV_DIFF",
+    "DIRENV_DIR",
+    "DIRENV_FILE",
+    "DIRENV_WATCHES",
+    "__MISE_*",
+    "__RTX_*",
+    "__shadowenv_data",
 ];
 
 /// These select a toolchain, so the worker's values would contradict the submitter's `PATH`.
@@ -87,6 +100,9 @@ const WELL_KNOWN: &[&str] = &[
     "HIP_VISIBLE_DEVICES",
     "LD_LIBRARY_PATH",
     "OMP_NUM_THREADS",
+    "PGDATABASE",
+    "PGHOST",
+    "PGSERVICE",
     "PYTHONPATH",
     "RUSTUP_TOOLCHAIN",
     "WANDB_API_KEY",
@@ -94,6 +110,10 @@ const WELL_KNOWN: &[&str] = &[
 
 /// Parts of a name, between underscores, that [`is_secret`] does not know.
 const SECRET_PARTS: &[&str] = &["COOKIE", "DSN", "KEY", "KEYS", "PASS", "PAT", "PWD", "WEBHOOK"];
+
+/// Variables that carry credentials inside a larger value.
+const SECRET_NAMES: &[&str] =
+    &["COMPOSER_AUTH", "DOCKER_AUTH_CONFIG", "OTEL_EXPORTER_OTLP_HEADERS"];
 
 pub(super) fn matches(names: &[&str], name: &OsStr) -> bool {
     names.iter().any(|pattern| match pattern.as_bytes() {
@@ -108,7 +128,13 @@ pub(super) fn is_of_calling_agent(name: &OsStr) -> bool {
 
 pub(super) fn is_saved(name: &OsStr) -> bool {
     let is_valid = !name.is_empty() && !name.as_bytes().contains(&b'=');
-    is_valid && !matches(OF_SESSION, name) && !is_of_calling_agent(name) && !is_withheld(name)
+    // Only SQLite stores have snapshots, so the variables of libpq are meant for the task.
+    let is_ours = is_withheld(name) && !matches(&["PG*"], name);
+    is_valid
+        && !is_ours
+        && !matches(OF_SESSION, name)
+        && !matches(OF_LOADERS, name)
+        && !is_of_calling_agent(name)
 }
 
 /// Whether a task probably behaves differently without this variable.
@@ -120,8 +146,14 @@ pub fn is_well_known(name: &OsStr) -> bool {
 
 pub(super) fn looks_secret(name: &OsStr, value: &OsStr) -> bool {
     let (upper, value) = (name.to_string_lossy().to_ascii_uppercase(), value.to_string_lossy());
+    // The path of a file with credentials says which account is meant, and is no secret itself.
+    if value.starts_with('/') && SERVICES.iter().any(|service| matches(service.endpoints, name)) {
+        return false;
+    }
     let has_secret_name = upper.split('_').any(|part| SECRET_PARTS.contains(&part))
         || is_secret(&upper)
+        || matches(SECRET_NAMES, name)
+        || SERVICES.iter().any(|service| matches(service.keys, name))
         || AGENTS.iter().any(|agent| matches(agent.provider.keys, name));
     has_secret_name && !value.is_empty()
         || value.to_ascii_lowercase().contains("password=")

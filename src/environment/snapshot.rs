@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::fsync;
 
 use super::Environment;
+use super::names::{OF_LOADERS, matches};
 use crate::domain::fnv::fnv;
 use crate::process::slot::{ENVIRONMENTS, state_dir_of};
 use crate::process::{damage, disk};
@@ -144,6 +145,8 @@ impl Environment {
                 None => drop(environment.erased.insert(text(entry))),
             }
         }
+        // Earlier releases saved these, and a retry must not copy them.
+        environment.variables.retain(|name, _| !matches(OF_LOADERS, name));
         Ok(environment)
     }
 }

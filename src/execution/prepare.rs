@@ -1,5 +1,6 @@
 //! Turns a claimed task into a command, and checks that its files can be read.
 
+use std::ffi::OsString;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -10,19 +11,20 @@ use crate::domain::agent_options::Access;
 use crate::domain::allow::AllowList;
 use crate::domain::contract::Contract;
 use crate::domain::ending::{EndedBy, ExecuteError};
+use crate::domain::gpus::VISIBLE_DEVICES;
 use crate::domain::json::{Map, Value};
 use crate::domain::kinds::need_li;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::{paths, workflow};
-use crate::environment::{Environment, Variables};
+use crate::environment::{ASSIGNED_GPUS, Environment, Variables, beside};
 use crate::guardian::AttemptDir;
 use crate::launch::command::command_in;
 use crate::launch::paths::responsive;
 use crate::launch::{AttemptWords, LaunchSettings, failure, is_state_url};
 use crate::off_thread::off_thread;
-use crate::process::{Inherit, ProbeError, Probes, TaskCommand, TaskIdentity};
+use crate::process::{Inherit, ProbeError, Probes, TaskCommand, TaskIdentity, is_withheld};
 use crate::runner::script::{needs_runner, runner_command, two_inputs};
 use crate::store::StoreUrl;
 use crate::studio::RecordedCommand;
@@ -247,17 +249,41 @@ impl Commands {
             let saved = Environment::load_for_launch(path).map_err(LaunchFailure::NotHere)?;
             variables = saved.over(Inherit::All.variables().collect(), &settings.env);
             command.inherit = Inherit::Only(Vec::new());
+        } else if let Some(inherited) = beside(&settings.env, &command.inherit) {
+            variables = inherited;
+            command.inherit = Inherit::Only(Vec::new());
         }
         if settings.worktree.is_some() {
-            variables = command.inherit.variables().chain(variables).collect();
+            let inherited = command.inherit.variables().filter(|(name, _)| !is_withheld(name));
+            variables = inherited.chain(variables).collect();
             variables.retain(|name, _| !is_repository_variable(name));
             command.inherit = Inherit::Only(Vec::new());
         }
         let directory = command.cwd.clone().or_else(|| std::env::current_dir().ok());
         variables.extend(directory.map(|directory| ("PWD".into(), directory.into())));
         variables.retain(|name, _| self.settings.inherit.admits(name));
+        variables.extend(self.for_nested_commands(settings));
         command.env.splice(..0, variables);
         Ok(command)
+    }
+
+    /// What a task's own `leasehold` needs to know. The URL of a shared store stays with the worker, since it grants access.
+    fn for_nested_commands(&self, settings: &TaskSettings) -> Variables {
+        let mut variables = Variables::new();
+        let devices = settings.gpus.and(settings.env.get(VISIBLE_DEVICES));
+        variables.extend(devices.map(|devices| (ASSIGNED_GPUS.into(), devices.into())));
+        let absolute = |path: &Path| std::path::absolute(path).ok();
+        let file = self.runner_store.as_ref().and_then(StoreUrl::file);
+        // A run of Studio has exactly the environment that it would have without the queue.
+        if let Some(file) =
+            file.filter(|_| self.is_private && settings.studio.is_none()).and_then(absolute)
+        {
+            let url = OsString::from_iter(["sqlite:".as_ref(), file.as_os_str()]);
+            variables.insert("LEASEHOLD_STORE".into(), url);
+            let state_dir = self.slot.as_ref().and_then(|slot| absolute(slot.ancestors().nth(2)?));
+            variables.extend(state_dir.map(|path| ("LEASEHOLD_STATE_DIR".into(), path.into())));
+        }
+        variables
     }
 
     /// Makes the command and takes the standard input out of `start`. A runner applies the limits to its steps, so they

@@ -18,6 +18,8 @@ pub(crate) enum OriginError {
     NoDirectory,
     #[error("it is not in a git repository")]
     NoRepository,
+    #[error("the path of the repository is not valid UTF-8")]
+    NotUtf8,
     #[error("the repository has no commits")]
     NoCommits,
     #[error("the repository has no branch, tag or commit {0:?}")]
@@ -84,6 +86,9 @@ fn users_checkout(root: String) -> String {
 /// The root of the checkout, and the directory relative to it.
 fn locate(git: &Git, directory: &Path) -> Result<(String, String), OriginError> {
     let error = match git.text(["rev-parse", "--show-toplevel"]) {
+        Ok(root) if root.contains(char::REPLACEMENT_CHARACTER) && !Path::new(&root).exists() => {
+            return Err(OriginError::NotUtf8);
+        }
         Ok(root) => return Ok((root, git.text(["rev-parse", "--show-prefix"])?)),
         Err(error) => error,
     };

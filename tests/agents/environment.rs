@@ -7,7 +7,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 use std::process::Command;
 
-use testkit::bench::{Bench, on_postgres, on_sqlite};
+use testkit::bench::{Bench, on_engines, on_postgres, on_sqlite};
 use testkit::polling::{check, until};
 use testkit::replay::{plan, program};
 
@@ -114,12 +114,73 @@ fn a_retry_refills_erased_values_from_its_caller() {
         work(bench, &[]);
         assert!(!is_saved(bench, "erase-me"));
         assert_has(refusal(bench, &["retry", &id]), "--env GIVEN=VALUE");
-        let (whole, silence) = with(bench, "A=2 MY_KEY=2 GIVEN=2", &["retry", &id]);
+        let (whole, note) = with(bench, "A=2 MY_KEY=2 GIVEN=2", &["retry", &id]);
         let (lacking, warning) = with(bench, "GIVEN=3", &["retry", &id]);
-        assert_eq!(silence, "");
+        assert_has(note, "taken from this shell: GIVEN, MY_KEY");
         assert_has(warning, "no value for MY_KEY");
         work(bench, &[]);
         assert_eq!([whole, lacking].map(|id| run(bench, &["log", &id])), ["1,2,2", "1,,3"]);
+    });
+}
+
+#[test]
+fn a_value_that_was_spelled_out_is_never_replaced_by_another() {
+    on_engines(|bench| {
+        let refused = |name, value| {
+            run(bench, &["cancel", name]);
+            let error = exits(1, program(bench, &["retry", name]).env("STAGE", value)).1;
+            assert_has(error, "another value for STAGE");
+        };
+        run(bench, &["add", "-n", "t", "--env", "STAGE=staging", "true"]);
+        refused("t", "production");
+        assert_has(with(bench, "STAGE=staging", &["retry", "t"]).1, "from this shell: STAGE");
+        refused("t", "production");
+        with(bench, "STAGE=a", &["retry", "t", "--env", "STAGE"]);
+        run(bench, &["edit", "t", "--timeout", "1h"]);
+        run(bench, &["cancel", "t"]);
+        with(bench, "STAGE=b", &["retry", "t"]);
+        run(bench, &["edit", "t", "--env", "STAGE=c"]);
+        refused("t", "b");
+        run(bench, &["schedule", "add", "s", "@yearly", "--env", "STAGE=staging", "true"]);
+        run(bench, &["schedule", "run", "s"]);
+        refused("s", "production");
+    });
+}
+
+#[test]
+fn an_explicit_profile_displaces_the_workers_keys_without_a_snapshot() {
+    on_sqlite(|bench| {
+        let line = "echo $AWS_PROFILE,$AWS_ACCESS_KEY_ID,$PGPASSWORD,$A";
+        let id = bench.submit_script(&["--env", "AWS_PROFILE=dev"], line);
+        with(bench, "AWS_ACCESS_KEY_ID=w PGPASSWORD=w A=w", &["worker", "--until-empty"]);
+        assert_eq!(run(bench, &["log", &id]), "dev,,,w");
+    });
+}
+
+#[test]
+fn a_task_queues_into_its_workers_store_and_keeps_its_gpu_to_itself() {
+    on_sqlite(|bench| {
+        let parent =
+            ["add", "--gpus", "1", "--check", "true", "--", env!("CARGO_BIN_EXE_leasehold")];
+        let child = ["add", "-n", "child", "echo $PGHOST,${CUDA_VISIBLE_DEVICES-unset}"];
+        with(bench, "PGHOST=db", &[&parent[..], &child].concat());
+        work(bench, &["--gpus", "0"]);
+        assert_eq!(run(bench, &["log", "child"]), "db,unset");
+    });
+}
+
+#[test]
+fn a_directory_that_is_not_utf8_needs_a_link() {
+    on_sqlite(|bench| {
+        let (real, link) = (bench.file("").join(OsStr::from_bytes(b"caf\xe9")), bench.file("link"));
+        fs::create_dir(&real).unwrap();
+        std::os::unix::fs::symlink(&real, &link).unwrap();
+        for words in [&["add", "echo a >>ran"][..], &["add", "--cwd", ".", "echo a >>ran"]] {
+            assert_has(exits(1, program(bench, words).current_dir(&real)).1, "not valid UTF-8");
+            exits(0, program(bench, words).current_dir(&link).env("PWD", &link));
+        }
+        work(bench, &[]);
+        assert_eq!(bench.lines("link/ran").len(), 2);
     });
 }
 

@@ -178,7 +178,8 @@ fn a_task_sees_its_id_and_no_secret_of_the_worker() {
             "{seen}"
         );
         assert!(seen.contains("LIONAGI_INVOCATION_ID=\n"), "{seen}");
-        for secret in ["hunter2", "LEASEHOLD_STORE", "PGAPPNAME", "queue.db", "search_path"] {
+        assert_eq!(seen.contains("LEASEHOLD_STORE"), bench.place.url.starts_with("sqlite:"));
+        for secret in ["hunter2", "PGAPPNAME", "search_path"] {
             assert!(!seen.contains(secret), "{secret}: {seen}");
         }
     });

@@ -4,6 +4,7 @@ use leasehold::Queue;
 use leasehold::domain::gpus::VISIBLE_DEVICES;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::environment::{Environment, Snapshot, Variables, is_well_known};
+use leasehold::store::StoreUrl;
 
 use super::store::{StateOption, variable};
 use crate::cli::config;
@@ -26,8 +27,10 @@ pub(crate) fn capture(
     }
     let mut variables = caller();
     if queue.url().check_private().is_err() {
+        let environment = Environment::of(variables);
+        let names = environment.names().filter(|name| is_well_known(name));
         let names =
-            variables.keys().filter(|name| is_well_known(name)).filter_map(|name| name.to_str());
+            names.filter_map(|name| name.to_str()).filter(|name| !is_for_store(name, queue.url()));
         let is_assigned = |name: &str| settings.gpus.is_some() && name == VISIBLE_DEVICES;
         let names = names.filter(|name| !settings.env.contains_key(*name) && !is_assigned(name));
         let names: Vec<&str> = names.collect();
@@ -40,10 +43,18 @@ pub(crate) fn capture(
         return Ok(None);
     }
     if !settings.shell.contains_key("PATH") {
-        // Only the worker can find the program of this task.
-        variables.retain(|name, _| name != "PATH");
+        // Only the worker can find the program of this task, unless `PATH` is missing there because it is not UTF-8.
+        variables.retain(|name, value| name != "PATH" || value.to_str().is_none());
     }
     Ok(Some(Environment::of(variables).without(&settings.env)))
+}
+
+/// Whether a variable of libpq may be set only to reach the store.
+fn is_for_store(name: &str, store: &StoreUrl) -> bool {
+    let StoreUrl::Postgres(url) = store else { return false };
+    let authority = url.split(['/', '?']).nth(2).unwrap_or_default();
+    let has_host = !authority.is_empty() && !authority.ends_with('@');
+    name.starts_with("PG") && !(name == "PGHOST" && has_host)
 }
 
 /// Saves the environment for a task. The snapshot goes to [`Queue::release`] once the task is stored.
@@ -65,9 +76,7 @@ pub(crate) fn attach(
 ) -> Result<Snapshot, Failure> {
     // Without a home, the directory of a private store is the only safe place.
     let state_dir = state.directory().or_else(|no_home| match queue.url() {
-        leasehold::store::StoreUrl::Sqlite(file) => {
-            Ok(std::path::absolute(file)?.with_file_name(".leasehold"))
-        }
+        StoreUrl::Sqlite(file) => Ok(std::path::absolute(file)?.with_file_name(".leasehold")),
         _ => Err(no_home),
     })?;
     let snapshot = queue.save_environment(&state_dir, environment)?;

@@ -19,7 +19,7 @@ use super::contract::ContractOptions;
 use super::moment::Moment;
 use super::notify::NotifyOptions;
 use super::shell::ShellOption;
-use super::submitter::this_directory;
+use super::submitter::{directory_text, this_directory};
 use super::task_args::read_input;
 use super::worktree::WorktreeOptions;
 use crate::cli::input::source::is_stdin;
@@ -125,6 +125,7 @@ impl SettingsOptions {
         let mut settings = TaskSettings::default();
         let zone = if spec.needs_zone() { TimeZone::system() } else { TimeZone::UTC };
         spec.apply(&mut settings, SystemClock.now(), &zone)?;
+        settings.mark_copied(self.copied_variables());
         Ok((settings, spec.stdin.map(|input| input.0)))
     }
 
@@ -152,7 +153,7 @@ impl SettingsOptions {
 
     /// The variables whose values come from this shell.
     pub(crate) fn copied_variables(&self) -> impl Iterator<Item = &str> {
-        self.variables.iter().map(String::as_str).filter(|given| !given.contains('='))
+        copied(&self.variables)
     }
 
     pub(crate) fn reads_stdin(&self) -> bool {
@@ -200,7 +201,7 @@ pub(crate) fn absolute(option: &str, given: &str) -> Result<String, Failure> {
         let path = excerpt(&path.to_string_lossy());
         return Err(refused(&format_args!("no directory {path}: create it or name another")));
     }
-    Ok(path.to_string_lossy().into_owned())
+    directory_text(&path)
 }
 
 /// The flags of coding agents.
@@ -249,6 +250,11 @@ fn gpu_count(text: &str) -> Result<u32, &'static str> {
 fn dollars(text: &str) -> Result<f64, &'static str> {
     let amount = text.trim().trim_matches('$').trim();
     amount.parse().map_err(|_| "give an amount of dollars, such as 2.50")
+}
+
+/// The variables that `--env` names without a value.
+pub(crate) fn copied(given: &[String]) -> impl Iterator<Item = &str> {
+    given.iter().map(String::as_str).filter(|given| !given.contains('='))
 }
 
 /// The variables that `--env` names.

@@ -57,6 +57,11 @@ impl Admission {
         is_dry_run: bool,
     ) -> Result<Admission, Failure> {
         let url = if is_dry_run { store.address()?.0 } else { store.url_for_writing()? };
+        if env::var_os("LEASEHOLD_TASK_ID").is_some() && store.address()?.1 {
+            failure::say(&format!(
+                "warning: using the default store {url}, since a worker passes only a private store on to its tasks; name another with --store"
+            ));
+        }
         let trust = match url.check_private() {
             Ok(()) => Trust::Private,
             Err(why) if !is_own(&url) => Trust::Shared(why),
@@ -153,7 +158,22 @@ pub(crate) fn this_directory() -> Result<Option<String>, Failure> {
     let here = env::current_dir().map_err(|error| {
         Failure::Refused(format!("this directory cannot be used: {error}; give another with --cwd"))
     })?;
-    Ok(Some(here.to_string_lossy().into_owned()))
+    directory_text(&here).map(Some)
+}
+
+/// The store keeps directories as text, so one with other bytes in its name can be used only through a link.
+pub(crate) fn directory_text(path: &Path) -> Result<String, Failure> {
+    let through_link = || {
+        let (link, here) = (env::var("PWD").ok()?, env::current_dir().ok()?);
+        let linked = Path::new(&link).join(path.strip_prefix(&here).ok()?);
+        let is_valid = linked.is_absolute() && Path::new(&link).canonicalize().ok()? == here;
+        Some(linked.to_str().filter(|_| is_valid)?.trim_end_matches('/').to_owned())
+    };
+    path.to_str().map(str::to_owned).or_else(through_link).ok_or_else(|| {
+        Failure::Refused(format!(
+            "the path of the directory {path:?} is not valid UTF-8: rename it, or enter it through a symbolic link"
+        ))
+    })
 }
 
 /// Lets the program of a kind run with the `PATH` of this shell, unless only the worker can find it.

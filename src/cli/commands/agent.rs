@@ -19,7 +19,7 @@ use crate::cli::args::allow::AllowOption;
 use crate::cli::args::contract::check_command;
 use crate::cli::args::each::plan::Plan;
 use crate::cli::args::prompt::PromptArgument;
-use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, variables};
+use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, copied, variables};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
@@ -294,6 +294,7 @@ impl Reply {
         };
         let caller = environment::caller();
         let mut task = queue.draft_reply(&to, &self.prompt.read()?, &new, Some(&caller)).await?;
+        task.settings.mark_copied(copied(&self.variables));
         let mut changes = Spec::default();
         self.options.add_to(&mut changes);
         changes.name.clone_from(&self.name);

@@ -10,16 +10,16 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use super::{parallel, service};
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::args::web::PUBLIC_URL;
 use crate::cli::args::worker::WorkerOptions;
+use crate::cli::carry_over::{self, GivenOptions};
 use crate::cli::control::{
-    detach, is_of_systemd, options_of, shortened, start_with, variable_of, wait_for_end, without,
-    worker_of, worker_options,
+    detach, is_of_systemd, options_of, shortened, start_with, wait_for_end, worker_of,
+    worker_options,
 };
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{out, text};
 use crate::cli::place::Place;
-use crate::cli::{config, web};
+use crate::cli::web;
 
 /// Start a worker in the background
 ///
@@ -35,10 +35,14 @@ pub(crate) struct Start {
 
 /// Restart the worker in the background, and leave its tasks running
 ///
-/// Without options, the new worker keeps those of the old one. It adopts the running tasks, so this is also how to upgrade.
+/// The new worker keeps the options of the old one, except those that are given. It adopts the running tasks, so this is also how
+/// to upgrade.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:\n  leasehold restart\n  leasehold restart --concurrency 4")]
 pub(crate) struct Restart {
+    /// Drop the options of the old worker
+    #[arg(long)]
+    reset: bool,
     #[command(flatten)]
     worker: WorkerOptions,
 }
@@ -62,14 +66,19 @@ pub(crate) struct Stop {
 impl Start {
     pub(crate) fn run(&self, store: &StoreOption, command: &Command) -> Result<ExitCode, Failure> {
         let place = Place::of(&store.url_for_writing()?, &self.worker.state)?;
+        let given = GivenOptions::read(command, worker_options("start"))?;
         // One that is stopping takes no more tasks, and would give back those that run.
         if let Some(pid) = place.worker()?
             && !place.is_stopping()
         {
-            let change = if is_of_systemd(pid)? { "service install" } else { "restart" };
-            let options =
-                worker_options("start").into_iter().map(|word| format!(" {}", quoted(&word)));
-            let options: String = options.collect();
+            let (change, options) = match is_of_systemd(pid)? {
+                true => (
+                    "service install",
+                    given.over(&GivenOptions::read(command, options_of(pid)?)?).words(),
+                ),
+                false => ("restart", worker_options("start")),
+            };
+            let options: String = options.iter().map(|word| format!(" {}", quoted(word))).collect();
             let Some(pid) = worker_of(pid)? else {
                 let log = shortened(&place.log);
                 out::print(&format!(
@@ -83,7 +92,7 @@ impl Start {
             return Ok(ExitCode::SUCCESS);
         }
         self.worker.allow.warn()?;
-        let code = restart(&place, store, command, worker_options("start"))?;
+        let code = restart(&place, store, command, !given.is_empty(), given)?;
         if !service::serves(store)? {
             out::print("to start it at boot: leasehold service install\n")?;
         }
@@ -95,7 +104,9 @@ impl Restart {
     pub(crate) fn run(&self, store: &StoreOption, command: &Command) -> Result<ExitCode, Failure> {
         let place = Place::of(&store.url_for_writing()?, &self.worker.state)?;
         self.worker.allow.warn()?;
-        restart(&place, store, command, worker_options("restart"))
+        let mut words = worker_options("restart");
+        words.retain(|word| !word.eq_ignore_ascii_case("--reset"));
+        restart(&place, store, command, self.reset, GivenOptions::read(command, words)?)
     }
 }
 
@@ -103,38 +114,39 @@ fn restart(
     place: &Place,
     store: &StoreOption,
     command: &Command,
-    mut options: Vec<String>,
+    resets: bool,
+    given: GivenOptions,
 ) -> Result<ExitCode, Failure> {
-    let sets_concurrency =
-        options.iter().any(|word| word.starts_with("--concurrency") || word.starts_with("-j"));
-    let mut public_url = None;
+    let sets_concurrency = resets || given.has("concurrency");
+    let (mut options, mut variables) = (given.words(), Vec::new());
+    let typed = options.iter().cloned().chain(resets.then(|| "--reset".into())).collect();
     if let Some(pid) = place.worker()? {
         // Migrate first. If that fails, the old worker keeps renewing the leases of its tasks.
         drop(store.write(leasehold::Config::default())?);
         if is_of_systemd(pid)? {
             service::check_owner(pid)?;
-            service::refuse_options(options)?;
+            service::refuse_options(typed)?;
             detach(place, pid)?;
             return service::ask("start");
         }
-        // The directory only says which worker is meant.
-        if without(options.clone(), &["--state-dir"]).is_empty() {
-            options = options_of(pid)?;
-            // Without it, a restart from another shell would lock out every browser behind the proxy.
-            public_url =
-                variable_of(pid, PUBLIC_URL).filter(|_| config::variable(PUBLIC_URL).is_none());
+        let mut notes = Vec::new();
+        if !resets {
+            let old = GivenOptions::read(command, options_of(pid)?)?;
+            (options, variables) = (given.over(&old).words(), carry_over::variables(pid, store));
+            notes = given.notes(&old, &variables);
         }
         // While the old worker still runs, and its tasks with it.
         check(store, command, options.clone(), options_of(pid)?)?;
         detach(place, pid)?;
+        notes.iter().try_for_each(|note| out::print(&format!("{note}\n")))?;
     } else if service::serves(store)? {
-        service::refuse_options(options)?;
+        service::refuse_options(typed)?;
         return service::ask("restart");
     }
     if sets_concurrency {
         parallel::forget(place);
     }
-    start_with(place, store, options, public_url)
+    start_with(place, store, options, variables)
 }
 
 impl Stop {

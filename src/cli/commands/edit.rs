@@ -62,6 +62,7 @@ impl Edit {
     }
 
     async fn save(&self, queue: &Queue, id: &str, mut draft: Draft) -> Result<(), Failure> {
+        draft.task.settings.mark_copied(self.changes.settings.copied_variables());
         let mut snapshot = None;
         if self.refresh_env {
             let settings = &mut draft.task.settings;

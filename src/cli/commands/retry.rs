@@ -15,7 +15,7 @@ use super::list;
 use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::environment::caller;
 use crate::cli::args::selection::SubmitterOption;
-use crate::cli::args::settings::{WhenOptions, variables};
+use crate::cli::args::settings::{WhenOptions, copied, variables};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::{editor, selection, tasks};
@@ -60,7 +60,8 @@ pub(crate) struct Retry {
     key: Option<String>,
     /// Set a variable for the new tasks. Can be repeated
     ///
-    /// Values that were erased when the task ended are taken from this shell. NAME alone takes the value from there too.
+    /// Values that were erased when the task ended are taken from this shell, unless the task was given a different one as
+    /// NAME=VALUE. NAME alone takes the value from this shell in any case.
     #[arg(long = "env", value_name = "NAME=VALUE|NAME")]
     variables: Vec<String>,
     #[command(flatten)]
@@ -157,6 +158,7 @@ impl Retry {
         options.expires = when.expires;
         options.priority = self.when.priority;
         options.env = variables(&self.variables)?;
+        options.copied = copied(&self.variables).map(Into::into).collect();
         options.caller = Some(caller());
         Ok(options)
     }

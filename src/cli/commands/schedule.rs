@@ -6,6 +6,8 @@ use clap::{Arg, Subcommand};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::notation::{self, length_in_words};
 use leasehold::domain::schedule::{Overlap, Times};
+use leasehold::domain::settings::TaskSettings;
+use leasehold::environment::Snapshot;
 use leasehold::store::{Mode, Schedule as Stored};
 use leasehold::{Config, Draft, NewSchedule, Queue};
 
@@ -17,6 +19,7 @@ use crate::cli::args::limits::{make_missing, of_kind};
 use crate::cli::args::operator::connect;
 use crate::cli::args::order::UsesOption;
 use crate::cli::args::store::{StateOption, StoreOption};
+use crate::cli::args::submitter::shell;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::{NO_WORKER, print_id};
@@ -159,6 +162,12 @@ struct Edit {
     /// Delay each task by a random time, at most this long
     #[arg(long, value_name = "DURATION", value_parser = notation::length)]
     jitter: Option<Duration>,
+    /// Replace the saved environment with that of this shell
+    #[arg(long)]
+    refresh_env: bool,
+    /// Also save the values of variables that look secret
+    #[arg(long, requires = "refresh_env")]
+    save_secrets: bool,
     #[command(flatten)]
     allow: AllowOption,
     #[command(flatten)]
@@ -221,30 +230,27 @@ impl Add {
         let schedule = NewSchedule { catch_up, overlap, jitter, ..schedule };
         let mut task = of_kind(self.uses.limited(task));
         make_missing(&queue, std::slice::from_ref(&task)).await?;
-        let (mut snapshot, mut left_out) = (None, Vec::new());
-        if let Some(mut saved) = environment::capture(&queue, &task.settings)? {
-            if !self.save_secrets {
-                saved.take_secrets();
-            }
-            left_out = saved.erased();
-            snapshot = Some(environment::attach(
-                &queue,
-                &StateOption::default(),
-                saved,
-                &mut task.settings,
-            )?);
-        }
+        let (snapshot, warning) = save_environment(&queue, &mut task.settings, self.save_secrets)?;
         let added = queue.add_schedule(schedule, task).await;
         queue.release(snapshot).await;
         added?;
-        if !left_out.is_empty() {
-            let names = left_out.join(", ");
-            failure::say(&format!(
-                "secret-looking values are not saved with a schedule: {names}; save them with --env NAME or --save-secrets"
-            ));
-        }
+        warning.iter().for_each(|warning| failure::say(warning));
         report(&queue, &self.schedule, "first").await
     }
+}
+
+/// Also returns a warning that names the secrets that were left out.
+fn save_environment(
+    queue: &Queue,
+    settings: &mut TaskSettings,
+    with_secrets: bool,
+) -> Result<(Option<Snapshot>, Option<String>), Failure> {
+    let Some(mut saved) = environment::capture(queue, settings)? else { return Ok((None, None)) };
+    let warning = (!with_secrets && !saved.take_secrets().is_empty()).then(|| {
+        let names = saved.erased().join(", ");
+        format!("secret-looking values are not saved with a schedule: {names}; save them with --env NAME or --save-secrets")
+    });
+    Ok((Some(environment::attach(queue, &StateOption::default(), saved, settings)?), warning))
 }
 
 impl Edit {
@@ -265,6 +271,15 @@ impl Edit {
         let has_flags = self.cron.as_ref().or(self.zone.as_ref()).is_some()
             || self.catch_up.or(self.jitter).is_some()
             || self.overlap.is_some();
+        if self.refresh_env {
+            (draft.task.settings.shell, draft.task.settings.snapshot) = (shell(), None);
+            editor::apply(&mut draft, &patch.unwrap_or_default())?;
+            let (snapshot, warning) =
+                save_environment(&queue, &mut draft.task.settings, self.save_secrets)?;
+            let saved = save(&queue, schedule, draft).await;
+            queue.release(snapshot).await;
+            return saved.map(|()| warning.iter().for_each(|warning| failure::say(warning)));
+        }
         if has_flags || patch.is_some() {
             editor::apply(&mut draft, &patch.unwrap_or_default())?;
             return save(&queue, schedule, draft).await;

@@ -62,7 +62,10 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "max_failures",
             "wait",
         ],
-        "worker" | "start" | "restart" => &[
+        "restart" => {
+            &["reset", "concurrency", "gpus", "allow_command", "advertise", "drain", "on_stop"]
+        }
+        "worker" | "start" => &[
             "concurrency",
             "gpus",
             "allow_command",

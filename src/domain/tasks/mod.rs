@@ -26,5 +26,6 @@ pub mod status;
 pub mod submitter;
 pub mod task;
 pub mod transition;
+mod variables;
 pub mod workflow;
 pub mod worktree;

@@ -80,6 +80,21 @@ pub enum RedriveRefusal {
         /// The variables that must be set again.
         names: Vec<String>,
     },
+    /// The caller's environment has other values than those that the task was given, and which were erased.
+    #[error(
+        "task {id} was given another value for {} than this shell has, and it was erased when the task ended: set it again with{}",
+        differing.join(", "),
+        names.iter().map(|name| format!(" --env {name}=VALUE")).collect::<String>()
+    )]
+    #[non_exhaustive]
+    VariablesDiffer {
+        /// The task.
+        id: String,
+        /// The variables with other values.
+        differing: Vec<String>,
+        /// All variables that must be set again.
+        names: Vec<String>,
+    },
     /// The stored task cannot be read.
     #[error("cannot retry task {id}: {what}; submit a new task instead")]
     Unreadable {

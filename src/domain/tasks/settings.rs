@@ -110,7 +110,7 @@ pub struct TaskSettings {
     pub batch: Option<String>,
     /// The values in `env` that come from the parameters of a batch. They stay stored, since a retry has no other source for them.
     ///
-    /// One more entry holds the [`options`](Self::options).
+    /// Entries that begin with `=` hold the [`options`](Self::options), and notes on where the values in `env` came from.
     #[doc(hidden)]
     #[serde(flatten, with = "carrier")]
     pub parameter_env: BTreeMap<String, String>,

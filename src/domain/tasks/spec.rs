@@ -215,9 +215,8 @@ impl Spec {
         set(&mut settings.grace, &self.grace.map(f64::from));
         let retry_command = self.retry_command.as_ref().filter(|words| !words.is_empty());
         set(&mut settings.retry_command, &retry_command.map(Words::argv));
-        settings.env.extend(self.env.clone().unwrap_or_default());
-        let (env, options) = (&settings.env, settings.options().with(self));
-        settings.parameter_env.retain(|name, value| env.get(name) == Some(value));
+        self.env.iter().flatten().for_each(|(name, value)| settings.set_variable(name, value));
+        let options = settings.options().with(self);
         // Checked before it is carried as JSON, which would drop a NaN.
         options.check()?;
         settings.set_options(&options);

@@ -89,7 +89,7 @@ impl Operation for Edit {
         }
         let env = &self.settings.env;
         let more = (
-            leasehold_tasks::settings.eq(JsonText(self.settings.without_values().text())),
+            leasehold_tasks::settings.eq(JsonText(self.settings.sealed_text(&self.task_id))),
             leasehold_tasks::variables.eq((!env.is_empty()).then(|| JsonText(json::dumps(env)))),
             leasehold_tasks::stdin.eq(self.stdin.as_deref()),
             leasehold_tasks::name.eq(&self.settings.name),

@@ -317,10 +317,7 @@ impl Submit {
 
     /// The settings without the values of variables, which have their own column.
     fn stored_settings(&self) -> String {
-        match self.settings.env.is_empty() {
-            true => self.settings.text(),
-            false => self.settings.without_values().text(),
-        }
+        self.settings.sealed_text(&self.id)
     }
 
     pub(crate) fn variables(&self) -> Option<String> {

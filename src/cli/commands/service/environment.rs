@@ -8,22 +8,11 @@ use leasehold::process::libpq;
 use leasehold::store::StoreUrl;
 
 use crate::cli::args::store::{StateOption, StoreOption};
+use crate::cli::carry_over::VARIABLES;
 use crate::cli::output::failure::Failure;
 
 /// What the worker of a user has from the shell that installs it, besides the settings.
 const SHELL: [&str; 4] = ["PATH", "VIRTUAL_ENV", "XDG_STATE_HOME", "XDG_CONFIG_HOME"];
-/// The settings that are variables.
-const VARIABLES: [&str; 9] = [
-    "LEASEHOLD_ALLOW_COMMANDS",
-    "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST",
-    "LEASEHOLD_ACCEPT_KINDS",
-    "LEASEHOLD_NOTIFY",
-    "LEASEHOLD_NOTIFY_SECRET",
-    "LEASEHOLD_NOTIFY_TOKEN",
-    "LEASEHOLD_LOCK_DIR",
-    "LEASEHOLD_GPUS",
-    "LEASEHOLD_PUBLIC_URL",
-];
 /// The variables of libpq with which one URL can lead to different stores.
 const DATABASE: [&str; 5] = ["PGHOST", "PGHOSTADDR", "PGPORT", "PGDATABASE", "PGSERVICE"];
 

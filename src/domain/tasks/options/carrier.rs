@@ -39,7 +39,8 @@ fn put(carrier: &mut Carrier, given: Map<String, Value>) {
 }
 
 pub(crate) fn serialize<S: Serializer>(carrier: &Carrier, to: S) -> Result<S::Ok, S::Error> {
-    let variables: BTreeMap<_, _> = carrier.iter().filter(|(name, _)| *name != KEY).collect();
+    let variables: BTreeMap<_, _> =
+        carrier.iter().filter(|(name, _)| !name.starts_with('=')).collect();
     let mut fields = to.serialize_map(None)?;
     if !variables.is_empty() {
         fields.serialize_entry(FIELD, &variables)?;
