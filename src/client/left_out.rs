@@ -98,6 +98,14 @@ pub enum LeftOutReason {
     Refused(Error),
     /// The store's answer was lost with the reason.
     Unknown,
+    /// It belongs to the batch with this name, which has unfinished tasks.
+    InRunningBatch(String),
+    /// It belongs to the batch with this name, which has halted and can be resumed.
+    InHaltedBatch(String),
+    /// This task stays, and retrying it needs the other one or brings it back.
+    NeededForRetry(TaskRef),
+    /// It is a coding agent that is waiting for a reply.
+    AwaitsReply,
 }
 
 impl From<Error> for LeftOutReason {
@@ -135,6 +143,14 @@ impl fmt::Display for LeftOutReason {
                 )
             }
             Self::IsBase => f.write_str("an unfinished task builds on its branch"),
+            Self::InRunningBatch(name) => write!(f, "batch {name} has not finished"),
+            Self::InHaltedBatch(name) => {
+                write!(f, "batch {name} has halted; retry it, or remove the whole batch by name")
+            }
+            Self::NeededForRetry(task) => {
+                write!(f, "needed for a retry of {task}; remove them together, or by name")
+            }
+            Self::AwaitsReply => f.write_str("waiting for a reply; --status failed removes it"),
             Self::Expired => {
                 f.write_str("its expiry has passed; retry it by itself to run it anyway")
             }
