@@ -59,6 +59,8 @@ mod off_thread;
 #[doc(hidden)]
 pub mod process;
 #[doc(hidden)]
+pub mod relocation;
+#[doc(hidden)]
 pub mod report;
 mod runner;
 #[doc(hidden)]

@@ -75,6 +75,12 @@ impl GivenOptions {
         self.0.values().flatten().cloned().collect()
     }
 
+    /// The names of the options of `old` that these lack.
+    pub(crate) fn dropped(&self, old: &GivenOptions) -> Vec<String> {
+        let names = old.0.keys().filter(|name| !self.has(name) && *name != "state-dir");
+        names.map(|name| format!("--{name}")).collect()
+    }
+
     /// These options, and the others of `old`.
     pub(crate) fn over(&self, old: &GivenOptions) -> GivenOptions {
         GivenOptions(old.0.clone().into_iter().chain(self.0.clone()).collect())
@@ -93,10 +99,7 @@ impl GivenOptions {
             list.extend(words.iter().filter(|word| !own.contains(word)).map(shown));
         }
         kept.extend(variables.iter().map(|(name, _)| format!("${name}")));
-        let lists = [
-            ("replaced", replaced, ""),
-            ("kept", kept, "; to drop them: leasehold restart --reset"),
-        ];
+        let lists = [("replaced", replaced, ""), ("kept", kept, "; --reset starts afresh")];
         let lists = lists.into_iter().filter(|(_, words, _)| !words.is_empty());
         lists.map(|(verb, words, hint)| format!("{verb} {}{hint}", words.join(" "))).collect()
     }

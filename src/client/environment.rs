@@ -11,7 +11,9 @@ use crate::agents::Agent;
 use crate::domain::limit::used;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
-use crate::environment::{Environment, Snapshot, Variables, cleanup, directory, providers};
+use crate::environment::{
+    Environment, Snapshot, Variables, cleanup, directory, providers, state_dir_beside,
+};
 use crate::error::{Error, InvalidArgument};
 use crate::process::disk;
 use crate::process::slot::state_dir_of;
@@ -107,6 +109,11 @@ impl Queue {
         }
         // Others could have written the path, to make this process save its secrets for them.
         let state_dir = state_dir_of(old.as_ref()).filter(|_| self.url().check_private().is_ok());
+        // The queue may have moved.
+        let state_dir = state_dir.and_then(|old| match old.is_dir() {
+            true => Some(old.to_owned()),
+            false => state_dir_beside(self.url()),
+        });
         let gone = |whose| {
             format!(
                 "the environment snapshot of the earlier task is gone; using {whose} environment"
@@ -142,7 +149,7 @@ impl Queue {
         let same = renewed.snapshots.iter().find(|(saved, _)| *saved == environment);
         settings.snapshot = same.map(|(_, snapshot)| snapshot.path());
         if settings.snapshot.is_none() {
-            let snapshot = self.save_environment(state_dir, environment.clone())?;
+            let snapshot = self.save_environment(&state_dir, environment.clone())?;
             settings.snapshot = Some(snapshot.path());
             renewed.snapshots.push((environment, snapshot));
         }

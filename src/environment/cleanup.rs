@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use tracing::warn;
@@ -14,6 +14,7 @@ use crate::off_thread::off_thread;
 use crate::process::disk::found;
 use crate::process::slot::state_dir_of;
 use crate::store::ops::{LastUser, SnapshotUse, outer_snapshots, snapshot_use, snapshots_of};
+use crate::store::relocation::snapshots_outside;
 use crate::store::{Reader, StoreUrl};
 
 /// A submitter locks a snapshot a moment after creating it, so a sweep leaves a new one that no task uses.
@@ -66,10 +67,20 @@ pub(crate) async fn sweep(
     for path in off_thread(list).await.unwrap_or_default() {
         match unneeded(reader, &path).await {
             Some(SnapshotUse::Ended(last)) => remove(&path, !has_output(&last)),
-            Some(_) if !is_new(&path) => remove(&path, true),
+            // This checks its use again, since the store may have got the new path just now.
+            Some(_) if !is_new(&path) && !has_moved(reader, path.as_ref()).await => {
+                release(reader, &path).await
+            }
             _ => {}
         }
     }
+}
+
+/// Whether the store still knows this snapshot by its path in another state directory.
+async fn has_moved(reader: &Reader, path: &Path) -> bool {
+    let others = snapshots_outside(path.parent().unwrap_or(path).display().to_string());
+    let Ok(others) = reader.read(others).await else { return true };
+    others.iter().any(|other| Path::new(other).file_name() == path.file_name())
 }
 
 /// Returns the use of a snapshot that no task will start with any more.
@@ -83,7 +94,11 @@ async fn unneeded(reader: &Reader, path: &str) -> Option<SnapshotUse> {
 }
 
 fn remove(path: &str, whole: bool) {
-    for file in [secrets_of(path)].into_iter().chain(whole.then(|| path.into())) {
+    // A rewrite that was cut short may have left the secrets in its draft.
+    for file in [secrets_of(path), format!("{path}.new").into()]
+        .into_iter()
+        .chain(whole.then(|| path.into()))
+    {
         if let Err(error) = found(fs::remove_file(&file)) {
             warn!(%error, file = %file.display(), "cannot remove an environment snapshot");
         }

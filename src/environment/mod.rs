@@ -1,6 +1,7 @@
 //! Saves the submitter's environment and merges it with the worker's.
 
 pub(crate) mod cleanup;
+pub(crate) mod moving;
 mod names;
 mod services;
 mod snapshot;
@@ -10,7 +11,7 @@ use std::ffi::{OsStr, OsString};
 
 pub use names::is_well_known;
 pub use snapshot::Snapshot;
-pub(crate) use snapshot::directory;
+pub(crate) use snapshot::{directory, state_dir_beside};
 
 use crate::agents::{AGENTS, Provider};
 use crate::domain::gpus::VISIBLE_DEVICES;

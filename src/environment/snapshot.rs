@@ -32,6 +32,15 @@ pub(crate) fn directory(state_dir: &Path, store: &StoreUrl) -> Option<PathBuf> {
     Some(fs::canonicalize(state_dir).ok()?.join(ENVIRONMENTS).join(format!("{name:032x}")))
 }
 
+/// The state directory that an SQLite store is in, or else the one that a submitter without a home uses.
+pub(crate) fn state_dir_beside(store: &StoreUrl) -> Option<PathBuf> {
+    let parent = fs::canonicalize(store.file()?).ok()?.parent()?.to_owned();
+    let is_state_dir = parent.ends_with("state/leasehold")
+        || parent.join("host.json").exists()
+        || parent.join(ENVIRONMENTS).is_dir();
+    Some(if is_state_dir { parent } else { parent.join(".leasehold") })
+}
+
 /// A snapshot whose tasks are being submitted. It is locked, so that nobody removes it as unused.
 #[derive(Debug)]
 pub struct Snapshot {

@@ -17,6 +17,7 @@ use crate::guardian::{Facility, Retention};
 use crate::ids::IdSource;
 use crate::process::slot::{Slot, host_id};
 use crate::process::{GuardianProgram, Probes, cgroup};
+use crate::relocation::follow_state_dir;
 use crate::store::Store;
 use crate::store::ops::store_id;
 use crate::studio;
@@ -95,6 +96,9 @@ pub(crate) fn supervise(
     let store_id = store.read(&store_id())?;
     let slot = Slot::take(state_dir, &store_id).map_err(unusable)?;
     let host = host_id(state_dir, || ids.incarnation()).map_err(unusable)?;
+    if let Err(error) = follow_state_dir(store, state_dir) {
+        warn!(%error, "cannot check whether the state directory has moved");
+    }
     let worker_id = format!("{host}:{}", ids.incarnation());
     slot.enlist(&worker_id).map_err(unusable)?;
     let mut slots = slot.take_orphans().map_err(unusable)?;

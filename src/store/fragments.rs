@@ -14,6 +14,10 @@ use super::engine::MultiBackend;
 use crate::domain::event::EventId;
 use crate::domain::pause::{Pauses, Scope};
 
+/// The expression of SQLite's index `leasehold_snapshots`.
+pub(super) const SNAPSHOT: &str =
+    "CASE WHEN json_valid(settings) THEN json_extract(settings, '$.snapshot') END";
+
 /// A condition as SQL text.
 ///
 /// Both engines use a partial index only if its condition is in the text of the statement, not in a bound value. With

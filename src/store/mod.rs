@@ -27,6 +27,7 @@ mod prelude;
 mod private;
 mod privileges;
 mod process;
+pub(crate) mod relocation;
 mod restored;
 mod rows;
 mod schema;

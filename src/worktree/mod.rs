@@ -23,6 +23,7 @@ mod origin;
 mod populate;
 pub mod preview;
 mod project;
+mod relocate;
 mod remove;
 mod review;
 mod scripts;

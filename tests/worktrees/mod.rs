@@ -8,6 +8,7 @@ mod honesty;
 mod init;
 mod keeping;
 mod losses;
+mod moving;
 mod preparing;
 mod projects;
 mod support;

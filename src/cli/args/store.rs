@@ -6,6 +6,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use leasehold::process::machine_lock::LockDir;
+use leasehold::relocation::follow_before_change;
 use leasehold::store::{Mode, StoreError, StoreUrl};
 use leasehold::studio::url::{ASYNCPG, for_libpq};
 use leasehold::{Config, Error, Queue};
@@ -115,7 +116,11 @@ impl StoreOption {
     /// Opens an existing store for writing. A missing store is most likely a wrong address.
     pub(crate) fn write_existing(&self, config: Config) -> Result<Queue, Failure> {
         drop(self.read()?);
-        self.write(config)
+        let queue = self.write(config)?;
+        // `clean` must also work on a full disk. The next worker tries again, and logs the error.
+        let _ =
+            follow_before_change(queue.url(), StateOption::default().directory().ok().as_deref());
+        Ok(queue)
     }
 
     /// The address of a store that may be made.

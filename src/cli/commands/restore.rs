@@ -14,6 +14,7 @@ use leasehold::store::{StoreUrl, backup};
 use serde_json::json;
 
 use super::backup::file_in;
+use super::relocate;
 use crate::cli::args::operator::operator;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::failure::{self, Failure};
@@ -35,6 +36,9 @@ Examples:
 pub(crate) struct Restore {
     /// A file from `leasehold backup`, or a copy of a store
     file: PathBuf,
+    /// Then run `leasehold relocate`, as on a new machine
+    #[arg(long)]
+    refresh_env: bool,
     /// Print a JSON object: store, tasks, saved, paused
     #[arg(long)]
     json: bool,
@@ -65,6 +69,23 @@ impl Restore {
         if let Err(failure) = supersede_attempts(store, &state_dir, &label).await {
             let why = failure.words();
             failure::say(&format!("`log` may show output from before the restore: {why}"));
+        }
+        match relocate::from_this_shell(&self.state, !self.refresh_env)?.run(&url) {
+            Ok(done) => {
+                let needs_repair = !(done.moved.is_empty() && done.refreshed.is_empty());
+                if needs_repair && !self.refresh_env {
+                    failure::say(
+                        "a backup lacks the state directory, so run `leasehold relocate` before you resume",
+                    );
+                }
+                relocate::changes(&done, !self.refresh_env)
+                    .iter()
+                    .for_each(|line| failure::say(line));
+                relocate::say_rest(&done);
+            }
+            Err(error) => {
+                failure::say(&format!("the restored tasks may need `leasehold relocate`: {error}"))
+            }
         }
         let saved = restored.saved.as_deref().map(Path::to_string_lossy);
         if self.json {

@@ -18,6 +18,7 @@ use leasehold::process::libpq;
 use super::parallel;
 use crate::cli::args::store::{StoreOption, home};
 use crate::cli::args::worker::WorkerOptions;
+use crate::cli::carry_over::GivenOptions;
 use crate::cli::control::{self, without, worker_options};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
@@ -75,9 +76,9 @@ struct Install {
 }
 
 impl Service {
-    pub(crate) fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+    pub(crate) fn run(&self, store: &StoreOption, command: &clap::Command) -> Result<(), Failure> {
         match &self.verb {
-            Verb::Install(install) => install.run(store),
+            Verb::Install(install) => install.run(store, command),
             Verb::Uninstall { system } => uninstall(*system),
         }
     }
@@ -96,8 +97,14 @@ fn places(is_system: bool) -> Result<[PathBuf; 2], Failure> {
     Ok(["service", "env"].map(|kind| directory.join(format!("{NAME}.{kind}"))))
 }
 
+fn unit_options() -> Vec<String> {
+    let mut options = without(worker_options("install"), &["--state-dir"]);
+    options.retain(|word| word != "--system");
+    options
+}
+
 impl Install {
-    fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+    fn run(&self, store: &StoreOption, command: &clap::Command) -> Result<(), Failure> {
         // Before anything is written.
         reach(self.system)?;
         if self.worker.ends_by_itself() {
@@ -129,6 +136,8 @@ impl Install {
                 background = control::hand_over(&place)?.map(|options| (place, options));
             }
         }
+        let earlier = background.as_ref().map(|(_, options)| options.clone());
+        let earlier = earlier.or_else(|| control::options_of(old?).ok());
         if let Err(why) = begin(self.system, old) {
             end(self.system)?;
             for (file, text) in files.iter().zip(&before) {
@@ -155,6 +164,15 @@ impl Install {
             "wrote {}\nthe worker is running, and {until}\nits log: journalctl{user} -u {NAME} -f\n",
             files[0].display()
         );
+        let read = |options| GivenOptions::read(command, options).ok();
+        if let Some((new, old)) = read(unit_options()).zip(earlier.and_then(read))
+            && let dropped @ [_, ..] = &new.dropped(&old)[..]
+        {
+            let names = dropped.join(" ");
+            answer += &format!(
+                "the earlier worker also had {names}; to keep an option, install again with it\n"
+            );
+        }
         let all = environment + &fs::read_to_string(SETTINGS).unwrap_or_default();
         if self.system && places_in(&all).is_empty() {
             answer += &format!(
@@ -169,8 +187,7 @@ impl Install {
     }
 
     fn unit(&self, program: &Path, environment: &Path) -> String {
-        let mut options = without(worker_options("install"), &["--state-dir"]);
-        options.retain(|word| word != "--system");
+        let options = unit_options();
         let (is_system, drain) = (self.system, self.worker.drain);
         Unit { is_system, program, options: &options, environment, drain }.text()
     }

@@ -20,7 +20,7 @@ Agents    init  agent  reply  diff  report
 Workers   start  stop  restart  parallel  worker  workers  runs  service
 Web       serve  token  mcp
 Queue     limit  schedule  pause  resume  park  events  notifications
-Store     backup  restore  verify
+Store     backup  restore  relocate  verify
 More      demo  doctor  config  completions
 
 A task is named by its id, a prefix of its id, or its name.

@@ -8,13 +8,9 @@ use diesel::sql_types::{Double, Integer, Nullable, Text};
 use crate::domain::schedule::ScheduledTask;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, query};
-use crate::store::fragments::Kept;
+use crate::store::fragments::{Kept, SNAPSHOT};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_schedules, leasehold_tasks};
-
-/// The expression of the index `leasehold_snapshots`.
-const SNAPSHOT: &str =
-    "CASE WHEN json_valid(settings) THEN json_extract(settings, '$.snapshot') END";
 
 /// Whether a snapshot is still in use.
 #[derive(Debug)]

@@ -9,6 +9,7 @@ use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::kill_deadline::LeaseTimes;
 use leasehold::domain::lease::is_live;
 use leasehold::domain::words::plural;
+use leasehold::relocation::lost_environments;
 use leasehold::store::StoreUrl;
 use leasehold::{Config, Queue};
 use rustix::fs::{Access, access};
@@ -47,6 +48,10 @@ pub(super) async fn check_store(url: &StoreUrl, findings: &mut Vec<Finding>) -> 
     findings.push(finding("workers", live_workers(&queue).await));
     findings.extend(gpus(&queue).await.unwrap_or_default());
     findings.extend(super::paths::paths(&queue).await);
+    if let Some(lost) = lost_environments(url).ok().filter(|lost| !lost.is_empty()) {
+        let what = format!("the saved environment of {lost} is missing");
+        findings.push(finding("environment", Err(warning(what, "run `leasehold relocate`"))));
+    }
     queue.store_id().await.ok()
 }
 
