@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 
 use leasehold::Queue;
-use leasehold::domain::pruning::Pruning;
+use leasehold::client::{LeftOutReason, Removable};
 use leasehold::domain::words::plural;
 use leasehold::guardian::AttemptDir;
 use leasehold::process::reserve;
@@ -28,28 +28,30 @@ impl FullDisk {
         })
     }
 
-    /// Deletes the output of the tasks that `pruning` selects, and of tasks that were removed earlier.
-    pub(crate) async fn free_pruned(
+    /// Deletes the output of these tasks, and with `orphans` also that of tasks that were removed earlier.
+    pub(crate) async fn free(
         &self,
         queue: &Queue,
-        pruning: &Pruning,
+        tasks: &Removable,
+        orphans: bool,
     ) -> Result<(), Failure> {
-        let (mut kept, mut freed) = (self.kept(queue).await?, Vec::new());
-        queue.for_each_prunable(pruning, |id| freed.extend(kept.remove(&id))).await?;
-        for (id, directories) in kept {
+        let mut kept = self.kept(queue).await?;
+        // A batch that has filled the disk needs its rows to finish, but also needs the space.
+        let of_batches = tasks.skipped.iter().filter(|left| {
+            matches!(
+                left.reason,
+                LeftOutReason::InRunningBatch(_) | LeftOutReason::InHaltedBatch(_)
+            )
+        });
+        let ids = tasks.task_ids.iter().chain(of_batches.map(|left| &left.task.id));
+        let mut freed: Vec<_> = ids.filter_map(|id| kept.remove(id)).collect();
+        for (id, directories) in kept.into_iter().filter(|_| orphans) {
             match queue.task(&id).await {
                 Err(error) if error.is_not_found() => freed.push(directories),
                 task => drop(task?),
             }
         }
         self.delete(&freed);
-        Ok(())
-    }
-
-    /// Deletes the output of these tasks.
-    pub(crate) async fn free(&self, queue: &Queue, ids: &[String]) -> Result<(), Failure> {
-        let mut kept = self.kept(queue).await?;
-        self.delete(&ids.iter().filter_map(|id| kept.remove(id)).collect::<Vec<_>>());
         Ok(())
     }
 

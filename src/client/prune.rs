@@ -1,20 +1,18 @@
 //! Removing tasks that have ended.
 
+mod choice;
+
 use std::collections::BTreeSet;
 use std::io;
-use std::ops::Range;
 use std::time::{Duration, Instant};
 
-use super::left_out::{LeftOut, LeftOutReason};
-use super::selection::{Selected, Selection};
+use super::left_out::LeftOut;
 use super::{Queue, sleep};
 use crate::domain::pruning::Pruning;
-use crate::domain::status::Status;
-use crate::error::{Error, InvalidArgument};
+use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    Prune, Pruned, START, ended_tasks, resize_cache, restart_log, settled_notifications, store_id,
-    unanswered, whole_history,
+    Prune, Pruned, resize_cache, restart_log, settled_notifications, store_id, whole_history,
 };
 use crate::store::{HistoryEntry, Mode, Store, StoreError};
 
@@ -59,7 +57,8 @@ pub enum HistoryFate<'a> {
 impl Queue {
     /// Removes tasks that ended long enough ago, with their settings, attempts and sent notifications. Idempotency keys
     /// stay taken, costs stay in [`Queue::costs`], and a task that was retried still counts as retried. Tasks of lionagi's
-    /// schedules are never removed. A task stays while its worktree is on disk, or an unfinished task builds on its branch.
+    /// schedules are never removed. A task stays while its worktree is on disk, its batch is running or halted, or a
+    /// task that stays needs it to run or to be retried.
     ///
     /// Each transaction removes about 2000 tasks, so workers are not held up. After an interruption the same call
     /// continues.
@@ -71,22 +70,7 @@ impl Queue {
         pruning: &Pruning,
         history: HistoryFate<'_>,
     ) -> Result<Pruned, Error> {
-        let statuses = pruning.chosen()?;
-        let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
-        let spared = self.spared(pruning).await?;
-        self.with_large_cache(self.prune_ended(statuses, period, &spared, history)).await
-    }
-
-    /// The tasks that a prune leaves because they wait for a reply. One that names statuses leaves none.
-    ///
-    /// # Errors
-    /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn spared(&self, pruning: &Pruning) -> Result<BTreeSet<String>, Error> {
-        Ok(match pruning.statuses.is_empty() {
-            true => self.read(unanswered()).await?.into_iter().collect(),
-            false => BTreeSet::new(),
-        })
+        self.prune_many(&self.prunable(pruning).await?, history).await
     }
 
     /// Each transaction visits most pages of the indexes again, so they stay in memory until `work` is done.
@@ -101,29 +85,6 @@ impl Queue {
         done
     }
 
-    async fn prune_ended(
-        &self,
-        statuses: Vec<Status>,
-        period: Range<f64>,
-        spared: &BTreeSet<String>,
-        mut history: HistoryFate<'_>,
-    ) -> Result<Pruned, Error> {
-        let mut removed = Removed::default();
-        let (mut next, mut task_ids) = (Some(START), Vec::new());
-        while let Some(after) = next {
-            let ended = ended_tasks(statuses.clone(), period.clone(), false, after);
-            let page = self.read(ended).await?;
-            next = page.next;
-            task_ids
-                .extend(page.rows.into_iter().map(|(_, id)| id).filter(|id| !spared.contains(id)));
-            if task_ids.len() >= WINDOW || next.is_none() {
-                let window = std::mem::take(&mut task_ids);
-                self.prune_window(window, &mut history, next.is_some(), &mut removed).await?;
-            }
-        }
-        Ok(self.released(removed).await)
-    }
-
     /// Removes these tasks, if they have ended. Their history stays.
     ///
     /// # Errors
@@ -131,40 +92,6 @@ impl Queue {
     #[doc(hidden)]
     pub async fn remove(&self, task_ids: Vec<String>) -> Result<Pruned, Error> {
         self.prune_many(&Removable { task_ids, skipped: Vec::new() }, HistoryFate::Keep).await
-    }
-
-    /// Finds the selected tasks that can be removed, for [`Queue::prune_many`]. Nothing is written.
-    ///
-    /// # Errors
-    /// As [`Queue::select`]. [`Error::Argument`] if a task that is given by id or name has not ended.
-    pub async fn removable(&self, selection: &Selection) -> Result<Removable, Error> {
-        let mut removable = Removable::default();
-        let selected = self.select_labelled(&selection.with_earlier_tries()).await?;
-        let mut held = self.held(selected.iter().map(|one| one.task.id.clone()).collect()).await?;
-        for Selected { task, label, is_named, is_admitted, passed_over, .. } in selected {
-            let has_ended = task.state().is_some_and(Status::is_terminal);
-            let reason = if !has_ended && is_named {
-                let given = format!("removed while it is {} ({label})", task.status);
-                return Err(
-                    InvalidArgument { what: "a task", given, rule: "cancel it first" }.into()
-                );
-            } else if let Some(reason) = passed_over {
-                reason
-            } else if !has_ended {
-                LeftOutReason::Unfinished
-            } else if !is_admitted {
-                LeftOutReason::NotSelected(task.status)
-            } else if task.schedule_id.is_some() {
-                LeftOutReason::Scheduled
-            } else if let Some(reason) = held.remove(&task.id) {
-                reason
-            } else {
-                removable.task_ids.push(task.id);
-                continue;
-            };
-            removable.skipped.push(LeftOut::new(label, reason));
-        }
-        Ok(removable)
     }
 
     /// Removes the tasks that [`Queue::removable`] found, as [`Queue::prune`] does.
@@ -217,6 +144,7 @@ impl Queue {
         has_more: bool,
         removed: &mut Removed,
     ) -> Result<(), Error> {
+        // A task that builds on one of these may have been submitted since they were chosen.
         let held = self.held(task_ids.clone()).await?;
         task_ids.retain(|id| !held.contains_key(id));
         let notification_ids = self.read(settled_notifications(task_ids.clone())).await?;
@@ -284,9 +212,7 @@ impl Queue {
     /// # Errors
     /// As [`Queue::prune`].
     pub async fn count_prunable(&self, pruning: &Pruning) -> Result<usize, Error> {
-        let mut count = 0;
-        self.for_each_prunable(pruning, |_| count += 1).await?;
-        Ok(count)
+        Ok(self.prunable(pruning).await?.task_ids.len())
     }
 
     /// Passes on the id of each task that [`Queue::prune`] would remove now.
@@ -297,21 +223,9 @@ impl Queue {
     pub async fn for_each_prunable(
         &self,
         pruning: &Pruning,
-        mut each: impl FnMut(String),
+        each: impl FnMut(String),
     ) -> Result<(), Error> {
-        let statuses = pruning.chosen()?;
-        let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
-        let (mut next, spared) = (Some(START), self.spared(pruning).await?);
-        while let Some(after) = next {
-            let ended = ended_tasks(statuses.clone(), period.clone(), false, after);
-            let page = self.read(ended).await?;
-            let ids: Vec<String> = page.rows.into_iter().map(|(_, id)| id).collect();
-            let held = self.held(ids.clone()).await?;
-            ids.into_iter()
-                .filter(|id| !held.contains_key(id) && !spared.contains(id))
-                .for_each(&mut each);
-            next = page.next;
-        }
+        self.prunable(pruning).await?.task_ids.into_iter().for_each(each);
         Ok(())
     }
 }

@@ -2,17 +2,19 @@
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::left_out::LeftOutReason;
-use super::{NewTask, Queue, Selection};
+use super::{NewTask, Queue, Removable, Selection};
 use crate::domain::capability::host_of_worker;
 use crate::domain::worktree::{Diff, Origin, TreeState, Worktree};
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{
-    ForgetTree, StoreWorktree, needed_bases, store_id, stored_diff, worktrees_of, worktrees_on_disk,
+    ForgetTree, StoreWorktree, directory_user, has_open_reply, needed_bases, store_id, stored_diff,
+    worktrees_of, worktrees_on_disk,
 };
 use crate::worktree::{
     OriginError, Record, Tree, WorktreeError, committed_diff, find_origin, live_diff,
@@ -111,15 +113,42 @@ impl Queue {
     /// # Errors
     /// As [`Queue::select`].
     pub async fn removable_worktrees(&self, selection: &Selection) -> Result<Vec<Worktree>, Error> {
-        let mut trees = self.worktrees_on_disk().await?;
-        if !trees.is_empty() {
-            let tasks = self.select_labelled(selection).await?.into_iter();
-            let tasks = tasks.filter(|one| one.is_admitted && one.passed_over.is_none());
-            let tasks = tasks.map(|one| one.task).filter(Run::has_ended);
-            let ended: HashSet<String> = tasks.map(|task| task.id).collect();
-            trees.retain(|tree| ended.contains(&tree.task_id));
+        Ok(self.plan_removal(selection).await?.removed)
+    }
+
+    /// Divides the trees of the selected tasks into those that can go, and those that other work needs.
+    async fn plan_removal(&self, selection: &Selection) -> Result<RemovedWorktrees, Error> {
+        let (trees, mut plan) = (self.worktrees_on_disk().await?, RemovedWorktrees::default());
+        if trees.is_empty() {
+            return Ok(plan);
         }
-        Ok(trees)
+        let tasks = self.select_labelled(selection).await?.into_iter();
+        let tasks = tasks.filter(|one| one.is_admitted && one.passed_over.is_none());
+        let tasks = tasks.map(|one| one.task).filter(Run::has_ended);
+        let ended: HashSet<String> = tasks.map(|task| task.id).collect();
+        // A failure that is removed too needs no directory. If the selection cannot be removed, all of its tasks stay.
+        let Removable { task_ids, skipped } = self.removable(selection).await.unwrap_or_default();
+        let with_tree =
+            skipped.into_iter().filter(|left| matches!(left.reason, LeftOutReason::HasWorktree(_)));
+        let going: Arc<HashSet<String>> =
+            Arc::new(with_tree.map(|left| left.task.id).chain(task_ids).collect());
+        let spared = self.spared_by(selection).await?;
+        for tree in trees.into_iter().filter(|tree| ended.contains(&tree.task_id)) {
+            let why = if spared.contains(&tree.task_id) {
+                Some(LeftOutReason::AwaitsReply.to_string())
+            } else if self.read(has_open_reply(tree.tree_id.clone())).await? {
+                Some("an unfinished reply needs it".into())
+            } else {
+                let going = Arc::clone(&going);
+                let user = directory_user(tree.path.as_ref(), move |id| going.contains(id));
+                self.read(user).await?.map(|user| user.to_string())
+            };
+            match why {
+                Some(why) => plan.skipped.push((tree, why)),
+                None => plan.removed.push(tree),
+            }
+        }
+        Ok(plan)
     }
 
     async fn worktrees_on_disk(&self) -> Result<Vec<Worktree>, Error> {
@@ -127,13 +156,13 @@ impl Queue {
     }
 
     /// Deletes the worktrees of the selected tasks that have ended, with their ignored files and submodules. Other changes are committed
-    /// first. A tree stays if that fails, if a process is using it, or if it is on another host that has a worker.
+    /// first. A tree stays if that fails, if a process or another task needs it, or if it is on another host that has a worker.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be written.
     pub async fn remove_worktrees(&self, selection: &Selection) -> Result<RemovedWorktrees, Error> {
-        let mut result = RemovedWorktrees::default();
-        for worktree in self.removable_worktrees(selection).await? {
+        let mut result = self.plan_removal(selection).await?;
+        for worktree in std::mem::take(&mut result.removed) {
             match self.remove_worktree(&worktree).await? {
                 None => result.removed.push(worktree),
                 Some(why) => result.skipped.push((worktree, why)),

@@ -50,7 +50,8 @@ impl Tree {
         Some(user)
     }
 
-    fn keep(&mut self, reason: String, is_in_use: bool) {
+    /// Records why the tree stays. If it `is_in_use`, a sweep removes it later.
+    pub(crate) fn keep(&mut self, reason: String, is_in_use: bool) {
         let mut bytes = 0;
         for directory in [&self.path, &self.path.with_extension(ENVIRONMENT)] {
             walk(directory, &mut |_, metadata| bytes += metadata.blocks() * 512);

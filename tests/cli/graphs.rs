@@ -1,5 +1,7 @@
 //! Retry, cancel and clean on graphs of dependent tasks. The tests play the worker, one step at a time.
 
+mod cleaning;
+
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 

@@ -176,3 +176,16 @@ fn a_task_that_is_queued_from_a_worktree_outlives_it() {
         assert_eq!(repo.changes("leasehold/inner"), "A one A two");
     });
 }
+
+#[test]
+fn the_replies_of_a_base_task_survive_clean() {
+    in_repo(|repo| {
+        let first = repo.run(&["agent", "claude", "-n", "t", "touch one"]);
+        repo.run(&["reply", "t", "touch two"]);
+        repo.work();
+        repo.add("next", &["--base-task", &first], "touch three");
+        repo.run(&["clean"]);
+        repo.work();
+        assert_eq!(repo.changes("leasehold/next"), "A one A three A two");
+    });
+}

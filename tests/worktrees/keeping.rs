@@ -181,3 +181,44 @@ fn a_tree_stays_while_another_process_is_in_it() {
         assert_eq!(repo.changes("leasehold/t"), "A later A x");
     });
 }
+
+#[test]
+fn a_tree_stays_until_the_task_that_was_queued_in_it_has_run() {
+    in_repo_on_engines(|repo| {
+        let parent = repo.add("parent", &[], &gate("parent"));
+        let _worker = repo.worker(&[]);
+        repo.until_at("parent");
+        let directory = format!("{}/sub", repo.worktree(&parent).path);
+        let child =
+            repo.run(&["add", "-n", "child", "--after", "1h", "--cwd", &directory, "test -e b"]);
+        repo.open("parent");
+        repo.bench.until_status(&parent, "completed");
+        assert_has(exits(0, &mut repo.program(&["clean", "--worktrees"])).1, "task child needs it");
+        repo.run(&["edit", "child", "--after", "0s"]);
+        repo.bench.until_status(&child, "completed");
+        repo.until_no_trees();
+    });
+}
+
+#[test]
+fn clean_leaves_the_tree_of_a_queued_reply_or_a_schedule() {
+    in_repo(|repo| {
+        repo.agent("t", &[], "touch x.log");
+        let reply = repo.run(&["reply", "t", "cp x.log copy"]);
+        let clean = || exits(0, &mut repo.program(&["clean", "--worktrees"])).1;
+        assert_has(clean(), "reply needs it");
+        repo.work();
+        assert_eq!(repo.changes("leasehold/t"), "A copy");
+        repo.run(&[
+            "schedule",
+            "add",
+            "nightly",
+            "@daily",
+            "--cwd",
+            &repo.worktree(&reply).path,
+            "--",
+            "true",
+        ]);
+        assert_has(clean(), "the schedule nightly needs it");
+    });
+}

@@ -16,7 +16,7 @@ use crate::guardian::{AttemptDir, TaskDir};
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
 use crate::process::sys::give_memory_back;
-use crate::store::ops::{LastUser, find_task};
+use crate::store::ops::{LastUser, directory_user, find_task};
 
 /// How often to scan for old logs. A shorter retention period shortens it.
 const REMOVE_EVERY: Duration = Duration::from_secs(600);
@@ -41,16 +41,23 @@ pub(crate) fn retain_logs(state: &Rc<State>, bytes: u64) {
     }
 }
 
-/// Removes the directories of ended tasks, if they have not changed for as long as logs are kept.
+/// Removes the directories of ended tasks, if they have not changed for as long as logs are kept and no other task needs them.
 async fn remove_task_dirs(services: &Arc<Services>) {
     let Some(slot) = services.slots.first().map(|slot| slot.path().to_owned()) else { return };
     let (of, age, now) = (slot.clone(), services.retention.age, services.time());
     let unchanged = off_thread(move || TaskDir::unchanged(&of, age, now)).await.unwrap_or_default();
+    let is_unused = async |path: &Path| {
+        matches!(services.reader.read(directory_user(path, |_| false)).await, Ok(None))
+    };
+    // Each search reads the whole queue. Usually one shows that no task names any of these directories.
+    let Some(first) = unchanged.iter().find_map(|id| TaskDir::of(&slot, id)) else { return };
+    let are_all_unused = is_unused(first.path().parent().unwrap_or(first.path())).await;
     for task_id in unchanged {
         let Ok(task) = services.reader.read(find_task(task_id.clone())).await else { return };
         let has_ended =
             task.is_none_or(|task| Status::parse(&task.status).is_some_and(Status::is_terminal));
-        if let Some(dir) = TaskDir::of(&slot, &task_id).filter(|_| has_ended) {
+        let Some(dir) = TaskDir::of(&slot, &task_id).filter(|_| has_ended) else { continue };
+        if are_all_unused || is_unused(dir.path()).await {
             let _ = off_thread(move || dir.remove()).await;
         }
     }

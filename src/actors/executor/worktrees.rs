@@ -1,5 +1,6 @@
 //! When a worker opens, commits and removes the git worktrees of tasks. [`worktree`](crate::worktree) does the work.
 
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
@@ -22,7 +23,8 @@ use crate::launch::command::TaskTree;
 use crate::launch::failure;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    Outcome, StoreWorktree, base_worktree, find_task, latest_worktree, worktrees_of,
+    DirectoryUser, Outcome, StoreWorktree, base_worktree, directory_user, find_task,
+    latest_worktree, worktrees_of,
 };
 use crate::store::{Lane, StoreError};
 use crate::worktree::{
@@ -218,10 +220,11 @@ impl Found {
             other => matches!(other, Outcome::Cancelled | Outcome::TimedOut),
         };
         let (path, attempt) = (self.path.clone(), self.attempt);
+        let user = if is_final { user_of(services, &path, &attempt.task_id).await } else { None };
         let commit = move || {
             let missing = || WorktreeError::Failed("the record of the worktree is missing".into());
             let tree = Tree::wait_for(&path)?.ok_or_else(missing)?;
-            Ok(belongs_to(&tree.record, &attempt).then(|| Committed::new(tree, is_final)))
+            Ok(belongs_to(&tree.record, &attempt).then(|| Committed::new(tree, is_final, user)))
         };
         let mut pause = PAUSES.0;
         let result = loop {
@@ -270,17 +273,24 @@ fn fail_commit(outcome: &mut Outcome, path: &Path, error: &WorktreeError) {
 
 impl Committed {
     /// Commits, and removes the tree if its task cannot run again. This blocks.
-    fn new(mut tree: Tree, is_final: bool) -> (Committed, Option<Diff>) {
+    fn new(
+        mut tree: Tree,
+        is_final: bool,
+        user: Option<DirectoryUser>,
+    ) -> (Committed, Option<Diff>) {
         let (diff, failure) =
             tree.commit().map_or_else(|error| (None, Some(error)), |diff| (Some(diff), None));
         let committed = Committed { tree, failure };
-        (if is_final { committed.removed() } else { committed }, diff)
+        (if is_final { committed.removed(user) } else { committed }, diff)
     }
 
-    fn removed(mut self) -> Committed {
-        match &self.failure {
-            Some(error) => self.tree.keep_uncommitted(error),
-            None => self.tree.remove(false),
+    fn removed(mut self, user: Option<DirectoryUser>) -> Committed {
+        match (&self.failure, user) {
+            (Some(error), _) => self.tree.keep_uncommitted(error),
+            (None, Some(user)) if self.tree.is_ready() => {
+                self.tree.keep(user.to_string(), matches!(user, DirectoryUser::Unfinished { .. }));
+            }
+            (None, _) => self.tree.remove(false),
         }
         if let Some(reason) = self.tree.describe().kept_reason {
             info!(worktree = %self.tree.path.display(), reason, "keeping the worktree");
@@ -294,7 +304,8 @@ impl Committed {
             return;
         }
         if self.tree.describe().state == TreeState::Active {
-            let Ok(removed) = off_thread(move || self.removed()).await else { return };
+            let user = user_of(services, &self.tree.path, &self.tree.record.task_id).await;
+            let Ok(removed) = off_thread(move || self.removed(user)).await else { return };
             store(services, &removed.tree, None).await;
             self = removed;
         }
@@ -302,10 +313,21 @@ impl Committed {
     }
 }
 
+/// Finds other work that needs the tree of a task, such as a task that was queued from inside it.
+async fn user_of(services: &Services, path: &Path, task_id: &str) -> Option<DirectoryUser> {
+    let query = || {
+        let own = task_id.to_owned();
+        directory_user(path, move |id| id == own)
+    };
+    services.read(query).await
+}
+
 /// Commits and removes the trees of tasks that ended without an attempt: by a cancel while they waited, or an expired lease.
 pub(crate) async fn sweep(state: Rc<State>, first: Busy) {
     let (services, mut first) = (&state.services, Some(first));
     let Some(trees) = &services.trees else { return };
+    // The unfinished task that needs each tree. Polling it is cheaper than searching the queue again.
+    let mut users: HashMap<PathBuf, String> = HashMap::new();
     loop {
         let trees = trees.clone();
         let list = move || {
@@ -314,10 +336,17 @@ pub(crate) async fn sweep(state: Rc<State>, first: Busy) {
             records
         };
         for (path, record) in off_thread(list).await.unwrap_or_default() {
-            let task = services.reader.read(find_task(record.task_id.clone())).await;
-            if task.is_ok_and(|task| task.is_none_or(|task| task.has_ended())) {
+            let mut is_free = true;
+            for id in [&record.task_id].into_iter().chain(users.get(&path)) {
+                let task = services.reader.read(find_task(id.clone())).await;
+                is_free &= task.is_ok_and(|task| task.is_none_or(|task| task.has_ended()));
+            }
+            if is_free {
                 let _busy = state.begin(Activity::Sweep);
-                sweep_one(services, path, record.task_id).await;
+                match sweep_one(services, path.clone(), record.task_id).await {
+                    Some(DirectoryUser::Unfinished { id, .. }) => users.insert(path, id),
+                    _ => users.remove(&path),
+                };
             }
         }
         first.take();
@@ -325,17 +354,26 @@ pub(crate) async fn sweep(state: Rc<State>, first: Busy) {
     }
 }
 
-async fn sweep_one(services: &Services, path: PathBuf, task_id: String) {
-    let commit = move || {
+/// Returns the work for which the tree stays.
+async fn sweep_one(services: &Services, path: PathBuf, task_id: String) -> Option<DirectoryUser> {
+    let lock = move || {
         // Whoever holds the lock is doing this, or is a reply.
         let tree = Tree::lock(&path, Duration::ZERO).ok()??;
-        (tree.record.task_id == task_id && tree.user().is_none())
-            .then(|| Committed::new(tree, true))
+        (tree.record.task_id == task_id && tree.user().is_none()).then_some(tree)
     };
-    if let Ok(Some((committed, diff))) = off_thread(commit).await {
-        store(services, &committed.tree, diff).await;
-        committed.tree.forget_if_removed();
+    let tree = off_thread(lock).await.ok()??;
+    // After the processes, since a shell may queue a task just before it leaves the tree.
+    let user = user_of(services, &tree.path, &tree.record.task_id).await;
+    // That task may start at any moment, and a commit would catch its files half written.
+    if matches!(user, Some(DirectoryUser::Unfinished { .. }))
+        && tree.describe().state == TreeState::Kept
+    {
+        return user;
     }
+    let (committed, diff) = off_thread(move || Committed::new(tree, true, user)).await.ok()?;
+    store(services, &committed.tree, diff).await;
+    committed.tree.forget_if_removed();
+    None
 }
 
 /// Stores the state of a tree. Its lock keeps these writes in order.

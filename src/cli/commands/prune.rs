@@ -4,7 +4,7 @@ use std::io::{IsTerminal, stderr, stdin};
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use leasehold::client::HistoryFate;
+use leasehold::client::{HistoryFate, LeftOutReason};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::notation::{seconds, size_in_words};
 use leasehold::domain::pruning::Pruning;
@@ -127,7 +127,7 @@ impl Remove {
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
         let removable = selection::explained(&queue, queue.removable(&tasks).await).await?;
         if let Some(disk) = &full_disk {
-            disk.free(&queue, &removable.task_ids).await?;
+            disk.free(&queue, &removable, false).await?;
         }
         let removed = queue.prune_many(&removable, HistoryFate::Keep).await?.tasks;
         selection::report_skipped(&removable.skipped);
@@ -157,25 +157,28 @@ impl Prune {
         if self.worktrees {
             self.remove_worktrees(store, &queue, &tasks).await?;
         }
-        let mut removable = None;
-        if !self.tasks.is_empty() || self.submitter.filter(&queue).is_some() {
-            let found = selection::explained(&queue, queue.removable(&tasks).await).await?;
-            selection::report_skipped(&found.skipped);
-            removable = Some(found);
-        }
+        let is_narrowed = !self.tasks.is_empty() || self.submitter.filter(&queue).is_some();
+        let mut removable = match is_narrowed {
+            true => selection::explained(&queue, queue.removable(&tasks).await).await?,
+            false => queue.prunable(&pruning).await?,
+        };
+        // These get lines of their own below.
+        removable.skipped.retain(|left| {
+            is_narrowed
+                || !matches!(
+                    left.reason,
+                    LeftOutReason::HasWorktree(_) | LeftOutReason::AwaitsReply
+                )
+        });
+        selection::report_skipped(&removable.skipped);
         if self.dry_run {
-            let count = match &removable {
-                Some(removable) => removable.task_ids.len(),
-                None => queue.count_prunable(&pruning).await?,
-            };
+            let count = removable.task_ids.len();
             let events = if self.events { ", and events of that age" } else { "" };
             return out::print(&format!("{} would be removed{events}\n", plural(count, "task")));
         }
         let mut archive = self.archive.as_deref().map(Archive::open).transpose()?;
-        match (&full_disk, &removable) {
-            (Some(disk), Some(removable)) => disk.free(&queue, &removable.task_ids).await?,
-            (Some(disk), None) => disk.free_pruned(&queue, &pruning).await?,
-            (None, _) => {}
+        if let Some(disk) = &full_disk {
+            disk.free(&queue, &removable, !is_narrowed).await?;
         }
         drop(queue);
         let queue = store.write(Config::default())?;
@@ -188,10 +191,7 @@ impl Prune {
             (None, Fate::Drop) => HistoryFate::Drop,
             (None, _) => HistoryFate::Keep,
         };
-        let removed = match &removable {
-            Some(removable) => queue.prune_many(removable, history).await?,
-            None => queue.prune(&pruning, history).await?,
-        };
+        let removed = queue.prune_many(&removable, history).await?;
         let what = match self.history {
             Fate::Keep => String::new(),
             Fate::Drop => format!(", and {} transitions", removed.history),
@@ -202,7 +202,7 @@ impl Prune {
             let before = SystemClock.now() - pruning.older_than;
             said += &format!("{} events removed\n", queue.remove_events(before).await?);
         }
-        if let (None, count @ 1..) = (&removable, queue.spared(&pruning).await?.len()) {
+        if let (false, count @ 1..) = (is_narrowed, queue.spared(&pruning).await?.len()) {
             said += &format!(
                 "{} kept, waiting for a reply; --status failed removes those too\n",
                 plural(count, "task")
@@ -222,7 +222,7 @@ impl Prune {
         tasks: &Selection,
     ) -> Result<(), Failure> {
         let found = selection::explained(queue, queue.removable_worktrees(tasks).await).await?;
-        if self.dry_run || found.is_empty() {
+        if self.dry_run {
             return found
                 .iter()
                 .try_for_each(|tree| out::print(&format!("would delete {}\n", described(tree))));

@@ -21,6 +21,7 @@ mod limits;
 mod lineage;
 mod listing;
 mod missed_runs;
+mod needed;
 mod neighbours;
 mod new_notification;
 mod outbox;
@@ -102,6 +103,7 @@ pub(crate) use listing::{
     waiting_needs,
 };
 pub(crate) use missed_runs::missed_spans;
+pub(crate) use needed::{DirectoryUser, Needs, directory_user, needs};
 pub(crate) use neighbours::{Side, neighbours};
 pub use outbox::{
     DueNotification, NotificationToSend, Resent, RetryNotification, SettleNotification,
@@ -156,8 +158,8 @@ pub use workers::{
     list_reports, read_clock,
 };
 pub(crate) use worktrees::{
-    ForgetTree, StoreWorktree, base_worktree, latest_worktree, needed_bases, stored_diff,
-    worktrees_of, worktrees_on_disk,
+    ForgetTree, StoreWorktree, base_worktree, has_open_reply, latest_worktree, needed_bases,
+    stored_diff, worktrees_of, worktrees_on_disk,
 };
 
 /// One page of a list.

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::Operation;
-use super::tasks::{is_stored, list_children, stored_settings};
+use super::tasks::{find_task, is_stored, list_children, stored_settings, tasks_with_ids};
 use crate::domain::json;
 use crate::domain::status::Status;
 use crate::domain::worktree::{Diff, DiffStat, TARGET, TreeState, Worktree};
@@ -12,7 +12,7 @@ use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_worktrees::dsl;
-use crate::store::schema::{leasehold_worktrees, schedule_runs};
+use crate::store::schema::{leasehold_replies, leasehold_worktrees, schedule_runs};
 
 /// How many ids one query takes.
 const CHUNK: usize = 500;
@@ -246,14 +246,38 @@ pub(crate) fn needed_bases(task_ids: Vec<String>) -> impl Query<Output = HashSet
         let unfinished = schedule_runs::status.eq_any(unfinished.map(Status::as_str));
         let mut needed = HashSet::new();
         for id in tasks.filter(unfinished).load::<String>(conn)? {
-            let settings = stored_settings(conn, &id)?.unwrap_or_default();
-            if let Some(first) = settings.reply_to() {
-                needed
-                    .extend(latest_worktree(first.to_owned()).run(conn)?.map(|tree| tree.task_id));
-            } else if let Some(base) = settings.base_task() {
-                needed.extend(with_retries(conn, base)?);
-            }
+            needed.extend(bases_of(conn, &id)?);
         }
         Ok(&needed & &candidates)
+    })
+}
+
+/// The tasks whose rows a worker reads to find where the worktree of this one starts.
+pub(super) fn bases_of(conn: &mut AnyConn, id: &str) -> QueryResult<Vec<String>> {
+    let settings = stored_settings(conn, id)?.unwrap_or_default();
+    let (mut bases, tree_id) = match (settings.reply_to(), settings.base_task()) {
+        (Some(first), _) => (Vec::new(), Some(first.to_owned())),
+        (None, Some(base)) => {
+            let tree = base_worktree(base.to_owned()).run(conn)?;
+            (with_retries(conn, base)?, tree.map(|tree| tree.tree_id))
+        }
+        (None, None) => return Ok(Vec::new()),
+    };
+    bases.extend(match tree_id {
+        // The last reply has the head of the branch.
+        Some(tree_id) => latest_worktree(tree_id).run(conn)?.map(|tree| tree.task_id),
+        // If the base task was removed, a retry starts where its parent did.
+        None => find_task(id.to_owned()).run(conn)?.and_then(|task| task.chain_parent_id),
+    });
+    Ok(bases)
+}
+
+/// Whether an unfinished reply will run in this tree.
+pub(crate) fn has_open_reply(tree_id: String) -> impl Query<Output = bool> {
+    query("find the replies that need a worktree", move |conn| {
+        use leasehold_replies::dsl;
+        let replies = dsl::leasehold_replies.filter(dsl::conversation.eq(&tree_id));
+        let replies = tasks_with_ids(replies.select(dsl::task_id).load(conn)?).run(conn)?;
+        Ok(replies.iter().any(|reply| !reply.has_ended()))
     })
 }

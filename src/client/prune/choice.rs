@@ -1,0 +1,162 @@
+//! Chooses the tasks to remove: those that are selected, without those that unfinished work needs.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use super::Removable;
+use crate::client::Queue;
+use crate::client::left_out::{LeftOut, LeftOutReason};
+use crate::client::selection::{Selected, Selection};
+use crate::domain::pruning::Pruning;
+use crate::domain::status::Status;
+use crate::error::{Error, InvalidArgument};
+use crate::store::ops::{Needs, START, ended_tasks, needs, unanswered};
+
+impl Queue {
+    /// Finds the tasks that [`Queue::prune`] would remove now, and those that it would keep. Nothing is written.
+    ///
+    /// # Errors
+    /// As [`Queue::prune`].
+    pub async fn prunable(&self, pruning: &Pruning) -> Result<Removable, Error> {
+        let statuses = pruning.chosen()?;
+        let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
+        let (mut next, mut found) = (Some(START), Removable::default());
+        while let Some(after) = next {
+            let page =
+                self.read(ended_tasks(statuses.clone(), period.clone(), false, after)).await?;
+            found.task_ids.extend(page.rows.into_iter().map(|(_, id)| id));
+            next = page.next;
+        }
+        self.without_needed(found, self.spared(pruning).await?, None).await
+    }
+
+    /// Finds the selected tasks that can be removed, for [`Queue::prune_many`]. Nothing is written.
+    ///
+    /// A task or batch that is given by id or name goes even if a retry of another task needs it. A halted batch goes only as a whole.
+    ///
+    /// # Errors
+    /// As [`Queue::select`]. [`Error::Argument`] if a task that is given by id or name has not ended.
+    pub async fn removable(&self, selection: &Selection) -> Result<Removable, Error> {
+        let mut removable = Removable::default();
+        let selected = self.select_labelled(&selection.with_earlier_tries()).await?;
+        let mut named = HashSet::new();
+        for Selected { task, label, is_named, is_of_batch, is_admitted, passed_over } in selected {
+            let has_ended = task.state().is_some_and(Status::is_terminal);
+            let reason = if !has_ended && is_named {
+                let given = format!("removed while it is {} ({label})", task.status);
+                return Err(
+                    InvalidArgument { what: "a task", given, rule: "cancel it first" }.into()
+                );
+            } else if let Some(reason) = passed_over {
+                reason
+            } else if !has_ended {
+                LeftOutReason::Unfinished
+            } else if !is_admitted {
+                LeftOutReason::NotSelected(task.status)
+            } else if task.schedule_id.is_some() {
+                LeftOutReason::Scheduled
+            } else {
+                named.extend((is_named || is_of_batch).then(|| task.id.clone()));
+                removable.task_ids.push(task.id);
+                continue;
+            };
+            removable.skipped.push(LeftOut::new(label, reason));
+        }
+        let named = selection.words.is_some().then_some(named);
+        self.without_needed(removable, self.spared_by(selection).await?, named).await
+    }
+
+    /// The tasks that a prune leaves because they wait for a reply. One that names statuses leaves none.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    #[doc(hidden)]
+    pub async fn spared(&self, pruning: &Pruning) -> Result<BTreeSet<String>, Error> {
+        Ok(match pruning.statuses.is_empty() {
+            true => self.read(unanswered()).await?.into_iter().collect(),
+            false => BTreeSet::new(),
+        })
+    }
+
+    /// As [`Queue::spared`]. A selection that lists tasks or narrows the statuses spares none.
+    pub(in crate::client) async fn spared_by(
+        &self,
+        selection: &Selection,
+    ) -> Result<BTreeSet<String>, Error> {
+        let mut ends = Status::ALL.into_iter().filter(|status| status.is_terminal());
+        let has_all =
+            selection.statuses.is_empty() || ends.all(|end| selection.statuses.contains(&end));
+        Ok(match has_all && selection.words.is_none() {
+            true => self.read(unanswered()).await?.into_iter().collect(),
+            false => BTreeSet::new(),
+        })
+    }
+
+    /// Moves the tasks that must stay to `skipped`. If the user has listed tasks, `named` has those that did not just match a pattern.
+    async fn without_needed(
+        &self,
+        mut found: Removable,
+        spared: BTreeSet<String>,
+        named: Option<HashSet<String>>,
+    ) -> Result<Removable, Error> {
+        if found.task_ids.is_empty() {
+            return Ok(found);
+        }
+        let needs = self.read(needs()).await?;
+        let mut held = self.held(found.task_ids.clone()).await?;
+        held.extend(spared.into_iter().map(|id| (id, LeftOutReason::AwaitsReply)));
+        let mut going: HashSet<&String> =
+            found.task_ids.iter().filter(|id| !held.contains_key(*id)).collect();
+        // A task that stays for a retry can hold its halted batch, and the other way round.
+        loop {
+            for batch in &needs.batches {
+                let reason = match batch.is_running {
+                    true => LeftOutReason::InRunningBatch,
+                    false
+                        if named.is_some()
+                            && batch.task_ids.iter().all(|id| going.contains(id)) =>
+                    {
+                        continue;
+                    }
+                    false => LeftOutReason::InHaltedBatch,
+                };
+                let staying = batch.task_ids.iter().filter(|id| going.remove(id));
+                held.extend(staying.map(|id| (id.clone(), reason(batch.name.clone()))));
+            }
+            let (ids, holders): (Vec<_>, Vec<_>) =
+                take_linked(&needs, &mut going, named.as_ref()).into_iter().unzip();
+            if ids.is_empty() {
+                break;
+            }
+            let reasons = self.labels(holders).await.into_iter().map(LeftOutReason::NeededForRetry);
+            held.extend(ids.into_iter().zip(reasons));
+        }
+        let staying = found.task_ids.extract_if(.., |id| held.contains_key(id)).collect();
+        for task in self.labels(staying).await {
+            found.skipped.extend(held.remove(&task.id).map(|reason| LeftOut::new(task, reason)));
+        }
+        Ok(found)
+    }
+}
+
+/// Takes the tasks out of `going` that are linked to one that stays, unless they are `named`. Returns each with that task.
+fn take_linked(
+    needs: &Needs,
+    going: &mut HashSet<&String>,
+    named: Option<&HashSet<String>>,
+) -> HashMap<String, String> {
+    let mut batches: HashSet<&String> = needs.batch_ids.iter().collect();
+    let staying = needs.links.keys().filter(|id| !going.contains(id) && !batches.contains(id));
+    let mut open: Vec<_> = staying.map(|id| (id, id)).collect();
+    let mut taken = HashMap::new();
+    while let Some((id, holder)) = open.pop() {
+        for other in needs.links.get(id).into_iter().flatten() {
+            if !named.is_some_and(|named| named.contains(other)) && going.remove(other) {
+                taken.insert(other.clone(), holder.clone());
+                open.push((other, holder));
+            } else if batches.remove(other) {
+                open.push((other, holder));
+            }
+        }
+    }
+    taken
+}
