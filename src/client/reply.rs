@@ -65,6 +65,17 @@ impl Queue {
         Ok(task)
     }
 
+    /// Validates a task as if its submitter had not exempted it from the allow-list. Nothing is stored.
+    ///
+    /// # Errors
+    /// As [`Queue::submit`].
+    #[doc(hidden)]
+    pub fn check_allow_list(&self, task: &NewTask) -> Result<(), Error> {
+        let mut task = task.clone();
+        (task.settings.permitted, task.settings.snapshot) = (false, None);
+        self.shared.checked(task).map(drop)
+    }
+
     /// Stores a reply. It runs on the host of its session, after all earlier tasks of that session have ended.
     ///
     /// # Errors

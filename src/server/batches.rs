@@ -52,6 +52,7 @@ impl Web {
             let mut warnings = Vec::new();
             let mut batch =
                 BatchForm::from_json(&json)?.into_batch(|spec| build(spec, &mut warnings))?;
+            web.normalize(&mut batch.template);
             batch.template = (web.prepare)(batch.template);
             web.allow_each(&batch)?;
             web.create_limits(&batch.template).await?;
@@ -76,7 +77,7 @@ impl Web {
         for (index, task) in batch.tasks().map_err(Error::from)?.enumerate() {
             let check = || {
                 let task = task.map_err(Error::from)?;
-                self.allow(&task)?;
+                self.authorize_new(&task)?;
                 // All tasks get the limits of the template, so this one would escape its own.
                 if (self.prepare)(task).app.required_capabilities != *needs {
                     let detail = "its program has limits of its own: write the program without a placeholder, in a separate batch";

@@ -16,6 +16,7 @@ mod logs;
 mod mcp;
 mod metrics;
 mod pages;
+mod permissions;
 mod prefix;
 mod problem;
 mod recheck;
@@ -53,10 +54,10 @@ use tokio::sync::{Semaphore, oneshot, watch};
 
 use access::Caller;
 pub(crate) use access::{Access, Scope, Token, TokenFile};
-pub(crate) use agents::AgentRules;
 use endpoint::{Endpoint, ROOT, leave_unread};
 pub(crate) use mcp::on_stdio;
 pub(crate) use metrics::record;
+pub(crate) use permissions::AgentRules;
 use problem::Problem;
 pub(crate) use site::{PublicUrl, Site};
 

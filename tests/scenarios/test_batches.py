@@ -48,7 +48,7 @@ class Batches(Scenario):
                 self.assertEqual(self.counts(name)["cancelled"], 2)
 
     def test_a_placeholder_gets_no_program_or_flag_past_the_operator(self) -> None:
-        agent = {"agent": "claude", "prompt": "hi", "flags": ["--max-turns", "{x}"]}
+        agent = {"agent": "claude", "prompt": "hi", "cwd": "/", "flags": ["--max-turns", "{x}"]}
         for via in self.remote():
             for fields, values in [({"command": ["{x}"]}, ["true", "id"]), (agent, ["3", "--settings=x"])]:
                 with self.subTest(via=via.name, values=values):

@@ -174,7 +174,8 @@ class Submit(Scenario):
 
     def test_an_edit_stores_what_a_submit_would(self) -> None:
         for title, sample in self.samples.items():
-            plain = {"agent": "claude", "prompt": "Wait"} if "agent" in sample else {"command": ["false"]}
+            agent = {"agent": "claude", "prompt": "Wait", "cwd": "/"}
+            plain = agent if "agent" in sample else {"command": ["false"]}
             if "setup" in sample:
                 plain = {**plain, "worktree": True, "cwd": sample["cwd"].value}
             for via in self.offering("edit"):

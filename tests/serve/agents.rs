@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 use testkit::bench::{Bench, on_engines, on_sqlite};
 use testkit::replay::{ANSWER, call, plan, program};
 
+use crate::agents::support::{assert_has, run, work};
 use crate::serve::client::{Answer, Server};
 
 fn server(bench: &Bench, options: &[&str]) -> Server {
@@ -91,7 +92,7 @@ fn a_client_gets_the_answer_and_the_transcript_and_replies() {
     on_engines(|bench| {
         plan(bench, &["work", "resumed"]);
         let server = server(bench, &["--client-access", "edit", "--client-flags", "--max-turns"]);
-        post(&server, "/tasks", json!({ "agent": "claude", "prompt": "hi", "name": "t", "flags": ["--max-turns", "3"] })).with(201);
+        post(&server, "/tasks", json!({ "agent": "claude", "prompt": "hi", "name": "t", "cwd": bench.file(""), "flags": ["--max-turns", "3"] })).with(201);
         assert_eq!(server.ended("t")["answer"], ANSWER);
         assert!(call(bench, 1).contains("acceptEdits") && call(bench, 1).contains("--max-turns 3"));
 
@@ -140,5 +141,77 @@ fn a_remote_change_of_the_command_drops_the_environment() {
             server.ended("t");
             assert_eq!(bench.lines("seen"), [seen]);
         }
+    });
+}
+
+/// Posts a task by each route that creates tasks.
+fn post_everywhere(server: &Server, task: Value) -> [Answer; 4] {
+    let mut batch = task.clone();
+    batch["each"] = json!({ "n": [1] });
+    [
+        post(server, "/tasks/batch", json!({ "tasks": [task] })),
+        post(server, "/schedules", json!({ "name": "s", "cron": "@daily", "task": task })),
+        post(server, "/batches", batch),
+        post(server, "/tasks", task),
+    ]
+}
+
+#[test]
+fn the_highest_access_level_holds_however_the_agent_is_described() {
+    on_sqlite(|bench| {
+        let server = server(bench, &["--no-worker", "--client-access", "read"]);
+        let args = json!({ "prompt": "{n}" });
+        let flow = json!({ "action_kind": "workflow", "args": { "steps": [{ "kind": "claude", "args": args }] } });
+        for answer in post_everywhere(&server, flow) {
+            assert_names(answer, "worker.client_access");
+        }
+        for answer in post_everywhere(&server, json!({ "action_kind": "claude", "args": args })) {
+            answer.with(201);
+        }
+        post(&server, "/schedules/s/run", json!({})).with(201);
+        run(bench, &["submit", "claude", "--name", "t", "--arg", "prompt=hi"]);
+        let own = server.get("/tasks/t")["id"].as_str().unwrap().to_owned();
+        post(&server, "/tasks/t/reply", json!({ "text": "more" })).with(201);
+        server.ask("PATCH", &format!("/api/v1/tasks/{own}"), r#"{"prompt": "other"}"#).with(200);
+        work(bench, &[]);
+        for number in 1..=6 {
+            assert_has(call(bench, number), "dontAsk");
+        }
+    });
+}
+
+#[test]
+fn a_reply_needs_permission_for_the_check_that_it_inherits() {
+    on_sqlite(|bench| {
+        let words =
+            "serve --listen 127.0.0.1:0 --no-worker --client-agents claude --client-access edit";
+        let mut serve = program(bench, &words.split(' ').collect::<Vec<_>>());
+        serve.env("LEASEHOLD_ALLOW_COMMANDS", "true");
+        let server = Server::of(bench, serve);
+        run(bench, &["agent", "claude", "hi", "-n", "t", "--check", "id"]);
+        assert_names(post(&server, "/tasks/t/reply", json!({ "text": "more" })), "worker.allow");
+        post(&server, "/tasks/t/reply", json!({ "text": "more", "check": ["true"] })).with(201);
+    });
+}
+
+#[test]
+fn an_editing_agent_needs_a_directory() {
+    on_sqlite(|bench| {
+        let server = server(bench, &["--no-worker", "--client-access", "full"]);
+        for task in [
+            json!({ "agent": "claude", "prompt": "{n}" }),
+            json!({ "action_kind": "claude", "args": { "prompt": "{n}" } }),
+        ] {
+            for answer in post_everywhere(&server, task) {
+                assert_has(answer.with(400).to_string(), "needs a directory");
+            }
+        }
+        post(
+            &server,
+            "/tasks",
+            json!({ "agent": "claude", "prompt": "hi", "name": "t", "access": "read" }),
+        )
+        .with(201);
+        server.ask("PATCH", "/api/v1/tasks/t", r#"{"access": "edit"}"#).with(400);
     });
 }

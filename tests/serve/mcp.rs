@@ -196,9 +196,15 @@ fn an_agent_gets_the_access_that_the_operator_allows() {
             let _worker = Worker::start(replay::program(bench, &["worker"]), bench.log_file());
             block_on(async {
                 let (_server, client) = connect(bench, false).await;
-                let (result, _) =
-                    told(&client, "run", json!({ "agent": "claude", "prompt": "hi", "name": "t" }))
-                        .await;
+                let mut task = json!({ "agent": "claude", "prompt": "hi", "name": "t" });
+                if can_edit {
+                    // The server was started in the home directory.
+                    assert!(
+                        told(&client, "run", task.clone()).await.0.contains("needs a directory")
+                    );
+                    task["cwd"] = json!(bench.file(""));
+                }
+                let (result, _) = told(&client, "run", task).await;
                 assert!(
                     result.contains("cost: $0.018") && result.contains("● Write a.txt"),
                     "{result}"

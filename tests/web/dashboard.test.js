@@ -140,7 +140,7 @@ test('the page of an agent follows its transcript, leads with its answer, and ta
   const script = `echo "$*" >call; head -c ${cut} events; until [ -e go ]; do sleep 0.1; done; tail -c +${cut + 1} events`;
   mkdirSync(join(server.home, 'bin'));
   writeFileSync(join(server.home, 'bin/claude'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  const { id } = await server.ask('POST', '/api/v1/tasks', { agent: 'claude', prompt: 'Fix it', name: 'login' });
+  const { id } = await server.ask('POST', '/api/v1/tasks', { agent: 'claude', prompt: 'Fix it', name: 'login', cwd: server.home });
   await page.goto(`${server.url}/tasks/${id}`);
   await page.locator('.log', { hasText: '● Read login.rs' }).waitFor();
   await page.reload();

@@ -1,9 +1,7 @@
 //! Endpoints that submit and edit tasks.
 
 use actix_web::http::header::HeaderMap;
-use leasehold::domain::kinds::{need_li, without_alias};
 use leasehold::domain::limit::of_token;
-use leasehold::domain::programs::Programs;
 use leasehold::{Draft, NewTask, Patch, Spec};
 
 use crate::server::Web;
@@ -14,56 +12,22 @@ use crate::server::problem::{Answer, Problem};
 use crate::view::worktrees::TaskWorktree;
 
 impl Web {
-    /// Refuses variables that the operator has not named. With `PATH` or `LD_PRELOAD`, an allowed program runs anything.
-    pub(crate) fn allow_variables<'a>(
-        &self,
-        names: impl IntoIterator<Item = &'a String>,
-    ) -> Answer<()> {
-        match names.into_iter().find(|name| !self.variables.contains(name)) {
-            Some(name) => Err(Problem::new(
-                403,
-                "variable_not_allowed",
-                format!(
-                    "the operator does not allow the variable {name:?}: `worker.client_env` of the configuration file has those that clients may set"
-                ),
-            )),
-            None => Ok(()),
-        }
-    }
-
-    /// Checks that the operator allows the variables and kinds of a task. Its commands are checked when it is submitted.
-    pub(crate) fn allow(&self, task: &NewTask) -> Answer<()> {
-        self.allow_variables(task.settings.env.keys())?;
-        self.allow_kind(task)
-    }
-
     /// Applies a client's changes. If they change what runs, the operator must allow it as for a new task.
     pub(super) fn patch(&self, draft: &mut Draft, patch: &Patch) -> Answer<()> {
         self.allow_variables(patch.env.iter().flat_map(|env| env.keys()))?;
         draft.apply(patch)?;
         draft.distrust();
-        if draft.changes_what_runs() { self.allow_kind(&draft.task) } else { Ok(()) }
-    }
-
-    fn allow_kind(&self, task: &NewTask) -> Answer<()> {
-        self.allow_agent(task)?;
-        let programs = Programs::of(&task.app.action_kind, &task.app.args);
-        let uses_li = programs.kinds.iter().any(|kind| need_li(without_alias(kind)));
-        if uses_li && !self.allow.allows("li") {
-            let detail = "tasks of this kind run `li`, which the operator must allow in `worker.allow` of the configuration file";
-            return Err(Problem::new(403, "command_not_allowlisted", detail));
+        if !draft.changes_what_runs() {
+            return Ok(());
         }
-        if task.settings.contract.as_ref().is_some_and(|contract| contract.old_files) {
-            return Err(Problem::invalid(
-                "old_files is not allowed for clients, since it could reveal the contents of any file",
-            ));
-        }
-        Ok(())
+        self.normalize(&mut draft.task);
+        self.authorize(&draft.task)
     }
 
     /// Adds the limits of its kind to a task, and makes those that the configuration names.
-    pub(super) async fn prepared(&self, task: NewTask) -> Answer<NewTask> {
-        self.allow(&task)?;
+    pub(super) async fn prepared(&self, mut task: NewTask) -> Answer<NewTask> {
+        self.normalize(&mut task);
+        self.authorize_new(&task)?;
         let task = (self.prepare)(task);
         self.create_limits(&task).await?;
         Ok(task)

@@ -156,6 +156,7 @@ fn agents(web: &Web) -> Vec<&String> {
 
 fn form(web: &Web, is_agent: bool, fields: &Fields, key: &str, error: Option<&str>) -> Page {
     let is_allowed = if is_agent { !agents(web).is_empty() } else { !web.allow.is_empty() };
+    let may_edit = is_agent && web.agents.access >= Some(Access::Edit);
     let main = html! {
         h1 { "New task" }
         nav.tabs aria-label="Kind" {
@@ -176,7 +177,7 @@ fn form(web: &Web, is_agent: bool, fields: &Fields, key: &str, error: Option<&st
                 }
                 @for (name, form, label, example) in OPTIONS {
                     label { (label) input name=(name) type=(if *form == Form::Number { "number" } else { "text" })
-                        value=(fields.text(name)) placeholder=(example) autocapitalize="off"; }
+                        value=(fields.text(name)) placeholder=(example) required[may_edit && *name == "cwd"] autocapitalize="off"; }
                 }
                 @if !web.variables.is_empty() || fields.get("env").is_some() {
                     (area("env", "Variables, one NAME=VALUE per line", fields, false))
