@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::event::{Cause, Event, Failure, cause_of, items, text, token_cost, tokens};
 use super::reset::is_usage_limit;
 use super::sandbox::Sandbox;
-use super::{Agent, Provider};
+use super::{Agent, Provider, account};
 use crate::domain::ending::Cost;
 use crate::domain::ending::rounded_usd;
 
@@ -103,6 +103,12 @@ fn assistant(line: &Value, block: &Value) -> Option<Event> {
     let cause = match line["error"].as_str() {
         None => return Some(Event::Text(message.into())),
         Some("authentication_failed") => Cause::Login,
+        Some(
+            "oauth_org_not_allowed"
+            | "account_on_hold"
+            | "verification_required"
+            | "cloud_credential_error",
+        ) => Cause::Account,
         Some("billing_error") => Cause::Credit,
         Some(_) => cause(line, message),
     };
@@ -190,15 +196,19 @@ fn dollars(value: &Value) -> Option<f64> {
 }
 
 fn cause(line: &Value, message: &str) -> Cause {
-    plain_error(message).unwrap_or(
-        match (text(&line["subtype"]), line["api_error_status"].as_u64()) {
-            ("error_max_budget_usd", _) => Cause::Budget,
-            (_, Some(401)) => Cause::Login,
-            (_, Some(402)) => Cause::Credit,
-            ("error_max_turns", _) | (_, Some(400 | 404 | 413)) => Cause::Permanent,
-            _ => Cause::Transient,
-        },
-    )
+    let status = line["api_error_status"].as_u64();
+    let by_code = match (text(&line["subtype"]), text(&line["api_error"]), status) {
+        ("error_max_budget_usd", ..) => return Cause::Budget,
+        (_, "org_disabled_credential", _) => Cause::Account,
+        (_, "gateway_session_expired" | "gateway_signin_required", _) | (.., Some(401)) => {
+            Cause::Login
+        }
+        (.., Some(402)) => Cause::Credit,
+        // 400 is not among these, because the API also uses it for problems of the account.
+        ("error_max_turns", ..) | (.., Some(404 | 413)) => Cause::Permanent,
+        _ => Cause::Transient,
+    };
+    account::problem(message).or_else(|| plain_error(message)).unwrap_or(by_code)
 }
 
 fn plain_error(line: &str) -> Option<Cause> {
@@ -213,5 +223,7 @@ fn plain_error(line: &str) -> Option<Cause> {
         ("error: option '", Cause::Permanent),
         ("cannot be used with root/sudo privileges", Cause::Permanent),
     ];
-    if is_usage_limit(line) { Some(Cause::UsageLimit) } else { cause_of(line, PHRASES) }
+    const STARTS: [&str; 4] = ["API Error", "You're out of", "Your org", "Your seat"];
+    let is_error = is_usage_limit(line) || STARTS.iter().any(|start| line.starts_with(start));
+    is_error.then(|| account::problem(line)).flatten().or_else(|| cause_of(line, PHRASES))
 }

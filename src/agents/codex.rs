@@ -3,9 +3,8 @@
 use serde_json::Value;
 
 use super::event::{Cause, Event, Failure, cause_of, items, text, token_cost};
-use super::reset::is_usage_limit;
 use super::sandbox::Sandbox;
-use super::{Agent, Briefing, Provider, owned};
+use super::{Agent, Briefing, Provider, account, owned};
 use crate::domain::agent_options::Access;
 use crate::domain::network::Network;
 
@@ -176,12 +175,10 @@ fn cause(message: &str) -> Option<Cause> {
         ("sign in again", Cause::Login),
         ("402 Payment Required", Cause::Credit),
         ("Quota exceeded. Check your plan", Cause::Credit),
-        ("out of credits", Cause::Credit),
         ("context window", Cause::Permanent),
-        ("400 Bad Request", Cause::Permanent),
         ("404 Not Found", Cause::Permanent),
     ];
-    if is_usage_limit(message) { Some(Cause::UsageLimit) } else { cause_of(message, PHRASES) }
+    account::problem(message).or_else(|| cause_of(message, PHRASES))
 }
 
 /// Its log also has errors that do not end the run, such as a 401 of an MCP server. Those lines begin with a time.

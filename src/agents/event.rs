@@ -70,7 +70,7 @@ pub enum Cause {
     UsageLimit,
     /// The key or the login is missing or rejected.
     Login,
-    /// The account has no credit.
+    /// The account has no credit, or has reached a spend limit.
     Credit,
     /// The session cannot be resumed.
     SessionLost,
@@ -80,6 +80,15 @@ pub enum Cause {
     Permanent,
     /// Overload, or anything else that another attempt may overcome.
     Transient,
+    /// The account is disabled, or its plan does not include the agent.
+    Account,
+}
+
+impl Cause {
+    /// Whether all tasks of the account fail until somebody repairs it.
+    pub(crate) fn is_of_account(self) -> bool {
+        matches!(self, Cause::Login | Cause::Credit | Cause::Account)
+    }
 }
 
 impl Failure {

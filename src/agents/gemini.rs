@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::event::{Cause, Event, Failure, cause_of, text, token_cost};
 use super::sandbox::Sandbox;
-use super::{Agent, Briefing, Provider, owned};
+use super::{Agent, Briefing, Provider, account, owned};
 use crate::domain::agent_options::Access;
 
 pub(super) static AGENT: Agent = Agent {
@@ -74,7 +74,9 @@ fn parse(line: &Value) -> Option<Vec<Event>> {
         "result" => {
             let end = match line["status"] == "error" {
                 true => Event::Failed(Failure::new(
-                    plain_error(error).unwrap_or(Cause::Transient),
+                    plain_error(error)
+                        .or_else(|| account::problem(error))
+                        .unwrap_or(Cause::Transient),
                     error,
                 )),
                 false => Event::Finished(None),

@@ -2,6 +2,7 @@
 //!
 //! Each agent is one file that defines an [`Agent`], listed in [`AGENTS`]. Everything else works on its [`Event`]s.
 
+mod account;
 mod claude;
 mod codex;
 mod command;
@@ -133,6 +134,13 @@ impl Agent {
             .filter(|(_, advice)| *advice == sandbox::REPAIR)
             .map(|(why, _)| why)
     }
+}
+
+/// Whether a directory is the user's home or above it. Services start there, and no agent should edit it by accident.
+#[doc(hidden)]
+pub fn contains_home(directory: &str) -> bool {
+    let home = std::env::home_dir().unwrap_or_else(|| "/".into());
+    home.starts_with(directory) || home.canonicalize().is_ok_and(|home| home.starts_with(directory))
 }
 
 pub(crate) fn regex(pattern: &str) -> Regex {

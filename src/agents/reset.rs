@@ -24,7 +24,7 @@ pub struct UsageLimit {
 pub(super) fn is_usage_limit(message: &str) -> bool {
     static REACHED: LazyLock<Regex> = LazyLock::new(|| {
         regex(
-            r"(?i)\b(usage|session|weekly|opus|sonnet|5-hour) limit reached|hit your ([a-z0-9-]+ ){0,2}limit",
+            r"(?i)\b(usage|session|weekly|opus|sonnet|5-hour) limit reached|(hit|you.ve reached) your ([a-z0-9.-]+ ){0,2}limit",
         )
     });
     REACHED.is_match(message)

@@ -111,9 +111,12 @@ impl Circumstances<'_> {
             });
         };
         match cause {
-            Cause::Login | Cause::Credit if !self.limits.is_empty() => {
-                let fix =
-                    if cause == Cause::Login { agent.login } else { "add credit to the account" };
+            _ if cause.is_of_account() && !self.limits.is_empty() => {
+                let fix = match cause {
+                    Cause::Login => agent.login,
+                    Cause::Credit => "add credit to the account or raise its spend limit",
+                    _ => "restore the account's access or switch to another account",
+                };
                 Verdict::AccountProblem(storable(&format!(
                     "{}; {fix}, then {}",
                     shortened_to_bytes(&message, 200),

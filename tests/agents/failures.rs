@@ -1,7 +1,7 @@
 //! Retries, resumes, budgets and account problems.
 
 use serde_json::{Value, json};
-use testkit::bench::{on_engines, on_sqlite};
+use testkit::bench::{Worker, on_engines, on_sqlite};
 use testkit::replay::{call, plan, program};
 
 use crate::agents::support::{agent, assert_has, configure, exits, run, show, work};
@@ -147,5 +147,64 @@ fn heartbeats_do_not_reset_the_idle_timeout() {
         let id = agent(bench, "claude", &["--idle-timeout", "2s", "--max-failures", "1"]);
         work(bench, &[]);
         assert_eq!(show(bench, &id)["status"], "timed_out");
+    });
+}
+
+#[test]
+fn the_same_unknown_error_from_three_tasks_in_a_row_closes_the_limit() {
+    const ODD: &str = "overload sed \"s/Selected model/Odd, request req_$$a/\"";
+    on_engines(|bench| {
+        // A success ends a streak, and so does another error.
+        plan(bench, &[ODD, ODD, "work", ODD, "500", ODD, ODD, ODD]);
+        run(
+            bench,
+            &[
+                "agent",
+                "codex",
+                "-n",
+                "t",
+                "--max-failures",
+                "1",
+                "--max-parallel",
+                "1",
+                "--each",
+                "n=1..9",
+                "{n}",
+            ],
+        );
+        let words = ["worker", "--allow-command", "codex", "-j", "1"];
+        let _worker = Worker::start(program(bench, &words), bench.log_file());
+        let [parked, last] =
+            ["t.8", "t.9"].map(|name| show(bench, name)["id"].as_str().unwrap().to_owned());
+        bench.until_status(&parked, "retry_wait");
+        assert_has(run(bench, &["why", &last]), "3 tasks in a row got the same error: Odd");
+        assert_eq!(show(bench, "t")["counts"]["failed"], 6);
+        run(bench, &["limit", "open", "codex"]);
+        bench.until_status(&parked, "completed");
+        bench.until_status(&last, "completed");
+    });
+}
+
+#[test]
+fn a_script_whose_agent_has_no_credit_is_parked() {
+    on_sqlite(|bench| {
+        plan(bench, &["credit"]);
+        let id = run(bench, &["add", "true && codex exec --json hi"]);
+        bench.work(&["--once"]);
+        assert_eq!(bench.run(&id).status, "retry_wait");
+    });
+}
+
+#[test]
+fn an_editing_agent_without_a_directory_does_not_start_in_the_home_directory() {
+    on_sqlite(|bench| {
+        let config =
+            leasehold::Config { own_kinds: ["claude".into()].into(), ..Default::default() };
+        let task: leasehold::NewTask =
+            serde_json::from_str(r#"{"agent": "claude", "prompt": "hi"}"#).unwrap();
+        let id =
+            testkit::places::wait(bench.place.open(config).queue().unwrap().submit(task)).unwrap();
+        work(bench, &[]);
+        assert_has(bench.run(&id).error_detail.unwrap(), "has no directory");
     });
 }

@@ -6,4 +6,4 @@ mod parsing;
 mod replies;
 mod results;
 mod shell;
-mod support;
+pub(crate) mod support;

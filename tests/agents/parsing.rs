@@ -128,3 +128,40 @@ fn malformed_and_unknown_lines_are_passed_over() {
     let cut = Summary::of(None, r#"{"type":"result","is_error":false,"result":"half \ud83d"}"#, "");
     assert_eq!(cut.answer(), Some("half \u{fffd}"));
 }
+
+#[test]
+fn errors_of_the_account_are_told_from_those_of_the_task() {
+    use serde_json::json;
+    let cause = |agent, output: String| {
+        Summary::of(Agent::named(agent), &output, "").failure().map(|failure| failure.cause)
+    };
+    for (message, expected) in [
+        (
+            "API Error: 400 You have reached your specified workspace API usage limits.",
+            Cause::Credit,
+        ),
+        ("You're out of extra usage.", Cause::Credit),
+        ("You're out of extra usage · resets 3pm (UTC)", Cause::UsageLimit),
+        ("You've hit your monthly spend limit", Cause::Credit),
+        ("You've reached your Opus limit", Cause::UsageLimit),
+        ("You hit your spend cap", Cause::Credit),
+        (r#"{"code":"project_spend_limit_exceeded"}"#, Cause::Credit),
+        (r#"{"code":"deactivated_workspace"}"#, Cause::Account),
+        ("API Error: 400 This organization has been disabled.", Cause::Account),
+        ("Your seat type doesn't include usage", Cause::Account),
+        ("To use Codex with your ChatGPT plan, upgrade to Plus", Cause::Account),
+        ("400 Bad Request: something new", Cause::Transient),
+    ] {
+        let claude = json!({ "type": "result", "is_error": true, "api_error_status": 400, "result": message });
+        let codex = json!({ "type": "turn.failed", "error": { "message": message } });
+        assert_eq!(cause("claude", claude.to_string()), Some(expected), "{message}");
+        assert_eq!(cause("codex", codex.to_string()), Some(expected), "{message}");
+    }
+    for code in ["oauth_org_not_allowed", "account_on_hold", "verification_required"] {
+        let event = json!({ "type": "assistant", "error": code, "message": { "content": [{ "text": "no" }] } });
+        assert_eq!(cause("claude", event.to_string()), Some(Cause::Account));
+    }
+    for agent in ["claude", "codex", "gemini"] {
+        assert_eq!(cause(agent, "FAILED test_spend_limit: the account is disabled".into()), None);
+    }
+}

@@ -3,7 +3,7 @@
 use tracing::warn;
 
 use crate::actors::services::Services;
-use crate::agents::{Agent, Briefing, Circumstances, Summary, Verdict, probe_path};
+use crate::agents::{Agent, Briefing, Circumstances, Summary, Verdict, contains_home, probe_path};
 use crate::domain::agent_options::Access;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::capability::host_of_worker;
@@ -32,6 +32,7 @@ pub(super) async fn brief(
     settings: &mut TaskSettings,
 ) -> Result<Briefing, LaunchFailure> {
     let mut briefing = Briefing::of(settings);
+    let lacks_directory = settings.cwd.is_none() && settings.access() >= Some(Access::Edit);
     if let Some(id) = &briefing.options.reply_to {
         let conversation = services.read(|| find_conversation(id.clone())).await;
         let why = "there is no session to reply to, since the first task never began one";
@@ -46,6 +47,13 @@ pub(super) async fn brief(
         briefing.follows_failed_check = parent.is_some_and(|parent| parent.has_failed_check());
     }
     briefing.directory = directory(settings);
+    // The server refuses such a task, but the library and earlier releases can store one.
+    if lacks_directory && contains_home(&briefing.directory) {
+        return Err(LaunchFailure::Final(format!(
+            "the agent may edit files but has no directory, so it would run in {}; queue it again with --cwd",
+            briefing.directory
+        )));
+    }
     if task.lease_attempts == 1 {
         return Ok(briefing);
     }
@@ -136,7 +144,8 @@ impl Ended<'_> {
             check_output: has_failed_check.then(|| storable(&summary.tail())),
             is_cut_short: summary.is_cut_short().into(),
         };
-        let mut report = AgentReport { run, conversation, closes: None };
+        let working = summary.has_finished().then(|| self.limits());
+        let mut report = AgentReport { run, conversation, closes: None, working };
         let Outcome::Ended(ending) = outcome else { return report };
         let (earlier, limits) =
             (services.read(|| agent_result(attempt.task_id.clone())).await, self.limits());

@@ -8,8 +8,9 @@ use tracing::{info, warn};
 
 use super::agent::Ended;
 use crate::actors::services::Services;
-use crate::agents::{Agent, Summary, UsageLimit, end_of_limit, li};
+use crate::agents::{Agent, Cause, Summary, UsageLimit, end_of_limit, li};
 use crate::config::host_name;
+use crate::domain::ending::storable;
 use crate::domain::json;
 use crate::domain::kinds::need_li;
 use crate::domain::limit::LONGEST_PAUSE;
@@ -22,9 +23,10 @@ use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
 use crate::store::ops::{
-    AgentReport, AttemptEnd, KeepHome, Outcome, find_settings, find_task, task_history,
+    AgentReport, AttemptEnd, CountProviderError, KeepHome, Outcome, find_settings, find_task,
+    task_history,
 };
-use crate::store::{HistoryEntry, Lane, StoredOutput};
+use crate::store::{Lane, StoredOutput};
 
 /// How much of the end of each output is read. The last events of an agent fit into it.
 const END: u64 = 256 << 10;
@@ -119,6 +121,10 @@ pub(super) async fn look(
         true => Some(ended.report(services, &mut outcome, end.as_mut()).await),
         false => None,
     };
+    if matches!(&outcome, Outcome::Ended(ending) if ending.reason.code == ReasonCode::EXIT_NONZERO)
+    {
+        outcome = parked_for_streak(services, &ended, now).await.unwrap_or(outcome);
+    }
     if may_run_again && (can_resume || settings.worktree.is_some()) {
         let next = match &outcome {
             Outcome::Parked { until, .. } => *until,
@@ -138,17 +144,30 @@ async fn parked(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -
     let written_at = seen.written_at.map_or(now, |at| at.min(now));
     let UsageLimit { until, what } =
         seen.wish.clone().or_else(|| reached(services, ended, &seen.output, written_at))?;
-    if !has_asked {
-        let history = services.read(|| task_history(ended.task.id.clone())).await;
-        let is_parked = |entry: &&HistoryEntry| entry.reason_code == ReasonCode::PARKED.as_str();
-        if history.iter().filter(is_parked).count() >= MOST_PARKED {
-            return None;
-        }
+    if !has_asked && !may_park(services, ended).await {
+        return None;
     }
     let shortest = if has_asked { 0.0 } else { SHORTEST_PAUSE };
     let until = until.unwrap_or(now + UNKNOWN_PAUSE).clamp(now + shortest, now + LONGEST_PAUSE);
     info!(until, what, "parked");
     Some(Outcome::Parked { until, why: what, closes: ended.limits() })
+}
+
+/// Parks the task if other tasks of its account have just had the same error.
+async fn parked_for_streak(services: &Services, ended: &Ended<'_>, at: f64) -> Option<Outcome> {
+    let failure = ended.summary.failure().filter(|failure| failure.cause == Cause::Transient)?;
+    let limits = Some(ended.limits()).filter(|limits| !limits.is_empty())?;
+    let (task_id, message) = (ended.task.id.clone(), storable(&failure.message).replace('\n', " "));
+    let count = CountProviderError { limits, task_id, message, at };
+    let (until, why) = services.writer.write(count, Lane::First).await.ok()??;
+    warn!(until, why, "the provider keeps failing");
+    may_park(services, ended).await.then_some(Outcome::Parked { until, why, closes: Vec::new() })
+}
+
+async fn may_park(services: &Services, ended: &Ended<'_>) -> bool {
+    let history = services.read(|| task_history(ended.task.id.clone())).await;
+    history.iter().filter(|entry| entry.reason_code == ReasonCode::PARKED.as_str()).count()
+        < MOST_PARKED
 }
 
 /// What an ended attempt has left in its directory and in that of its task.
@@ -248,7 +267,13 @@ fn reached(services: &Services, ended: &Ended<'_>, output: &str, now: f64) -> Op
     let command = json::dumps(&task.action_args.value());
     let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
     let is_agent = ended.agent.is_some() || words.any(|word| Agent::named(word).is_some());
-    summary.usage_limit(is_agent, now, &zone)
+    summary.usage_limit(is_agent, now, &zone).or_else(|| {
+        // An agent with a limit waits until the user opens that. Scripts and workflows poll the account instead.
+        let has_limit = ended.agent.is_some() && !ended.limits().is_empty();
+        let failure = summary.failure().filter(|failure| failure.cause.is_of_account())?;
+        let what = failure.message.lines().next()?.chars().take(200).collect();
+        (summary.has_failed() && !has_limit).then_some(UsageLimit { until: None, what })
+    })
 }
 
 /// The time zone in which a task prints times.

@@ -3,6 +3,7 @@
 use super::Operation;
 use super::change::{Made, PlainChange};
 use super::conversations::Conversation;
+use super::error_streaks::end_streak;
 use super::limits::close;
 use super::lineage::NOT_RETRIED;
 use super::outcomes::Finish;
@@ -41,6 +42,8 @@ pub(crate) struct AgentReport {
     pub conversation: Option<Conversation>,
     /// The limits of an account that cannot be used, and why. They close until somebody opens them.
     pub closes: Option<(Vec<String>, String)>,
+    /// The limits of the account, if the agent completed its turn and so showed that the account works.
+    pub working: Option<Vec<String>>,
 }
 
 /// [`Finish`], in one transaction with the report of an agent and the last output for followers.
@@ -88,6 +91,9 @@ impl Operation for FinishWith {
             // A reply then needs its own directory, but this outcome and its answer are stored.
             let directory = fit(conn, &conversation.directory)?.into_owned();
             Conversation { directory, ..conversation.clone() }.store(conn)?;
+        }
+        if let Some(limits) = &report.working {
+            end_streak(conn, limits)?;
         }
         if let Some((limits, why)) = &report.closes {
             close(conn, limits, UNTIL_OPENED, why)?;
