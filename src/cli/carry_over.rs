@@ -11,6 +11,7 @@ use leasehold::domain::secret::masked;
 use rustix::process::Pid;
 
 use super::args::store::StoreOption;
+use super::args::web::PUBLIC_URL;
 use super::config;
 use super::control::variable_of;
 use super::input::arguments;
@@ -110,7 +111,9 @@ pub(crate) fn variables(worker: Pid, store: &StoreOption) -> Vec<(&'static str, 
     let file = store.config().is_none().then_some(config::VARIABLE);
     let names = VARIABLES.into_iter().chain([VISIBLE_DEVICES]).chain(file);
     names
-        .filter(|name| std::env::var_os(name).is_none() && config::variable(name).is_none())
+        // An empty value clears a setting, but losing the public URL would lock out every browser behind the proxy.
+        .filter(|name| *name == PUBLIC_URL || std::env::var_os(name).is_none())
+        .filter(|name| config::variable(name).is_none())
         .filter_map(|name| variable_of(worker, name))
         .filter(|(name, value)| *name != config::VARIABLE || Path::new(value).exists())
         .collect()

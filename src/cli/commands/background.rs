@@ -118,7 +118,7 @@ fn restart(
     given: GivenOptions,
 ) -> Result<ExitCode, Failure> {
     let sets_concurrency = resets || given.has("concurrency");
-    let (mut options, mut variables) = (given.words(), Vec::new());
+    let (mut options, mut variables, mut notes) = (given.words(), Vec::new(), Vec::new());
     let typed = options.iter().cloned().chain(resets.then(|| "--reset".into())).collect();
     if let Some(pid) = place.worker()? {
         // Migrate first. If that fails, the old worker keeps renewing the leases of its tasks.
@@ -129,7 +129,6 @@ fn restart(
             detach(place, pid)?;
             return service::ask("start");
         }
-        let mut notes = Vec::new();
         if !resets {
             let old = GivenOptions::read(command, options_of(pid)?)?;
             (options, variables) = (given.over(&old).words(), carry_over::variables(pid, store));
@@ -138,7 +137,6 @@ fn restart(
         // While the old worker still runs, and its tasks with it.
         check(store, command, options.clone(), options_of(pid)?)?;
         detach(place, pid)?;
-        notes.iter().try_for_each(|note| out::print(&format!("{note}\n")))?;
     } else if service::serves(store)? {
         service::refuse_options(typed)?;
         return service::ask("restart");
@@ -146,7 +144,9 @@ fn restart(
     if sets_concurrency {
         parallel::forget(place);
     }
-    start_with(place, store, options, variables)
+    let code = start_with(place, store, options, variables)?;
+    notes.iter().try_for_each(|note| out::print(&format!("{note}\n")))?;
+    Ok(code)
 }
 
 impl Stop {
