@@ -137,7 +137,7 @@ fn each_filled_task_must_be_allowed() {
         let options = "serve --listen 127.0.0.1:0 --no-worker --allow-command codex --client-agents claude \
             --client-access edit --client-flags --max-turns";
         let server = Server::of(bench, program(bench, &options.split(' ').collect::<Vec<_>>()));
-        let agent = json!({ "agent": "claude", "prompt": "hi", "flags": ["--max-turns", "{x}"] });
+        let agent = json!({ "agent": "claude", "prompt": "hi", "cwd": "/", "flags": ["--max-turns", "{x}"] });
         let with = |field: &str, value: Value| json!({ "command": ["true"], field: value });
         let program = "command_not_allowlisted";
         for (mut body, values, status, code) in [
