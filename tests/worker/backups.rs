@@ -107,6 +107,11 @@ fn an_unusable_backup_is_refused_and_the_store_is_unchanged() {
         home.refused(&["restore", "bad.db"], reason);
         assert_eq!(home.names(), ["q.db"]);
     }
+    // Each is refused before the copy, which this directory would make fail.
+    fs::create_dir(home.file("db/.q.db.leasehold-partial")).unwrap();
+    home.refused(&["restore", "/dev/zero"], "not a SQLite database");
+    home.refused(&["restore", "bad.db"], "newer");
+    fs::remove_dir(home.file("db/.q.db.leasehold-partial")).unwrap();
     home.refused(&["restore", "missing.db"], "No such file");
     home.refused(&["restore", "db/q.db"], "the store itself");
     assert!(fs::read(home.file("db/q.db")).unwrap() == store);

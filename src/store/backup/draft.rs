@@ -112,11 +112,16 @@ fn remove(path: &Path) -> io::Result<()> {
 /// Checks that the database is a sound store that this release can use. Returns the number of its tasks.
 pub(super) fn check(conn: &mut AnyConn, shown: &str) -> Result<u64, StoreError> {
     check_pages(conn, shown)?;
-    if open::check(open::read_verdict(conn, shown)?, shown)? == Verdict::Fresh {
-        return Err(StoreError::Missing { store: shown.into() });
-    }
+    check_schema(conn, shown)?;
     let count = schedule_runs::table.count().get_result(conn).map(i64::unsigned_abs);
     count.map_err(|error| StoreError::from_diesel(shown, "count the tasks", error))
+}
+
+pub(super) fn check_schema(conn: &mut AnyConn, shown: &str) -> Result<(), StoreError> {
+    match open::check(open::read_verdict(conn, shown)?, shown)? {
+        Verdict::Fresh => Err(StoreError::Missing { store: shown.into() }),
+        _ => Ok(()),
+    }
 }
 
 /// Reads each page, and compares each index with its table.

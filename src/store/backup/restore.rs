@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
-use std::io::{self, ErrorKind};
+use std::io::{self, ErrorKind, Read};
 use std::os::unix::fs::{MetadataExt, fchown};
 use std::path::{Path, PathBuf};
 use std::thread;
@@ -73,39 +73,40 @@ impl Restore {
         if backup.is_file() && is_open(&backup) {
             return Err(unusable("it is in use, so copy it with `leasehold backup` first"));
         }
-        let mut draft = Draft::create(&store, &store)?;
-        io::copy(&mut source, &mut draft.file).map_err(failed("copy the backup to", &store))?;
-        let header = SqliteFile::open(draft.path()).and_then(|file| Header::of(&file));
-        let length = draft.sync()?.len();
-        let header = match header {
-            _ if length == 0 => return Err(unusable("it is empty")),
-            Some(header) if header.is_database => header,
-            _ => return Err(unusable("it is not a SQLite database (unpack a compressed backup)")),
-        };
-        if !length.is_multiple_of(header.page_size) {
-            return Err(unusable("it is truncated"));
+        // A wrong file may be huge, or a pipe that never ends, so it is refused before it is copied.
+        let mut start = Vec::new();
+        source.by_ref().take(100).read_to_end(&mut start).map_err(failed("read", file))?;
+        let header = Header::parse(std::array::from_fn(|at| start.get(at).copied().unwrap_or(0)));
+        if start.is_empty() {
+            return Err(unusable("it is empty"));
+        } else if !header.is_database {
+            return Err(unusable("it is not a SQLite database (unpack a compressed backup)"));
+        } else if !header.page_size.is_power_of_two() {
+            return Err(unusable("it is damaged or truncated (its page size is invalid)"));
         }
         // A plain copy of a store is complete only with its log.
         let suffix = if header.is_wal { WAL } else { JOURNAL };
         let log = beside(&backup, suffix);
+        if backup.is_file()
+            && !has_data(&log)
+            && let Some(why) = check_schema(&backup).err().as_ref().and_then(why_unusable)
+        {
+            return Err(unusable(&why));
+        }
+        let mut draft = Draft::create(&store, &store)?;
+        io::copy(&mut start.chain(source), &mut draft.file)
+            .map_err(failed("copy the backup to", &store))?;
+        let length = draft.sync()?.len();
+        if !length.is_multiple_of(header.page_size) {
+            return Err(unusable("it is truncated"));
+        }
         if let Some(mut source) = found(File::open(&log)).map_err(failed("read", &log))? {
             let copy = disk::write(&beside(draft.path(), suffix), &[]);
             let copied = copy.and_then(|mut copy| io::copy(&mut source, &mut copy));
             copied.map_err(failed("copy the backup to", &store))?;
         }
-        let (tasks, id) = make_ready(draft.path(), pause).map_err(|error| match error {
-            StoreError::Missing { .. } => unusable("it is not a leasehold store"),
-            StoreError::Foreign { why, .. } => {
-                unusable(&format!("it is not a leasehold store ({why})"))
-            }
-            StoreError::Corrupt { detail, .. } | StoreError::NotADatabase { found: detail, .. } => {
-                unusable(&format!("it is damaged or truncated ({detail})"))
-            }
-            StoreError::TooNew { why, .. } => {
-                unusable(&format!("it is newer than this program ({why}), so upgrade leasehold"))
-            }
-            StoreError::UpgradeBlocked { why, .. } => unusable(&why),
-            error => draft.blame(error),
+        let (tasks, id) = make_ready(draft.path(), pause).map_err(|error| {
+            why_unusable(&error).map_or_else(|| draft.blame(error), |why| unusable(&why))
         })?;
         let store_ids = [id].into_iter().chain(id_of_replaced(&store)?).collect();
         Ok(Restore { store, draft, tasks, store_ids })
@@ -141,6 +142,28 @@ impl Restore {
         removed.and_then(|()| sync_directory_of(store)).map_err(failed("replace", store))?;
         Ok(Restored { tasks: *tasks, saved })
     }
+}
+
+/// What is wrong with the backup, unless the error has another cause.
+fn why_unusable(error: &StoreError) -> Option<String> {
+    Some(match error {
+        StoreError::Missing { .. } => "it is not a leasehold store".into(),
+        StoreError::Foreign { why, .. } => format!("it is not a leasehold store ({why})"),
+        StoreError::Corrupt { detail, .. } | StoreError::NotADatabase { found: detail, .. } => {
+            format!("it is damaged or truncated ({detail})")
+        }
+        StoreError::TooNew { why, .. } => {
+            format!("it is newer than this program ({why}), so upgrade leasehold")
+        }
+        StoreError::UpgradeBlocked { why, .. } => why.clone(),
+        _ => return None,
+    })
+}
+
+/// Reads only a few pages, and creates no files beside the backup.
+fn check_schema(backup: &Path) -> Result<(), StoreError> {
+    const SHOWN: &str = "the backup";
+    draft::check_schema(&mut connect_sqlite(backup, SHOWN, IMMUTABLE)?, SHOWN)
 }
 
 /// Checks, migrates and pauses the copy, and makes it one file. Returns the number of its tasks and its id.

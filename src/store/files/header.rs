@@ -16,12 +16,15 @@ pub(in crate::store) struct Header {
 
 impl Header {
     pub fn of(file: &SqliteFile) -> Option<Header> {
-        let bytes = file.header()?;
+        file.header().map(Header::parse)
+    }
+
+    pub fn parse(bytes: [u8; 100]) -> Header {
         let number = |at: usize| {
             u32::from_be_bytes([bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]])
         };
         let is_database = bytes.starts_with(b"SQLite format 3\0");
-        Some(Header {
+        Header {
             is_database,
             is_wal: is_database && bytes[19] == 2,
             page_size: match u16::from_be_bytes([bytes[16], bytes[17]]) {
@@ -31,7 +34,7 @@ impl Header {
             pages: number(28),
             schema_cookie: number(40),
             has_auto_vacuum: number(52) != 0,
-        })
+        }
     }
 
     /// Whether checkpoints can have turned `earlier` into this header.
