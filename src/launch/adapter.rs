@@ -12,13 +12,16 @@ use tokio_util::sync::CancellationToken;
 
 use super::agent::agent_command;
 use super::failure;
-use super::placeholders::{AttemptWords, filled, placeholders};
+use super::placeholders::{AttemptWords, filled, placeholders, unsafe_argument};
 use crate::agents::Agent;
+use crate::domain::capability::BATCHES;
 use crate::domain::ending::{ExecuteError, Execution};
 use crate::domain::json::{self, Map};
 use crate::domain::kinds::name_problem;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
+use crate::domain::task::WORKFLOW;
+use crate::domain::workflow;
 use crate::error::InvalidArgument;
 use crate::process::TempFile;
 
@@ -231,6 +234,32 @@ impl Adapters {
 
     pub(crate) fn has(&self, kind: &str) -> bool {
         self.methods.contains_key(kind)
+    }
+
+    /// Refuses a task of a batch if the command of its kind would execute or split a value. Only the worker knows that command.
+    pub(crate) fn check_batch_values(&self, task: &ClaimedTask) -> Result<(), ExecuteError> {
+        if !task.required_capabilities.as_deref().is_some_and(|needs| needs.contains(BATCHES)) {
+            return Ok(());
+        }
+        if task.action_kind == WORKFLOW
+            && let Ok(steps) = workflow::plan(&task.action_args)
+        {
+            return steps.iter().try_for_each(|step| self.check_values(&step.kind, &step.args));
+        }
+        self.check_values(&task.action_kind, &task.action_args)
+    }
+
+    fn check_values(&self, kind: &str, args: &Map) -> Result<(), ExecuteError> {
+        let Some(RunMethod::Template(first)) = self.methods.get(kind) else { return Ok(()) };
+        let mut commands = [first].into_iter().chain(self.retries.get(kind));
+        let Some(name) = commands.find_map(|words| unsafe_argument(words, args)) else {
+            return Ok(());
+        };
+        let why = format!(
+            "the kind {kind} pastes {{{name}}} into code, and this value has shell characters: make it a separate argument, \
+             as in [\"sh\", \"-c\", 'run \"$1\"', \"sh\", \"{{{name}}}\"]"
+        );
+        Err(failure("ArgumentInvalid", &why))
     }
 
     /// The words of the command for such a task and its standard input, if the kind is one of these.

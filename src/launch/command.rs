@@ -110,6 +110,7 @@ pub(crate) fn command_in(
     invocation: Option<&Invocation>,
     settings: &LaunchSettings,
 ) -> Result<TaskCommand, ExecuteError> {
+    settings.adapters.check_batch_values(task)?;
     let mut program = program_for(&task.action_kind, &task.action_args, invocation, settings)?;
     if task.action_kind == COMMAND && !settings.run_permitted {
         let check = PathCheck::new(&settings.allow_commands, directory);

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::text::python_str;
 use crate::agents::Briefing;
+use crate::domain::batch::Tracer;
 use crate::domain::json::{Map, Value};
 use crate::domain::placeholders::{Piece, braced_in, pieces};
 
@@ -57,6 +58,34 @@ pub fn filled(words: &[String], args: &Map) -> Result<Vec<String>, String> {
         Ok(filled)
     };
     words.iter().map(&mut fill).collect()
+}
+
+/// The first argument that [`filled`] would turn into code, or that a shell would split.
+pub(super) fn unsafe_argument<'a>(words: &'a [String], args: &Map) -> Option<&'a str> {
+    // A kind such as `sh -c {script}` exists to run its argument.
+    if matches!(words, [_, flag, script] if flag == "-c" && pieces(script).count() == 1) {
+        return None;
+    }
+    let (mut tracer, mut names) = (Tracer::default(), Vec::new());
+    tracer.add_command(words.iter().map(|word| {
+        let (mut parts, mut start, mut end) = (Vec::new(), 0, 0);
+        for (piece, written) in pieces(word) {
+            if let Piece::Placeholder(name) = piece
+                && args.contains_key(name)
+            {
+                parts.push(&word[start..end]);
+                names.push(name);
+                start = end + written.len();
+            }
+            end += written.len();
+        }
+        parts.push(&word[start..]);
+        parts
+    }));
+    let mut quotings = names.into_iter().zip(tracer.finish());
+    quotings
+        .find(|(name, quoting)| !quoting.admits_unquoted(&python_str(&args[*name])))
+        .map(|(name, _)| name)
 }
 
 /// The values of `{id}`, `{attempt}` and `{session}` in a command.

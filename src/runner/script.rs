@@ -104,6 +104,7 @@ pub(crate) fn runner_command(
 ) -> Result<TaskCommand, ExecuteError> {
     let TaskStart { task, settings, .. } = start;
     let invocation = start.invocation.as_ref();
+    launch.adapters.check_batch_values(task)?;
     let is_workflow = task.action_kind == WORKFLOW;
     let steps = match is_workflow {
         true => workflow_steps(task, invocation, launch)?,

@@ -9,6 +9,7 @@ use actix_web::web::{Bytes, Payload, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use futures_util::StreamExt;
 use futures_util::future::LocalBoxFuture;
+use leasehold::domain::json::{MAX_VALUES, check_values};
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::DeserializeOwned;
@@ -278,6 +279,9 @@ pub(crate) async fn read_body(
                 return Err(Problem::new(415, "not_json", detail));
             }
         }
+        check_values(&String::from_utf8_lossy(&body), MAX_VALUES).map_err(|why| {
+            Problem::new(413, "too_long", format!("the body is too large: {why}"))
+        })?;
         Ok(Bytes::from(body))
     };
     let late = |_| Problem::new(408, "too_slow", "the body did not arrive in time: send it again");

@@ -160,7 +160,7 @@ impl From<Error> for Problem {
             Error::Template(BatchRefusal::Unquotable { value, place }) => {
                 let value = excerpt(value);
                 let detail = format!(
-                    "the value {value:?} cannot be quoted {place}: pass it in `env`, or give the command as a list"
+                    "the value {value:?} cannot be quoted {place}: pass it in `env`, and read that variable as data"
                 );
                 Problem::new(status, error.code(), detail)
             }

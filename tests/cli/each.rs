@@ -263,3 +263,19 @@ fn each_program_must_be_allowed_in_a_shared_store() {
         assert_eq!(cli.task_count(), 2);
     }
 }
+
+#[test]
+fn a_custom_kind_does_not_run_a_value() {
+    let home = Home::new();
+    home.ok("mkdir -p .config/leasehold");
+    let kind = "[kind.say]\nformat = 'claude'\ncommand = ['sh', '-c', 'echo {prompt} $@']";
+    home.write(".config/leasehold/config.toml", kind);
+    let add = "leasehold agent say --max-failures 1";
+    home.ok(&format!("{add} --name plain --each 'p=a,$(b)' {{p}}"));
+    home.ok(&format!("{add} --name checked --check true --each 'p=$(b)' {{p}}"));
+    home.work();
+    let is_refused = |task| {
+        home.ok(&format!("leasehold show {task} --json")).out.contains("pastes {prompt} into code")
+    };
+    assert_eq!(["plain.1", "plain.2", "checked.1"].map(is_refused), [false, true, true]);
+}

@@ -144,3 +144,20 @@ fn a_file_that_could_be_misread_is_refused_with_the_cause() {
     }
     dry_run(&home, "<(seq 100007)", "{line}").refused(1, "not 100007");
 }
+
+#[test]
+fn input_that_would_exhaust_the_memory_is_refused() {
+    let home = Home::new();
+    let long = "é".repeat(2_200_000);
+    for (file, text, words) in [
+        ("t.csv", format!("a\n1\n\n{long}\n2\n"), "line 4: the row has more than 4 MiB"),
+        ("t.csv", ",".repeat(20_000), "line 1: the row has more than 16384 columns"),
+        ("t.json", format!(r#"{{"a": "{long}"}}"#), "line 1: the row has more than 4 MiB"),
+        ("t.json", format!(r#"{{"a": [{}0]}}"#, "[],".repeat(60_000)), "too many values"),
+    ] {
+        home.write(file, text);
+        dry_run(&home, file, "{a}").refused(1, words);
+    }
+    let ranges: String = (0..600).map(|n| format!(" --each x{n}=1..1000")).collect();
+    dry_run(&home, &format!("a=1{ranges}"), "{a}").refused(1, "not 1000000000000 or more");
+}

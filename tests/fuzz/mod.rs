@@ -14,7 +14,7 @@ macro_rules! targets {
     )+};
 }
 
-targets!(agents, cron, guardian, json, times);
+targets!(agents, cron, guardian, json, shell, table, times);
 
 fn check_seeds(target: &str, check: fn(&[u8])) -> std::io::Result<()> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/seeds").join(target);

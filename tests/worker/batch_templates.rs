@@ -7,7 +7,7 @@ use leasehold::domain::json::Value;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 use leasehold::{NewTask, Spec};
 
-const VALUES: [&str; 22] = [
+pub(super) const VALUES: [&str; 22] = [
     "a b",
     "$(echo no)",
     "`echo no`",
@@ -42,7 +42,7 @@ fn words(task: &NewTask) -> Vec<String> {
         .collect()
 }
 
-fn filled(command: &[&str], value: &str) -> Result<Vec<String>, BatchRefusal> {
+pub(super) fn filled(command: &[&str], value: &str) -> Result<Vec<String>, BatchRefusal> {
     let template = NewTask::command(command[0]).args(command[1..].iter().copied());
     let batch = NewBatch::new(template, Parameters::list("x", [value])?);
     let task = batch.tasks()?.next().unwrap()?;
@@ -75,7 +75,7 @@ fn a_value_stays_text_wherever_its_placeholder_is_in_a_shell_line() {
         r#"printf '[%s]' "$(case a in a) : case;; esac){x}""#,
         r#"sh -c 'printf "[%s]" {x}'"#,
         r#"cd /&&timeout 9 bash -ec "printf '[%s]' '{x}'""#,
-        r#"sh -c ": $(echo a); printf '[%s]' \"{x}\"""#,
+        r#"sh -c ": a; printf '[%s]' \"{x}\"""#,
         r#"sh -c "sh -c 'printf \"[%s]\" {x}'""#,
         r#"sh -c 'printf %s "$0]"' [{x}"#,
     ];
@@ -91,22 +91,6 @@ fn a_value_stays_text_wherever_its_placeholder_is_in_a_shell_line() {
                 "{command:?}"
             );
         }
-    }
-}
-
-#[test]
-fn a_value_that_a_shell_would_evaluate_is_refused() {
-    for command in [
-        ["sh", "-c", "echo $(({x} + 1))"],
-        ["bash", "-c", "(( {x} > 1 ))"],
-        ["sh", "-c", "cat <<'END'\n{x}\nEND"],
-        ["sh", "-c", "echo \\{x}"],
-        ["fish", "-c", "echo {x}"],
-        ["sh", "-c", "sh -c 'echo $(date) {x}'"],
-    ] {
-        let refusal = filled(&command, "a[$(echo no)]").unwrap_err();
-        assert!(matches!(refusal, BatchRefusal::Unquotable { .. }), "{command:?}: {refusal}");
-        assert_eq!(filled(&command, "41").unwrap()[2], command[2].replace("{x}", "41"));
     }
 }
 
@@ -166,4 +150,22 @@ fn a_grid_that_is_too_large_is_refused_without_being_expanded() {
     assert_eq!(largest.times(list("c", 2).unwrap()), Err(BatchRefusal::TooMany(200_000)));
     let twice = list("a", 1).unwrap().times(list("a", 1).unwrap());
     assert_eq!(twice.unwrap_err().to_string(), "two columns are named \"a\": rename one of them");
+}
+
+#[test]
+fn a_batch_that_is_too_large_is_refused_before_a_task_is_built() {
+    // Each of these characters is stored in six bytes.
+    let (long, many) = ("é".repeat(50_000), Parameters::list("n", 0..1000).unwrap());
+    let too_large = Some(BatchRefusal::TooLarge(256 << 20));
+    for field in
+        [r#""check": "true LONG""#, r#""env": {"A": "LONG"}"#, r#""stdin": "LONGLONGLONG""#]
+    {
+        let spec = format!(r#"{{"command": ["true"], {}}}"#, field.replace("LONG", &long));
+        let template = NewTask::try_from(Spec::from_json(&spec).unwrap()).unwrap();
+        assert_eq!(NewBatch::new(template, many.clone()).tasks().err(), too_large, "{field}");
+    }
+    let unused = many.times(Parameters::list("x", [&long]).unwrap()).unwrap();
+    assert_eq!(NewBatch::new(NewTask::command("true"), unused).tasks().err(), too_large);
+    let repeated = filled(&["echo", &"{x}".repeat(100)], &long).unwrap_err();
+    assert!(repeated.to_string().contains("more than 8 MiB"), "{repeated}");
 }

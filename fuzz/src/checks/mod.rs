@@ -4,6 +4,8 @@ pub mod agents;
 pub mod cron;
 pub mod guardian;
 pub mod json;
+pub mod shell;
+pub mod table;
 pub mod times;
 
 use jiff::Timestamp;

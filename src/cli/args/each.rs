@@ -7,10 +7,13 @@ use leasehold::NewTask;
 use leasehold::client::NewBatch;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 
+use crate::cli::input::rows::{MAX_COLUMNS, at_least};
 use crate::cli::input::source::Source;
 use crate::cli::output::failure::Failure;
 
 const HEADING: &str = "Batches";
+/// Combining them takes quadratic time.
+const MAX_SOURCES: usize = 1000;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct BatchOptions {
@@ -66,6 +69,11 @@ impl BatchOptions {
     }
 
     fn sources(&self) -> Result<Vec<Source<'_>>, Failure> {
+        if self.each.len() > MAX_SOURCES {
+            return Err(Failure::Refused(format!(
+                "--each may be given at most {MAX_SOURCES} times: put the values into a table"
+            )));
+        }
         self.each.iter().map(|word| Source::parse(word)).collect()
     }
 
@@ -74,15 +82,24 @@ impl BatchOptions {
         let mut wanted = NewBatch::names_in(template);
         let mut sources: Vec<_> = self.sources()?.into_iter().enumerate().collect();
         sources.sort_by_key(|(_, source)| source.is_detected());
-        let mut tables = Vec::new();
+        let (mut tables, mut count, mut bytes, mut columns) = (Vec::new(), 1_u128, 0, 0);
         for (place, source) in sources {
-            let table = source.read(&wanted)?;
+            // The exact size of a grid helps to split it, but is not worth expanding any number of ranges.
+            if count > (MAX_BATCH_TASKS as u128).pow(2) {
+                return Err(Failure::Refused(at_least(count)));
+            }
+            let table = source.read(&wanted, &mut bytes)?;
+            count *= table.count() as u128;
+            columns += table.columns().len();
+            if columns > MAX_COLUMNS {
+                return Err(Failure::Refused(format!(
+                    "a batch may have at most {MAX_COLUMNS} columns: remove those that are not used"
+                )));
+            }
             wanted.retain(|name| !table.columns().contains(name));
             tables.push((place, table));
         }
         tables.sort_by_key(|(place, _)| *place);
-        let count = tables.iter().map(|(_, table)| table.count() as u128);
-        let count = count.fold(1, u128::saturating_mul);
         if count > MAX_BATCH_TASKS as u128 {
             return Err(BatchRefusal::TooMany(count).into());
         }

@@ -104,6 +104,8 @@ fn read(option: &str, source: &str) -> Result<(String, String), Failure> {
         None => (format!("{option} from standard input"), None),
     };
     let text = input::read_text_as(&what, file)?;
+    json::check_values(&text, json::MAX_VALUES)
+        .map_err(|why| Failure::Refused(format!("cannot read {what}: {why}")))?;
     Ok((what, text))
 }
 

@@ -26,6 +26,13 @@ impl File {
 
     pub(super) fn read(path: PathBuf) -> Result<File, Failure> {
         let text = input::read_text(&path)?;
+        // Parsing TOML can take a hundred times the size of the text.
+        if text.len() > 1 << 20 {
+            let path = path.display();
+            return Err(Failure::Refused(format!(
+                "cannot read {path}: a configuration file may have at most 1 MiB"
+            )));
+        }
         let mut file = File { path, text, settings: Table::new() };
         let settings = file.parse()?;
         file.settings = file.canonical(settings, &[])?;

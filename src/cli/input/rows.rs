@@ -1,18 +1,28 @@
 //! The parameters in one input of `--each`, and the readers of plain lines and JSON.
 
+use leasehold::domain::batch::MAX_ROW_BYTES;
 use leasehold::domain::decode::{json_advice, line_at};
 use leasehold::domain::json::{self, Value};
 use leasehold::domain::notation::excerpt;
-use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS};
+use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
+use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 
 /// The column of plain lines.
 pub(crate) const LINE: &str = "line";
+/// As many as a spreadsheet has.
+pub(crate) const MAX_COLUMNS: usize = 16_384;
+/// A file of 64 MiB holds no more, except where JSON leaves keys out.
+const MAX_CELLS: usize = 64 << 20;
+/// Counting more rows would only delay the refusal.
+const MAX_COUNTED: usize = 2 * MAX_BATCH_TASKS;
+const MAX_JSON_VALUES: usize = 200_000;
 
 #[derive(Debug, Default)]
 pub(crate) struct Rows {
     pub columns: Vec<String>,
-    pub values: Vec<Vec<String>>,
+    /// The values of each row, with NUL between them. A string for each would take 50 times the size of a short value.
+    pub values: Vec<String>,
     /// Parts of the input that were skipped, or may not mean what their author thinks.
     pub notes: Vec<String>,
     pub has_gap: bool,
@@ -33,7 +43,12 @@ impl Rows {
             self.notes.push(format!("{{{name}}} is empty in line {}", line()));
             self.has_gap = true;
         }
-        self.values.push(values);
+        self.values.push(values.join("\0"));
+    }
+
+    pub(crate) fn into_parameters(self) -> Result<Parameters, BatchRefusal> {
+        let split = |row: String| row.split('\0').map(str::to_owned).collect();
+        Parameters::table(self.columns, self.values.into_iter().map(split))
     }
 
     pub(crate) fn note(&mut self, note: String) {
@@ -43,19 +58,39 @@ impl Rows {
     }
 }
 
-pub(crate) fn check_count(count: usize) -> Result<(), String> {
-    match count > MAX_BATCH_TASKS {
-        true => Err(BatchRefusal::TooMany(count as u128).to_string()),
-        false => Ok(()),
+/// Refuses too many rows: those that are `counted`, and the `rest`.
+pub(crate) fn check_count(counted: usize, rest: impl Iterator) -> Result<(), String> {
+    match counted + rest.take(MAX_COUNTED.saturating_sub(counted)).count() {
+        0..=MAX_BATCH_TASKS => Ok(()),
+        MAX_COUNTED => Err(at_least(MAX_COUNTED as u128)),
+        count => Err(BatchRefusal::TooMany(count as u128).to_string()),
     }
 }
+
+/// The error for a batch that was not counted to its end.
+pub(crate) fn at_least(count: u128) -> String {
+    format!(
+        "a batch may have at most {MAX_BATCH_TASKS} tasks, not {count} or more: split it into several"
+    )
+}
+
+pub(crate) const TOO_LONG: &str =
+    "the row has more than 4 MiB: move long texts into files, or close an open quote";
+pub(crate) const TOO_WIDE: &str = "the row has more than 16384 columns: write one row on each line";
 
 /// One row for each line that is not blank.
 pub(crate) fn of_lines(text: &str) -> Result<Rows, String> {
     let lines = text.lines().filter(|line| !line.trim().is_empty());
-    check_count(lines.clone().count())?;
-    let values = lines.map(|line| vec![line.to_owned()]).collect();
+    check_count(0, lines.clone())?;
+    if let Some(long) = lines.clone().find(|line| line.len() > MAX_ROW_BYTES) {
+        return Err(format!("line {}: {TOO_LONG}", line_of(long, text)));
+    }
+    let values = lines.map(str::to_owned).collect();
     Ok(Rows { columns: vec![LINE.into()], values, ..Rows::default() })
+}
+
+fn line_of(part: &str, text: &str) -> usize {
+    line_at(text.as_bytes(), part.as_ptr().addr() - text.as_ptr().addr())
 }
 
 /// Whether a text begins with a JSON object, or with an array of them.
@@ -69,27 +104,35 @@ pub(crate) fn is_json(text: &str) -> bool {
 pub(crate) fn of_json(text: &str, wanted: &[String]) -> Result<Rows, String> {
     let is_comment =
         |line: &str| line.trim_start().starts_with('#') || line.trim_start().starts_with("//");
-    let lines: Vec<&str> =
-        text.lines().map(|line| if is_comment(line) { "" } else { line }).collect();
-    let text = &lines.join("\n");
+    let lines = text.split_inclusive('\n').map(|line| if is_comment(line) { "\n" } else { line });
+    let stripped = (text.contains('#') || text.contains("//")).then(|| lines.collect::<String>());
+    let text = stripped.as_deref().unwrap_or(text).trim_end_matches('\n');
     let syntax = |error: serde_json::Error| {
         let advice = json_advice(text, &error)
             .unwrap_or("write one object on each line, without NaN, Infinity or trailing commas");
         format!("invalid JSON: {error}; {advice}")
     };
     let items: Vec<&RawValue> = match text.trim_start().starts_with('[') {
-        true => serde_json::from_str(text),
-        false => serde_json::Deserializer::from_str(text).into_iter().collect(),
+        true => {
+            // Ignored items take no memory.
+            let ignored: Vec<IgnoredAny> = serde_json::from_str(text).map_err(syntax)?;
+            check_count(0, ignored.iter())?;
+            serde_json::from_str(text)
+        }
+        false => serde_json::Deserializer::from_str(text).into_iter().take(MAX_COUNTED).collect(),
     }
     .map_err(syntax)?;
-    check_count(items.len())?;
-    let line_of = |item: &RawValue| {
-        line_at(text.as_bytes(), item.get().as_ptr().addr() - text.as_ptr().addr())
-    };
+    check_count(0, items.iter())?;
+    let line_of = |item: &RawValue| line_of(item.get(), text);
     let at = |item: &RawValue, problem: &str| format!("line {}: {problem}", line_of(item));
     let mut rows = Rows::default();
     for (index, item) in items.iter().enumerate() {
-        let value = json::parse_unique(item.get()).map_err(|error| at(item, &error.to_string()))?;
+        if item.get().len() > MAX_ROW_BYTES {
+            return Err(at(item, TOO_LONG));
+        }
+        let value = json::check_values(item.get(), MAX_JSON_VALUES)
+            .and_then(|()| json::parse_unique(item.get()))
+            .map_err(|error| at(item, &error.to_string()))?;
         let Value::Object(object) = value else {
             let found = excerpt(item.get());
             return Err(at(
@@ -98,6 +141,12 @@ pub(crate) fn of_json(text: &str, wanted: &[String]) -> Result<Rows, String> {
             ));
         };
         if index == 0 {
+            if object.len() > MAX_COLUMNS.min(MAX_CELLS / items.len()) {
+                return Err(at(
+                    item,
+                    "the object has too many keys: remove those that are not used",
+                ));
+            }
             rows.columns = object.keys().cloned().collect();
         }
         let is_first = |name: &&String| rows.columns.contains(name);
@@ -114,7 +163,10 @@ pub(crate) fn of_json(text: &str, wanted: &[String]) -> Result<Rows, String> {
             Some(Value::String(text)) => text.clone(),
             Some(value) => value.to_string(),
         };
-        let values = rows.columns.iter().map(text_of).collect();
+        let values: Vec<String> = rows.columns.iter().map(text_of).collect();
+        if values.iter().any(|value| value.contains('\0')) {
+            return Err(at(item, "a value has the character U+0000: remove it"));
+        }
         rows.push(values, wanted, || line_of(item));
     }
     Ok(rows)

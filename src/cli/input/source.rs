@@ -7,8 +7,8 @@ use leasehold::domain::decode;
 use leasehold::domain::notation::excerpt;
 use leasehold::types::Parameters;
 
-use super::rows::{self, LINE, Rows};
-use super::{expand_home, read_bytes, table};
+use super::rows::{self, LINE};
+use super::{MAX_BYTES, expand_home, read_bytes, table};
 use crate::cli::output::failure::{self, Failure};
 
 #[derive(Debug, Clone, Copy)]
@@ -115,8 +115,8 @@ impl<'a> Source<'a> {
         matches!(self, Source::File { format: None, .. })
     }
 
-    /// Reads the parameters. `wanted` are the placeholders that have no column yet.
-    pub(crate) fn read(&self, wanted: &[String]) -> Result<Parameters, Failure> {
+    /// Reads the parameters. `wanted` are the placeholders that have no column yet. `bytes` adds up the sizes of the files.
+    pub(crate) fn read(&self, wanted: &[String], bytes: &mut u64) -> Result<Parameters, Failure> {
         let (file, format) = match *self {
             Source::File { file, format } => (file, format),
             Source::Values { name, text } => {
@@ -126,24 +126,32 @@ impl<'a> Source<'a> {
         };
         let (text, shown) = (read_file(file)?, shown(file));
         let refused = |why: String| Failure::Refused(format!("{shown}: {why}"));
+        *bytes += text.len() as u64;
+        if *bytes > MAX_BYTES {
+            return Err(refused(format!(
+                "the files of a batch may have at most {} MiB in total: split it into several",
+                MAX_BYTES >> 20
+            )));
+        }
         let rows =
             match format.map_or_else(|| Format::detect(&text, wanted), Ok).map_err(refused)? {
                 Format::Table(separator) => table::read(unfenced(&text), separator, wanted),
                 Format::Json => rows::of_json(unfenced(&text), wanted),
                 Format::Lines => rows::of_lines(&text),
             };
-        let Rows { columns, values, notes, .. } = rows.map_err(refused)?;
-        if values.is_empty() {
-            return Err(refused(match text.trim().is_empty() || columns.is_empty() {
+        let mut rows = rows.map_err(refused)?;
+        if rows.values.is_empty() {
+            return Err(refused(match text.trim().is_empty() || rows.columns.is_empty() {
                 true => "it is empty, so the batch would have no tasks".into(),
                 false => format!(
                     "it has a header ({}) but no rows: add rows, or use {{line}} for whole lines",
-                    excerpt(&columns.join(", "))
+                    excerpt(&rows.columns.join(", "))
                 ),
             }));
         }
-        let parameters =
-            Parameters::table(columns, values).map_err(|why| refused(why.to_string()))?;
+        drop(text);
+        let notes = std::mem::take(&mut rows.notes);
+        let parameters = rows.into_parameters().map_err(|why| refused(why.to_string()))?;
         for note in notes {
             failure::say(&format!("{shown}: {note}"));
         }
@@ -173,6 +181,7 @@ pub(crate) fn read_file(file: &str) -> Result<String, Failure> {
             "{error} (it may be Windows-1252; in a spreadsheet, choose \"CSV UTF-8\")"
         )),
     })?;
+    drop(bytes);
     // Files that were joined keep their byte order marks, and DOS programs end a file with Ctrl-Z.
     Ok(text.trim_start_matches('\u{feff}').trim_end_matches('\u{1a}').replace("\n\u{feff}", "\n"))
 }

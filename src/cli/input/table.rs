@@ -3,15 +3,18 @@
 use std::collections::HashSet;
 
 use csv::{ReaderBuilder, StringRecord, Terminator};
+use leasehold::domain::batch::MAX_ROW_BYTES;
 use leasehold::domain::notation::excerpt;
 use leasehold::domain::words::plural;
-use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS};
+use leasehold::types::MAX_BATCH_TASKS;
 
-use super::rows::Rows;
+use super::rows::{MAX_COLUMNS, Rows, TOO_LONG, TOO_WIDE, check_count};
 
 const SEPARATORS: [u8; 4] = [b',', b'\t', b';', b'|'];
 /// How many records are searched for the header and compared with it.
 const SAMPLE: usize = 50;
+/// How much text is read with each separator, to choose one.
+const SAMPLE_BYTES: usize = 256 << 10;
 
 struct Cell {
     text: String,
@@ -32,7 +35,7 @@ impl Cell {
 struct Record {
     line: usize,
     cells: Vec<Cell>,
-    /// The quoting error in this record, if any.
+    /// Why this record cannot be used.
     fault: Option<&'static str>,
 }
 
@@ -76,7 +79,8 @@ impl<'a> Table<'a> {
             return Table { text: &text[first.len()..], separator: *separator };
         }
         let fit = |table: &Table<'_>| {
-            let sample: Vec<Record> = table.records().take(SAMPLE).collect();
+            let start = Table { text: &text[..text.floor_char_boundary(SAMPLE_BYTES)], ..*table };
+            let sample: Vec<Record> = start.records().take(SAMPLE).collect();
             let at = header_in(&sample, wanted)?;
             let width = sample[at].cells.len();
             let fits = |row: &&Record| width > 1 && row.cells.len() == width && row.fault.is_none();
@@ -88,7 +92,7 @@ impl<'a> Table<'a> {
         best.unwrap_or(Table { text, separator: preferred })
     }
 
-    /// The records that are not empty.
+    /// The records that are not empty. One that is too large is the last.
     fn records(self) -> impl Iterator<Item = Record> + 'a {
         let mut reader = ReaderBuilder::new()
             .has_headers(false)
@@ -96,16 +100,28 @@ impl<'a> Table<'a> {
             .delimiter(self.separator)
             .terminator(Terminator::Any(b'\n'))
             .from_reader(self.text.as_bytes());
-        let (mut cells, mut start, mut line) = (StringRecord::new(), 0, 1);
+        let (mut cells, mut start, mut line, mut has_ended) = (StringRecord::new(), 0, 1, false);
         let records = std::iter::from_fn(move || {
-            // Flexible records from valid UTF-8 in memory have no errors.
-            reader.read_record(&mut cells).ok().filter(|found| *found)?;
-            let end = reader.position().byte() as usize;
-            let whole = self.text.get(start..end)?;
-            let raw = whole.trim_start_matches('\n');
-            let record = record(line + whole.len() - raw.len(), raw, &cells);
-            (start, line) = (end, line + whole.matches('\n').count());
-            Some(record)
+            while !has_ended {
+                let blank =
+                    self.text.get(start..)?.bytes().take_while(|byte| *byte == b'\n').count();
+                let (first, number) = (start + blank, line + blank);
+                let fault = excess(&self.text[first..], self.separator);
+                if fault.is_some() {
+                    has_ended = true;
+                    return Some(Record { line: number, cells: Vec::new(), fault });
+                }
+                // Flexible records from valid UTF-8 in memory have no errors.
+                reader.read_record(&mut cells).ok().filter(|found| *found)?;
+                let end = reader.position().byte() as usize;
+                let raw = self.text.get(first..end)?;
+                (start, line) = (end, number + raw.matches('\n').count());
+                // A saved sheet may end with a million rows of separators.
+                if !cells.as_slice().is_empty() || raw.contains('"') {
+                    return Some(record(number, raw, &cells));
+                }
+            }
+            None
         });
         records.filter(move |record| {
             let is_dashes = |cell: &Cell| cell.text.chars().all(|c| "-: ".contains(c));
@@ -116,6 +132,23 @@ impl<'a> Table<'a> {
             (record.filled() > 0 || is_empty_value || record.fault.is_some()) && !is_markdown_rule
         })
     }
+}
+
+/// Measures the next record, since the `csv` crate would grow its buffers for one of any size.
+fn excess(text: &str, separator: u8) -> Option<&'static str> {
+    let (mut cells, mut is_quoted, mut may_open) = (1, false, true);
+    for (length, byte) in text.bytes().enumerate() {
+        match byte {
+            _ if cells > MAX_COLUMNS => return Some(TOO_WIDE),
+            _ if length > MAX_ROW_BYTES => return Some(TOO_LONG),
+            b'"' if may_open => is_quoted = !is_quoted,
+            _ if is_quoted => {}
+            b'\n' => break,
+            _ if byte == separator => (cells, may_open) = (cells + 1, true),
+            _ => may_open = false,
+        }
+    }
+    None
 }
 
 /// Compares the cells with their text in the file, because the `csv` crate silently repairs broken quotes.
@@ -163,6 +196,7 @@ pub(crate) fn read(text: &str, preferred: u8, wanted: &[String]) -> Result<Rows,
     let Some(at) = header_in(&sample, wanted) else { return Ok(Rows::default()) };
     sample[at].check()?;
     let header = Header::of(&sample[at], wanted)?;
+    drop(sample);
     let mut rows = Rows { columns: header.columns(), ..Rows::default() };
     if at > 0 {
         rows.note(format!("the header is in line {}; the text above it is skipped", header.line));
@@ -172,8 +206,7 @@ pub(crate) fn read(text: &str, preferred: u8, wanted: &[String]) -> Result<Rows,
     let mut last_line = 0;
     while let Some(record) = records.next() {
         if rows.values.len() == MAX_BATCH_TASKS {
-            let count = MAX_BATCH_TASKS + 1 + records.count();
-            return Err(BatchRefusal::TooMany(count as u128).to_string());
+            check_count(MAX_BATCH_TASKS + 1, &mut records)?;
         }
         record.check()?;
         let line = record.line;
@@ -185,11 +218,11 @@ pub(crate) fn read(text: &str, preferred: u8, wanted: &[String]) -> Result<Rows,
             last_line = line;
         }
     }
-    let is_total = |value: &String| {
+    let is_total = |value: &str| {
         ["total", "totals", "grand total", "sum"]
             .contains(&value.trim_matches([' ', ':']).to_lowercase().as_str())
     };
-    if rows.values.last().and_then(|row| row.first()).is_some_and(is_total) {
+    if rows.values.last().and_then(|row| row.split('\0').next()).is_some_and(is_total) {
         rows.note(format!("line {last_line} looks like a total, but it becomes a task too"));
     }
     if table.separator != b',' {
@@ -285,7 +318,7 @@ impl Header {
 fn note_decimal_commas(rows: &mut Rows, wanted: &[String]) {
     let has_comma =
         |value: &str| value.contains(',') && value.replace(',', ".").parse::<f64>().is_ok();
-    let mut cells = rows.values.iter().flat_map(|row| rows.columns.iter().zip(row));
+    let mut cells = rows.values.iter().flat_map(|row| rows.columns.iter().zip(row.split('\0')));
     if let Some((name, value)) =
         cells.find(|(name, value)| has_comma(value) && wanted.contains(name))
     {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::client::NewTask;
 use crate::domain::batch::{
-    BatchRefusal, INDEX, Parameters, Syntax, Template, shell_line_in, task_name,
+    BatchRefusal, Columns, INDEX, Parameters, Role, Template, Templates, task_name,
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
@@ -13,14 +13,15 @@ use crate::domain::placeholders::braced_in;
 use crate::domain::secret::{is_secret, masked};
 use crate::domain::settings::TaskSettings;
 
-/// The maximum total size of a batch's commands, prompts, variables and inputs, in bytes.
+/// The maximum total size of a batch's commands, prompts, settings, parameters and inputs, in bytes.
 pub const MAX_BATCH_BYTES: usize = 256 << 20;
 
 /// A batch to submit: one task for each row of parameters.
 ///
 /// `{column}` is replaced in the command or the prompt, and in the directory, the variables, the check, the expected files, the
 /// retry command, the model, the flags, the base and the setup. `{index}` is the number of the task. In the line of `sh -c`,
-/// values are quoted. The name, the key and the notification of the template belong to the whole batch.
+/// values are quoted. Where a value might be executed or split, such as after `ssh` or `eval`, it must have no shell
+/// characters. The name, the key and the notification of the template belong to the whole batch.
 ///
 /// ```
 /// use leasehold::NewTask;
@@ -39,7 +40,7 @@ pub struct NewBatch {
     pub template: NewTask,
     pub(super) parameters: Parameters,
     /// Whole commands, one for each row. The template's own is not used then.
-    commands: Option<Vec<Vec<String>>>,
+    commands: Option<Arc<[Vec<String>]>>,
     pub(super) max_parallel: Option<u32>,
     pub(super) halt_after: Option<u32>,
     finish: Option<Finish>,
@@ -84,7 +85,7 @@ impl NewBatch {
         };
         let parameters = Parameters::list("command", commands.iter().map(&mut line))?;
         template.app.args.clear();
-        Ok(NewBatch { commands: Some(commands), ..NewBatch::new(template, parameters) })
+        Ok(NewBatch { commands: Some(commands.into()), ..NewBatch::new(template, parameters) })
     }
 
     /// Runs at most this many of its tasks at once, on all workers together.
@@ -110,8 +111,8 @@ impl NewBatch {
     #[doc(hidden)]
     pub fn names_in(template: &NewTask) -> Vec<String> {
         let mut names = Vec::new();
-        visit(&mut template.clone(), &mut |text, _| {
-            names.extend(braced_in(text).map(str::to_owned))
+        visit(&mut template.clone(), &mut |texts, _| {
+            names.extend(texts.iter().flat_map(|text| braced_in(text)).map(str::to_owned))
         });
         names.sort_unstable();
         names.dedup();
@@ -138,10 +139,7 @@ impl NewBatch {
         &self,
     ) -> Result<impl Iterator<Item = Result<NewTask, BatchRefusal>>, BatchRefusal> {
         let fields = self.fields()?;
-        // Many placeholders for one long value would exhaust the memory in the first task.
-        let sizes = self.parameters.column_bytes();
-        let filled = fields.iter().flat_map(Template::columns).filter_map(|at| sizes.get(at));
-        if filled.fold(0, |sum: usize, bytes| sum.saturating_add(*bytes)) > MAX_BATCH_BYTES {
+        if self.least_bytes(&fields) > MAX_BATCH_BYTES {
             return Err(BatchRefusal::TooLarge(MAX_BATCH_BYTES));
         }
         let kept = self.parameter_variables();
@@ -153,6 +151,17 @@ impl NewBatch {
             );
             Ok(task)
         }))
+    }
+
+    /// A lower bound for the stored size, which refuses most large batches before any task is built.
+    fn least_bytes(&self, fields: &[Template]) -> usize {
+        let (count, columns) = (self.parameters.count(), self.parameters.column_bytes());
+        // Each parameter is stored with quotes and a separator.
+        let fixed = 4 * columns.len() + self.template.stdin.as_ref().map_or(0, |bytes| bytes.len());
+        let texts = fields.iter().map(|field| field.stored_bytes(count, &columns));
+        texts
+            .chain(columns.iter().copied())
+            .fold(fixed.saturating_mul(count), usize::saturating_add)
     }
 
     /// The names of the variables that are filled from parameters, and do not look secret.
@@ -180,26 +189,32 @@ impl NewBatch {
         if !columns.iter().any(|column| column == INDEX) {
             columns.push(INDEX.into());
         }
+        let columns = Columns::new(&columns);
         let name = self.template.settings.name.as_deref().unwrap_or_default();
-        if Template::parse(name, &columns, Syntax::default())?.has_placeholders() {
+        if Template::parse(name, &columns, false)?.has_placeholders() {
             let why = "the name of a batch has no placeholders: its tasks are named NAME.1, NAME.2 and so on";
             return Err(BatchRefusal::Parameters(why.into()));
         }
-        let mut fields = Vec::new();
-        visit(&mut self.template.clone(), &mut |text, syntax| {
-            fields.push(Template::parse(text, &columns, syntax));
+        let (mut templates, mut result) = (Templates::default(), Ok(()));
+        visit(&mut self.template.clone(), &mut |texts, role| {
+            if result.is_ok() {
+                result = templates.add(texts, role, &columns);
+            }
         });
-        fields.into_iter().collect()
+        result.map(|()| templates.finish())
     }
 
     fn task(&self, fields: &[Template], index: usize) -> Result<NewTask, BatchRefusal> {
         let (mut task, number) = (self.template.clone(), (index + 1).to_string());
         let mut row = self.parameters.row(index);
         row.push(&number);
+        let mut added = 0;
         let texts: Vec<String> =
-            fields.iter().map(|field| field.fill(&row)).collect::<Result<_, _>>()?;
+            fields.iter().map(|field| field.fill(&row, &mut added)).collect::<Result<_, _>>()?;
         let mut texts = texts.into_iter();
-        visit(&mut task, &mut |text, _| *text = texts.next().unwrap_or_default());
+        visit(&mut task, &mut |places, _| {
+            places.iter_mut().zip(&mut texts).for_each(|(place, text)| **place = text);
+        });
         if let Some(commands) = &self.commands {
             task.app.set_command(&commands[index]);
         }
@@ -211,7 +226,7 @@ impl NewBatch {
     }
 }
 
-type Visitor<'a> = dyn FnMut(&mut String, Syntax) + 'a;
+type Visitor<'a> = dyn FnMut(&mut [&mut String], Role<'_>) + 'a;
 
 /// Visits each text of a task that may have placeholders, always in the same order.
 fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
@@ -220,7 +235,8 @@ fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
         .edit_commands(|argv, again| visit_command(argv.iter_mut().collect(), again, each));
     let mut options = task.settings.options();
     let TaskSettings { cwd, env, contract, agent, worktree, .. } = &mut task.settings;
-    let mut texts: Vec<&mut String> = cwd.iter_mut().chain(env.values_mut()).collect();
+    env.iter_mut().for_each(|(name, value)| each(&mut [value], Role::Variable(name)));
+    let mut texts: Vec<&mut String> = cwd.iter_mut().collect();
     if let Some(contract) = contract {
         texts.extend(contract.files.iter_mut().map(|file| &mut file.path));
         texts.extend(contract.json.iter_mut().flat_map(|json| &mut json.path));
@@ -229,16 +245,13 @@ fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
     if let Some(agent) = agent {
         texts.extend(agent.model.iter_mut().chain(&mut agent.flags));
     }
-    texts.into_iter().chain(options.texts().plain).for_each(|text| each(text, Syntax::default()));
+    texts.extend(options.texts().plain);
+    each(&mut texts, Role::Text);
     task.settings.set_options(&options);
 }
 
-fn visit_command(words: Vec<&mut String>, is_filled_again: bool, each: &mut Visitor<'_>) {
-    let line = shell_line_in(&words.iter().map(|word| word.as_str()).collect::<Vec<_>>());
-    for (index, word) in words.into_iter().enumerate() {
-        let shell = line.filter(|(at, _)| *at == index).map(|(_, shell)| shell);
-        each(word, Syntax { shell, is_filled_again });
-    }
+fn visit_command(mut words: Vec<&mut String>, is_filled_again: bool, each: &mut Visitor<'_>) {
+    each(&mut words, Role::Command { is_filled_again });
 }
 
 /// The steps of a workflow have commands too, at any depth.
@@ -262,7 +275,7 @@ fn text_of(value: &mut Value) -> Option<&mut String> {
 
 fn visit_value(value: &mut Value, each: &mut Visitor<'_>) {
     match value {
-        Value::String(text) => each(text, Syntax::default()),
+        Value::String(text) => each(&mut [text], Role::Text),
         Value::Array(items) => items.iter_mut().for_each(|item| visit_value(item, each)),
         Value::Object(args) => visit_arguments(args, false, each),
         _ => {}

@@ -21,6 +21,11 @@ use crate::store::ops::{BatchRow, BatchedTask, Common, Submit, SubmitBatch, Subm
 /// Leaves room for the number in the name of a task.
 const MAX_NAME_CHARS: usize = 93;
 
+/// A batch that takes more memory is checked to its end without keeping its tasks, and then built again.
+const MAX_UNCHECKED_BYTES: usize = 80 << 20;
+/// Settings that all tasks share count only beyond this, so that a long `PATH` does not lower the number of tasks.
+const FREE_SETTINGS_BYTES: usize = 4096;
+
 /// The checked tasks of a batch.
 #[derive(Default)]
 pub(super) struct Expansion {
@@ -29,7 +34,12 @@ pub(super) struct Expansion {
     /// The settings and capabilities behind the [`Common`] of the latest task.
     settings: TaskSettings,
     needs: Vec<String>,
-    bytes: usize,
+    common: Option<Arc<Common>>,
+    /// The size of all tasks so far, in the store and in memory.
+    stored_bytes: usize,
+    held_bytes: usize,
+    /// Beyond this, tasks are only counted. The default keeps none.
+    max_held_bytes: usize,
     /// The hash of all tasks so far, if the batch has a key.
     hash: Option<String>,
 }
@@ -63,10 +73,30 @@ impl Queue {
         let key = batch.template.app.idempotency_key.take();
         key.as_deref().map(IdempotencyKey::check).transpose().map_err(SubmitRefusal::from)?;
         let after = std::mem::take(&mut batch.template.after);
+        // Each task stores each dependency, with two ids.
+        if after.len().saturating_mul(2 * row.id.len() * batch.parameters.count()) > MAX_BATCH_BYTES
+        {
+            return Err(BatchRefusal::TooLarge(MAX_BATCH_BYTES).into());
+        }
         let options = (&row.column_names.0, row.max_parallel, row.halt_after, &row.notify);
         let hash = key.as_ref().map(|_| payload::canonical_hash(&options));
-        let Expansion { first, mut tasks, hash, .. } =
-            self.expand(batch, hash, row.created_at).await?;
+        let mut bases = HashSet::new();
+        if let Some(base) =
+            batch.template.settings.worktree.as_mut().and_then(|tree| tree.base_task.as_mut())
+        {
+            *base = self.base_task(base).await?;
+            bases.insert(base.clone());
+        }
+        let expand = |max_held_bytes| {
+            let empty = Expansion { hash: hash.clone(), max_held_bytes, ..Expansion::default() };
+            self.expand(&batch, &bases, empty, row.created_at)
+        };
+        let mut expansion = expand(MAX_UNCHECKED_BYTES).await?;
+        if expansion.tasks.len() < batch.parameters.count() {
+            drop(expansion);
+            expansion = expand(usize::MAX).await?;
+        }
+        let Expansion { first, mut tasks, hash, .. } = expansion;
         let first =
             first.ok_or_else(|| BatchRefusal::Parameters("the batch has no tasks".into()))?;
         let first = Submit { after, ..first };
@@ -138,25 +168,17 @@ impl Queue {
 
     async fn expand(
         &self,
-        mut batch: NewBatch,
-        hash: Option<String>,
+        batch: &NewBatch,
+        bases: &HashSet<String>,
+        mut expansion: Expansion,
         at: f64,
     ) -> Result<Expansion, Error> {
         let of = batch.parameters.count();
-        let mut bases = HashSet::new();
-        if let Some(base) =
-            batch.template.settings.worktree.as_mut().and_then(|tree| tree.base_task.as_mut())
-        {
-            *base = self.base_task(base).await?;
-            bases.insert(base.clone());
-        }
         let (mut origins, mut validator) = (Origins::new(), self.shared.validator());
         let mut checked = |task| validator.validate(task, at);
-        let mut expansion =
-            Expansion { tasks: Vec::with_capacity(of), hash, ..Expansion::default() };
         for (index, task) in batch.tasks()?.enumerate() {
             let task = match task {
-                Ok(task) => self.with_base(task, &bases, &mut origins).await,
+                Ok(task) => self.with_base(task, bases, &mut origins).await,
                 Err(refusal) => Err(refusal.into()),
             };
             let submit = task.and_then(&mut checked).map_err(|error| match error {
@@ -185,8 +207,8 @@ impl Expansion {
         let Submit { id, spec, settings, stdin, at, .. } = submit;
         // The target follows from the settings.
         let is_same = settings == self.settings && spec.required_capabilities == self.needs;
-        let common = match self.tasks.last().filter(|_| is_same) {
-            Some(last) => Arc::clone(&last.common),
+        let common = match self.common.take().filter(|_| is_same) {
+            Some(last) => last,
             None => {
                 let common = Common {
                     target: spec.execution_target,
@@ -195,20 +217,28 @@ impl Expansion {
                         .0,
                     settings: settings.without_values().text(),
                 };
-                self.bytes += common.settings.len();
+                self.held_bytes += common.settings.len() + common.needs.len();
                 (self.settings, self.needs) = (settings, spec.required_capabilities);
                 Arc::new(common)
             }
         };
         let (args, parameters) = (json::dumps(&spec.args), json::dumps(row));
-        self.bytes += args.len() + parameters.len();
-        self.bytes +=
-            variables.as_deref().map_or(0, str::len) + stdin.map_or(0, |bytes| bytes.len());
-        if self.bytes > MAX_BATCH_BYTES {
+        let own = args.len() + parameters.len() + variables.as_deref().map_or(0, str::len);
+        // Memory holds these once, but the store has them in each row.
+        let labels = [&spec.library_ref, &spec.library_content_hash, &spec.concurrency_key];
+        let shared = labels.into_iter().flatten().chain([&common.settings, &common.needs]);
+        let free = if is_same { FREE_SETTINGS_BYTES } else { 0 };
+        let shared = shared.map(String::len).sum::<usize>().saturating_sub(free);
+        self.held_bytes += own;
+        self.stored_bytes += own + shared + stdin.map_or(0, |bytes| bytes.len());
+        if self.stored_bytes > MAX_BATCH_BYTES {
             return Err(BatchRefusal::TooLarge(MAX_BATCH_BYTES));
         }
-        let (args, parameters) = (args.into(), parameters.into());
-        self.tasks.push(BatchedTask { id, args, parameters, variables, common });
+        self.common = Some(Arc::clone(&common));
+        if self.held_bytes <= self.max_held_bytes {
+            let (args, parameters) = (args.into(), parameters.into());
+            self.tasks.push(BatchedTask { id, args, parameters, variables, common });
+        }
         Ok(())
     }
 }

@@ -11,12 +11,16 @@ pub use parameters::Parameters;
 pub(crate) use progress::seconds_left;
 pub use progress::{Batch, BatchCounts};
 pub use refusal::BatchRefusal;
-pub(crate) use shell::shell_line_in;
-pub(crate) use template::{INDEX, Syntax, Template};
+pub(crate) use shell::Tracer;
+pub(crate) use template::{Columns, INDEX, Role, Template, Templates};
 pub use values::parse_values;
 
 /// The maximum number of tasks in a batch. A batch is stored in one transaction, which blocks other writers on SQLite.
 pub const MAX_BATCH_TASKS: usize = 100_000;
+
+/// The maximum size of the values of one row, in bytes. Checking a task copies them several times.
+#[doc(hidden)]
+pub const MAX_ROW_BYTES: usize = 4 << 20;
 
 /// The names of the limits of batches begin with this.
 const LIMIT_PREFIX: &str = "batch:";

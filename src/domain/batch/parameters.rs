@@ -1,8 +1,10 @@
 //! The parameters of a batch: one table, or the grid of several.
 
 use std::collections::HashSet;
+use std::sync::Arc;
 
-use super::{BatchRefusal, MAX_BATCH_TASKS};
+use super::{BatchRefusal, MAX_BATCH_TASKS, MAX_ROW_BYTES};
+use crate::domain::text::json;
 use crate::domain::text::notation::excerpt;
 
 /// The values for the placeholders of a batch, with one row for each task. All values are text.
@@ -19,20 +21,15 @@ use crate::domain::text::notation::excerpt;
 pub struct Parameters {
     columns: Vec<String>,
     /// The grid is never stored, so a product that is too large costs nothing.
-    tables: Vec<Table>,
+    tables: Vec<Arc<Table>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Table {
-    width: usize,
-    /// Row after row.
-    values: Vec<String>,
-}
-
-impl Table {
-    fn height(&self) -> usize {
-        self.values.len() / self.width
-    }
+    /// The values of each row, with NUL between them. A string for each would take 50 times the size of a short value.
+    rows: Vec<Box<str>>,
+    /// The stored size of each column.
+    bytes: Vec<usize>,
 }
 
 fn invalid<T>(why: String) -> Result<T, BatchRefusal> {
@@ -69,13 +66,14 @@ impl Parameters {
     /// A table. At most one row more than [`MAX_BATCH_TASKS`] is read.
     ///
     /// # Errors
-    /// A name is invalid or repeated, a row has the wrong length, or there are no rows or too many.
+    /// A name is invalid or repeated, a row has the wrong length or more than 4 MiB, or there are no rows or too many.
     pub fn table(
         columns: Vec<String>,
         rows: impl IntoIterator<Item = Vec<String>>,
     ) -> Result<Parameters, BatchRefusal> {
         check_columns(&columns)?;
-        let (width, mut values) = (columns.len(), Vec::new());
+        let width = columns.len();
+        let mut table = Table { rows: Vec::new(), bytes: vec![0; width] };
         let mut rows = rows.into_iter();
         for (number, row) in (1..=MAX_BATCH_TASKS).zip(rows.by_ref()) {
             if row.len() != width {
@@ -85,16 +83,27 @@ impl Parameters {
             if row.iter().any(|value| value.contains('\0')) {
                 return invalid(format!("row {number} has the character U+0000: remove it"));
             }
-            values.extend(row);
+            if row.iter().map(String::len).sum::<usize>() > MAX_ROW_BYTES {
+                let max = MAX_ROW_BYTES >> 20;
+                return invalid(format!(
+                    "row {number} has more than {max} MiB: move long texts into files"
+                ));
+            }
+            table
+                .bytes
+                .iter_mut()
+                .zip(&row)
+                .for_each(|(sum, value)| *sum += json::escaped_len(value));
+            table.rows.push(row.join("\0").into());
         }
         if rows.next().is_some() {
             let unread = rows.size_hint().0 as u128;
             return Err(BatchRefusal::TooMany(MAX_BATCH_TASKS as u128 + 1 + unread));
         }
-        if values.is_empty() {
+        if table.rows.is_empty() || width == 0 {
             return invalid("there are no values, so the batch would have no tasks".into());
         }
-        Ok(Parameters { columns, tables: vec![Table { width, values }] })
+        Ok(Parameters { columns, tables: vec![Arc::new(table)] })
     }
 
     /// Combines each row with each row of `other`, whose values change fastest.
@@ -119,20 +128,16 @@ impl Parameters {
 
     /// The number of rows, which is at least 1.
     pub fn count(&self) -> usize {
-        self.tables.iter().map(Table::height).product()
+        self.tables.iter().map(|table| table.rows.len()).product()
     }
 
-    /// The size of each column's values in all rows together.
+    /// The stored size of each column's values in all rows together.
     pub(crate) fn column_bytes(&self) -> Vec<usize> {
-        let of_table = |table: &Table| {
-            let (mut bytes, repeats) = (vec![0_usize; table.width], self.count() / table.height());
-            for (index, value) in table.values.iter().enumerate() {
-                let sum = &mut bytes[index % table.width];
-                *sum = sum.saturating_add(value.len().saturating_mul(repeats));
-            }
-            bytes
-        };
-        self.tables.iter().flat_map(of_table).collect()
+        let count = self.count();
+        let sizes = self.tables.iter().flat_map(|table| {
+            table.bytes.iter().map(|bytes| bytes.saturating_mul(count / table.rows.len()))
+        });
+        sizes.collect()
     }
 
     /// The values of a row, counted from 0, in the order of the columns.
@@ -140,9 +145,8 @@ impl Parameters {
         let mut stride = self.count();
         let mut row = Vec::with_capacity(self.columns.len() + 1);
         for table in &self.tables {
-            stride /= table.height();
-            let start = index / stride % table.height() * table.width;
-            row.extend(table.values[start..start + table.width].iter().map(String::as_str));
+            stride /= table.rows.len();
+            row.extend(table.rows[index / stride % table.rows.len()].split('\0'));
         }
         row
     }

@@ -29,9 +29,9 @@ pub enum BatchRefusal {
         /// The names that have values.
         columns: Vec<String>,
     },
-    /// A shell would not read this value as text where its placeholder is.
+    /// A shell or another program might not read this value as text where its placeholder is.
     #[error(
-        "the value {:?} cannot be quoted {place}: pass it in a variable instead, with env (--env NAME={{column}})",
+        "the value {:?} cannot be quoted {place}: pass it with --env NAME={{column}}, and read that variable as data, such as \"$NAME\" in an argument",
         excerpt(value)
     )]
     Unquotable {

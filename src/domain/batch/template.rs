@@ -1,7 +1,10 @@
 //! A text with placeholders such as `{lr}`.
 
-use super::BatchRefusal;
-use super::shell::{Quoting, Shell};
+use std::collections::HashMap;
+
+use super::shell::{Quoting, Tracer};
+use super::{BatchRefusal, MAX_ROW_BYTES};
+use crate::domain::text::json;
 use crate::domain::text::placeholders::{Piece, pieces};
 
 /// The placeholder for the number of a task, unless a column has this name.
@@ -9,13 +12,83 @@ pub(crate) const INDEX: &str = "index";
 /// The placeholders that a worker fills in the commands of a task with a `retry_command`.
 const OF_ATTEMPT: [&str; 3] = ["id", "attempt", "session"];
 
-/// How a text is read after it is filled.
-#[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Syntax {
-    /// The shell for which it is a command line.
-    pub shell: Option<Shell>,
-    /// Whether the worker fills its own placeholders in it.
-    pub is_filled_again: bool,
+/// Tracing takes about 1 KiB for each.
+const MAX_PLACEHOLDERS: usize = 20_000;
+/// How much its values may add to one task, with their repeats and quotes.
+const MAX_FILLED_BYTES: usize = 2 * MAX_ROW_BYTES;
+
+/// How texts are read after they are filled.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Role<'a> {
+    Text,
+    /// The value of this environment variable.
+    Variable(&'a str),
+    /// A program and its arguments, in which the worker may fill its own placeholders.
+    Command {
+        is_filled_again: bool,
+    },
+}
+
+/// The names that placeholders may have.
+pub(crate) struct Columns<'a> {
+    names: &'a [String],
+    indexes: HashMap<&'a str, usize>,
+}
+
+impl Columns<'_> {
+    pub fn new(names: &[String]) -> Columns<'_> {
+        Columns { names, indexes: names.iter().map(String::as_str).zip(0..).collect() }
+    }
+}
+
+/// Parses the texts of a task together, since a command may evaluate a variable.
+#[derive(Default)]
+pub(crate) struct Templates {
+    /// Each with whether the tracer has seen it.
+    parsed: Vec<(Template, bool)>,
+    placeholders: usize,
+    tracer: Tracer,
+}
+
+impl Templates {
+    /// # Errors
+    /// A placeholder is unknown, or there are too many.
+    pub fn add(
+        &mut self,
+        texts: &[impl AsRef<str>],
+        role: Role<'_>,
+        columns: &Columns<'_>,
+    ) -> Result<(), BatchRefusal> {
+        let first = self.parsed.len();
+        for text in texts {
+            let is_filled_again = matches!(role, Role::Command { is_filled_again: true });
+            let template = Template::parse(text.as_ref(), columns, is_filled_again)?;
+            self.placeholders += template.parts.len();
+            if self.placeholders > MAX_PLACEHOLDERS {
+                let why = format!(
+                    "a template may have at most {MAX_PLACEHOLDERS} placeholders: use fewer"
+                );
+                return Err(BatchRefusal::Parameters(why));
+            }
+            self.parsed.push((template, !matches!(role, Role::Text)));
+        }
+        let words = self.parsed[first..].iter().map(|(template, _)| template.literals());
+        match role {
+            Role::Text => {}
+            Role::Variable(name) => words.for_each(|parts| self.tracer.add_variable(name, &parts)),
+            Role::Command { .. } => self.tracer.add_command(words),
+        }
+        Ok(())
+    }
+
+    pub fn finish(self) -> Vec<Template> {
+        let mut quotings = self.tracer.finish().into_iter();
+        let quoted = |(template, is_traced): (Template, bool)| {
+            let count = if is_traced { template.parts.len() } else { 0 };
+            Template { quotings: quotings.by_ref().take(count).collect(), ..template }
+        };
+        self.parsed.into_iter().map(quoted).collect()
+    }
 }
 
 /// A parsed text.
@@ -24,7 +97,8 @@ pub(crate) struct Template {
     /// The text before each placeholder, and its column.
     parts: Vec<(String, usize)>,
     end: String,
-    quoting: Option<Quoting>,
+    /// One for each placeholder, unless it is plain text.
+    quotings: Vec<Quoting>,
     is_filled_again: bool,
 }
 
@@ -37,9 +111,13 @@ fn is_name(text: &str) -> bool {
 impl Template {
     /// # Errors
     /// A placeholder is not in `columns`.
-    pub fn parse(text: &str, columns: &[String], syntax: Syntax) -> Result<Template, BatchRefusal> {
-        let column = |name: &str| columns.iter().position(|column| column == name);
-        let is_of_attempt = |name: &str| syntax.is_filled_again && OF_ATTEMPT.contains(&name);
+    pub fn parse(
+        text: &str,
+        columns: &Columns<'_>,
+        is_filled_again: bool,
+    ) -> Result<Template, BatchRefusal> {
+        let column = |name: &str| columns.indexes.get(name).copied();
+        let is_of_attempt = |name: &str| is_filled_again && OF_ATTEMPT.contains(&name);
         let (mut parts, mut literal) = (Vec::new(), String::new());
         for (piece, written) in pieces(text) {
             match piece {
@@ -50,7 +128,7 @@ impl Template {
                     literal += written
                 }
                 Piece::Placeholder(name) if is_name(name) => {
-                    let (name, columns) = (name.to_owned(), columns.to_vec());
+                    let (name, columns) = (name.to_owned(), columns.names.to_vec());
                     return Err(BatchRefusal::UnknownPlaceholder { name, columns });
                 }
                 Piece::Escaped(name) if is_name(name) || column(name).is_some() => {
@@ -59,31 +137,46 @@ impl Template {
                 _ => literal += written,
             }
         }
-        let texts = parts.iter().map(|(text, _)| text.as_str()).chain([literal.as_str()]);
-        let quoting = syntax.shell.map(|shell| Quoting::of(shell, &texts.collect::<Vec<_>>()));
-        Ok(Template { parts, end: literal, quoting, is_filled_again: syntax.is_filled_again })
+        Ok(Template { parts, end: literal, quotings: Vec::new(), is_filled_again })
+    }
+
+    /// The texts around the placeholders.
+    fn literals(&self) -> Vec<&str> {
+        self.parts.iter().map(|(text, _)| text.as_str()).chain([self.end.as_str()]).collect()
     }
 
     pub fn has_placeholders(&self) -> bool {
         !self.parts.is_empty()
     }
 
-    /// The column of each placeholder.
-    pub fn columns(&self) -> impl Iterator<Item = usize> {
-        self.parts.iter().map(|(_, column)| *column)
+    /// The least size of this text in `count` stored tasks, if the columns have these total sizes.
+    pub fn stored_bytes(&self, count: usize, columns: &[usize]) -> usize {
+        let literal: usize = self.literals().into_iter().map(json::escaped_len).sum();
+        let values = self.parts.iter().filter_map(|(_, column)| columns.get(*column).copied());
+        values.fold(literal.saturating_mul(count), usize::saturating_add)
     }
 
+    /// `added` counts the bytes that values have added to the task.
+    ///
     /// # Errors
-    /// A value would not stay text in a shell line.
-    pub fn fill(&self, row: &[&str]) -> Result<String, BatchRefusal> {
+    /// A value would not stay text, or the task grows too large.
+    pub fn fill(&self, row: &[&str], added: &mut usize) -> Result<String, BatchRefusal> {
         let (mut assignments, mut text) = (String::new(), String::new());
         for (index, (before, column)) in self.parts.iter().enumerate() {
             text.push_str(before);
             let protected = self.is_filled_again.then(|| protected(row[*column]));
             let value = protected.as_deref().unwrap_or(row[*column]);
-            match &self.quoting {
-                Some(quoting) => quoting.write(index, value, &mut text, &mut assignments)?,
-                None => text.push_str(value),
+            let length = text.len() + assignments.len();
+            match self.quotings.get(index) {
+                Some(quoting) => text += &quoting.write(index, value, &mut assignments)?,
+                None => text += value,
+            }
+            *added += text.len() + assignments.len() - length;
+            if *added > MAX_FILLED_BYTES {
+                return Err(BatchRefusal::Parameters(format!(
+                    "its values add more than {} MiB to one task: move long texts into files",
+                    MAX_FILLED_BYTES >> 20
+                )));
             }
         }
         text.push_str(&self.end);

@@ -41,7 +41,8 @@ pub fn text(bytes: &[u8]) -> Result<String, DecodeError> {
 /// As [`text`], but keeps invalid bytes for the caller to judge.
 pub fn utf8(bytes: &[u8]) -> Vec<u8> {
     let (mut decoder, mut out) = (Decoder::default(), Vec::with_capacity(bytes.len()));
-    decoder.push(bytes, &mut out);
+    // The decoder copies what it gets.
+    bytes.chunks(1 << 16).for_each(|chunk| decoder.push(chunk, &mut out));
     decoder.finish(&mut out);
     out
 }

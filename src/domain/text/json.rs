@@ -144,7 +144,7 @@ pub fn parse(text: &str) -> Result<Value, Error> {
 /// Parses JSON text, and refuses objects with two members of the same name.
 ///
 /// # Errors
-/// The text has such an object, or is not valid JSON.
+/// The text has such an object or too many values, or is not valid JSON.
 ///
 /// ```
 /// use leasehold::domain::json::parse_unique;
@@ -152,7 +152,38 @@ pub fn parse(text: &str) -> Result<Value, Error> {
 /// assert!(parse_unique(r#"{"a": {"b": 1, "\u0062": 1}}"#).is_err());
 /// ```
 pub fn parse_unique(text: &str) -> Result<Value, Error> {
+    check_values(text, MAX_VALUES)?;
     read(serde_json::from_str(text)?, MAX_DEPTH, true)
+}
+
+/// The most values in one input. Each takes about 100 bytes once it is parsed, but only two as text.
+#[doc(hidden)]
+pub const MAX_VALUES: usize = 1_000_000;
+
+/// Counts the values in a text without parsing it. An array or an object costs as much as three values.
+///
+/// # Errors
+/// There are more than `max`.
+#[doc(hidden)]
+pub fn check_values(text: &str, max: usize) -> Result<(), Error> {
+    let (mut bytes, mut is_in_string, mut count) = (text.bytes(), false, 0);
+    while text.len() > max / 3
+        && let Some(byte) = bytes.next()
+    {
+        match byte {
+            b'"' => is_in_string = !is_in_string,
+            b'\\' => _ = bytes.next(),
+            b',' if !is_in_string => count += 1,
+            b'[' | b'{' if !is_in_string => count += 3,
+            _ => {}
+        }
+        if count > max {
+            return Err(Error::custom(format!(
+                "it has too many values (the limit is {max}, and an array or object counts as 3): split it, or move the data into a file"
+            )));
+        }
+    }
+    Ok(())
 }
 
 /// Each level scans its text again. That is cheap, because `depth` limits the levels.
@@ -253,6 +284,21 @@ pub fn dumps<T: Serialize + ?Sized>(value: &T) -> String {
     String::from_utf8_lossy(&out).into_owned()
 }
 
+/// The length of a string in [`dumps`], without its quotes.
+pub(crate) fn escaped_len(text: &str) -> usize {
+    let mut length = 0;
+    for byte in text.as_bytes() {
+        length += match byte {
+            b'"' | b'\\' | 8..=10 | 12 | 13 => 2,
+            b' '..=b'~' => 1,
+            0x80..0xc0 => 0,
+            0xf0.. => 12,
+            _ => 6,
+        };
+    }
+    length
+}
+
 struct PythonStyle;
 
 impl Formatter for PythonStyle {
@@ -316,6 +362,14 @@ mod tests {
         let given = r#"{"z":1.0,"s":"a\"b\\c/d\n\t\u0001\u007f\u2028é日🚀","n":1180591620717411303424,"e":[],"o":{},"f":-0.0,"t":true}"#;
         let expected = r#"{"z": 1.0, "s": "a\"b\\c/d\n\t\u0001\u007f\u2028\u00e9\u65e5\ud83d\ude80", "n": 1180591620717411303424, "e": [], "o": {}, "f": -0.0, "t": true}"#;
         assert_eq!(dumps(&parse(given).unwrap()), expected);
+    }
+
+    #[test]
+    fn sizes_are_known_in_advance() {
+        let text: String = ('\0'..='é').chain(['日', '🚀']).collect();
+        assert_eq!(escaped_len(&text) + 2, dumps(&text).len());
+        let text = r#"[1, "\",[{", {}]"#;
+        assert!(check_values(text, 8).is_ok() && check_values(text, 7).is_err());
     }
 
     #[test]

@@ -1,8 +1,8 @@
-//! Follows the quotes, substitutions and here-documents of a POSIX shell line.
+//! Separates the code of a shell line from its text, to search it for bash syntax. It accepts any line, even an invalid one.
 
 /// How the shell reads a character.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Context {
+enum Context {
     Unquoted,
     Single,
     /// `$'…'`.
@@ -10,18 +10,13 @@ pub(crate) enum Context {
     Double,
     Backticks,
     Comment,
-    HereDocument,
-    /// Variables are not expanded here, or their values are evaluated. The text says where that is.
-    Unsafe(&'static str),
+    Arithmetic,
 }
-
-const ARITHMETIC: Context = Context::Unsafe("in an arithmetic expression");
 
 /// The command that is being read.
 #[derive(Default)]
 struct Command {
-    /// Its finished words, without their quotes.
-    words: Vec<String>,
+    has_program: bool,
     word: String,
     /// The number of open `case` statements. Inside one, `)` ends a pattern instead of a subshell.
     cases: usize,
@@ -30,29 +25,29 @@ struct Command {
 impl Command {
     fn end_word(&mut self, separator: char) {
         let word = std::mem::take(&mut self.word);
-        match (self.words.is_empty(), &*word) {
+        match (!self.has_program, &*word) {
             (_, "")
             | (true, "if" | "then" | "elif" | "else" | "while" | "until" | "do" | "{" | "!") => {}
             (true, "case") => self.cases += 1,
             (true, "esac") => self.cases = self.cases.saturating_sub(1),
-            _ => self.words.push(word),
+            _ => self.has_program = true,
         }
         if !matches!(separator, ' ' | '\t') {
-            self.words.clear();
+            self.has_program = false;
         }
     }
 }
 
 #[derive(Default)]
-pub(crate) struct Scanner {
+struct Scanner {
     command: Command,
     /// The commands that enclose the current substitution or subshell.
     outer: Vec<Command>,
     open: Vec<Context>,
     previous: Option<char>,
     is_escaped: bool,
-    /// The here-documents that begin after this line: the delimiter of each, and whether it is quoted.
-    documents: Vec<(String, bool)>,
+    /// The delimiters of the here-documents that begin after this line.
+    documents: Vec<String>,
     /// The current line of the first of them, once that has begun.
     document_line: Option<String>,
 }
@@ -63,7 +58,8 @@ impl Scanner {
     }
 
     fn close(&mut self) {
-        if let Some(Context::Unquoted | Context::Backticks | ARITHMETIC) = self.open.pop() {
+        if let Some(Context::Unquoted | Context::Backticks | Context::Arithmetic) = self.open.pop()
+        {
             self.command = self.outer.pop().unwrap_or_default();
             self.command.word.push('_');
         }
@@ -72,33 +68,6 @@ impl Scanner {
     fn open_command(&mut self, context: Context) {
         self.open.push(context);
         self.outer.push(std::mem::take(&mut self.command));
-    }
-
-    /// The last words of the current command, without their quotes. The very last one is unfinished.
-    pub(crate) fn last_words(&self) -> Vec<&str> {
-        let Command { words, word, .. } = &self.command;
-        words[words.len().saturating_sub(16)..].iter().chain([word]).map(String::as_str).collect()
-    }
-
-    pub(crate) fn at_placeholder(&mut self) -> Context {
-        self.previous = Some('_');
-        if std::mem::take(&mut self.is_escaped) {
-            return Context::Unsafe("after a backslash");
-        }
-        let Some(line) = &mut self.document_line else {
-            self.command.word.push('_');
-            return self.context();
-        };
-        line.push('\0');
-        match self.documents.first() {
-            Some((_, true)) => Context::Unsafe("in a here-document with a quoted delimiter"),
-            _ if line.contains("$((") => ARITHMETIC,
-            _ => Context::HereDocument,
-        }
-    }
-
-    pub(crate) fn read(&mut self, mut text: &str) {
-        while self.next(&mut text).is_some() {}
     }
 
     /// Consumes and returns the first character. After `<<` it consumes the delimiter too.
@@ -122,7 +91,6 @@ impl Scanner {
         let (context, command) = (self.context(), &mut self.command);
         match (context, c) {
             (_, '\n') if is_escaped => {}
-            (Double, _) if is_escaped && !"\"\\$`".contains(c) => command.word.extend(['\\', c]),
             _ if is_escaped => command.word.push(c),
             (Single | DollarSingle, '\'') => {}
             (Single, _) | (Double, '\'') | (DollarSingle, '"' | '`') => command.word.push(c),
@@ -140,7 +108,7 @@ impl Scanner {
         if c != '\n' {
             return line.push(c);
         }
-        if self.documents.first().is_some_and(|(end, _)| end == line.trim_start_matches('\t')) {
+        if self.documents.first().is_some_and(|end| end == line.trim_start_matches('\t')) {
             self.documents.remove(0);
         }
         self.begin_document();
@@ -167,12 +135,12 @@ impl Scanner {
             (_, '`') => self.open_command(Backticks),
             (Double, c) if c != '(' || !follows_dollar => {}
             (context, '(') => {
-                let is_arithmetic = context == ARITHMETIC || rest.starts_with('(');
-                self.open_command(if is_arithmetic { ARITHMETIC } else { Unquoted });
+                let is_arithmetic = context == Context::Arithmetic || rest.starts_with('(');
+                self.open_command(if is_arithmetic { Context::Arithmetic } else { Unquoted });
             }
             (Unquoted, ')') if self.command.cases > 0 => {}
-            (Unquoted | ARITHMETIC, ')') => self.close(),
-            (ARITHMETIC, _) => {}
+            (Unquoted | Context::Arithmetic, ')') => self.close(),
+            (Context::Arithmetic, _) => {}
             (_, '\'') => self.open.push(if follows_dollar { DollarSingle } else { Single }),
             (_, '"') => self.open.push(Double),
             (_, '#') if begins_word => self.open.push(Comment),
@@ -182,9 +150,7 @@ impl Scanner {
                 let rest = rest.trim_start_matches(['-', ' ', '\t']);
                 let end = rest.find(|c: char| c.is_whitespace() || ";&|<>()".contains(c));
                 let (word, rest) = rest.split_at(end.unwrap_or(rest.len()));
-                let delimiter = word.replace(['\'', '"', '\\'], "");
-                let is_quoted = delimiter != word;
-                self.documents.push((delimiter, is_quoted));
+                self.documents.push(word.replace(['\'', '"', '\\'], ""));
                 return rest;
             }
             _ => {}

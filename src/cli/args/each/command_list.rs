@@ -10,6 +10,9 @@ const BUILT_IN: &str = "alias bg break builtin case cd chdir command continue co
     export false fc fg for function getopts hash if jobs kill let local mapfile popd printf pushd pwd read readarray readonly \
     return select set shift shopt source test time times trap true type typeset ulimit umask unalias unset until wait while . :";
 
+/// Linux passes no longer argument to the shell.
+const MAX_LINE_BYTES: usize = 128 << 10;
+
 pub(super) struct CommandList {
     pub commands: Vec<Vec<String>>,
     /// The line of each command.
@@ -38,11 +41,14 @@ pub(super) fn read(file: &str, shell: &ShellOption) -> Result<CommandList, Failu
             "it is a table, not a list of commands: use --each, and a command with {COLUMN} placeholders",
         ));
     }
-    check_count(lines.clone().count()).map_err(|why| refused(&why))?;
+    check_count(0, lines.clone()).map_err(|why| refused(&why))?;
     let mut list = CommandList { commands: Vec::new(), lines: Vec::new() };
     let mut reader = shell.reader();
     for (line, number) in lines {
         let at = |why: &str| refused(&format!("line {number}: {why}"));
+        if line.len() > MAX_LINE_BYTES {
+            return Err(at("it has more than 128 KiB: move the command into a script"));
+        }
         if ends_with_escape(line) {
             return Err(at("it ends with a backslash: write each command on one line"));
         }

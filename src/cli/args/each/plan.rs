@@ -1,6 +1,7 @@
 //! A batch from the command line, with the checks that only the submitter's shell can make.
 
 use std::collections::HashSet;
+use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 
 use leasehold::client::NewBatch;
@@ -150,15 +151,12 @@ impl Plan {
     ) -> Result<(), Failure> {
         let varies = has_programs || Context::has_places(&self.batch.template);
         let tasks = self.batch.tasks().map_err(|refusal| self.advised(&refusal))?;
-        let mut seen = HashSet::new();
+        // Only hashes, since each task may have its own long directory and `PATH`.
+        let (mut seen, hasher) = (HashSet::new(), RandomState::new());
         for (index, task) in tasks.take(if varies { usize::MAX } else { 1 }).enumerate() {
             let task = task.map_err(|why| self.labels.refusal(index, &why.to_string()))?;
             let (program, settings) = (program_of(&task), &task.settings);
-            if !seen.insert((
-                program.to_owned(),
-                settings.cwd.clone(),
-                settings.env.get("PATH").cloned(),
-            )) {
+            if !seen.insert(hasher.hash_one((program, &settings.cwd, settings.env.get("PATH")))) {
                 continue;
             }
             let checked = context.check_directory(settings).and_then(|()| check(program, settings));

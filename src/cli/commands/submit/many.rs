@@ -36,6 +36,8 @@ use crate::cli::output::failure::{self, Failure};
 const MAX_TASKS: usize = 4000;
 /// or this many bytes of lines.
 const MAX_BYTES: usize = 4 << 20;
+/// The tasks of one transaction are all in memory at once.
+const MAX_ATOMIC_BYTES: usize = 128 << 20;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct FromOptions {
@@ -262,21 +264,31 @@ impl Many<'_> {
     }
 
     fn read_all(&self, mut lines: Input, rules: &SubmitRules) -> Result<Vec<Read>, Failure> {
-        let mut read = Vec::new();
-        loop {
+        let (mut records, mut bytes) = (Vec::new(), 0);
+        let excess = loop {
             match lines.next().map_err(|error| unreadable(self.source, &error))? {
-                Step::Item(_) if read.len() == MOST_TOGETHER => {
-                    return Err(Failure::Refused(format!(
-                        "--from {:?} has more than {MOST_TOGETHER} tasks, too many for one transaction; nothing was queued: \
-                         split it, or use JSON Lines (jq -c '.[]') without --atomic, with an idempotency_key for each task",
-                        self.source
-                    )));
+                Step::Item(_) if records.len() == MOST_TOGETHER => {
+                    break format!("{MOST_TOGETHER} tasks, too many");
                 }
-                Step::Item(line) => read.push((line.position, task_of(line, rules))),
+                Step::Item(record) => {
+                    bytes += record.text.as_ref().map_or(0, String::len);
+                    if bytes > MAX_ATOMIC_BYTES {
+                        break format!("{} MiB, too much", MAX_ATOMIC_BYTES >> 20);
+                    }
+                    records.push(record);
+                }
                 Step::Quiet => {}
-                Step::End => return Ok(read),
+                Step::End => {
+                    let read = |record: Record| (record.position, task_of(record, rules));
+                    return Ok(records.into_iter().map(read).collect());
+                }
             }
-        }
+        };
+        Err(Failure::Refused(format!(
+            "--from {:?} has more than {excess} for one transaction; nothing was queued: \
+             split it, or use JSON Lines (jq -c '.[]') without --atomic, with an idempotency_key for each task",
+            self.source
+        )))
     }
 }
 

@@ -5,6 +5,7 @@
 use std::collections::VecDeque;
 use std::io::{self, BufRead};
 
+use leasehold::client::MOST_TOGETHER;
 use leasehold::domain::decode::{json_advice, line_at, lookalike};
 use leasehold::domain::notation::excerpt;
 use serde_json::value::RawValue;
@@ -215,7 +216,8 @@ impl<R: BufRead> Records<R> {
             }
             Ok(items) if is_list => {
                 let (mut line, mut counted) = (1, 0);
-                for (item, number) in items.into_iter().zip(1..) {
+                // One more than a transaction holds is enough to refuse the array.
+                for (item, number) in items.into_iter().take(MOST_TOGETHER + 1).zip(1..) {
                     let offset = item.get().as_ptr().addr() - text.as_ptr().addr();
                     line += line_at(&text.as_bytes()[counted..], offset - counted) - 1;
                     counted = offset;

@@ -38,6 +38,18 @@ pub(crate) struct BatchedTask {
     pub common: Arc<Common>,
 }
 
+impl BatchedTask {
+    /// What it adds to a statement that already has `shared`.
+    fn bytes(&self, shared: &Common) -> usize {
+        let settings =
+            if std::ptr::eq(&*self.common, shared) { 0 } else { self.common.settings.len() };
+        self.args.len()
+            + self.parameters.len()
+            + self.variables.as_deref().map_or(0, str::len)
+            + settings
+    }
+}
+
 /// Stores a batch whole, or not at all.
 #[derive(Debug, Clone)]
 pub(crate) struct SubmitBatch {
@@ -88,7 +100,7 @@ impl<'a> Chunk<'a> {
         let (common, mut bytes) = (&*all.get(offset)?.common, 0);
         let fits = |task: &&BatchedTask| {
             let has_room = bytes < MAX_BYTES;
-            bytes += task.args.len() + task.parameters.len();
+            bytes += task.bytes(common);
             has_room && task.common.target == common.target && task.common.needs == common.needs
         };
         let count = all[offset..].iter().take(MAX_ROWS).take_while(fits).count();
@@ -219,8 +231,7 @@ SELECT $20, number, id, 'queued', parameters::json FROM new";
             .bind::<Text, _>(task_name(&self.batch.name, ""))
             .bind::<Text, _>(&self.batch.id)
             .bind::<Nullable<Text>, _>(&settings.submitter);
-        let own: usize =
-            chunk.tasks.iter().map(|task| task.args.len() + task.parameters.len()).sum();
+        let own: usize = chunk.tasks.iter().map(|task| task.bytes(common)).sum();
         conn.upload(own + self.first.input_bytes(), |conn| insert.execute(conn).map(drop))
     }
 }
