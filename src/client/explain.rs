@@ -192,7 +192,9 @@ fn status(run: &Run) -> Status {
 
 fn lost_snapshot(task_id: &str, path: &str) -> Option<Finding> {
     let why = Environment::load_for_launch(path).err()?;
-    let what = format!("{why}; save a new one with `leasehold edit {task_id} --refresh-env`");
+    let what = format!(
+        "{why}; save a new one with `leasehold edit {task_id} --refresh-env`, or for all tasks and schedules with `leasehold relocate`"
+    );
     Some(Finding {
         check: "environment",
         blocks: true,

@@ -144,13 +144,7 @@ impl Tree {
 
     fn reopen(&mut self, is_detached: bool) -> Result<()> {
         self.remove_stale_locks();
-        // Without this file the task's git would find a repository in a parent directory.
-        let link = self.path.join(".git");
-        if !link.symlink_metadata().is_ok_and(|found| found.is_dir()) {
-            found(fs::remove_file(&link))?;
-            let git_dir = self.record.git_dir(&self.path);
-            fs::write(link, [b"gitdir: ", git_dir.as_os_str().as_bytes(), b"\n"].concat())?;
-        }
+        self.link_to_repository()?;
         if is_detached {
             let _repository = self.lock_repository();
             self.record.committed = None;

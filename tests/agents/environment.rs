@@ -144,6 +144,9 @@ fn a_value_that_was_spelled_out_is_never_replaced_by_another() {
         run(bench, &["schedule", "add", "s", "@yearly", "--env", "STAGE=staging", "true"]);
         run(bench, &["schedule", "run", "s"]);
         refused("s", "production");
+        run(bench, &["add", "-n", "b", "--each", "n=1,2", "--env", "STAGE=staging", "echo {n}"]);
+        refused("b.2", "production");
+        with(bench, "STAGE=staging", &["retry", "b.2"]);
     });
 }
 

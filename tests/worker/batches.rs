@@ -338,12 +338,12 @@ fn a_retry_keeps_the_variables_that_come_from_parameters() {
         assert!(!stored.concat().contains("hunter"), "{stored:?}");
         let mut options = RetryOptions::default();
         options.caller = Some(
-            [("LR", "9"), ("API_KEY", "new")]
+            [("LR", "9"), ("API_KEY", "hunter2")]
                 .map(|(name, value)| (name.into(), value.into()))
                 .into(),
         );
         wait(queue.retry_many(&Selection::of(["s"]), &options)).unwrap();
         drain(bench);
-        assert_eq!(bench.lines("log"), ["0.1 hunter1", "0.2 hunter2", "0.1 new", "0.2 new"]);
+        assert_eq!(bench.lines("log"), ["0.1 hunter1", "0.2 hunter2", "0.2 hunter2"]);
     });
 }

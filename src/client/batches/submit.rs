@@ -203,7 +203,7 @@ impl Expansion {
         let variables = submit.variables().map(String::into_boxed_str);
         // These are stored apart from the settings.
         submit.settings.name = None;
-        submit.settings.env.values_mut().for_each(String::clear);
+        submit.settings.seal(&submit.id);
         let Submit { id, spec, settings, stdin, at, .. } = submit;
         // The target follows from the settings.
         let is_same = settings == self.settings && spec.required_capabilities == self.needs;
@@ -215,7 +215,7 @@ impl Expansion {
                     needs: json::dumps(&spec.required_capabilities),
                     queued_at: QueueTime::new(settings.when.place(at), &spec.required_capabilities)
                         .0,
-                    settings: settings.without_values().text(),
+                    settings: settings.text(),
                 };
                 self.held_bytes += common.settings.len() + common.needs.len();
                 (self.settings, self.needs) = (settings, spec.required_capabilities);
