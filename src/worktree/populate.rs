@@ -60,6 +60,7 @@ impl Tree {
     /// From now on, changes are the task's work.
     pub(crate) fn mark_ready(&mut self, setup: &str) -> Result<()> {
         if !self.is_ready() {
+            self.check_space_left()?;
             let git = self.git()?;
             self.record.filters = git.programs()?;
             self.save_baseline(&git)?;

@@ -1,8 +1,11 @@
 //! Trees that do not fit on the disk. The store is often on the same one, so such a tree would stop the whole queue.
 
+use std::os::unix::fs::MetadataExt;
+
+use super::remove::walk;
 use super::tree::{Stage, Tree};
 use super::{Result, WorktreeError};
-use crate::process::disk::free_bytes;
+use crate::process::disk::{free_bytes, is_tmpfs};
 use crate::process::reserve::is_disk_full;
 
 /// The exit code of a runner whose new tree did not fit. It may be unable to write that to the record.
@@ -27,6 +30,23 @@ impl Tree {
         self.record.too_few_bytes =
             free_bytes(directory).filter(|_| is_full || is_no_space(problem));
         self.record.too_few_bytes.is_some()
+    }
+
+    /// Fails if a new tree leaves no room for the store.
+    pub(super) fn check_space_left(&self) -> Result<()> {
+        // git checks out runs of zeros as holes, which tmpfs allocates as soon as git maps the file.
+        let mut holes = 0;
+        if is_tmpfs(&self.path) {
+            walk(&self.path, &mut |_, file| {
+                holes += file.len().saturating_sub(file.blocks() * 512)
+            });
+        }
+        if is_disk_full(&self.path)
+            || free_bytes(&self.path).is_some_and(|free| 0 < free && free < holes + MIN_GAIN)
+        {
+            return Err(std::io::Error::from(rustix::io::Errno::NOSPC).into());
+        }
+        Ok(())
     }
 
     /// Fails if the tree did not fit last time, and the disk has no more space now.

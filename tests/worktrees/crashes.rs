@@ -100,25 +100,28 @@ fn a_task_whose_guardian_dies_continues_in_its_tree() {
 
 #[test]
 fn a_checkout_that_does_not_fit_is_deleted_and_waits_for_space() {
-    let Some(disk) = SmallDisk::new(16) else { return };
-    in_repo(|repo| {
-        let commit = super::support::COMMIT;
-        repo.sh(&format!("head -c 9000000 /dev/zero >large; git add .; {commit} -m large"));
-        fs::write(disk.path().join("filler"), vec![0; 9_000_000]).unwrap();
-        let options = ["-j", "1", "--state-dir", disk.path().to_str().unwrap()];
-        let (large, small) = (repo.add("large", &[], "true"), repo.run(&["add", "true"]));
-        let worker = repo.worker(&options);
-        repo.bench.until_status(&small, "completed");
-        until(|| {
-            let why = repo.run(&["why", "large"]);
-            check(
-                why.contains("! last start: its worktree does not fit on the disk: it needs"),
-                why,
-            )
+    // git checks out zeros as a sparse file.
+    for source in ["yes", "cat /dev/zero"] {
+        let Some(disk) = SmallDisk::new(16) else { return };
+        in_repo(|repo| {
+            let commit = super::support::COMMIT;
+            repo.sh(&format!("{source} | head -c 9000000 >large; git add .; {commit} -m large"));
+            fs::write(disk.path().join("filler"), vec![0; 9_000_000]).unwrap();
+            let options = ["-j", "1", "--state-dir", disk.path().to_str().unwrap()];
+            let (large, small) = (repo.add("large", &[], "true"), repo.run(&["add", "true"]));
+            let worker = repo.worker(&options);
+            repo.bench.until_status(&small, "completed");
+            until(|| {
+                let why = repo.run(&["why", "large"]);
+                check(
+                    why.contains("! last start: its worktree does not fit on the disk: it needs"),
+                    why,
+                )
+            });
+            drop(worker);
+            disk.clear();
+            let _worker = repo.worker(&options);
+            repo.bench.until_status(&large, "completed");
         });
-        drop(worker);
-        disk.clear();
-        let _worker = repo.worker(&options);
-        repo.bench.until_status(&large, "completed");
-    });
+    }
 }

@@ -22,6 +22,7 @@ use crate::execution::LaunchFailure;
 use crate::launch::command::TaskTree;
 use crate::launch::failure;
 use crate::off_thread::off_thread;
+use crate::process::reserve;
 use crate::store::ops::{
     DirectoryUser, Outcome, StoreWorktree, base_worktree, directory_user, find_task,
     latest_worktree, worktrees_of,
@@ -234,6 +235,8 @@ impl Found {
                     if error.kind() == std::io::ErrorKind::StorageFull =>
                 {
                     warn!(%error, "cannot record the commit of a task yet");
+                    // The tree itself may be filling the disk, and cannot be removed without its record.
+                    self.path.ancestors().nth(2).into_iter().for_each(reserve::release);
                 }
                 result => break result,
             }

@@ -42,6 +42,10 @@ pub(crate) fn is_full(path: &Path) -> bool {
     free_bytes(path).is_some_and(|free| free < 32 << 10)
 }
 
+pub(crate) fn is_tmpfs(path: &Path) -> bool {
+    rustix::fs::statfs(path).is_ok_and(|disk| disk.f_type == libc::TMPFS_MAGIC)
+}
+
 pub(crate) fn free_bytes(path: &Path) -> Option<u64> {
     statvfs(path).ok().map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize))
 }
