@@ -99,6 +99,9 @@ fn only_plain_values_are_accepted_where_they_might_be_evaluated() {
         { echo {x}; } | cat | bash -s a
         sh -c 'echo {x}' | sh
         echo {x} | xargs rm
+        echo echo {x} | tee a; mv a b; bash b
+        touch {x}.in; find . -exec sh -c 'echo {{}}' ';'
+        cd {x}; ls $PWD
         echo {x} | while read n; do : $((n)); done
         . <(echo {x})
         bash <<<{x}

@@ -142,6 +142,7 @@ impl Tracer {
         let words = &words[program_in(words)..];
         let [program, arguments @ ..] = words else { return };
         let (name, flows) = (program.program(), &mut self.flows);
+        trace_paths(name, arguments, flows);
         if self.depth > 0 && builtins::trace(&program.text, arguments, flows) {
             if is_in("eval trap", name) {
                 self.evaluated(arguments);
@@ -192,6 +193,8 @@ impl Tracer {
                 if words[..at].iter().any(|word| is_in("xargs find", word.program())) {
                     let hazard = Hazard::doubt("in a shell line that xargs or find rewrites");
                     self.flows.expose(rest[line].sources(), hazard);
+                    self.flows
+                        .expose(rest[line].text.contains("{}").then_some(Source::FileName), hazard);
                     for name in ["@", "0", "1", "2"] {
                         self.flows.store(variable(name), [Source::Input]);
                     }
@@ -226,6 +229,22 @@ impl Tracer {
             expose_script(arguments.get(at).filter(|_| !reads_input), &mut self.flows);
         }
         (has_line && at < arguments.len()).then_some(at)
+    }
+}
+
+/// Follows values into the working directory, the names of files, and copies of files.
+fn trace_paths(name: &str, arguments: &[Word], flows: &mut Flows) {
+    if is_in("cd pushd", name) {
+        for directory in ["PWD", "OLDPWD"] {
+            flows.store(variable(directory), sources(arguments));
+        }
+    }
+    if is_in("cp mv ln install touch mkdir tee", name) {
+        flows.store(Source::FileName, sources(arguments));
+    }
+    if let (true, [originals @ .., copy]) = (is_in("cp mv ln install", name), arguments) {
+        let file = |word: &Word| Source::File(word.file_name().into());
+        flows.store(file(copy), originals.iter().map(file));
     }
 }
 

@@ -13,6 +13,8 @@ pub(super) enum Source {
     /// The right side of `declare NAME=…`, which bash parses again if NAME is an array.
     Declared(String),
     File(String),
+    /// The name of any file that the task creates.
+    FileName,
     /// The output of a command substitution.
     Output(usize),
     /// Any pipe or here-document.
