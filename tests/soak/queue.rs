@@ -47,7 +47,9 @@ impl Queue {
             place.url.clone_from(&database.url);
         }
         let disk = has_small_disk.then(|| SmallDisk::new(16)).flatten();
-        let state = disk.as_ref().map_or(place.dir.path(), SmallDisk::path).join("state");
+        // Guardians are found by this path, and another run of the tests has its disks at the same paths.
+        let name = format!("state-{}", std::process::id());
+        let state = disk.as_ref().map_or(place.dir.path(), SmallDisk::path).join(name);
         let queue = Queue { place, database, disk, state };
         // SQLite stores are private, and `keep` is the default, only if nobody else can write to their directory.
         let private = std::os::unix::fs::PermissionsExt::from_mode(0o700);

@@ -84,6 +84,8 @@ fn a_task_is_stored_the_same_alone_and_among_others() {
         awkward.app.args.insert("text".into(), json!([text, "\0", 0.1, 1e300]).into());
         awkward.app.library_ref = Some(text.into());
         awkward.settings.env.insert("VALUE".into(), text.into());
+        // A typed value would get a different salt in each task.
+        awkward.settings.mark_copied(["VALUE"]);
         let mut tasks = [plain, awkward];
         for task in &mut tasks {
             task.settings.name = Some("same".into());
