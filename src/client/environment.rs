@@ -141,7 +141,7 @@ impl Queue {
             let why = erased.iter().find(is_set).map(|name| {
                 format!(", and this shell's {name} is for another server or profile; pass it anyway with --env {name}")
             });
-            let why = why.unwrap_or_default();
+            let why = why.unwrap_or_else(|| ". The task may get the worker's instead, which can be another account; give yours with --env NAME".into());
             renewed
                 .warnings
                 .push(format!("no value for {names}: secrets are erased when a task ends{why}"));

@@ -217,6 +217,10 @@ impl Relocation {
                 ));
             }
         }
+        if let Some(id) = moved.with_old_input.first() {
+            let tasks = plural(moved.with_old_input.len(), "task");
+            done.warnings.insert(format!("the standard input of {tasks}, such as {id}, still has an old path; submit those again"));
+        }
         done.problems.extend(moved.unquotable.iter().map(|id| {
             format!("a command of {id} keeps its old path, since the new one needs other quotes: edit it")
         }));

@@ -153,6 +153,8 @@ pub(crate) struct MovedPaths {
     pub schedules: BTreeSet<String>,
     /// Those with a command that still has an old path.
     pub unquotable: BTreeSet<String>,
+    /// Those with an old path in their standard input, which may be in any format.
+    pub with_old_input: BTreeSet<String>,
 }
 
 impl Operation for MovePaths<'_> {
@@ -187,6 +189,12 @@ impl Operation for MovePaths<'_> {
                     }
                 }
             }
+        }
+        for (old, _) in self.moves.pairs() {
+            let select =
+                sql::<Text>("SELECT task_id FROM leasehold_tasks WHERE instr(stdin, CAST(");
+            let select = select.bind::<Text, _>(old).sql(" AS BLOB))");
+            moved.with_old_input.extend(select.load::<String>(conn)?);
         }
         if !self.is_dry_run {
             let elsewhere =

@@ -246,7 +246,7 @@ fn lacks_no_defaults(task: &NewTask) -> Result<(), String> {
     }
 }
 
-/// Adds a warning if the program of the check is missing, while the agent has not been paid yet.
+/// Adds a warning if the program of the check is missing or the directory is the home, while the agent has not been paid yet.
 fn warnings(task: &NewTask) -> Vec<String> {
     let settings = &task.settings;
     let may_install = settings.worktree.as_ref().is_some_and(|tree| tree.setup.is_some());
@@ -262,7 +262,13 @@ fn warnings(task: &NewTask) -> Vec<String> {
         (is_name && check(program, settings).is_err() && !is_builtin())
             .then(|| format!("warning: the check will not start, since {program} is not in PATH; cancel the task, or change it with `leasehold edit TASK --check CMD`"))
     });
-    agent_kinds::warnings(task).into_iter().chain(missing).collect()
+    let is_home = |cwd: &&String| {
+        leasehold::agents::contains_home(cwd) && !std::path::Path::new(cwd).join(".git").exists()
+    };
+    let in_home = settings.cwd.as_ref().filter(|_| settings.access() >= Some(Access::Edit)).filter(is_home).map(|_| {
+    "warning: the agent may edit your whole home directory; cancel it, and queue it in a project or with --access read".to_owned()
+});
+    agent_kinds::warnings(task).into_iter().chain(missing).chain(in_home).collect()
 }
 
 /// Whether a value could leave a prompt empty, make it too long beside an input, or form an option that the agent lacks.

@@ -88,7 +88,10 @@ fn may_precede_path(before: &str) -> bool {
                 || word.contains("PATH")
                 || ["", ".", "command", "path", "sqlite"].contains(&word)
         }
-        None => ["", "//", "///", "-I", "-L"].contains(&last_word(before)),
+        None => match last_word(before).strip_prefix('-') {
+            Some(flags) => flags.chars().all(|flag| flag.is_ascii_alphabetic()),
+            None => ["", "//", "///"].contains(&last_word(before)),
+        },
     }
 }
 
@@ -107,6 +110,7 @@ mod tests {
             ("/a:/a/b/bin:/a/bin", "/a/n:/m/bin:/a/n/bin"),
             ("cc -I/a --in=/a/é '/a/b' >/a/x", "cc -I/a/n --in=/a/n/é '/m' >/a/n/x"),
             ("file:///a/b command:/a/b #!/a/b", "file:///m command:/m #!/m"),
+            ("tar -xC/a/b", "tar -xC/m"),
             (others, others),
         ] {
             assert_eq!([moves.apply(old), moves.apply(new)], [new; 2]);
