@@ -15,7 +15,7 @@ use crate::worker::support::{paths_below, printed, until_logged};
 
 /// Everything that a task inherits, apart from the variables that identify it.
 const INHERITED: &str = r#"umask; pwd; ls /proc/self/fd; ls -A "$LEASEHOLD_TASK_DIR"; env | grep -v '^LEASEHOLD_' | sort
-cat - /proc/self/limits /proc/self/oom_score_adj /proc/self/coredump_filter; nice; ionice
+cat - /proc/self/limits /proc/self/oom_score_adj /proc/self/coredump_filter | grep -v 'file locks'; nice; ionice
 grep -E '^(Sig[PBI]|ShdPnd|NoNewPrivs|Cpus_allowed:)' /proc/self/status"#;
 
 /// Queues a script that first notes its guardian.

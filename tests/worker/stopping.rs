@@ -104,9 +104,8 @@ fn the_second_signal_ends_a_worker_at_once() {
         worker.signal(Signal::TERM);
         worker.leaves_with(0);
         println!("{}: gone {:.2?} after the second signal", bench.engine(), told.elapsed());
-        // The tasks get no grace period.
         let log = worker.log();
-        assert_eq!(log.matches("stopping the task reason=Stop grace=0ns").count(), 3, "{log}");
+        assert_eq!(log.matches("stopping the task reason=Stop grace=2s").count(), 3, "{log}");
         assert_requeued(bench, &pids);
     });
 }

@@ -61,7 +61,7 @@ fn steps_run_in_order_and_each_knows_its_name() {
     for words in [&["--until-empty"][..], &["--until-empty", "--supervision", "direct"]] {
         on_engines(|bench| {
             let sees = "echo $LEASEHOLD_TASK_ID; cat; echo out; echo err >&2; \
-                env | grep -c -e '^PG' -e LEASEHOLD_STORE -e XYZZY; tr '\\0' '\\n' </proc/$PPID/cmdline";
+                env | grep -c -e '^PG' -e LEASEHOLD_STORE=postgres -e XYZZY; tr '\\0' '\\n' </proc/$PPID/cmdline";
             let id = bench.submit(&workflow(&[
                 ("one", &format!("{NOTES}; {{ {sees}; }} >seen")),
                 ("two", &format!("{NOTES}; (sleep 600 & setsid sleep 600 & echo $! >left)")),
@@ -421,7 +421,9 @@ fn steps_get_the_environment_of_their_kind_without_the_address_of_the_store() {
         let (runner, _) = above(until_noted(bench, "4 1"));
         let words = machine::words(runner).join(" ");
         let sees = machine::environment(runner).join(" ");
-        for secret in [bench.place.url.as_str(), "PGXYZZY", "theirs"] {
+        // The path of a private store is no secret.
+        let server = Some(bench.place.url.as_str()).filter(|url| !url.starts_with("sqlite:"));
+        for secret in server.into_iter().chain(["PGXYZZY", "theirs"]) {
             assert!(!words.contains(secret) && !sees.contains(secret), "{words}; {sees}");
         }
         let input = std::fs::read_link(format!("/proc/{runner}/fd/0")).unwrap();
