@@ -107,10 +107,9 @@ fn a_checkout_that_does_not_fit_is_deleted_and_waits_for_space() {
             let commit = super::support::COMMIT;
             repo.sh(&format!("{source} | head -c 9000000 >large; git add .; {commit} -m large"));
             fs::write(disk.path().join("filler"), vec![0; 9_000_000]).unwrap();
-            let options = ["-j", "1", "--state-dir", disk.path().to_str().unwrap()];
-            let (large, small) = (repo.add("large", &[], "true"), repo.run(&["add", "true"]));
+            let options = ["--state-dir", disk.path().to_str().unwrap()];
+            let large = repo.add("large", &[], "true");
             let worker = repo.worker(&options);
-            repo.bench.until_status(&small, "completed");
             until(|| {
                 let why = repo.run(&["why", "large"]);
                 check(
@@ -118,6 +117,7 @@ fn a_checkout_that_does_not_fit_is_deleted_and_waits_for_space() {
                     why,
                 )
             });
+            repo.bench.until_status(&repo.run(&["add", "true"]), "completed");
             drop(worker);
             disk.clear();
             let _worker = repo.worker(&options);
