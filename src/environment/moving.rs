@@ -24,7 +24,7 @@ pub(crate) fn transfer(from: &Path, to: &Path, keeps_original: bool) -> io::Resu
     Ok(())
 }
 
-/// Applies moves to the values in a snapshot. `HOME` changes last, since it shows that there is something to do.
+/// Rewrites the paths in a snapshot. The file with `HOME` is written last, so that a rerun after a crash still detects the move.
 pub(crate) fn rewrite(path: &str, moves: &Moves) -> io::Result<()> {
     for file in [secrets_of(path), path.into()] {
         let Some(old) = found(fs::read(&file))? else { continue };

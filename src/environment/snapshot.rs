@@ -32,7 +32,7 @@ pub(crate) fn directory(state_dir: &Path, store: &StoreUrl) -> Option<PathBuf> {
     Some(fs::canonicalize(state_dir).ok()?.join(ENVIRONMENTS).join(format!("{name:032x}")))
 }
 
-/// The state directory that an SQLite store is in, or else the one that a submitter without a home uses.
+/// Returns the SQLite store's directory if it is a state directory, and otherwise `.leasehold` inside it.
 pub(crate) fn state_dir_beside(store: &StoreUrl) -> Option<PathBuf> {
     let parent = fs::canonicalize(store.file()?).ok()?.parent()?.to_owned();
     let is_state_dir = parent.ends_with("state/leasehold")

@@ -24,7 +24,7 @@ use crate::error::{Error, InvalidArgument};
 /// The actor of the pause that holds tasks whose home directory is gone.
 const ACTOR: &str = "relocate";
 
-/// The home of another user may exist here, but it is closed.
+/// A directory that we cannot enter, such as another user's home, also counts as gone.
 fn is_gone(directory: impl AsRef<Path>) -> bool {
     !directory.as_ref().join(".").is_dir()
 }

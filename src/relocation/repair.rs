@@ -67,7 +67,7 @@ impl fmt::Display for Count {
     }
 }
 
-/// What a [`Relocation`] has done.
+/// The result of a [`Relocation`].
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Relocated {
@@ -75,13 +75,13 @@ pub struct Relocated {
     pub found: (usize, usize),
     /// The old and the new directories.
     pub moves: Vec<(String, String)>,
-    /// Those that named an old directory.
+    /// The tasks and schedules whose paths were rewritten.
     pub moved: Count,
-    /// Those that had lost their environment, or its secrets.
+    /// The tasks and schedules whose lost environment or secrets were replaced.
     pub refreshed: Count,
     /// Notes on variables, and on worktrees that are lost.
     pub warnings: BTreeSet<String>,
-    /// What is still broken, each with its remedy.
+    /// The remaining problems. Each message says how to fix it.
     pub problems: Vec<String>,
 }
 
@@ -116,7 +116,7 @@ impl Relocation {
     /// Repairs the queue in this store.
     ///
     /// # Errors
-    /// The store or the state directory cannot be written, or directories are to be replaced in a store on PostgreSQL.
+    /// The store or the state directory is not writable, or `moved` is set for a PostgreSQL store.
     pub fn run(&self, url: &StoreUrl) -> Result<Relocated, Error> {
         if url.file().is_none() && !self.moved.is_empty() {
             let given =
@@ -290,7 +290,7 @@ impl Relocation {
         Ok(store.write(&ReplaceSnapshots { paths, search })?)
     }
 
-    /// What is left of a snapshot, completed from the caller.
+    /// Loads a snapshot and fills in missing values from the caller. If it is gone, uses the caller's environment.
     fn environment(
         &self,
         old: &str,

@@ -151,9 +151,9 @@ pub(crate) struct MovePaths<'a> {
 pub(crate) struct MovedPaths {
     pub tasks: BTreeSet<String>,
     pub schedules: BTreeSet<String>,
-    /// Those with a command that still has an old path.
+    /// The tasks and schedules whose command still has an old path.
     pub unquotable: BTreeSet<String>,
-    /// Those with an old path in their standard input, which may be in any format.
+    /// The tasks with an old path in their standard input. It is not rewritten, since it may be binary.
     pub with_old_input: BTreeSet<String>,
 }
 

@@ -144,7 +144,7 @@ impl Restore {
     }
 }
 
-/// What is wrong with the backup, unless the error has another cause.
+/// Explains why the backup is unusable. Returns `None` if the error is not about the backup.
 fn why_unusable(error: &StoreError) -> Option<String> {
     Some(match error {
         StoreError::Missing { .. } => "it is not a leasehold store".into(),

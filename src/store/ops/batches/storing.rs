@@ -39,7 +39,7 @@ pub(crate) struct BatchedTask {
 }
 
 impl BatchedTask {
-    /// What it adds to a statement that already has `shared`.
+    /// The size of this task in an INSERT. Its settings count only if it does not use `shared`.
     fn bytes(&self, shared: &Common) -> usize {
         let settings =
             if std::ptr::eq(&*self.common, shared) { 0 } else { self.common.settings.len() };
