@@ -40,7 +40,6 @@ use crate::gpus::Assignment;
 use crate::guardian::Guardian;
 use crate::off_thread::off_thread;
 use crate::process::BootTime;
-use crate::process::shutdown::{DELAY_IF_TERMINATED, looks_terminated};
 use crate::store::ops::{AttemptEnd, Outcome, StoredTask};
 use agent::brief;
 use outcome::{Belongings, finish, outcome_of, parts_of, read_idle_timeout};
@@ -179,32 +178,16 @@ fn start(state: &Rc<State>, work: Work, attempt: Attempt, kill_deadline: BootTim
 impl Task {
     async fn execute(&self, work: Work, orders: Orders) {
         let (deadline, stop) = (orders.kill_deadline.clone(), orders.stop.clone());
-        let mut result = tokio::select! {
+        let result = tokio::select! {
             biased;
             result = self.run(work, orders) => result,
             never = self.enforce(deadline, stop) => match never {},
         };
         self.controls.has_ended.set(true);
-        if let Ok(end) = &mut result
-            && self.was_killed_by_shutdown(end).await
-        {
-            end.ended_by = EndedBy::Stop;
-        }
         if result.is_ok() && !self.may_halt.get() {
             self.state.process_ended(&self.attempt);
         }
         self.store(result).await;
-    }
-
-    /// Without a guardian, the only evidence of a shutdown is that the task and its worker were terminated together.
-    async fn was_killed_by_shutdown(&self, end: &TaskEnd) -> bool {
-        let is_terminated =
-            end.ended_by == EndedBy::Task && looks_terminated(end.execution.exit_code);
-        if !is_terminated || !self.state.services.slots.is_empty() {
-            return false;
-        }
-        tokio::time::sleep(DELAY_IF_TERMINATED).await;
-        self.state.is_stopping.get()
     }
 
     /// Stops the task at the kill deadline. Its guardian, if it has one, does the same.

@@ -1,6 +1,7 @@
 //! Tasks as children of the worker.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Instant;
 
 use super::prepare::{Commands, prepare};
 use super::{LaunchFailure, Launched, Launcher, Orders, TaskEnd, TaskStart};
@@ -8,18 +9,36 @@ use crate::domain::ending::{EndedBy, ExecuteError, Usage};
 use crate::domain::settings::TaskSettings;
 use crate::launch::{failure, spawn_failure};
 use crate::process::direct::Running;
+use crate::process::shutdown::{Canary, result_delay};
 
 /// Runs each task as a child of this process, in its own process group.
 ///
 /// If this process is killed, its tasks continue. When their leases expire, other workers start them again.
 #[derive(Debug)]
 pub(crate) struct ChildLauncher {
-    pub commands: Arc<Commands>,
+    commands: Arc<Commands>,
+    canary: Mutex<Option<Arc<Canary>>>,
+}
+
+impl ChildLauncher {
+    pub fn new(commands: Commands) -> ChildLauncher {
+        let canary = Mutex::new(Canary::spawn().ok().map(Arc::new));
+        ChildLauncher { commands: Arc::new(commands), canary }
+    }
+
+    /// Returns nothing on a system without a shell, where tasks must still run.
+    fn live_canary(&self) -> Option<Arc<Canary>> {
+        let mut canary = self.canary.lock().unwrap_or_else(PoisonError::into_inner);
+        if canary.as_deref().is_none_or(Canary::has_died) {
+            *canary = Canary::spawn().ok().map(Arc::new);
+        }
+        canary.clone()
+    }
 }
 
 impl Launcher for ChildLauncher {
     fn launch(&self, start: TaskStart, mut orders: Orders) -> Launched {
-        let commands = Arc::clone(&self.commands);
+        let (commands, canary) = (Arc::clone(&self.commands), self.live_canary());
         Box::pin(async move {
             let (start, command) = prepare(start, commands, &orders).await?;
             refuse_limits(&start.settings, "a child of the worker")?;
@@ -31,7 +50,7 @@ impl Launcher for ChildLauncher {
             })?;
             tracing::debug!(pid = running.pid(), "started");
             orders.task_started();
-            let stopper = running.stopper();
+            let (stopper, began) = (running.stopper(), Instant::now());
             let mut stopped_by = EndedBy::Stop;
             let ending = loop {
                 tokio::select! {
@@ -43,7 +62,12 @@ impl Launcher for ChildLauncher {
                     }
                 }
             };
-            let ended_by = if ending.stopped { stopped_by } else { EndedBy::Task };
+            let delay = result_delay(ending.end.code(), began.elapsed());
+            if !ending.stopped && !delay.is_zero() {
+                tokio::time::sleep(delay).await;
+            }
+            let is_stopped = ending.stopped || canary.is_some_and(|canary| canary.has_died());
+            let ended_by = if is_stopped { stopped_by } else { EndedBy::Task };
             let usage = Usage { core_dumped: Some(ending.core_dumped()), ..Usage::default() };
             Ok(TaskEnd { usage, ..TaskEnd::new(ending.into(), ended_by) })
         })

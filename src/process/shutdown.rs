@@ -3,7 +3,11 @@
 //! A reboot or a logout sends SIGTERM to every process. The exit code proves nothing then, since a task may save a
 //! checkpoint and exit with 0. The evidence is that the task's parent got the signal too, at most a moment later.
 
+use std::io;
 use std::os::fd::OwnedFd;
+use std::os::unix::process::CommandExt;
+use std::process::{Child, Command, Stdio};
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use rustix::io::read;
@@ -11,10 +15,10 @@ use rustix::io::read;
 /// The result of a shorter run is never delayed, unless it looks terminated.
 const SHORT_RUN: Duration = Duration::from_secs(1);
 const MAX_DELAY: Duration = Duration::from_millis(250);
-pub(crate) const DELAY_IF_TERMINATED: Duration = Duration::from_secs(1);
+const DELAY_IF_TERMINATED: Duration = Duration::from_secs(1);
 
 /// Whether this is the exit code of a process that SIGTERM or SIGHUP killed, or of a shell whose command it killed.
-pub(crate) fn looks_terminated(code: i32) -> bool {
+fn looks_terminated(code: i32) -> bool {
     [libc::SIGTERM, libc::SIGHUP].iter().any(|signal| code == -signal || code == 128 + signal)
 }
 
@@ -35,6 +39,31 @@ pub(crate) fn next_sender(signals: &OwnedFd) -> Option<i32> {
     read(signals, &mut info).ok()?;
     let pid = info[std::mem::offset_of!(libc::signalfd_siginfo, ssi_pid)..].first_chunk()?;
     Some(i32::from_ne_bytes(*pid))
+}
+
+/// An idle child that a shutdown kills. A worker without guardians needs one, since its own SIGTERM may only ask it to drain.
+#[derive(Debug)]
+pub(crate) struct Canary(Mutex<Child>);
+
+impl Canary {
+    pub fn spawn() -> io::Result<Canary> {
+        // It exits when its input closes, so it cannot outlive this process.
+        let mut shell = Command::new("/bin/sh");
+        shell.args(["-c", "read canary"]).env_clear().current_dir("/").process_group(0);
+        shell.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
+        Ok(Canary(Mutex::new(shell.spawn()?)))
+    }
+
+    pub fn has_died(&self) -> bool {
+        !matches!(self.0.lock().unwrap_or_else(PoisonError::into_inner).try_wait(), Ok(None))
+    }
+}
+
+impl Drop for Canary {
+    fn drop(&mut self) {
+        let child = self.0.get_mut().unwrap_or_else(PoisonError::into_inner);
+        let _ = child.kill().and_then(|()| child.wait());
+    }
 }
 
 #[cfg(test)]

@@ -73,7 +73,7 @@ pub(crate) fn supervise(
         let commands =
             Commands { settings, runner_store, probes, slot: None, journal: None, is_private };
         return Ok(Supervised {
-            launcher: Arc::new(ChildLauncher { commands: Arc::new(commands) }),
+            launcher: Arc::new(ChildLauncher::new(commands)),
             worker_id: format!("host:{}", ids.incarnation()),
             slots: Vec::new(),
             trees: None,

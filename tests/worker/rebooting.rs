@@ -99,3 +99,26 @@ fn a_signal_to_the_task_alone_or_from_it_is_no_shutdown() {
         assert_eq!(ids.map(|id| bench.run(&id).exit_code), [-15, 0, 3].map(Some));
     });
 }
+
+#[test]
+fn a_worker_without_guardians_tells_a_shutdown_from_a_drain() {
+    for (is_shutdown, status) in [(true, "queued"), (false, "completed")] {
+        on_sqlite(|bench| {
+            let id = submit_checkpointing(bench, &[]);
+            let mut worker = bench.worker(&["--supervision", "direct", "--drain", "10m"]);
+            let task = until_started(bench, 1);
+            worker.signal(Signal::TERM);
+            until_logged(&worker, "shutting down");
+            let signalled = if is_shutdown { machine::children(worker.pid()) } else { vec![task] };
+            for pid in signalled {
+                let is_canary = machine::words(pid).concat().contains("canary");
+                machine::signal(pid, Signal::TERM);
+                until(|| check(!is_canary || !machine::is_alive(pid), "the canary is alive"));
+            }
+            until_saving(bench);
+            fs::write(bench.file("saved"), "").unwrap();
+            worker.exit();
+            assert_eq!(bench.run(&id).status, status);
+        });
+    }
+}
