@@ -15,7 +15,7 @@ use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::{
-    Finding, Key, SeenLimit, SeenWorker, Surroundings, View, explain, full_workers,
+    Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain, full_workers,
 };
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
@@ -45,7 +45,11 @@ impl Queue {
     /// [`Error::NotFound`] when there is no such task.
     pub async fn why(&self, id: &str) -> Result<Vec<Finding>, Error> {
         let task = self.task(id).await?;
-        let found = self.findings(&[task], true).await?.pop().unwrap_or_default();
+        let mut found =
+            self.findings(std::slice::from_ref(&task), true).await?.pop().unwrap_or_default();
+        if found.iter().any(|finding| finding.blocks && finding.check != SLOTS) {
+            self.explain_deadlock(&task, &mut found).await?;
+        }
         Ok(found.into_iter().map(|found| Finding { what: masked(&found.what), ..found }).collect())
     }
 

@@ -7,6 +7,7 @@ mod changes;
 mod concurrency;
 mod copy;
 mod costs;
+mod deadlocks;
 mod dependency_graph;
 mod detail;
 mod draft;

@@ -72,6 +72,15 @@ class QueueTest(unittest.TestCase):
                 queue.agent("claude", "Fix it", access="full")
             self.assertEqual(refused.exception.code, "access_not_allowed")
 
+    def test_a_task_that_waits_lends_its_slot(self) -> None:
+        with leasehold.worker("--allow-command=sh", "--concurrency=1") as queue:
+            note = f"printf %s $LEASEHOLD_TASK_DIR > {self.place}/directory"
+            parent = queue.submit(["sh", "-c", f"{note}; {self.until('go')[2]}"])
+            self.until_begun()
+            with mock.patch.dict(os.environ, LEASEHOLD_TASK_DIR=(self.place / "directory").read_text()):
+                child = queue.wait(queue.submit(["sh", "-c", f"touch {self.place}/go"]), timeout=60)
+            self.assertEqual((child["status"], queue.wait(parent)["status"]), ("completed", "completed"))
+
     def test_a_batch_works_wherever_a_task_does(self) -> None:
         with leasehold.worker("--allow-command=sh") as queue:
             each = {"word": ["it's $(x)", Decimal("0.10")], "n": range(60)}

@@ -1,6 +1,7 @@
 //! Tasks that wait for other tasks on a full worker.
 
 use testkit::bench::{on_engines, on_sqlite};
+use testkit::polling::{check, until};
 
 use crate::worker::background::{JOB, until_started};
 use crate::worker::support::printed;
@@ -32,5 +33,38 @@ fn why_names_a_full_worker() {
         until_started(bench, 1);
         let why = printed(bench, &["why", &second]);
         assert!(why.contains("! slots: no slot is free, 1 of 1 in use"), "{why}");
+    });
+}
+
+#[test]
+fn why_names_a_deadlock_between_a_task_and_its_child() {
+    for (of_parent, of_child, cause) in [
+        (["--gpus", "1"], ["--gpus", "1"], "holds the gpus"),
+        (["--uses", "db"], ["--uses", "db"], "holds the limit"),
+        (["--name", "parent"], ["--after-task", "parent"], "is also its dependency"),
+    ] {
+        on_sqlite(|bench| {
+            printed(bench, &["limit", "set", "db", "1"]);
+            let script = format!("'{}' wait child", env!("CARGO_BIN_EXE_leasehold"));
+            bench.submit_script(&of_parent, &script);
+            bench.submit_script(&[["--name", "child"], of_child].concat(), "true");
+            let _worker = bench.worker(&["-j", "1", "--gpus", "0"]);
+            until(|| {
+                let why = printed(bench, &["why", "child"]);
+                check(why.contains(cause) && !why.contains("parallel"), &why)
+            });
+        });
+    }
+}
+
+#[test]
+fn a_child_can_run_in_the_empty_directory_of_its_parent() {
+    on_sqlite(|bench| {
+        let program = env!("CARGO_BIN_EXE_leasehold");
+        bench.submit_script(&[], &format!("cd $LEASEHOLD_TASK_DIR && '{program}' add touch out"));
+        for _ in 0..2 {
+            bench.work(&["--once", "-j", "1"]);
+        }
+        assert_eq!(bench.statuses()["completed"], 2);
     });
 }

@@ -18,7 +18,7 @@ use crate::domain::run::QueuedTask;
 use crate::domain::task::WORKFLOW;
 use crate::store::StoreError;
 use crate::store::ops::{
-    Conditions, busy_among, find_args, queue_head, queued_for, ready_classes, ready_tasks,
+    Conditions, awaited_tasks, busy_among, find_args, queue_head, ready_classes, ready_tasks,
 };
 
 /// The maximum number of classes that one pass reads. The next pass continues where it stopped.
@@ -189,7 +189,7 @@ impl Pass {
         pauses: &Pauses,
     ) -> Result<ClaimPass, StoreError> {
         let services = Arc::clone(&self.state.services);
-        let mut queued = services.reader.read(queued_for(ids)).await?;
+        let mut queued = services.reader.read(awaited_tasks(ids)).await?.queued;
         in_queue_order(&mut queued);
         let names = queued.iter().flat_map(QueuedTask::limits).map(str::to_owned).collect();
         let (busy, limits) =

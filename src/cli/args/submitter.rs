@@ -12,6 +12,7 @@ use leasehold::domain::paths::is_path;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::task::SubmitRefusal;
 use leasehold::domain::worktree::WorktreeOptions;
+use leasehold::guardian::TaskDir;
 use leasehold::launch::paths::admit;
 use leasehold::process::{SpawnFault, check_program};
 use leasehold::store::StoreUrl;
@@ -62,6 +63,7 @@ impl Admission {
                 "warning: using the default store {url}, since a worker passes only a private store on to its tasks; name another with --store"
             ));
         }
+        TaskDir::keep_for_children();
         let trust = match url.check_private() {
             Ok(()) => Trust::Private,
             Err(why) if !is_own(&url) => Trust::Shared(why),

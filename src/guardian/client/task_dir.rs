@@ -21,6 +21,8 @@ const WISH: &str = "leasehold-park.json";
 const SESSION: &str = ".leasehold-session";
 /// The file in which a runner counts the leftover processes that it has killed. The guardian never sees those.
 const LEFTOVERS: &str = ".leasehold-leftovers";
+/// Exists if the task has queued others. They may need its directory, even an empty one.
+const CHILDREN: &str = ".leasehold-children";
 /// The directory with a file for each wait of the task.
 pub(super) const WAITS: &str = ".leasehold-waits";
 
@@ -75,6 +77,14 @@ impl TaskDir {
         let draft = path.with_extension("new");
         disk::write(&draft, &text)?;
         fs::rename(draft, path)
+    }
+
+    /// Keeps the directory of the task that this process belongs to, for the tasks that it queues.
+    #[doc(hidden)]
+    pub fn keep_for_children() {
+        if let Some(path) = std::env::var_os(VARIABLE).filter(|path| !path.is_empty()) {
+            let _ = File::create(Path::new(&path).join(CHILDREN));
+        }
     }
 
     /// Whether the attempt has left a [wish](Self::wish) or a count of [leftovers](Self::leftovers).

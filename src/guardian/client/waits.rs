@@ -3,11 +3,14 @@
 //! Each wait locks a file in the task's directory, with one id of a task or a batch on each line. The Python module writes
 //! the same files.
 
+use std::collections::{HashMap, HashSet};
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::PathBuf;
 
 use super::task_dir::{TaskDir, VARIABLE, WAITS};
+use crate::process::children::processes;
+use crate::process::tag::Tag;
 
 /// A wait of the task that this process belongs to. It ends when this is dropped.
 #[derive(Debug)]
@@ -27,6 +30,27 @@ impl WaitFile {
         file.lock().ok()?;
         file.write_all(Vec::from_iter(ids).join("\n").as_bytes()).ok()?;
         Some(WaitFile { path, _lock: file })
+    }
+
+    /// The awaited ids of each of this user's waiting tasks. Their processes reveal the directories, which the store lacks. This blocks.
+    pub fn on_this_machine() -> HashMap<String, Vec<String>> {
+        let directory_of = |pid: i32| {
+            Tag::of_process(pid)?;
+            let environment = fs::read(format!("/proc/{pid}/environ")).ok()?;
+            String::from_utf8_lossy(&environment)
+                .split('\0')
+                .find_map(|entry| entry.strip_prefix(VARIABLE)?.strip_prefix('='))
+                .map(PathBuf::from)
+        };
+        let directories: HashSet<_> =
+            processes().into_iter().flatten().filter_map(directory_of).collect();
+        let waits = |path: PathBuf| {
+            Some((
+                path.file_name()?.to_str()?.to_owned(),
+                TaskDir::of_this_task(path).awaited_ids(),
+            ))
+        };
+        directories.into_iter().filter_map(waits).filter(|(_, ids)| !ids.is_empty()).collect()
     }
 }
 

@@ -13,8 +13,14 @@ use crate::store::fragments::{IDS_PER_STATEMENT, QUEUED};
 use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
 
-/// Reads about one page of the queued tasks among these tasks and batches, and among all their dependencies.
-pub(crate) fn queued_for(ids: Vec<String>) -> impl Query<Output = Vec<QueuedTask>> {
+/// Tasks and batches with all their dependencies, and the queued tasks among them.
+pub(crate) struct AwaitedTasks {
+    pub ids: HashSet<String>,
+    pub queued: Vec<QueuedTask>,
+}
+
+/// Follows these tasks and batches until it has found about one page of queued tasks.
+pub(crate) fn awaited_tasks(ids: Vec<String>) -> impl Query<Output = AwaitedTasks> {
     query("read the tasks that a task is waiting for", move |conn| {
         let (mut pending, mut visited, mut queued) = (ids.clone(), HashSet::new(), Vec::new());
         while !pending.is_empty() && queued.len() < PAGE_ROWS {
@@ -31,6 +37,6 @@ pub(crate) fn queued_for(ids: Vec<String>) -> impl Query<Output = Vec<QueuedTask
                 pending.extend(members.into_iter().map(|member| member.task_id));
             }
         }
-        Ok(queued)
+        Ok(AwaitedTasks { ids: visited, queued })
     })
 }

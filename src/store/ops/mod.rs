@@ -63,7 +63,7 @@ pub(crate) use announcements::{
     Announce, BeginAnnouncing, Drained, News, changed_limits, drained, new_failures,
     next_announcement,
 };
-pub(crate) use awaited::queued_for;
+pub(crate) use awaited::awaited_tasks;
 pub(crate) use batches::{
     BatchName, BatchRow, BatchedTask, Common, EndBatch, HaltBatch, Member, SubmitBatch,
     batch_beginning_with, batch_members, batch_names, batch_notification, due_batches,

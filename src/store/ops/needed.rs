@@ -24,7 +24,7 @@ use crate::store::schema::{
 const UNSUCCESSFUL: Condition =
     Condition("status IN ('failed', 'timed_out', 'cancelled', 'skipped')");
 
-/// What must stay together, so that removing tasks does not change what a retry of the others does.
+/// The tasks that must be kept together for a retry to work.
 #[derive(Debug, Default)]
 pub(crate) struct Needs {
     /// For the id of a task, the ids that stay if it does. A batch's id links its failures with its dependents.
