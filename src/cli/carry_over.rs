@@ -1,4 +1,4 @@
-//! What a new background worker takes over from the one that it replaces.
+//! Carries a background worker's options and variables over a restart.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -84,6 +84,7 @@ pub(super) const SERVICES: &[Provider] = &[
         &["DATABRICKS_CLIENT_SECRET", "DATABRICKS_TOKEN"],
         &["DATABRICKS_CLIENT_ID", "DATABRICKS_CONFIG_*", "DATABRICKS_HOST"],
     ),
+    group(&["TWINE_PASSWORD"], &["TWINE_REPOSITORY*", "TWINE_USERNAME"]),
     group(&["VAULT_TOKEN"], &["VAULT_ADDR", "VAULT_NAMESPACE"]),
     Provider {
         keys: &[],

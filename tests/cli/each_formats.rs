@@ -160,4 +160,5 @@ fn input_that_would_exhaust_the_memory_is_refused() {
     }
     let ranges: String = (0..600).map(|n| format!(" --each x{n}=1..1000")).collect();
     dry_run(&home, &format!("a=1{ranges}"), "{a}").refused(1, "not 1000000000000 or more");
+    home.sh("leasehold submit --from /dev/zero").refused(1, "line 1 is binary data");
 }

@@ -67,6 +67,8 @@ fn a_flood_costs_neither_memory_nor_leases() {
         let _ = stream.read_to_string(&mut answer);
         assert!(answer.is_empty() || answer.starts_with("HTTP/1.1 413"), "{answer}");
 
+        let wide = format!("[{}0]", "[],".repeat(260_000));
+        assert_eq!(server.ask("POST", "/api/v1/tasks", &wide).status, 413);
         let deep = "[".repeat(100_000) + &"]".repeat(100_000);
         assert_eq!(server.ask("POST", "/api/v1/tasks", &deep).status, 400);
         let deep = format!(r#"{{"action_kind": "agent", "args": {{"a": {deep}}}}}"#);

@@ -45,6 +45,7 @@ fn five_hundred_tasks_leave_no_zombie_descriptor_or_thread() {
         });
         let memory = resident_kib(pid);
         run(500);
+        assert!(!worker.log().contains("lease is lost"), "{}", worker.log());
         until(|| {
             let now = held();
             let same = now.0 <= before.0 && now.1 <= before.1 && now.2 <= before.2;

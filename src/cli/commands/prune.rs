@@ -223,18 +223,17 @@ impl Prune {
     ) -> Result<(), Failure> {
         let found = selection::explained(queue, queue.removable_worktrees(tasks).await).await?;
         if self.dry_run {
-            return found
-                .iter()
-                .try_for_each(|tree| out::print(&format!("would delete {}\n", described(tree))));
+            return found.iter().try_for_each(|tree| {
+                out::print(&format!("would delete {}\n", described(tree, "was kept: ")))
+            });
         }
         let result = store.write(Config::default())?.remove_worktrees(tasks).await?;
         for (tree, why) in &result.skipped {
             failure::say(&format!("kept {}: {why}", tree.path));
         }
-        result
-            .removed
-            .iter()
-            .try_for_each(|tree| out::print(&format!("deleted {}\n", described(tree))))
+        result.removed.iter().try_for_each(|tree| {
+            out::print(&format!("deleted {}\n", described(tree, "was kept: ")))
+        })
     }
 
     /// Many programs count days here, and removed tasks do not come back.
@@ -256,17 +255,17 @@ impl Prune {
     }
 }
 
-/// A tree's path, with its size and what it holds.
-fn described(tree: &Worktree) -> String {
+/// A tree's path, with its size and why it was kept.
+fn described(tree: &Worktree, label: &str) -> String {
     match tree.kept_bytes.zip(tree.kept_reason.as_ref()) {
         Some((bytes, why)) => Terminal::default()
-            .plain(format!("{} ({}; {why})", tree.path, size_in_words(bytes)).as_bytes()),
+            .plain(format!("{} ({}; {label}{why})", tree.path, size_in_words(bytes)).as_bytes()),
         None => tree.path.clone(),
     }
 }
 
 fn list_kept(trees: &[Worktree]) {
-    trees.iter().for_each(|tree| failure::say(&format!("kept {}", described(tree))));
+    trees.iter().for_each(|tree| failure::say(&format!("kept {}", described(tree, ""))));
     if !trees.is_empty() {
         failure::say(
             "a task stays as long as its worktree does; `leasehold clean --worktrees` deletes both",

@@ -1,4 +1,4 @@
-//! What a task remembers of its own variables after their values are erased.
+//! Lets a retry check a task's variables after their values are erased.
 //!
 //! The stored settings have a placeholder for each value, which earlier releases ignore. It is `***` for a value that was copied
 //! from the submitter's shell, and `***SALT:HASH` for one that was spelled out. The hash is short, since it only has to catch an

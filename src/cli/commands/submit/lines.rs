@@ -68,6 +68,10 @@ impl<R: BufRead> Lines<R> {
             if self.has_ended {
                 return Ok(Step::End);
             }
+            // Such a line may never end, as in `/dev/zero`.
+            if self.begun.is_none() && self.decoded.contains(&0) {
+                return Err(io::Error::other(format!("line {} is binary data", self.number + 1)));
+            }
             if !self.was_quiet && !(self.is_ready)(&self.reader) {
                 self.was_quiet = true;
                 return Ok(Step::Quiet);
