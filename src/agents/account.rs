@@ -39,7 +39,7 @@ const NO_ACCESS: &[&str] = &[
 pub(super) fn problem(message: &str) -> Option<Cause> {
     static PATTERNS: LazyLock<[Regex; 3]> = LazyLock::new(|| {
         // Error codes have the same words, with underscores.
-        [NO_CREDIT, NO_ACCESS, &[r"\bresets |try again (at|in) "]]
+        [NO_CREDIT, NO_ACCESS, &[r"\bresets |try again (at|in) |regain access on "]]
             .map(|phrases| regex(&format!("(?i){}", phrases.join("|").replace(' ', "[ _]"))))
     });
     let [no_credit, no_access, resets] = &*PATTERNS;

@@ -53,6 +53,7 @@ pub(super) static AGENT: Agent = Agent {
     command: &["claude", "-p", "--output-format", "stream-json", "--verbose", "--", "{prompt}"],
     event_flags: &["--output-format", "stream-json", "--verbose"],
     resume: "--resume",
+    directory_flags: &[],
     stdin_prompt: None,
     access_flags: settings::access_flags,
     settings_flag: Some("--settings"),

@@ -30,6 +30,7 @@ pub(super) static AGENT: Agent = Agent {
     command: &["codex", "exec", "--json", "--", "{prompt}"],
     event_flags: &["--json"],
     resume: "resume",
+    directory_flags: &["-C", "--cd"],
     stdin_prompt: Some("-"),
     access_flags,
     settings_flag: None,

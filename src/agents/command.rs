@@ -208,6 +208,15 @@ impl Agent {
         if let Some((flag, usd)) = self.budget_flag.zip(*budget) {
             flags.extend(owned(&[flag, &usd.to_string()]));
         }
+        // The worktree or the project may have moved since the session began.
+        let sets_directory =
+            |word: &String| self.directory_flags.iter().any(|flag| word.starts_with(flag));
+        if let Some(flag) = self.directory_flags.first()
+            && command.iter().any(|word| word == self.resume)
+            && !command.iter().chain(passed).any(sets_directory)
+        {
+            flags.extend(owned(&[flag, "."]));
+        }
         let prints_events =
             self.event_flags.iter().all(|flag| command.iter().any(|given| given.contains(flag)));
         if briefing.has_idle_timeout && (prints_events || access.is_some()) {

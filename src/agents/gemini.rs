@@ -25,6 +25,7 @@ pub(super) static AGENT: Agent = Agent {
     command: &["gemini", "--output-format", "stream-json", "--prompt={prompt}"],
     event_flags: &["--output-format", "stream-json"],
     resume: "--resume",
+    directory_flags: &[],
     stdin_prompt: None,
     access_flags,
     settings_flag: None,

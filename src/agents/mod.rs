@@ -65,6 +65,8 @@ pub struct Agent {
     event_flags: &'static [&'static str],
     /// The argument that is followed by the session to resume.
     resume: &'static str,
+    /// The spellings of the flag that sets the directory, if a resumed session would otherwise return to its first one.
+    directory_flags: &'static [&'static str],
     /// The argument that makes the agent read its prompt from standard input.
     stdin_prompt: Option<&'static str>,
     access_flags: AccessFlags,

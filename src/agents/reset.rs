@@ -38,6 +38,7 @@ pub(super) fn is_usage_limit(message: &str) -> bool {
 /// let end = |words| end_of_limit(words, 0.0, &jiff::tz::TimeZone::UTC);
 /// assert_eq!(end("resets 1:30am"), Some(5400.0));
 /// assert_eq!(end("try again in 2 hours 5 minutes."), Some(7500.0));
+/// assert_eq!(end("regain access on 1970-01-03 at 00:00 UTC."), Some(172_800.0));
 /// assert_eq!(end("come back later"), None);
 /// ```
 pub fn end_of_limit(words: &str, now: f64, zone: &TimeZone) -> Option<f64> {
@@ -53,6 +54,16 @@ pub fn end_of_limit(words: &str, now: f64, zone: &TimeZone) -> Option<f64> {
             r"(?i)\b(?:([a-z]{3})[a-z]* (\d{1,2})(?:st|nd|rd|th)?(?:, (\d{4}))?(?:,| at)? )?(\d{1,2})(?::(\d\d))? ?([ap]m|\b)(?: ?\(([^)]+)\))?",
         )
     });
+    static UTC: LazyLock<Regex> = LazyLock::new(|| regex(r"(\d{4}-\d\d-\d\d) at (\d\d:\d\d) UTC"));
+    if let Some(time) = UTC.captures(words) {
+        return Some(
+            format!("{}T{}Z", &time[1], &time[2])
+                .parse::<Timestamp>()
+                .ok()?
+                .as_duration()
+                .as_secs_f64(),
+        );
+    }
     if let Some(seconds) = UNIX.captures(words) {
         return seconds[1].parse().ok();
     }

@@ -23,7 +23,10 @@ fn replies_run_in_order_in_the_session_and_directory_of_their_task() {
         let session = show(bench, &first)["session_id"].as_str().unwrap().to_owned();
         for (number, text) in [(2, "one"), (3, "three")] {
             assert_has(call(bench, number), "exec -s read-only ");
-            assert_has(call(bench, number), &format!("--json resume {session} -- {text}  --- "));
+            assert_has(
+                call(bench, number),
+                &format!("-C . --json resume {session} -- {text}  --- "),
+            );
         }
         assert_eq!(show(bench, &replies[0])["input_tokens"], 1000);
         bench.assert_consistent();
