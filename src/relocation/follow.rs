@@ -1,6 +1,7 @@
 //! Finds the snapshots and the worktrees of a state directory that was moved or copied.
 
 use std::collections::BTreeMap;
+use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
@@ -83,13 +84,14 @@ fn snapshots(store: &mut Store, state_dir: &Path, is_of_worker: bool) -> Result<
         }
         if new.exists() {
             let new = new.display().to_string();
-            lost_home = lost_home
-                .or_else(|| home_of(&new).filter(|home| old.starts_with(home) && is_gone(home)));
+            lost_home = lost_home.or_else(|| {
+                home_of(&new).filter(|home| old.starts_with(home) && has_left(home, &own))
+            });
             paths.insert(stored, new);
         }
     }
     if let Some(home) = lost_home {
-        // Each task would fail for its directory.
+        // Each task would fail for its directory, or work on the old copy of its project.
         let reason =
             format!("it has moved, and its tasks still name {home}; run `leasehold relocate`");
         warn!("pausing the queue: {reason}");
@@ -103,6 +105,15 @@ fn snapshots(store: &mut Store, state_dir: &Path, is_of_worker: bool) -> Result<
         info!(count, "found the environment snapshots of a queue that has moved");
     }
     Ok(count)
+}
+
+/// Whether a home directory is gone, or its snapshots were copied to the current one.
+fn has_left(old_home: &str, snapshots: &Path) -> bool {
+    let is_copy = |home| {
+        snapshots.starts_with(&home)
+            && fs::canonicalize(home).ok() != fs::canonicalize(old_home).ok()
+    };
+    is_gone(old_home) || std::env::home_dir().is_some_and(is_copy)
 }
 
 /// `replaces` decides whether the tree here takes the place of the one at the stored path.

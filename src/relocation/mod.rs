@@ -21,7 +21,7 @@ pub use repair::{Count, Relocated, Relocation, lost_environments};
 use crate::environment::Environment;
 use crate::error::{Error, InvalidArgument};
 
-/// The actor of the pause that holds tasks whose home directory is gone.
+/// The actor of the pause that holds tasks whose home directory has moved.
 const ACTOR: &str = "relocate";
 
 /// A directory that we cannot enter, such as another user's home, also counts as gone.

@@ -19,7 +19,7 @@ use crate::process::disk;
 use crate::store::ops::{Resume, list_pauses, store_id, worktrees_on_disk};
 use crate::store::relocation::{MovePaths, Pending, ReplaceSnapshots, pending, snapshots_outside};
 use crate::store::{Mode, Store, StoreUrl};
-use crate::worktree::{Tree, Trees};
+use crate::worktree::{Tree, Trees, has_old_paths};
 
 /// A repair of a queue that has moved. There is no `Debug` form, since values may be secrets.
 #[derive(Default)]
@@ -112,6 +112,23 @@ fn grouped(
     groups
 }
 
+/// A check would fail in such an environment, or test the code at the old place.
+fn stale_venvs(all: &[Pending], moves: &Moves) -> impl Iterator<Item = String> {
+    let venv_of = |Pending { settings, .. }: &Pending| {
+        let active = settings.shell.get("VIRTUAL_ENV").cloned();
+        Some(moves.apply(&active.or_else(|| Some(format!("{}/.venv", settings.cwd.as_ref()?)))?))
+    };
+    grouped(all, venv_of).into_iter().filter(|(venv, _)| has_old_paths(venv.as_ref(), moves)).map(
+        |(venv, users)| {
+            format!(
+                "the virtual environment of {} still has the old paths: recreate {}",
+                Count::of(users),
+                quoted(&venv)
+            )
+        },
+    )
+}
+
 impl Relocation {
     /// Repairs the queue in this store.
     ///
@@ -140,6 +157,7 @@ impl Relocation {
         let (moves, all) = (self.moves(&snapshots), store.read(&pending())?);
         self.move_paths(store, &moves, &all, &mut done)?;
         self.repair_trees(store, &moves, &mut done)?;
+        done.problems.extend(stale_venvs(&all, &moves).chain(self.copied_homes(&all, &moves)));
         // The snapshots come last, since a repeated run learns the old home directory from them.
         if !self.is_dry_run && !moves.pairs().is_empty() {
             for path in snapshots.iter().filter(|path| Environment::load(path).is_ok()) {
@@ -196,6 +214,21 @@ impl Relocation {
             }
         }
         moves
+    }
+
+    /// Reports the tasks of a home directory that was copied. Only the user knows which copy of their project is meant.
+    fn copied_homes(&self, all: &[Pending], moves: &Moves) -> impl Iterator<Item = String> {
+        let old_home = |Pending { settings, .. }: &Pending| {
+            let (old, new) =
+                (home_of(settings.snapshot.as_ref()?)?, Path::new(self.variable("HOME")?));
+            let cwd = PathBuf::from(moves.apply(settings.cwd.as_ref()?));
+            let copy = new.join(cwd.strip_prefix(&old).ok()?).canonicalize().ok()?;
+            (copy != cwd.canonicalize().ok()?).then_some(old)
+        };
+        grouped(all, old_home).into_iter().map(|(old, users)| {
+            let (count, old) = (Count::of(users), quoted(&old));
+            format!("{count} would still run in {old}: to use your copy, run `leasehold relocate --moved {old} ~`")
+        })
     }
 
     fn move_paths(

@@ -63,7 +63,7 @@ pub(crate) fn snapshots_outside(directory: String) -> impl Query<Output = Vec<St
 
 /// A schedule, or the unfinished tasks that have the same places.
 pub(crate) struct Pending {
-    /// Only the directory, the snapshot and the names of the variables.
+    /// Only the directory, the snapshot, the toolchain and the names of the variables.
     pub settings: TaskSettings,
     pub count: usize,
     pub is_schedule: bool,
@@ -72,7 +72,8 @@ pub(crate) struct Pending {
 pub(crate) fn pending() -> impl Query<Output = Vec<Pending>> {
     query("read the places of unfinished tasks", |conn| {
         let rows: Vec<(String, i64, bool)> = sql::<(Text, BigInt, Bool)>(
-            "SELECT json_object('cwd', s ->> 'cwd', 'snapshot', s ->> 'snapshot', 'env', json(coalesce(s -> 'env', '{}'))),
+            "SELECT json_object('cwd', s ->> 'cwd', 'snapshot', s ->> 'snapshot', 'env', json(coalesce(s -> 'env', '{}')),
+                 'shell', json(coalesce(s -> 'shell', '{}'))),
                count(*), is_schedule
              FROM (SELECT settings AS s, 0 AS is_schedule FROM leasehold_tasks JOIN schedule_runs ON id = task_id
                    WHERE status IN ('queued', 'running', 'waiting_dependency', 'retry_wait') AND json_valid(settings)

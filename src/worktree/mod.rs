@@ -41,6 +41,7 @@ pub(crate) use git::is_repository_variable;
 pub(crate) use open::{Request, Start};
 pub(crate) use origin::{OriginError, find_origin};
 pub(crate) use project::{Needs, Project, Role, data_directory};
+pub(crate) use relocate::has_old_paths;
 pub(crate) use shared::remove_config_lock;
 pub(crate) use space::{EXIT_NO_SPACE, is_no_space};
 pub(crate) use tree::{Record, Tree, Trees};

@@ -6,6 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::symlink;
 use std::path::Path;
 
+use super::project::with_own_python;
 use super::remove::walk;
 use super::tree::{ENVIRONMENT, Tree};
 use super::{Result, WorktreeError};
@@ -94,8 +95,18 @@ impl Tree {
     }
 }
 
-/// Updates a link, or a file in which an installer has noted absolute paths.
-fn redirect(file: &Path, metadata: &fs::Metadata, moves: &Moves) -> io::Result<()> {
+/// Whether the programs or the packages of a virtual environment still name an old directory.
+pub(crate) fn has_old_paths(venv: &Path, moves: &Moves) -> bool {
+    let entries = |directory| fs::read_dir(directory).into_iter().flatten().flatten();
+    let sites = entries(venv.join("lib")).map(|library| library.path().join("site-packages"));
+    let mut files = sites.chain([venv.join("bin")]).flat_map(entries);
+    files.any(|file| {
+        file.metadata().is_ok_and(|found| moved_text(&file.path(), &found, moves).is_some())
+    })
+}
+
+/// The new target of a link, or the new text of a file in which an installer has noted absolute paths.
+fn moved_text(file: &Path, metadata: &fs::Metadata, moves: &Moves) -> Option<String> {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     let is_installed =
         file.parent().is_some_and(|parent| parent.ends_with("bin") || parent.ends_with(".bin"))
@@ -106,22 +117,24 @@ fn redirect(file: &Path, metadata: &fs::Metadata, moves: &Moves) -> io::Result<(
                 .iter()
                 .any(|start| name.starts_with(start));
     let old = if metadata.is_symlink() {
-        fs::read_link(file)?.into_os_string().into_string().ok()
+        fs::read_link(file).ok()?.into_os_string().into_string().ok()
     } else if is_installed && metadata.is_file() && metadata.len() <= MAX_SCRIPT_BYTES {
         fs::read_to_string(file).ok()
     } else {
         None
     };
-    let Some(new) = old.and_then(|old| Some(moves.apply(&old)).filter(|new| *new != old)) else {
-        return Ok(());
-    };
+    old.and_then(|old| Some(moves.apply(&old)).filter(|new| *new != old))
+}
+
+fn redirect(file: &Path, metadata: &fs::Metadata, moves: &Moves) -> io::Result<()> {
+    let Some(new) = moved_text(file, metadata, moves) else { return Ok(()) };
     // The file may be a hard link into a package cache, so it is replaced.
     let draft = file.with_file_name(".leasehold-moved");
     found(fs::remove_file(&draft))?;
     if metadata.is_symlink() {
         symlink(new, &draft)?;
     } else {
-        fs::write(&draft, new)?;
+        fs::write(&draft, with_own_python(file, &new).unwrap_or(new))?;
         fs::set_permissions(&draft, metadata.permissions())?;
     }
     fs::rename(draft, file)

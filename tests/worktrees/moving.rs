@@ -87,3 +87,30 @@ fn a_backup_runs_on_a_new_machine_after_one_command() {
         assert_eq!(seen, "batch bc batch bc retry d schedule b tree b");
     });
 }
+
+#[test]
+fn a_copied_home_waits_until_its_projects_are_usable() {
+    in_repo(|repo| {
+        let fill = "cp -a ../repo .; cd repo; mkdir -p .venv/bin; echo $PWD >.venv/bin/activate; lh add touch ran";
+        as_user(repo, "old", &format!("{fill}; cp -a ~ ~/../new"));
+        assert_has(as_user(repo, "new", "work; ! lh relocate"), "1 task would still run in");
+        let said = as_user(repo, "new", "work; ! lh relocate --moved $(dirname ~)/old ~");
+        assert_has(said, "the virtual environment of 1 task still has the old paths");
+        assert_has(
+            as_user(repo, "new", "rm -r repo/.venv; lh relocate; work; echo ../*/repo/ran"),
+            "../new/repo/ran",
+        );
+    });
+}
+
+#[test]
+fn the_scripts_of_a_tree_still_start_at_a_path_with_a_space() {
+    in_repo(|repo| {
+        let script = r##"cp -a ../repo .; cd repo
+            lh add --worktree 'mkdir -p target/bin; touch a.log; cd target/bin; ln -s /bin/sh python
+                printf "#!$PWD/python\n" >tool; chmod +x tool'
+            work; cd; mv .local/state "a b"; export XDG_STATE_HOME="$HOME/a b"; lh relocate
+            cd "a b"/leasehold/worktrees/*/target/bin; ln -sf /bin/echo python; ./tool started"##;
+        assert_has(as_user(repo, "old", script), "./tool started");
+    });
+}

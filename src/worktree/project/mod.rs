@@ -24,6 +24,7 @@ use std::path::{Path, PathBuf};
 pub(crate) use changes::Role;
 pub(super) use doubts::Watch;
 pub(super) use files::mark_unread;
+pub(super) use python::with_own_python;
 
 use super::Result;
 use super::disposable::{LOCK_FILES, REPORTS};

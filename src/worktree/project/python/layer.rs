@@ -107,6 +107,15 @@ fn python_script(text: &str) -> Option<(&str, &str)> {
     text.split_once(end).filter(|(header, _)| header.contains("python") || header.contains("pypy"))
 }
 
+/// A Python script with the interpreter that is beside it, in a form that suits that path.
+pub(in crate::worktree) fn with_own_python(script: &Path, text: &str) -> Option<String> {
+    let python = Some(script.with_file_name("python"))
+        .filter(|python| python.is_symlink() && text.starts_with("#!"))?;
+    let (_, body) =
+        python_script(text).filter(|(header, _)| header.contains(&*python.to_string_lossy()))?;
+    Some(shebang(&python) + body)
+}
+
 fn shebang(python: &Path) -> String {
     let python = python.to_string_lossy();
     match python.len() + "#!".len() < MAX_SHEBANG && !python.contains(char::is_whitespace) {

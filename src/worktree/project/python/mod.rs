@@ -14,6 +14,7 @@ use base64::engine::general_purpose::URL_SAFE;
 use sha2::{Digest, Sha256};
 
 pub(super) use installs::{foreign_packages, has_stale_entry_points};
+pub(in crate::worktree) use layer::with_own_python;
 pub(super) use requirements::missing;
 pub(super) use undeclared::undeclared;
 
