@@ -102,6 +102,14 @@ impl Queue {
     ) -> Result<(), Error> {
         renewed.refilled.extend(settings.refilled().map(Into::into));
         let Some(old) = settings.snapshot.take() else { return Ok(()) };
+        // A new machine may have its programs elsewhere.
+        if let Some(own) = settings.shell.get_mut("PATH")
+            && let Some(path) = caller.and_then(|caller| caller.get(OsStr::new("PATH"))?.to_str())
+            && !own.contains(path)
+            && !Path::new(&old).exists()
+        {
+            own.extend([":", path]);
+        }
         let names: Vec<String> = settings.env.keys().cloned().collect();
         if let Some((.., new)) = renewed.latest.as_ref().filter(|it| it.0 == old && it.1 == names) {
             settings.snapshot.clone_from(new);

@@ -41,7 +41,8 @@ pub struct RetryOptions {
     pub expires: Option<f64>,
     /// The priority of the selected tasks. By default they keep theirs.
     pub priority: Option<i32>,
-    /// Environment variables for all new tasks. The store erases their values when a task ends.
+    /// Environment variables for the new tasks. The store erases their values when a task ends. Repeating the old value of a
+    /// selected task does not change what its dependents had.
     pub env: BTreeMap<String, String>,
     /// The names in `env` whose values were copied from the caller's environment.
     #[doc(hidden)]
@@ -136,6 +137,8 @@ struct Retrying<'a> {
     new_ids: Vec<String>,
     /// The batches with retried tasks, whose dependents are next.
     batches: BTreeSet<String>,
+    /// The variables of the options that only repeat the erased value of a selected task.
+    restated: BTreeSet<String>,
 }
 
 /// The copies for one transaction.
@@ -219,6 +222,7 @@ impl Queue {
             renewed: Renewed::default(),
             new_ids: Vec::new(),
             batches: BTreeSet::new(),
+            restated: BTreeSet::new(),
         };
         let done = self.retry_all(named, matched, &mut run).await;
         self.release_renewed(&mut run).await;
@@ -330,7 +334,7 @@ impl Queue {
     async fn prepare(
         &self,
         roots: &HashMap<String, bool>,
-        Retrying { selection, options, selected, renewed, new_ids, .. }: &mut Retrying<'_>,
+        Retrying { selection, options, selected, renewed, new_ids, restated, report, .. }: &mut Retrying<'_>,
     ) -> Result<Prepared, Error> {
         let candidates = self.read(retry_candidates(roots.keys().cloned().collect())).await?;
         if candidates.len() > CHUNK.max(new_ids.len()) {
@@ -341,10 +345,17 @@ impl Queue {
         let mut submitters = self.submitters(ids).await?;
         let (mut copies, mut refusals) = (HashMap::new(), HashMap::new());
         let (mut tasks, mut checked_roots) = (Vec::new(), Vec::new());
+        for old in
+            candidates.iter().filter(|it| selected.contains(&it.task.id)).filter_map(settings_in)
+        {
+            let same =
+                options.env.iter().filter(|(name, value)| old.was_given(name, value) == Some(true));
+            restated.extend(same.map(|(name, _)| name.clone()));
+        }
         for candidate in candidates {
             let id = candidate.task.id.clone();
-            let settings =
-                candidate.stored.as_ref().and_then(|stored| stored.settings.as_ref().ok());
+            let (settings, is_selected) = (settings_in(&candidate), selected.contains(&id));
+            let env = variables_for(settings, is_selected, options, restated, &mut report.warnings);
             let name = settings.and_then(|settings| settings.name.clone());
             let is_named = roots.get(&id) == Some(&true);
             if roots.contains_key(&id) {
@@ -356,11 +367,11 @@ impl Queue {
                 let latest_id = (options.key.is_none() || !is_named).then(|| latest_id.clone());
                 checked_roots.push(Root { id: id.clone(), is_required: is_named, latest_id });
             }
-            match self.copy(candidate, selected.contains(&id), options, renewed).await {
+            match self.copy(candidate, is_selected, env, options, renewed).await {
                 Ok(copy) => {
                     let mut copy = Submit { id: new_ids.pop().unwrap_or(copy.id), ..copy };
                     // The name must lead the original submitter to the retry. A new command belongs to its author.
-                    let is_new = selected.contains(&id)
+                    let is_new = is_selected
                         && options.replacement.as_ref().is_some_and(Draft::changes_what_runs);
                     let original = submitters.remove(&id).filter(|_| !is_new);
                     copy.settings.submitter =
@@ -390,6 +401,7 @@ impl Queue {
         &self,
         Candidate { task, stored, when: old, .. }: Candidate,
         is_selected: bool,
+        env: BTreeMap<String, String>,
         options: &RetryOptions,
         renewed: &mut Renewed,
     ) -> Result<Submit, LeftOutReason> {
@@ -400,6 +412,7 @@ impl Queue {
         let ahead = |time: Option<f64>| time.filter(|time| *time > now);
         let old = When { not_before: ahead(old.not_before), expires: ahead(old.expires), ..old };
         let caller = options.caller.as_ref();
+        let copied: Vec<_> = options.copied.iter().filter(|name| env.contains_key(*name)).collect();
         let mut submit = match options.replacement.clone().filter(|_| is_selected) {
             Some(draft) => {
                 let (is_new, mut new) = (draft.changes_what_runs(), draft.task);
@@ -417,14 +430,14 @@ impl Queue {
             }
             None => {
                 let new = match is_selected {
-                    true => options.new_try(options.key.clone(), options.when(old)),
-                    false => options.new_try(None, RetryOptions::default().when(old)),
+                    true => NewTry { key: options.key.clone(), when: options.when(old), env },
+                    false => NewTry { key: None, when: RetryOptions::default().when(old), env },
                 };
                 let copy = copy_of(task, stored, &new, caller).map_err(Error::from)?;
                 self.shared.rechecked(copy, renewed.privacy.clone())?
             }
         };
-        submit.settings.mark_copied(&options.copied);
+        submit.settings.mark_copied(copied);
         self.renew(&mut submit.settings, caller, renewed)?;
         Ok(submit)
     }
@@ -601,6 +614,36 @@ impl RetryReport {
         let mut seen = HashSet::new();
         self.warnings.retain(|warning| seen.insert(warning.clone()));
     }
+}
+
+fn settings_in(candidate: &Candidate) -> Option<&TaskSettings> {
+    candidate.stored.as_ref()?.settings.as_ref().ok()
+}
+
+/// Chooses the variables of the options that apply to one task. Warns if one replaces a value that the user may have overlooked.
+fn variables_for(
+    old: Option<&TaskSettings>,
+    is_selected: bool,
+    options: &RetryOptions,
+    restated: &BTreeSet<String>,
+    warnings: &mut Vec<String>,
+) -> BTreeMap<String, String> {
+    let mut env = options.env.clone();
+    env.retain(|name, value| {
+        let differs = old.and_then(|old| old.was_given(name, value)) == Some(false);
+        let whose = match (is_selected, restated.contains(name)) {
+            (true, false) => return true,
+            (false, true) => return !differs && old.is_some_and(|old| old.env.contains_key(name)),
+            (true, true) => "some of the tasks",
+            (false, false) => "dependents",
+        };
+        warnings.extend(
+            differs
+                .then(|| format!("warning: {name} also replaces another value that {whose} had")),
+        );
+        true
+    });
+    env
 }
 
 /// Whether a task has failed, or was cancelled because others did.

@@ -57,11 +57,19 @@ impl TaskSettings {
         settings.text()
     }
 
+    /// Whether an ended task was given this value. Returns `None` unless some value was spelled out for the variable.
+    pub(crate) fn was_given(&self, name: &str, value: &str) -> Option<bool> {
+        if let Some(parameter) = self.parameter_env.get(name) {
+            return Some(parameter == value);
+        }
+        let stored = self.env.get(name)?;
+        let (salt, _) = stored.strip_prefix(HIDDEN)?.rsplit_once(':')?;
+        Some(placeholder(salt, name, value) == *stored)
+    }
+
     /// Replaces a placeholder by a value from the caller's shell. Returns false if the task was given another value.
     pub(crate) fn refill(&mut self, name: &str, value: &str) -> bool {
-        let stored = self.env.get(name).map_or(HIDDEN, String::as_str);
-        let hashed = stored.strip_prefix(HIDDEN).and_then(|rest| rest.rsplit_once(':'));
-        if hashed.is_some_and(|(salt, _)| placeholder(salt, name, value) != stored) {
+        if self.was_given(name, value) == Some(false) {
             return false;
         }
         self.env.insert(name.into(), value.into());
