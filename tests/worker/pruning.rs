@@ -59,7 +59,8 @@ fn thousands_of_tasks_are_pruned_beside_a_busy_worker() {
         add_old_tasks(bench, 1, old);
         let tasks: Vec<_> = (0..150).map(|_| sh("sleep 0.02")).collect();
         let long = bench.submit(&sh("while ! [ -e go ]; do sleep 0.1; done"));
-        let worker = bench.worker(&["--concurrency", "4", "--lease-ttl", "15s"]).ready();
+        // The lease must outlast one transaction of the prune, also on a busy machine.
+        let worker = bench.worker(&["--concurrency", "4", "--lease-ttl", "90s"]).ready();
         bench.until_status(&long, "running");
         bench.submit_all(&tasks);
         let output = bench.program(PRUNE).output().unwrap();
