@@ -9,6 +9,7 @@ use super::left_out::LeftOutReason;
 use super::{NewTask, Queue, Removable, Selection};
 use crate::domain::capability::host_of_worker;
 use crate::domain::worktree::{Diff, Origin, TreeState, Worktree};
+use crate::environment::{Environment, undo_redirects};
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::Run;
@@ -16,6 +17,7 @@ use crate::store::ops::{
     ForgetTree, StoreWorktree, directory_user, has_open_reply, needed_bases, store_id, stored_diff,
     worktrees_of, worktrees_on_disk,
 };
+use crate::store::relocation::pending;
 use crate::worktree::{
     OriginError, Record, Tree, WorktreeError, committed_diff, find_origin, live_diff,
 };
@@ -116,6 +118,28 @@ impl Queue {
         Ok(self.plan_removal(selection).await?.removed)
     }
 
+    /// Finds the trees that the saved environments of unfinished work name, each with the variable.
+    async fn exported_among(&self, trees: &[Worktree]) -> Result<HashMap<String, String>, Error> {
+        let mut found = HashMap::new();
+        if self.url().check_private().is_err() {
+            return Ok(found);
+        }
+        let snapshots: HashSet<_> = self
+            .read(pending())
+            .await?
+            .into_iter()
+            .filter_map(|user| user.settings.snapshot)
+            .collect();
+        for saved in snapshots.iter().flat_map(|path| Environment::load(path)) {
+            found.extend(
+                trees
+                    .iter()
+                    .filter_map(|tree| Some((tree.path.clone(), saved.variable_with(&tree.path)?))),
+            );
+        }
+        Ok(found)
+    }
+
     /// Divides the trees of the selected tasks into those that can go, and those that other work needs.
     async fn plan_removal(&self, selection: &Selection) -> Result<RemovedWorktrees, Error> {
         let (trees, mut plan) = (self.worktrees_on_disk().await?, RemovedWorktrees::default());
@@ -133,11 +157,14 @@ impl Queue {
         let going: Arc<HashSet<String>> =
             Arc::new(with_tree.map(|left| left.task.id).chain(task_ids).collect());
         let spared = self.spared_by(selection).await?;
+        let exported = self.exported_among(&trees).await?;
         for tree in trees.into_iter().filter(|tree| ended.contains(&tree.task_id)) {
             let why = if spared.contains(&tree.task_id) {
                 Some(LeftOutReason::AwaitsReply.to_string())
             } else if self.read(has_open_reply(tree.tree_id.clone())).await? {
                 Some("an unfinished reply needs it".into())
+            } else if let Some(name) = exported.get(&tree.path) {
+                Some(format!("an unfinished task or a schedule names it in ${name}"))
             } else {
                 let going = Arc::clone(&going);
                 let user = directory_user(tree.path.as_ref(), move |id| going.contains(id));
@@ -294,6 +321,7 @@ pub(super) async fn with_origin(
         Err(Absent::Repository) => return Err(refusal(&key.0, &OriginError::NoRepository)),
     }
     settings.worktree = Some(options);
+    undo_redirects(&mut settings.shell);
     Ok(task)
 }
 

@@ -3,6 +3,7 @@
 pub(crate) mod cleanup;
 pub(crate) mod moving;
 mod names;
+pub(crate) mod redirects;
 mod services;
 mod snapshot;
 
@@ -10,10 +11,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 
 pub use names::is_well_known;
+#[doc(hidden)]
+pub use redirects::undo_redirects;
 pub use snapshot::Snapshot;
 pub(crate) use snapshot::{directory, state_dir_beside};
 
 use crate::agents::{AGENTS, Provider};
+use crate::domain::fnv::fnv;
 use crate::domain::gpus::VISIBLE_DEVICES;
 use crate::process::{Inherit, is_withheld};
 use names::{OF_LOADERS, TOOLCHAIN, is_of_calling_agent, is_saved, looks_secret, matches};
@@ -35,6 +39,8 @@ pub struct Environment {
     erased: BTreeSet<OsString>,
     /// Variables that contain a secret of the task itself.
     copies: BTreeSet<OsString>,
+    /// A hash of the server and the path of each URL with a password. It outlives the value.
+    servers: Variables,
 }
 
 impl Environment {
@@ -83,6 +89,9 @@ impl Environment {
             .extract_if(.., |name, value| self.copies.contains(name) || looks_secret(name, value))
             .collect();
         self.erased.extend(secrets.keys().cloned());
+        self.servers.extend(
+            secrets.iter().filter_map(|(name, value)| Some((name.clone(), server_hash(value)?))),
+        );
         secrets
     }
 
@@ -94,6 +103,13 @@ impl Environment {
     /// The names of the variables that have values.
     pub fn names(&self) -> impl Iterator<Item = &OsStr> {
         self.variables.keys().map(OsString::as_os_str)
+    }
+
+    /// The name of a variable whose value contains this text.
+    pub(crate) fn variable_with(&self, text: &str) -> Option<String> {
+        let (name, _) =
+            self.variables.iter().find(|(_, value)| value.to_string_lossy().contains(text))?;
+        Some(name.to_string_lossy().into_owned())
     }
 
     pub(crate) fn get(&self, name: &str) -> Option<&OsStr> {
@@ -116,6 +132,7 @@ impl Environment {
                 self.replace_account(provider, &caller);
             }
         }
+        caller.retain(|name, value| !self.is_other_server(name, value));
         for service in SERVICES {
             let mut endpoints = chosen(&caller, service.endpoints);
             endpoints.retain(|name, _| !self.erased.contains(name));
@@ -131,6 +148,12 @@ impl Environment {
         let names = before.keys().chain(self.variables.keys());
         let changed = names.filter(|name| before.get(*name) != self.variables.get(*name));
         changed.map(|name| name.to_string_lossy().into_owned()).collect()
+    }
+
+    /// Whether this value would replace an erased URL by one that leads elsewhere.
+    fn is_other_server(&self, name: &OsStr, value: &OsStr) -> bool {
+        self.erased.contains(name)
+            && self.servers.get(name).is_some_and(|old| server_hash(value).as_ref() != Some(old))
     }
 
     fn lacks_account(&self, provider: &Provider) -> bool {
@@ -158,6 +181,7 @@ impl Environment {
     ) -> Variables {
         self.variables.extend(explicit.iter().map(|(name, value)| (name.into(), value.into())));
         self.displace(&mut worker);
+        worker.retain(|name, value| !self.is_other_server(name, value));
         worker.retain(|name, _| {
             !is_of_calling_agent(name) && !matches(TOOLCHAIN, name) && !matches(OF_LOADERS, name)
         });
@@ -214,6 +238,11 @@ pub(crate) fn beside(explicit: &BTreeMap<String, String>, worker: &Inherit) -> O
     let variables = explicit.iter().map(|(name, value)| (name.into(), value.into())).collect();
     Environment { variables, ..Environment::default() }.displace(&mut worker);
     Some(worker)
+}
+
+fn server_hash(url: &OsStr) -> Option<OsString> {
+    let (_, place) = url.to_str()?.split_once("://")?.1.split('?').next()?.rsplit_once('@')?;
+    Some(fnv(place.as_bytes()).to_string().into())
 }
 
 pub(crate) fn providers() -> impl Iterator<Item = &'static Provider> {
@@ -277,6 +306,8 @@ mod tests {
             ("key=s", "url=c", "key=w url=w", "key=w url=w"),
             ("PGHOST=s PGPASSWORD=s", "PGHOST=c PGPASSWORD=c", "", "PGHOST=s"),
             ("PGHOST=s PGPASSWORD=s", "PGHOST=s PGPASSWORD=c", "", "PGHOST=s PGPASSWORD=c"),
+            ("DB=pg://u:s@a/x", "DB=pg://u:c@a/x", "", "DB=pg://u:c@a/x"),
+            ("DB=pg://u:s@a/x", "DB=pg://u:s@b/x", "DB=pg://u:s@a/y", ""),
             ("GH_HOST=s GH_TOKEN=s", "", "GH_HOST=s GH_TOKEN=w", "GH_HOST=s GH_TOKEN=w"),
             ("GH_TOKEN=s", "GITHUB_TOKEN=c", "GH_TOKEN=w", "GITHUB_TOKEN=c"),
             ("AWS_ACCESS_KEY_ID=s", "", "AWS_PROFILE=w", ""),

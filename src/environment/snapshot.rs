@@ -22,6 +22,8 @@ use crate::store::StoreUrl;
 const HAS_SECRETS: &[u8] = b"\0secrets\n";
 /// The end of each file, which shows that it is whole.
 const END: &[u8] = b"\0end\n";
+/// Begins the entry with the server of a secret URL. To earlier releases, that is a harmless variable.
+const SERVER_OF: &[u8] = b"LEASEHOLD_SERVER_OF_";
 
 /// The directory for the snapshots of a store. Only an SQLite store that exists has one.
 pub(crate) fn directory(state_dir: &Path, store: &StoreUrl) -> Option<PathBuf> {
@@ -138,7 +140,11 @@ impl Environment {
             .iter()
             .flat_map(|(name, value)| [name.as_bytes(), b"=", value.as_bytes(), b"\0"]);
         let erased = self.erased.iter().flat_map(|name| [name.as_bytes(), b"\0"]);
-        set.chain(erased).chain([END]).flatten().copied().collect()
+        let servers = self
+            .servers
+            .iter()
+            .flat_map(|(name, hash)| [SERVER_OF, name.as_bytes(), b"=", hash.as_bytes(), b"\0"]);
+        set.chain(erased).chain(servers).chain([END]).flatten().copied().collect()
     }
 
     fn parse(bytes: &[u8]) -> io::Result<Environment> {
@@ -148,6 +154,9 @@ impl Environment {
         let mut environment = Environment::default();
         for entry in bytes.split(|byte| *byte == 0).filter(|entry| !entry.is_empty()) {
             match entry.iter().position(|byte| *byte == b'=') {
+                Some(at) if let Some(name) = entry[..at].strip_prefix(SERVER_OF) => {
+                    environment.servers.insert(text(name), text(&entry[at + 1..]));
+                }
                 Some(at) => {
                     drop(environment.variables.insert(text(&entry[..at]), text(&entry[at + 1..])))
                 }

@@ -5,6 +5,7 @@ use std::time::Instant;
 use super::process::{Limits, StepEnd};
 use super::script::{ScriptTree, line_of};
 use super::{FAILED, Runner, STOPPED, StepsOutcome, say};
+use crate::environment::redirects;
 use crate::process::{End, TaskCommand};
 use crate::worktree::{EXIT_NO_SPACE, Role, Tree, WorktreeError};
 
@@ -100,10 +101,12 @@ impl Runner {
         step: &TaskCommand,
         input: Option<&[u8]>,
     ) -> TaskCommand {
-        let redirected = self
-            .project
-            .as_ref()
-            .map(|project| Vec::from_iter(project.variables(role, &line_of(step))));
+        let redirected = self.project.as_ref().map(|project| {
+            Vec::from_iter(redirects::record(
+                &self.inherited,
+                project.variables(role, &line_of(step)),
+            ))
+        });
         self.script.command(index, step, redirected.as_ref().unwrap_or(&self.inherited), input)
     }
 

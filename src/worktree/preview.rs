@@ -10,12 +10,15 @@ use super::{Request, Result, Start, WorktreeError, is_repository_variable};
 use crate::domain::contract::command_line;
 use crate::domain::run::Attempt;
 use crate::domain::settings::TaskSettings;
-use crate::environment::Variables;
+use crate::environment::{Variables, undo_redirects};
 
 pub use super::origin::checkout_of;
 
 fn own_variables() -> Variables {
-    std::env::vars_os().filter(|(name, _)| !is_repository_variable(name)).collect()
+    let mut variables =
+        std::env::vars_os().filter(|(name, _)| !is_repository_variable(name)).collect();
+    undo_redirects(&mut variables);
+    variables
 }
 
 /// Why this task may miss data, or see other code than its tree has, judging by the environment of this process.

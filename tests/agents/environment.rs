@@ -294,3 +294,35 @@ fn a_shared_store_names_what_is_left_behind() {
         assert!(snapshots(bench).is_empty());
     });
 }
+
+#[test]
+fn repeating_an_erased_value_does_not_change_the_dependents() {
+    on_sqlite(|bench| {
+        run(bench, &["add", "-n", "t", "--env", "STAGE=a", "test -e ok"]);
+        for (name, env) in [("same", "STAGE=a"), ("other", "STAGE=b"), ("none", "X=1")] {
+            run(bench, &["add", "-n", name, "--after-task", "t", "--env", env, "echo :$STAGE"]);
+        }
+        work(bench, &[]);
+        fs::write(bench.file("ok"), "").unwrap();
+        with(bench, "STAGE=b X=1", &["retry", "t", "--env", "STAGE=a"]);
+        work(bench, &[]);
+        assert_eq!(
+            ["same", "other", "none"].map(|name| run(bench, &["log", name])),
+            [":a", ":b", ":"]
+        );
+        let note = with(bench, "X=1", &["retry", "same", "other", "--env", "STAGE=a"]).1;
+        assert_has(note, "STAGE also replaces another value");
+    });
+}
+
+#[test]
+fn a_retry_refuses_the_url_of_another_server() {
+    on_sqlite(|bench| {
+        with(bench, "DB=pg://me:pw@staging/x", &["add", "-n", "t", "true"]);
+        run(bench, &["cancel", "t"]);
+        assert_has(
+            with(bench, "DB=pg://me:pw@live/x", &["retry", "t"]).1,
+            "DB is for another server",
+        );
+    });
+}

@@ -222,3 +222,22 @@ fn clean_leaves_the_tree_of_a_queued_reply_or_a_schedule() {
         assert_has(clean(), "the schedule nightly needs it");
     });
 }
+
+#[test]
+fn clean_leaves_a_tree_that_a_variable_or_a_check_names() {
+    in_repo_on_engines(|repo| {
+        let id = repo.add("kept", &[], "touch x.log");
+        repo.work();
+        let file = format!("{}/x.log", repo.worktree(&id).path);
+        let clean = || exits(0, &mut repo.program(&["clean", "--worktrees"])).1;
+        for options in [["--env", &format!("M={file}")], ["--check", &format!("test -e {file}")]] {
+            let user = repo.add("user", &options, "true");
+            assert_has(clean(), "task user needs it");
+            repo.run(&["cancel", &user]);
+        }
+        if repo.bench.engine() == "sqlite" {
+            exits(0, repo.program(&["add", "true"]).env("M", &file));
+            assert_has(clean(), "names it in $M");
+        }
+    });
+}

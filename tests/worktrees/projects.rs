@@ -496,3 +496,20 @@ fn a_check_may_read_a_rebuilt_file_but_not_new_data_beside_it() {
         );
     });
 }
+
+#[test]
+fn a_task_that_another_worktree_has_queued_imports_its_own_code() {
+    for (venv, wait) in [("~/venv", "--wait"), (".venv", "")] {
+        in_repo(|repo| {
+            python_project(repo, venv, PTH);
+            let program = env!("CARGO_BIN_EXE_leasehold");
+            let add = format!(
+                "PATH=/x:$PATH '{program}' add -n child --worktree {wait} --check 'show >~/seen' '{EDIT}'"
+            );
+            exits(0, &mut repo.in_profile(&["add", "--worktree", &add]));
+            repo.work();
+            assert_eq!(repo.attention("child"), "");
+            assert_eq!(repo.bench.lines("seen"), ["new"]);
+        });
+    }
+}

@@ -26,6 +26,9 @@ pub(crate) fn capture(
         return Ok(None);
     }
     let mut variables = caller();
+    if settings.worktree.is_some() {
+        leasehold::environment::undo_redirects(&mut variables);
+    }
     if queue.url().check_private().is_err() {
         let environment = Environment::of(variables);
         let names = environment.names().filter(|name| is_well_known(name));

@@ -11,6 +11,7 @@ use super::batches::batch_names;
 use super::lineage::{NOT_RETRIED, latest, lineage};
 use super::overview::names_of;
 use super::worktrees::bases_of;
+use crate::domain::json;
 use crate::domain::status::Status;
 use crate::domain::worktree::TARGET;
 use crate::store::engine::{AnyConn, Query, at_one_moment, query};
@@ -145,7 +146,7 @@ impl fmt::Display for DirectoryUser {
     }
 }
 
-/// Finds work whose settings or arguments name a worktree or a task's own directory. Tasks for which `is_ignored` holds do not count.
+/// Finds work whose settings, variables or arguments name a worktree or a task's own directory. Tasks for which `is_ignored` holds do not count.
 pub(crate) fn directory_user<F: Fn(&str) -> bool + Send + 'static>(
     directory: &Path,
     is_ignored: F,
@@ -164,15 +165,20 @@ pub(crate) fn directory_user<F: Fn(&str) -> bool + Send + 'static>(
     // The last two components are unique, and the same through any link to the state directory.
     let end = directory.ancestors().nth(2).and_then(|above| directory.strip_prefix(above).ok());
     let pattern = format!("%/{}%", end.unwrap_or(directory).display());
+    let as_cwd =
+        format!(r#""cwd": {}"#, json::dumps(&directory.to_string_lossy()).trim_end_matches('"'));
     query("find the tasks that need a directory", move |conn| {
         at_one_moment(conn, |conn| {
             for (group, has_ended) in GROUPS {
                 // A task with an origin runs in a tree of its own, wherever it was submitted.
                 let names_it = sql::<Bool>("(CAST(action_args AS TEXT) LIKE ")
                     .bind::<Text, _>(&pattern)
-                    .sql(" OR (SELECT CAST(settings AS TEXT) LIKE ")
+                    .sql(r#" OR (SELECT coalesce(CAST(variables AS TEXT), '') || replace(CAST(settings AS TEXT),
+                        CASE WHEN CAST(settings AS TEXT) LIKE '%"origin":%' THEN "#)
+                    .bind::<Text, _>(&as_cwd)
+                    .sql(" ELSE '' END, '') LIKE ")
                     .bind::<Text, _>(&pattern)
-                    .sql(r#" AND CAST(settings AS TEXT) NOT LIKE '%"origin":%' FROM leasehold_tasks WHERE task_id = schedule_runs.id))"#);
+                    .sql(" FROM leasehold_tasks WHERE task_id = schedule_runs.id))");
                 let tasks = schedule_runs::table
                     .filter(Condition(group))
                     .filter(names_it)
@@ -185,7 +191,9 @@ pub(crate) fn directory_user<F: Fn(&str) -> bool + Send + 'static>(
                     false => DirectoryUser::Unfinished { id, name },
                 }));
             }
-            let names_it = sql::<Bool>("CAST(task AS TEXT) LIKE ").bind::<Text, _>(&pattern);
+            let names_it =
+                sql::<Bool>("CAST(task AS TEXT) || coalesce(CAST(variables AS TEXT), '') LIKE ")
+                    .bind::<Text, _>(&pattern);
             let schedules =
                 leasehold_schedules::table.filter(names_it).select(leasehold_schedules::name);
             Ok(schedules.first(conn).optional()?.map(DirectoryUser::Schedule))

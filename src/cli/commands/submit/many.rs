@@ -329,8 +329,9 @@ fn add_defaults(
 /// Gives coding agents the directory and the environment that they get when they are queued one by one.
 fn place_agents(queue: &Queue, tasks: &mut [NewTask]) -> Result<Vec<Snapshot>, Failure> {
     let is_private = queue.url().check_private().is_ok();
-    // One for the tasks that get the `PATH` of this shell, and one for the others.
-    let mut snapshots: [Option<Snapshot>; 2] = Default::default();
+    let is_nested = std::env::var_os("LEASEHOLD_TASK_ID").is_some();
+    // Snapshots differ in whether they have this shell's `PATH`, and whether they undo the redirects of a parent task.
+    let mut snapshots: HashMap<_, Option<Snapshot>> = HashMap::new();
     let (mut checked, mut projects) = (HashSet::new(), HashMap::new());
     for task in tasks {
         let Some((kind, _)) = agent_kinds::find(&task.app.action_kind) else { continue };
@@ -371,16 +372,21 @@ fn place_agents(queue: &Queue, tasks: &mut [NewTask]) -> Result<Vec<Snapshot>, F
         let settings = &mut task.settings;
         if is_private {
             *settings = with_shell(&kind.command[0], std::mem::take(settings));
-            let snapshot = &mut snapshots[usize::from(settings.shell.is_empty())];
+            let snapshot = snapshots
+                .entry((settings.shell.is_empty(), is_nested && settings.worktree.is_some()))
+                .or_default();
             if snapshot.is_none() {
-                let mut shared =
-                    TaskSettings { shell: settings.shell.clone(), ..TaskSettings::default() };
+                let mut shared = TaskSettings {
+                    shell: settings.shell.clone(),
+                    worktree: settings.worktree.clone(),
+                    ..TaskSettings::default()
+                };
                 *snapshot = environment::save(queue, &StateOption::default(), &mut shared)?;
             }
             settings.snapshot = snapshot.as_ref().map(Snapshot::path);
         }
     }
-    Ok(snapshots.into_iter().flatten().collect())
+    Ok(snapshots.into_values().flatten().collect())
 }
 
 /// Separates the tasks from the results of their lines.
