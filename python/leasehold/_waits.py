@@ -20,7 +20,8 @@ def lending_slot(awaited_id: Callable[[], str]) -> Iterator[None]:
             directory, line = Path(task_dir, ".leasehold-waits"), awaited_id().encode()
             with suppress(OSError):
                 directory.mkdir(exist_ok=True)
-                file = stack.enter_context(tempfile.NamedTemporaryFile(dir=directory, buffering=0))
+                file = stack.enter_context(tempfile.NamedTemporaryFile(dir=directory, buffering=0, delete=False))
+                stack.callback(Path(file.name).unlink, missing_ok=True)
                 fcntl.flock(file, fcntl.LOCK_EX)
                 file.write(line)
         yield
