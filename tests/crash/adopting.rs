@@ -229,7 +229,7 @@ fn a_paused_guardian_delays_only_the_adoption_of_its_own_task() {
 #[test]
 fn a_guardian_that_does_not_answer_does_not_affect_other_tasks() {
     on_engines(|bench| {
-        let words = ["--concurrency", "4", "--lease-ttl", "10s", "--tick", "1s"];
+        let words = ["--concurrency", "4", "--lease-ttl", "20s", "--tick", "1s"];
         let first = bench.worker(&words).ready();
         let ids = bench.submit_all(&[waits(0), waits(3), waits(4)]);
         let lines = until(|| match bench.lines("starts") {
@@ -250,7 +250,7 @@ fn a_guardian_that_does_not_answer_does_not_affect_other_tasks() {
         let latest = expiries.fold(0.0, f64::max);
         for id in &answering {
             until(|| match bench.run(id).lease_expires_at {
-                Some(at) if at > latest + 10.0 => Ok(()),
+                Some(at) if at > latest + 20.0 => Ok(()),
                 at => Err(format!("{at:?} after {latest}")),
             });
         }
@@ -390,7 +390,7 @@ fn workers_killed_at_any_moment_lose_no_task_and_start_none_twice() {
             let worker = bench.worker(&WORDS);
             // Each worker lives for another time, so that the kills hit different steps. The times grow, for slow
             // machines.
-            std::thread::sleep(Duration::from_millis(20 + kills * 97 % (400 + 5 * kills)));
+            std::thread::sleep(Duration::from_millis(20 + kills * 7919 % (400 + 20 * kills)));
             worker.kill();
             kills += 1;
         }

@@ -303,7 +303,8 @@ fn a_task_that_leaves_its_process_group_gets_one_sigterm() {
 fn a_stop_right_after_the_start_never_signals_the_group_of_the_worker() {
     alone(|| {
         // A signal to the group of this test would end this process too.
-        let mut bystander = std::process::Command::new("sleep").arg("99").spawn().unwrap();
+        let mut bystander =
+            std::process::Command::new("cat").stdin(std::process::Stdio::piped()).spawn().unwrap();
         local(async {
             for round in 0..200 {
                 let mut running = Running::spawn(&sh("sleep 99 & wait"), Vec::new()).unwrap();

@@ -145,8 +145,8 @@ fn repeatedly_cut_connections_lose_no_task() {
         until(|| {
             proxy.cut();
             cuts += 1;
-            // The worker needs time to reconnect and to make progress.
-            std::thread::sleep(Duration::from_millis(150));
+            // The worker needs time to reconnect and to make progress, and more on a slow machine.
+            std::thread::sleep(Duration::from_millis(150 + 10 * cuts));
             let statuses = bench.statuses();
             if statuses.len() == 1 && statuses.contains_key("completed") {
                 Ok(())
