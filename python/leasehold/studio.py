@@ -11,7 +11,7 @@ import os
 import ssl
 import sys
 from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack, asynccontextmanager, closing
+from contextlib import AsyncExitStack, asynccontextmanager, closing, suppress
 from importlib.util import find_spec
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -20,6 +20,7 @@ from urllib.parse import quote
 from ._queue import Error
 from ._studio import Json, bridge, log, seam
 from ._studio.journal import Journal
+from ._studio.stranded import Stranded
 from ._studio.worker import worker
 
 if TYPE_CHECKING:
@@ -58,10 +59,21 @@ async def _start_queue(app: Any, stack: AsyncExitStack) -> Runs | None:
     try:
         setup = await asyncio.to_thread(bridge.call, "setup", store=store)
     except Error as error:
-        if patches.is_tested:
+        if patches.is_tested and "its schema version" not in str(error):
             raise
         log.warning("%s, and no worker is running (%s)", seam.CORE.without, error)
+        await _show_stranded(Stranded(db, store), stack)
         return None
+    journal = stack.enter_context(closing(Journal(Path(setup["journal"]))))
+    journal.publish_wrapper()
+    if seam.CORE in patches.parts:
+        from ._studio import withdrawals
+        from ._studio.rows import Rows
+
+        # Before the worker can start them. The user may have changed schedules in a plain Studio.
+        with suppress(OSError):
+            records = {invocation: journal.read(invocation) for invocation in journal.invocations()}
+            await withdrawals.cancel_waiting(Rows(db), records, store)
     configured = setup["worker"] or {}
     routing = seam.CORE in patches.parts and _is_routing(configured)
     options = await asyncio.to_thread(_routing_options, store, configured) if routing else []
@@ -70,17 +82,21 @@ async def _start_queue(app: Any, stack: AsyncExitStack) -> Runs | None:
     app.state.leasehold = queue
     log.info("The queue is at %s (this link signs you in once)", queue.link)
     if seam.CORE not in patches.parts:
+        await _show_stranded(Stranded(db, store, has_worker=True), stack)
         return None
 
-    from ._studio.rows import Rows
     from ._studio.runs import Runs
 
-    journal = stack.enter_context(closing(Journal(Path(setup["journal"]))))
     runs = Runs(journal, Rows(db), queue, store)
     stack.push_async_callback(runs.stop)
     patches.install(app, runs, routing=routing)
     await runs.recover()
     return runs
+
+
+async def _show_stranded(stranded: Stranded, stack: AsyncExitStack) -> None:
+    await stranded.show()
+    stack.callback(asyncio.create_task(stranded.watch()).cancel)
 
 
 def _wants_routing() -> bool:

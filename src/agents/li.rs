@@ -1,9 +1,18 @@
-//! Finds a provider's usage limit in the output of lionagi's `li`, which runs the agents.
+//! Reads the result and the errors of lionagi's `li`, which runs the agents.
+
+use std::sync::LazyLock;
 
 use jiff::tz::TimeZone;
+use regex_lite::Regex;
+use serde::Deserialize;
 
 use super::reset::JUST_OVER;
-use super::{AGENTS, Cause, UsageLimit, account, end_of_limit};
+use super::{AGENTS, Cause, Event, Failure, Summary, UsageLimit, account, end_of_limit, regex};
+use crate::domain::ending::{Cost, Ending};
+use crate::domain::reason::ReasonCode;
+
+/// The exit code of a run whose provider is overloaded: `EX_TEMPFAIL`.
+pub const OVERLOADED: i32 = 75;
 
 /// How the error of a run begins, and that of a flow's step. In other lines, the model may be talking about a limit.
 const ERRORS: [&str; 2] = ["error: ", "{'error': "];
@@ -13,7 +22,87 @@ const AFTER: [&str; 2] = [" (api_error_status", "; CLI subprocess"];
 /// Marks a quota error, whatever the message is.
 const MARKS: [&str; 2] = ["ProviderQuotaError: ", "(api_error_status 429)"];
 
-/// The usage limit that ended a failed run. A problem of the account counts as a limit without a known end.
+/// What `python/leasehold/_studio/li/progress.py` has recorded.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Report {
+    pub attempt: i32,
+    answer: Option<String>,
+    /// The error of the provider that ended the attempt.
+    error: Option<String>,
+    attention: Option<String>,
+    /// The sum of all attempts, so that the next one also reports the cost of a lost one.
+    total: Option<Total>,
+    /// Whether it was stopped during a call of a model.
+    pub is_cut_short: bool,
+}
+
+#[derive(Debug, Deserialize)]
+struct Total {
+    input_tokens: i64,
+    output_tokens: i64,
+    usd: Option<f64>,
+}
+
+impl Report {
+    /// `stored` is the cost that the store has for earlier attempts.
+    pub fn summary(&self, stored: Option<Cost>) -> Summary {
+        let cost = self.total.as_ref().map(|&Total { input_tokens, output_tokens, usd }| {
+            let total = Cost { input_tokens, output_tokens, usd, is_of_session: false };
+            stored.and_then(|stored| total.since(stored)).unwrap_or(total)
+        });
+        let failure = |error: &str| Failure::new(cause_of_error(error), message_in(error));
+        let events = [
+            cost.map(Event::Total),
+            self.answer.clone().map(|answer| Event::Finished(Some(answer))),
+            self.error.as_deref().map(failure).map(Event::Failed),
+        ];
+        let mut summary = Summary::new(None);
+        events.into_iter().flatten().for_each(|event| summary.event(event));
+        summary
+    }
+
+    /// Puts the provider's message in place of a traceback, and adds what the user should know of a success.
+    pub fn explain(&self, ending: &mut Ending) {
+        match self.error.as_deref().filter(|_| ending.reason.code == ReasonCode::EXIT_NONZERO) {
+            Some(error) => {
+                *ending = Ending::of_agent(ending.reason.code, ending.exit_code, message_in(error))
+            }
+            None => ending.add_attention(self.attention.iter().cloned().collect()),
+        }
+    }
+}
+
+/// Classifies an error of a model call in `li`. An unknown one is permanent, as it is in Studio without the queue.
+pub fn cause_of_error(error: &str) -> Cause {
+    static TRANSIENT: LazyLock<Regex> = LazyLock::new(|| {
+        regex(concat!(
+            r"(?i)overloaded|at capacity|high demand|too many requests|(status:?|API Error:) 5\d\d\b|stream disconnected",
+            "|connection (error|refused|reset)|unable to connect|request timed out|Provider(Capacity|StreamDisconnect)Error"
+        ))
+    });
+    let message = message_in(error);
+    // Codex's errors are recognized only with this prefix.
+    let fatal = format!("Error: {message}");
+    account::problem(message)
+        .or_else(|| AGENTS.iter().find_map(|agent| (agent.plain_error)(&fatal)))
+        .or_else(|| error.contains("(api_error_status 401)").then_some(Cause::Login))
+        .or_else(|| TRANSIENT.is_match(error).then_some(Cause::Transient))
+        .or_else(|| MARKS.iter().any(|mark| error.contains(mark)).then_some(Cause::UsageLimit))
+        .unwrap_or(Cause::Permanent)
+}
+
+fn message_in(error: &str) -> &str {
+    let message = BEFORE
+        .iter()
+        .fold(error, |text, mark| text.split_once(mark).map_or(text, |(_, rest)| rest));
+    let message = AFTER
+        .iter()
+        .fold(message, |text, mark| text.split_once(mark).map_or(text, |(start, _)| start));
+    message.trim_matches(['\'', '"', '}'])
+}
+
+/// The usage limit that ended a failed run without a [`Report`]. A problem of the account counts as a limit without a known end.
 pub(crate) fn usage_limit(output: &str, now: f64, zone: &TimeZone) -> Option<UsageLimit> {
     let mut errors =
         output.lines().filter_map(|line| ERRORS.iter().find_map(|start| line.strip_prefix(start)));
@@ -22,13 +111,8 @@ pub(crate) fn usage_limit(output: &str, now: f64, zone: &TimeZone) -> Option<Usa
             || account::problem(error).is_some()
             || AGENTS.iter().any(|agent| (agent.plain_error)(error) == Some(Cause::UsageLimit))
     })?;
-    let message = BEFORE
-        .iter()
-        .fold(error, |text, mark| text.split_once(mark).map_or(text, |(_, rest)| rest));
-    let message = AFTER
-        .iter()
-        .fold(message, |text, mark| text.split_once(mark).map_or(text, |(start, _)| start));
-    let what = message.trim_matches(['\'', '"', '}']).chars().take(200).collect();
+    let message = message_in(error);
+    let what = message.chars().take(200).collect();
     let is_of_account = account::problem(message).is_some_and(Cause::is_of_account);
     let until = end_of_limit(message, now, zone).filter(|_| !is_of_account);
     until.is_none_or(|until| until > now - JUST_OVER).then_some(UsageLimit { until, what })
@@ -37,6 +121,29 @@ pub(crate) fn usage_limit(output: &str, now: f64, zone: &TimeZone) -> Option<Usa
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_errors_of_the_provider_or_the_account_are_worth_another_attempt() {
+        for (message, cause) in [
+            ("You've hit your 5-hour limit (api_error_status 429)", Cause::UsageLimit),
+            (
+                "API Error: Request rejected (429) · Too many requests. (api_error_status 429)",
+                Cause::Transient,
+            ),
+            ("API Error: Repeated 529 Overloaded errors.", Cause::Transient),
+            ("try later (api_error_status 503)", Cause::Transient),
+            ("Selected model is at capacity.", Cause::Transient),
+            ("Not logged in · Please run /login", Cause::Login),
+            ("unexpected status 401 Unauthorized", Cause::Login),
+            ("Credit balance is too low", Cause::Credit),
+            ("No conversation found with session ID: 1", Cause::SessionLost),
+            ("Prompt is too long", Cause::Permanent),
+            ("CLI subprocess exited with code 3", Cause::Permanent),
+        ] {
+            let error = format!("ValueError: Failed to stream API call: {message}");
+            assert_eq!(cause_of_error(&error), cause, "{message}");
+        }
+    }
 
     #[test]
     fn only_errors_report_a_limit() {

@@ -102,7 +102,7 @@ impl Summary {
         }
     }
 
-    fn event(&mut self, event: Event) {
+    pub(super) fn event(&mut self, event: Event) {
         let was_open = std::mem::take(&mut self.is_message_open);
         if matches!(
             event,

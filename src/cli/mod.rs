@@ -151,10 +151,16 @@ pub(crate) fn main() -> ExitCode {
     let run = || {
         let Some(cli) = parse()? else { return Ok(ExitCode::SUCCESS) };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let code = runtime.block_on(run(cli));
+        let code = runtime.block_on(run(&cli));
         // A store that does not answer must not hold up the end.
         runtime.shutdown_background();
-        code
+        Ok(code.unwrap_or_else(|failure| {
+            let code = failure.report();
+            if !matches!(cli.verb, Some(Verb::StudioBridge(_))) {
+                studio::name_stranded_runs(&cli.store);
+            }
+            code
+        }))
     };
     run().unwrap_or_else(Failure::report)
 }
@@ -228,7 +234,7 @@ fn read(command: &Command, words: &[String]) -> Result<Cli, Failure> {
     })
 }
 
-async fn run(cli: Cli) -> Result<ExitCode, Failure> {
+async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
     let store = &cli.store;
     if !cli.verb.as_ref().is_some_and(Verb::needs_no_warning) {
         store.warn_of_network();

@@ -27,7 +27,7 @@ use crate::off_thread::off_thread;
 use crate::process::{Inherit, ProbeError, Probes, TaskCommand, TaskIdentity, is_withheld};
 use crate::runner::script::{needs_runner, runner_command, two_inputs};
 use crate::store::StoreUrl;
-use crate::studio::RecordedCommand;
+use crate::studio::{RecordedCommand, wrap};
 use crate::worktree::{data_directory, is_repository_variable};
 
 /// What a worker needs to turn tasks into commands.
@@ -339,6 +339,11 @@ impl Commands {
             command.stdin = command.stdin.or(start.stdin.take());
             command
         };
+        let kind = &start.task.action_kind;
+        let is_li = self.needs_li(&start.task) && !needs_runner(kind, &start.settings);
+        if let Some(journal) = self.journal.as_ref().filter(|_| is_li || recorded.is_some()) {
+            wrap(&mut command, kind, journal);
+        }
         command.cwd = start.settings.cwd.as_ref().map(Into::into);
         // Otherwise Python holds its output back, and nobody can follow it.
         command.env.push(("PYTHONUNBUFFERED".into(), "1".into()));

@@ -1,10 +1,10 @@
 //! Commands, outcomes and costs in a few words. The front ends use the same ones as the report.
 
 use crate::agents::compat::said;
-use crate::domain::describe::describe;
+use crate::domain::describe::{describe, quoted};
 use crate::domain::ending::{ATTENTION, UNMET, start_failure};
 use crate::domain::harmless::{cut, last_line};
-use crate::domain::json::{Map, Value};
+use crate::domain::json::Value;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret;
 use crate::domain::status::Status;
@@ -22,8 +22,17 @@ pub fn command_of(task: &Run) -> String {
 pub fn described(kind: &str, mut args: Value) -> String {
     // Before the words are quoted, so that the end of each value is known.
     secret::mask(&mut args);
-    let args = if let Value::Object(args) = args { args } else { Map::new() };
-    let lines = describe(kind, &args);
+    let lines = match args {
+        Value::Object(args) => describe(kind, &args),
+        // Studio's scheduler stores a command line, which is empty if it started nothing.
+        Value::Array(words) if words.is_empty() => {
+            format!("(scheduled {kind} of Studio, not started)")
+        }
+        Value::Array(words) => {
+            words.iter().filter_map(Value::as_str).map(quoted).collect::<Vec<_>>().join(" ")
+        }
+        _ => kind.into(),
+    };
     secret::masked(&lines.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 

@@ -98,6 +98,11 @@ impl Store {
         }
     }
 
+    /// Reads a store that [`Store::open`] may refuse. Any query may fail.
+    pub(crate) fn unchecked(url: StoreUrl) -> Store {
+        Store { mode: Mode::Read, ..Store::known(url) }
+    }
+
     /// Makes the next connections refuse any other file.
     #[must_use]
     pub(crate) fn pinned_to(self, pin: Option<Arc<Pin>>) -> Store {

@@ -41,6 +41,9 @@ pub struct RecordedCommand {
     pub cwd: String,
     /// Studio's deadline, in seconds.
     pub timeout: f64,
+    /// The task that must end first, since it uses the same session.
+    #[serde(default)]
+    pub after: Option<String>,
     argv: Vec<String>,
     /// The index of the argument that names Studio's temporary file, and the contents of that file.
     file: Option<(usize, String)>,

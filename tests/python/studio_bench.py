@@ -40,6 +40,18 @@ class StudioBench(unittest.TestCase):
                 with suppress(psutil.NoSuchProcess):
                     process.kill()
 
+    def cut_power(self):
+        """Guardians have no environment, and must die before they can record the end of their tasks."""
+        self.stop()
+        self.until(lambda: not self.is_alive("--child"))
+        for process in self.processes():
+            if any(word.endswith("_studio/li") for word in process.info["cmdline"]):
+                process.parent().kill()
+        self.kill_all()
+
+    def is_alive(self, name):
+        return any(name in (process.info["cmdline"] or ()) for process in self.processes())
+
     def reserve_port(self):
         """Keeps the port bound, or another test could get it while Studio starts. Studio can still listen."""
         holder = socket.socket()

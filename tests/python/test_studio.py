@@ -16,6 +16,7 @@ from pathlib import Path
 from urllib.error import URLError
 from urllib.parse import urlsplit
 
+from leasehold._studio import li
 from studio_bench import SCRIPTS, StudioBench
 
 TESTS = Path(__file__).resolve().parents[1]
@@ -29,17 +30,18 @@ fi
 echo "last words of $1" >&2
 exit "$2"
 """
-# Its answer is also a plan for a flow. With the file `limit`, it is refused after that many calls.
+# Its answer is also a plan for a flow.
 CLAUDE = rf"""#!/bin/sh
-if [ "$1" != --version ]; then
-    job claude 0 2>/dev/null
-    if [ -e ~/limit ] && [ "$(grep -c claude ~/starts)" -gt "$(cat ~/limit)" ]; then
-        sed 's/resets 11:05am (Asia.Tokyo)/resets in 2 hours/' '{TESTS}/agents/recordings/claude/limit.stdout'
-        exit 1
-    fi
-fi
+[ "$1" = --version ] || job claude 0 2>/dev/null
 '{TESTS}/li/bin/claude' "$1" |
     sed 's/a word from the stub/{{\\"assignments\\":[{{\\"task\\":\\"x\\",\\"assignee\\":\\"researcher\\"}}]}}/'
+"""
+FLOW = ("flow", "o", "flow", "claude", "work")
+LIMIT = "You've hit your 5-hour limit · resets in 2 hours"
+NEWER_LIONAGI = """
+from lionagi.state import db
+from leasehold._studio import seam
+seam.version, db.SCHEMA_VERSION = lambda _: "9.0", "999"
 """
 # Each tick runs the reapers, and then adds a line to the file `ticks`.
 FAST_TICKS = """
@@ -132,6 +134,19 @@ class Bench(StudioBench):
         }
         self.touch("starts", "ticks")
 
+    def use_steps(self, **faults):
+        (self.home / "claude").write_text((TESTS / "li/bin/steps").read_text())
+        self.env["PATH"] += f":{SCRIPTS}"
+        for step, message in faults.items():
+            (self.home / f"fault.{step}").write_text(message)
+
+    def reached(self, step):
+        self.until(lambda: not (self.home / f"fault.{step}").exists())
+
+    def sql(self, statement):
+        with closing(sqlite3.connect(self.home / ".lionagi/state.db", timeout=120)) as store, store:
+            return [row[0] for row in store.execute(statement)]
+
     def touch(self, *names):
         for name in names:
             (self.home / name).touch()
@@ -141,9 +156,6 @@ class Bench(StudioBench):
 
     def started(self, *names):
         self.until(lambda: set(names) <= set(self.lines()))
-
-    def is_alive(self, name):
-        return any(name in (process.info["cmdline"] or ()) for process in self.processes())
 
     def ticks(self, count):
         before = len(self.lines("ticks"))
@@ -264,29 +276,36 @@ class BothStores:
         self.assertNotRegex(env, b"SECOND|STATE_DB_URL|LEASEHOLD_STORE")
         self.assertIn(f"PWD={self.home}/else where", self.lines("env.s"))
 
-    def test_a_usage_limit_parks_runs_and_closes_only_their_provider(self):
+    def test_a_flow_pays_once_through_two_limits_and_a_reboot(self):
+        self.use_steps(one=LIMIT, two=LIMIT, three="")
         self.start()
-        (self.home / "limit").write_text("1")
-        self.touch("go")
-        flow = self.launch(agent("its step is refused", "flow"))
-        self.waits(flow, "parked")
-        self.assertEqual(list(self.closed_limits()), ["claude"])
-        (self.home / ".lionagi/agents").mkdir()
-        (self.home / ".lionagi/agents/writer.md").write_text("---\nmodel: claude_code/sonnet\n---\nWrite.\n")
-        action = {"action_kind": "agent", "action_agent": "writer", "action_prompt": "write"}
-        schedule = self.schedule("nightly", action, on_success=follow_up("then"), on_fail=follow_up("no"))
-        scheduled = self.trigger(schedule)
-        self.waits(scheduled, "claude")
-        self.cli("pause", "--kind=flow")
-        self.cli("limit", "open", "claude")
-        self.waits(scheduled, "parked")
-        (self.home / "limit").unlink()
-        self.cli("resume", "--kind=flow")
-        self.cli("limit", "open", "claude")
+        schedule = self.schedule(
+            "work", agent("work", "flow"), on_success=follow_up("then"), on_fail=follow_up("no")
+        )
+        flow = self.trigger(schedule)
+        for step in ("one", "two"):
+            self.reached(step)
+            self.until(self.closed_limits)
+            self.waits(flow, "parked")
+            self.assertEqual(list(self.closed_limits()), ["claude"])
+            resume = f"/runs/{self.invocation(flow)['sessions'][0]['id']}/resume"
+            self.assertEqual(self.refused(resume, {"retry_failed": True}), 409)
+            self.cli("limit", "open", "claude")
+        self.reached("three")
+        self.cut_power()
+        self.start()
         self.settled()
-        self.assertEqual(self.statuses(flow, scheduled), ["completed"] * 2)
         self.assertEqual(self.runs(schedule), [(0, "completed", 0), (1, "completed", 0)])
-        self.assertEqual(set(self.lines()), {"claude", "then"})
+        self.assertEqual(self.lines(), ["then"])
+        self.assertLessEqual({"one", "two"}, set(self.lines("resumed")))
+        self.assertEqual(self.sql("SELECT status FROM sessions ORDER BY 1"), ["completed"] + ["failed"] * 3)
+        self.assertEqual(self.sql("SELECT id FROM branches WHERE status = 'running'"), [])
+
+        self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
+        self.assertEqual(float(*self.sql("SELECT sum(total_cost_usd) FROM sessions")), 2)
+        self.assertIn("three saw ['one', 'three', 'two']", self.cli("report"))
+        for command in (["report"], ["show", "work"], ["list", "--cost"]):
+            self.assertIn("$2.00", self.cli(*command))
 
     def test_random_kills_lose_and_double_nothing(self):
         seed = int(os.environ.get("STUDIO_SEED", "71"))
@@ -362,6 +381,11 @@ class PostgresTest(BothStores, Bench):
     def dump(self):
         return subprocess.run(["pg_dump", self.url.geturl()], capture_output=True, check=True).stdout
 
+    def sql(self, statement):
+        return subprocess.check_output(
+            ["psql", "-XAt", self.url.geturl(), "-c", statement], text=True
+        ).split()
+
     def test_studio_and_li_use_the_second_of_two_hosts(self):
         user, at, host = self.url.netloc.rpartition("@")
         missing = str(self.home).replace("/", "%2F")
@@ -436,8 +460,7 @@ class RecoveryTest(Bench):
         self.start(prelude=FAST_TICKS + BUSY_STORE)
         schedule = self.schedule("nightly", job("nightly", 0, 0))
         self.ticks(2)
-        with closing(sqlite3.connect(self.home / ".lionagi/state.db", timeout=120)) as store, store:
-            store.execute("UPDATE schedules SET next_fire_at = ?", (time.time(),))
+        self.sql(f"UPDATE schedules SET next_fire_at = {time.time()}")
         self.until(lambda: "the store is busy" in self.log())
         self.ticks(2)
         self.stop()
@@ -471,7 +494,91 @@ class RecoveryTest(Bench):
         self.assertEqual(self.lines(), ["damaged", "deleted", "pruned"])
 
 
+class AttemptTest(Bench):
+    """Runs the attempts of one task as a worker does, without Studio."""
+
+    number = 0
+
+    def begin(self, kind, *arguments):
+        self.number += 1
+        env = self.env | {"LEASEHOLD_TASK_DIR": str(self.home), "LEASEHOLD_ATTEMPT": str(self.number)}
+        command = [SCRIPTS / "python", *li.__path__, kind, SCRIPTS / "li", *arguments]
+        with (self.home / "log").open("ab") as log:
+            return subprocess.Popen(command, env=env, cwd=self.home, stdout=log, stderr=log)
+
+    def attempts(self, codes, *command):
+        self.assertEqual([self.begin(*command).wait(120) for _ in codes], codes, self.log())
+        return json.loads((self.home / ".leasehold-li.json").read_text())
+
+    def test_a_fan_out_repeats_only_its_refused_worker_even_without_its_session(self):
+        self.use_steps(three=LIMIT)
+        self.touch("forgets")
+        report = self.attempts([1, 0], "fanout", "o", "fanout", "claude", "work")
+        self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
+        self.assertEqual((report["total"]["usd"], report["answer"].count(" saw ")), (2, 3))
+
+    def test_a_killed_added_step_and_a_refused_synthesis_are_not_lost(self):
+        self.use_steps(extra="", synthesis="API Error: 529 Overloaded")
+        self.touch("spawns.three")
+        with self.begin(*FLOW):
+            self.reached("extra")
+            self.kill_all()
+        report = self.attempts([75, 0], *FLOW)
+        self.assertEqual(self.lines("paid"), ["extra", "one", "plan", "synthesis", "three", "two"])
+        self.assertRegex(report["answer"], "^synthesis saw")
+
+    def test_a_step_that_got_an_error_as_its_input_is_repeated(self):
+        self.use_steps(two="a crash")
+        report = self.attempts([1, 0], *FLOW)
+        self.assertEqual(self.lines("paid"), ["one", "plan", "three", "three", "two"])
+        self.assertEqual(report["answer"], "three saw ['one', 'three', 'two']")
+
+
 class InterfaceTest(Bench):
+    def test_an_agent_continues_its_session_after_an_overload_and_a_resume_has_its_own_cost(self):
+        self.use_steps(one="API Error: 529 Overloaded")
+        self.start()
+        (self.home / ".lionagi/agents").mkdir()
+        (self.home / ".lionagi/agents/writer.md").write_text("---\nmodel: claude_code/sonnet\n---\nWrite.\n")
+        run = self.launch({"action_kind": "agent", "action_agent": "writer", "action_prompt": "STEP_one"})
+        self.settled()
+        [session] = self.invocation(run)["sessions"]
+        self.assertEqual([*self.statuses(run), session["status"]], ["completed"] * 2)
+        self.assertEqual(self.lines("resumed"), ["one"])
+        self.assertIn("limit:claude", self.task("STEP_one")["required_capabilities"])
+        self.ask(f"/runs/{session['id']}/resume", {"instruction": "more"})
+        self.settled()
+        for name in ("STEP_one", "more"):
+            self.assertRegex(self.cli("show", name), r"(?s)(?=.*\$0\.50).*one saw")
+
+    def test_detached_li_is_awaited_and_other_leftovers_are_reported(self):
+        self.use_steps()
+        script = "#!/bin/sh\nsetsid sleep 999 &\nli o flow claude work --background --save out\n"
+        (self.home / "job").write_text(script)
+        self.start()
+        run = self.launch(job("a"))
+        self.settled()
+        self.assertEqual(self.statuses(run), ["completed"])
+        self.assertRegex(self.invocation(run)["status_reason_summary"], "one of its processes .* was killed")
+        self.assertRegex(self.cli("show", "job"), r"(?s)(?=.*\$2\.00).*three saw")
+
+    def test_deleting_or_disabling_a_schedule_cancels_only_its_waiting_runs(self):
+        self.start()
+        deleted, disabled = (self.schedule(name, job(name)) for name in ("deleted", "disabled"))
+        kept = [self.trigger(disabled)]
+        self.started("disabled")
+        self.cli("pause")
+        waiting = [self.trigger(deleted), self.trigger(disabled)]
+        self.ask(f"/schedules/{deleted}", {}, "DELETE")
+        self.ask(f"/schedules/{disabled}/disable", {})
+        kept.append(self.trigger(disabled))
+        self.cli("resume")
+        self.touch("go")
+        self.settled()
+        self.assertEqual(self.statuses(*waiting, *kept), ["cancelled"] * 2 + ["completed"] * 2)
+        self.assertIn("schedule was deleted", self.invocation(waiting[0])["status_reason_summary"])
+        self.assertEqual(self.lines(), ["disabled"] * 2)
+
     def test_a_resume_of_a_running_session_outlives_studio(self):
         self.start()
         first = self.launch(agent("first"))
@@ -519,6 +626,7 @@ class InterfaceTest(Bench):
         self.settled()
         self.assertEqual(self.statuses(earlier, later), ["completed"] * 2)
         self.assertEqual([task["invocation_id"] for task in self.tasks()], [earlier])
+        self.assertIn("$ job s 0", self.cli("report"))
 
     def test_an_unknown_lionagi_names_the_runs_that_are_not_protected(self):
         self.start()
@@ -542,17 +650,35 @@ module.spawn_and_wait = lambda argv, run, *, sandbox=None, **options: spawn(argv
         self.settled()
         self.assertEqual({task["invocation_id"] for task in self.tasks()}, {earlier, launched})
 
-    def test_an_unknown_lionagi_runs_alone_if_the_queue_cannot_use_its_store(self):
-        self.start(
-            prelude="""
-from leasehold._studio import bridge, seam
-seam.version, call = lambda _: "9.0", bridge.call
-bridge.call = lambda *arguments, store: call(*arguments, store="sqlite:job")
-"""
-        )
+    def test_a_newer_schema_names_each_stranded_run_and_loses_none(self):
+        self.start()
+        schedules = [self.schedule(name, job(name), on_success=follow_up(f"{name}.then")) for name in "abc"]
+        runs = [self.trigger(schedule) for schedule in schedules[:2]]
+        self.started("a", "b")
+        self.cli("pause")
+        runs.append(self.trigger(schedules[2]))
+        self.stop(signal.SIGTERM)
+        self.cli("resume")
+        [version] = self.sql("SELECT value FROM schema_meta WHERE key = 'version'")
+        self.sql("UPDATE schema_meta SET value = '999' WHERE key = 'version'")
+        self.touch("go.a")
+        self.until(lambda: f"a ({runs[0]}) finished with exit code 0" in self.cli("list", code=1))
+        self.start(prelude=NEWER_LIONAGI)
         self.assertRegex(self.log(), "resumes and schedule runs are NOT protected.*no worker is running")
-        run = self.launch(job("a", 0, 0))
-        self.until(lambda: self.statuses(run) == ["completed"])
+        self.assertIn(f"b ({runs[1]}) is still running", self.log())
+        self.assertIn(f"c ({runs[2]}) has not started", self.log())
+        self.assertIn("Start it again", self.invocation(runs[2])["status_reason_summary"])
+        self.touch("go")
+        plain = self.launch(job("plain"))
+        self.until(lambda: self.statuses(plain, *runs) == ["completed"] * 3 + ["failed"])
+        self.stop()
+
+        self.sql(f"UPDATE schema_meta SET value = '{version}' WHERE key = 'version'")
+        self.start()
+        self.settled()
+        self.assertEqual(self.statuses(*runs), ["completed"] * 3)
+        self.assertEqual(self.runs(schedules[2]), [(0, "completed", 0), (1, "completed", 0)])
+        self.assertEqual(self.lines(), ["a", "a.then", "b", "b.then", "c", "c.then", "plain"])
 
     def test_bad_settings_are_named_without_a_traceback(self):
         for name, value, message in (

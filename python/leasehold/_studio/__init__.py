@@ -7,8 +7,8 @@ Each step is idempotent, and a restarted Studio repeats them for every record:
 2. Studio's rows are stored. The record has the command, its environment and its temporary file.
 3. `cli/commands/studio.rs` submits a task with the key `studio:INVOCATION`. It has no `schedule_id`, and
    requires a capability of this host.
-4. The worker runs the recorded command. Studio polls the task, and writes its outcome to the invocation and
-   the schedule's row.
+4. The worker runs the recorded command through `li/`, which resumes earlier attempts. Studio polls the task,
+   and writes its outcome to the invocation and the schedule's row.
 5. A follow-up gets its own record, with an id that derives from its parent's. Then the parent's record is
    removed.
 """

@@ -21,7 +21,7 @@ from lionagi.studio.scheduler import subprocess as spawning
 from lionagi.studio.services import scheduler_state
 
 from .._queue import Error
-from . import Json, log
+from . import Json, log, withdrawals
 from .commands import SCHEDULES, describe
 from .rows import Outcome, Task, is_busy
 from .runs import Run, Runs
@@ -134,7 +134,9 @@ class Fires:
         )
 
     def _begin(self, schedule: Json, run_id: str, options: Json) -> Fire:
-        record = {"fire": {"schedule": schedule, "run_id": run_id, "options": options}}
+        record = {
+            "fire": {"schedule": schedule, "run_id": run_id, "options": options, "recorded_at": time.time()}
+        }
         return self.adopt(self._runs.record(_derived("invocation", run_id), record))
 
     def adopt(self, run: Run) -> Fire:
@@ -165,9 +167,10 @@ class Fires:
 
     async def _complete(self, fire: Fire) -> None:
         if "command" not in fire.run.record and (why := await self._prepare(fire)):
-            task = Task("failed", why)
-            await self._rows.end_schedule_run(fire.run.invocation, task, task.outcome())
-            await self._rows.end_invocation(fire.run.invocation, task, task.outcome())
+            task = Task("cancelled" if await withdrawals.find(self._rows, fire.run.record) else "failed", why)
+            outcome = await self._outcome(fire.run, task)
+            await self._rows.end_schedule_run(fire.run.invocation, task, outcome)
+            await self._rows.end_invocation(fire.run.invocation, task, outcome)
             return
         fire.is_consumed = True
         await self._rows.mark_routed(fire.run_id)
@@ -235,8 +238,11 @@ class Fires:
         fire.run.record["command"] = command
         raise Recorded
 
-    async def _outcome(self, invocation: str, task: Task) -> Outcome:
+    async def _outcome(self, run: Run, task: Task) -> Outcome:
         """lionagi judges a run that has exited by its sessions. Those of earlier attempts do not count."""
+        invocation = run.invocation
+        if task.status == "cancelled" and (change := await withdrawals.find(self._rows, run.record)):
+            return replace(task.outcome(), summary=f"Cancelled. Its schedule was {change['status']}.")
         if task.status not in ("completed", "failed") or task.exit_code is None:
             return task.outcome()
         since = await self._rows.restarted_at(task)
@@ -251,12 +257,15 @@ class Fires:
             fallback_status=task.status,
             exit_code=task.exit_code,
         )
-        return Outcome(*judged)
+        outcome = Outcome(*judged)
+        if outcome.status == "completed" and task.status == "failed":
+            return task.outcome()
+        return replace(outcome, summary=task.attention or outcome.summary)
 
     async def _settle(self, fire: Fire, task: Task) -> str:
         """Stores the outcome with its side effects, and returns the status of the schedule's row."""
         scheduler, schedule, invocation = self._scheduler, fire.schedule, fire.run.invocation
-        outcome = await self._outcome(invocation, task)
+        outcome = await self._outcome(fire.run, task)
         status = engine._SCHEDULE_RUN_STATUS_FROM_INVOCATION.get(outcome.status, "failed")
         if await self._rows.end_schedule_run(invocation, task, replace(outcome, status=status)):
             signal = signals.build_schedule_run_signal(

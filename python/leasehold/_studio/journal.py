@@ -10,16 +10,19 @@ import fcntl
 import hashlib
 import json
 import os
+import sys
 from pathlib import Path
 
 from . import Json, log
+
+WRAPPER = "wrapper"
 
 
 class Journal:
     def __init__(self, directory: Path) -> None:
         for path in (directory.parents[1], directory.parent, directory):
             path.mkdir(mode=0o700, parents=True, exist_ok=True)
-            _sync(path.parent)
+            sync(path.parent)
         self._directory = directory
         self._locks = os.open(directory / "lock", os.O_RDWR | os.O_CREAT, 0o600)
 
@@ -59,15 +62,16 @@ class Journal:
         return {}
 
     def write(self, invocation: str, record: Json) -> None:
-        path = self._path(invocation)
         self._directory.mkdir(mode=0o700, parents=True, exist_ok=True)
-        new = path.with_suffix(".new")
-        with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="utf-8") as file:
-            json.dump(record, file, default=str)
-            file.flush()
-            os.fsync(file.fileno())
-        new.replace(path)
-        _sync(self._directory)
+        write_durably(self._path(invocation), json.dumps(record, default=str).encode())
+
+    def publish_wrapper(self) -> None:
+        """For src/studio/wrapper.rs."""
+        paths = [sys.executable, os.path.abspath(Path(__file__).with_name("li"))]
+        # Two Studios may start at once.
+        fcntl.lockf(self._locks, fcntl.LOCK_EX, 1, _offset(WRAPPER))
+        write_durably(self._directory / WRAPPER, json.dumps(paths).encode())
+        self.unlock(WRAPPER)
 
     def remove(self, invocation: str) -> None:
         for suffix in (".new", ".json"):
@@ -82,8 +86,19 @@ def _offset(invocation: str) -> int:
     return int.from_bytes(hashlib.sha256(os.fsencode(invocation)).digest()[:7], "big")
 
 
-def _sync(directory: Path) -> None:
-    descriptor = os.open(directory, os.O_RDONLY)
+def write_durably(path: Path, data: bytes) -> None:
+    """Replaces a private file atomically."""
+    new = path.with_suffix(".new")
+    with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as file:
+        file.write(data)
+        file.flush()
+        os.fsync(file.fileno())
+    new.replace(path)
+    sync(path.parent)
+
+
+def sync(path: Path) -> None:
+    descriptor = os.open(path, os.O_RDONLY)
     try:
         os.fsync(descriptor)
     finally:

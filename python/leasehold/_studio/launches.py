@@ -6,15 +6,54 @@ import secrets
 import time
 from pathlib import Path
 
+from lionagi.studio.scheduler.subprocess import resolve_li_executable
+from lionagi.studio.services.run_resume import RunResumeInProgressError, _build_resume_argv
+
+from .._queue import ENDED
 from . import Json
 from .commands import LAUNCHES, describe
 from .runs import Runs
+
+
+async def admit_resume(runs: Runs, metadata: Json, *, can_wait: bool) -> str | None:
+    """Refuses a resume that would run beside an unfinished task. Returns the task that it must wait for."""
+    if not metadata.get("resume"):
+        return None
+    # The sessions of a flow's attempts and resumes share one checkpoint.
+    checkpoint = metadata.get("checkpoint_run_id")
+    for invocation, run in list(runs.active.items()):
+        if (
+            checkpoint
+            and run.record.get("invocation", {}).get("node_metadata", {}).get("checkpoint_run_id")
+            == checkpoint
+        ):
+            raise RunResumeInProgressError(f"This run is already being resumed, as {invocation}.")
+    query = """SELECT i.id FROM sessions s JOIN invocations i ON i.id = s.invocation_id
+               WHERE s.id = ? OR s.run_id = ?"""
+    for row in await runs.rows.db.fetch_all(query, (metadata["run_id"], checkpoint)):
+        of_attempt = (await runs.rows.db.get_invocation(row["id"]) or {}).get("node_metadata") or {}
+        # A task that the user has queued gets one invocation for each attempt.
+        task_id = of_attempt.get("task_id") or await runs.rows.task_id(row["id"])
+        task = task_id and await runs.rows.db.get_schedule_run(task_id)
+        if not task or task["status"] in ENDED:
+            continue
+        # A new instruction for a working agent is no copy of its run.
+        if task["status"] == "running" and can_wait and not checkpoint:
+            return task_id
+        raise RunResumeInProgressError(
+            "This run is still running."
+            if task["status"] == "running"
+            else "This run is waiting in the queue, and resumes by itself. "
+            f"Run `leasehold why {task['id'][:8]}` for the reason, or cancel it to resume it by hand."
+        )
+    return None
 
 
 async def launch(
     runs: Runs,
     argv: list[str],
     fields: Json | None,
+    after: str | None,
     *,
     skill: str,
     plugin: str,
@@ -34,13 +73,18 @@ async def launch(
             session = await runs.rows.db.get_session(metadata.get("run_id", "")) or {}
             fields = {"action_prompt": prompt, "action_model": session.get("provider")}
             title = prompt or f"resume {session.get('name') or action_kind}"
+        if after and (li := resolve_li_executable()[0]):
+            # lionagi would wait only for the session, which also ends when its task is parked.
+            argv = _build_resume_argv(
+                li, branch_id=metadata["branch_id"], instruction=prompt or "", model=metadata["model"]
+            )
         command = describe(
             argv,
             kind=action_kind or "agent",
             fields=fields,
             title=title,
             cap=LAUNCHES,
-            tmp_path=tmp_path,
+            tmp_path=tmp_path if tmp_path in argv else None,
             is_resume=is_resume,
         )
     finally:
@@ -55,7 +99,7 @@ async def launch(
         "started_at": time.time(),
         "node_metadata": metadata,
     }
-    run = runs.record(invocation, {"invocation": row, "command": command})
+    run = runs.record(invocation, {"invocation": row, "command": command | {"after": after}})
     runs.start(run, runs.complete)
     await run.accepted.wait()
     return invocation

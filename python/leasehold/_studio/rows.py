@@ -15,6 +15,9 @@ from . import PREFIX, Json
 
 ACTOR = "leasehold"
 WAITING = "Waiting in the queue"
+STRANDED = "The queue cannot follow this run with this version of lionagi"
+# As in src/domain/tasks/ending.rs.
+ATTENTION = "exit code 0, but "
 # The reasons that `li kill` writes.
 KILLED = ("run.cancelled.manual_kill", "run.cancelled.force_kill")
 MAX_SUMMARY = 4000
@@ -47,11 +50,17 @@ class Task:
     ended_at: float | None = None
     invocation_status: str | None = None
 
+    @property
+    def attention(self) -> str | None:
+        """What the user should know of a completed task, such as processes that were killed."""
+        is_marked = self.status == "completed" and (self.detail or "").startswith(ATTENTION)
+        return f"Needs attention: {self.detail}." if is_marked else None
+
     def outcome(self) -> Outcome:
         summary = (self.detail or "").strip()[-MAX_SUMMARY:]
         match self.status:
             case "completed":
-                return Outcome("completed", "run.completed.ok", "The run completed.")
+                return Outcome("completed", "run.completed.ok", self.attention or "The run completed.")
             case "timed_out":
                 return Outcome("timed_out", "run.timed_out.deadline", summary)
             case "failed":
@@ -107,8 +116,10 @@ class Rows:
 
     async def restarted_at(self, task: Task) -> float:
         """When the latest attempt began, or 0 if there were no earlier ones."""
-        history = await self._history(task) if task.attempts > 1 else []
-        return next((entry["created_at"] for entry in history if _is_claim(entry)), 0.0)
+        return await self.claimed_at(task) if task.attempts > 1 else 0.0
+
+    async def claimed_at(self, task: Task) -> float:
+        return next((entry["created_at"] for entry in await self._history(task) if _is_claim(entry)), 0.0)
 
     async def unsettled(self, ended_before: float) -> set[str]:
         """The invocations that are still running although their tasks have ended."""
@@ -142,14 +153,18 @@ class Rows:
 
     async def end_invocation(self, invocation: str, task: Task, outcome: Outcome) -> bool:
         row = await self.db.get_invocation(invocation)
-        if row is None or row["status"] == outcome.status or row["status_reason_code"] in KILLED:
+        if row is None or row["status_reason_code"] in KILLED:
             return False
-        # A flow ends its invocation itself. But it counts the sessions of earlier attempts, and does not know
-        # why it was stopped. A Studio without our patches may have reaped the row.
+        lacks_news = is_stranded(row) or task.attention and row["status_reason_summary"] != outcome.summary
+        if row["status"] == outcome.status and not lacks_news:
+            return False
+        # A flow ends its invocation itself. But it does not know why it was stopped, or what the command that
+        # called it did afterwards. A Studio without our patches may have reaped the row.
         is_wrong = (
-            task.attempts > 1
+            lacks_news
+            or task.attempts > 1
             or task.status in ("cancelled", "timed_out")
-            or (row["status"], task.status) == ("timed_out", "completed")
+            or (row["status"], task.status) in (("timed_out", "completed"), ("completed", "failed"))
         )
         if row["status"] != "running" and not (task.id and is_wrong):
             return False
@@ -158,13 +173,14 @@ class Rows:
 
     async def end_schedule_run(self, invocation: str, task: Task, outcome: Outcome) -> bool:
         """Returns False if the invocation has no such row that is running."""
-        query = "SELECT id FROM schedule_runs WHERE invocation_id = ? AND schedule_id IS NOT NULL"
+        query = """SELECT id, status, status_reason_summary FROM schedule_runs
+                   WHERE invocation_id = ? AND schedule_id IS NOT NULL"""
         rows = await self.db.fetch_all(query, (invocation,))
         return bool(rows) and await self._write(
             "schedule_run",
             rows[0]["id"],
             replace(outcome, evidence=[{"kind": "invocation", "id": invocation}]),
-            "running",
+            rows[0]["status"] if task.id and is_stranded(rows[0]) else "running",
             ended_at=task.ended_at or time.time(),
             exit_code=task.exit_code,
             error_detail=None if task.status == "completed" else task.detail,
@@ -196,6 +212,10 @@ def is_busy(error: Exception) -> bool:
     """
     cause = getattr(error, "orig", error)
     return isinstance(cause, sqlite3.OperationalError) and "database is locked" in str(cause)
+
+
+def is_stranded(row: Json) -> bool:
+    return str(row["status_reason_summary"]).startswith(STRANDED)
 
 
 def _is_claim(entry: Json) -> bool:

@@ -12,9 +12,9 @@ from copy import copy
 from dataclasses import dataclass, field
 
 from .._queue import ENDED, Error, Queue
-from . import Json, bridge, log
+from . import Json, bridge, log, sessions, withdrawals
 from .journal import Journal
-from .rows import CANCELLED, KILLED, Rows, Task, is_busy
+from .rows import CANCELLED, KILLED, Rows, Task, is_busy, is_stranded
 
 # All in seconds.
 POLL = 0.25
@@ -52,6 +52,7 @@ class Runs:
         self._ready = asyncio.Event()
         self._in_order = asyncio.Lock()
         self._watcher: asyncio.Task[None] | None = None
+        self._last_problem, self._lacks_results = "", True
 
     async def recover(self) -> None:
         """Takes over the runs of the previous Studio, before its scheduler can take them for lost."""
@@ -137,7 +138,22 @@ class Runs:
             # Without its key, the store was restored from a backup.
             task = run.task = await self.rows.task(run.invocation) or await self._submit(run)
             run.changed.clear()
+        await self._tidy(sessions.end_dead(self.rows.db, run.invocation))
+        await self._tidy(sessions.copy_results(self.rows.db, run.invocation))
         return task
+
+    async def _tidy(self, step: Awaitable[None]) -> None:
+        """An outcome must not depend on these steps. `_watch` repeats them."""
+        try:
+            await step
+        except Exception as error:
+            if str(error) != self._last_problem and not is_busy(error):
+                log.exception("Cannot update the sessions or the costs of ended runs")
+            self._last_problem, self._lacks_results = str(error), True
+
+    async def cancel_withdrawn(self) -> None:
+        records = {invocation: run.record for invocation, run in self.active.items()}
+        await withdrawals.cancel_waiting(self.rows, records, self._store)
 
     async def _submit(self, run: Run) -> Task:
         async with self._in_order:
@@ -145,6 +161,8 @@ class Runs:
                 return task
             invocation = await self.rows.db.get_invocation(run.invocation)
             if invocation is None or invocation["status"] != "running":
+                return Task("cancelled")
+            if await withdrawals.find(self.rows, run.record):
                 return Task("cancelled")
             try:
                 answer = await asyncio.to_thread(bridge.call, "submit", run.invocation, store=self._store)
@@ -166,7 +184,7 @@ class Runs:
             if reason := await asyncio.to_thread(self._why, task):
                 await self.rows.show_running(invocation, reason)
         # A flow ends its invocation just before it exits. That stands, unless it was an earlier attempt.
-        elif (invocation["ended_at"] or 0) <= await self.rows.restarted_at(task):
+        elif is_stranded(invocation) or (invocation["ended_at"] or 0) <= await self.rows.restarted_at(task):
             await self.rows.show_running(invocation, None)
 
     def _why(self, task: Task) -> str | None:
@@ -216,6 +234,11 @@ class Runs:
                 if time.monotonic() - scanned > SCAN:
                     scanned = time.monotonic()
                     await self._scan()
+                    await self.cancel_withdrawn()
+                    await self._tidy(sessions.sweep(self.rows.db))
+                    if self._lacks_results:
+                        self._lacks_results = False
+                        await self._tidy(sessions.copy_results(self.rows.db))
             except Exception:
                 log.exception("Cannot read the queue; retrying in %g s", SCAN)
                 await asyncio.sleep(SCAN)

@@ -1,20 +1,19 @@
-"""All patches of lionagi, and the check of what they rely on.
+"""All patches of Studio's process, and the check of what they rely on.
 
 The modules that use lionagi's internals are imported only after their part has passed the check.
 """
 
 from __future__ import annotations
 
-import inspect
 import os
 import pkgutil
-from collections.abc import Callable
-from contextlib import ExitStack
-from dataclasses import dataclass
+import sysconfig
 from importlib.metadata import version
 from typing import TYPE_CHECKING, Any
 
 from . import Json, log
+from .li import needs, own_arguments
+from .patches import DB, Part, Patches
 
 if TYPE_CHECKING:
     from .runs import Runs
@@ -22,47 +21,15 @@ if TYPE_CHECKING:
 TESTED = "0.36.0"
 
 CONFIG = "lionagi.studio.config:"
-DB = "lionagi.state.db:StateDB."
 ENGINE = "lionagi.studio.scheduler.engine:"
 LAUNCHING = "lionagi.studio.services.launches:"
+RESUMING = "lionagi.studio.services.run_resume:"
+SCHEDULE_CHANGES = [
+    f"lionagi.studio.services.schedules:{verb}_schedule" for verb in ("delete", "disable", "update")
+]
 SCHEDULER = ENGINE + "scheduler."
 SPAWNING = "lionagi.studio.scheduler.subprocess:"
 STATE = "lionagi.studio.services.scheduler_state:"
-
-
-@dataclass(frozen=True, eq=False)
-class Part:
-    """What one feature needs of lionagi. Parameters after `*` are passed by keyword."""
-
-    # The warning if it is missing.
-    without: str
-    # These must have exactly the listed parameters, since we would ignore a new one.
-    replaces: dict[str, str]
-    # These must accept the listed parameters. With None, the name only has to exist.
-    uses: dict[str, str | None]
-
-    def problem(self) -> str | None:
-        for name, parameters in {**self.replaces, **self.uses}.items():
-            try:
-                found = pkgutil.resolve_name(name)
-            except (ImportError, AttributeError):
-                return f"{name} is missing"
-            if parameters is not None and not _fits(found, parameters, is_exact=name in self.replaces):
-                return f"the signature of {name} has changed"
-        return None
-
-
-def _fits(function: Any, parameters: str, *, is_exact: bool) -> bool:
-    positional, _, keywords = (names.split() for names in parameters.partition("*"))
-    try:
-        signature = inspect.signature(function)
-        signature.bind(*positional, **dict.fromkeys(keywords))
-    except (TypeError, ValueError):
-        return False
-    names = list(signature.parameters)
-    return names[: len(positional)] == positional and not (
-        is_exact and set(names) != {*positional, *keywords}
-    )
 
 
 OWN_WORKER = Part(
@@ -85,13 +52,19 @@ CORE = Part(
         "evidence_refs metadata expected_statuses extra_fields override override_actor override_justification",
         SPAWNING + "_validate_action_command": "command",
         SPAWNING + "_validate_command_allowlisted": "command",
+        SPAWNING + "resolve_li_executable": "",
     },
 )
 CANCEL = Part("Studio cannot cancel runs in the queue", {LAUNCHING + "cancel_launch": "invocation_id"}, {})
 LAUNCHES = Part(
     "Launches and resumes are NOT protected: they end with Studio",
     {LAUNCHING + "launch_detached_argv": "argv * skill plugin prompt tmp_path action_kind node_metadata"},
-    {LAUNCHING + "build_argv": "schedule trigger_context", DB + "get_session": "self session_id"},
+    {
+        LAUNCHING + "build_argv": "schedule trigger_context",
+        DB + "get_session": "self session_id",
+        RESUMING + "RunResumeInProgressError": None,
+        RESUMING + "_build_resume_argv": "executable_prefix * branch_id instruction model",
+    },
 )
 SCHEDULES = Part(
     "Schedule runs are NOT protected: they end with Studio",
@@ -107,6 +80,7 @@ SCHEDULES = Part(
         SCHEDULER + "fire_now": "schedule_id",
     },
     {
+        **dict.fromkeys(SCHEDULE_CHANGES),
         "lionagi.state.db:NO_CURSOR_CLAIM": None,
         "lionagi.studio.scheduler.signals:build_schedule_run_signal": "* entity_id new_status reason_code "
         "schedule_id action_kind chain_depth trigger_context error_detail",
@@ -145,8 +119,8 @@ class Argv(list[str]):
     fields: Json
 
 
-class Seam(ExitStack):
-    """Checks the installed lionagi. As a context manager, it undoes its patches."""
+class Seam(Patches):
+    """Checks the installed lionagi."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -155,7 +129,9 @@ class Seam(ExitStack):
         self.is_tested = installed == TESTED
         if not self.is_tested:
             log.warning("lionagi %s is untested; leasehold supports lionagi==%s", installed, TESTED)
-        for part in (OWN_WORKER, CORE, CANCEL, LAUNCHES, SCHEDULES):
+        # Each attempt checks these itself, and their modules take long to import.
+        of_attempts = () if self.is_tested else (needs.CALLS, needs.FLOWS)
+        for part in (OWN_WORKER, CORE, CANCEL, LAUNCHES, SCHEDULES, *of_attempts):
             if not (problem := part.problem()):
                 self.parts.add(part)
                 continue
@@ -163,20 +139,9 @@ class Seam(ExitStack):
             if part is CORE:
                 break
 
-    def _set(self, name: str, value: Any) -> None:
-        path, _, attribute = name.replace(":", ":.").rpartition(".")
-        owner = pkgutil.resolve_name(path.replace(":.", ":"))
-        self.callback(setattr, owner, attribute, getattr(owner, attribute))
-        setattr(owner, attribute, value)
-
-    def _wrap(self, name: str) -> Callable[[Callable[..., Any]], None]:
-        """The decorated function gets the original as its first argument."""
-        original = pkgutil.resolve_name(name)
-        return lambda wrapper: self._set(name, lambda *args, **options: wrapper(original, *args, **options))
-
     def stop_own_worker(self) -> None:
         if OWN_WORKER in self.parts:
-            self._set("lionagi.studio.scheduler.worker:TASK_WORKER_ENABLED", False)
+            self.set("lionagi.studio.scheduler.worker:TASK_WORKER_ENABLED", False)
 
     def install(self, app: Any, runs: Runs, *, routing: bool) -> None:
         """Without `routing`, only the runs that are already in the queue are followed."""
@@ -184,19 +149,25 @@ class Seam(ExitStack):
         self._hold_back_reapers(runs)
         if CANCEL in self.parts:
             self._extend_cancel(app, runs)
-        if LAUNCHES in self.parts and routing:
-            self._route_launches(runs)
-            routed += ["launches", "resumes"]
+        if LAUNCHES in self.parts:
+            self._route_launches(runs, routing=routing)
+            routed += ["launches", "resumes"] if routing else []
         if SCHEDULES in self.parts:
             self._route_fires(runs, routing=routing)
             routed += ["schedule runs"] if routing else []
         if routed:
             log.info("Protected by the queue: %s (not Operator turns or canvas workflows)", ", ".join(routed))
+        li, _ = pkgutil.resolve_name(SPAWNING + "resolve_li_executable")()
+        if li and own_arguments(li) is None:
+            scripts = sysconfig.get_path("scripts")
+            log.warning(
+                "%s (%s is another installation). Put %s first in PATH", needs.CALLS.without, li[0], scripts
+            )
 
     def _hold_back_reapers(self, runs: Runs) -> None:
         """They judge by age, but a healthy task may wait or run for any time."""
 
-        @self._wrap(DB + "update_status")
+        @self.wrap(DB + "update_status")
         async def update_status(
             original: Any, db: Any, entity_type: str, entity_id: str, **change: Any
         ) -> Any:
@@ -234,22 +205,23 @@ class Seam(ExitStack):
                 routes.insert(routes.index(old), new)
                 self.callback(routes.remove, new)
 
-    def _route_launches(self, runs: Runs) -> None:
+    def _route_launches(self, runs: Runs, *, routing: bool) -> None:
         from . import commands, launches
 
-        @self._wrap(LAUNCHING + "build_argv")
+        @self.wrap(LAUNCHING + "build_argv")
         def build_argv(original: Any, schedule: Json, *args: Any, **options: Any) -> tuple[Argv, str | None]:
             arguments, tmp_path = original(schedule, *args, **options)
             argv = Argv(arguments)
             argv.fields = schedule
             return argv, tmp_path
 
-        @self._wrap(LAUNCHING + "launch_detached_argv")
+        @self.wrap(LAUNCHING + "launch_detached_argv")
         async def launch_detached_argv(original: Any, argv: list[str], **options: Any) -> Any:
+            after = await launches.admit_resume(runs, options.get("node_metadata") or {}, can_wait=routing)
             # With a cap of 0, Studio refuses all launches.
-            if not commands.LAUNCHES.slots:
+            if not (routing and commands.LAUNCHES.slots):
                 return await original(argv, **options)
-            return await launches.launch(runs, argv, getattr(argv, "fields", None), **options)
+            return await launches.launch(runs, argv, getattr(argv, "fields", None), after, **options)
 
     def _route_fires(self, runs: Runs, *, routing: bool) -> None:
         from .fires import Fires, preparing, raising_busy
@@ -257,7 +229,7 @@ class Seam(ExitStack):
         fires = Fires(runs, pkgutil.resolve_name(SCHEDULER + "_fire"))
         runs.adopt_fire = fires.adopt
 
-        @self._wrap(ENGINE + "short_id")
+        @self.wrap(ENGINE + "short_id")
         def short_id(original: Any, *args: Any, **options: Any) -> Any:
             # The first id that a fire asks for is that of its invocation.
             if (fire := preparing.get()) and fire.needs_id:
@@ -265,15 +237,15 @@ class Seam(ExitStack):
                 return fire.run.invocation
             return original(*args, **options)
 
-        @self._wrap(SCHEDULER + "_write_occurrence")
+        @self.wrap(SCHEDULER + "_write_occurrence")
         async def write_occurrence(original: Any, *args: Any, **options: Any) -> Any:
             fire = preparing.get()
             return fire is not None and fire.is_stored or await raising_busy(original, *args, **options)
 
-        self._wrap(ENGINE + "_resolve_action_cwd")(raising_busy)
-        self._wrap(SCHEDULER + "_svc.update_status")(raising_busy)
+        self.wrap(ENGINE + "_resolve_action_cwd")(raising_busy)
+        self.wrap(SCHEDULER + "_svc.update_status")(raising_busy)
 
-        @self._wrap(SPAWNING + "spawn_and_wait")
+        @self.wrap(SPAWNING + "spawn_and_wait")
         async def spawn_and_wait(original: Any, argv: list[str], invocation_id: str, **options: Any) -> Any:
             if (fire := preparing.get()) and fire.run.invocation == invocation_id:
                 fires.record_command(fire, argv, **options)
@@ -281,21 +253,29 @@ class Seam(ExitStack):
                 log.warning("Run %s is NOT protected: Studio starts it outside the queue", invocation_id)
             return await original(argv, invocation_id, **options)
 
-        @self._wrap(SCHEDULER + "_svc.list_schedules")
+        @self.wrap(SCHEDULER + "_svc.list_schedules")
         async def list_schedules(original: Any, *args: Any, **options: Any) -> list[Json]:
             # The scheduler would skip these as overlapping or missed, and then refuse the delayed fire.
             return [row for row in await original(*args, **options) if not fires.is_claimed(row)]
+
+        async def change_schedule(original: Any, *args: Any, **options: Any) -> Any:
+            result = await original(*args, **options)
+            await runs.cancel_withdrawn()
+            return result
+
+        for name in SCHEDULE_CHANGES:
+            self.wrap(name)(change_schedule)
 
         async def without_ours(original: Any) -> list[Json]:
             """At its start, the scheduler would repeat these runs, or end them without follow-ups."""
             return [row for row in await original() if not await runs.owns(row["invocation_id"])]
 
-        self._wrap(SCHEDULER + "_svc.list_undispatched_schedule_runs")(without_ours)
-        self._wrap(SCHEDULER + "_svc.list_dispatched_running_schedule_runs")(without_ours)
+        self.wrap(SCHEDULER + "_svc.list_undispatched_schedule_runs")(without_ours)
+        self.wrap(SCHEDULER + "_svc.list_dispatched_running_schedule_runs")(without_ours)
         if not routing:
             return
 
-        @self._wrap(SCHEDULER + "fire_now")
+        @self.wrap(SCHEDULER + "fire_now")
         async def fire_now(original: Any, schedule_id: str) -> Any:
             if run_id := await original(schedule_id):
                 await fires.accepted(run_id)
@@ -305,8 +285,8 @@ class Seam(ExitStack):
             # A limit replaces the cap.
             return path == "manual" or not fires.must_defer(schedule_id), None
 
-        self._set(SCHEDULER + "_reserve_global_slot", reserve_slot)
-        self._set(SCHEDULER + "_fire", fires.fire)
+        self.set(SCHEDULER + "_reserve_global_slot", reserve_slot)
+        self.set(SCHEDULER + "_fire", fires.fire)
 
 
 def set_state_url(url: str) -> None:

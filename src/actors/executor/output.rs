@@ -23,8 +23,8 @@ use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
 use crate::store::ops::{
-    AgentReport, AttemptEnd, CountProviderError, KeepHome, Outcome, find_settings, find_task,
-    task_history,
+    AgentReport, AttemptEnd, CountProviderError, KeepHome, Outcome, agent_result, find_settings,
+    find_task, task_history,
 };
 use crate::store::{Lane, StoredOutput};
 
@@ -67,6 +67,10 @@ pub(super) async fn look(
             off_thread(move || Seen::of(slots, &of)).await.unwrap_or_default()
         }
     };
+    if let Some(report) = &seen.li {
+        let stored = services.read(|| agent_result(attempt.task_id.clone())).await;
+        seen.summary = report.summary(stored.cost);
+    }
     if let Some(end) = end {
         end.usage.cost = seen.summary.cost(None);
         // The user of a private store can read the whole output in the state directory.
@@ -99,7 +103,8 @@ pub(super) async fn look(
     seen.agent = seen
         .agent
         .or_else(|| adapters.agent_of(&task.action_kind, task.action_args.value().as_object()?));
-    if let (true, Outcome::Ended(ending)) = (seen.output.is_empty(), &outcome) {
+    if let (true, Outcome::Ended(ending)) = (seen.output.is_empty() && seen.li.is_none(), &outcome)
+    {
         // Without a guardian there are only the last bytes of the output.
         seen.output = ending.error_detail.clone().unwrap_or_default();
         seen.summary = Summary::of(seen.agent, &seen.output, "");
@@ -117,15 +122,21 @@ pub(super) async fn look(
     if may_run_again && matches!(outcome, Outcome::Ended(_)) {
         outcome = parked(services, &ended, &seen, now).await.unwrap_or(outcome);
     }
-    let report = match seen.is_of_agent() {
+    let mut report = match seen.is_of_agent() {
         true => Some(ended.report(services, &mut outcome, end.as_mut()).await),
         false => None,
     };
+    if let (Some(li), Some(report)) = (&seen.li, &mut report) {
+        report.run.is_cut_short = li.is_cut_short.into();
+        if let Outcome::Ended(ending) = &mut outcome {
+            li.explain(ending);
+        }
+    }
     if matches!(&outcome, Outcome::Ended(ending) if ending.reason.code == ReasonCode::EXIT_NONZERO)
     {
         outcome = parked_for_streak(services, &ended, now).await.unwrap_or(outcome);
     }
-    if may_run_again && (can_resume || settings.worktree.is_some()) {
+    if may_run_again && (can_resume || seen.li.is_some() || settings.worktree.is_some()) {
         let next = match &outcome {
             Outcome::Parked { until, .. } => *until,
             // Nobody knows when the account will work again.
@@ -143,7 +154,7 @@ async fn parked(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -
     // A time such as `in 2 hours` counts from the moment when the agent wrote it. That moment may be long ago.
     let written_at = seen.written_at.map_or(now, |at| at.min(now));
     let UsageLimit { until, what } =
-        seen.wish.clone().or_else(|| reached(services, ended, &seen.output, written_at))?;
+        seen.wish.clone().or_else(|| reached(services, ended, seen, written_at))?;
     if !has_asked && !may_park(services, ended).await {
         return None;
     }
@@ -189,11 +200,15 @@ struct Seen {
     wish: Option<UsageLimit>,
     /// The session of a coding agent, with which another attempt can go on.
     session: Option<String>,
+    li: Option<li::Report>,
 }
 
 impl Seen {
     fn is_of_agent(&self) -> bool {
-        self.agent.is_some() || self.summary.session().is_some() || self.has_resumed
+        self.agent.is_some()
+            || self.summary.session().is_some()
+            || self.has_resumed
+            || self.li.is_some()
     }
 
     fn of(slots: Vec<PathBuf>, attempt: &Attempt) -> Seen {
@@ -203,13 +218,14 @@ impl Seen {
             return Seen::default();
         };
         let task_dir = TaskDir::of(slot, &attempt.task_id);
-        let (wish, leftovers) =
-            task_dir.map(|dir| (dir.wish(), dir.leftovers())).unwrap_or_default();
+        let (wish, leftovers, li) = task_dir
+            .map(|dir| (dir.wish(), dir.leftovers(), dir.li_report(attempt.attempt)))
+            .unwrap_or_default();
         let resumed = (number > 1)
             .then(|| AttemptDir::session_before(slot, &attempt.task_id, number)?)
             .flatten();
         let Ok(Some(written_at)) = dir.written_at() else {
-            return Seen { wish, leftovers, session: resumed, ..Seen::default() };
+            return Seen { wish, leftovers, li, session: resumed, ..Seen::default() };
         };
         let read = |stream| {
             let (bytes, _) = dir.last_bytes(stream, END).unwrap_or_default();
@@ -240,16 +256,17 @@ impl Seen {
             written_at,
             wish,
             session,
+            li,
         }
     }
 }
 
 /// Finds a usage limit in the output of a failed task.
-fn reached(services: &Services, ended: &Ended<'_>, output: &str, now: f64) -> Option<UsageLimit> {
+fn reached(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -> Option<UsageLimit> {
     let Ended { task, settings, summary, .. } = ended;
     let (kind, zone) = (task.action_kind.as_str(), zone_of(services, settings));
     if let Some(pattern) = services.config.launch.adapters.usage_limit_of(kind)
-        && let Some(found) = pattern.captures_iter(output).last()
+        && let Some(found) = pattern.captures_iter(&seen.output).last()
     {
         let words = found.get(1).map_or("", |words| words.as_str());
         let until = end_of_limit(words, now, &zone);
@@ -259,7 +276,8 @@ fn reached(services: &Services, ended: &Ended<'_>, output: &str, now: f64) -> Op
         return Some(UsageLimit { until, what: found[0].trim().chars().take(200).collect() });
     }
     if need_li(kind)
-        && let Some(limit) = li::usage_limit(output, now, &zone)
+        && seen.li.is_none()
+        && let Some(limit) = li::usage_limit(&seen.output, now, &zone)
     {
         return Some(limit);
     }

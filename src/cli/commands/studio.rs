@@ -4,19 +4,26 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use clap::Subcommand;
+use leasehold::agents::Cause;
+use leasehold::domain::agent_options::{DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use leasehold::domain::allow::AllowList;
+use leasehold::domain::retry::RetryPolicy;
 use leasehold::domain::run::read_args;
 use leasehold::domain::settings::StudioRun;
+use leasehold::domain::task::COMMAND;
 use leasehold::ids::{IdSource, RandomIds};
 use leasehold::process::slot::{Slot, host_id};
-use leasehold::studio::{PREFIX, RecordedCommand, journal, url};
+use leasehold::store::{Mode, Store, StoreError};
+use leasehold::studio::{
+    OVERLOADED, PREFIX, RecordedCommand, cause_of_error, journal, stranded_runs, url,
+};
 use leasehold::{Config, Error, NewTask};
 use serde_json::{Value, json};
 
 use crate::cli::args::limits;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::config;
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{Failure, say};
 use crate::cli::output::out;
 
 /// Called by `leasehold-studio`. Prints JSON
@@ -37,6 +44,10 @@ enum Verb {
         /// The id of the store
         store_id: String,
     },
+    /// Print what follows from the error of a model call on standard input
+    Cause,
+    /// Print the unfinished runs, also if the store is too new
+    Stranded,
     /// Queue the recorded command of an invocation, unless it has a task
     Submit {
         /// The id of the invocation
@@ -62,9 +73,42 @@ impl StudioBridge {
             Verb::Orphans { store_id } => {
                 json!({ "orphans": Slot::has_orphans(&state_dir, store_id)? })
             }
+            Verb::Cause => match cause_of_error(&std::io::read_to_string(std::io::stdin())?) {
+                Cause::Permanent | Cause::Budget => json!({}),
+                Cause::SessionLost => json!({ "is_session_lost": true }),
+                Cause::Transient => json!({ "stop_with": OVERLOADED }),
+                _ => json!({ "stop_with": 1 }),
+            },
+            Verb::Stranded => json!({ "runs": stranded_runs(&store.address()?.0, &state_dir) }),
             Verb::Submit { invocation } => submit(store, &state_dir, invocation).await?,
         };
         out::print(&format!("{answer}\n"))
+    }
+}
+
+/// After a verb has failed, names the runs of Studio that are stuck in a store of a newer lionagi.
+pub(crate) fn name_stranded_runs(store: &StoreOption) {
+    let (Ok((url, _)), Ok(state_dir)) = (store.address(), StateOption::default().directory())
+    else {
+        return;
+    };
+    let is_refused = || {
+        matches!(
+            Store::open(&url, Mode::Read),
+            Err(StoreError::TooNew { .. } | StoreError::Foreign { .. })
+        )
+    };
+    if !journal(&state_dir, "").exists() || !is_refused() {
+        return;
+    }
+    let runs = stranded_runs(&url, &state_dir);
+    if !runs.is_empty() {
+        say(
+            "these runs of Studio continue after an upgrade of leasehold, or you can finish them by hand:",
+        );
+    }
+    for run in runs {
+        say(&format!("  {} ({}) {}", run.name, run.invocation, run.advice));
     }
 }
 
@@ -107,6 +151,13 @@ fn task_of(command: &RecordedCommand) -> NewTask {
         NewTask::new(&command.kind).name(&command.name).cwd(&command.cwd).uses(&command.limit);
     task.app.args = read_args(Some(&command.args)).unwrap_or_default();
     task.settings.timeout = Some(command.timeout);
+    task.settings.retry = (command.kind != COMMAND).then(|| RetryPolicy {
+        max_failures: DEFAULT_MAX_FAILURES,
+        base: DEFAULT_BACKOFF,
+        only: vec![OVERLOADED],
+        ..RetryPolicy::default()
+    });
+    task = command.after.iter().fold(task, NewTask::after_end);
     let Some(kind) = config::kinds().iter().find(|kind| Some(&kind.name) == command.agent.as_ref())
     else {
         return limits::of_kind(task);

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use tracing::warn;
 
 use super::names::directory_name;
-use crate::agents::{UsageLimit, is_session};
+use crate::agents::{UsageLimit, is_session, li};
 use crate::process::{damage, disk};
 
 /// The variable that names the directory to the processes of the task.
@@ -21,6 +21,8 @@ const WISH: &str = "leasehold-park.json";
 const SESSION: &str = ".leasehold-session";
 /// The file in which a runner counts the leftover processes that it has killed. The guardian never sees those.
 const LEFTOVERS: &str = ".leasehold-leftovers";
+/// The progress and the result of a run of `li`.
+const LI: &str = ".leasehold-li.json";
 /// Exists if the task has queued others. They may need its directory, even an empty one.
 const CHILDREN: &str = ".leasehold-children";
 /// The directory with a file for each wait of the task.
@@ -87,9 +89,9 @@ impl TaskDir {
         }
     }
 
-    /// Whether the attempt has left a [wish](Self::wish) or a count of [leftovers](Self::leftovers).
+    /// Whether the attempt has left a [wish](Self::wish), a count of [leftovers](Self::leftovers) or a report.
     pub(crate) fn has_notes(&self) -> bool {
-        [WISH, LEFTOVERS].iter().any(|name| self.0.join(name).exists())
+        [WISH, LEFTOVERS, LI].iter().any(|name| self.0.join(name).exists())
     }
 
     /// The pause that the attempt has asked for.
@@ -101,6 +103,12 @@ impl TaskDir {
         };
         let what = reason.unwrap_or_else(|| "requested by the task".into());
         Some(UsageLimit { until: Some(until).filter(|until| until.is_finite()), what })
+    }
+
+    /// What a run of `li` has reported in this attempt.
+    pub(crate) fn li_report(&self, attempt: i32) -> Option<li::Report> {
+        let report: li::Report = serde_json::from_slice(&fs::read(self.0.join(LI)).ok()?).ok()?;
+        (report.attempt == attempt).then_some(report)
     }
 
     pub(crate) fn note_leftovers(&self, count: u64) -> io::Result<()> {
@@ -131,7 +139,7 @@ impl TaskDir {
         if fs::remove_dir(&self.0).is_ok() {
             return;
         }
-        for name in [WISH, SESSION, LEFTOVERS] {
+        for name in [WISH, SESSION, LEFTOVERS, LI] {
             let _ = fs::remove_file(self.0.join(name));
         }
         let _ = fs::remove_dir_all(self.0.join(WAITS));

@@ -1,0 +1,150 @@
+"""Follows the calls of models: it adds up their cost, resumes interrupted ones, and replays finished ones."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from collections.abc import AsyncGenerator
+from contextlib import aclosing
+from functools import cache
+from typing import Any
+
+from lionagi.protocols.messages import AssistantResponse
+from lionagi.session.signal import _collect_branch_usage
+
+from ..._queue import Error
+from .. import Json, bridge
+from . import say
+from .progress import Progress
+
+# The request is repeated: an agent that was killed early has a session, but has not saved the request in it.
+RETRY = """
+
+---
+This is a retry of the request above. The previous attempt was interrupted.
+Check what is already done, and continue from there."""
+
+
+class Calls:
+    def __init__(self, kind: str, progress: Progress) -> None:
+        self._kind, self._progress = kind, progress
+        # The usage of each branch that is already in the total, or that belongs to another task.
+        self._counted: dict[Any, Json] = {}
+        self._keys = Counter[str]()
+        self._in_flight = 0
+        # The exit code, once a provider has refused a call that may work later.
+        self.stop_with: int | None = None
+        self.has_last_failed = False
+        self.answer: str | None = None
+
+    async def operate(self, original: Any, branch: Any, *args: Any, **options: Any) -> Any:
+        """Wraps `Branch.operate`."""
+        # lionagi would run the next step with the error as its input, and checkpoint that as completed.
+        if self.stop_with and self._kind != "engine":
+            raise RuntimeError("not started, since the provider refused an earlier step")
+        self._count(branch)
+        self._in_flight += 1
+        self._save(branch)
+        try:
+            result = await original(branch, *args, **options)
+        except Exception as error:
+            self._in_flight -= 1
+            self.has_last_failed = True
+            code = _cause(_described(error)).get("stop_with")
+            # A usage limit has the lower code, and outranks an overload.
+            if not self.stop_with or code and code < self.stop_with:
+                self.stop_with, self._progress.error = code, _described(error)
+            raise
+        else:
+            self._in_flight -= 1
+            last = branch.msgs.last_response
+            self.has_last_failed, self.answer = False, last and last.response
+            return result
+        finally:
+            self._save(branch)
+
+    async def stream(self, original: Any, branch: Any, instruction: Any, param: Any) -> AsyncGenerator[Any]:
+        """Wraps the function that runs a coding agent once."""
+        key = self._key(branch, instruction)
+        earlier = self._progress.calls.get(key)
+        if earlier and "texts" in earlier:
+            say(f"{branch.name or 'the agent'} had finished, so its answer is reused")
+            # The prompt is built as usual, since the answer is parsed by the format in it.
+            async with aclosing(original(branch, instruction, param)) as unstarted:
+                yield await anext(unstarted)
+            for text in earlier["texts"]:
+                yield await branch.msgs.a_add_message(assistant_response=text)
+            return
+        if earlier is not None and isinstance(instruction, str):
+            instruction += RETRY
+        call = self._progress.calls.setdefault(key, {})
+        endpoint, texts = branch.chat_model.endpoint, []
+        endpoint.session_id = call.get("session") or endpoint.session_id
+        # Otherwise its input may be the error of a step that the next attempt repeats.
+        is_reusable = self._progress.error is None
+        for may_restart in (bool(call.get("session")), False):
+            try:
+                async with aclosing(original(branch, instruction, param)) as messages:
+                    async for message in messages:
+                        if isinstance(message, AssistantResponse):
+                            texts.append(message.response)
+                        if call.get("session") != endpoint.session_id:
+                            call["session"] = endpoint.session_id
+                            self._save(branch)
+                        yield message
+                break
+            except Exception as error:
+                if not (may_restart and _cause(_described(error)).get("is_session_lost")):
+                    raise
+                say(f"the session of {branch.name or 'the agent'} is lost; starting a new one")
+                endpoint.session_id = None
+            finally:
+                call["session"] = endpoint.session_id
+        if is_reusable and texts:
+            call["texts"] = texts
+        else:
+            del self._progress.calls[key]
+        self._save(branch)
+
+    def has_answer_of(self, step: str) -> bool:
+        return any(
+            key.startswith(f"{step} ") and "texts" in call for key, call in self._progress.calls.items()
+        )
+
+    def _key(self, branch: Any, instruction: Any) -> str:
+        """Identifies a call across attempts. The prompt of an agent may begin with its current deadline."""
+        text = "" if self._kind == "agent" and not self._keys else ascii(instruction)
+        key = f"{branch.name} {hashlib.sha256(text.encode()).hexdigest()[:16]}"
+        self._keys[key] += 1
+        return f"{key} {self._keys[key]}"
+
+    def _count(self, branch: Any) -> None:
+        usage = _collect_branch_usage(branch)
+        now = {
+            "input_tokens": usage["input_tokens"] + usage["cached_tokens"] + usage["cache_write_tokens"],
+            "output_tokens": usage["output_tokens"],
+            "usd": usage["total_cost_usd"],
+        }
+        before, self._counted[branch.id] = self._counted.get(branch.id, now), now
+        for name, value in now.items():
+            if value is not None and value != before[name]:
+                total = self._progress.total = self._progress.total or {"input_tokens": 0, "output_tokens": 0}
+                total[name] = (total.get(name) or 0) + max(0, value - (before[name] or 0))
+
+    def _save(self, branch: Any) -> None:
+        self._count(branch)
+        self._progress.is_cut_short = self._in_flight > 0
+        self._progress.save()
+
+
+def _described(error: Exception) -> str:
+    return f"{type(error).__name__}: {error}"
+
+
+@cache
+def _cause(error: str) -> Json:
+    try:
+        return bridge.call("cause", stdin=error)
+    except (Error, OSError) as problem:
+        say(f"cannot classify an error of the provider: {problem}")
+        return {}
