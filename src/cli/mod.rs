@@ -123,6 +123,8 @@ verbs! {
     Man(manual::Man),
     #[command(hide = true)]
     StudioBridge(studio::StudioBridge),
+    #[command(hide = true)]
+    PythonBridge(commands::python::PythonBridge),
 }
 
 impl Verb {
@@ -291,6 +293,7 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         Verb::Config(verb) => verb.run(store, &configured()?),
         Verb::Completions(verb) => verb.run(configured()?),
         Verb::Man(verb) => verb.run(configured()?),
+        Verb::PythonBridge(verb) => verb.run(store).await,
         Verb::StudioBridge(verb) => verb.run(store).await,
     }?;
     Ok(ExitCode::SUCCESS)

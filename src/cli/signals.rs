@@ -19,9 +19,16 @@ const DUPLICATE_WINDOW: Duration = Duration::from_secs(2);
 
 /// Makes this worker leave its tasks to the next one when standard input is closed.
 pub(crate) fn end_with_parent() -> io::Result<()> {
+    after_parent(|| {
+        let _ = kill_process(getpid(), process::Signal::USR1);
+    })
+}
+
+/// Calls `then` when standard input is closed.
+pub(crate) fn after_parent(then: impl FnOnce() + Send + 'static) -> io::Result<()> {
     let wait = || {
         let _ = io::copy(&mut io::stdin(), &mut io::sink());
-        let _ = kill_process(getpid(), process::Signal::USR1);
+        then();
     };
     thread::Builder::new().name("leasehold-parent".into()).spawn(wait).map(drop)
 }

@@ -21,7 +21,7 @@ use crate::cli::args::web::{ADDRESS, ClientOptions, WebOptions};
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::server::{Access, AgentRules, PublicUrl, Server, Settings, Site, Web, record};
+use crate::server::{Access, AgentRules, PublicUrl, Server, Settings, Site, Socket, Web, record};
 
 /// How long a running server may take to accept a connection.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -37,6 +37,8 @@ pub(crate) struct Opened {
     /// Whether the system chose the port.
     has_random_port: bool,
     settings: Settings,
+    /// Tells the parent not to wait for the exit of this worker.
+    pub(crate) lingers: bool,
 }
 
 /// Refuses options with which no server would start, once a server with the `old` options is gone.
@@ -79,7 +81,7 @@ pub(crate) fn open(
     }
     let settings = settings(store, state, locks, allow, &options.agents, site(options)?, record())?;
     let has_random_port = options.listen.is_some_and(|address| address.port() == 0);
-    Ok(Some(Opened { listener, has_random_port, settings }))
+    Ok(Some(Opened { listener, has_random_port, settings, lingers: false }))
 }
 
 fn site(options: &WebOptions) -> Result<Site, Failure> {
@@ -128,10 +130,11 @@ pub(crate) fn settings(
         prepare: Box::new(limits::of_kind),
         limits: limits::known(),
         metrics,
+        owner: None,
     })
 }
 
-fn rules(agents: &ClientOptions) -> AgentRules {
+pub(crate) fn rules(agents: &ClientOptions) -> AgentRules {
     AgentRules {
         kinds: agent_kinds::all().map(|(kind, _)| kind.name.clone()).collect(),
         access: agents.client_access.iter().copied().max(),
@@ -160,14 +163,15 @@ impl Opened {
             (self.settings.state_dir.clone(), self.settings.site.public_url().cloned());
         // No proxy leads to the private server of a program, which reads the same configuration.
         let public = public.filter(|_| !(is_child && self.has_random_port));
-        let server = Server::start(self.listener, Web::open(self.settings).await?).await?;
+        let server =
+            Server::start(Socket::Tcp(self.listener), Web::open(self.settings).await?).await?;
         // The server of a program does not hide one that runs for everything else.
         if !is_child || answering(&state_dir.join(PLACE)).is_none() {
             publish(&state_dir, address, public.as_ref());
         }
         let link = shown(address, public.as_ref(), &server.link()?);
         if is_child {
-            let ready = json!({ "url": format!("http://{address}"), "token": server.token()?, "link": link });
+            let ready = json!({ "url": format!("http://{address}"), "token": server.token()?, "link": link, "lingers": self.lingers });
             out::print(&format!("{ready}\n"))?;
         } else {
             if public.is_some() {

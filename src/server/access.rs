@@ -66,6 +66,11 @@ impl Access {
         Ok(Access { tokens: Tokens::load(state_dir)?, sessions: Sessions::new(state_dir) })
     }
 
+    /// Accepts one new token, which is never written to a file.
+    pub(crate) fn ephemeral(state_dir: &Path) -> io::Result<Access> {
+        Ok(Access { tokens: Tokens::ephemeral()?, sessions: Sessions::new(state_dir) })
+    }
+
     pub(crate) fn file(state_dir: &Path) -> PathBuf {
         tokens::path(state_dir)
     }

@@ -35,11 +35,11 @@ impl Web {
             return Err(Problem::new(409, "not_an_agent", detail));
         }
         self.allow_variables(new.env.keys())?;
-        let mut draft = Draft::of(self.queue.draft_reply(to, text, new, None).await?);
+        let caller = self.caller_variables();
+        let mut draft = Draft::of(self.queue.draft_reply(to, text, new, caller.as_ref()).await?);
         let mut patch = Patch::default();
         (patch.check, patch.setup, patch.network) = changes;
-        draft.apply(&patch)?;
-        draft.distrust();
+        self.apply(&mut draft, &patch)?;
         self.normalize(&mut draft.task);
         self.authorize(&draft.task).map_err(|mut problem| {
             if problem.code == "command_not_allowlisted" {
@@ -49,7 +49,7 @@ impl Web {
         })?;
         let warnings =
             if draft.changes_what_runs() { self.warnings(&draft.task).await } else { Vec::new() };
-        let mut queued = self.queue.submit_reply_to(to, draft.task, new, None).await?;
+        let mut queued = self.queue.submit_reply_to(to, draft.task, new, caller.as_ref()).await?;
         queued.warnings.extend(warnings);
         self.shown_queued(queued).await
     }

@@ -20,7 +20,7 @@ const MAX_COLUMNS: usize = 1000;
 
 /// A batch as a client describes it.
 pub(crate) struct BatchForm {
-    template: Spec,
+    pub template: Spec,
     parameters: Parameters,
     max_parallel: Option<u32>,
     halt_after: Option<u32>,

@@ -50,14 +50,17 @@ impl Web {
     ) -> Answer<ShownBatch> {
         self.in_bulk(|web| async move {
             let mut warnings = Vec::new();
-            let mut batch =
-                BatchForm::from_json(&json)?.into_batch(|spec| build(spec, &mut warnings))?;
-            web.normalize(&mut batch.template);
-            batch.template = (web.prepare)(batch.template);
-            web.allow_each(&batch)?;
-            web.create_limits(&batch.template).await?;
+            let form = BatchForm::from_json(&json)?;
+            let (mut batch, limited) =
+                web.checked_batch(form, |spec| build(spec, &mut warnings))?;
+            for task in limited.iter().chain([&batch.template]) {
+                web.create_limits(task).await?;
+            }
             warnings.extend(web.warnings(&batch.template).await);
-            let id = web.queue.submit_batch(batch).await.map_err(refusal)?;
+            let snapshots = web.save_environment(std::slice::from_mut(&mut batch.template))?;
+            let id = web.queue.submit_batch(batch).await;
+            web.queue.release(snapshots).await;
+            let id = id.map_err(refusal)?;
             let batch = match web.queue.batch(&id).await {
                 Err(error) if error.is_not_found() => return Err(Problem::removed("batch", &id)),
                 batch => batch?,
@@ -69,6 +72,23 @@ impl Web {
             Ok(ShownBatch { warnings, ..batch.into() })
         })
         .await
+    }
+
+    /// Also returns tasks that may use other limits than the template.
+    fn checked_batch(
+        &self,
+        mut form: BatchForm,
+        build: impl FnOnce(Spec) -> Answer<NewTask>,
+    ) -> Answer<(NewBatch, Vec<NewTask>)> {
+        if let Some(owner) = &self.owner {
+            let directory = owner.template(&mut form.template)?;
+            return owner.batch(form.into_batch(build)?, directory.as_deref());
+        }
+        let mut batch = form.into_batch(build)?;
+        self.normalize(&mut batch.template);
+        batch.template = (self.prepare)(batch.template);
+        self.allow_each(&batch)?;
+        Ok((batch, Vec::new()))
     }
 
     /// Checks the filled tasks, since a placeholder can become a flag, a kind or a program.
@@ -174,7 +194,7 @@ impl Web {
                 }
             }
             let mut options = RetryOptions::default();
-            options.env = env;
+            (options.env, options.caller) = (env, web.caller_variables());
             let mut report = web.queue.retry_many(&selection, &options).await?;
             let mut warnings = std::mem::take(&mut report.warnings);
             warnings.truncate(MAX_LEFT_OUT);

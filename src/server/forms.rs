@@ -39,8 +39,8 @@ impl<T> Unparsed<T> {
 }
 
 impl Unparsed<Spec> {
-    pub(crate) fn task(&self) -> Answer<NewTask> {
-        Ok(Spec::from_json(self.0.get())?.try_into()?)
+    pub(crate) fn spec(&self) -> Answer<Spec> {
+        Ok(Spec::from_json(self.0.get())?)
     }
 }
 

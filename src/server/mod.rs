@@ -15,16 +15,16 @@ mod live;
 mod logs;
 mod mcp;
 mod metrics;
+mod owner;
 mod pages;
 mod permissions;
 mod prefix;
 mod problem;
 mod recheck;
 mod site;
+mod socket;
 
-use std::any::Any;
 use std::io;
-use std::net::TcpListener;
 use std::ops::Deref;
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -38,7 +38,6 @@ use actix_web::dev::{Extensions, ServerHandle, ServiceRequest, ServiceResponse};
 use actix_web::http::header;
 use actix_web::middleware::{DefaultHeaders, Next, from_fn};
 use actix_web::rt::System;
-use actix_web::rt::net::TcpStream;
 use actix_web::web::{self, Data, Payload, ServiceConfig};
 use actix_web::{App, HttpRequest, HttpResponse, HttpServer};
 use leasehold::client::WaitOptions;
@@ -49,7 +48,6 @@ use leasehold::process::machine_lock::LockDir;
 use leasehold::store::{Mode, Run, StoreUrl};
 use leasehold::{Config, Error, NewTask, Queue};
 use metrics_exporter_prometheus::PrometheusHandle;
-use rustix::net::sockopt::set_tcp_user_timeout;
 use tokio::sync::{Semaphore, oneshot, watch};
 
 use access::Caller;
@@ -57,9 +55,11 @@ pub(crate) use access::{Access, Scope, Token, TokenFile};
 use endpoint::{Endpoint, ROOT, leave_unread};
 pub(crate) use mcp::on_stdio;
 pub(crate) use metrics::record;
+pub(crate) use owner::Owner;
 pub(crate) use permissions::AgentRules;
-use problem::Problem;
+pub(crate) use problem::{Answer, Problem};
 pub(crate) use site::{PublicUrl, Site};
+pub(crate) use socket::Socket;
 
 /// Threads for requests, and how many connections each serves. More wait in the kernel.
 const THREADS: usize = 2;
@@ -67,8 +67,6 @@ const CONNECTIONS: usize = 128;
 /// A request must begin and its headers must arrive within this time.
 const HEADERS: Duration = Duration::from_secs(5);
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
-/// A connection whose other side takes nothing for so long is closed.
-const STUCK: u32 = 20_000;
 /// How many requests can wait for tasks. A client that has gone away still counts.
 const MOST_WAITS: usize = 64;
 
@@ -95,6 +93,7 @@ pub(crate) struct Settings {
     /// The limits that new tasks may name although nobody has made them yet, with their slots.
     pub limits: Vec<(String, Option<u32>)>,
     pub metrics: Option<PrometheusHandle>,
+    pub owner: Option<Box<dyn Owner>>,
 }
 
 /// The server as one caller uses it.
@@ -125,6 +124,7 @@ pub(crate) struct Common {
     prepare: Box<dyn Fn(NewTask) -> NewTask + Send + Sync>,
     limits: Vec<(String, Option<u32>)>,
     metrics: Option<PrometheusHandle>,
+    owner: Option<Box<dyn Owner>>,
     /// The newest event. It is kept up to date while somebody listens.
     newest: watch::Sender<Option<EventId>>,
     listeners: Arc<Semaphore>,
@@ -151,6 +151,7 @@ impl Web {
             prepare,
             limits,
             metrics,
+            owner,
         } = settings;
         let allow = queue.allow_commands.clone();
         let queue = Queue::connect(&store, Mode::Write, queue, locks.clone())?.reading_apart()?;
@@ -167,6 +168,7 @@ impl Web {
             prepare,
             limits,
             metrics,
+            owner,
             newest: watch::channel(None).0,
             listeners: Arc::new(Semaphore::new(live::MOST_LISTENERS)),
             waits: Semaphore::new(MOST_WAITS),
@@ -200,7 +202,7 @@ pub(crate) struct Server {
 
 impl Server {
     /// Starts to serve on threads of its own.
-    pub(crate) async fn start(listener: TcpListener, web: Web) -> io::Result<Server> {
+    pub(crate) async fn start(listener: Socket, web: Web) -> io::Result<Server> {
         let (web, threads) = (Arc::new(web), Threads::default());
         let (send, started) = oneshot::channel();
         let shared = (Arc::clone(&web), Arc::clone(&threads));
@@ -238,9 +240,14 @@ impl Server {
         }
     }
 
+    /// Ends all connections, and frees the port.
+    pub(crate) async fn close(&self) {
+        self.handle.stop(false).await;
+    }
+
     /// Ends all connections and the server.
     pub(crate) async fn stop(mut self) {
-        self.handle.stop(false).await;
+        self.close().await;
         let _ = self.thread.take().map(thread::JoinHandle::join);
         // The request threads end later. If one of them were the last owner, the program could exit with the store still open.
         let began = Instant::now();
@@ -251,7 +258,7 @@ impl Server {
 }
 
 async fn serve(
-    listener: TcpListener,
+    listener: Socket,
     web: Arc<Web>,
     threads: Threads,
     started: oneshot::Sender<ServerHandle>,
@@ -288,14 +295,11 @@ async fn serve(
         .keep_alive(KEEP_ALIVE)
         .shutdown_timeout(1)
         .disable_signals()
-        .on_connect(|connection: &dyn Any, _| {
-            if let Some(stream) = connection.downcast_ref::<TcpStream>() {
-                // Without it, one that does not answer is only noticed later.
-                let _ = set_tcp_user_timeout(stream, STUCK);
-            }
-        })
-        .listen(listener)?
-        .run();
+        .on_connect(|connection, _| socket::on_connect(connection));
+    let server = match listener {
+        Socket::Tcp(listener) => server.listen(listener)?.run(),
+        Socket::Private(listener) => server.listen_uds(listener)?.run(),
+    };
     actix_web::rt::spawn(live::watch(web.queue.clone(), web.newest.clone()));
     actix_web::rt::spawn(metrics::keep_up(web.metrics.clone()));
     let _ = started.send(server.handle());

@@ -65,7 +65,8 @@ impl Web {
         &self,
         names: impl IntoIterator<Item = &'a String>,
     ) -> Answer<()> {
-        match names.into_iter().find(|name| !self.variables.contains(name)) {
+        match names.into_iter().find(|name| self.owner.is_none() && !self.variables.contains(name))
+        {
             Some(name) => Err(Problem::new(
                 403,
                 "variable_not_allowed",
@@ -95,6 +96,11 @@ impl Web {
 
     /// Checks a normalized task against the operator's settings. The queue applies the allow-list when it stores the task.
     pub(super) fn authorize(&self, task: &NewTask) -> Answer<()> {
+        let check =
+            || (self.agents.check)(task).map_err(|reason| Problem::invalid_task("agent", reason));
+        if self.owner.is_some() {
+            return check();
+        }
         let kinds = Programs::of(&task.app.action_kind, &task.app.args).kinds;
         let mut agents = kinds.intersection(&self.agents.kinds);
         agents.clone().try_for_each(|kind| self.allow_agent(kind, task))?;
@@ -113,7 +119,7 @@ impl Web {
             self.queue.check_allow_list(task)?;
         }
         // After the permissions, since it may read a file that a flag names.
-        (self.agents.check)(task).map_err(|reason| Problem::invalid_task("agent", reason))?;
+        check()?;
         agents.next().map_or(Ok(()), |_| self.require_directory(task))
     }
 

@@ -84,6 +84,10 @@ impl Changes {
 /// Applies a patch, and rejects a change that could not start while its author is still there.
 pub(crate) fn apply(draft: &mut Draft, patch: &Patch) -> Result<(), Failure> {
     draft.apply(patch)?;
+    check_changes(draft)
+}
+
+pub(crate) fn check_changes(draft: &Draft) -> Result<(), Failure> {
     let NewTask { app, settings, .. } = &draft.task;
     if draft.changes_what_runs() {
         agent_kinds::check(&draft.task).map_err(Failure::Refused)?;

@@ -47,11 +47,17 @@ pub(crate) struct WorkerOptions {
     pub(crate) supervised: bool,
     /// Run as the child process of another program
     ///
-    /// The worker exits when its standard input is closed, as when that program dies. Its tasks keep running under their
-    /// guardians. When it is ready, it prints a line of JSON. With --listen, the line has the `url` of the API, a `token` for it,
+    /// The worker exits when its standard input is closed, as when that program dies. Its tasks are left to the next worker;
+    /// see --finish-tasks. When it is ready, it prints a line of JSON. With --listen, the line has the `url` of the API, a `token` for it,
     /// and a sign-in `link` for a browser.
     #[arg(long, conflicts_with_all = ["background", "once", "until_empty"])]
     pub(crate) child: bool,
+    /// With --child: let running tasks finish even if no other worker starts
+    ///
+    /// --on-lease-loss then defaults to keep where that is safe. Elsewhere the worker lingers after its standard input is closed: it
+    /// claims nothing, logs to worker.log, and exits when its tasks have ended. With --listen, the line of JSON has `lingers`.
+    #[arg(long, requires = "child")]
+    pub(crate) finish_tasks: bool,
     /// Poll the queue once, wait for the started tasks, and exit
     #[arg(long, conflicts_with = "until_empty")]
     pub(crate) once: bool,
@@ -207,7 +213,7 @@ impl WorkerOptions {
         };
         config.on_lease_loss = match self.on_lease_loss {
             Some(OnLeaseLoss::Keep) => LeaseLoss::Keep,
-            None if self.is_restarted() => LeaseLoss::KeepIfSafe,
+            None if self.is_restarted() || self.finish_tasks => LeaseLoss::KeepIfSafe,
             Some(OnLeaseLoss::Kill) | None => LeaseLoss::Kill,
         };
         config.tick = self.tick;

@@ -21,7 +21,7 @@ use crate::cli::args::each::plan::Plan;
 use crate::cli::args::prompt::PromptArgument;
 use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, copied, variables};
 use crate::cli::args::shell::ShellOption;
-use crate::cli::args::store::StoreOption;
+use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
 use crate::cli::args::{agent_kinds, environment, tasks};
 use crate::cli::config;
@@ -175,7 +175,10 @@ impl Agent {
         spec.cwd = spec.cwd.map_or_else(this_directory, |given| Ok(Some(given)))?;
         spec.needs = Some(Words::Many(self.needs.clone()));
         (spec.agent, spec.prompt) = (Some(self.kind.clone()), Some(self.prompt.read()?));
-        self.add_defaults(&mut spec)?;
+        let has_many_directories = self.settings.directory_template().is_some();
+        if !has_many_directories {
+            add_defaults(&mut spec, &self.queueing.state, &self.settings.shell, batch.has_each())?;
+        }
         let mut task = NewTask::try_from(spec)?;
         (task.settings.shell, task.settings.permitted) =
             (shell(), is_own(&store.address()?.0) && !batch.has_each());
@@ -188,10 +191,7 @@ impl Agent {
         if batch.has_each() {
             let plan =
                 Plan::of_each(self.queueing.prepared(task), batch, &self.settings, &check_agent)?;
-            plan.check_tasks(needs_each_checked(&plan), agent_kinds::check)?;
-            if self.settings.directory_template().is_some() {
-                plan.check_tasks(true, lacks_no_defaults)?;
-            }
+            check_batch(&plan, has_many_directories)?;
             if !batch.dry_run {
                 warnings(&plan.batch.template).iter().for_each(|warning| failure::say(warning));
             }
@@ -205,27 +205,32 @@ impl Agent {
         let (queue, id) = self.queueing.submit(&url, rules(&self.allow)?, task).await?;
         report(queue, &id, warnings, self.queueing.wait).await
     }
+}
 
-    /// Takes from the project's file what the flags leave open.
-    fn add_defaults(&self, spec: &mut Spec) -> Result<(), Failure> {
-        let applies =
-            spec.access >= Some(Access::Edit) && self.settings.directory_template().is_none();
-        let Some(cwd) = spec.cwd.as_ref().filter(|_| applies) else { return Ok(()) };
-        let file = ProjectFile::defaults(
-            cwd.as_ref(),
-            || self.queueing.state.directory(),
-            &self.settings.shell,
-        )?;
-        let literal = |command| {
-            if self.queueing.batch.has_each() { without_placeholders(command) } else { command }
-        };
-        spec.check = spec.check.take().or(file.check.map(literal));
-        spec.setup =
-            spec.setup.take().or(file.setup.filter(|_| spec.in_place.is_none()).map(literal));
-        spec.network =
-            spec.network.take().or(file.network.filter(|_| spec.access == Some(Access::Edit)));
-        Ok(())
-    }
+/// Takes from the project's file what the spec leaves open.
+pub(super) fn add_defaults(
+    spec: &mut Spec,
+    state: &StateOption,
+    shell: &ShellOption,
+    is_batch: bool,
+) -> Result<(), Failure> {
+    let Some(cwd) = spec.cwd.as_ref().filter(|_| spec.access >= Some(Access::Edit)) else {
+        return Ok(());
+    };
+    let file = ProjectFile::defaults(cwd.as_ref(), || state.directory(), shell)?;
+    let literal = |command| if is_batch { without_placeholders(command) } else { command };
+    let has_check = spec.contract.as_ref().is_some_and(|contract| contract.check.is_some());
+    let is_in_place = spec.in_place == Some(true) || spec.worktree == Some(false);
+    spec.check = spec.check.take().or(file.check.filter(|_| !has_check).map(literal));
+    spec.setup = spec.setup.take().or(file.setup.filter(|_| !is_in_place).map(literal));
+    spec.network =
+        spec.network.take().or(file.network.filter(|_| spec.access == Some(Access::Edit)));
+    Ok(())
+}
+
+pub(super) fn check_batch(plan: &Plan, has_many_directories: bool) -> Result<(), Failure> {
+    plan.check_tasks(needs_each_checked(plan), agent_kinds::check)?;
+    if has_many_directories { plan.check_tasks(true, lacks_no_defaults) } else { Ok(()) }
 }
 
 /// The tasks of a batch share their options, so they cannot take them from the files of several projects.
@@ -247,7 +252,7 @@ fn lacks_no_defaults(task: &NewTask) -> Result<(), String> {
 }
 
 /// Adds a warning if the program of the check is missing or the directory is the home, while the agent has not been paid yet.
-fn warnings(task: &NewTask) -> Vec<String> {
+pub(super) fn warnings(task: &NewTask) -> Vec<String> {
     let settings = &task.settings;
     let may_install = settings.worktree.as_ref().is_some_and(|tree| tree.setup.is_some());
     let command = settings.contract.as_ref().and_then(|contract| contract.check.as_ref());

@@ -23,6 +23,7 @@ pub(crate) mod parallel;
 pub(crate) mod park;
 pub(crate) mod pause;
 pub(crate) mod prune;
+pub(crate) mod python;
 pub(crate) mod relocate;
 pub(crate) mod report;
 pub(crate) mod restore;

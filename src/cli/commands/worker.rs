@@ -5,10 +5,11 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use leasehold::runtime::ExitReason;
+use leasehold::runtime::{ExitReason, keeps_leases};
 use leasehold::store::StoreUrl;
 use leasehold::types::DefaultReceiver;
 use leasehold::{Error, Handle, Runtime, RuntimeConfig};
+use tokio::sync::oneshot;
 use tracing::field::display;
 use tracing::{info, warn};
 
@@ -18,9 +19,9 @@ use crate::cli::args::store::StoreOption;
 use crate::cli::args::web::WebOptions;
 use crate::cli::args::worker::{OnStop, WorkerOptions};
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::{out, systemd, text};
+use crate::cli::output::{logging, out, systemd, text};
 use crate::cli::place::{Place, READY, Starter};
-use crate::cli::signals::{Signals, end_with_parent};
+use crate::cli::signals::{Signals, after_parent, end_with_parent};
 use crate::cli::supervisor;
 use crate::cli::web::{self, Opened};
 
@@ -30,6 +31,8 @@ const UNTIL_STARTED: Duration = Duration::from_secs(2);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// How much longer to wait after a failed look.
 const LOOK_AGAIN: Duration = Duration::from_millis(900);
+/// The drain of a lingering worker. No task runs for this long.
+const UNTIL_FINISHED: Duration = Duration::from_secs(365 * 86_400);
 
 const EXAMPLES: &str = "\
 Examples:
@@ -107,7 +110,13 @@ async fn work_on(
     // Before the first claim: a signal that killed this process would leave its tasks to their leases.
     let mut signals =
         Signals::new(Place::of(&config.store, &options.state).ok(), options.supervised)?;
-    if options.child {
+    // Without kept leases, a task survives only while a worker renews its lease.
+    let lingers = options.finish_tasks && !keeps_leases(&config).unwrap_or(false);
+    let (place, (parent, parent_gone)) =
+        (Place::of(&config.store, &options.state), oneshot::channel());
+    if lingers {
+        after_parent(move || parent.send(()).unwrap_or_default())?;
+    } else if options.child {
         end_with_parent()?;
     }
     let lock_dir = config.lock_dir.clone();
@@ -132,7 +141,10 @@ async fn work_on(
         systemd::notify("READY=1");
     }
     let server = match web {
-        Some(opened) => Some(opened.start(options.child).await?),
+        Some(mut opened) => {
+            opened.lingers = lingers;
+            Some(opened.start(options.child).await?)
+        }
         None => None,
     };
     if options.child && server.is_none() {
@@ -150,8 +162,22 @@ async fn work_on(
             server.answers().await;
         }
     });
+    let linger = async {
+        if parent_gone.await.is_ok() {
+            // Whoever reads the output of the parent would wait for this process too.
+            if let Some(log) = place.ok().and_then(|place| logging::write_to(&place.log).ok()) {
+                let _ = rustix::stdio::dup2_stderr(log);
+            }
+            handle.shut_down(UNTIL_FINISHED);
+            if let Some(server) = &server {
+                server.close().await;
+            }
+        }
+        std::future::pending().await
+    };
     let done = tokio::select! {
         done = watch(options, &handle, signals) => done,
+        done = linger => done,
         () = watched => Ok(()),
     };
     let reason = runtime.join(Duration::MAX).unwrap_or(ExitReason::SupervisorDied);

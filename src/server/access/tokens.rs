@@ -58,7 +58,8 @@ fn stamp(file: &Metadata) -> Stamp {
 
 #[derive(Debug)]
 pub(super) struct Tokens {
-    path: PathBuf,
+    /// Without a file, the tokens never change.
+    path: Option<PathBuf>,
     seen: Mutex<Seen>,
 }
 
@@ -92,23 +93,29 @@ impl Tokens {
         if seen.trusted.is_empty() {
             return Err(invalid(NO_TOKEN.into()));
         }
-        Ok(Tokens { path, seen: Mutex::new(seen) })
+        Ok(Tokens { path: Some(path), seen: Mutex::new(seen) })
+    }
+
+    pub(super) fn ephemeral() -> io::Result<Tokens> {
+        let valid = Arc::new(vec![Token::generate(Scope::Operate, None)?]);
+        Ok(Tokens { path: None, seen: Mutex::new(Seen { valid, ..Seen::default() }) })
     }
 
     /// The tokens that are valid now: never one that is not in the file. Costs a `stat` unless the file has changed.
     pub(super) fn current(&self) -> Arc<Vec<Token>> {
         let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
-        let found = self.path.metadata().ok().as_ref().map(stamp);
+        let Some(path) = &self.path else { return Arc::clone(&seen.valid) };
+        let found = path.metadata().ok().as_ref().map(stamp);
         if found.is_none() || found != seen.stamp {
-            let problems = seen.read(&self.path);
-            self.log_changes(&seen.problems, &problems);
+            let problems = seen.read(path);
+            Tokens::log_changes(path, &seen.problems, &problems);
             seen.problems = problems;
         }
         Arc::clone(&seen.valid)
     }
 
-    fn log_changes(&self, old: &[String], new: &[String]) {
-        let file = self.path.display();
+    fn log_changes(path: &Path, old: &[String], new: &[String]) {
+        let file = path.display();
         for problem in new.iter().filter(|problem| !old.contains(problem)) {
             error!(%file, "cannot use all of the token file: {problem}");
         }

@@ -64,17 +64,20 @@ impl Web {
         self.allow_variables(env.keys())?;
         self.check_known_variables(&task, &env).await?;
         let mut options = RetryOptions::default();
-        (options.key, options.env) = (key, env);
+        (options.key, options.env, options.caller) = (key, env, self.caller_variables());
         let report = self.queue.retry_many(&Selection::of([word]), &options).await?;
         Ok(OrBatch::Task(self.shown_queued(report.into_queued(word)?).await?))
     }
 
-    /// A retry may set only the variables that the task had.
+    /// A client's retry may set only the variables that the task had.
     pub(crate) async fn check_known_variables(
         &self,
         task: &Run,
         env: &BTreeMap<String, String>,
     ) -> Answer<()> {
+        if self.owner.is_some() {
+            return Ok(());
+        }
         let old = self.queue.stored_task(task).await?;
         let saved = old.settings.snapshot.as_deref().and_then(|path| Environment::load(path).ok());
         let erased = saved.unwrap_or_default().erased();

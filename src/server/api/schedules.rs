@@ -86,7 +86,7 @@ pub(super) async fn add_schedule(input: Input<Nothing, ScheduleForm>) -> Answer<
     let ScheduleForm { name, cron, zone, overlap, catch_up, jitter, task } = input.body;
     let options = SchedulePatch { zone, overlap, catch_up, jitter, ..SchedulePatch::default() };
     let schedule = options.applied_to(NewSchedule::new(&name, cron))?;
-    let task = input.web.prepared(task.task()?).await?;
+    let task = input.web.prepared(input.web.new_task(task.spec()?)?).await?;
     let added = input.web.queue.add_schedule(schedule, task).await;
     added.map_err(|error| Problem::from(error).of_the_body())?;
     input.web.schedule(&name).await

@@ -15,8 +15,7 @@ impl Web {
     /// Applies a client's changes. If they change what runs, the operator must allow it as for a new task.
     pub(super) fn patch(&self, draft: &mut Draft, patch: &Patch) -> Answer<()> {
         self.allow_variables(patch.env.iter().flat_map(|env| env.keys()))?;
-        draft.apply(patch)?;
-        draft.distrust();
+        self.apply(draft, patch)?;
         if !draft.changes_what_runs() {
             return Ok(());
         }
@@ -39,14 +38,19 @@ impl Web {
         for (name, slots) in self.limits.iter().filter(|(name, _)| used.contains(&name.as_str())) {
             self.queue.make_limit(name, *slots).await?;
         }
+        if let (Some(account), Some(_)) = (&task.settings.account, &self.owner) {
+            self.queue.make_limit(account, None).await?;
+        }
         Ok(())
     }
 
     /// Submits a task with the limits of its kind.
     pub(crate) async fn submit(&self, task: NewTask) -> Answer<Task> {
-        let task = self.prepared(task).await?;
+        let mut task = self.prepared(task).await?;
         let mut warnings = self.warnings(&task).await;
+        let snapshots = self.save_environment(std::slice::from_mut(&mut task))?;
         let id = self.queue.submit(task).await;
+        self.queue.release(snapshots).await;
         let id = id.map_err(|error| Problem::from(error).of_the_body())?;
         let whole = async { self.described(&self.queue.detail(&id).await?).await };
         match whole.await {
@@ -73,7 +77,7 @@ pub(super) fn traced(task: NewTask, headers: &HeaderMap) -> NewTask {
 }
 
 pub(super) async fn submit(input: Input<Nothing, Unparsed<Spec>>) -> Answer<Task> {
-    let task = keyed(input.body.task()?, input.key()?.as_deref())?;
+    let task = keyed(input.web.new_task(input.body.spec()?)?, input.key()?.as_deref())?;
     input.web.submit(traced(task, &input.headers)).await
 }
 
@@ -83,11 +87,14 @@ pub(super) async fn submit_many(input: Input<Nothing, ManyForm>) -> Answer<Submi
     for (index, spec) in input.body.tasks.iter().enumerate() {
         let key = key.as_ref().map(|key| format!("{key}/{index}"));
         let task = async {
-            input.web.prepared(traced(keyed(spec.task()?, key.as_deref())?, &input.headers)).await
+            let task = keyed(input.web.new_task(spec.spec()?)?, key.as_deref())?;
+            input.web.prepared(traced(task, &input.headers)).await
         };
         tasks.push(task.await.map_err(|problem| problem.at(format_args!("tasks[{index}]")))?);
     }
+    let snapshots = input.web.save_environment(&mut tasks)?;
     let submitted = input.web.queue.submit_together(tasks).await;
+    input.web.queue.release(snapshots).await;
     Ok(Submitted { ids: submitted.map_err(|error| Problem::from(error).of_the_body())? })
 }
 

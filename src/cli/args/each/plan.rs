@@ -78,12 +78,30 @@ impl Plan {
         settings: &SettingsOptions,
         check: ProgramCheck<'_>,
     ) -> Result<Plan, Failure> {
-        let mut context = Context::take(&mut template, settings);
-        context.has_programs = program_of(&template).contains('{');
+        let context = Context::take(&mut template, settings);
         let parameters = options.parameters(&template)?;
-        refuse_command_lines(&template, &parameters)?;
-        refuse_varying_needs(&template, &parameters)?;
-        let batch = options.limited(NewBatch::new(template, parameters.clone()));
+        Plan::of_rows(options.limited(NewBatch::new(template, parameters)), context, check)
+    }
+
+    /// The same for a batch that has its parameters. `directory` has a placeholder, and starts at that of the template.
+    pub(crate) fn of_batch(
+        mut batch: NewBatch,
+        directory: Option<&str>,
+        check: ProgramCheck<'_>,
+    ) -> Result<Plan, Failure> {
+        let context = Context::take_directory(&mut batch.template, directory);
+        Plan::of_rows(batch, context, check)
+    }
+
+    fn of_rows(
+        batch: NewBatch,
+        mut context: Context,
+        check: ProgramCheck<'_>,
+    ) -> Result<Plan, Failure> {
+        context.has_programs = program_of(&batch.template).contains('{');
+        let parameters = batch.parameters().clone();
+        refuse_command_lines(&batch.template, &parameters)?;
+        refuse_varying_needs(&batch.template, &parameters)?;
         let mut plan = Plan {
             batch: context.attach(batch),
             limited: Vec::new(),
@@ -201,7 +219,7 @@ impl Plan {
     }
 }
 
-fn program_of(task: &NewTask) -> &str {
+pub(crate) fn program_of(task: &NewTask) -> &str {
     task.app.args.get(PROGRAM).and_then(Value::as_str).unwrap_or_default()
 }
 
@@ -264,14 +282,18 @@ struct Context {
 }
 
 impl Context {
-    fn take(template: &mut NewTask, options: &SettingsOptions) -> Context {
-        let TaskSettings { cwd, env, .. } = &mut template.settings;
-        let mut context = Context::default();
-        let given = options.directory_template();
+    fn take_directory(template: &mut NewTask, given: Option<&str>) -> Context {
+        let (cwd, mut context) = (&mut template.settings.cwd, Context::default());
         if given.is_some() || cwd.as_ref().is_some_and(|cwd| cwd.contains('{')) {
             context.directory = cwd.replace(given.unwrap_or(".").to_owned()).map(PathBuf::from);
             context.has_relative_directory = given.is_some_and(|given| !given.starts_with('/'));
         }
+        context
+    }
+
+    fn take(template: &mut NewTask, options: &SettingsOptions) -> Context {
+        let mut context = Context::take_directory(template, options.directory_template());
+        let env = &mut template.settings.env;
         for name in options.copied_variables() {
             if let Some(value) = env.get_mut(name).filter(|value| value.contains('{')) {
                 context.variables.push((name.to_owned(), std::mem::take(value)));

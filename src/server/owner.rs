@@ -1,0 +1,58 @@
+//! The rules of a server whose only client is a program of its own user.
+
+use leasehold::client::NewBatch;
+use leasehold::environment::{Snapshot, Variables};
+use leasehold::{Draft, NewTask, Patch, Queue, Spec};
+
+use super::Web;
+use super::problem::Answer;
+
+/// Treats requests as the command line would. It replaces the operator's restrictions on clients.
+pub(crate) trait Owner: Send + Sync {
+    /// Builds and checks a task.
+    fn task(&self, spec: Spec) -> Answer<NewTask>;
+
+    /// Fills in the defaults of a batch. Takes out its directory if that has a placeholder.
+    fn template(&self, spec: &mut Spec) -> Answer<Option<String>>;
+
+    /// Checks a batch with that directory. Also returns one task for each set of limits that the batch uses.
+    fn batch(&self, batch: NewBatch, directory: Option<&str>) -> Answer<(NewBatch, Vec<NewTask>)>;
+
+    /// Applies and checks the changes of an edit or a reply.
+    fn patch(&self, draft: &mut Draft, patch: Patch) -> Answer<()>;
+
+    /// Saves the environment for new tasks. The snapshots go to [`Queue::release`] once the tasks are stored.
+    fn save_environment(&self, queue: &Queue, tasks: &mut [NewTask]) -> Answer<Vec<Snapshot>>;
+
+    /// The variables from which a retry or a reply takes erased values.
+    fn variables(&self) -> Variables;
+}
+
+impl Web {
+    pub(super) fn new_task(&self, spec: Spec) -> Answer<NewTask> {
+        match &self.owner {
+            Some(owner) => owner.task(spec),
+            None => Ok(spec.try_into()?),
+        }
+    }
+
+    /// Only the owner's changes keep a task's environment and its exemption from the allow-list.
+    pub(super) fn apply(&self, draft: &mut Draft, patch: &Patch) -> Answer<()> {
+        if let Some(owner) = &self.owner {
+            return owner.patch(draft, patch.clone());
+        }
+        draft.apply(patch)?;
+        draft.distrust();
+        Ok(())
+    }
+
+    pub(super) fn save_environment(&self, tasks: &mut [NewTask]) -> Answer<Vec<Snapshot>> {
+        self.owner
+            .as_ref()
+            .map_or(Ok(Vec::new()), |owner| owner.save_environment(&self.queue, tasks))
+    }
+
+    pub(super) fn caller_variables(&self) -> Option<Variables> {
+        self.owner.as_ref().map(|owner| owner.variables())
+    }
+}
