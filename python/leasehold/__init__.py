@@ -1,17 +1,20 @@
 """A durable queue for agent tasks.
 
 >>> import leasehold
->>> with leasehold.worker("--allow-command=make") as queue:
-...     task = queue.submit(["make", "--version"], timeout="1m")
-...     queue.wait(task)["status"]
+>>> queue = leasehold.local()
+>>> task = queue.submit(["make", "--version"], timeout="1m")
+>>> queue.wait(task)["status"]
 'completed'
 """
 
 from ._batch import Batch, BatchCounts, BatchPlace
+from ._local import local
+from ._options import AgentFields, TaskFields
 from ._queue import Change, Diff, Error, Event, Finding, Queue, Report, Task, Worktree
 from ._worker import worker
 
 __all__ = [
+    "AgentFields",
     "Batch",
     "BatchCounts",
     "BatchPlace",
@@ -23,6 +26,8 @@ __all__ = [
     "Queue",
     "Report",
     "Task",
+    "TaskFields",
     "Worktree",
+    "local",
     "worker",
 ]

@@ -1,7 +1,7 @@
 """Converts Python values to the JSON of the HTTP API.
 
 The server knows the fields of a task and validates them. Values are converted by their type, so a new field needs no
-change here.
+change here, only its type in _options.py.
 """
 
 from __future__ import annotations

@@ -5,7 +5,6 @@ from __future__ import annotations
 import builtins
 import json
 import math
-import os
 import re
 import time
 import uuid
@@ -15,11 +14,23 @@ from datetime import datetime, timedelta
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from itertools import islice
 from pathlib import Path
-from typing import Any, TypeAlias, TypedDict, cast, overload
+from typing import Any, TypedDict, cast, overload
 from urllib.parse import quote, urlencode, urlsplit
 
 from ._batch import Batch, BatchPlace, Each
 from ._fields import encode, parameters, seconds, task_id
+from ._options import (
+    AgentFields,
+    Argument,
+    Command,
+    EditFields,
+    Filters,
+    ReplyFields,
+    RetryFields,
+    TaskFields,
+    Unpack,
+)
+from ._program import state_dir
 from ._waits import lending_slot
 
 ENDED = ("completed", "failed", "timed_out", "skipped", "cancelled")
@@ -30,9 +41,9 @@ SILENCE = 60
 BULK_REQUESTS = ("/batches", "/cancel", "/retry")
 BULK_SILENCE = 600
 PAGE_SIZE = 100
-
-Argument: TypeAlias = str | os.PathLike[str] | int | float
-Command: TypeAlias = str | os.PathLike[str] | Iterable[Argument]
+# In seconds: the delay between the polls of an async wait doubles up to the maximum.
+INITIAL_POLL = 0.05
+MAX_POLL = 1.0
 
 
 class _Stat(TypedDict):
@@ -193,6 +204,10 @@ class Error(Exception):
         self.code = code
         self.cause = cause or code
 
+    def __reduce__(self) -> tuple[object, ...]:
+        # A process pool hangs on an exception that it cannot unpickle.
+        return type(self), (self.code, str(self), self.cause), self.__dict__
+
 
 class Queue:
     """A queue behind a server such as ``leasehold serve``.
@@ -209,13 +224,17 @@ class Queue:
     ) -> None:
         if (url is None) != (token is None):
             raise ValueError("pass both url and token, or neither: each server has its own tokens")
-        self.url = url or f"http://{_state('server').strip()}"
+        if not (url and token):
+            directory = state_dir()
+            url = url or f"http://{_state(directory / 'server').strip()}"
+            token = token or _token(_state(directory / "tokens"))
+        self.url: str = url
         self.patience = seconds(patience)
-        self._token = token or _token()
+        self._token: str = token
         self.link: str | None = None
         """A one-time sign-in link for the web pages. Only :func:`leasehold.worker` sets it."""
 
-    def submit(self, command: Command | None = None, **task: Any) -> Task:
+    def submit(self, command: Command | None = None, **task: Unpack[TaskFields]) -> Task:
         """Queues a command: a program with its arguments, or one line for ``sh``.
 
         ``task`` takes every other field of the HTTP API, such as ``name``, ``timeout``, ``key`` and ``needs``. Other kinds of
@@ -235,7 +254,7 @@ class Queue:
         each: Each,
         max_parallel: int | None = None,
         halt_after: int | None = None,
-        **task: Any,
+        **task: Unpack[TaskFields],
     ) -> Batch:
         """Queues one task for each set of parameters, all or none.
 
@@ -276,7 +295,7 @@ class Queue:
             return []
         return cast("list[str]", self._ask("POST", "/tasks/batch", {"tasks": bodies})["ids"])
 
-    def agent(self, agent: str, prompt: str, **task: Any) -> Task:
+    def agent(self, agent: str, prompt: str, **task: Unpack[AgentFields]) -> Task:
         """Queues a prompt for a coding agent, such as ``claude`` or ``codex``.
 
         ``task`` takes ``access``, ``model``, ``budget``, ``flags`` and the fields of :meth:`submit`, such as ``cwd``. The
@@ -291,7 +310,7 @@ class Queue:
         *,
         env: Mapping[str, Argument] | None = None,
         key: str | None = None,
-        **options: Any,
+        **options: Unpack[ReplyFields],
     ) -> Task:
         """Queues a follow-up in the session of an agent's task, and returns the new task.
 
@@ -301,10 +320,12 @@ class Queue:
         return cast(Task, self._ask("POST", f"{_path(task)}/reply", body, _new_key(key)))
 
     @overload
-    def retry(self, task: str | Task, *, key: str | None = None, **options: Any) -> Task: ...
+    def retry(self, task: str | Task, *, key: str | None = None, **options: Unpack[RetryFields]) -> Task: ...
     @overload
-    def retry(self, task: Batch, **options: Any) -> Batch: ...
-    def retry(self, task: str | Task | Batch, *, key: str | None = None, **options: Any) -> Task | Batch:
+    def retry(self, task: Batch, **options: Unpack[RetryFields]) -> Batch: ...
+    def retry(
+        self, task: str | Task | Batch, *, key: str | None = None, **options: Unpack[RetryFields]
+    ) -> Task | Batch:
         """Queues an ended task again, with the dependents that its failure cancelled, and returns the new task.
 
         ``options`` takes the fields of the HTTP API, such as ``env`` for the variables that were erased when the task ended.
@@ -319,7 +340,7 @@ class Queue:
         # Only the server knows that a name belongs to a batch, whose retry takes no key.
         return cast(Batch, self._ask("POST", path, body))
 
-    def edit(self, task: str | Task, **changes: Any) -> Task:
+    def edit(self, task: str | Task, **changes: Unpack[EditFields]) -> Task:
         """Changes the given fields of a task that has not started, such as ``command``, ``timeout`` or ``after``."""
         return cast(Task, self._ask("PATCH", _path(task), encode(changes)))
 
@@ -349,17 +370,45 @@ class Queue:
         end = time.monotonic() + limit
         with lending_slot(lambda: cast(Task, self._ask("GET", _path(task)))["id"]):
             while True:
+                self._explain_wait(_path(task))
                 left = round(min(WAIT, max(0, end - time.monotonic())))
                 found = cast(Task, self._ask("GET", f"{_path(task)}?wait={left}"))
-                if found["status"] in ENDED:
+                if _has_ended(found, end, limit):
                     return found
-                if time.monotonic() >= end:
-                    name = found["name"] or found["short_id"]
-                    raise TimeoutError(f"{name} is still {found['status']} after {limit:g} s")
                 # A busy server ends a long poll at once.
                 time.sleep(0.2)
 
-    def list(self, status: str | None = None, *, limit: int | None = None, **filters: Any) -> Iterator[Task]:
+    @overload
+    async def wait_async(self, task: str | Task, timeout: float | timedelta | None = None) -> Task: ...
+    @overload
+    async def wait_async(self, task: Batch, timeout: float | timedelta | None = None) -> Batch: ...
+    async def wait_async(
+        self, task: str | Task | Batch, timeout: float | timedelta | None = None
+    ) -> Task | Batch:
+        """As :meth:`wait`, for asyncio. Cancelling it ends the wait at once, and leaves the task running."""
+        # Importing asyncio takes as long as the rest of this package.
+        import asyncio
+
+        from ._threads import in_thread
+
+        limit = math.inf if timeout is None else seconds(timeout)
+        end = time.monotonic() + limit
+        found: Task = await in_thread(lambda: self._ask("GET", _path(task)))
+        path, delay, explained = _path(found), INITIAL_POLL, -math.inf
+        with lending_slot(lambda: found["id"]):
+            # A long poll would occupy a thread here and a slot of the server, also after a cancel.
+            while not _has_ended(found, end, limit):
+                if time.monotonic() >= explained + WAIT:
+                    await in_thread(lambda: self._explain_wait(path))
+                    explained = time.monotonic()
+                await asyncio.sleep(min(delay, end - time.monotonic()))
+                delay = min(delay * 2, MAX_POLL)
+                found = await in_thread(lambda: self._ask("GET", path))
+        return found
+
+    def list(
+        self, status: str | None = None, *, limit: int | None = None, **filters: Unpack[Filters]
+    ) -> Iterator[Task]:
         """Yields all tasks, or the first ``limit``, newest first. Pages are fetched as needed.
 
         Queued tasks come in queue order if ``status`` is ``"queued"``. ``filters`` takes other query parameters of the HTTP API.
@@ -415,6 +464,9 @@ class Queue:
         found = self._ask("GET", f"/events?limit=1&after={quote(after)}")
         return self._events(found["events"], found["next"])
 
+    def _explain_wait(self, path: str) -> None:
+        """Called now and then while waiting for a task. A local queue logs what blocks it."""
+
     def _page(self, query: Mapping[str, object]) -> Any:
         values = {
             name: json.dumps(value) if isinstance(value, bool) else value for name, value in query.items()
@@ -444,6 +496,7 @@ class Queue:
                 response.close()
 
     def _output(self, path: str, transcript: bool) -> Iterator[str]:
+        self._explain_wait(path)
         after = ""
         while True:
             query = urlencode({"after": after, "transcript": json.dumps(transcript)})
@@ -452,6 +505,8 @@ class Queue:
                 for line in response:
                     if line.startswith(b"event: "):
                         event = line[7:].strip()
+                    elif line.startswith(b":"):
+                        self._explain_wait(path)
                     # A lost connection may cut the last line.
                     elif line.startswith(b"data: ") and line.endswith(b"\n"):
                         data = json.loads(line[6:])
@@ -477,12 +532,20 @@ class Queue:
                         raise Error("unreachable", f"incomplete response from {self.url}: {error}") from error
             time.sleep(0.2)
 
+    def _connection(self, method: str) -> tuple[HTTPConnection, str]:
+        """Returns a connection for one request, and its token."""
+        place = urlsplit(self.url)
+        connect = HTTPSConnection if place.scheme == "https" else HTTPConnection
+        return connect(place.netloc, timeout=SILENCE), self._token
+
+    def _unreachable(self, error: Exception) -> Error:
+        advice = "start a server with `leasehold serve`"
+        return Error("unreachable", f"cannot connect to {self.url}: {error}; {advice}")
+
     def _open(self, method: str, path: str, body: object = None, key: str | None = None) -> HTTPResponse:
         """Sends a request, and retries while the server is unavailable. All requests are safe to repeat."""
-        place = urlsplit(self.url)
-        prefix = place.path.rstrip("/")
-        connect = HTTPSConnection if place.scheme == "https" else HTTPConnection
-        headers = {"Authorization": f"Bearer {self._token}", "Connection": "close"}
+        prefix = urlsplit(self.url).path.rstrip("/")
+        headers = {"Connection": "close"}
         if key is not None:
             headers["Idempotency-Key"] = key
         if body is not None:
@@ -492,12 +555,12 @@ class Queue:
         while True:
             is_late = time.monotonic() >= end
             try:
-                connection = connect(place.netloc, timeout=SILENCE)
+                connection, token = self._connection(method)
+                headers["Authorization"] = f"Bearer {token}"
                 response = _exchange(connection, method, f"{prefix}/api/v1{path}", text, headers)
             except (OSError, HTTPException) as error:
                 if is_late:
-                    advice = "start a server with `leasehold serve`"
-                    raise Error("unreachable", f"cannot connect to {self.url}: {error}; {advice}") from error
+                    raise self._unreachable(error) from error
             else:
                 if response.status < 400:
                     return response
@@ -522,6 +585,14 @@ def _exchange(
     except BaseException:
         connection.close()
         raise
+
+
+def _has_ended(task: Task, deadline: float, timeout: float) -> bool:
+    """Raises TimeoutError for an unfinished task after the deadline."""
+    if task["status"] not in ENDED and time.monotonic() >= deadline:
+        name = task["name"] or task["short_id"]
+        raise TimeoutError(f"{name} is still {task['status']} after {timeout:g} s")
+    return task["status"] in ENDED
 
 
 def _path(task: object) -> str:
@@ -554,21 +625,19 @@ def _refusal(response: HTTPResponse) -> Error:
         return Error("http", f"the server responded with {response.status} {response.reason}")
 
 
-def _state(name: str) -> str:
+def _state(file: Path) -> str:
     """Reads a file in the state directory of `leasehold serve`."""
-    home = os.environ.get("XDG_STATE_HOME") or Path.home() / ".local/state"
-    file = Path(os.environ.get("LEASEHOLD_STATE_DIR") or Path(home, "leasehold"), name)
     try:
         return file.read_text()
     except FileNotFoundError:
-        advice = "start one with `leasehold serve`, or pass url and token"
+        advice = "use leasehold.local(), start one with `leasehold serve`, or pass url and token"
         raise Error("unreachable", f"no local server found: {file} is missing; {advice}") from None
 
 
-def _token() -> str:
+def _token(text: str) -> str:
     """The unnamed token with the widest scope. A named one belongs to somebody else."""
     unnamed = r"(?im)^[ \t]*(\w+)[ \t]+(\S+)[ \t]*(?:$|[ \t]#(?!#*[ \t]*name=))"
-    tokens: dict[str, str] = {scope.lower(): it for scope, it in re.findall(unnamed, _state("tokens"))}
+    tokens: dict[str, str] = {scope.lower(): it for scope, it in re.findall(unnamed, text)}
     for scope in ("operate", "submit", "read"):
         if scope in tokens:
             return tokens[scope]

@@ -3,37 +3,37 @@
 from __future__ import annotations
 
 import json
-import logging
 import os
-import shutil
 import subprocess
 import sys
-import sysconfig
 import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
+from ._program import find, for_child, log
 from ._queue import Error, Queue
-
-log = logging.getLogger("leasehold")
 
 # A dead worker starts again after a pause, in seconds. The pause doubles while workers die at once.
 PAUSE = 0.5
 LONGEST_PAUSE = 30.0
 # How long a worker may take to stop. It leaves its tasks running.
 STOP = 15.0
+# How long to wait for a worker that lingers until its tasks have ended. An idle one exits sooner.
+LINGER = 2.0
 
 
 @contextmanager
 def worker(*options: str, store: str | None = None, listen: str = "127.0.0.1:0") -> Iterator[Queue]:
     """Runs a worker beside this program, and gives its queue.
 
-    The worker starts again when it dies, and ends with this program. Its tasks go on: the next worker adopts them.
+    The worker starts again when it dies, and ends with this program. Its running tasks finish: the next worker adopts them.
+    On a shared store they need a worker that renews their leases, so this one stays until they have ended.
+
     ``options`` are those of ``leasehold worker``. ``store`` is an address such as ``sqlite:queue.db``, and ``listen`` the
     address of its HTTP API.
     """
-    child = _Child(options, store, listen, {})
+    child = _Child(("--finish-tasks", *options), store, listen, {})
     child.start()
     try:
         yield child.queue()
@@ -48,10 +48,7 @@ class _Child(threading.Thread):
         super().__init__(name="leasehold-worker", daemon=True)
         self._command = [_program(), "worker", "--child", *options]
         # The worker looks for `li` in PATH, and then beside this interpreter.
-        self._environment = {"VIRTUAL_ENV": sys.prefix, **os.environ, **env}
-        # These are for this program, if systemd has started it.
-        for name in ("NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC"):
-            self._environment.pop(name, None)
+        self._environment = for_child({"VIRTUAL_ENV": sys.prefix, **os.environ, **env})
         if store:
             self._environment["LEASEHOLD_STORE"] = store
         self._listen = listen
@@ -80,6 +77,7 @@ class _Child(threading.Thread):
         if ready:
             said = json.loads(ready)
             self.url, self.token, self.link = said["url"], said["token"], said["link"]
+            self._lingers = said.get("lingers", False)
             # The next worker has the same address.
             self._listen = self.url.removeprefix("http://")
             self._ready = self._process
@@ -134,16 +132,16 @@ class _Child(threading.Thread):
             # The worker reads this as an order to stop.
             self._process.stdin.close()
         try:
-            self._process.wait(STOP)
+            self._process.wait(LINGER if self._lingers else STOP)
         except subprocess.TimeoutExpired:
+            if self._lingers:
+                return
             self._process.kill()
         self.join()
 
 
 def _program() -> str:
-    """Finds the program that came with this package."""
-    scripts = sysconfig.get_path("scripts")
-    found = shutil.which("leasehold", path=scripts) or shutil.which("leasehold")
+    found = find()
     if found is None:
         raise Error("worker", "the program `leasehold` is missing: pip install --force-reinstall leasehold")
     return found

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import asyncio
 import itertools
 import os
 import signal
+import sqlite3
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import unittest
+from contextlib import closing
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from pathlib import Path
@@ -21,13 +25,13 @@ import leasehold
 TASK = {"id": "0123-4567", "short_id": "0123", "status": "queued"}
 
 
-def workers() -> list[int]:
-    """The workers that this program has started."""
+def workers(option: bytes = b"--child") -> list[int]:
+    """The children of this program that have this argument."""
     found = []
     for place in Path("/proc").glob("[0-9]*"):
         try:
             parent = (place / "stat").read_text().rpartition(")")[2].split()[1]
-            if int(parent) == os.getpid() and b"--child" in (place / "cmdline").read_bytes():
+            if int(parent) == os.getpid() and option in (place / "cmdline").read_bytes():
                 found.append(int(place.name))
         except OSError:
             # The process has just ended.
@@ -35,7 +39,7 @@ def workers() -> list[int]:
     return found
 
 
-class QueueTest(unittest.TestCase):
+class FreshHome(unittest.TestCase):
     def setUp(self) -> None:
         place = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
         self.addCleanup(place.cleanup)
@@ -44,6 +48,18 @@ class QueueTest(unittest.TestCase):
         os.environ["LEASEHOLD_LOCK_DIR"] = place.name
         for name in ("LEASEHOLD_STORE", "LEASEHOLD_STATE_DIR", "XDG_STATE_HOME", "XDG_CONFIG_HOME"):
             os.environ.pop(name, None)
+
+    def configure(self, text: str) -> None:
+        file = self.place / ".config/leasehold/config.toml"
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(text)
+
+    def shared_store(self) -> str:
+        file = self.place / "shared.db"
+        file.touch()
+        file.chmod(0o666)
+        self.place.chmod(0o755)
+        return f"sqlite:{file}"
 
     def until(self, file: str) -> list[str]:
         """A command that runs until the test makes this file."""
@@ -57,6 +73,8 @@ class QueueTest(unittest.TestCase):
             self.assertLess(time.monotonic(), end, "the task does not begin")
             time.sleep(0.05)
 
+
+class QueueTest(FreshHome):
     def test_an_agent_answers_and_takes_a_reply(self) -> None:
         (self.place / "claude").symlink_to(Path(__file__).resolve().parents[1] / "agents/replay")
         (self.place / "plan").write_text("work\nresumed\n")
@@ -122,6 +140,7 @@ class QueueTest(unittest.TestCase):
                 queue.report(datetime.now() + hour)
 
     def test_a_task_runs_and_its_output_is_read(self) -> None:
+        self.configure('state_dir = "~/elsewhere"')
         with leasehold.worker("--allow-command=sh") as queue:
             task = queue.submit("echo hello; exit 3", name="greeting/c++", timeout="1m")
             ended = queue.wait("greeting/c++", timeout=60)
@@ -165,10 +184,32 @@ class QueueTest(unittest.TestCase):
             task = host.stdout.readline().strip()
             self.until_begun()
             host.kill()
+        with closing(sqlite3.connect(self.place / ".local/state/leasehold/queue.db")) as store:
+            self.assertEqual(
+                store.execute("SELECT lease_expires_at FROM schedule_runs").fetchall(), [(None,)]
+            )
         with leasehold.worker("--allow-command=sh") as queue:
             (self.place / "go").touch()
             ended = queue.wait(task, timeout=60)
             self.assertEqual((ended["status"], ended["attempts"]), ("completed", 1))
+
+    def test_on_a_shared_store_the_worker_stays_until_its_task_has_ended(self) -> None:
+        store = self.shared_store()
+        with (
+            mock.patch("leasehold._worker.LINGER", 0),
+            leasehold.worker("--allow-command=sh", store=store) as queue,
+        ):
+            task = queue.submit(self.until("go"))
+            self.until_begun()
+        queue.patience = 0
+        with self.assertRaisesRegex(leasehold.Error, "cannot connect"):
+            queue.wait(task, 60)
+        [supervisor] = (thread for thread in threading.enumerate() if thread.name == "leasehold-worker")
+        (self.place / "go").touch()
+        supervisor.join(60)
+        self.assertEqual(workers(), [])
+        with mock.patch.dict(os.environ, LEASEHOLD_STORE=store):
+            self.assertEqual(leasehold.local().get(task)["status"], "completed")
 
     def test_a_forked_process_leaves_the_worker_to_its_parent(self) -> None:
         program = (
@@ -348,6 +389,21 @@ class RequestTest(unittest.TestCase):
         with mock.patch("leasehold._queue._exchange", side_effect=responses) as exchange:
             self.assertEqual(leasehold.Queue("http://127.0.0.1:0/queue/", "token").batches(), [])
         self.assertEqual(exchange.call_args.args[2], "/queue/api/v1/batches?limit=100")
+
+    def test_a_cancelled_async_wait_ends_although_its_request_hangs(self) -> None:
+        sent, released, returned = threading.Event(), threading.Event(), threading.Event()
+        self.addCleanup(released.set)
+        self.sent.side_effect = lambda *_: (sent.set(), released.wait(60), returned.set())
+
+        async def cancel() -> None:
+            waiting = asyncio.create_task(self.queue.wait_async("task"))
+            await asyncio.to_thread(sent.wait, 60)
+            waiting.cancel()
+            with self.assertRaises(asyncio.CancelledError):
+                await waiting
+
+        asyncio.run(cancel())
+        self.assertFalse(returned.is_set())
 
     def test_a_wrong_value_is_named_and_nothing_is_sent(self) -> None:
         queue = self.queue

@@ -1,0 +1,170 @@
+"""`leasehold.local()` beside the command line."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import signal
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+from unittest import mock
+
+import leasehold
+from leasehold import _options
+from leasehold._server import Connection
+from leasehold._worker import _program
+from test_queue import FreshHome, workers
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def output(*command: str) -> str:
+    return subprocess.check_output(command, stdin=subprocess.DEVNULL, text=True, timeout=120)
+
+
+def cli(*arguments: str) -> str:
+    return output(_program(), *arguments)
+
+
+class LocalTest(FreshHome):
+    def setUp(self) -> None:
+        super().setUp()
+        environment = mock.patch.dict(os.environ)
+        environment.start()
+        self.addCleanup(environment.stop)
+        os.environ.pop("LEASEHOLD_TASK_ID", None)
+        self.addCleanup(os.chdir, os.getcwd())
+        os.chdir(self.place)
+        self.addCleanup(cli, "stop", "--now")
+
+    def test_the_guide_opens_with_an_example_that_runs_and_leaves_a_worker(self) -> None:
+        example = (ROOT / "docs/guides/python.md").read_text().split("```")[1].removeprefix("python\n")
+        self.assertEqual(len(example.splitlines()), 5)
+        self.assertEqual(output(sys.executable, "-c", example).split(), ["completed", "hello"])
+        self.assertEqual(cli("log", "greeting"), "hello\n")
+        cli("add", "--wait", "true")
+
+    def test_each_route_takes_the_current_directory_and_environment(self) -> None:
+        queue, line = leasehold.local(), 'echo "$PWD $MY_TOKEN"'
+        os.environ["MY_TOKEN"] = "first"
+        first = queue.submit(line)
+        inner = self.place / "{braces}"
+        (inner / "a").mkdir(parents=True)
+        os.chdir(inner)
+        os.environ["MY_TOKEN"] = "second"
+        queue.submit_batch(line, each={"dir": ["a"]}, cwd="{dir}", name="batch")
+        many = queue.submit_many([{"command": line}, {"command": line, "env": {"MY_TOKEN": "own"}}])
+        edited = queue.edit(queue.submit("true", after="1h"), command=line, cwd="a", after="0s")
+        retried = queue.retry(queue.wait(first, 60))
+        del os.environ["MY_TOKEN"]
+        for task, expected in [
+            (first, f"{self.place} first"),
+            ("batch.1", f"{inner}/a second"),
+            (many[0], f"{inner} second"),
+            (many[1], f"{inner} own"),
+            (edited, f"{inner}/a second"),
+            (retried, f"{self.place} second"),
+            (queue.submit(line), f"{inner} "),
+        ]:
+            self.assertEqual(queue.log(asyncio.run(queue.wait_async(task, 60))), f"{expected}\n")
+
+    def test_the_store_stays_the_same_in_another_directory(self) -> None:
+        os.environ["LEASEHOLD_STORE"] = "sqlite:relative.db"
+        queue = leasehold.local(start_worker=False)
+        (self.place / "inner").mkdir()
+        os.chdir("inner")
+        queue.submit("true", name="moved")
+        os.chdir(self.place)
+        self.assertIn("moved", cli("list"))
+
+    def test_an_agent_gets_the_approved_defaults_of_its_project(self) -> None:
+        (self.place / "claude").symlink_to(ROOT / "tests/agents/replay")
+        os.environ["PATH"] += f":{self.place}"
+        output("git", "init", "--quiet", "project")
+        os.chdir("project")
+        output("git", "-c", "user.name=a", "-c", "user.email=a@b", "commit", "--allow-empty", "-m", "Begin")
+        Path(".leasehold.toml").write_text('check = "test -d ."')
+        queue = leasehold.local(start_worker=False)
+        with self.assertRaisesRegex(leasehold.Error, "approve it with `leasehold init`"):
+            queue.agent("claude", "Fix it")
+        cli("init", "--trust", "--no-try")
+        task = queue.agent("claude", "Fix it", access="full", account="work")
+        self.assertIn("test -d .", cli("show", task["id"]))
+        self.assertIn("test -e .", cli("show", queue.reply(task, "More", check="test -e .")["id"]))
+
+    def test_a_shared_store_keeps_its_rules_and_gets_no_worker(self) -> None:
+        os.environ.update(LEASEHOLD_STORE=self.shared_store(), HF_TOKEN="secret")
+        queue = leasehold.local()
+        with self.assertLogs("leasehold") as logs:
+            with self.assertRaises(leasehold.Error) as refused:
+                queue.submit(["true"])
+            self.configure('[worker]\nallow = ["true"]')
+            queue.submit(["true"])
+        self.assertEqual(refused.exception.code, "command_not_allowlisted")
+        self.assertRegex(str(logs.output), "no worker is running.*does not get your .*HF_TOKEN")
+
+    def test_what_keeps_a_task_from_running_is_reported(self) -> None:
+        queue = leasehold.local(start_worker=False)
+        with self.assertRaisesRegex(leasehold.Error, "no-such-program"):
+            queue.submit(["no-such-program"])
+        task = queue.submit("true", needs="tpu")
+        with self.assertLogs("leasehold") as logs:
+            self.assertRaises(TimeoutError, queue.wait, task, 0)
+            cli("start")
+            self.assertRaises(TimeoutError, queue.wait, task, 0)
+        self.assertRegex(str(logs.output), "no worker is running.*is waiting: .*tpu")
+        with mock.patch.dict(os.environ, LEASEHOLD_CONFIG="missing.toml"):
+            self.assertRaisesRegex(leasehold.Error, "missing.toml does not exist", leasehold.local)
+
+    def test_a_dead_server_is_replaced_and_none_outlives_its_queue(self) -> None:
+        others = set(workers(b"python-bridge"))
+        queue = leasehold.local(start_worker=False)
+        events = queue.events()
+        task = queue.submit("true")
+        self.assertEqual(next(events)["to"], "queued")
+        [server] = set(workers(b"python-bridge")) - others
+        os.kill(server, signal.SIGKILL)
+        queue.cancel(task)
+        self.assertEqual(next(events)["to"], "cancelled")
+        del queue, events
+        self.assertLessEqual(set(workers(b"python-bridge")), others)
+
+    def test_threads_and_processes_share_a_queue(self) -> None:
+        program = (
+            "import leasehold, multiprocessing.pool, os, sys\n"
+            "queue = leasehold.local(start_worker=False)\n"
+            "if os.fork() == 0:\n"
+            "    sys.exit(not queue.submit('true'))\n"
+            "os.wait()\n"
+            "for create in multiprocessing.get_context('spawn').Pool, multiprocessing.pool.ThreadPool:\n"
+            "    with create(2) as pool:\n"
+            "        pool.map(queue.submit, ['true'] * 2)\n"
+            "        pool.apply_async(queue.get, ['absent'], error_callback=lambda e: print(e.code)).wait()\n"
+            "print(len(list(queue.list())))\n"
+        )
+        self.assertEqual(output(sys.executable, "-c", program).split(), ["not_found", "not_found", "5"])
+
+    def test_the_tokens_of_clients_are_refused(self) -> None:
+        token = cli("token", "create", "bob").strip()
+        queue = leasehold.local()
+        with mock.patch.object(queue, "_connection", return_value=(Connection(queue._server), token)):
+            self.assertRaisesRegex(leasehold.Error, "unknown or revoked token", queue.batches)
+
+    def test_the_keyword_types_have_the_fields_of_the_api(self) -> None:
+        api = leasehold.local()._ask("GET", "/openapi.json")
+        for schema, fields, explicit in [
+            ("NewTask", _options.TaskFields, {"command"}),
+            ("EditForm", _options.EditFields, set()),
+            ("ReplyForm", _options.ReplyFields, {"text", "env"}),
+            ("RetryForm", _options.RetryFields, set()),
+        ]:
+            expected = set(api["components"]["schemas"][schema]["properties"])
+            self.assertEqual({*fields.__annotations__, *explicit}, expected)
+        filters = {parameter["name"] for parameter in api["paths"]["/tasks"]["get"]["parameters"]}
+        self.assertEqual({*_options.Filters.__annotations__, "status", "limit"}, filters)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,22 @@
+"""Checked by mypy, never run. In strict mode an ignored error that does not occur is itself an error."""
+
+from datetime import timedelta
+from pathlib import Path
+
+import leasehold
+
+
+async def calls(queue: leasehold.Queue) -> None:
+    shared: leasehold.TaskFields = {"timeout": timedelta(hours=1), "as": "4G"}
+    task = queue.submit(["train", 0.1, Path("data")], **shared)
+    batch = queue.submit_batch("echo {n}", each={"n": range(3)}, after_task=[task, "other"], env={"SEED": 1})
+    print((await queue.wait_async(batch))["counts"], queue.list(batch=batch))
+
+    queue.submit("make", timout="1h")  # type: ignore[call-arg]
+    queue.submit("make", gpus="two")  # type: ignore[arg-type]
+    queue.submit_batch("make", each=[], timout="1h")  # type: ignore[call-arg]
+    queue.agent("claude", "Fix it", timout="1h")  # type: ignore[call-arg]
+    queue.reply(task, "More", chek="make")  # type: ignore[call-arg]
+    queue.retry(task, evn={})  # type: ignore[call-overload]
+    queue.edit(task, key="fixed")  # type: ignore[call-arg]
+    queue.list(mien=True)  # type: ignore[call-arg]
