@@ -174,5 +174,5 @@ class StudioBench(unittest.TestCase):
                 and all(row["status"] != "running" for row in self.invocations())
             )
         )
-        self.assertNotIn("cannot be followed", self.log())
+        self.assertNotRegex(self.log(), "cannot be followed|Cannot update the sessions")
         self.cli("verify")

@@ -64,6 +64,7 @@ class ExamplesTest(unittest.TestCase):
             # Outside its environment, where the module would find the program of an installed wheel.
             [packages] = Path(os.environ["LEASEHOLD_LIONAGI_VENV"]).glob("lib/*/site-packages")
             home.env["PYTHONPATH"] = f"{ROOT}/python:{packages}"
+            home.callback(home.execute, "leasehold", "stop", "--now")
             code = file.read_text()
             if "import " not in code:
                 # A snippet that continues its page, where a queue is open.

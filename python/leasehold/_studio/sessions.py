@@ -53,6 +53,11 @@ async def _end_if_dead(db: StateDB, session: Json) -> None:
     await db.execute(statement, (now, DEAD, session["id"]))
     # lionagi adds up the cost only when `li` exits, so its budgets would miss the finished steps.
     usage = _collect_branch_usage(SimpleNamespace(msgs=SimpleNamespace(messages=messages)))
+    await db.update_session(session["id"], **{name: usage[name] for name in USAGE})
+    # The next attempt of an agent may have reopened it meanwhile.
+    session = await db.get_session(session["id"]) or session
+    if _is_alive(session["node_metadata"] or {}):
+        return
     await db.update_status(
         "session",
         session["id"],
@@ -62,7 +67,7 @@ async def _end_if_dead(db: StateDB, session: Json) -> None:
         actor=ACTOR,
         expected_statuses={"running"},
         expected_updated_at=session["updated_at"],
-        extra_fields={"ended_at": now, "current_phase": None, **{name: usage[name] for name in USAGE}},
+        extra_fields={"ended_at": now, "current_phase": None},
     )
 
 
