@@ -18,7 +18,7 @@ from signal import Signals
 from typing import Any
 
 # A process receives these as strings, so numbers are formatted. Everywhere else a number stays a number.
-COMMAND_LINES = ("command", "retry_command", "setup", "flags")
+COMMAND_LINES = ("command", "retry_command", "setup", "check", "flags")
 # A path here would be sent as its name, where the caller expects its contents.
 CONTENTS = ("stdin", "prompt", "text")
 
@@ -29,7 +29,8 @@ MILLISECOND = timedelta(milliseconds=1)
 
 def encode(fields: Mapping[str, object]) -> dict[str, Any]:
     """Returns a request body. Raises TypeError or ValueError, with the name of the field, for a value that has no JSON."""
-    return {name: _field(name, value) for name, value in fields.items()}
+    directory = str(_json("cwd", fields.get("cwd")) or ".")
+    return {name: _field(name, value, directory) for name, value in fields.items()}
 
 
 def parameters(each: Any) -> object:
@@ -55,11 +56,11 @@ def seconds(duration: float | timedelta) -> float:
     return duration.total_seconds() if isinstance(duration, timedelta) else duration
 
 
-def _field(name: str, value: object) -> object:
+def _field(name: str, value: object, directory: str) -> object:
     if value is None:
         return None
     if name in COMMAND_LINES:
-        return _command_line(name, value)
+        return _command_line(name, value, directory)
     if name in CONTENTS and isinstance(value, os.PathLike):
         raise TypeError(f"{name} must be a str, not a path; pass the contents, as in path.read_text()")
     if name == "env" and isinstance(value, Mapping):
@@ -69,15 +70,21 @@ def _field(name: str, value: object) -> object:
     return _option(name, value)
 
 
-def _command_line(name: str, value: Any) -> str | list[str]:
+def _command_line(name: str, value: Any, directory: str) -> str | list[str]:
     if isinstance(value, str):
         return value
     if isinstance(value, os.PathLike):
         # As a string, a shell would split it at spaces.
-        return [os.fsdecode(value)]
+        value = [value]
     if not _is_list(value) or isinstance(value, AbstractSet):
         raise _wrong_type(name, value, "a str, a path or a sequence of arguments")
-    return [_argument(f"{name}[{index}]", item) for index, item in enumerate(value)]
+    items = list(value)
+    if name != "flags" and items and isinstance(items[0], os.PathLike):
+        # pathlib drops a leading `./`, and then a program of the same name in PATH would run.
+        program = os.fsdecode(items[0])
+        if "/" not in program and os.path.isfile(os.path.join(directory, program)):
+            items[0] = f"./{program}"
+    return [_argument(f"{name}[{index}]", item) for index, item in enumerate(items)]
 
 
 def _argument(name: str, value: object) -> str:

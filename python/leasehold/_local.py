@@ -10,6 +10,7 @@ from contextlib import suppress
 from datetime import timedelta
 from http.client import HTTPConnection, HTTPResponse
 from pathlib import Path
+from typing import Any
 from weakref import WeakSet
 
 from ._program import current_environment, log, run
@@ -18,12 +19,20 @@ from ._server import Connection, Server
 from ._worker import _program
 
 NO_WORKER = "no worker is running: start one with `leasehold start`"
+STARTED = (
+    "started a worker in the background, with the priority, umask and resource limits of this program; "
+    "`leasehold stop` stops it"
+)
+OF_WORKER = re.compile(
+    r"HOME|PATH|USER|LOGNAME|SHELL|LANG|TZ|DBUS_SESSION_BUS_ADDRESS|(LC|XDG|LEASEHOLD|SSL_CERT)_.*|(?i:.*_proxy)"
+)
 # Findings of `why` that need no action.
 EXPECTED = ("slots", "owner", "task", "status")
 # The command line's advice, in the terms of this module.
 ADVICE = [
     (r"add --shell bash", 'pass ["bash", "-c", LINE]'),
-    (r"with --env (\w+)", r'with env={"\1": ...}'),
+    (r"--env (\w+)(=\S+)?", r'env={"\1": ...}'),
+    (r"this shell", "this program"),
     (r"`leasehold add --from FILE`", "submit_many"),
     (r"; (to read a file as plain lines|a file needs a header).*", ""),
     (r"--needs, --uses and --account", "needs, uses and account"),
@@ -59,6 +68,7 @@ class _LocalQueue(Queue):
         self._server = server
         self._lock = threading.RLock()
         self._warned: set[str] = set()
+        self._has_seen_worker = False
         _queues.add(self)
 
     def __reduce__(self) -> tuple[object, ...]:
@@ -91,9 +101,17 @@ class _LocalQueue(Queue):
         finally:
             self._log_messages()
 
+    def _ask(self, method: str, path: str, body: object = None, key: str | None = None) -> Any:
+        answer = super()._ask(method, path, body, key)
+        if method != "GET":
+            for warning in answer.get("warnings") or ():
+                self._warn(_reworded(warning))
+        return answer
+
     def _has_worker(self) -> bool:
         has_worker = bool(self._ask("GET", "/health")["workers"])
         if has_worker:
+            self._has_seen_worker = True
             self._warned.discard(NO_WORKER)
         return has_worker
 
@@ -114,11 +132,15 @@ class _LocalQueue(Queue):
                 raise Error(
                     "worker", f"{done.stderr.strip().removeprefix('leasehold: ')}; nothing was queued"
                 )
+            self._has_seen_worker = True
             if "already running" not in done.stdout:
-                log.warning("leasehold: started a worker in the background; `leasehold stop` stops it")
+                log.warning("leasehold: %s", STARTED)
 
     def _explain_wait(self, path: str) -> None:
         status = self._ask("GET", path)["status"]
+        # Later, a missing worker means that the user has stopped it.
+        if status == "running" and self._starts_worker and not self._has_seen_worker:
+            self._ensure_worker()
         if status not in ENDED and not self._has_worker():
             self._warn(NO_WORKER)
         elif status == "queued":
@@ -149,16 +171,13 @@ def _reworded(message: str) -> str:
 
 
 def _worker_environment(place: Mapping[str, str]) -> dict[str, str]:
-    """The environment that this program was started with.
-
-    All later tasks inherit the worker's variables, so it must not get the secrets or GPUs that were set for one submit.
-    """
-    initial: list[tuple[str, str]] = []
+    """All later tasks inherit the worker's variables, so it gets only those that it needs itself."""
+    environment = {name: value for name, value in current_environment().items() if OF_WORKER.fullmatch(name)}
+    # The shell may name this user's share of the GPUs. A later value, or an empty one, is for this program.
     with suppress(OSError):
-        initial = re.findall("([^\0=]+)=([^\0]*)", os.fsdecode(Path("/proc/self/environ").read_bytes()))
-    is_setting = re.compile(r"HOME|PATH|XDG_.*|LEASEHOLD_.*").fullmatch
-    settings = {name: value for name, value in {**current_environment(), **place}.items() if is_setting(name)}
-    return {name: value for name, value in initial if not is_setting(name)} | settings
+        initial = os.fsdecode(Path("/proc/self/environ").read_bytes())
+        environment.update(re.findall("(?:^|\0)(CUDA_VISIBLE_DEVICES|CUDA_DEVICE_ORDER)=([^\0]+)", initial))
+    return {**environment, **place}
 
 
 def _after_fork() -> None:

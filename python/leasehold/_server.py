@@ -18,6 +18,17 @@ from ._queue import SILENCE, Error
 
 # In seconds.
 STOP = 5.0
+# libpq takes from these what a URL leaves open.
+OF_DATABASE = (
+    "PGHOST",
+    "PGHOSTADDR",
+    "PGPORT",
+    "PGDATABASE",
+    "PGUSER",
+    "PGOPTIONS",
+    "PGSERVICE",
+    "PGSERVICEFILE",
+)
 # The process, user and group of SO_PEERCRED.
 CREDENTIALS = struct.Struct("iII")
 
@@ -27,6 +38,10 @@ class Server:
 
     def __init__(self, program: str, place: Mapping[str, str]) -> None:
         self._directory, self._environment = _directory(), current_environment()
+        environment = self._environment
+        if _is_postgres(place):
+            environment = {name: value for name, value in environment.items() if name not in OF_DATABASE}
+        environment = {**environment, **place}
         with ExitStack() as stack:
             # A pipe would need a thread that reads it.
             self._messages, self._offset = stack.enter_context(tempfile.TemporaryFile(buffering=0)), 0
@@ -36,7 +51,7 @@ class Server:
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=self._messages,
-                env=for_child({**self._environment, **place}),
+                env=for_child(environment),
                 # Ctrl-C is for this program, which may keep using the queue.
                 start_new_session=True,
             )
@@ -53,6 +68,8 @@ class Server:
         self.is_private: bool = ready["is_private"]
         self.place = {name: os.fsdecode(bytes(value)) for name, value in ready["place"].items()}
         """The variables with which a process in any directory finds this queue."""
+        if _is_postgres(self.place):
+            self.place |= {name: environment[name] for name in OF_DATABASE if name in environment}
         self._config = bytes(ready["config"])
         self._config_version = _version(self._config)
 
@@ -93,6 +110,10 @@ class Connection(HTTPConnection):
         peer = stream.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, CREDENTIALS.size)
         if CREDENTIALS.unpack(peer)[1] != os.geteuid():
             raise PermissionError("the socket belongs to another user")
+
+
+def _is_postgres(place: Mapping[str, str]) -> bool:
+    return place.get("LEASEHOLD_STORE", "").startswith("postgres")
 
 
 def _stop(process: subprocess.Popen[bytes], parent: int) -> None:

@@ -216,6 +216,9 @@ pub(crate) struct Tasks {
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct Submitted {
     pub ids: Vec<String>,
+    /// What the submitter should know, for the first task of each kind and directory.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// The result of one check that decides whether a task can start.

@@ -42,9 +42,17 @@ class LocalTest(FreshHome):
     def test_the_guide_opens_with_an_example_that_runs_and_leaves_a_worker(self) -> None:
         example = (ROOT / "docs/guides/python.md").read_text().split("```")[1].removeprefix("python\n")
         self.assertEqual(len(example.splitlines()), 5)
-        self.assertEqual(output(sys.executable, "-c", example).split(), ["completed", "hello"])
+        printed = output("env", "DRY_RUN=1", sys.executable, "-c", example)
+        self.assertEqual(printed.split(), ["completed", "hello"])
         self.assertEqual(cli("log", "greeting"), "hello\n")
-        cli("add", "--wait", "true")
+        cli("add", "--wait", 'test -z "$DRY_RUN"')
+
+    def test_a_relative_path_is_not_looked_up_in_path(self) -> None:
+        Path("true").write_text("#!/bin/sh\nexit 3\n")
+        Path("true").chmod(0o755)
+        queue = leasehold.local()
+        for task in queue.submit(Path("./true")), queue.submit("true", check=[Path("./true"), 1]):
+            self.assertEqual(queue.wait(task, 60)["status"], "failed")
 
     def test_each_route_takes_the_current_directory_and_environment(self) -> None:
         queue, line = leasehold.local(), 'echo "$PWD $MY_TOKEN"'
@@ -90,6 +98,10 @@ class LocalTest(FreshHome):
         with self.assertRaisesRegex(leasehold.Error, "approve it with `leasehold init`"):
             queue.agent("claude", "Fix it")
         cli("init", "--trust", "--no-try")
+        output("git", "add", ".")
+        with self.assertLogs("leasehold") as logs:
+            queue.submit_many([{"command": "true", "worktree": True}])
+        self.assertIn("uncommitted", str(logs.output))
         task = queue.agent("claude", "Fix it", access="full", account="work")
         self.assertIn("test -d .", cli("show", task["id"]))
         self.assertIn("test -e .", cli("show", queue.reply(task, "More", check="test -e .")["id"]))

@@ -92,10 +92,21 @@ pub(super) async fn submit_many(input: Input<Nothing, ManyForm>) -> Answer<Submi
         };
         tasks.push(task.await.map_err(|problem| problem.at(format_args!("tasks[{index}]")))?);
     }
+    let (mut warnings, mut checked) = (Vec::new(), std::collections::HashSet::new());
+    for task in &tasks {
+        // Each check may run git.
+        if checked.insert((
+            &task.app.action_kind,
+            &task.settings.cwd,
+            task.settings.worktree.is_some(),
+        )) {
+            warnings.extend(input.web.warnings(task).await);
+        }
+    }
     let snapshots = input.web.save_environment(&mut tasks)?;
     let submitted = input.web.queue.submit_together(tasks).await;
     input.web.queue.release(snapshots).await;
-    Ok(Submitted { ids: submitted.map_err(|error| Problem::from(error).of_the_body())? })
+    Ok(Submitted { ids: submitted.map_err(|error| Problem::from(error).of_the_body())?, warnings })
 }
 
 pub(super) async fn edit(input: Input<Nothing, Unparsed<Patch>>) -> Answer<Task> {
