@@ -30,10 +30,12 @@ pub(crate) struct Report {
     answer: Option<String>,
     /// The error of the provider that ended the attempt.
     error: Option<String>,
+    /// The coding agent that had the error.
+    pub agent: Option<String>,
     attention: Option<String>,
     /// The sum of all attempts, so that the next one also reports the cost of a lost one.
     total: Option<Total>,
-    /// Whether it was stopped during a call of a model.
+    /// Whether a call of a model has cost more than it has reported.
     pub is_cut_short: bool,
 }
 

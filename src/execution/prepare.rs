@@ -221,7 +221,9 @@ impl Commands {
         let command =
             RecordedCommand::load(journal, &run.invocation).map_err(|error| {
                 match error.kind() {
-                    ErrorKind::NotFound | ErrorKind::InvalidData => {
+                    ErrorKind::NotFound => LaunchFailure::Final(
+"Studio's record was removed; unless you have finished it by hand, start the run again in Studio".into()),
+ErrorKind::InvalidData => {
                         LaunchFailure::Final(format!("{error}; start the run again in Studio"))
                     }
                     _ => LaunchFailure::NotHere(error.to_string()),

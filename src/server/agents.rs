@@ -15,7 +15,8 @@ pub(super) type ReplyChanges = (Option<Words>, Option<Words>, Option<Network>);
 impl Web {
     /// Warns of what would limit the agent or its check on this machine.
     pub(super) async fn warnings(&self, task: &NewTask) -> Vec<String> {
-        if task.settings.agent.is_none() {
+        let has_own_tree = self.owner.is_some() && task.settings.worktree.is_some();
+        if task.settings.agent.is_none() && !has_own_tree {
             return Vec::new();
         }
         let (task, warning) = (task.clone(), self.agents.warnings);

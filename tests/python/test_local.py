@@ -98,6 +98,7 @@ class LocalTest(FreshHome):
         with self.assertRaisesRegex(leasehold.Error, "approve it with `leasehold init`"):
             queue.agent("claude", "Fix it")
         cli("init", "--trust", "--no-try")
+        Path("draft").touch()
         output("git", "add", ".")
         with self.assertLogs("leasehold") as logs:
             queue.submit_many([{"command": "true", "worktree": True}])

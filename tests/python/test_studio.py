@@ -400,7 +400,9 @@ class PostgresTest(BothStores, Bench):
         self.assertEqual(shown, [("completed", 1)] * 2)
 
 
-class RecoveryTest(Bench):
+class EveryWrite(Bench):
+    """Starts Studio 18 times, so only `.ci/stress` runs it."""
+
     def test_a_kill_after_each_write_of_a_chain(self):
         self.start(prelude=KILL_AFTER_NEW_WRITE)
         schedule = self.schedule("chain", job("first", 0, 0), on_success=follow_up("second"))
@@ -418,6 +420,8 @@ class RecoveryTest(Bench):
         self.assertEqual(self.runs(schedule), [(0, "completed", 0), (1, "completed", 0)])
         self.assertEqual([row["status"] for row in self.invocations()], ["completed"] * 2)
 
+
+class RecoveryTest(Bench):
     def test_due_runs_neither_overlap_after_a_restart_nor_pile_up(self):
         self.start(prelude=FAST_TICKS, LIONAGI_STUDIO_MAX_SCHEDULED_CONCURRENT="1")
         self.schedule("skips", job("skips"), interval_sec=1, missed_fire_policy="run_once")
@@ -516,6 +520,7 @@ class AttemptTest(Bench):
         report = self.attempts([1, 0], "fanout", "o", "fanout", "claude", "work")
         self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
         self.assertEqual((report["total"]["usd"], report["answer"].count(" saw ")), (2, 3))
+        self.assertIn("started over, since its session was lost", report["attention"])
 
     def test_a_killed_added_step_and_a_refused_synthesis_are_not_lost(self):
         self.use_steps(extra="", synthesis="API Error: 529 Overloaded")
@@ -550,6 +555,18 @@ class InterfaceTest(Bench):
         self.settled()
         for name in ("STEP_one", "more"):
             self.assertRegex(self.cli("show", name), r"(?s)(?=.*\$0\.50).*one saw")
+
+    def test_an_own_flow_closes_its_provider_and_is_not_repeated_after_a_resume_in_a_terminal(self):
+        self.use_steps(two=LIMIT)
+        self.start()
+        task = self.cli("submit", "flow", "--arg=action_model=claude", "--arg=action_prompt=work")
+        self.assertEqual(list(self.until(self.closed_limits)), ["claude"])
+        resume = [SCRIPTS / "li", "o", "flow", "--resume", *self.sql("SELECT id FROM sessions")]
+        subprocess.run(resume, env=self.env, cwd=self.home, capture_output=True, check=True)
+        self.cli("limit", "open", "claude")
+        self.cli("wait", task)
+        self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
+        self.assertRegex(self.cli("show", task), "(?s)(?=.*finished outside the queue).*three saw")
 
     def test_detached_li_is_awaited_and_other_leftovers_are_reported(self):
         self.use_steps()

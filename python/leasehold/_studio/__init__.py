@@ -14,6 +14,7 @@ Each step is idempotent, and a restarted Studio repeats them for every record:
 """
 
 import logging
+import re
 from typing import Any
 
 Json = dict[str, Any]
@@ -22,3 +23,9 @@ PREFIX = "studio:"
 
 # Studio configures no other logger that prints INFO.
 log = logging.getLogger("uvicorn.error")
+
+
+def agent_of(model: str) -> str | None:
+    """Our name for the coding agent behind a model or provider of lionagi. Its `gemini` is an API."""
+    found = re.fullmatch(r"(claude)(?:[-_]code)?|(codex)|(gemini)[-_](?:code|cli)", model.partition("/")[0])
+    return next(filter(None, found.groups())) if found else None

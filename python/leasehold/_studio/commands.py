@@ -13,7 +13,7 @@ from lionagi.state.db import StateDB
 from lionagi.studio import config
 from lionagi.studio.scheduler import subprocess as spawning
 
-from . import PREFIX, Json, log
+from . import PREFIX, Json, agent_of, log
 
 MAX_NAME = 48
 FIELDS = (
@@ -27,8 +27,6 @@ FIELDS = (
     "action_project",
     "action_prompt",
 )
-# lionagi's names for the providers that are coding agents. Its `gemini` is an API.
-AGENT = re.compile(r"(claude)(?:[-_]code)?|(codex)|(gemini)[-_](?:code|cli)")
 
 
 @dataclass(frozen=True)
@@ -77,14 +75,13 @@ def describe(
         args, spec = {"action_command": argv[0], "action_command_args": argv[1:]}, {}
         # Arguments may be secrets, and names are never masked.
         title = title or argv[0]
-    agent = AGENT.fullmatch(str(spec.get("model")).partition("/")[0])
     environment = b"\0".join(name + b"=" + value for name, value in os.environb.items())
     return {
         "name": name_of(title) or kind,
         "kind": kind,
         "args": json.dumps(args),
         "is_resume": is_resume,
-        "agent": agent and next(filter(None, agent.groups())),
+        "agent": agent_of(str(spec.get("model"))),
         "limit": cap.limit,
         "slots": cap.slots,
         "cwd": cwd,

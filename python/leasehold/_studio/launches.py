@@ -72,7 +72,8 @@ async def launch(
         if fields is None:
             session = await runs.rows.db.get_session(metadata.get("run_id", "")) or {}
             fields = {"action_prompt": prompt, "action_model": session.get("provider")}
-            title = prompt or f"resume {session.get('name') or action_kind}"
+            first = await runs.rows.db.get_invocation(session.get("invocation_id") or "") or {}
+            title = prompt or f"resume {session.get('playbook_name') or first.get('prompt') or action_kind}"
         if after and (li := resolve_li_executable()[0]):
             # lionagi would wait only for the session, which also ends when its task is parked.
             argv = _build_resume_argv(

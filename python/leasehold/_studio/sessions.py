@@ -21,7 +21,7 @@ USAGE = ("input_tokens", "output_tokens", "total_cost_usd")
 async def end_dead(db: StateDB, invocation: str) -> None:
     """For an invocation whose attempt is over."""
     for session in await db.list_sessions_for_invocation(invocation):
-        await _end_if_dead(db, session)
+        await end_if_dead(db, session)
 
 
 async def sweep(db: StateDB) -> None:
@@ -35,11 +35,11 @@ async def sweep(db: StateDB) -> None:
     for row in await db.fetch_all(query):
         session = await db.get_session(row["id"])
         if session and (session["node_metadata"] or {}).get("pid_host", host) == host:
-            await _end_if_dead(db, session)
+            await end_if_dead(db, session)
 
 
-async def _end_if_dead(db: StateDB, session: Json) -> None:
-    if session["status"] != "running" or _is_alive(session["node_metadata"] or {}):
+async def end_if_dead(db: StateDB, session: Json) -> None:
+    if session["status"] != "running" or is_working(session):
         return
     from lionagi.session.signal import _collect_branch_usage
 
@@ -56,7 +56,7 @@ async def _end_if_dead(db: StateDB, session: Json) -> None:
     await db.update_session(session["id"], **{name: usage[name] for name in USAGE})
     # The next attempt of an agent may have reopened it meanwhile.
     session = await db.get_session(session["id"]) or session
-    if _is_alive(session["node_metadata"] or {}):
+    if is_working(session):
         return
     await db.update_status(
         "session",
@@ -71,10 +71,11 @@ async def _end_if_dead(db: StateDB, session: Json) -> None:
     )
 
 
-def _is_alive(markers: Json) -> bool:
+def is_working(session: Json) -> bool:
     """The user may have resumed the session in a terminal."""
     from lionagi.cli.kill import _check_pid_identity
 
+    markers = session["status"] == "running" and session["node_metadata"] or {}
     pid, created = markers.get("pid"), markers.get("pid_create_time")
     return bool(
         pid and _check_pid_identity(pid, "lionagi", expected_create_time=created) in ("ours", "unverifiable")
@@ -109,15 +110,14 @@ async def copy_results(db: StateDB, invocation: str | None = None) -> None:
             statement = """UPDATE leasehold_attempts SET input_tokens = ?, output_tokens = ?, cost_usd = ?
                            WHERE task_id = ? AND attempt = ?"""
             await db.execute(statement, (*cost.values(), *attempt))
-        answer = await _answer(db, task["invocation_id"]) if task["status"] == "completed" else None
+        *_, last = await db.list_sessions_for_invocation(task["invocation_id"])
+        text = await answer(db, last) if task["status"] == "completed" else None
         statement = """INSERT INTO leasehold_agent_runs (task_id, attempt, ended_at, answer, denied, is_cut_short)
                        VALUES (?, ?, ?, ?, '[]', 0) ON CONFLICT DO NOTHING"""
-        await db.execute(statement, (*attempt, task["ended_at"], answer))
+        await db.execute(statement, (*attempt, task["ended_at"], text))
 
 
-async def _answer(db: StateDB, invocation: str) -> str | None:
-    for session in reversed(await db.list_sessions_for_invocation(invocation)):
-        message = await db.get_message(session["last_msg_id"] or "")
-        if message and (text := message["content"].get("assistant_response")):
-            return str(text).replace("\0", "\ufffd")
-    return None
+async def answer(db: StateDB, session: Json) -> str | None:
+    message = await db.get_message(session["last_msg_id"] or "")
+    text = message and message["content"].get("assistant_response")
+    return str(text).replace("\0", "\ufffd") if text else None

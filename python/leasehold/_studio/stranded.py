@@ -46,6 +46,7 @@ class Stranded:
 
     async def _store_outcome(self, run: Json) -> None:
         from .rows import STRANDED, Rows, Task
+        from .sessions import end_dead
 
         if not run["is_running"]:
             code, rows = run["exit_code"], Rows(self._db)
@@ -54,3 +55,4 @@ class Stranded:
             )
             await rows.end_schedule_run(run["invocation"], task, task.outcome())
             await rows.end_invocation(run["invocation"], task, task.outcome())
+            await end_dead(self._db, run["invocation"])

@@ -111,6 +111,8 @@ pub(super) struct Ended<'a> {
     pub summary: &'a Summary,
     /// Whether the attempt was given a session of an earlier one.
     pub has_resumed: bool,
+    /// The agent that has failed inside `li`. A step of a flow may use another one than its task.
+    pub behind_li: Option<&'static Agent>,
 }
 
 impl Ended<'_> {
@@ -225,6 +227,11 @@ impl Ended<'_> {
             .filter(|name| !name.starts_with(studio::PREFIX) && !is_batch_limit(name))
             .map(str::to_owned)
             .collect();
+        if let Some(agent) = self.behind_li
+            && uses.iter().all(|limit| Agent::named(limit).is_some())
+        {
+            return vec![agent.name.into()];
+        }
         let kind = self.task.action_kind.as_str();
         // The prompt of an agent may mention any limit.
         let args = if self.agent.is_none() || kind == COMMAND {

@@ -10,10 +10,10 @@ use super::agent::Ended;
 use crate::actors::services::Services;
 use crate::agents::{Agent, Cause, Summary, UsageLimit, end_of_limit, li};
 use crate::config::host_name;
-use crate::domain::ending::storable;
+use crate::domain::ending::{EndedBy, Usage, storable};
 use crate::domain::json;
 use crate::domain::kinds::need_li;
-use crate::domain::limit::LONGEST_PAUSE;
+use crate::domain::limit::{LONGEST_PAUSE, parked_for};
 use crate::domain::notation;
 use crate::domain::reason::ReasonCode;
 use crate::domain::run::Attempt;
@@ -36,6 +36,8 @@ const UNKNOWN_PAUSE: f64 = 1800.0;
 const SHORTEST_PAUSE: f64 = 30.0;
 /// After this many pauses, a usage limit in the output is ignored. The text may mean something else.
 const MOST_PARKED: usize = 20;
+/// The exit code for SIGKILL.
+const KILLED: i32 = -9;
 /// How long a task stays reserved for the machine that has its session, in seconds.
 const HOME: f64 = 3600.0;
 
@@ -70,6 +72,13 @@ pub(super) async fn look(
     if let Some(report) = &seen.li {
         let stored = services.read(|| agent_result(attempt.task_id.clone())).await;
         seen.summary = report.summary(stored.cost);
+        // The finished steps of a lost attempt are paid for, even if no other attempt follows.
+        end.get_or_insert(AttemptEnd {
+            ended_by: EndedBy::LostLease,
+            exit_code: KILLED,
+            usage: Usage::default(),
+            output: None,
+        });
     }
     if let Some(end) = end {
         end.usage.cost = seen.summary.cost(None);
@@ -117,6 +126,7 @@ pub(super) async fn look(
         agent: seen.agent,
         summary: &seen.summary,
         has_resumed: can_resume && seen.has_resumed,
+        behind_li: seen.li.as_ref().and_then(|li| Agent::named(li.agent.as_deref()?)),
     };
     let now = services.clock.now();
     if may_run_again && matches!(outcome, Outcome::Ended(_)) {
@@ -161,7 +171,8 @@ async fn parked(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -
     let shortest = if has_asked { 0.0 } else { SHORTEST_PAUSE };
     let until = until.unwrap_or(now + UNKNOWN_PAUSE).clamp(now + shortest, now + LONGEST_PAUSE);
     info!(until, what, "parked");
-    Some(Outcome::Parked { until, why: what, closes: ended.limits() })
+    let why = ended.behind_li.map(|agent| parked_for(agent.name)).unwrap_or_default() + &what;
+    Some(Outcome::Parked { until, why, closes: ended.limits() })
 }
 
 /// Parks the task if other tasks of its account have just had the same error.

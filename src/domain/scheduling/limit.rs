@@ -100,6 +100,11 @@ pub fn name_problem(name: &str) -> Option<&'static str> {
     )
 }
 
+/// The start of the reason of a parked task that wakes when this limit is opened, even if it does not use the limit.
+pub(crate) fn parked_for(limit: &str) -> String {
+    format!("{limit}: ")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -12,7 +12,7 @@ use super::Operation;
 use super::batches::halted_limits;
 use super::new_notification::forget_closing;
 use crate::domain::batch::is_batch_limit;
-use crate::domain::limit::{Limit, UNTIL_OPENED, used};
+use crate::domain::limit::{Limit, UNTIL_OPENED, parked_for, used};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
@@ -94,17 +94,23 @@ impl Operation for CloseLimit {
     }
 }
 
-/// Wakes the parked tasks that use this limit.
+/// Wakes the parked tasks that use this limit, or that have closed it.
 fn wake_parked(conn: &mut AnyConn, limit: &str) -> QueryResult<()> {
-    let parked: Vec<(String, Option<JsonText>)> = schedule_runs::table
+    let parked: Vec<(String, Option<JsonText>, Option<String>)> = schedule_runs::table
         .filter(schedule_runs::status.eq(Status::RetryWait.as_str()))
         .filter(schedule_runs::status_reason_code.eq(ReasonCode::PARKED.as_str()))
-        .select((schedule_runs::id, schedule_runs::required_capabilities))
+        .select((
+            schedule_runs::id,
+            schedule_runs::required_capabilities,
+            schedule_runs::status_reason_summary,
+        ))
         .load(conn)?;
+    let start = format!("parked: {}", parked_for(limit));
+    let has_closed = |why: &Option<String>| why.as_ref().is_some_and(|why| why.starts_with(&start));
     let uses = |needs: &Option<JsonText>| {
         needs.as_ref().is_some_and(|needs| used(&needs.0).any(|name| name == limit))
     };
-    for (id, _) in parked.iter().filter(|(_, needs)| uses(needs)) {
+    for (id, ..) in parked.iter().filter(|(_, needs, why)| uses(needs) || has_closed(why)) {
         let task = leasehold_tasks::table.find(id);
         diesel::update(task).set(leasehold_tasks::wake_at.eq(0.0)).execute(conn)?;
     }

@@ -4,21 +4,22 @@ from __future__ import annotations
 
 import asyncio
 import os
+import signal
 import sys
 import time
 from typing import Any
 
-from lionagi._paths import RUNS_ROOT
 from lionagi.cli._runs import _RUN_ID_ENV_VAR, _new_run_id
 from lionagi.cli.main import main as li
-from lionagi.state.db import StateDB
+from lionagi.ln.concurrency.utils import SigtermInterrupt
 
-from .. import Json, sessions
+from .. import Json
 from ..patches import DB, Patches
 from . import flows, say
 from .calls import Calls
 from .needs import FLOW_KINDS, OPERATE, STREAM
 from .progress import Progress
+from .takeover import branch_of, take_over
 
 
 class Attempt:
@@ -26,14 +27,19 @@ class Attempt:
         self._kind, self._progress, self._began = kind, Progress.load(), time.time()
         self._calls = Calls(kind, self._progress)
         self._invocation = os.environ.get("LIONAGI_INVOCATION_ID")
+        # Why lionagi has ended the session, such as for a missing artifact. `li` does not print that.
+        self._verdict: str | None = None
 
     def run(self, arguments: list[str]) -> int:
         progress = self._progress
-        if progress.attempt > 1 and self._invocation:
+        if progress.attempt > 1 and self._invocation and not progress.is_rejected:
             try:
-                asyncio.run(self._take_over(self._invocation))
+                if asyncio.run(take_over(self._kind, self._invocation, progress)):
+                    progress.save()
+                    return 0
             except Exception as error:  # noqa: BLE001
                 say(f"cannot check the sessions of earlier attempts: {error}")
+        progress.is_rejected = False
         sys.argv = ["li", *self._resuming(_in_foreground(arguments))]
         os.environ[_RUN_ID_ENV_VAR] = progress.run_id = progress.run_id or _new_run_id()
         progress.save()
@@ -41,6 +47,9 @@ class Attempt:
             self._patch(patches)
             try:
                 code = li()
+            except SigtermInterrupt:
+                say("stopped by SIGTERM")
+                code = 128 + signal.SIGTERM
             except Exception:
                 # `li` has printed the provider's error, and its traceback would only bury that.
                 if not self._calls.stop_with:
@@ -48,31 +57,16 @@ class Attempt:
                 code = 1
         return self._conclude(code)
 
-    async def _take_over(self, invocation: str) -> None:
-        async with StateDB() as db:
-            earlier = await db.list_sessions_for_invocation(invocation)
-            # An earlier release has saved no progress.
-            if self._progress.total is None:
-                run_ids = [session["run_id"] for session in earlier if session["run_id"]]
-                run_ids.sort(key=flows.has_checkpoint)
-                self._progress.run_id = self._progress.run_id or next(reversed(run_ids), None)
-            await sessions.end_dead(db, invocation)
-            self._progress.total = self._progress.total or await sessions.total(db, invocation)
-
     def _resuming(self, arguments: list[str]) -> list[str]:
         run_id = self._progress.run_id
         if run_id and self._kind in FLOW_KINDS and flows.has_checkpoint(run_id):
             kept = {"--allow-degraded-context"} & set(arguments)
             return ["orchestrate", "flow", "--resume", run_id, "--retry-failed", *kept]
-        if run_id and self._kind == "agent":
-            for snapshot in (RUNS_ROOT / run_id).glob("branches/*.json"):
-                # A loss of power can leave it empty.
-                if snapshot.stat().st_size:
-                    say("continuing the session of the previous attempt")
-                    return ["agent", "-r", snapshot.stem, *arguments[1:]]
+        if run_id and self._kind == "agent" and (branch := branch_of(run_id)):
+            say("continuing the session of the previous attempt")
+            return ["agent", "-r", branch, *arguments[1:]]
         if run_id and self._kind == "engine":
-            self._progress.attention = "it started over, since lionagi cannot resume an engine"
-            say(self._progress.attention)
+            self._calls.start_over("it", "lionagi cannot resume an engine")
         return arguments
 
     def _patch(self, patches: Patches) -> None:
@@ -81,9 +75,8 @@ class Attempt:
         # An engine acts on its calls while they run, so they cannot be replayed.
         if self._kind != "engine":
             patches.wrap(STREAM)(calls.stream)
-        if self._kind not in (*FLOW_KINDS, "fanout"):
-            return
-        flows.patch(patches, self._progress, calls)
+        if self._kind in (*FLOW_KINDS, "fanout"):
+            flows.patch(patches, self._progress, calls)
 
         @patches.wrap(DB + "list_sessions_for_invocation")
         async def of_this_attempt(original: Any, *args: Any) -> list[Json]:
@@ -91,6 +84,8 @@ class Attempt:
 
         @patches.wrap(DB + "update_status")
         async def update_status(original: Any, db: Any, entity_type: str, *args: Any, **change: Any) -> Any:
+            if entity_type == "session" and change["reason_code"] != "run.failed.exception":
+                self._verdict = change.get("reason_summary") if change["new_status"] != "running" else None
             # A flow ends its invocation and notifies the user, even if it is about to be resumed.
             is_wrong = calls.stop_with or calls.has_last_failed and change["new_status"] == "completed"
             return not (entity_type == "invocation" and is_wrong) and await original(
@@ -100,16 +95,18 @@ class Attempt:
     def _conclude(self, code: int) -> int:
         progress, calls = self._progress, self._calls
         if code == 0 and self._kind == "engine":
-            failure = progress.error and f"one of its agents failed: {progress.error[:200]}"
-            progress.attention = "; ".join(filter(None, (progress.attention, failure))) or None
+            if progress.error:
+                progress.note(f"one of its agents failed: {progress.error[:200]}")
         elif code in (0, 1):
             # A flow exits with 0 after its synthesis has failed.
             code = calls.stop_with or code or int(calls.has_last_failed and self._kind in FLOW_KINDS)
         if code == 0:
             progress.answer, progress.error = calls.answer, None
         elif code == 1 and not progress.error:
-            # lionagi rejected the answers, so a retry needs new ones.
+            progress.is_rejected = True
             progress.run_id, progress.calls, progress.spawned = None, {}, []
+            if self._verdict:
+                print(self._verdict, file=sys.stderr)
         progress.save()
         return code
 

@@ -9,14 +9,15 @@ from contextlib import aclosing
 from functools import cache
 from typing import Any
 
-from lionagi.protocols.messages import AssistantResponse
+from lionagi.protocols.messages import ActionRequest, AssistantResponse
 from lionagi.session.signal import _collect_branch_usage
 
 from ..._queue import Error
-from .. import Json, bridge
+from .. import Json, agent_of, bridge
 from . import say
 from .progress import Progress
 
+RESUMABLE = ("claude", "gemini")
 # The request is repeated: an agent that was killed early has a session, but has not saved the request in it.
 RETRY = """
 
@@ -31,9 +32,11 @@ class Calls:
         # The usage of each branch that is already in the total, or that belongs to another task.
         self._counted: dict[Any, Json] = {}
         self._keys = Counter[str]()
-        self._in_flight = 0
+        self._in_flight, self._has_lost_work = 0, False
         # The exit code, once a provider has refused a call that may work later.
         self.stop_with: int | None = None
+        # The steps that were refused, or not started after that.
+        self.postponed: set[str] = set()
         self.has_last_failed = False
         self.answer: str | None = None
 
@@ -41,6 +44,7 @@ class Calls:
         """Wraps `Branch.operate`."""
         # lionagi would run the next step with the error as its input, and checkpoint that as completed.
         if self.stop_with and self._kind != "engine":
+            self.postponed.add(branch.name)
             raise RuntimeError("not started, since the provider refused an earlier step")
         self._count(branch)
         self._in_flight += 1
@@ -54,6 +58,9 @@ class Calls:
             # A usage limit has the lower code, and outranks an overload.
             if not self.stop_with or code and code < self.stop_with:
                 self.stop_with, self._progress.error = code, _described(error)
+                self._progress.agent = _agent(branch)
+            if code:
+                self.postponed.add(branch.name)
             raise
         else:
             self._in_flight -= 1
@@ -80,6 +87,8 @@ class Calls:
         call = self._progress.calls.setdefault(key, {})
         endpoint, texts = branch.chat_model.endpoint, []
         endpoint.session_id = call.get("session") or endpoint.session_id
+        if _agent(branch) not in RESUMABLE and call.get("has_worked"):
+            self.start_over(branch.name, f"lionagi cannot resume a session of {endpoint.config.provider}")
         # Otherwise its input may be the error of a step that the next attempt repeats.
         is_reusable = self._progress.error is None
         for may_restart in (bool(call.get("session")), False):
@@ -88,15 +97,16 @@ class Calls:
                     async for message in messages:
                         if isinstance(message, AssistantResponse):
                             texts.append(message.response)
-                        if call.get("session") != endpoint.session_id:
-                            call["session"] = endpoint.session_id
+                        if isinstance(message, ActionRequest) and not call.get("has_worked"):
+                            call.update(session=endpoint.session_id, has_worked=True)
                             self._save(branch)
                         yield message
                 break
             except Exception as error:
                 if not (may_restart and _cause(_described(error)).get("is_session_lost")):
                     raise
-                say(f"the session of {branch.name or 'the agent'} is lost; starting a new one")
+                if call.pop("has_worked", False):
+                    self.start_over(branch.name, "its session was lost")
                 endpoint.session_id = None
             finally:
                 call["session"] = endpoint.session_id
@@ -105,6 +115,10 @@ class Calls:
         else:
             del self._progress.calls[key]
         self._save(branch)
+
+    def start_over(self, step: str | None, why: str) -> None:
+        self._has_lost_work = True
+        self._progress.note(f"{step or 'the agent'} started over, since {why}")
 
     def has_answer_of(self, step: str) -> bool:
         return any(
@@ -133,8 +147,12 @@ class Calls:
 
     def _save(self, branch: Any) -> None:
         self._count(branch)
-        self._progress.is_cut_short = self._in_flight > 0
+        self._progress.is_cut_short = self._has_lost_work or self._in_flight > 0
         self._progress.save()
+
+
+def _agent(branch: Any) -> str | None:
+    return agent_of(branch.chat_model.endpoint.config.provider)
 
 
 def _described(error: Exception) -> str:

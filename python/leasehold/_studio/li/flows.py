@@ -61,6 +61,10 @@ def patch(patches: Patches, progress: Progress, calls: Calls) -> None:
 
     @patches.wrap(CHECKPOINTS + "CheckpointWriter._write_locked")
     async def write(original: Any, writer: Any) -> None:
+        # They have not failed, and lionagi's own Resume refuses a checkpoint with failed steps.
+        for step in calls.postponed:
+            if writer.ops.get(step, {}).get("status") == "failed":
+                del writer.ops[step]
         await original(writer)
         sync(writer.path)
         sync(writer.path.parent)

@@ -14,7 +14,7 @@ from .. import Json
 from ..journal import write_durably
 from . import say
 
-KEPT = ("run_id", "calls", "spawned", "total")
+KEPT = ("run_id", "calls", "spawned", "total", "is_rejected", "attention")
 
 
 @dataclass
@@ -22,15 +22,20 @@ class Progress:
     attempt: int
     # lionagi's directory of the run. All attempts share it, so each step finds the files of earlier ones.
     run_id: str | None = None
-    # For each call of a model, the provider's `session`, and its `texts` once it has finished.
+    # For each call of a model, the provider's `session`, whether it `has_worked`, and in the end its `texts`.
     calls: dict[str, Json] = field(default_factory=dict)
     # The ids of the steps that other steps have added to the flow.
     spawned: list[str] = field(default_factory=list)
     # `input_tokens`, `output_tokens` and `usd` of all attempts.
     total: Json | None = None
+    # Whether lionagi has rejected the answers, so that a retry needs new ones.
+    is_rejected: bool = False
     answer: str | None = None
     error: str | None = None
+    # The coding agent that had the error.
+    agent: str | None = None
     attention: str | None = None
+    # Whether a call has cost more than it has reported.
     is_cut_short: bool = False
 
     @staticmethod
@@ -44,6 +49,12 @@ class Progress:
         except (OSError, ValueError, KeyError, TypeError):
             say(f"{_path()} is damaged, so only lionagi's own checkpoint can be used")
         return Progress(attempt)
+
+    def note(self, message: str) -> None:
+        """Marks the result as needing attention."""
+        say(message)
+        if message not in (self.attention or ""):
+            self.attention = "; ".join(filter(None, (self.attention, message)))
 
     def save(self) -> None:
         try:
