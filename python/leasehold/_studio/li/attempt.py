@@ -27,7 +27,7 @@ class Attempt:
         self._kind, self._progress, self._began = kind, Progress.load(), time.time()
         self._calls = Calls(kind, self._progress)
         self._invocation = os.environ.get("LIONAGI_INVOCATION_ID")
-        # Why lionagi has ended the session, such as for a missing artifact. `li` does not print that.
+        # Why lionagi has rejected the work, such as for a missing artifact. `li` does not print that.
         self._verdict: str | None = None
 
     def run(self, arguments: list[str]) -> int:
@@ -84,8 +84,9 @@ class Attempt:
 
         @patches.wrap(DB + "update_status")
         async def update_status(original: Any, db: Any, entity_type: str, *args: Any, **change: Any) -> Any:
-            if entity_type == "session" and change["reason_code"] != "run.failed.exception":
-                self._verdict = change.get("reason_summary") if change["new_status"] != "running" else None
+            has_failed = entity_type == "session" and change["new_status"] in ("failed", "completed_empty")
+            if has_failed and change["reason_code"] != "run.failed.exception":
+                self._verdict = change.get("reason_summary")
             # A flow ends its invocation and notifies the user, even if it is about to be resumed.
             is_wrong = calls.stop_with or calls.has_last_failed and change["new_status"] == "completed"
             return not (entity_type == "invocation" and is_wrong) and await original(
@@ -102,11 +103,15 @@ class Attempt:
             code = calls.stop_with or code or int(calls.has_last_failed and self._kind in FLOW_KINDS)
         if code == 0:
             progress.answer, progress.error = calls.answer, None
-        elif code == 1 and not progress.error:
+        elif code == 1 and not progress.error and self._verdict:
             progress.is_rejected = True
             progress.run_id, progress.calls, progress.spawned = None, {}, []
-            if self._verdict:
-                print(self._verdict, file=sys.stderr)
+            print(self._verdict, file=sys.stderr)
+        elif code == 1 and not progress.error and not flows.has_checkpoint(progress.run_id or ""):
+            # The plan may be unusable, and would fail a retry too.
+            progress.calls = {
+                key: call for key, call in progress.calls.items() if not key.startswith("orchestrator ")
+            }
         progress.save()
         return code
 

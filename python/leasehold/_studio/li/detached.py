@@ -28,7 +28,9 @@ def run(argv: list[str]) -> int:
     entries = (entry.partition(b"=") for entry in Path("/proc/self/environ").read_bytes().split(b"\0"))
     environment = {name: value for name, _, value in entries if name}
     try:
-        child = os.posix_spawnp(argv[0], argv, environment, setsigdef=(signal.SIGPIPE, signal.SIGXFSZ))
+        child = os.posix_spawnp(
+            argv[0], argv, environment, setpgroup=0, setsigdef=(signal.SIGPIPE, signal.SIGXFSZ)
+        )
     except OSError as error:
         # The form that the worker uses.
         print(f"SpawnError: {argv[0]}: {error.strerror}", file=sys.stderr)

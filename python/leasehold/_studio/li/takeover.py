@@ -50,8 +50,8 @@ async def take_over(kind: str, invocation: str, progress: Progress) -> bool:
             return False
         latest, own = usable[-1], progress.run_id
         branch = kind == "agent" and own and branch_of(own)
-        run_id = find_branch(branch)[0] if branch else latest["run_id"]
         # The session of an agent names only the run that began it.
+        run_id = find_branch(branch)[0] if branch else latest["run_id"]
         if not run_id or run_id == own or own and not (branch or kind in FLOW_KINDS):
             return False
         if own:
