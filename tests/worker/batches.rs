@@ -317,6 +317,8 @@ fn the_time_left_follows_from_the_ended_tasks() {
         submit(&queue, numbered(script("s", "test {n} = 1 || sleep 1000"), 8));
         let _worker = bench.worker(&["-j", "2"]);
         until(|| check(batch(&queue, "s").counts.waiting == 5, "not three have started"));
+        // The third can start before the outcome of the first is stored.
+        until(|| check(batch(&queue, "s").counts.completed == 1, "the first has not completed"));
         let earlier = "UPDATE status_transitions SET created_at = created_at - 3600
             WHERE entity_id = (SELECT id FROM schedule_runs WHERE status = 'completed') AND status = 'running'";
         bench.place.raw().run(earlier);
