@@ -1,5 +1,7 @@
 //! Endpoints that submit and edit tasks.
 
+use std::collections::HashSet;
+
 use actix_web::http::header::HeaderMap;
 use leasehold::domain::limit::of_token;
 use leasehold::{Draft, NewTask, Patch, Spec};
@@ -92,21 +94,24 @@ pub(super) async fn submit_many(input: Input<Nothing, ManyForm>) -> Answer<Submi
         };
         tasks.push(task.await.map_err(|problem| problem.at(format_args!("tasks[{index}]")))?);
     }
-    let (mut warnings, mut checked) = (Vec::new(), std::collections::HashSet::new());
-    for task in &tasks {
+    let (mut warnings, mut checked, mut with_trees) = (Vec::new(), HashSet::new(), Vec::new());
+    for (index, task) in tasks.iter().enumerate() {
+        let has_tree = task.settings.worktree.is_some();
         // Each check may run git.
-        if checked.insert((
-            &task.app.action_kind,
-            &task.settings.cwd,
-            task.settings.worktree.is_some(),
-        )) {
+        if checked.insert((&task.app.action_kind, &task.settings.cwd, has_tree)) {
             warnings.extend(input.web.warnings(task).await);
+            with_trees.extend((has_tree || task.settings.agent.is_some()).then_some(index));
         }
     }
     let snapshots = input.web.save_environment(&mut tasks)?;
     let submitted = input.web.queue.submit_together(tasks).await;
     input.web.queue.release(snapshots).await;
-    Ok(Submitted { ids: submitted.map_err(|error| Problem::from(error).of_the_body())?, warnings })
+    let ids = submitted.map_err(|error| Problem::from(error).of_the_body())?;
+    for id in with_trees.into_iter().filter_map(|index| ids.get(index)) {
+        let whole = async { input.web.described(&input.web.queue.detail(id).await?).await };
+        warnings.extend(whole.await.ok().and_then(|whole| base_warning(whole.definition.worktree)));
+    }
+    Ok(Submitted { ids, warnings })
 }
 
 pub(super) async fn edit(input: Input<Nothing, Unparsed<Patch>>) -> Answer<Task> {
