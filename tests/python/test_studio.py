@@ -307,6 +307,8 @@ class BothStores:
         for command in (["report"], ["show", "work"], ["list", "--cost"]):
             self.assertIn("$2.00", self.cli(*command))
 
+
+class RandomKills:
     def test_random_kills_lose_and_double_nothing(self):
         seed = int(os.environ.get("STUDIO_SEED", "71"))
         accepted, schedules = [], {}
@@ -367,7 +369,7 @@ class SqliteTest(BothStores, Bench):
         return b"".join(path.read_bytes() for path in self.home.glob(".lionagi/state.db*"))
 
 
-class PostgresTest(BothStores, Bench):
+class PostgresTest(BothStores, RandomKills, Bench):
     def setUp(self):
         server, name = os.environ["TEST_DATABASE_URL"], f"studio_{uuid.uuid4().hex}"
         psql = ["psql", "-Xq", server, "-c"]
@@ -400,8 +402,8 @@ class PostgresTest(BothStores, Bench):
         self.assertEqual(shown, [("completed", 1)] * 2)
 
 
-class EveryWrite(Bench):
-    """Starts Studio 18 times, so only `.ci/stress` runs it."""
+class SqliteKills(RandomKills, Bench):
+    """These start Studio many times, so only `.ci/stress` runs them."""
 
     def test_a_kill_after_each_write_of_a_chain(self):
         self.start(prelude=KILL_AFTER_NEW_WRITE)
