@@ -9,11 +9,10 @@ from collections.abc import Mapping
 from contextlib import suppress
 from datetime import timedelta
 from http.client import HTTPConnection, HTTPResponse
-from pathlib import Path
 from typing import Any
 from weakref import WeakSet
 
-from ._program import current_environment, log, run
+from ._program import current_environment, initial_environment, log, run
 from ._queue import ENDED, Error, Queue
 from ._server import Connection, Server
 from ._worker import _program
@@ -126,7 +125,7 @@ class _LocalQueue(Queue):
             command, environment = [self._program, "start"], _worker_environment(self._place)
             done = run(command, environment)
             if done.returncode:
-                # If another process was faster, this succeeds.
+                # Retry once, in case another process was starting a worker at the same time.
                 done = run(command, environment)
             if done.returncode:
                 raise Error(
@@ -138,7 +137,7 @@ class _LocalQueue(Queue):
 
     def _explain_wait(self, path: str) -> None:
         status = self._ask("GET", path)["status"]
-        # Later, a missing worker means that the user has stopped it.
+        # Do not restart a worker that we have seen running: the user probably stopped it.
         if status == "running" and self._starts_worker and not self._has_seen_worker:
             self._ensure_worker()
         if status not in ENDED and not self._has_worker():
@@ -173,10 +172,11 @@ def _reworded(message: str) -> str:
 def _worker_environment(place: Mapping[str, str]) -> dict[str, str]:
     """All later tasks inherit the worker's variables, so it gets only those that it needs itself."""
     environment = {name: value for name, value in current_environment().items() if OF_WORKER.fullmatch(name)}
-    # The shell may name this user's share of the GPUs. A later value, or an empty one, is for this program.
+    # Keep the GPU selection from the user's shell, but not an empty one or one that this program has set.
     with suppress(OSError):
-        initial = os.fsdecode(Path("/proc/self/environ").read_bytes())
-        environment.update(re.findall("(?:^|\0)(CUDA_VISIBLE_DEVICES|CUDA_DEVICE_ORDER)=([^\0]+)", initial))
+        for name, value in initial_environment().items():
+            if value and name in ("CUDA_VISIBLE_DEVICES", "CUDA_DEVICE_ORDER"):
+                environment[name] = value
     return {**environment, **place}
 
 

@@ -28,6 +28,12 @@ def current_environment() -> dict[str, str]:
     return {name: value for name in os.environ if (value := os.environ.get(name)) is not None}
 
 
+def initial_environment() -> dict[str, str]:
+    """The environment that this process was started with."""
+    entries = os.fsdecode(Path("/proc/self/environ").read_bytes()).split("\0")
+    return {name: value for name, _, value in (entry.partition("=") for entry in entries) if name}
+
+
 def for_child(environment: Mapping[str, str]) -> dict[str, str]:
     return {name: value for name, value in environment.items() if name not in OF_SYSTEMD}
 

@@ -18,7 +18,7 @@ from ._queue import SILENCE, Error
 
 # In seconds.
 STOP = 5.0
-# libpq takes from these what a URL leaves open.
+# libpq uses these for anything that the URL omits.
 OF_DATABASE = (
     "PGHOST",
     "PGHOSTADDR",

@@ -64,7 +64,7 @@ impl Report {
         summary
     }
 
-    /// Puts the provider's message in place of a traceback, and adds what the user should know of a success.
+    /// Replaces a failure's traceback with the provider's message, or adds warnings to a success.
     pub fn explain(&self, ending: &mut Ending) {
         match self.error.as_deref().filter(|_| ending.reason.code == ReasonCode::EXIT_NONZERO) {
             Some(error) => {

@@ -1,4 +1,4 @@
-//! The rules of a server whose only client is a program of its own user.
+//! Request handling for `leasehold.local()`, where the client runs as the same user as the server.
 
 use leasehold::client::NewBatch;
 use leasehold::environment::{Snapshot, Variables};

@@ -65,7 +65,7 @@ impl StrandedRun {
         task: Option<Run>,
         attempt: Option<&AttemptDir>,
     ) -> StrandedRun {
-        // A guardian writes its record before it exits, so this order misses no end.
+        // Check the guardian first: it writes the exit record before it exits.
         let is_alive =
             attempt.and_then(|dir| dir.guardian_pid(&LockTable::read().ok()?).ok()?).is_some();
         let end = attempt.and_then(|dir| dir.exit_record().ok()?);

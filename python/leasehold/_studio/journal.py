@@ -66,7 +66,7 @@ class Journal:
         write_durably(self._path(invocation), json.dumps(record, default=str).encode())
 
     def publish_wrapper(self) -> None:
-        """For src/studio/wrapper.rs."""
+        """Records the interpreter and script with which workers start runs: see src/studio/wrapper.rs."""
         paths = [sys.executable, os.path.abspath(Path(__file__).with_name("li"))]
         # Two Studios may start at once.
         fcntl.lockf(self._locks, fcntl.LOCK_EX, 1, _offset(WRAPPER))

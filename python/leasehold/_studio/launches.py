@@ -37,7 +37,7 @@ async def admit_resume(runs: Runs, metadata: Json, *, can_wait: bool) -> str | N
         task = task_id and await runs.rows.db.get_schedule_run(task_id)
         if not task or task["status"] in ENDED:
             continue
-        # A new instruction for a working agent is no copy of its run.
+        # A new instruction for a running agent is a follow-up, so queue it behind that run.
         if task["status"] == "running" and can_wait and not checkpoint:
             return task_id
         raise RunResumeInProgressError(

@@ -143,7 +143,7 @@ class Runs:
         return task
 
     async def _tidy(self, step: Awaitable[None]) -> None:
-        """An outcome must not depend on these steps. `_watch` repeats them."""
+        """Runs a cleanup step whose failure must not block the outcome. `_watch` retries it."""
         try:
             await step
         except Exception as error:

@@ -19,13 +19,13 @@ USAGE = ("input_tokens", "output_tokens", "total_cost_usd")
 
 
 async def end_dead(db: StateDB, invocation: str) -> None:
-    """For an invocation whose attempt is over."""
+    """Ends the dead sessions of an invocation after its attempt has ended."""
     for session in await db.list_sessions_for_invocation(invocation):
         await end_if_dead(db, session)
 
 
 async def sweep(db: StateDB) -> None:
-    """For all tasks of this host, including those that wait, and those that Studio has not queued."""
+    """Ends this host's dead sessions, including those of waiting tasks and of tasks that users queued."""
     query = f"""SELECT s.id FROM sessions s JOIN invocations i ON i.id = s.invocation_id
                 LEFT JOIN leasehold_keys k ON k.key = '{PREFIX}' || i.id
                 LEFT JOIN schedule_runs t ON t.id = k.task_id
@@ -72,7 +72,7 @@ async def end_if_dead(db: StateDB, session: Json) -> None:
 
 
 def is_working(session: Json) -> bool:
-    """The user may have resumed the session in a terminal."""
+    """Whether the session's process is alive. The user may have resumed it in a terminal."""
     from lionagi.cli.kill import _check_pid_identity
 
     markers = session["status"] == "running" and session["node_metadata"] or {}

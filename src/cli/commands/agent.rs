@@ -207,7 +207,7 @@ impl Agent {
     }
 }
 
-/// Takes from the project's file what the spec leaves open.
+/// Fills unset options from `.leasehold.toml`.
 pub(super) fn add_defaults(
     spec: &mut Spec,
     state: &StateOption,

@@ -44,7 +44,7 @@ enum Verb {
         /// The id of the store
         store_id: String,
     },
-    /// Print what follows from the error of a model call on standard input
+    /// Classify the provider error on standard input
     Cause,
     /// Print the unfinished runs, also if the store is too new
     Stranded,

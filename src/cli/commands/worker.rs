@@ -31,7 +31,7 @@ const UNTIL_STARTED: Duration = Duration::from_secs(2);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// How much longer to wait after a failed look.
 const LOOK_AGAIN: Duration = Duration::from_millis(900);
-/// The drain of a lingering worker. No task runs for this long.
+/// The drain timeout of a lingering worker: effectively unlimited.
 const UNTIL_FINISHED: Duration = Duration::from_secs(365 * 86_400);
 
 const EXAMPLES: &str = "\
@@ -164,7 +164,7 @@ async fn work_on(
     });
     let linger = async {
         if parent_gone.await.is_ok() {
-            // Whoever reads the output of the parent would wait for this process too.
+            // Release the parent's stderr, or a pipe reading it would not see EOF until this worker exits.
             if let Some(log) = place.ok().and_then(|place| logging::write_to(&place.log).ok()) {
                 let _ = rustix::stdio::dup2_stderr(log);
             }

@@ -100,7 +100,7 @@ pub fn name_problem(name: &str) -> Option<&'static str> {
     )
 }
 
-/// The start of the reason of a parked task that wakes when this limit is opened, even if it does not use the limit.
+/// A prefix for a parked task's reason. Opening the limit then wakes the task, even if it does not use that limit.
 pub(crate) fn parked_for(limit: &str) -> String {
     format!("{limit}: ")
 }

@@ -46,7 +46,6 @@ class Calls:
         if self.stop_with and self._kind != "engine":
             self.postponed.add(branch.name)
             raise RuntimeError("not started, since the provider refused an earlier step")
-        self._count(branch)
         self._in_flight += 1
         self._save(branch)
         try:
@@ -89,7 +88,7 @@ class Calls:
         endpoint.session_id = call.get("session") or endpoint.session_id
         if _agent(branch) not in RESUMABLE and call.get("has_worked"):
             self.start_over(branch.name, f"lionagi cannot resume a session of {endpoint.config.provider}")
-        # Otherwise its input may be the error of a step that the next attempt repeats.
+        # Do not replay a call that started after a failure: its input may have been that error.
         is_reusable = self._progress.error is None
         for may_restart in (bool(call.get("session")), False):
             try:

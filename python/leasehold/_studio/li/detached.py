@@ -11,8 +11,8 @@ import signal
 import sys
 import time
 from contextlib import suppress
-from pathlib import Path
 
+from ..._program import initial_environment
 from . import say
 
 PR_SET_CHILD_SUBREAPER = 36
@@ -24,15 +24,14 @@ NOT_FOUND = 127
 def run(argv: list[str]) -> int:
     """Returns the exit code of the command, or else that of the first detached run that fails."""
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
-    # Python has changed its own copy of the environment, and ignores these signals.
-    entries = (entry.partition(b"=") for entry in Path("/proc/self/environ").read_bytes().split(b"\0"))
-    environment = {name: value for name, _, value in entries if name}
+    # Undo what Python does at startup: it may set LC_CTYPE, and it ignores SIGPIPE and SIGXFSZ.
+    environment = initial_environment()
     try:
         child = os.posix_spawnp(
             argv[0], argv, environment, setpgroup=0, setsigdef=(signal.SIGPIPE, signal.SIGXFSZ)
         )
     except OSError as error:
-        # The form that the worker uses.
+        # The worker recognizes a failed start by this prefix.
         print(f"SpawnError: {argv[0]}: {error.strerror}", file=sys.stderr)
         return NOT_FOUND
     # The command gets these too, and decides when the attempt ends.

@@ -83,7 +83,7 @@ impl Plan {
         Plan::of_rows(options.limited(NewBatch::new(template, parameters)), context, check)
     }
 
-    /// The same for a batch that has its parameters. `directory` has a placeholder, and starts at that of the template.
+    /// Plans a batch whose parameters are known. `directory` has a placeholder, and is relative to the template's `cwd`.
     pub(crate) fn of_batch(
         mut batch: NewBatch,
         directory: Option<&str>,
