@@ -60,6 +60,21 @@ pub(crate) fn is_descendant(pid: i32) -> bool {
     ancestors.map(|stat| stat.parent).any(|parent| parent == std::process::id().cast_signed())
 }
 
+/// Whether git started this process in the background on its own, so that killing it loses no work. Since git 2.47, every
+/// commit leaves one running for a moment.
+pub(crate) fn is_git_daemon(pid: i32) -> bool {
+    let command = std::fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
+    let command = String::from_utf8_lossy(&command);
+    match command.split('\0').collect::<Vec<_>>()[..] {
+        [program, "maintenance", "run", "--auto", ..]
+        | [program, "gc", "--auto", ..]
+        | [program, "credential-cache--daemon" | "fsmonitor--daemon", ..] => {
+            program == "git" || program.ends_with("/git")
+        }
+        _ => false,
+    }
+}
+
 /// Signals the group of a child that leads one and is not reaped. Signals the child itself only if it is not in its
 /// group. Otherwise it would get the signal twice.
 pub(crate) fn signal_group(leader: Pid, signal: Signal) -> Result<(), Errno> {

@@ -315,6 +315,27 @@ async fn with_a_grandchild(script: &str) -> Duration {
     took
 }
 
+#[test]
+fn the_daemons_of_git_are_killed_but_are_no_leftovers() {
+    // Two packs start an automatic repack, which then blocks on the pipe that replaces its list of packs.
+    let maintenance = "git config gc.autoPackLimit 1
+        for n in 1 2; do git -c maintenance.auto=false commit -q --allow-empty -m $n; git repack -qn; done
+        mkfifo .git/objects/info/packs
+        git commit -q --allow-empty -m 3
+        exec 3>.git/objects/info/packs; sleep 300 >&- 2>&- &";
+    let credentials = "printf 'url=https://a:b@example.com\\n' | git credential-cache --socket $D/git/socket store 2>&-";
+    local(async {
+        for (script, others) in [(maintenance, 1), (credentials, 0)] {
+            let script = format!(
+                "set -e; cd $D; git init -q repo; cd repo; git config user.name a; git config user.email a@example.com
+                {script}"
+            );
+            let record = run(&place(), &script).await;
+            assert_eq!((record.end, record.leftovers_killed), (End::Exited(0), others), "{script}");
+        }
+    });
+}
+
 /// The grandchild has one second to write. On a busy machine that is sometimes too short.
 #[test]
 fn output_written_just_after_the_leader_exits_is_kept() {

@@ -20,7 +20,7 @@ use rustix::process::{
 
 use super::cgroup::Cgroup;
 use crate::process::End;
-use crate::process::children::{children_of, has_left, peek, signal_group, stat_of};
+use crate::process::children::{children_of, has_left, is_git_daemon, peek, signal_group, stat_of};
 use crate::process::sys::{Used, reap_counting};
 
 /// The maximum number of unkillable processes in a record.
@@ -49,7 +49,9 @@ pub(crate) struct Tree {
     terminated: Vec<(i32, u64)>,
     /// Whether a process was reaped since [`terminate_the_rest`](Self::terminate_the_rest) last looked.
     has_reaped: bool,
-    /// How many processes besides the leader were ended by TERM or KILL.
+    /// The daemons of git that got TERM. Each leads a process group, or was about to.
+    git_daemons: Vec<i32>,
+    /// How many processes were ended by TERM or KILL, besides the leader and git's daemons.
     pub(crate) leftovers: u64,
     /// The resource usage of the reaped processes.
     pub(crate) used: Used,
@@ -77,6 +79,7 @@ impl Tree {
             forwards_term,
             terminated: Vec::new(),
             has_reaped: true,
+            git_daemons: Vec::new(),
             leftovers: 0,
             used: Used::default(),
         }
@@ -124,6 +127,9 @@ impl Tree {
             found.extend(children.into_iter().map(|(child, stat)| (child, stat.started)));
             self.terminated.push((pid, started));
             let leader = self.leader.as_raw_nonzero().get();
+            if pid != leader && is_git_daemon(pid) {
+                self.git_daemons.push(pid);
+            }
             if !forwards_term && pid != leader && stat.group != leader {
                 let _ = pidfd_send_signal(&process, Signal::TERM);
                 let _ = pidfd_send_signal(&process, Signal::CONT);
@@ -167,10 +173,11 @@ impl Tree {
                 if Some(pid) == leader {
                     return;
                 }
+                let counts = ending && !is_led_by(pid, &self.git_daemons);
                 match reap_counting(pid, &mut self.used) {
                     Ok(Some(status)) => {
                         reaped += 1;
-                        killed += u64::from(ending && was_killed(status));
+                        killed += u64::from(counts && was_killed(status));
                     }
                     Ok(None) => left += 1,
                     // Not a child: the list changed while it was read.
@@ -208,10 +215,11 @@ impl Tree {
             {
                 let _ = kill_process_group(group, Signal::KILL);
             }
+            let counts = !is_led_by(pid, &self.git_daemons);
             match reap_counting(pid, &mut self.used) {
                 Ok(Some(status)) => {
                     reaped += 1;
-                    killed += u64::from(was_killed(status));
+                    killed += u64::from(counts && was_killed(status));
                 }
                 // The id is safe to signal: only this process can reap its child.
                 Ok(None) => drop(kill_process(pid, Signal::KILL)),
@@ -256,6 +264,12 @@ impl Tree {
         });
         pids
     }
+}
+
+/// Whether the process is one of `leaders`, or in the group of one.
+fn is_led_by(pid: Pid, leaders: &[i32]) -> bool {
+    let is_listed = |pid: Pid| leaders.contains(&pid.as_raw_nonzero().get());
+    !leaders.is_empty() && (is_listed(pid) || getpgid(Some(pid)).is_ok_and(is_listed))
 }
 
 /// Whether the process ended by a signal that this module sends.
