@@ -37,6 +37,9 @@ pub(crate) struct Report {
     total: Option<Total>,
     /// Whether a call of a model has cost more than it has reported.
     pub is_cut_short: bool,
+    /// Whether the total lacks a call that a later attempt may still finish and report.
+    pub has_unfinished_call: bool,
+    denied: Vec<String>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -56,6 +59,7 @@ impl Report {
         let failure = |error: &str| Failure::new(cause_of_error(error), message_in(error));
         let events = [
             cost.map(Event::Total),
+            Some(Event::Denials(self.denied.clone())),
             self.answer.clone().map(|answer| Event::Finished(Some(answer))),
             self.error.as_deref().map(failure).map(Event::Failed),
         ];

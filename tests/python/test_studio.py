@@ -290,6 +290,7 @@ class BothStores:
             self.assertEqual(list(self.closed_limits()), ["claude"])
             resume = f"/runs/{self.invocation(flow)['sessions'][0]['id']}/resume"
             self.assertEqual(self.refused(resume, {"retry_failed": True}), 409)
+            self.assertIn("at least $", self.cli("show", "work"))
             self.cli("limit", "open", "claude")
         self.reached("three")
         self.cut_power()
@@ -534,6 +535,19 @@ class AttemptTest(Bench):
         self.assertEqual(self.lines("paid"), ["extra", "one", "plan", "synthesis", "three", "two"])
         self.assertRegex(report["answer"], "^synthesis saw")
 
+    def test_a_resume_as_a_new_task_continues_the_interrupted_step(self):
+        self.use_steps(two=LIMIT)
+        run_id = self.attempts([1], *FLOW)["run_id"]
+        (self.home / ".leasehold-li.json").unlink()
+        self.number = 0
+        report = self.attempts([0], "flow", "o", "flow", "--resume", run_id)
+        self.assertEqual((self.lines("resumed"), report["has_unfinished_call"]), (["two"], False))
+
+    def test_an_edit_that_codex_was_denied_is_recorded(self):
+        (self.home / "codex").write_text(f"#!/bin/sh\ncat '{TESTS}/agents/recordings/codex/denied.stdout'")
+        (self.home / "codex").chmod(0o755)
+        self.assertEqual(self.attempts([0], "agent", "agent", "codex", "work")["denied"], ["Edit"])
+
     def test_a_step_that_got_an_error_as_its_input_is_repeated(self):
         self.use_steps(two="a crash")
         report = self.attempts([1, 0], *FLOW)
@@ -556,7 +570,7 @@ class InterfaceTest(Bench):
         self.ask(f"/runs/{session['id']}/resume", {"instruction": "more"})
         self.settled()
         for name in ("STEP_one", "more"):
-            self.assertRegex(self.cli("show", name), r"(?s)(?=.*\$0\.50).*one saw")
+            self.assertRegex(self.cli("show", name), r"(?s)(?=.*cost: \$0\.50).*one saw")
 
     def test_an_own_flow_closes_its_provider_and_is_not_repeated_after_a_resume_in_a_terminal(self):
         self.use_steps(two=LIMIT)

@@ -45,6 +45,15 @@ class RealAgentTest(StudioBench):
         self.settled()
         self.assertEqual([row["status"] for row in self.invocations()], ["completed"] * 2)
         self.assertEqual((self.home / "b.txt").read_text(), "hello\n")
+        self.assertNotIn("denied", self.cli("report"))
+
+        (self.home / ".claude/settings.json").unlink()
+        run = self.launch({"action_kind": "agent", "action_model": "claude", "action_prompt": prompt})
+        self.settled()
+        self.assertRegex(
+            self.invocation(run)["status_reason_summary"], "Needs attention.*denied: Bash, Write"
+        )
+        self.assertRegex(self.cli("report"), "(?s)NEEDS ATTENTION.*denied: Bash, Write")
 
 
 if __name__ == "__main__":

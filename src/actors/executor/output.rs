@@ -23,8 +23,8 @@ use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
 use crate::store::ops::{
-    AgentReport, AttemptEnd, CountProviderError, KeepHome, Outcome, agent_result, find_settings,
-    find_task, task_history,
+    AgentReport, AgentRun, AttemptEnd, CountProviderError, KeepHome, Outcome, agent_result,
+    find_settings, find_task, task_history,
 };
 use crate::store::{Lane, StoredOutput};
 
@@ -137,7 +137,10 @@ pub(super) async fn look(
         false => None,
     };
     if let (Some(li), Some(report)) = (&seen.li, &mut report) {
-        report.run.is_cut_short = li.is_cut_short.into();
+        report.run.is_cut_short = match (li.is_cut_short, li.has_unfinished_call) {
+            (false, true) => AgentRun::UNTIL_NEXT_REPORT,
+            (is_cut_short, _) => is_cut_short.into(),
+        };
         if let Outcome::Ended(ending) = &mut outcome {
             li.explain(ending);
         }

@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use clap::Subcommand;
-use leasehold::agents::Cause;
+use leasehold::agents::{Cause, Summary};
 use leasehold::domain::agent_options::{DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use leasehold::domain::allow::AllowList;
 use leasehold::domain::retry::RetryPolicy;
@@ -46,6 +46,8 @@ enum Verb {
     },
     /// Classify the provider error on standard input
     Cause,
+    /// Print the tools that were denied in the agent events on standard input
+    Denied,
     /// Print the unfinished runs, also if the store is too new
     Stranded,
     /// Queue the recorded command of an invocation, unless it has a task
@@ -79,6 +81,10 @@ impl StudioBridge {
                 Cause::Transient => json!({ "stop_with": OVERLOADED }),
                 _ => json!({ "stop_with": 1 }),
             },
+            Verb::Denied => {
+                let events = std::io::read_to_string(std::io::stdin())?;
+                json!({ "tools": Summary::of(None, &events, "").denied() })
+            }
             Verb::Stranded => json!({ "runs": stranded_runs(&store.address()?.0, &state_dir) }),
             Verb::Submit { invocation } => submit(store, &state_dir, invocation).await?,
         };

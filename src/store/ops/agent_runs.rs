@@ -32,7 +32,13 @@ pub(crate) struct AgentRun {
     pub answer: Option<String>,
     pub denied: JsonText,
     pub check_output: Option<String>,
+    /// Not 0 if the attempt has cost more than it has reported.
     pub is_cut_short: i32,
+}
+
+impl AgentRun {
+    /// A value of `is_cut_short`: the next attempt either reports the missing cost, or is marked itself.
+    pub const UNTIL_NEXT_REPORT: i32 = 2;
 }
 
 /// Agent data that is written together with the attempt's outcome.
@@ -86,6 +92,13 @@ impl Operation for FinishWith {
             check_output: fit_optional(conn, report.run.check_output.as_deref())?,
             ..report.run.clone()
         };
+        if run.attempt > 1 {
+            use leasehold_agent_runs::dsl;
+            diesel::update(dsl::leasehold_agent_runs.filter(dsl::task_id.eq(&run.task_id)))
+                .filter(dsl::is_cut_short.eq(AgentRun::UNTIL_NEXT_REPORT))
+                .set(dsl::is_cut_short.eq(0))
+                .execute(conn)?;
+        }
         on!(&mut *conn, c => diesel::insert_into(leasehold_agent_runs::table).values(&run).execute(c))?;
         if let Some(conversation) = &report.conversation {
             // A reply then needs its own directory, but this outcome and its answer are stored.

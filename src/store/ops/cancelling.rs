@@ -96,7 +96,10 @@ impl Cancel {
         if status == Status::Running {
             return record_cancel(conn, &self.task_id, &self.by, self.at);
         }
-        let summary = "task application cancelled before lease";
+        let summary = match status {
+            Status::RetryWait => "cancelled while waiting for its next attempt",
+            _ => "task application cancelled before lease",
+        };
         let reason = Reason::new(ReasonCode::CANCELLED_ORCHESTRATOR, summary);
         let edge = (status, Status::Cancelled);
         let change =

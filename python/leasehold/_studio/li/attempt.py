@@ -15,7 +15,7 @@ from lionagi.ln.concurrency.utils import SigtermInterrupt
 
 from .. import Json
 from ..patches import DB, Patches
-from . import flows, say
+from . import denials, flows, say
 from .calls import Calls
 from .needs import FLOW_KINDS, OPERATE, STREAM
 from .progress import Progress
@@ -72,6 +72,7 @@ class Attempt:
     def _patch(self, patches: Patches) -> None:
         calls = self._calls
         patches.wrap(OPERATE)(calls.operate)
+        denials.patch(patches, self._progress)
         # An engine acts on its calls while they run, so they cannot be replayed.
         if self._kind != "engine":
             patches.wrap(STREAM)(calls.stream)

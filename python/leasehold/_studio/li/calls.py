@@ -84,6 +84,7 @@ class Calls:
         if earlier is not None and isinstance(instruction, str):
             instruction += RETRY
         call = self._progress.calls.setdefault(key, {})
+        call.pop("has_failed", None)
         endpoint, texts = branch.chat_model.endpoint, []
         endpoint.session_id = call.get("session") or endpoint.session_id
         if _agent(branch) not in RESUMABLE and call.get("has_worked"):
@@ -102,7 +103,9 @@ class Calls:
                         yield message
                 break
             except Exception as error:
-                if not (may_restart and _cause(_described(error)).get("is_session_lost")):
+                cause = _cause(_described(error))
+                if not (may_restart and cause.get("is_session_lost")):
+                    call["has_failed"] = "stop_with" not in cause
                     raise
                 if call.pop("has_worked", False):
                     self.start_over(branch.name, "its session was lost")

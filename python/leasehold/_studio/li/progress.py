@@ -10,10 +10,13 @@ import os
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from lionagi._paths import RUNS_ROOT
+
 from .. import Json
 from ..journal import write_durably
 from . import say
 
+FILE = ".leasehold-li.json"
 KEPT = ("run_id", "calls", "spawned", "total", "is_rejected", "attention")
 
 
@@ -22,7 +25,8 @@ class Progress:
     attempt: int
     # lionagi's directory of the run. All attempts share it, so each step finds the files of earlier ones.
     run_id: str | None = None
-    # For each call of a model, the provider's `session`, whether it `has_worked`, and in the end its `texts`.
+    # For each call of a model, the provider's `session`, whether it `has_worked` or `has_failed` for good, and in
+    # the end its `texts`.
     calls: dict[str, Json] = field(default_factory=dict)
     # The ids of the steps that other steps have added to the flow.
     spawned: list[str] = field(default_factory=list)
@@ -37,18 +41,39 @@ class Progress:
     attention: str | None = None
     # Whether a call has cost more than it has reported.
     is_cut_short: bool = False
+    # lionagi counts the cost of an interrupted call only when that call is resumed and finishes.
+    has_unfinished_call: bool = False
+    # The tools that an agent was not allowed to use.
+    denied: list[str] = field(default_factory=list)
 
     @staticmethod
     def load() -> Progress:
         attempt = int(os.environ["LEASEHOLD_ATTEMPT"])
         try:
             saved = json.loads(_path().read_bytes())
-            return Progress(attempt, **{name: saved[name] for name in KEPT})
+            return Progress(attempt, denied=saved.get("denied", []), **{name: saved[name] for name in KEPT})
         except FileNotFoundError:
             pass
-        except (OSError, ValueError, KeyError, TypeError):
+        except (OSError, ValueError, KeyError, TypeError, AttributeError):
             say(f"{_path()} is damaged, so only lionagi's own checkpoint can be used")
         return Progress(attempt)
+
+    def inherit(self, run_id: str) -> None:
+        """Takes over the interrupted steps of another task's flow, such as a cancelled one."""
+        path = RUNS_ROOT / run_id / FILE
+        try:
+            saved = json.loads(path.read_bytes())
+            # A step that has failed gets a new session, since the old one may be the cause.
+            self.calls = {
+                key: {} if call.get("has_failed") else call
+                for key, call in saved["calls"].items()
+                if "texts" not in call
+            }
+            self.denied = saved["denied"]
+        except FileNotFoundError:
+            pass
+        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+            self.note(f"interrupted steps started over, since {path} is damaged")
 
     def note(self, message: str) -> None:
         """Marks the result as needing attention."""
@@ -57,13 +82,20 @@ class Progress:
             self.attention = "; ".join(filter(None, (self.attention, message)))
 
     def save(self) -> None:
+        self.has_unfinished_call = any(
+            "has_worked" in call and "texts" not in call for call in self.calls.values()
+        )
+        # A model can print half of a surrogate pair, which the worker's parser would reject.
+        data = json.dumps(vars(self), ensure_ascii=False).encode(errors="replace")
         try:
-            # A model can print half of a surrogate pair, which the worker's parser would reject.
-            write_durably(_path(), json.dumps(vars(self), ensure_ascii=False).encode(errors="replace"))
+            write_durably(_path(), data)
+            # Studio's Resume is a new task, which knows only the flow's directory.
+            if self.run_id and (RUNS_ROOT / self.run_id / "checkpoint.json").exists():
+                write_durably(RUNS_ROOT / self.run_id / FILE, data)
         except OSError as error:
             # The work itself may still succeed.
             say(f"cannot save the progress of this run: {error}")
 
 
 def _path() -> Path:
-    return Path(os.environ["LEASEHOLD_TASK_DIR"], ".leasehold-li.json")
+    return Path(os.environ["LEASEHOLD_TASK_DIR"], FILE)
