@@ -1,6 +1,7 @@
 //! One actor per running task: it starts the task, enforces the kill deadline and stores the outcome.
 
 mod agent;
+mod merges;
 pub(super) mod outcome;
 mod output;
 pub(super) mod retention;

@@ -79,7 +79,7 @@ pub(super) fn copy_of(
 }
 
 /// Builds a task from its rows. Also returns the names of the variables whose values were removed.
-fn as_submitted(
+pub(super) fn as_submitted(
     task: Run,
     stored: Option<StoredSettings>,
 ) -> Result<(NewTask, Vec<String>), RedriveRefusal> {

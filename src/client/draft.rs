@@ -34,10 +34,15 @@ impl Draft {
         (changes.agent, changes.account, changes.expires) = (None, None, None);
         (changes.worktree, changes.in_place) = (None, None);
         (changes.base, changes.base_task) = (None, None);
-        if changes.setup.is_some() && self.task.settings.worktree.is_none() {
+        let needs_tree = changes
+            .setup
+            .as_ref()
+            .map(|_| "setup")
+            .or(changes.merge.filter(|it| *it).map(|_| "merge"));
+        if let Some(setting) = needs_tree.filter(|_| self.task.settings.worktree.is_none()) {
             let given = "set for a task without a worktree".into();
             let rule = "cancel the task and submit another one";
-            return Err(SettingsRefusal { setting: "setup", given, rule }.into());
+            return Err(SettingsRefusal { setting, given, rule }.into());
         }
         let mut task = self.task.clone();
         changes.apply_arguments(&mut task.app)?;

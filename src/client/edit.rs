@@ -49,6 +49,7 @@ impl Queue {
     /// As [`Queue::update`].
     pub async fn save(&self, id: &str, draft: Draft) -> Result<(), Error> {
         let priority = draft.priority;
+        super::merge::check_target(&draft.task, &mut Default::default()).await?;
         match self.replace(id, self.checked_draft(draft)?, priority).await? {
             Edited::Yes => Ok(()),
             Edited::TooLate(status) => Err(EditRefusal::Started(status.as_str().into()).into()),

@@ -106,6 +106,10 @@ pub enum LeftOutReason {
     NeededForRetry(TaskRef),
     /// It is a coding agent that is waiting for a reply.
     AwaitsReply,
+    /// It is in the merged branch with this name, which the user has not taken.
+    InMergedBranch(String),
+    /// Its merge is unfinished, or has failed.
+    NotMergedYet,
 }
 
 impl From<Error> for LeftOutReason {
@@ -151,6 +155,8 @@ impl fmt::Display for LeftOutReason {
                 write!(f, "needed for a retry of {task}; remove them together, or by name")
             }
             Self::AwaitsReply => f.write_str("waiting for a reply; --status failed removes it"),
+            Self::InMergedBranch(name) => write!(f, "it is in {name}, which you have not merged"),
+            Self::NotMergedYet => f.write_str("its merge has not completed; merge or discard it"),
             Self::Expired => {
                 f.write_str("its expiry has passed; retry it by itself to run it anyway")
             }

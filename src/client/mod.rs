@@ -25,6 +25,7 @@ mod left_out;
 mod limits;
 mod listing;
 mod logs;
+pub(crate) mod merge;
 mod new_task;
 mod notifications;
 mod overview;
@@ -65,6 +66,7 @@ pub use left_out::{LeftOut, LeftOutReason, TaskRef};
 pub use listing::{MOST_COUNTED, TaskCursor, TaskFilter, TaskGroup, TaskPage};
 pub(crate) use logs::last_output_in;
 pub use logs::{LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, Logs, last_output};
+pub use merge::{Discarded, MergeOptions, MergePlan, MergeReport, QueuedMerge};
 pub use new_task::NewTask;
 pub use overview::{Activity, Backlog, Overview, Waiting};
 pub use prune::{HistoryFate, Removable};
@@ -81,12 +83,13 @@ pub use worktrees::RemovedWorktrees;
 
 pub use crate::domain::consistency::Fault;
 pub use crate::domain::dispatch::DispatchStatus;
+pub use crate::domain::merge::{ResultState, TaskResult};
 pub use crate::domain::spec::NewTaskRefusal;
 pub use crate::guardian::{GapCause, LogGap, LogStream};
 pub use crate::report::{
-    BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, Notice, NoticeSubject, Report,
-    ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask, RunningTask, TextStyle,
-    Tone, WaitingTasks,
+    BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, MergedBranch, Notice, NoticeSubject,
+    Report, ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask, RunningTask,
+    TextStyle, Tone, WaitingTasks,
 };
 pub use crate::store::ops::{
     AttemptCost, Edited, EngineFacts, HeldBack, Paused, Resent, SchemaFacts, Verified,

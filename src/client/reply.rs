@@ -5,6 +5,7 @@ use super::environment::{Queued, Renewed};
 use super::{Draft, NewTask, Queue, RetryOptions, Selection};
 use crate::domain::contract::Contract;
 use crate::domain::json::Value;
+use crate::domain::options::TaskOptions;
 use crate::domain::redrive::NewTry;
 use crate::domain::status::Status;
 use crate::domain::words::plural;
@@ -38,12 +39,11 @@ impl Queue {
         caller: Option<&Variables>,
     ) -> Result<NewTask, Error> {
         let mut task = copy_of(to.clone(), self.settings_of(to).await?, new, caller)?;
-        task.leave_batch();
+        make_reply(&mut task, &to.id, text);
         task.settings.submitter = self.submitters(vec![to.id.clone()]).await?.remove(&to.id);
-        let first =
-            task.settings.agent.get_or_insert_default().reply_to.get_or_insert(to.id.clone());
+        let first = task.settings.reply_to().unwrap_or(&to.id).to_owned();
         let has_ended = to.has_ended();
-        if has_ended && self.read(find_conversation(first.clone())).await?.is_none() {
+        if has_ended && self.read(find_conversation(first)).await?.is_none() {
             let given = format!("sent to the task {}, which has no stored session", to.id);
             return Err(InvalidArgument {
                 what: "a reply",
@@ -52,16 +52,6 @@ impl Queue {
             }
             .into());
         }
-        task.app.args.insert("prompt".into(), Value::String(text.into()));
-        task.stdin = None;
-        // The expected files belong to the first prompt. The check holds for any work.
-        let kept = |old: Contract| Contract {
-            check: old.check,
-            no_leftovers: old.no_leftovers,
-            ..Contract::default()
-        };
-        task.settings.contract =
-            task.settings.contract.map(kept).filter(|contract| *contract != Contract::default());
         Ok(task)
     }
 
@@ -149,4 +139,21 @@ impl Queue {
         let is_answer = self.stored_task(&failed).await?.settings.reply_to() == conversation;
         Ok(is_answer.then_some(failed))
     }
+}
+
+/// Turns the copy of the task `to` into a reply to it.
+pub(super) fn make_reply(task: &mut NewTask, to: &str, text: &str) {
+    task.leave_batch();
+    task.settings.agent.get_or_insert_default().reply_to.get_or_insert(to.into());
+    task.settings.set_options(&TaskOptions { repair: None, ..task.settings.options() });
+    task.app.args.insert("prompt".into(), Value::String(text.into()));
+    task.stdin = None;
+    // The expected files belong to the first prompt. The check holds for any work.
+    let kept = |old: Contract| Contract {
+        check: old.check,
+        no_leftovers: old.no_leftovers,
+        ..Contract::default()
+    };
+    task.settings.contract =
+        task.settings.contract.take().map(kept).filter(|contract| *contract != Contract::default());
 }

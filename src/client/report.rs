@@ -1,11 +1,14 @@
 //! Reads the report on a period.
 
+mod inbox;
+
 use std::collections::{BTreeMap, HashMap};
 
 use jiff::tz::TimeZone;
 
 use super::detail::Mask;
 use super::listing::ENDED;
+use super::merge::inbox::{Entry, Inbox};
 use super::{BatchOverview, BatchState, Overview, Queue, TaskSummary};
 use crate::config::host_name;
 use crate::domain::harmless::cut;
@@ -21,8 +24,8 @@ use crate::report::{
 };
 use crate::store::Run;
 use crate::store::ops::{
-    Ended, Section, count_waiting, ended_since, newest_tasks, spent_since, task_facts,
-    tasks_with_ids,
+    Ended, Section, count_waiting, ended_since, newest_tasks, spent_since, stored_results,
+    task_facts, tasks_with_ids,
 };
 
 /// The most tasks that are listed as done, and as needing attention.
@@ -51,6 +54,7 @@ enum List {
     Of(Section),
     /// With the batch that has this index.
     Failures(usize),
+    StillOpen,
 }
 
 impl Queue {
@@ -79,7 +83,8 @@ impl Queue {
         batches.retain(|state| !state.batch.has_ended());
         let running_in_batches = running_count.saturating_sub(seen.running.len());
         let waiting = usize::try_from(self.read(count_waiting()).await?).unwrap_or(0);
-        let ended = self.ended_tasks(&mut report, &batches).await?;
+        let inbox = self.inbox(self.read(stored_results(None)).await?, since).await?;
+        let ended = self.ended_tasks(&mut report, &batches, &inbox).await?;
         let has_ended = |task: &Run| ended.iter().any(|(_, ended)| ended.id == task.id);
         seen.running.retain(|task| !has_ended(task));
         seen.waiting.retain(|waiting| waiting.count > 1 || !has_ended(&waiting.first));
@@ -98,7 +103,7 @@ impl Queue {
         let listed = listed.chain(seen.waiting.iter().map(|waiting| &waiting.first)).chain(&owners);
         let labels = Labels(self.summaries(listed).await?);
 
-        self.add_results(&mut report, ended, &labels).await?;
+        self.add_results(&mut report, ended, &labels, inbox).await?;
         add_unfinished(&mut report, &seen, &labels);
         seen.waiting.extend(batches.into_iter().filter_map(|state| state.waiting));
         report.blocked = blocked(&seen, report.counts.waiting);
@@ -150,8 +155,15 @@ impl Queue {
         &self,
         report: &mut Report,
         unfinished: &[BatchState],
+        inbox: &Inbox,
     ) -> Result<Vec<(List, Run)>, Error> {
-        let rows = self.read(ended_since(report.since, MAX_RESULTS, MAX_BATCH_FAILURES)).await?;
+        let inbox::Placement { moved, merged, attention, open } =
+            self.placement(inbox, report.since).await?;
+        let counts = &mut report.counts;
+        (counts.merged, counts.attention, counts.still_open) =
+            (merged, attention.len(), open.len());
+        let rows =
+            self.read(ended_since(report.since, MAX_RESULTS, MAX_BATCH_FAILURES, moved)).await?;
         let mut of_batches: BTreeMap<&String, ReportCounts> = BTreeMap::new();
         for ended in rows.iter().filter(|ended| ended.place == 1) {
             let of_batch = ended.batch.as_ref().map(|id| of_batches.entry(id).or_default());
@@ -173,8 +185,11 @@ impl Queue {
             (None, Section::Cancelled) if ended.place > MAX_OTHERS as i64 => None,
             (None, section) => Some(List::Of(section)),
         };
-        let lists: HashMap<String, List> =
+        let mut lists: HashMap<String, List> =
             rows.iter().filter_map(|ended| Some((ended.id.clone(), list_of(ended)?))).collect();
+        for (tasks, list) in [(attention, List::Of(Section::Attention)), (open, List::StillOpen)] {
+            lists.extend(tasks.into_iter().rev().take(MAX_RESULTS).map(|task| (task.id, list)));
+        }
         let mut tasks = self.read(tasks_with_ids(lists.keys().cloned().collect())).await?;
         let end = |task: &Run| task.updated_at.unwrap_or(0.0);
         tasks.sort_by(|a, b| end(a).total_cmp(&end(b)).then_with(|| a.id.cmp(&b.id)));
@@ -219,13 +234,28 @@ impl Queue {
         report: &mut Report,
         ended: Vec<(List, Run)>,
         labels: &Labels,
+        inbox: Inbox,
     ) -> Result<(), Error> {
-        let ids: Vec<String> = ended.iter().map(|(_, task)| task.id.clone()).collect();
+        report.merged_branches = inbox.branches;
+        let entries = inbox.entries.iter().filter(|entry| entry.stored.work.branch.is_some());
+        let entries: HashMap<&String, &Entry> =
+            entries.map(|it| (&it.stored.task.id, it)).collect();
+        let repairs = |id: &String| entries.get(id).map_or(&[][..], |it| &it.stored.repair_ids);
+        let ids = ended.iter().flat_map(|(_, task)| repairs(&task.id).iter().chain([&task.id]));
+        let ids: Vec<String> = ids.cloned().collect();
         // Masking may shorten an answer, and must see the whole of a secret at the cut.
-        let mut facts = self.read(task_facts(ids.clone(), 2 * MAX_ANSWER_CHARS)).await?;
+        let mut all = self.read(task_facts(ids.clone(), 2 * MAX_ANSWER_CHARS)).await?;
         let worktrees = self.worktrees(ids).await?;
         for (list, task) in ended {
-            let mut facts = facts.remove(&task.id).unwrap_or_default();
+            let (mut facts, entry) =
+                (all.remove(&task.id).unwrap_or_default(), entries.get(&task.id));
+            for repair in repairs(&task.id).iter().filter_map(|id| all.get(id)) {
+                facts.spent.include(&repair.spent);
+            }
+            let stopped = entry.filter(|entry| entry.result.problem.is_some());
+            let question =
+                stopped.and_then(|it| it.stored.last_merge.clone()).filter(Run::needs_reply);
+            let (id, task) = (task.id.clone(), question.unwrap_or(task));
             let mask =
                 Mask { webhook: facts.settings.notify.as_ref().map(|notify| notify.to.clone()) };
             if task.needs_reply() {
@@ -233,15 +263,20 @@ impl Queue {
             }
             facts.answer = facts.answer.map(|answer| mask.text(&answer));
             let task = ReportedTask {
-                name: labels.0.get(&task.id).and_then(|summary| summary.name.clone()),
-                label: labels.of(&task.id),
-                worktree: worktrees.get(&task.id).map(ReportedBranch::from),
+                name: labels.0.get(&id).and_then(|summary| summary.name.clone()),
+                label: labels.of(&id),
+                worktree: entry
+                    .map(|it| &it.stored.tree)
+                    .or(worktrees.get(&id))
+                    .map(ReportedBranch::from),
+                result: entry.map(|entry| entry.result.clone()),
                 ..ReportedTask::of(&mask.task(task), facts)
             };
             match list {
                 List::Failures(index) => report.batches[index].failures.push(task),
                 List::Of(Section::Attention) => report.attention.push(task),
                 List::Of(Section::Cancelled) => report.cancelled.push(task),
+                List::StillOpen => report.still_open.push(task),
                 List::Of(_) => report.done.push(task),
             }
         }

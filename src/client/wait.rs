@@ -14,10 +14,11 @@ use crate::domain::event::EventId;
 use crate::domain::pause::Scope;
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
+use crate::domain::worktree;
 use crate::error::Error;
 use crate::guardian::WaitFile;
 use crate::store::Run;
-use crate::store::ops::{list_tasks, task_page};
+use crate::store::ops::{last_merges, list_tasks, merged_members, merges_among, task_page};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// With a feed of events, polling only covers events that are delayed.
@@ -69,7 +70,8 @@ pub enum WaitEvent {
     Ended(Box<Run>),
     /// The current state of the batch that [`Queue::wait_batch`] waits for.
     Progress(Box<Batch>),
-    /// An agent's account was rejected, so the task cannot continue until somebody acts. Its status reason has the details.
+    /// An agent's account was rejected, or the branch of a merge is checked out, so the task cannot continue until somebody acts.
+    /// Its status reason has the details.
     AccountRejected(Box<Run>),
     /// Tasks may be unable to start. Only [`Queue::wait_all`] and [`Queue::wait_batch`] report this.
     Stalled(Stall),
@@ -112,20 +114,23 @@ pub struct Waited {
     pub unfinished: Vec<Run>,
     /// The ids of tasks that were removed from the store before their outcome was read.
     pub removed: Vec<String>,
+    /// The last merge or repair of each task that has one. It is not in `ended`, but may be in `unfinished`.
+    pub merges: Vec<Run>,
 }
 
 impl Waited {
-    /// Whether every task has completed.
+    /// Whether every task has completed, and so have their merges.
     pub fn is_success(&self) -> bool {
         let has_completed = |task: &Run| task.status == Status::Completed.as_str();
         self.unfinished.is_empty()
             && self.removed.is_empty()
             && self.ended.iter().all(has_completed)
+            && self.merges.iter().all(|last| last.is_merge() && has_completed(last))
     }
 }
 
 impl Queue {
-    /// Waits until the task has ended, after any retries, and returns it.
+    /// Waits until the task has ended, after any retries, and returns it. All waits include the merges of their tasks.
     ///
     /// # Errors
     /// As [`Queue::task`]. To survive outages of the store, use [`Queue::wait_with`].
@@ -139,8 +144,11 @@ impl Queue {
     /// [`Error::NotFound`] if there is no such task. [`Error::Store`] if reconnecting cannot help, or the timeout passes during
     /// an outage.
     pub async fn wait_with(&self, id: &str, options: WaitOptions) -> Result<Run, Error> {
-        let Waited { mut ended, mut unfinished, .. } =
+        let Waited { mut ended, mut unfinished, merges, .. } =
             self.wait_ids(vec![id.to_owned()], options, drop).await?;
+        if ended.is_empty() && !merges.is_empty() {
+            return self.task(id).await;
+        }
         let missing = || Error::NotFound { entity: "task", id: id.to_owned() };
         ended.pop().or_else(|| unfinished.pop()).ok_or_else(missing)
     }
@@ -170,7 +178,7 @@ impl Queue {
         let tasks = waiter.read(|queue| async move { queue.select(selection).await }).await?;
         waiter.add(tasks);
         waiter.drain().await?;
-        Ok(waiter.finish())
+        waiter.finish().await
     }
 
     /// As [`Queue::wait_many`] for full ids. An id that does not exist counts as [removed](Waited::removed).
@@ -190,7 +198,7 @@ impl Queue {
             }
         }
         waiter.drain().await?;
-        Ok(waiter.finish())
+        waiter.finish().await
     }
 
     /// Waits until no task is unfinished. The result has the tasks that were unfinished at the call, and those submitted since.
@@ -215,7 +223,7 @@ impl Queue {
             waiter.add(tasks);
             since = since.max(scanned_at - SCAN_OVERLAP);
             if waiter.pending.is_empty() || waiter.time_left().is_zero() {
-                return Ok(waiter.finish());
+                return waiter.finish().await;
             }
             waiter.drain().await?;
         }
@@ -243,6 +251,10 @@ impl Queue {
             let pause = (began.elapsed() * BATCH_PAUSE_FACTOR).min(STALL_CHECK_INTERVAL);
             (waiter.report)(WaitEvent::Progress(Box::new(batch.clone())));
             if batch.has_ended() || is_last {
+                let members =
+                    waiter.read(|queue| async move { queue.read(merged_members(id.into())).await });
+                let members = members.await?;
+                waiter.merges(members).await?;
                 return Ok(batch);
             }
             waiter.report_stalls().await?;
@@ -304,7 +316,8 @@ impl Queue {
 }
 
 fn is_rejected(task: &Run) -> bool {
-    task.status_reason_code.as_deref() == Some(ReasonCode::ACCOUNT.as_str())
+    let code = if task.is_merge() { ReasonCode::START_FAILED } else { ReasonCode::ACCOUNT };
+    task.status_reason_code.as_deref() == Some(code.as_str())
 }
 
 /// One wait. The number beside a task is its rank in the result.
@@ -457,12 +470,47 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
         Ok(())
     }
 
-    fn finish(mut self) -> Waited {
+    /// Waits for the merges and repairs that follow these tasks, and returns the last of each.
+    async fn merges(&mut self, ids: Vec<String>) -> Result<Vec<Run>, Error> {
+        let (ids, mut merges, ended) = (&ids, Vec::new(), std::mem::take(&mut self.ended));
+        while !ids.is_empty() {
+            merges = self.read(|queue| async move { queue.last_merges(ids.clone()).await }).await?;
+            self.add(merges.iter().filter(|merge| !merge.has_ended()).cloned().collect());
+            if self.pending.is_empty() || self.time_left().is_zero() {
+                break;
+            }
+            self.drain().await?;
+        }
+        self.ended = ended;
+        Ok(merges)
+    }
+
+    async fn finish(mut self) -> Result<Waited, Error> {
+        let trees = self
+            .ended
+            .values()
+            .filter(|it| it.execution_target.as_deref() == Some(worktree::TARGET));
+        let ids: &Vec<String> = &trees.map(|task| task.id.clone()).collect();
+        let mut merges = self.merges(ids.clone()).await?;
+        if !merges.is_empty() {
+            // A merge or a repair that was handed on has not failed for good.
+            let steps = self
+                .read(|queue| async move { queue.read(merges_among(ids.clone())).await })
+                .await?;
+            let next = self
+                .read(|queue| async move { queue.read(last_merges(ids.clone())).await })
+                .await?;
+            self.ended.retain(|_, task| !(steps.contains(&task.id) && next.contains_key(&task.id)));
+            self.ended.retain(|_, task| merges.iter().all(|merge| merge.id != task.id));
+        }
+        merges.extend(self.ended.extract_if(.., |_, task| task.is_merge()).map(|(_, task)| task));
+        merges.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
         self.pending.make_contiguous().sort_by_key(|(rank, ..)| *rank);
-        Waited {
+        Ok(Waited {
             ended: self.ended.into_values().collect(),
             unfinished: self.pending.into_iter().map(|(_, task, _)| task).collect(),
             removed: self.removed.into_values().collect(),
-        }
+            merges,
+        })
     }
 }

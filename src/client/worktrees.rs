@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::left_out::LeftOutReason;
+use super::merge::{Targets, check_target};
 use super::{NewTask, Queue, Removable, Selection};
 use crate::domain::capability::host_of_worker;
 use crate::domain::worktree::{Diff, Origin, TreeState, Worktree};
@@ -14,8 +15,8 @@ use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{
-    ForgetTree, StoreWorktree, directory_user, has_open_reply, needed_bases, store_id, stored_diff,
-    worktrees_of, worktrees_on_disk,
+    ForgetTree, StoreWorktree, directory_user, foundations, has_open_reply, needed_bases, store_id,
+    stored_diff, worktrees_of, worktrees_on_disk,
 };
 use crate::store::relocation::pending;
 use crate::worktree::{
@@ -26,7 +27,11 @@ use crate::worktree::{
 const LOCK_PATIENCE: Duration = Duration::from_secs(5);
 
 /// What the tasks of one call have found, by directory and base. They share one base, and one run of git.
-pub(super) type Origins = HashMap<(String, Option<String>), Result<Origin, Absent>>;
+#[derive(Default)]
+pub(super) struct Origins {
+    found: HashMap<(String, Option<String>), Result<Origin, Absent>>,
+    pub targets: Targets,
+}
 
 /// Why a task that is accepted has no origin.
 #[derive(Clone, Copy)]
@@ -253,12 +258,14 @@ impl Queue {
             .await?
             .into_iter()
             .map(|id| (id, LeftOutReason::IsBase));
+        let merged = self.held_by_merges(ids.clone()).await?;
         let on_disk = self
             .worktrees(ids)
             .await?
             .into_iter()
             .filter(|(_, tree)| tree.state != TreeState::Removed);
         Ok(bases
+            .chain(merged)
             .chain(on_disk.map(|(id, tree)| (id, LeftOutReason::HasWorktree(tree.path))))
             .collect())
     }
@@ -272,10 +279,19 @@ impl Queue {
     ) -> Result<NewTask, Error> {
         let mut task = with_origin(task, origins).await?;
         let is_new = task.settings.cwd.is_some() && task.settings.reply_to().is_none();
-        let base = task.settings.worktree.as_mut().and_then(|tree| tree.base_task.as_mut());
-        if let Some(base) = base.filter(|base| is_new && !names.contains(*base)) {
+        if let Some(tree) = task.settings.worktree.as_mut().filter(|_| is_new)
+            && let Some(base) = &mut tree.base_task
+        {
+            if names.contains(base) {
+                return Ok(task);
+            }
             *base = self.base_task(base).await?;
+            // Its work is meant for the same branch, also after the base task is removed.
+            let (inherited, _) = self.read(foundations(base.clone())).await?;
+            tree.origin.iter_mut().zip(inherited).for_each(|(origin, name)| origin.name = name);
         }
+        let identity = check_target(&task, &mut origins.targets).await?;
+        self.bind_to_repository(&mut task, identity);
         Ok(task)
     }
 
@@ -304,11 +320,11 @@ pub(super) async fn with_origin(
     };
     settings.check()?;
     let key = (cwd, options.base.clone());
-    let found = match origins.get(&key) {
+    let found = match origins.found.get(&key) {
         Some(found) => found.clone(),
         None => {
             let found = look_up(&key.0, key.1.clone()).await?;
-            origins.entry(key.clone()).or_insert(found).clone()
+            origins.found.entry(key.clone()).or_insert(found).clone()
         }
     };
     match found {

@@ -24,7 +24,7 @@ pub use tasks::{
     json_schema, kinds, paths, payload, programs, pruning, reason, redrive, run, settings, spec,
     status, submitter, task, transition, workflow, worktree,
 };
-pub(crate) use tasks::{agent_outcome, moves, network, options};
+pub(crate) use tasks::{agent_outcome, merge, moves, network, options};
 pub(crate) use text::quote::quoted;
 pub use text::{bashism, decode, harmless, json, nearest, notation, secret, words};
 pub(crate) use text::{excerpt, fnv, placeholders, stored_names, timestamp};

@@ -69,6 +69,8 @@ pub struct TaskTree {
     pub(crate) is_reused: bool,
     /// The task's directory in the checkout.
     pub(crate) submitted_in: Option<String>,
+    /// The checks of a merge.
+    pub(crate) checks: Vec<super::merge_check::MergeCheck>,
 }
 
 /// How tasks are launched.

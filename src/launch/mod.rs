@@ -11,6 +11,7 @@ mod adapter;
 mod agent;
 pub(crate) mod command;
 mod lionagi;
+pub(crate) mod merge_check;
 pub mod paths;
 mod placeholders;
 

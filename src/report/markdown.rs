@@ -20,13 +20,21 @@ impl Report {
                 self.batches_in(section).map(|batch| item(&batch.name, &inline(&batch.in_words())));
             batches.chain(others).collect::<Vec<_>>()
         };
+        let some_items =
+            |tasks: Vec<&ReportedTask>| tasks.into_iter().map(task_item).collect::<Vec<_>>();
+        let ready = self.merged_branches.iter().map(|branch| {
+            let tasks = some_items(self.tasks_of(branch)).concat();
+            format!("- {}: {}\n{tasks}", code(&branch.command()), inline(&branch.in_words()))
+        });
         let sections = [
             ("Needs attention", attention, self.omitted_attention()),
+            ("Ready", ready.collect(), None),
             (
                 "Done",
-                with_batches(BatchSection::Done, items(&self.done)),
+                with_batches(BatchSection::Done, some_items(self.unmerged(&self.done))),
                 more(self.omitted_done()),
             ),
+            ("Still open", some_items(self.unmerged(&self.still_open)), more(self.omitted_open())),
             (
                 "Cancelled",
                 with_batches(BatchSection::Cancelled, items(&self.cancelled)),

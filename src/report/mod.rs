@@ -2,6 +2,7 @@
 
 mod batch;
 mod markdown;
+mod merged;
 pub(crate) mod period;
 pub mod phrases;
 mod task;
@@ -15,6 +16,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 pub use batch::ReportedBatch;
+pub use merged::MergedBranch;
 pub(crate) use task::MAX_ANSWER_CHARS;
 pub use task::{CheckResult, ReportedBranch, ReportedTask};
 pub use text::{TextStyle, Tone};
@@ -45,7 +47,7 @@ pub struct Report {
     pub counts: ReportCounts,
     /// The cost of all attempts that ended in the period, including those of retried and removed tasks.
     pub cost: ReportCost,
-    /// Tasks that failed, timed out, expired, lost a dependency, or completed with a warning. Those that need a reply come first, then the oldest.
+    /// Tasks that failed, timed out, expired, lost a dependency, completed with a warning, or cannot be merged. Questions and open branches stay after their period. Those that need a reply come first, then the oldest.
     pub attention: Vec<ReportedTask>,
     /// Waiting tasks that no worker can start.
     pub blocked: Vec<BlockedTasks>,
@@ -55,8 +57,12 @@ pub struct Report {
     pub missed_runs: Vec<MissedRuns>,
     /// The worktrees that are still on disk after their tasks have ended, also from before the period.
     pub kept_worktrees: Vec<KeptWorktree>,
-    /// Tasks that completed without a warning. Oldest first.
+    /// Tasks that completed without a warning, or were merged in spite of one. Oldest first.
     pub done: Vec<ReportedTask>,
+    /// Tasks from before the period whose work the user has neither taken nor discarded. Oldest first.
+    pub still_open: Vec<ReportedTask>,
+    /// The merged branches that the user has not taken.
+    pub merged_branches: Vec<MergedBranch>,
     /// Tasks that somebody cancelled. Oldest first.
     pub cancelled: Vec<ReportedTask>,
     /// The tasks that are running now.
@@ -75,6 +81,10 @@ pub struct Report {
 pub struct ReportCounts {
     /// Tasks that completed without a warning.
     pub done: usize,
+    /// Those of them that are in a merged branch.
+    pub merged: usize,
+    /// Results from before the period that need no attention, and are neither taken nor discarded.
+    pub still_open: usize,
     /// Ended tasks that need attention.
     pub attention: usize,
     /// Tasks that somebody cancelled.
@@ -206,6 +216,8 @@ impl Report {
             missed_runs: Vec::new(),
             kept_worktrees: Vec::new(),
             done: Vec::new(),
+            still_open: Vec::new(),
+            merged_branches: Vec::new(),
             cancelled: Vec::new(),
             running: Vec::new(),
             waiting: Vec::new(),

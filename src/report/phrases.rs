@@ -60,6 +60,12 @@ fn unmasked_outcome(task: &Run) -> Option<String> {
     if let Some(why) = start_failure(detail).filter(|_| !task.needs_reply()) {
         return Some(why);
     }
+    let has_verdict = task.status_reason_code.as_deref()
+        == Some(ReasonCode::NOT_RETRYABLE.as_str())
+        || task.state() == Some(Status::Completed) && attention_of(task).is_none();
+    if task.is_merge() && has_verdict {
+        return task.status_reason_summary.clone();
+    }
     // Standard error comes first, and says more about a failure.
     let last_line = detail.split("[stdout]").find_map(last_line);
     let last_line = last_line.map(|line| said(&line).unwrap_or(line));

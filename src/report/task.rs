@@ -10,6 +10,7 @@ use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::contract::UNSTARTED_CHECK;
 use crate::domain::ending::UNMET;
 use crate::domain::harmless::{Terminal, cut, last_redraw};
+use crate::domain::merge::TaskResult;
 use crate::domain::status::Status;
 use crate::domain::timestamp;
 use crate::domain::words::shortened;
@@ -60,10 +61,12 @@ pub struct ReportedTask {
     pub answer: Option<String>,
     /// The tools that the agent was not permitted to use.
     pub denied_tools: Vec<String>,
-    /// The cost of all of its attempts.
+    /// The cost of all of its attempts and repairs.
     pub cost: ReportCost,
     /// What it left in its git worktree. Absent if it had none.
     pub worktree: Option<ReportedBranch>,
+    /// What has become of its branch.
+    pub result: Option<TaskResult>,
 }
 
 /// The result of a completion check.

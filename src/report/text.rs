@@ -110,10 +110,10 @@ impl Row {
 
     fn of(task: &ReportedTask) -> Row {
         let mark = match task.status.as_str() {
-            "completed" if task.reason.is_none() => ("✓", Tone::Good),
+            _ if task.needs_reply() => ("?", Tone::Warning),
+            "completed" if task.problem().is_none() => ("✓", Tone::Good),
             "completed" => ("!", Tone::Warning),
             "cancelled" | "skipped" => ("–", Tone::Faint),
-            _ if task.needs_reply() => ("?", Tone::Warning),
             _ => ("✗", Tone::Bad),
         };
         let mut row = match (task.problem(), task.facts()) {
@@ -186,7 +186,9 @@ impl Report {
             .waiting
             .iter()
             .map(|tasks| Row::new(("○", Tone::Warning), &tasks.label, &tasks.in_words()));
-        let sections = [
+        let some_rows =
+            |tasks: Vec<&ReportedTask>| tasks.into_iter().map(Row::of).collect::<Vec<_>>();
+        let mut sections = vec![
             (
                 "NEEDS ATTENTION",
                 attention,
@@ -194,8 +196,13 @@ impl Report {
             ),
             (
                 "DONE",
-                with_batches(BatchSection::Done, rows(&self.done)),
+                with_batches(BatchSection::Done, some_rows(self.unmerged(&self.done))),
                 more(self.omitted_done(), "--status completed"),
+            ),
+            (
+                "STILL OPEN",
+                some_rows(self.unmerged(&self.still_open)),
+                more(self.omitted_open(), "--status completed"),
             ),
             (
                 "CANCELLED",
@@ -208,6 +215,18 @@ impl Report {
                 more(self.omitted_unfinished(), "--group waiting"),
             ),
         ];
+        let titles = self
+            .merged_branches
+            .iter()
+            .map(|branch| format!("READY  {}", harmless(&branch.command())));
+        let titles: Vec<String> = titles.collect();
+        let ready = self.merged_branches.iter().zip(&titles).map(|(branch, title)| {
+            let mark = if branch.is_sound() { ("✓", Tone::Good) } else { ("!", Tone::Warning) };
+            let mut rows = some_rows(self.tasks_of(branch));
+            rows.insert(0, Row::new(mark, "together", &branch.in_words()));
+            (title.as_str(), rows, None)
+        });
+        sections.splice(1..1, ready);
         let labels = sections.iter().flat_map(|(_, rows, _)| rows).map(|row| row.label.width());
         let label = labels.filter(|width| *width <= MAX_LABEL && style.width >= NARROW).max();
         let layout = Layout { style, indent: 2 + label.map_or(0, |width| width + GAP.len()) };

@@ -8,6 +8,7 @@ use super::{
 };
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::describe::quoted;
+use crate::domain::merge::{MERGED_PREFIX, ResultState};
 use crate::domain::missed::MissedCause;
 use crate::domain::notation::{length_in_words, size_in_words};
 use crate::domain::timestamp;
@@ -43,10 +44,16 @@ impl Report {
     pub(crate) fn with_headline(self) -> Report {
         let (counts, attention) = (self.counts, self.attention_count());
         let has_ended = counts.done + counts.attention + counts.cancelled + counts.superseded > 0;
-        let mut parts =
-            vec![if has_ended { format!("{} done", counts.done) } else { "no tasks ended".into() }];
+        let done = counts.done.saturating_sub(counts.merged);
+        let mut parts = vec![match counts.merged {
+            0 if has_ended => format!("{done} done"),
+            0 => "no tasks ended".into(),
+            merged => format!("{merged} merged"),
+        }];
         let others = [
+            (if counts.merged > 0 { done } else { 0 }, "done"),
             (attention, if attention == 1 { "needs attention" } else { "need attention" }),
+            (counts.still_open, "still open"),
             (counts.cancelled, "cancelled"),
             (counts.running, "running"),
             (counts.waiting, "waiting"),
@@ -119,8 +126,8 @@ impl Report {
         let mut text = "closed".to_owned();
         text.extend(limit.opens_at.map(|at| format!(" until {}", self.time(at))));
         text.extend(limit.reason.iter().map(|reason| format!(": {reason}")));
-        // The reason of an account problem has its own advice.
-        if !text.contains("`leasehold limit open") {
+        // The reasons of an account problem and of a merge have their own advice.
+        if !text.contains("`leasehold limit open") && !text.contains(MERGED_PREFIX) {
             text += &format!("; `leasehold limit open {}` opens it now", quoted(&limit.name));
         }
         Notice { subject: NoticeSubject::Limit, label: format!("limit {}", limit.name), text }
@@ -209,6 +216,11 @@ impl ReportedTask {
 
     /// The reason, and the denied tools of a task that has other trouble too. A question is left to the answer.
     pub fn problem(&self) -> Option<String> {
+        let of_merge = self.result.as_ref().and_then(|result| result.problem.clone());
+        of_merge.into_iter().chain(self.own_problem()).reduce(|a, b| format!("{a}; {b}"))
+    }
+
+    fn own_problem(&self) -> Option<String> {
         if let Some((_, verb)) = self.agent_outcome.and_then(AgentOutcome::failure) {
             return Some(verb.into());
         }
@@ -227,8 +239,20 @@ impl ReportedTask {
             (self.check == Some(CheckResult::Passed), "check passed"),
             (self.check == Some(CheckResult::Failed) && self.needs_reply(), "check failed"),
         ];
-        let notes: Vec<&str> =
-            notes.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect();
+        let mut notes: Vec<String> = notes
+            .into_iter()
+            .filter(|(applies, _)| *applies)
+            .map(|(_, note)| note.into())
+            .collect();
+        if let Some(result) = self.result.as_ref().filter(|result| result.problem.is_none()) {
+            notes.extend((result.repairs > 0).then(|| plural(result.repairs, "repair")));
+            let is_evident = match result.state {
+                ResultState::Open => result.merge_task.is_none(),
+                ResultState::Merged => !self.needs_reply(),
+                state => state == ResultState::Unknown,
+            };
+            notes.extend((!is_evident).then(|| result.in_words()));
+        }
         [
             self.seconds.map(duration).unwrap_or_default(),
             self.cost.in_words().unwrap_or_default(),

@@ -7,6 +7,7 @@
 //! stops as soon as the task is in another attempt.
 
 pub(crate) mod artifact;
+mod merge;
 pub(crate) mod process;
 pub(crate) mod script;
 mod worktree;
@@ -73,6 +74,11 @@ pub(crate) fn run() -> ! {
     };
     let until = runner.script.timeout.map(|timeout| Instant::now() + timeout);
     let result = runner.enter_worktree(until).and_then(|mut locked| {
+        if let Some((tree, wanted)) = &mut locked
+            && let Some(candidate) = tree.record.candidate.clone()
+        {
+            return runner.merge(tree, wanted, &candidate);
+        }
         let outcome = runner.run_steps(&steps, until)?;
         match &mut locked {
             Some((tree, wanted)) => runner.check_in_tree(tree, wanted, &outcome),
@@ -240,9 +246,10 @@ impl Runner {
             Ok(()) => self.run_check(&contract)?,
             Err(why) => Some(why),
         };
-        if problem.is_none() {
-            return Ok(());
-        }
+        problem.map_or(Ok(()), |problem| self.fail_check(problem))
+    }
+
+    fn fail_check(&mut self, problem: String) -> Result<(), End> {
         let now = SystemClock.now();
         self.store_steps(vec![StepRecord {
             step: workflow::number(workflow::MOST_STEPS),
@@ -251,7 +258,7 @@ impl Runner {
             begun_at: now,
             ended_at: Some(now),
             exit_code: Some(1),
-            problem,
+            problem: Some(problem),
         }])?;
         Err(FAILED)
     }

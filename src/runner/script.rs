@@ -11,11 +11,13 @@ use serde::{Deserialize, Serialize};
 use crate::domain::agent_options::Access;
 use crate::domain::contract::{Contract, command_arguments, command_line};
 use crate::domain::ending::ExecuteError;
+use crate::domain::merge;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::{TaskLimits, TaskSettings};
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::workflow::{self, Place};
 use crate::launch::command::program_for;
+use crate::launch::merge_check::MergeCheck;
 use crate::launch::paths::PathCheck;
 use crate::launch::{Invocation, LaunchSettings, TaskStart, failure};
 use crate::process::{TaskCommand, TaskIdentity, connection_variables};
@@ -56,7 +58,7 @@ pub(crate) struct Script {
 }
 
 /// The git worktree that the runner starts in.
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub(crate) struct ScriptTree {
     pub path: PathBuf,
     pub setup: Option<TaskCommand>,
@@ -70,6 +72,16 @@ pub(crate) struct ScriptTree {
     /// Whether the work that is already on its branch may be enough.
     pub is_recheck: bool,
     pub needs: Needs,
+    #[serde(default)]
+    pub checks: Vec<ScriptCheck>,
+}
+
+/// A check of a merge, with its programs.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct ScriptCheck {
+    pub of: MergeCheck,
+    pub setup: Option<TaskCommand>,
+    pub command: TaskCommand,
 }
 
 /// One program to run.
@@ -108,6 +120,7 @@ pub(crate) fn runner_command(
     let is_workflow = task.action_kind == WORKFLOW;
     let steps = match is_workflow {
         true => workflow_steps(task, invocation, launch)?,
+        false if task.action_kind == merge::KIND => Vec::new(),
         false => {
             let kind = &task.action_kind;
             let command = program_for(kind, &task.action_args, invocation, launch)?;
@@ -125,9 +138,13 @@ pub(crate) fn runner_command(
     let contract = settings.contract.as_ref();
     let check = contract.and_then(|contract| contract.check.as_ref());
     let check = check.map(|check| program_for(COMMAND, &check.as_command(), None, launch));
-    let setup =
-        settings.setup().map(|argv| program_for(COMMAND, &command_arguments(argv), None, launch));
-    let (setup, options) = (setup.transpose()?, settings.options());
+    let program = |argv: &[String]| program_for(COMMAND, &command_arguments(argv), None, launch);
+    let (setup, options) = (settings.setup().map(program).transpose()?, settings.options());
+    let mut checks = Vec::new();
+    for of in start.worktree.iter().flat_map(|tree| tree.checks.clone()) {
+        let setup = of.place.setup.as_deref().map(program).transpose()?;
+        checks.push(ScriptCheck { command: program(&of.check.argv)?, setup, of });
+    }
     let worktree = start.worktree.as_ref().map(|tree| ScriptTree {
         path: tree.path.clone(),
         setup,
@@ -137,6 +154,7 @@ pub(crate) fn runner_command(
         is_editing: settings.access() >= Some(Access::Edit),
         is_recheck: start.briefing.follows_failed_check,
         needs: Needs::of(settings, launch.run_permitted),
+        checks,
     });
     let script = Script {
         version: VERSION.into(),

@@ -10,9 +10,26 @@ use crate::process::{End, TaskCommand};
 use crate::worktree::{EXIT_NO_SPACE, Role, Tree, WorktreeError};
 
 /// Why a tree is not ready.
-enum Unready {
+pub(super) enum Unready {
     Stopped(End),
     Failed(String),
+    /// The setup command has failed.
+    Setup(String),
+}
+
+impl Unready {
+    /// Reports the problem, and returns how the runner ends.
+    pub(super) fn end(self, tree: &mut Tree) -> End {
+        let problem = match self {
+            Unready::Stopped(end) => return end,
+            Unready::Failed(problem) | Unready::Setup(problem) => problem,
+        };
+        let lacks_space = tree.discard_unfinished(&problem);
+        say(&problem);
+        // The output has the reason too.
+        let _ = tree.report(&problem);
+        if lacks_space { End::Exited(EXIT_NO_SPACE) } else { FAILED }
+    }
 }
 
 impl Runner {
@@ -34,21 +51,14 @@ impl Runner {
                 return Err(FAILED);
             }
         };
-        match self.prepare_tree(&mut tree, &wanted, until) {
-            Ok(()) if self.process.is_stopped() => Err(STOPPED),
-            Ok(()) => Ok(Some((tree, wanted))),
-            Err(Unready::Stopped(end)) => Err(end),
-            Err(Unready::Failed(problem)) => {
-                let lacks_space = tree.discard_unfinished(&problem);
-                say(&problem);
-                // The output has the reason too.
-                let _ = tree.report(&problem);
-                Err(if lacks_space { End::Exited(EXIT_NO_SPACE) } else { FAILED })
-            }
+        // A merge prepares the tree for each of its checks.
+        if tree.record.candidate.is_none() {
+            self.prepare_tree(&mut tree, &wanted, until).map_err(|why| why.end(&mut tree))?;
         }
+        if self.process.is_stopped() { Err(STOPPED) } else { Ok(Some((tree, wanted))) }
     }
 
-    fn prepare_tree(
+    pub(super) fn prepare_tree(
         &mut self,
         tree: &mut Tree,
         wanted: &ScriptTree,
@@ -65,6 +75,7 @@ impl Runner {
         if is_new {
             tree.populate(wanted.needs.is_trusted, wanted.is_prepared).map_err(failed)?;
         }
+        tree.start_repair().map_err(failed)?;
         if wanted.is_prepared {
             let project =
                 tree.project(self.inherited.iter().cloned().collect(), wanted.needs.clone());
@@ -117,6 +128,11 @@ impl Runner {
         wanted: &ScriptTree,
         outcome: &StepsOutcome,
     ) -> Result<(), End> {
+        // If this cannot be read, the commit still keeps the markers off the branch.
+        if let Ok(Some(why)) = tree.unresolved() {
+            say(&why);
+            return self.fail_check(why);
+        }
         let check = self.script.check.as_ref().map(line_of);
         if check.is_none() && !wanted.is_editing || !tree.is_ready() {
             return self.check(outcome);
@@ -170,6 +186,6 @@ impl Runner {
             Ok(StepEnd::Unkillable) => "left processes that cannot be killed".into(),
             Err(error) => format!("cannot be run: {error}"),
         };
-        Err(Unready::Failed(format!("the setup command {why}")))
+        Err(Unready::Setup(format!("the setup command {why}")))
     }
 }

@@ -14,6 +14,7 @@ use super::schema::{
 use crate::domain::QueueTime;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::event::EventId;
+use crate::domain::merge::{KIND, MergeRequest};
 use crate::domain::status::Status;
 use crate::domain::workflow::BegunStep;
 
@@ -89,6 +90,15 @@ impl Run {
         self.status_reason_code.as_deref()
             == Some(crate::domain::reason::ReasonCode::CONTRACT_UNMET.as_str())
             || self.declared().is_some_and(|declared| !declared.is_contract_met)
+    }
+
+    /// Whether the task merges or reverts the result of another one.
+    pub fn is_merge(&self) -> bool {
+        self.action_kind == KIND
+    }
+
+    pub(crate) fn merge_request(&self) -> Option<MergeRequest> {
+        MergeRequest::of(&self.action_kind, self.action_args.value().as_object()?)
     }
 
     pub(crate) fn declared(&self) -> Option<Declared> {

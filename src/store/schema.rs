@@ -341,6 +341,14 @@ tables! {
         diff -> Nullable<Json>,
     }
 
+    leasehold_results (task_id) {
+        task_id -> Text,
+        next_id -> Nullable<Text>,
+        merge_limit -> Nullable<Text>,
+        merged_tip -> Nullable<Text>,
+        discarded_at -> Nullable<Double>,
+    }
+
     leasehold_missed_runs (schedule, last_at) {
         schedule -> Text,
         last_at -> Double,
@@ -386,3 +394,6 @@ diesel::allow_tables_to_appear_in_same_query!(
 );
 diesel::allow_tables_to_appear_in_same_query!(leasehold_dependencies, leasehold_lineage);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_dependencies, schedule_runs);
+diesel::allow_tables_to_appear_in_same_query!(leasehold_results, schedule_runs);
+diesel::allow_tables_to_appear_in_same_query!(leasehold_replies, schedule_runs);
+diesel::allow_tables_to_appear_in_same_query!(leasehold_results, leasehold_batch_tasks);

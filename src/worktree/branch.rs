@@ -1,6 +1,6 @@
 //! The branch of a tree: its name, and when it may move.
 //!
-//! A branch is only created under a free name, fast-forwarded, or deleted while it holds no work. Each change is a compare-and-swap.
+//! Here a branch is only created under a free name, fast-forwarded, or deleted while it holds no work. Each change is a compare-and-swap.
 
 use std::collections::HashMap;
 use std::fs;
@@ -122,17 +122,24 @@ impl Tree {
         Ok(None)
     }
 
-    /// The reflog goes with a deleted branch, so a new branch of the same name lacks the marker.
     fn owns(&self, name: &str) -> Result<bool> {
-        let reference = format!("refs/heads/{name}");
-        let log =
-            ["log", "--walk-reflogs", "--no-show-signature", "--format=%gs", &reference, "--"];
-        Ok(self.repository_git().text(log)?.lines().any(|message| message == self.marker()))
+        owns(&self.repository_git(), name, &self.record.tree_id)
     }
 
     fn marker(&self) -> String {
-        format!("leasehold: task {}", self.record.tree_id)
+        marker(&self.record.tree_id)
     }
+}
+
+/// The reflog goes with a deleted branch, so a new branch of the same name lacks the marker.
+pub(super) fn owns(git: &Git, name: &str, tree_id: &str) -> Result<bool> {
+    let reference = format!("refs/heads/{name}");
+    let log = ["log", "--walk-reflogs", "--no-show-signature", "--format=%gs", &reference, "--"];
+    Ok(git.text(log)?.lines().any(|message| message == marker(tree_id)))
+}
+
+pub(super) fn marker(tree_id: &str) -> String {
+    format!("leasehold: task {tree_id}")
 }
 
 /// The branches whose names begin with `leasehold`, each with its commit and whether it is checked out.

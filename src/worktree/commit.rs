@@ -15,6 +15,7 @@ use crate::domain::secret;
 use crate::domain::spec::prompt_name;
 use crate::domain::words::at_most;
 use crate::domain::worktree::Diff;
+use crate::process::disk::found;
 
 const MAX_SUBJECT_CHARS: usize = 72;
 /// For a user who has not told git who they are.
@@ -24,11 +25,15 @@ impl Tree {
     /// Commits all changes, and leaves the tree detached, so that the user can check the branch out. No process of the task may
     /// be left.
     pub(crate) fn commit(&mut self) -> Result<Diff> {
+        if self.record.candidate.is_some() {
+            self.record.stage = Stage::Creating;
+            return self.save().and_then(|()| self.delete()).map(|()| Diff::default());
+        }
         remove_lock_in(&self.record.common_dir);
         let (committed, branch) =
             (self.record.committed.take(), self.record.branch.clone().unwrap_or_default());
         let commit = match self.is_ready() {
-            true => self.commit_files()?,
+            true => self.commit_files().and_then(|commit| self.end_repair(commit))?,
             false => {
                 if self.record.stage == Stage::Creating {
                     // It holds no work, and would keep its branch checked out.
@@ -62,6 +67,7 @@ impl Tree {
     }
 
     /// Returns the commit that has the tree's files. Its parent is the tree's `HEAD`, on whichever branch the task left it.
+    /// A merge that the task has begun gets its other parents too.
     fn commit_files(&mut self) -> Result<String> {
         self.remove_stale_locks();
         let git = self.git()?;
@@ -75,7 +81,12 @@ impl Tree {
         let parent = git.resolve("HEAD^{commit}")?.unwrap_or_else(|| self.record.head.clone());
         let undone = self.uncommit_links(&git, &parent)?;
         let parent = if undone.is_some() { self.record.head.clone() } else { parent };
-        let commit = if git.resolve(&format!("{parent}^{{tree}}"))?.as_ref() == Some(&files) {
+        let git_dir = self.record.git_dir(&self.path);
+        let merged = found(fs::read_to_string(git_dir.join("MERGE_HEAD")))?.unwrap_or_default();
+        let is_new = |id: &&str| git.is_ancestor(id, &parent).is_ok_and(|is_merged| !is_merged);
+        let others: Vec<&str> = merged.lines().filter(is_new).flat_map(|id| ["-p", id]).collect();
+        let is_unchanged = git.resolve(&format!("{parent}^{{tree}}"))?.as_ref() == Some(&files);
+        let commit = if is_unchanged && others.is_empty() {
             parent
         } else {
             let Record { subject, task_id, attempt, .. } = &self.record;
@@ -84,9 +95,12 @@ impl Tree {
             // Nobody is there to unlock a signing key.
             let commit =
                 ["commit-tree", "--no-gpg-sign", "-p", &parent, "-m", subject, "-m", &body, &files];
-            with_identity(git.clone()).text(commit)?
+            with_identity(git.clone()).text(commit.into_iter().chain(others))?
         };
         git.run(["update-ref", "--no-deref", "HEAD", &commit])?;
+        for name in ["MERGE_HEAD", "MERGE_MSG", "MERGE_MODE"] {
+            found(fs::remove_file(git_dir.join(name)))?;
+        }
         Ok(commit)
     }
 
@@ -98,7 +112,7 @@ impl Tree {
     }
 }
 
-fn with_identity(git: Git) -> Git {
+pub(super) fn with_identity(git: Git) -> Git {
     let strict = git.clone().setting("user.useConfigOnly", "true");
     let (name, email) = FALLBACK_IDENTITY;
     let unknown = ["GIT_AUTHOR", "GIT_COMMITTER"]

@@ -141,7 +141,7 @@ impl Git {
 
     /// Returns the standard output.
     pub(super) fn run(&self, args: impl IntoIterator<Item: AsRef<OsStr>>) -> Result<Vec<u8>> {
-        self.call(args, usize::MAX, false).map(Option::unwrap_or_default)
+        self.call(args, usize::MAX, false).map(|(_, output)| output)
     }
 
     /// Returns the standard output without its last line break.
@@ -154,7 +154,23 @@ impl Git {
         &self,
         args: impl IntoIterator<Item: AsRef<OsStr>>,
     ) -> Result<Option<Vec<u8>>> {
+        self.answer(args).map(|(is_yes, output)| is_yes.then_some(output))
+    }
+
+    /// As [`Git::optional`], with the output of either answer.
+    pub(super) fn answer(
+        &self,
+        args: impl IntoIterator<Item: AsRef<OsStr>>,
+    ) -> Result<(bool, Vec<u8>)> {
         self.call(args, usize::MAX, true)
+    }
+
+    /// The git directory that all worktrees of the repository share.
+    pub(super) fn common_dir(&self) -> Result<PathBuf> {
+        let output = self.run(["rev-parse", "--path-format=absolute", "--git-common-dir"])?;
+        Some(PathBuf::from(OsStr::from_bytes(output.trim_ascii_end())))
+            .filter(|path| path.is_absolute())
+            .ok_or_else(|| WorktreeError::Failed("worktrees need git 2.31 or later".into()))
     }
 
     /// Stops git when it has printed more than `limit` bytes.
@@ -163,7 +179,7 @@ impl Git {
         args: impl IntoIterator<Item: AsRef<OsStr>>,
         limit: usize,
     ) -> Result<Vec<u8>> {
-        self.call(args, limit, false).map(Option::unwrap_or_default)
+        self.call(args, limit, false).map(|(_, output)| output)
     }
 
     /// The id of the object that a revision names, if it exists.
@@ -183,7 +199,7 @@ impl Git {
         args: impl IntoIterator<Item: AsRef<OsStr>>,
         limit: usize,
         may_say_no: bool,
-    ) -> Result<Option<Vec<u8>>> {
+    ) -> Result<(bool, Vec<u8>)> {
         let args: Vec<OsString> = args.into_iter().map(|arg| arg.as_ref().into()).collect();
         let verb = args.first().map(|verb| verb.to_string_lossy()).unwrap_or_default();
         let failed =
@@ -198,9 +214,9 @@ impl Git {
             _ => failed(&error),
         })?;
         match collect(child, limit, self.timeout).map_err(|error| failed(&error))? {
-            Output { code: Some(0), stdout, .. } => Ok(Some(stdout)),
-            Output { stdout, .. } if stdout.len() > limit => Ok(Some(stdout)),
-            Output { code: Some(1), .. } if may_say_no => Ok(None),
+            Output { code: Some(0), stdout, .. } => Ok((true, stdout)),
+            Output { stdout, .. } if stdout.len() > limit => Ok((true, stdout)),
+            Output { code: Some(1), stdout, .. } if may_say_no => Ok((false, stdout)),
             Output { code: None, .. } => Err(failed(&"it was killed")),
             Output { stderr, .. } => Err(failed(&cause(&String::from_utf8_lossy(&stderr)))),
         }

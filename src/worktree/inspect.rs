@@ -71,6 +71,7 @@ impl Tree {
     ) -> Result<()> {
         let Snapshot { git, files, .. } = &inspection.snapshot;
         let mut warnings = review(git, &self.record, files, check)?;
+        let is_recheck = is_recheck || self.record.merging.is_some();
         let has_work = is_recheck && self.record.head != self.record.base;
         if !has_work && self.record.begun.as_ref().is_some_and(|(_, begun)| begun == files) {
             warnings.insert(0, "the agent made no changes".into());

@@ -2,12 +2,12 @@
 
 use std::ffi::OsStr;
 use std::fs;
-use std::os::unix::ffi::OsStrExt;
-use std::path::PathBuf;
 
 use super::git::TIMEOUT;
+use super::merge::Foundation;
 use super::tree::{RECORD, Record, Stage, Tree, Trees, take_lock};
 use super::{Result, WorktreeError};
+use crate::domain::merge::{Candidate, Work};
 use crate::domain::run::Attempt;
 use crate::domain::worktree::{Origin, Worktree};
 use crate::process::disk::{self, found};
@@ -28,6 +28,20 @@ pub(crate) struct Request {
     pub path: Option<String>,
     /// Where a new tree starts.
     pub start: Start,
+    /// Only a merge has this.
+    pub candidate: Option<Candidate>,
+    /// Only a reply has this.
+    pub session: Option<Session>,
+}
+
+/// The work that a reply continues.
+#[derive(Debug)]
+pub(crate) struct Session {
+    pub work: Work,
+    pub base_branch: String,
+    pub foundations: Vec<Foundation>,
+    pub is_discarded: bool,
+    pub is_repair: bool,
 }
 
 /// The base of a tree, and the work that is already done.
@@ -59,23 +73,35 @@ impl Trees {
                 .inspect_err(|_| drop(fs::remove_file(path.with_extension("lock"))))?,
         };
         let mut tree = Tree { path, record, lock };
-        let Request { attempt: Attempt { task_id, attempt }, subject, .. } = request;
+        let Request { attempt: Attempt { task_id, attempt }, subject, candidate, session, .. } =
+            request;
         if tree.record.task_id == task_id && tree.record.attempt > attempt {
             return Err(WorktreeError::Failed("a later attempt has the worktree".into()));
         }
         found(fs::rename(Record::file(&tree.path), tree.path.with_extension(RECORD)))?;
-        let is_detached = tree.record.committed.is_some();
+        let is_detached = tree.record.committed.is_some() || tree.record.merging.is_some();
         if tree.is_ready() && is_detached {
-            // The user may have worked in a kept tree.
+            // The user may have worked in a kept tree, or a lost attempt on its merge.
             tree.commit()?;
         }
         let record = &mut tree.record;
         (record.task_id, record.attempt, record.subject) = (task_id, attempt, subject);
         (record.problem, record.kept) = (None, None);
+        (record.candidate, record.merging) = (candidate, None);
         record.warnings.clear();
-        match tree.is_ready() {
+        if let Some(Session { work, base_branch, is_discarded: false, .. }) = &session
+            && work.task_id != tree.record.task_id
+            && (is_detached || !tree.is_ready())
+        {
+            tree.restart_if_taken(base_branch, work)?;
+        }
+        let has_uncommitted = tree.is_ready() && !is_detached;
+        match tree.is_ready() && tree.record.candidate.is_none() {
             true => tree.reopen(is_detached)?,
             false => tree.create()?,
+        }
+        if let Some(session) = session.filter(|_| !has_uncommitted) {
+            tree.plan_repair(&session.base_branch, &session.foundations, session.is_repair)?;
         }
         fs::create_dir_all(tree.directory())?;
         Ok(tree)
@@ -98,11 +124,7 @@ impl Trees {
             ..Record::default()
         };
         let git = record.git_at(&origin.repository);
-        let common_dir = git.run(["rev-parse", "--path-format=absolute", "--git-common-dir"])?;
-        record.common_dir = PathBuf::from(OsStr::from_bytes(common_dir.trim_ascii_end()));
-        if !record.common_dir.is_absolute() {
-            return Err(WorktreeError::Failed("worktrees need git 2.31 or later".into()));
-        }
+        record.common_dir = git.common_dir()?;
         let exists =
             |commit: &str| git.resolve(&format!("{commit}^{{commit}}")).map(|id| id.is_some());
         if let Some(earlier) = earlier
@@ -123,7 +145,7 @@ impl Trees {
 }
 
 impl Tree {
-    fn create(&mut self) -> Result<()> {
+    pub(super) fn create(&mut self) -> Result<()> {
         self.check_space()?;
         self.record.too_few_bytes = None;
         (self.record.stage, self.record.committed) = (Stage::Creating, None);
@@ -133,13 +155,16 @@ impl Tree {
         self.save()?;
         self.delete()?;
         let _repository = self.lock_repository();
-        self.resume_branch()?;
-        self.save()?;
+        let has_branch = self.record.candidate.is_none();
+        if has_branch {
+            self.resume_branch()?;
+            self.save()?;
+        }
         // Detached, so that git writes no tracking settings to the shared configuration.
         let add = ["worktree", "add", "--quiet", "--no-checkout", "--detach"].map(OsStr::new);
         self.repository_git()
             .run(add.into_iter().chain([self.path.as_ref(), self.record.head.as_ref()]))?;
-        self.attach()
+        if has_branch { self.attach() } else { Ok(()) }
     }
 
     fn reopen(&mut self, is_detached: bool) -> Result<()> {

@@ -58,6 +58,8 @@ impl Trial {
     ) -> Result<Trial, String> {
         let origin = find_origin(directory, None, None).map_err(|error| error.to_string())?;
         let request = Request {
+            candidate: None,
+            session: None,
             attempt: Attempt { task_id: String::new(), attempt: 0 },
             // So the next trial replaces the tree of one that was killed.
             tree_id: format!("init {}", origin.repository),

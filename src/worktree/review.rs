@@ -58,7 +58,10 @@ pub(super) fn review(
     files: &str,
     check: Option<&str>,
 ) -> Result<Vec<String>> {
-    let start = fork_point(git, &record.base, "HEAD").unwrap_or_else(|_| record.base.clone());
+    let start = match &record.merging {
+        Some(merging) => merging.onto.clone(),
+        None => fork_point(git, &record.base, "HEAD").unwrap_or_else(|_| record.base.clone()),
+    };
     let diff =
         ["diff-tree", "-r", "--find-renames", "--no-ext-diff", "--no-textconv", &start, files];
     let changed = file_changes(&String::from_utf8_lossy(

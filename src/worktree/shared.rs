@@ -14,8 +14,8 @@ use super::{Result, listed};
 /// Removes the `config.lock` that a killed sandbox leaves, with which `git config` and `git push -u` fail. git's own is writable.
 pub(crate) fn remove_config_lock(directory: &Path) {
     let git = Git::at(directory).timeout(super::origin::TIMEOUT);
-    if let Ok(common_dir) = git.text(["rev-parse", "--path-format=absolute", "--git-common-dir"]) {
-        remove_lock_in(common_dir.as_ref());
+    if let Ok(common_dir) = git.common_dir() {
+        remove_lock_in(&common_dir);
     }
 }
 

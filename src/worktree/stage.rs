@@ -61,7 +61,10 @@ pub(super) fn stage(git: &Git, tree: &Path, record: &Record) -> Result<Staged> {
     let (mount_points, new): (Vec<_>, Vec<_>) = fields(&untracked)
         .filter(|path| !path.as_bytes().ends_with(b"/") && !is_foreign(path))
         .partition(|path| is_mount_point(&tree.join(path)));
-    let mut changed: Vec<&OsStr> = fields(&changed).filter(|path| !is_foreign(path)).collect();
+    // A file with a conflict may equal its only version in the index.
+    let unmerged = tagged(&indexed).filter(|(tag, _)| *tag == b'M').map(|(_, path)| path);
+    let mut changed: Vec<&OsStr> =
+        fields(&changed).chain(unmerged).filter(|path| !is_foreign(path)).collect();
     changed.dedup();
     // git refuses to update a path whose directory has become a link, or a file that has become a directory.
     let (gone, changed): (Vec<_>, Vec<_>) =

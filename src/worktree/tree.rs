@@ -1,5 +1,6 @@
 //! The directory of a worktree, its lock, and the record beside it.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fs::{self, File, OpenOptions};
 use std::io;
@@ -14,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use super::git::{Git, TIMEOUT};
 use super::{Result, WorktreeError};
 use crate::domain::fnv::fnv;
+use crate::domain::merge::Candidate;
 use crate::domain::worktree::{DiffStat, TreeState, Worktree};
 use crate::process::disk::{self, DirectoryLock, found};
 
@@ -84,7 +86,7 @@ pub(super) enum Stage {
 #[serde(default)]
 pub(crate) struct Record {
     pub store_id: String,
-    pub(super) tree_id: String,
+    pub tree_id: String,
     /// The task and the attempt that opened the tree last.
     pub task_id: String,
     pub attempt: i32,
@@ -92,7 +94,7 @@ pub(crate) struct Record {
     pub(super) host: String,
     pub(super) stage: Stage,
     /// The root of the user's checkout.
-    pub(super) repository: String,
+    pub repository: String,
     pub(super) subdirectory: String,
     /// The git directory that all worktrees of the repository share.
     pub(super) common_dir: PathBuf,
@@ -133,6 +135,20 @@ pub(crate) struct Record {
     /// The free space of the disk when the tree did not fit.
     pub(super) too_few_bytes: Option<u64>,
     pub(super) kept: Option<Kept>,
+    /// What a merge checks in this tree. Such a tree has no branch, and holds no work.
+    pub candidate: Option<Candidate>,
+    pub(super) merging: Option<Merging>,
+}
+
+/// A merge that the agent of this attempt must finish.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct Merging {
+    /// The commit that is merged into the task's branch.
+    pub onto: String,
+    pub conflicts: BTreeSet<String>,
+    /// The tree object that the agent starts from, and the index entries of its unresolved files.
+    pub files: String,
+    pub stages: Vec<OsString>,
 }
 
 /// Why a tree outlives its task.

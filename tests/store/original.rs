@@ -204,6 +204,7 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
             "table leasehold_pauses",
             "table leasehold_removed_costs",
             "table leasehold_replies",
+            "table leasehold_results",
             "table leasehold_schedules",
             "table leasehold_steps",
             "table leasehold_tasks",

@@ -11,7 +11,7 @@ use metrics::counter;
 use tracing::{debug, info, warn};
 
 use super::retention::retain_logs;
-use super::{output, sharing, worktrees};
+use super::{merges, output, sharing, worktrees};
 use crate::actors::services::Services;
 use crate::actors::state::{State, TaskEnded};
 use crate::domain::ending::{EndedBy, Ending, Execution};
@@ -25,7 +25,7 @@ use crate::guardian::{AttemptDir, TaskDir};
 use crate::launch::{LI_NOT_FOUND, failure};
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    AgentReport, AttemptEnd, Finish, FinishWith, LastOutput, Loss, Outcome, StoredSettings,
+    AgentReport, AttemptEnd, Finish, FinishWith, LastOutput, Loss, Outcome, Sequel, StoredSettings,
     StoredTask, find_settings, find_task, is_stored,
 };
 use crate::store::{Evidence, Lane, StoreError};
@@ -161,6 +161,12 @@ async fn conclude(
         Some(found) => found.commit(services, &mut outcome).await,
         None => None,
     };
+    let mut sequel = None;
+    if let Some(committed) = &committed {
+        let (record, report) = (&committed.tree.record, report.as_ref());
+        let concluded = merges::conclude(services, attempt, record, report, &mut outcome);
+        sequel = Box::pin(concluded).await.map(Box::new);
+    }
     let last_output = if is_silent { None } else { sharing::last_output(services, attempt).await };
     let finish = Finish {
         attempt: attempt.clone(),
@@ -170,7 +176,10 @@ async fn conclude(
         at: services.clock.now(),
         transition_id: services.ids.transition_id(),
     };
-    let status = store(services, finish, report, last_output).await;
+    let status = store(services, finish, report, last_output, &sequel).await;
+    if sequel.is_some() {
+        services.due.wake();
+    }
     if belongings.snapshot && status.is_some_and(Status::is_terminal) {
         cleanup::release_task(&services.reader, &services.config.store, &attempt.task_id).await;
     }
@@ -187,11 +196,13 @@ async fn store(
     mut finish: Finish,
     mut report: Option<AgentReport>,
     mut last_output: Option<LastOutput>,
+    sequel: &Option<Box<Sequel>>,
 ) -> Option<Status> {
     let attempt = &finish.attempt.clone();
     let (mut pause, mut tries, mut refusals) = (PAUSES.0, 0, 0);
     let status = loop {
-        let write = FinishWith(finish.clone(), report.clone(), last_output.clone());
+        let sequel = sequel.clone().filter(|_| refusals <= MOST_REFUSALS);
+        let write = FinishWith(finish.clone(), report.clone(), last_output.clone(), sequel);
         match services.writer.write_grouped(write, Lane::First).await {
             Ok(Some(status)) => {
                 info!(%status, "ended");

@@ -7,12 +7,14 @@ use std::time::Duration;
 
 use tracing::{info, warn};
 
+use super::merges;
 use crate::actors::services::Services;
 use crate::actors::services::patience::{PAUSES, wait};
 use crate::actors::state::{Activity, Busy, State};
 use crate::config::host_name;
 use crate::domain::capability::host_of_worker;
 use crate::domain::ending::{Ending, Execution, storable};
+use crate::domain::merge::MergeRequest;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, ClaimedTask};
 use crate::domain::settings::TaskSettings;
@@ -68,6 +70,13 @@ pub(crate) async fn open(
         settings.worktree = None;
         return Ok(None);
     };
+    merges::check_repository(settings, &origin.repository).await?;
+    let (mut candidate, mut checks) = (None, Vec::new());
+    if let Some(request) = MergeRequest::of(&task.action_kind, &task.action_args) {
+        let plan = Box::pin(merges::plan(services, request, settings, path.clone())).await?;
+        origin.commit.clone_from(&plan.0.base);
+        (candidate, checks) = (Some(plan.0), plan.1);
+    }
     let tree_id = settings.reply_to().unwrap_or(&task.id).to_owned();
     let earlier = services.read(|| latest_worktree(tree_id.clone())).await;
     let mut source = earlier.as_ref().map(|earlier| earlier.host_id.clone());
@@ -83,6 +92,8 @@ pub(crate) async fn open(
         stem: branch_stem(settings.name.as_deref(), &tree_id),
         subject: commit_subject(&task.action_kind, &task.action_args),
         start: Start { origin, earlier, may_start_over: settings.reply_to().is_none() },
+        session: Box::pin(merges::session(services, settings)).await,
+        candidate,
         host: host_name(),
         host_id,
         tree_id,
@@ -102,7 +113,7 @@ pub(crate) async fn open(
     };
     store(services, &tree, None).await;
     let submitted_in = settings.cwd.replace(tree.directory().to_string_lossy().into_owned());
-    Ok(Some(TaskTree { is_reused: tree.is_ready(), path: tree.path, submitted_in }))
+    Ok(Some(TaskTree { is_reused: tree.is_ready(), path: tree.path, submitted_in, checks }))
 }
 
 /// The repository and the base, as the submit found them or else as they are now. Nothing for an agent outside a repository.
@@ -161,7 +172,7 @@ pub(crate) struct Found {
 
 /// A tree that stays locked until the outcome of its attempt is stored.
 pub(crate) struct Committed {
-    tree: Tree,
+    pub tree: Tree,
     failure: Option<WorktreeError>,
 }
 
@@ -344,6 +355,7 @@ pub(crate) async fn sweep(state: Rc<State>, first: Busy) {
                 let task = services.reader.read(find_task(id.clone())).await;
                 is_free &= task.is_ok_and(|task| task.is_none_or(|task| task.has_ended()));
             }
+            merges::reopen(services, &record, is_free).await;
             if is_free {
                 let _busy = state.begin(Activity::Sweep);
                 match sweep_one(services, path.clone(), record.task_id).await {
@@ -379,8 +391,11 @@ async fn sweep_one(services: &Services, path: PathBuf, task_id: String) -> Optio
     None
 }
 
-/// Stores the state of a tree. Its lock keeps these writes in order.
+/// Stores the state of a tree. Its lock keeps these writes in order. The tree of a merge has nothing to show.
 async fn store(services: &Services, tree: &Tree, diff: Option<Diff>) {
+    if tree.record.candidate.is_some() {
+        return;
+    }
     let mut write = StoreWorktree { worktree: tree.describe(), diff, at: services.clock.now() };
     let mut pause = PAUSES.0;
     while let Err(error) = services.writer.write(write.clone(), Lane::First).await {

@@ -53,6 +53,8 @@ Exit codes:
 /// With several tasks, the exit code is that of the first one that did not complete: in the order of the command line, or else
 /// the oldest. The reason, and the branch of a task with a worktree, go to standard error. The wait survives outages of the store.
 ///
+/// The wait includes the merges and repairs of the tasks, and fails if one of them stays unmerged.
+///
 /// For a batch, a terminal shows a progress bar with the time left.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
@@ -213,13 +215,15 @@ async fn conclude(
 ) -> Result<u8, Failure> {
     let waited = wait.await.map_err(outcome_unknown)?;
     say_branches(queue, &waited.ended, only.is_none()).await;
-    if only.is_none() {
+    say_merges(queue, &waited.merges).await;
+    if only.is_none() && (waited.merges.is_empty() || !waited.ended.is_empty()) {
         failure::say(&summary(&waited));
     }
     if !waited.unfinished.is_empty() {
         return Err(Failure::Unknown(format!("{TIMED_OUT}; {}", advice(only))));
     }
-    match (waited.ended.iter().map(exit_code).find(|code| *code != 0), waited.removed.first()) {
+    let mut codes = waited.ended.iter().map(exit_code).chain(waited.merges.iter().map(merge_code));
+    match (codes.find(|code| *code != 0), waited.removed.first()) {
         (Some(code), _) => Ok(code),
         (None, Some(id)) => {
             Err(Failure::Unknown(format!("task {id} was removed, so its outcome is unknown")))
@@ -248,10 +252,29 @@ async fn say_branches(queue: &Queue, ended: &[Run], are_named: bool) {
     }
 }
 
+/// Reports where the last merges and repairs have left their tasks, failures first.
+async fn say_merges(queue: &Queue, merges: &[Run]) {
+    let mut merges: Vec<&Run> = merges.iter().filter(|merge| merge.has_ended()).collect();
+    merges.sort_by_key(|merge| merge_code(merge) == 0);
+    merges.truncate(MAX_REPORTED);
+    let ids: Vec<String> = merges.iter().map(|merge| merge.id.clone()).collect();
+    let names = queue.names(&ids).await.unwrap_or_default();
+    for merge in merges {
+        let problem = queue.task_result(&merge.id).await.ok().flatten().and_then(|it| it.problem);
+        let words = problem.or_else(|| outcome_of(merge)).unwrap_or_default();
+        failure::say(&format!("{}: {words}", names.get(&merge.id).unwrap_or(&merge.id)));
+    }
+}
+
+/// A repair that no merge follows has left its task unmerged.
+fn merge_code(last: &Run) -> u8 {
+    exit_code(last).max(u8::from(!last.is_merge()))
+}
+
 fn reporter() -> impl FnMut(WaitEvent) {
     let mut reported = 0;
     move |event| match event {
-        WaitEvent::Ended(task) => {
+        WaitEvent::Ended(task) if !task.is_merge() => {
             if let Some(message) = end_message(&task).filter(|_| reported < MAX_REPORTED) {
                 reported += 1;
                 failure::say(&message);

@@ -20,7 +20,7 @@ impl NewTask {
     /// As [`Queue::submit`].
     #[doc(hidden)]
     pub async fn dry_run(self, config: &Config) -> Result<(), Error> {
-        check(self, config, &mut Origins::new()).await.map(drop)
+        check(self, config, &mut Origins::default()).await.map(drop)
     }
 }
 
@@ -34,7 +34,7 @@ impl NewBatch {
         Queue::batch_row(&mut self, config, RandomIds.task_id(), SystemClock.now())?;
         let key = self.template.app.idempotency_key.take();
         key.as_deref().map(IdempotencyKey::check).transpose().map_err(SubmitRefusal::from)?;
-        let (mut origins, mut expansion) = (Origins::new(), Expansion::default());
+        let (mut origins, mut expansion) = (Origins::default(), Expansion::default());
         let of = self.parameters.count();
         for (index, task) in self.tasks()?.enumerate() {
             let submit = match task {
@@ -52,5 +52,9 @@ impl NewBatch {
 }
 
 async fn check(task: NewTask, config: &Config, origins: &mut Origins) -> Result<Submit, Error> {
-    Validator::new(config).one(with_origin(task, origins).await?, &SystemClock, &RandomIds)
+    let task = with_origin(task, origins).await?;
+    if task.settings.base_task().is_none() {
+        crate::client::merge::check_target(&task, &mut origins.targets).await?;
+    }
+    Validator::new(config).one(task, &SystemClock, &RandomIds)
 }

@@ -174,7 +174,7 @@ impl Queue {
         at: f64,
     ) -> Result<Expansion, Error> {
         let of = batch.parameters.count();
-        let (mut origins, mut validator) = (Origins::new(), self.shared.validator());
+        let (mut origins, mut validator) = (Origins::default(), self.shared.validator());
         let mut checked = |task| validator.validate(task, at);
         for (index, task) in batch.tasks()?.enumerate() {
             let task = match task {

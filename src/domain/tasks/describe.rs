@@ -1,5 +1,6 @@
 //! What a task does, in one line for people.
 
+use super::merge::{KIND, MergeRequest};
 use super::task::{COMMAND, WORKFLOW};
 use crate::domain::text::json::{Map, Value};
 pub use crate::domain::text::quote::shell_word as quoted;
@@ -28,6 +29,7 @@ pub fn describe(kind: &str, args: &Map) -> String {
                 words.map(|word| quoted(&word)).collect::<Vec<_>>().join(" ")
             }
         },
+        KIND => MergeRequest::of(kind, args).unwrap_or_default().in_words(),
         WORKFLOW => format!("workflow of {}", plural(list("steps").len(), "step")),
         _ => {
             let named = ["action_playbook", "action_agent", "action_prompt", "prompt"].map(text);

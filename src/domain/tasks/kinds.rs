@@ -77,11 +77,11 @@ impl Kinds {
         self
     }
 
-    /// Whether the set contains `kind`.
+    /// Whether the set contains `kind`. A merge needs no adapter.
     pub fn have(&self, kind: &str) -> bool {
         match self {
             Kinds::Any => true,
-            Kinds::Only(kinds) => kinds.contains(kind),
+            Kinds::Only(kinds) => kinds.contains(kind) || kind == super::merge::KIND,
         }
     }
 }

@@ -11,6 +11,7 @@ pub mod event;
 pub mod idempotency_key;
 pub mod json_schema;
 pub mod kinds;
+pub(crate) mod merge;
 pub(crate) mod moves;
 pub(crate) mod network;
 pub(crate) mod options;

@@ -12,6 +12,7 @@ use serde_json::{Map, Value};
 use thiserror::Error;
 
 use super::capability::OPTION_PREFIX;
+use super::merge::MergeRequest;
 use super::network::Network;
 use crate::domain::text::notation::abridged;
 
@@ -25,6 +26,12 @@ pub struct TaskOptions {
     pub network: Option<Network>,
     /// Whether the worktree goes without the checkout's dependencies.
     pub no_prepare: bool,
+    /// Whether the result goes to the merged branch of its base.
+    pub merge: bool,
+    /// Tells the submitter's repository from its clones on other hosts.
+    pub(crate) merge_repository: Option<u64>,
+    /// The merge that this reply repairs.
+    pub(crate) repair: Option<MergeRequest>,
     #[cfg(test)]
     pub(crate) sample: Option<Vec<String>>,
 }
@@ -43,6 +50,9 @@ impl TaskOptions {
         let TaskOptions {
             network,
             no_prepare: _,
+            merge: _,
+            merge_repository: _,
+            repair: _,
             #[cfg(test)]
             sample,
         } = self;
@@ -62,6 +72,9 @@ impl TaskOptions {
         let TaskOptions {
             network: _,
             no_prepare: _,
+            merge: _,
+            merge_repository: _,
+            repair: _,
             #[cfg(test)]
             sample,
         } = self;
@@ -81,6 +94,9 @@ impl TaskOptions {
         TaskOptions {
             network: self.network,
             no_prepare: self.no_prepare,
+            merge: self.merge,
+            merge_repository: self.merge_repository,
+            repair: self.repair,
             #[cfg(test)]
             sample: self.sample,
         }

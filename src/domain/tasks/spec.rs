@@ -105,6 +105,8 @@ pub struct Spec {
     pub setup: Option<Words>,
     /// Give the worktree only the committed files, without the checkout's dependencies.
     pub no_prepare: Option<bool>,
+    /// Merge the worktree's result into the branch leasehold-merged/BASE, if the checks pass there.
+    pub merge: Option<bool>,
     /// Environment variables. Their values are never shown, and are erased when the task ends.
     pub env: Option<BTreeMap<String, String>>,
     /// The standard input of the task.
@@ -270,12 +272,20 @@ impl Spec {
             ("base", self.base.is_some()),
             ("base_task", self.base_task.is_some()),
             ("setup", self.setup.is_some()),
+            ("merge", self.merge == Some(true)),
         ];
         let request = requests.into_iter().find_map(|(field, is_given)| is_given.then_some(field));
         let is_in_place = self.in_place == Some(true) || self.worktree == Some(false);
         if let Some(field) = request {
             if is_in_place {
                 return Err(conflict(field, "in_place"));
+            }
+            if settings.worktree.is_none() && settings.reply_to().is_some() {
+                return Err(invalid(
+                    field,
+                    "set for a session without a worktree",
+                    "queue a new task",
+                ));
             }
             let options = settings.worktree.get_or_insert_default();
             options.is_default = false;
@@ -435,6 +445,9 @@ impl TaskOptions {
         TaskOptions {
             network: spec.network.clone().or(self.network),
             no_prepare: spec.no_prepare.unwrap_or(self.no_prepare),
+            merge: spec.merge.unwrap_or(self.merge),
+            merge_repository: self.merge_repository,
+            repair: self.repair,
             #[cfg(test)]
             sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
         }

@@ -167,7 +167,7 @@ impl SeenWorker {
     /// Whether it can run tasks of this kind.
     pub(crate) fn has_adapter(&self, kind: &str) -> bool {
         match &self.kinds {
-            Some(kinds) => kinds.contains(kind),
+            Some(kinds) => kinds.contains(kind) || kind == crate::domain::tasks::merge::KIND,
             None => Kinds::of(kinds::launched()).have(kind),
         }
     }

@@ -45,6 +45,7 @@ fn main(report: &Report, since: Option<&str>) -> Markup {
         }
     };
     let results = |title: &str, tasks: &[ReportedTask], omitted: usize, url: &str| {
+        let tasks = report.unmerged(tasks);
         html! {
             @if !tasks.is_empty() {
                 section {
@@ -79,6 +80,18 @@ fn main(report: &Report, since: Option<&str>) -> Markup {
                 @if let Some(words) = report.omitted_attention() { p.more { a href="/tasks" { (words) } } }
             }
         }
+        @for branch in &report.merged_branches {
+            section {
+                h2 { "Ready " span { (branch.task_ids.len()) } }
+                div.card {
+                    div.entry {
+                        (mark(if branch.is_sound() { "completed" } else { "attention" }))
+                        div { code { (harmless(&branch.command())) } p.soft { (harmless(&branch.in_words())) } }
+                    }
+                    @for task in report.tasks_of(branch) { (result(task)) }
+                }
+            }
+        }
         @if !batches.is_empty() {
             section {
                 h2 { "Batches " span { (batches.len()) } }
@@ -90,6 +103,7 @@ fn main(report: &Report, since: Option<&str>) -> Markup {
             }
         }
         (results("Done", &report.done, report.omitted_done(), "/tasks?status=completed"))
+        (results("Still open", &report.still_open, report.omitted_open(), "/tasks?status=completed"))
         (results("Cancelled", &report.cancelled, report.omitted_cancelled(), "/tasks?status=cancelled"))
         @if unfinished > 0 {
             section {
@@ -120,7 +134,7 @@ fn entry(status: &str, url: &str, label: &str, body: Markup) -> Markup {
 fn result(task: &ReportedTask) -> Markup {
     let status = if task.needs_reply() {
         "question"
-    } else if task.status == "completed" && task.reason.is_some() {
+    } else if task.status == "completed" && task.problem().is_some() {
         "attention"
     } else {
         &task.status

@@ -8,6 +8,7 @@ use super::limits::close;
 use super::lineage::NOT_RETRIED;
 use super::outcomes::Finish;
 use super::output_chunks::LastOutput;
+use super::results::{NOT_DISCARDED, Sequel};
 use super::tasks::{AttemptCost, list_attempts, lost_leases};
 use crate::domain::ending::Cost;
 use crate::domain::limit::UNTIL_OPENED;
@@ -52,9 +53,14 @@ pub(crate) struct AgentReport {
     pub working: Option<Vec<String>>,
 }
 
-/// [`Finish`], in one transaction with the report of an agent and the last output for followers.
+/// [`Finish`], in one transaction with the report of an agent, the last output for followers, and the merge queue's next step.
 #[derive(Debug, Clone)]
-pub(crate) struct FinishWith(pub Finish, pub Option<AgentReport>, pub Option<LastOutput>);
+pub(crate) struct FinishWith(
+    pub Finish,
+    pub Option<AgentReport>,
+    pub Option<LastOutput>,
+    pub Option<Box<Sequel>>,
+);
 
 impl Operation for FinishWith {
     const NAME: &'static str = Finish::NAME;
@@ -66,7 +72,8 @@ impl Operation for FinishWith {
 
     fn exclusive_keys(&self) -> Vec<&str> {
         let conversation = self.1.iter().flat_map(|report| &report.conversation);
-        conversation.map(|conversation| conversation.id.as_str()).collect()
+        let of_merge = self.3.iter().flat_map(|sequel| sequel.keys());
+        conversation.map(|conversation| conversation.id.as_str()).chain(of_merge).collect()
     }
 
     fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
@@ -74,7 +81,7 @@ impl Operation for FinishWith {
     }
 
     fn plain_change(&self) -> Option<PlainChange<'_>> {
-        self.0.plain_change().filter(|_| self.1.is_none() && self.2.is_none())
+        self.0.plain_change().filter(|_| self.1.is_none() && self.2.is_none() && self.3.is_none())
     }
 
     fn after_plain_change(&self, made: Made) -> Option<Self::Output> {
@@ -85,6 +92,9 @@ impl Operation for FinishWith {
         let status = self.0.run(conn)?;
         if let (Some(_), Some(output)) = (status, &self.2) {
             output.store(conn, &self.0.attempt)?;
+        }
+        if let (Some(status), Some(sequel)) = (status, &self.3) {
+            sequel.store(conn, &self.0.attempt.task_id, status)?;
         }
         let (Some(_), Some(report)) = (status, &self.1) else { return Ok(status) };
         let run = AgentRun {
@@ -198,6 +208,7 @@ pub fn needing_attention(since: f64, limit: u32) -> impl Query<Output = Vec<Stri
             // The text of the index `leasehold_attention`.
             .filter(Condition("status = 'completed' AND substr(status_reason_summary, 1, 17) = 'exit code 0, but '"))
             .filter(dsl::updated_at.ge(since))
+            .filter(Condition(NOT_DISCARDED))
             .order(dsl::updated_at.desc())
             .limit(limit.into())
             .load(conn)
@@ -214,6 +225,7 @@ pub(crate) fn unanswered() -> impl Query<Output = Vec<String>> {
             .filter(Condition("status = 'failed' AND status NOT IN ('queued', 'running')"))
             .filter(dsl::status_reason_code.eq_any(codes))
             .filter(Condition(NOT_RETRIED))
+            .filter(Condition(NOT_DISCARDED))
             .load(conn)
     })
 }

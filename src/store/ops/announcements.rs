@@ -143,6 +143,7 @@ pub(crate) fn new_failures(now: f64) -> impl Query<Output = (Vec<String>, Option
         let settled = newest_event().run(conn)?.filter(|settled| *settled > stretch.from);
         let failed = format!(
             "SELECT DISTINCT r.id FROM {} AND r.status IN ('failed', 'timed_out') AND r.updated_at > {}
+             AND NOT EXISTS (SELECT 1 FROM leasehold_results AS m WHERE m.task_id = r.id AND m.next_id IS NOT NULL)
              AND NOT EXISTS (SELECT 1 FROM dispatch_outbox AS o WHERE o.dedup_key = '{FAILURE_KEY}' || r.id)",
             stretch.events(conn),
             now - MAX_FAILURE_AGE

@@ -44,16 +44,18 @@ impl Conversation {
     }
 
     fn pin(&self, conn: &mut AnyConn, task_id: &str) -> QueryResult<()> {
-        let Some(host) = &self.host else { return Ok(()) };
-        let needs = schedule_runs::table.find(task_id).select(schedule_runs::required_capabilities);
-        let needs: Option<JsonText> = needs.first(conn)?;
-        let mut needs =
-            required_tokens(needs.as_ref().map(|text| text.0.as_str())).unwrap_or_default();
-        needs.retain(|token| !token.starts_with(&host_token("")));
-        needs.push(host_token(host));
-        let needs = schedule_runs::required_capabilities.eq(JsonText(json::dumps(&needs)));
-        diesel::update(schedule_runs::table.find(task_id)).set(needs).execute(conn).map(drop)
+        self.host.as_ref().map_or(Ok(()), |host| pin_to_host(conn, task_id, host))
     }
+}
+
+pub(super) fn pin_to_host(conn: &mut AnyConn, task_id: &str, host: &str) -> QueryResult<()> {
+    let needs = schedule_runs::table.find(task_id).select(schedule_runs::required_capabilities);
+    let needs: Option<JsonText> = needs.first(conn)?;
+    let mut needs = required_tokens(needs.as_ref().map(|text| text.0.as_str())).unwrap_or_default();
+    needs.retain(|token| !token.starts_with(&host_token("")));
+    needs.push(host_token(host));
+    let needs = schedule_runs::required_capabilities.eq(JsonText(json::dumps(&needs)));
+    diesel::update(schedule_runs::table.find(task_id)).set(needs).execute(conn).map(drop)
 }
 
 /// Reads a conversation. It is stored when one of its attempts has ended with a session.

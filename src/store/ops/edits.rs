@@ -4,6 +4,7 @@ use super::tasks::locked_status;
 use super::{Operation, conversations};
 use crate::domain::QueueTime;
 use crate::domain::json::{self, Map};
+use crate::domain::merge::MergeRequest;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
@@ -86,6 +87,12 @@ impl Operation for Edit {
         on!(&mut *conn, c => c.upload(bytes, |c| diesel::update(task).set(new).execute(c)))?;
         if let Some(first) = self.settings.reply_to() {
             conversations::pin(conn, first, &self.task_id)?;
+        }
+        if self.settings.options().merge
+            && let Some(request) =
+                MergeRequest::of(&task.select(dsl::action_kind).first::<String>(conn)?, &self.args)
+        {
+            super::merges::pin(conn, &self.task_id, &request)?;
         }
         let env = &self.settings.env;
         let more = (

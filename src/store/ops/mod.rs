@@ -21,6 +21,7 @@ mod leases;
 mod limits;
 mod lineage;
 mod listing;
+mod merges;
 mod missed_runs;
 mod needed;
 mod neighbours;
@@ -33,6 +34,7 @@ mod pauses;
 mod prune;
 mod removed_costs;
 mod report;
+mod results;
 mod retries;
 mod schedules;
 mod selection;
@@ -129,6 +131,10 @@ pub(crate) use removed_costs::list_removed_costs;
 pub(crate) use report::{
     Ended, Section, Spent, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
 };
+pub(crate) use results::{
+    Discard, Sequel, StoredResult, SubmitMerge, foundations, last_merges, merged_members,
+    merges_among, stored_results,
+};
 pub(crate) use retries::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,
 };
@@ -161,7 +167,7 @@ pub use workers::{
 };
 pub(crate) use worktrees::{
     ForgetTree, StoreWorktree, base_worktree, has_open_reply, latest_worktree, needed_bases,
-    stored_diff, worktrees_of, worktrees_on_disk,
+    stored_diff, trees_with_open_replies, worktrees_of, worktrees_on_disk,
 };
 
 /// One page of a list.

@@ -365,6 +365,10 @@ impl FromRunning<'_> {
     }
 
     fn contract_unmet(&self, conn: &mut AnyConn, unmet: &Ending) -> QueryResult<Option<Status>> {
+        // The merge queue counts how often an agent may try.
+        if stored_settings(conn, self.task_id)?.is_some_and(|all| all.options().repair.is_some()) {
+            return self.end(conn, unmet);
+        }
         let status = self.fail_or_retry(conn, unmet, None)?;
         if status == Some(Status::RetryWait) {
             // All steps succeeded, so the next attempt must run them again.

@@ -6,6 +6,7 @@ use diesel::dsl::sql;
 use diesel::sql_types::{BigInt, Double, Integer, Nullable, Text};
 
 use super::lineage::NOT_RETRIED;
+use super::results::{NO_MERGE, NOT_DISCARDED};
 use crate::domain::ending::{ATTENTION, rounded_usd};
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
@@ -65,22 +66,30 @@ impl Ended {
 
 /// Lists up to `limit` tasks of each section that ended at or after `since`. Questions, answers and branches are preferred,
 /// so that many commands do not hide them. Then come those that ran, and then the newest. Of a batch, it lists the first
-/// `batch_limit` of each section.
+/// `batch_limit` of each section. The tasks in `moved` are in the given section, whatever their status.
 pub(crate) fn ended_since(
     since: f64,
     limit: usize,
     batch_limit: usize,
+    moved: Vec<(String, Section)>,
 ) -> impl Query<Output = Vec<Ended>> {
     query("read the tasks of a report", move |conn| {
         let (prefix, dependency_failed) = (ATTENTION.len(), ReasonCode::AFTER_FAILED.as_str());
         let (question, blocked) = (ReasonCode::AGENT_QUESTION, ReasonCode::AGENT_BLOCKED);
+        // The number of ids may exceed that of bound values.
+        let is_plain = |id: &String| id.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
+        let [done, attention] = [Section::Done, Section::Attention].map(|section| {
+            let ids = moved.iter().filter(|(id, to)| *to == section && is_plain(id));
+            ids.map(|(id, _)| id.as_str()).collect::<Vec<_>>().join("', '")
+        });
         let statement = format!(
             "SELECT id, batch, section, total, place FROM (
                SELECT id, batch, section, count(*) OVER whole AS total, row_number() OVER whole AS place FROM (
                 SELECT ended.*, CASE WHEN preference > 0 THEN batch_id END AS batch,
                        CASE WHEN preference > 0 THEN number END AS rank_in_batch FROM (
                  SELECT id, updated_at,
-                   CASE WHEN status = 'completed' AND coalesce(substr(status_reason_summary, 1, {prefix}), '') <> '{ATTENTION}' THEN 0
+                   CASE WHEN id IN ('{done}') THEN 0 WHEN id IN ('{attention}') THEN 1
+                        WHEN status = 'completed' AND coalesce(substr(status_reason_summary, 1, {prefix}), '') <> '{ATTENTION}' THEN 0
                         WHEN NOT ({NOT_RETRIED}) OR {REPLIED_TO} THEN 3
                         WHEN status = 'cancelled' AND coalesce(status_reason_code, '') <> '{dependency_failed}' THEN 2
                         ELSE 1 END AS section,
@@ -90,7 +99,8 @@ pub(crate) fn ended_since(
                         WHEN status IN ('cancelled', 'skipped') THEN 2 ELSE 1 END AS preference
                  FROM schedule_runs
                  WHERE status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')
-                   AND status NOT IN ('queued', 'running') AND updated_at >= $1 AND {LISTED}) AS ended
+                   AND status NOT IN ('queued', 'running') AND updated_at >= $1 AND {LISTED}
+                   AND {NOT_DISCARDED} AND {NO_MERGE}) AS ended
                 LEFT JOIN (SELECT task_id AS member, batch_id, number FROM leasehold_batch_tasks) AS members ON member = id) AS grouped
                WINDOW whole AS (PARTITION BY section, batch ORDER BY preference, rank_in_batch, updated_at DESC, id
                                 ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)) AS placed
@@ -129,6 +139,12 @@ pub(crate) struct Spent {
 }
 
 impl Spent {
+    pub(crate) fn include(&mut self, other: &Spent) {
+        let unpriced = self.unpriced + other.unpriced;
+        self.add(other.input_tokens, other.output_tokens, other.usd);
+        (self.unpriced, self.unreported) = (unpriced, self.unreported + other.unreported);
+    }
+
     fn add(&mut self, input_tokens: i64, output_tokens: i64, usd: Option<f64>) {
         self.input_tokens = self.input_tokens.saturating_add(input_tokens);
         self.output_tokens = self.output_tokens.saturating_add(output_tokens);

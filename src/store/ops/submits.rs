@@ -4,7 +4,8 @@ use super::batches::{reopen, replace_task};
 use super::change::{Change, swap};
 use super::dependencies::{After, Awaited, store_dependencies, stranded_by, wait_for_retry};
 use super::tasks::locked_status;
-use super::{Operation, conversations};
+use super::{Operation, conversations, merges};
+use crate::domain::merge::MergeRequest;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
@@ -269,9 +270,18 @@ impl Submit {
         let insert = diesel::insert_into(dsl::schedule_runs).values(task);
         on!(&mut *conn, c => c.upload(bytes, |c| insert.execute(c)))?;
         let after = match self.settings.reply_to() {
-            Some(first) => &conversations::join(conn, first, &self.id, after)?,
+            Some(first) => {
+                let mut after = conversations::join(conn, first, &self.id, after)?;
+                if let Some((request, parent)) = self.settings.options().repair.zip(parent) {
+                    merges::join_repair(conn, &self.id, parent.id, &request, &mut after)?;
+                }
+                &{ after }
+            }
             None => after,
         };
+        if let Some(request) = MergeRequest::of(&spec.action_kind, &spec.args) {
+            merges::join_merge(conn, &self.id, &request)?;
+        }
         let wake_at = self.hold_back(conn, &self.id, after, &self.transition_id)?;
         if !self.has_settings() && after.is_empty() {
             return Ok(());

@@ -173,6 +173,21 @@ pub(crate) fn worktrees_of(task_ids: Vec<String>) -> impl Query<Output = Vec<Wor
     })
 }
 
+/// Reads the worktrees of all tasks of these trees, or else of all trees. Oldest first.
+pub(super) fn worktrees_in(
+    conn: &mut AnyConn,
+    tree_ids: Option<&[String]>,
+) -> QueryResult<Vec<Worktree>> {
+    let all = || dsl::leasehold_worktrees.select(Row::as_select());
+    let mut rows: Vec<Row> = if tree_ids.is_none() { all().load(conn)? } else { Vec::new() };
+    let tree_ids = Vec::from_iter(tree_ids.into_iter().flatten().collect::<HashSet<_>>());
+    for ids in tree_ids.chunks(CHUNK) {
+        rows.extend(all().filter(dsl::tree_id.eq_any(ids)).load::<Row>(conn)?);
+    }
+    rows.sort_by(|a, b| a.updated_at.total_cmp(&b.updated_at));
+    Ok(rows.into_iter().map(Worktree::from).collect())
+}
+
 /// Lists the worktrees that have not been removed, oldest first.
 pub(crate) fn worktrees_on_disk() -> impl Query<Output = Vec<Worktree>> {
     query("list the worktrees", move |conn| {
@@ -279,5 +294,17 @@ pub(crate) fn has_open_reply(tree_id: String) -> impl Query<Output = bool> {
         let replies = dsl::leasehold_replies.filter(dsl::conversation.eq(&tree_id));
         let replies = tasks_with_ids(replies.select(dsl::task_id).load(conn)?).run(conn)?;
         Ok(replies.iter().any(|reply| !reply.has_ended()))
+    })
+}
+
+/// As [`has_open_reply`], for all trees.
+pub(crate) fn trees_with_open_replies() -> impl Query<Output = HashSet<String>> {
+    query("find the unfinished replies", move |conn| {
+        let open = Status::ALL.into_iter().filter(|status| !status.is_terminal());
+        let ids = leasehold_replies::table
+            .inner_join(schedule_runs::table.on(schedule_runs::id.eq(leasehold_replies::task_id)))
+            .filter(schedule_runs::status.eq_any(open.map(Status::as_str)))
+            .select(leasehold_replies::conversation);
+        Ok(ids.load::<String>(conn)?.into_iter().collect())
     })
 }

@@ -10,8 +10,8 @@ use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 
 use super::{
-    CANCELLED, MAX_REPORTED, NOT_FINISHED, TIMED_OUT, exit_code, outcome_unknown, reporter,
-    say_branches, say_end,
+    CANCELLED, MAX_REPORTED, NOT_FINISHED, TIMED_OUT, exit_code, merge_code, outcome_unknown,
+    reporter, say_branches, say_end, say_merges,
 };
 use crate::cli::output::batch::{FAILED, argument, first_failures, first_task, remedies, summary};
 use crate::cli::output::failure::{self, Failure};
@@ -50,11 +50,24 @@ pub(super) async fn wait(queue: &Queue, id: &str, options: WaitOptions) -> Resul
         )));
     }
     // After an outage, the connection of `queue` may be dead.
-    let read = async |queue: &Queue| Ok((queue.clone(), exit_code_of(queue, &batch).await?));
-    let (queue, code) = Watch::new(queue.clone()).read(read).await.map_err(outcome_unknown)?;
+    let read = async |queue: &Queue| {
+        Ok((
+            queue.clone(),
+            exit_code_of(queue, &batch).await?,
+            queue.last_merges_of_batch(id).await?,
+        ))
+    };
+    let (queue, code, merges) =
+        Watch::new(queue.clone()).read(read).await.map_err(outcome_unknown)?;
     // The exit code does not depend on the details.
     let _ = say_details(&queue, &batch).await;
-    Ok(code)
+    say_merges(&queue, &merges).await;
+    if !merges.iter().all(Run::has_ended) {
+        return Err(Failure::Unknown(format!(
+            "{TIMED_OUT}; run `leasehold report` for the merges"
+        )));
+    }
+    Ok([code].into_iter().chain(merges.iter().map(merge_code)).find(|code| *code != 0).unwrap_or(0))
 }
 
 async fn say_details(queue: &Queue, batch: &Batch) -> Result<(), Error> {

@@ -1,0 +1,7 @@
+//! The worker's part of the [merge queue](crate::domain::merge).
+
+mod sequel;
+mod start;
+
+pub(super) use sequel::{conclude, reopen};
+pub(super) use start::{check_repository, plan, session};

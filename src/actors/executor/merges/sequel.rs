@@ -1,0 +1,235 @@
+//! Decides what follows a task, a merge or a repair.
+
+use std::sync::Arc;
+
+use tracing::warn;
+
+use super::start::result_of;
+use crate::actors::services::Services;
+use crate::actors::services::patience::{PAUSES, wait};
+use crate::client::NewTask;
+use crate::client::merge::in_repository;
+use crate::domain::ending::{ATTENTION, Ending, storable};
+use crate::domain::harmless::Terminal;
+use crate::domain::merge::{Candidate, MAX_REPAIRS, MergeRequest, UNRESOLVED, Verdict};
+use crate::domain::reason::{Reason, ReasonCode};
+use crate::domain::run::Attempt;
+use crate::domain::secret::masked;
+use crate::domain::status::Status;
+use crate::error::Error;
+use crate::guardian::LogStream;
+use crate::off_thread::off_thread;
+use crate::store::Lane;
+use crate::store::ops::{
+    AgentReport, CloseLimit, Discard, Outcome, Sequel, find_conversation, has_open_reply,
+    list_limits,
+};
+use crate::worktree::Record;
+
+/// How much of the end of each output an agent gets.
+const OUTPUT_BYTES: u64 = 6000;
+
+/// Corrects the outcome of an attempt with a worktree, and returns what must be stored with it.
+pub(in crate::actors::executor) async fn conclude(
+    services: &Arc<Services>,
+    attempt: &Attempt,
+    record: &Record,
+    report: Option<&AgentReport>,
+    outcome: &mut Outcome,
+) -> Option<Sequel> {
+    if record.attempt != attempt.attempt {
+        return None;
+    }
+    match (&record.candidate, outcome) {
+        (Some(candidate), outcome) => {
+            after_merge(services, attempt, record, candidate, outcome).await
+        }
+        (None, Outcome::Ended(ending)) => after_task(services, record, report, ending).await,
+        _ => None,
+    }
+}
+
+async fn after_task(
+    services: &Services,
+    record: &Record,
+    report: Option<&AgentReport>,
+    ending: &mut Ending,
+) -> Option<Sequel> {
+    let task =
+        read_task(services, &record.task_id).await.filter(|it| it.settings.options().merge)?;
+    let result =
+        result_of(services, &record.tree_id).await.filter(|it| it.work.branch.is_some())?;
+    let repaired = task.settings.options().repair.map(|old| MergeRequest {
+        task: record.task_id.clone(),
+        is_restored: false,
+        ..old
+    });
+    let (code, next, limit) = if ending.status == Status::Completed {
+        let request = repaired.unwrap_or_else(|| (&result).into());
+        let accepted = request.accepted.as_deref().unwrap_or_default();
+        let mut reasons = ending
+            .reason
+            .summary
+            .strip_prefix(ATTENTION)
+            .into_iter()
+            .flat_map(|all| all.split("; "));
+        if !reasons.all(|reason| accepted.split("; ").any(|known| known == reason)) {
+            return None;
+        }
+        (ending.reason.code, task.into_merge(&request), request.limit)
+    } else {
+        let mut request = repaired.filter(|request| request.repairs < MAX_REPAIRS)?;
+        let output = masked(report?.run.check_output.as_ref()?);
+        if !output.contains(UNRESOLVED) {
+            request.obstacle = format!("fails together with {}", request.merged_branch());
+        }
+        request.repairs += 1;
+        let (limit, running) = (request.limit.clone(), task.settings.clone());
+        (ReasonCode::CONTRACT_UNMET, task.into_repair(request, running, &output)?, limit)
+    };
+    let submit = services.queue().checked_step(next);
+    let submit = submit
+        .map_err(|error| ending.add_attention(vec![format!("its merge was rejected: {error}")]));
+    Some(Sequel { limit, next: Some((code, submit.ok()?)), ..Sequel::default() })
+}
+
+async fn after_merge(
+    services: &Arc<Services>,
+    attempt: &Attempt,
+    record: &Record,
+    candidate: &Candidate,
+    outcome: &mut Outcome,
+) -> Option<Sequel> {
+    let Candidate { request, work, verdict, .. } = candidate;
+    let (verdict, mut sequel) =
+        (verdict.as_ref()?, Sequel { limit: request.limit.clone(), ..Sequel::default() });
+    let words = storable(verdict.words());
+    let failed = |why: &str| {
+        let reason = Reason::new(ReasonCode::NOT_RETRYABLE, why);
+        Outcome::Ended(Ending {
+            status: Status::Failed,
+            reason,
+            exit_code: 1,
+            error_detail: Some(why.into()),
+        })
+    };
+    *outcome = match verdict {
+        // Once the branch has moved, a cancel or a kill has come too late.
+        Verdict::Done(_) => {
+            sequel.merged = Some((candidate.commit.clone(), candidate.held.clone()));
+            let mut warnings = record.warnings.clone();
+            if request.is_revert {
+                let task_ids =
+                    result_of(services, &work.tree_id).await.map(|result| result.task_ids);
+                let (work, at) = (work.clone(), services.clock.now());
+                let deleted =
+                    in_repository(&record.repository, move |it| it.discard(&work, at)).await;
+                warnings.extend(deleted.err().map(|error| format!("its branch stays: {error}")));
+                sequel.discard = task_ids.map(|task_ids| Discard { task_ids, at });
+            }
+            let reason = Reason::new(ReasonCode::COMPLETED, words);
+            let ending =
+                Ending { status: Status::Completed, reason, exit_code: 0, error_detail: None };
+            Outcome::Ended(ending.needing_attention(warnings))
+        }
+        _ if !matches!(outcome, Outcome::Ended(_)) => return None,
+        Verdict::CheckedOut(_) | Verdict::Moved(_) => {
+            sequel.closes = matches!(verdict, Verdict::CheckedOut(_)).then(|| words.clone());
+            Outcome::Requeued(Reason::new(ReasonCode::START_FAILED, words))
+        }
+        Verdict::Refused(_) => failed(&words),
+        Verdict::Conflict(_) | Verdict::CheckFailed(_) => {
+            let repair = repair(services, attempt, candidate, verdict).await;
+            let repair = repair.map(|task| services.queue().checked_step(task)).transpose();
+            let repair =
+                repair.inspect_err(|error| warn!(%error, "cannot queue a repair")).ok().flatten();
+            sequel.next = repair.map(|submit| (ReasonCode::NOT_RETRYABLE, submit));
+            match sequel.next {
+                Some(_) => failed(&format!("{words}; handed back to its agent")),
+                None => failed(&request.still(&words)),
+            }
+        }
+    };
+    Some(sequel)
+}
+
+/// Returns `None` without a session, after the last repair, and if the user has replied meanwhile.
+async fn repair(
+    services: &Arc<Services>,
+    attempt: &Attempt,
+    Candidate { request, work, .. }: &Candidate,
+    verdict: &Verdict,
+) -> Option<NewTask> {
+    services.read(|| find_conversation(work.tree_id.clone())).await?;
+    if request.repairs >= MAX_REPAIRS
+        || services.read(|| has_open_reply(work.tree_id.clone())).await
+        || result_of(services, &work.tree_id).await?.work.task_id != work.task_id
+    {
+        return None;
+    }
+    let (shared, of) = (Arc::clone(services), attempt.clone());
+    let read = move || {
+        let directory = shared.find(&of)?;
+        let tail = |stream| directory.last_bytes(stream, OUTPUT_BYTES).unwrap_or_default().0;
+        Some(
+            Terminal::default()
+                .plain(&[tail(LogStream::Stdout), tail(LogStream::Stderr)].join(&b'\n')),
+        )
+    };
+    let output = match verdict {
+        Verdict::CheckFailed(_) => off_thread(read).await.ok().flatten().unwrap_or_default(),
+        _ => String::new(),
+    };
+    let running = read_task(services, &attempt.task_id).await?.settings;
+    let request = MergeRequest {
+        repairs: request.repairs + 1,
+        obstacle: verdict.words().into(),
+        ..request.clone()
+    };
+    read_task(services, &work.task_id).await?.into_repair(
+        request,
+        running,
+        &storable(&masked(&output)),
+    )
+}
+
+/// Asks the store until it answers.
+async fn read_task(services: &Services, id: &str) -> Option<NewTask> {
+    let (queue, mut pause) = (services.queue(), PAUSES.0);
+    loop {
+        match async { queue.signed_task(&queue.task(id).await?).await }.await {
+            Err(Error::Store(error)) => warn!(%error, "cannot read a task yet"),
+            result => return result.ok(),
+        }
+        wait(&mut pause, PAUSES.1).await;
+    }
+}
+
+/// Opens the limit that a merge has closed, once its branch is no longer checked out or the merge `has_ended`.
+pub(in crate::actors::executor) async fn reopen(
+    services: &Services,
+    record: &Record,
+    has_ended: bool,
+) {
+    let Some(Candidate { request, verdict: Some(Verdict::CheckedOut(why)), .. }) =
+        &record.candidate
+    else {
+        return;
+    };
+    let name = request.merged_branch();
+    let is_checked_out =
+        in_repository(&record.repository, move |it| Ok(it.checked_out(&name).is_some()));
+    if !has_ended && is_checked_out.await.unwrap_or(false) {
+        return;
+    }
+    let limits = services.read(list_limits).await;
+    if limits
+        .iter()
+        .any(|(limit, _)| limit.name == request.limit && limit.reason.as_ref() == Some(why))
+    {
+        let open = CloseLimit { name: request.limit.clone(), until: None, reason: None };
+        // The next sweep tries again, and the report shows a limit that stays closed.
+        let _ = services.writer.write(open, Lane::Second).await;
+        services.due.store_changed();
+    }
+}

@@ -1,0 +1,173 @@
+//! Reads what a merge, a repair or a reply starts from.
+
+use crate::actors::services::Services;
+use crate::client::merge::in_repository;
+use crate::domain::agent_options::Access;
+use crate::domain::merge::{Candidate, MergeRequest, Verdict, Work};
+use crate::domain::settings::TaskSettings;
+use crate::domain::status::Status;
+use crate::domain::words::short_id;
+use crate::execution::LaunchFailure;
+use crate::launch::failure;
+use crate::launch::merge_check::MergeCheck;
+use crate::off_thread::off_thread;
+use crate::report::phrases::attention_of;
+use crate::store::ops::{
+    StoredResult, find_settings, foundations, has_open_reply, stored_results, worktrees_of,
+};
+use crate::worktree::{Foundation, Repository, Session, WorktreeError};
+
+pub(super) async fn result_of(services: &Services, tree_id: &str) -> Option<StoredResult> {
+    services.read(|| stored_results(Some(vec![tree_id.into()]))).await.pop()
+}
+
+async fn foundations_of(services: &Services, task_id: &str) -> Vec<Foundation> {
+    let mut found = Vec::new();
+    for tree_id in services.read(|| foundations(task_id.into())).await.1 {
+        found.extend(result_of(services, &tree_id).await.map(
+            |StoredResult { work, task, is_discarded, .. }| {
+                let needs_attention =
+                    task.state() != Some(Status::Completed) || attention_of(&task).is_some();
+                Foundation { work, is_discarded, needs_attention }
+            },
+        ));
+    }
+    found
+}
+
+/// The earlier work of a reply's session.
+pub(in crate::actors::executor) async fn session(
+    services: &Services,
+    settings: &TaskSettings,
+) -> Option<Session> {
+    let StoredResult { work, base_branch, is_discarded, .. } =
+        result_of(services, settings.reply_to()?).await?;
+    Some(Session {
+        foundations: foundations_of(services, &work.task_id).await,
+        is_repair: settings.options().repair.is_some(),
+        is_discarded,
+        base_branch,
+        work,
+    })
+}
+
+/// Leaves a task with the option `merge` to a worker that has its submitter's repository.
+pub(in crate::actors::executor) async fn check_repository(
+    settings: &TaskSettings,
+    checkout: &str,
+) -> Result<(), LaunchFailure> {
+    let options = settings.options();
+    let wanted =
+        options.merge_repository.filter(|_| options.merge && settings.reply_to().is_none());
+    if wanted.is_none() || in_repository(checkout, Repository::identity).await.ok() == wanted {
+        return Ok(());
+    }
+    Err(LaunchFailure::NotHere(format!(
+        "a merge needs the repository that the task was submitted from, and {checkout} is another one here; \
+         start a worker on that host, or edit the task with --no-merge"
+    )))
+}
+
+/// Builds the commit that a merge proposes, and finds its checks. `path` is where git is looked up.
+pub(in crate::actors::executor) async fn plan(
+    services: &Services,
+    request: MergeRequest,
+    settings: &mut TaskSettings,
+    path: Option<String>,
+) -> Result<(Candidate, Vec<MergeCheck>), LaunchFailure> {
+    let gone = |why: &str| LaunchFailure::Final(format!("{} {why}", request.name));
+    let tree = services.read(|| worktrees_of(vec![request.task.clone()])).await.pop();
+    let tree = tree.ok_or_else(|| gone("was removed"))?;
+    let latest = result_of(services, &tree.tree_id).await.ok_or_else(|| gone("was removed"))?.work;
+    let is_latest = latest.task_id == request.task;
+    let is_idle = is_latest && !services.read(|| has_open_reply(tree.tree_id.clone())).await;
+    if request.is_revert && !is_idle {
+        return Err(gone("has got a reply meanwhile"));
+    }
+    let merged_tip = latest.merged_tip.filter(|_| is_latest);
+    let work =
+        Work { task_id: tree.task_id, base: tree.base, head: tree.head, merged_tip, ..latest };
+    let (foundations, checkout) =
+        (foundations_of(services, &work.task_id).await, tree.repository.clone());
+    let build = move || {
+        Repository::open(&checkout, path.as_deref())?.candidate(
+            request,
+            &work,
+            &foundations,
+            is_idle,
+        )
+    };
+    let candidate = off_thread(build).await.map_err(WorktreeError::from).flatten();
+    let mut candidate = candidate.map_err(|error| failure("SpawnError", &error))?;
+    let checks = match candidate.verdict {
+        None => checks(services, &mut candidate, settings, &tree.repository).await,
+        Some(_) => Vec::new(),
+    };
+    // The runner has it among `checks`.
+    settings.contract = None;
+    Ok((candidate, checks))
+}
+
+/// The distinct checks of the tasks that a candidate holds.
+async fn checks(
+    services: &Services,
+    candidate: &mut Candidate,
+    own: &mut TaskSettings,
+    repository: &str,
+) -> Vec<MergeCheck> {
+    // Each with the erased variables that it lacks.
+    let mut checks: Vec<(MergeCheck, Vec<String>)> = Vec::new();
+    for id in &candidate.held {
+        let stored = services.read(|| find_settings(id.clone())).await;
+        let Some(settings) = stored.and_then(|stored| stored.settings.ok()) else {
+            candidate
+                .doubts
+                .push(format!("the check of task {} is not in this store", short_id(id)));
+            continue;
+        };
+        // A client's agent must not get its code run outside the sandbox by the checks of others.
+        let is_confined =
+            settings.access() == Some(Access::Edit) && settings.tree_commands().is_empty();
+        own.permitted &= settings.permitted || !is_confined || candidate.request.accepted.is_some();
+        let owner = settings.name.clone().unwrap_or_else(|| short_id(id));
+        let Some(check) =
+            MergeCheck::of(&settings, repository, owner, candidate.held_before.contains(id))
+        else {
+            continue;
+        };
+        let is_erased = |name: &&String| {
+            *id != candidate.request.task
+                && !check.place.env.contains_key(*name)
+                && own
+                    .env
+                    .get(*name)
+                    .is_none_or(|value| settings.was_given(name, value) == Some(false))
+        };
+        let erased: Vec<String> = settings.env.keys().filter(is_erased).cloned().collect();
+        match checks.iter_mut().find(|(known, _)| known.is_same(&check)) {
+            Some((known, lacks)) => {
+                known.has_passed |= check.has_passed;
+                known.check.timeout = known.check.timeout.max(check.check.timeout);
+                lacks.retain(|name| erased.contains(name));
+            }
+            None => checks.push((check, erased)),
+        }
+    }
+    let is_permitted = own.permitted && services.config.launch.run_permitted;
+    for (check @ MergeCheck { owner, .. }, erased) in &checks {
+        if let Some(program) =
+            check.programs().find(|it| !is_permitted && !services.offer.allows(it, None))
+        {
+            let why = format!(
+                "the check of {owner} needs {program:?}, which is not on the worker's allow-list"
+            );
+            candidate.verdict = Some(Verdict::Refused(why));
+            return Vec::new();
+        }
+        let names = erased.join(", ");
+        let doubt =
+            format!("the check of {owner} lacks its erased value of {names} (--env gives it)");
+        candidate.doubts.extend((!erased.is_empty()).then_some(doubt));
+    }
+    checks.into_iter().map(|(check, _)| check).collect()
+}

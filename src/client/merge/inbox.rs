@@ -1,0 +1,251 @@
+//! Finds out where the results of tasks stand, from the store and from git.
+
+use std::collections::{BTreeMap, HashMap};
+
+use crate::client::Queue;
+use crate::client::left_out::LeftOutReason;
+use crate::config::host_name;
+use crate::domain::ending::UNMET;
+use crate::domain::merge::{ResultState, TaskResult, UNRESOLVED, merged_branch};
+use crate::domain::reason::ReasonCode;
+use crate::domain::secret::masked;
+use crate::domain::status::Status;
+use crate::domain::worktree::Worktree;
+use crate::error::Error;
+use crate::off_thread::off_thread;
+use crate::report::MergedBranch;
+use crate::report::phrases::{attention_of, outcome_of};
+use crate::store::ops::{
+    StoredResult, last_merges, merged_members, merges_among, stored_results, worktrees_of,
+};
+use crate::store::{Run, StoreUrl};
+use crate::worktree::{Repository, Standing};
+
+/// The result of one session.
+#[derive(Debug, Clone)]
+pub(in crate::client) struct Entry {
+    pub stored: StoredResult,
+    pub standing: Standing,
+    pub result: TaskResult,
+}
+
+#[derive(Debug, Default)]
+pub(in crate::client) struct Inbox {
+    pub entries: Vec<Entry>,
+    /// The merged branches that hold any of them.
+    pub branches: Vec<MergedBranch>,
+}
+
+impl Entry {
+    /// Whether the merged branch holds it, or did when git could last be asked.
+    pub fn is_held(&self) -> bool {
+        self.standing.is_held
+            || self.standing.state == ResultState::Unknown && self.stored.work.merged_tip.is_some()
+    }
+}
+
+impl Queue {
+    /// Asks git what has become of a task's branch. Returns `None` if it has no branch, or its session is still working.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn task_result(&self, id: &str) -> Result<Option<TaskResult>, Error> {
+        let entry = self.inbox_of(vec![id.into()]).await?.pop();
+        let is_result = |it: &Entry| it.stored.work.branch.is_some() && it.stored.task.has_ended();
+        Ok(entry.filter(is_result).map(|entry| entry.result))
+    }
+
+    /// Returns the last merge, revert or repair that has followed each of these tasks, each once.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn last_merges(&self, ids: Vec<String>) -> Result<Vec<Run>, Error> {
+        let mut found = self.read(last_merges(ids.clone())).await?;
+        let mut seen = std::collections::HashSet::new();
+        let merges = ids.iter().filter_map(|id| found.remove(id));
+        Ok(merges.filter(|merge| seen.insert(merge.id.clone())).collect())
+    }
+
+    /// As [`Queue::last_merges`], for the tasks of the batch with this id.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn last_merges_of_batch(&self, id: &str) -> Result<Vec<Run>, Error> {
+        self.last_merges(self.read(merged_members(id.into())).await?).await
+    }
+
+    async fn results_of(&self, task_ids: Vec<String>) -> Result<Vec<StoredResult>, Error> {
+        let trees = self.read(worktrees_of(task_ids)).await?;
+        self.read(stored_results(Some(trees.into_iter().map(|tree| tree.tree_id).collect()))).await
+    }
+
+    pub(super) async fn inbox_of(&self, task_ids: Vec<String>) -> Result<Vec<Entry>, Error> {
+        Ok(self.inbox(self.results_of(task_ids).await?, f64::NEG_INFINITY).await?.entries)
+    }
+
+    /// Another host may have a clone at the same path, which knows nothing of the branch.
+    pub(super) fn is_here(&self, tree: &Worktree) -> bool {
+        matches!(self.url(), StoreUrl::Sqlite(_)) || tree.host == host_name()
+    }
+
+    /// Deleted branches of tasks that ended before `since` cost no call of git.
+    pub(in crate::client) async fn inbox(
+        &self,
+        results: Vec<StoredResult>,
+        since: f64,
+    ) -> Result<Inbox, Error> {
+        let asked = results.iter().filter(|it| it.work.branch.is_some() && !it.is_discarded);
+        let asked: Vec<_> = asked.map(|it| (it.clone(), self.is_here(&it.tree))).collect();
+        let (mut standings, branches) = match asked.is_empty() {
+            true => Default::default(),
+            false => off_thread(move || ask_git(&asked, since)).await.unwrap_or_default(),
+        };
+        let mut entries = Vec::new();
+        for stored in results {
+            let standing = standings.remove(&stored.work.tree_id).unwrap_or(Standing::UNKNOWN);
+            let last = stored.last_merge.as_ref();
+            let state = match standing.state {
+                _ if last.is_some_and(|last| !last.has_ended()) => ResultState::Merging,
+                _ if stored.is_discarded => ResultState::Discarded,
+                state => state,
+            };
+            let problem = match (state, last) {
+                (
+                    ResultState::Open | ResultState::Conflicting | ResultState::Unknown,
+                    Some(last),
+                ) => self.problem_of(last, state).await?.or(standing.conflict.clone()),
+                (ResultState::Merged, Some(last))
+                    if last.merge_request().is_some_and(|request| request.is_revert) =>
+                {
+                    self.problem_of(last, state).await?
+                }
+                (ResultState::Conflicting, None) => standing.conflict.clone(),
+                _ => None,
+            };
+            let result = TaskResult {
+                state,
+                merged_branch: merged_branch(&stored.base_branch),
+                base_branch: stored.base_branch.clone(),
+                merge_task: last.map(|last| last.id.clone()),
+                repairs: u32::try_from(stored.repair_ids.len()).unwrap_or(u32::MAX),
+                problem: problem.as_deref().map(masked),
+            };
+            entries.push(Entry { stored, standing, result });
+        }
+        Ok(Inbox { entries, branches })
+    }
+
+    /// Why the merge queue has stopped at this merge or repair.
+    async fn problem_of(&self, last: &Run, state: ResultState) -> Result<Option<String>, Error> {
+        let summary = last.status_reason_summary.as_deref().unwrap_or_default();
+        let why = outcome_of(last).unwrap_or_else(|| last.status.clone());
+        if let Some(request) = last.merge_request() {
+            let verb = if request.is_revert { "discarded" } else { "merged" };
+            return Ok(match last.state() {
+                Some(Status::Completed) => (state == ResultState::Open).then(|| {
+                    format!(
+                        "it was merged, but {} lacks its latest commit",
+                        request.merged_branch()
+                    )
+                }),
+                Some(Status::Cancelled) => None,
+                _ => Some(format!("not {verb}: {why}")),
+            });
+        }
+        let request = self.stored_task(last).await.ok().and_then(|it| it.settings.options().repair);
+        let request = request.unwrap_or_default();
+        let is_unmet =
+            last.status_reason_code.as_deref() == Some(ReasonCode::CONTRACT_UNMET.as_str());
+        let why = match attention_of(last) {
+            Some(attention) => format!("its repair needs attention: {attention}"),
+            None if is_unmet && summary.contains(UNRESOLVED) => request.still(&request.obstacle),
+            None if is_unmet => {
+                request.still(&format!("fails ({})", summary.trim_start_matches(UNMET)))
+            }
+            None if last.needs_reply() => {
+                format!("{}, and its repair needs a reply", request.obstacle)
+            }
+            None => format!("{}, and its repair did not complete: {why}", request.obstacle),
+        };
+        Ok(Some(format!("not merged: {why}")))
+    }
+
+    /// Finds the tasks that the merge queue needs: later merges run the checks of merged tasks, and failures must stay in sight.
+    pub(in crate::client) async fn held_by_merges(
+        &self,
+        mut ids: Vec<String>,
+    ) -> Result<HashMap<String, LeftOutReason>, Error> {
+        let merges = self.read(merges_among(ids.clone())).await?;
+        let merges = self.tasks_by_id(merges.into_iter().collect()).await?;
+        ids.extend(merges.iter().filter_map(|merge| Some(merge.merge_request()?.task)));
+        let mut results = self.results_of(ids).await?;
+        // An earlier task of a session may be merged although its latest is not.
+        results.retain(|it| {
+            it.last_merge.is_some() || it.work.merged_tip.is_some() || it.task_ids.len() > 1
+        });
+        let mut held = HashMap::new();
+        for entry in self.inbox(results, f64::INFINITY).await?.entries {
+            let Entry { stored, result, .. } = &entry;
+            if result.state == ResultState::Merging
+                || result.problem.is_some() && result.merge_task.is_some()
+            {
+                let ids = stored.task_ids.iter().chain(&stored.merge_ids).chain(&result.merge_task);
+                held.extend(ids.map(|id| (id.clone(), LeftOutReason::NotMergedYet)));
+            } else if entry.is_held() {
+                let reason = || LeftOutReason::InMergedBranch(result.merged_branch.clone());
+                held.extend(stored.task_ids.iter().map(|id| (id.clone(), reason())));
+            }
+        }
+        Ok(held)
+    }
+}
+
+/// Returns the standings by the id of the tree. Those that git cannot tell are missing. This blocks.
+fn ask_git(
+    results: &[(StoredResult, bool)],
+    since: f64,
+) -> (HashMap<String, Standing>, Vec<MergedBranch>) {
+    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (result, is_here) in results {
+        groups
+            .entry((&result.tree.repository, &result.base_branch))
+            .or_default()
+            .push((result, is_here));
+    }
+    let (mut standings, mut branches, mut repositories) =
+        (HashMap::new(), Vec::new(), HashMap::new());
+    for ((path, base_branch), results) in groups {
+        let Ok(repository) = repositories.entry(path).or_insert_with(|| Repository::read(path))
+        else {
+            continue;
+        };
+        let Ok(target) = repository.target(base_branch) else { continue };
+        let mut task_ids = Vec::new();
+        for (result, is_here) in results {
+            let is_recent = result.task.updated_at >= Some(since);
+            let standing = repository.standing(&target, &result.work, is_recent).ok();
+            if let Some(standing) =
+                standing.filter(|it| *is_here || it.state != ResultState::Deleted)
+            {
+                task_ids.extend(standing.is_held.then(|| result.task.id.clone()));
+                standings.insert(result.work.tree_id.clone(), standing);
+            }
+        }
+        if !task_ids.is_empty()
+            && let Ok((check, stat, warning)) = repository.summary(&target)
+        {
+            branches.push(MergedBranch {
+                repository: path.clone(),
+                branch: merged_branch(base_branch),
+                base_branch: base_branch.clone(),
+                check: masked(&check),
+                warning,
+                files: stat.files,
+                insertions: stat.insertions,
+                deletions: stat.deletions,
+                task_ids,
+            });
+        }
+    }
+    (standings, branches)
+}

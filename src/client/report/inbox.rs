@@ -1,0 +1,69 @@
+//! Turns a report into an inbox: git decides where a result is listed, and it stays until it is handled.
+
+use std::collections::HashSet;
+
+use crate::client::Queue;
+use crate::client::merge::inbox::{Entry, Inbox};
+use crate::domain::merge::ResultState;
+use crate::domain::status::Status;
+use crate::error::Error;
+use crate::report::phrases::attention_of;
+use crate::store::Run;
+use crate::store::ops::{Section, retried_among, trees_with_open_replies, unanswered};
+
+/// The tasks whose place in a report does not follow from their status and their time.
+#[derive(Default)]
+pub(super) struct Placement {
+    /// Tasks of the period.
+    pub moved: Vec<(String, Section)>,
+    /// How many of the period's done tasks are in a merged branch.
+    pub merged: usize,
+    /// Tasks from before the period, oldest first.
+    pub attention: Vec<Run>,
+    pub open: Vec<Run>,
+}
+
+impl Queue {
+    pub(super) async fn placement(&self, inbox: &Inbox, since: f64) -> Result<Placement, Error> {
+        let ids = inbox.entries.iter().map(|entry| entry.stored.task.id.clone());
+        let retried = self.read(retried_among(ids.collect())).await?;
+        let replied = self.read(trees_with_open_replies()).await?;
+        let mut questions: HashSet<String> = self.read(unanswered()).await?.into_iter().collect();
+        let mut placement = Placement::default();
+        for Entry { stored, result, standing } in &inbox.entries {
+            use ResultState::{Conflicting, Merged, Merging, Open, Taken};
+            let (task, state) = (&stored.task, result.state);
+            // The task stands for its repairs.
+            stored.repair_ids.iter().for_each(|id| _ = questions.remove(id));
+            let is_completed = task.state() == Some(Status::Completed);
+            let is_superseded = state != Merging && replied.contains(&stored.work.tree_id)
+                || !is_completed && !standing.is_held && retried.contains(&task.id);
+            if !task.has_ended() || is_superseded || questions.contains(&task.id) {
+                continue;
+            }
+            let is_cancelled = task.state() == Some(Status::Cancelled);
+            let section = match state {
+                _ if result.problem.is_some() => Section::Attention,
+                Merged | Merging => Section::Done,
+                Taken if is_completed => Section::Done,
+                Open if is_cancelled => Section::Cancelled,
+                Open if is_completed && attention_of(task).is_none() => Section::Done,
+                Open | Conflicting => Section::Attention,
+                _ => continue,
+            };
+            if task.updated_at >= Some(since) {
+                placement.moved.push((task.id.clone(), section));
+                placement.merged += usize::from(state == Merged && section == Section::Done);
+            } else if section == Section::Attention {
+                placement.attention.push(task.clone());
+            } else if state != Taken {
+                placement.open.push(task.clone());
+            }
+        }
+        let questions = self.tasks_by_id(questions.into_iter().collect()).await?;
+        placement
+            .attention
+            .extend(questions.into_iter().filter(|task| task.updated_at < Some(since)));
+        Ok(placement)
+    }
+}

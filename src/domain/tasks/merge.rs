@@ -1,0 +1,215 @@
+//! The merge queue's names, and what its tasks pass on to each other.
+//!
+//! A task with the option `merge` is followed by a *merge*, a task of the kind [`KIND`]. A merge that fails is followed by a
+//! *repair*, a reply in the task's session, and that by another merge. Each is stored with the outcome of the one before.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::domain::text::fnv::fnv;
+use crate::domain::text::json::{self, Map};
+use crate::domain::text::words::plural;
+
+/// No custom kind can have this name. The capability of the option `merge` keeps it from older workers.
+pub(crate) const KIND: &str = "leasehold:merge";
+pub(crate) const MAX_REPAIRS: u32 = 2;
+pub(crate) const MERGED_PREFIX: &str = "leasehold-merged/";
+pub(crate) const PASSED: &str = "check passed";
+pub(crate) const NOT_CHECKED: &str = "not checked";
+/// Begins the problem of a repair that has not finished its merge.
+pub(crate) const UNRESOLVED: &str = "conflict markers remain in ";
+
+/// The arguments of a merge. A repair keeps those of the merge that it follows.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct MergeRequest {
+    /// The id of the task whose result is merged.
+    pub task: String,
+    /// Its name, or the beginning of its id.
+    pub name: String,
+    pub base_branch: String,
+    /// The limit that admits one merge at a time.
+    pub limit: String,
+    /// Whether the result is taken out instead.
+    pub is_revert: bool,
+    /// Whether the result had been discarded.
+    pub is_restored: bool,
+    /// If a user has asked for the merge, the reasons for attention that the task had then.
+    pub accepted: Option<String>,
+    pub repairs: u32,
+    /// What the latest repair was for, such as `conflicts with todo.1 in a.py`.
+    pub obstacle: String,
+}
+
+impl MergeRequest {
+    /// Returns `None` for other kinds of tasks.
+    pub fn of(kind: &str, args: &Map) -> Option<MergeRequest> {
+        (kind == KIND).then(|| serde_json::from_str(&json::dumps(args)).unwrap_or_default())
+    }
+
+    pub fn args(&self) -> Map {
+        json::parse(&json::dumps(self))
+            .ok()
+            .and_then(|it| it.as_object().cloned())
+            .unwrap_or_default()
+    }
+
+    pub fn merged_branch(&self) -> String {
+        merged_branch(&self.base_branch)
+    }
+
+    pub fn in_words(&self) -> String {
+        match self.is_revert {
+            true => format!("revert {} in {}", self.name, self.merged_branch()),
+            false => format!("merge {} into {}", self.name, self.merged_branch()),
+        }
+    }
+
+    /// Adds the number of repairs to an obstacle.
+    pub fn still(&self, obstacle: &str) -> String {
+        match self.repairs {
+            0 => obstacle.into(),
+            count => format!("still {obstacle} after {}", plural(count, "repair")),
+        }
+    }
+}
+
+pub(crate) fn merged_branch(base_branch: &str) -> String {
+    format!("{MERGED_PREFIX}{base_branch}")
+}
+
+/// The branch that a base stands for. Work that starts from a merged branch goes back to it.
+pub(crate) fn base_branch(base: &str) -> &str {
+    let prefixes = ["refs/heads/", MERGED_PREFIX].into_iter();
+    prefixes.fold(base, |name, prefix| name.strip_prefix(prefix).unwrap_or(name))
+}
+
+/// Such as `merge:main:3f9a21c4`.
+pub(crate) fn limit_name(repository: &str, base_branch: &str) -> String {
+    let fits = |c: &char| c.is_ascii_alphanumeric() || "._-/".contains(*c);
+    let start: String = base_branch.chars().filter(fits).take(30).collect();
+    let hash = fnv(format!("{base_branch} {repository}").as_bytes());
+    format!("merge:{start}:{:08x}", (hash ^ hash >> 32) & 0xffff_ffff)
+}
+
+/// The commits of a task and of the earlier tasks in its session.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Work {
+    pub name: String,
+    pub tree_id: String,
+    pub task_id: String,
+    pub base: String,
+    pub head: String,
+    pub branch: Option<String>,
+    /// The last commit of the merged branch that held it. Later work may have changed the same lines, so after a squash only
+    /// this commit shows that the user has it.
+    pub merged_tip: Option<String>,
+}
+
+/// A commit that the merged branch moves to if it passes.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Candidate {
+    pub request: MergeRequest,
+    pub commit: String,
+    /// The tip of the merged branch, if that exists.
+    pub old: Option<String>,
+    /// The tip of the base branch.
+    pub base: String,
+    /// The merged branch with the base's new commits, and without this work.
+    pub start: String,
+    pub work: Work,
+    /// The ids of the tasks that `start` holds, and of those that `commit` does.
+    pub held_before: Vec<String>,
+    pub held: Vec<String>,
+    /// Why the checks are not quite those of the tasks.
+    pub doubts: Vec<String>,
+    /// Whether a user has put up with a doubtful check.
+    pub accepts_doubts: bool,
+    pub verdict: Option<Verdict>,
+}
+
+/// The result of an attempt to merge.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Verdict {
+    Done(String),
+    /// The task's agent can repair these two.
+    Conflict(String),
+    CheckFailed(String),
+    /// Only the user can help.
+    Refused(String),
+    /// The merge waits, because moving the branch would change a checkout.
+    CheckedOut(String),
+    /// The merge starts again, because somebody else has moved the branch.
+    Moved(String),
+}
+
+impl Verdict {
+    pub fn words(&self) -> &str {
+        let (Self::Done(words)
+        | Self::Conflict(words)
+        | Self::CheckFailed(words)
+        | Self::Refused(words)
+        | Self::CheckedOut(words)
+        | Self::Moved(words)) = self;
+        words
+    }
+}
+
+/// Where the result of a task stands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ResultState {
+    /// It is only on its own branch.
+    Open,
+    /// It conflicts with the base branch or the merged branch.
+    Conflicting,
+    /// A merge, a repair or a revert is waiting or running.
+    Merging,
+    /// It is in the merged branch.
+    Merged,
+    /// The base branch has it, also by a squash or a rebase.
+    Taken,
+    /// Its branch was deleted.
+    Deleted,
+    /// It was discarded.
+    Discarded,
+    /// git cannot tell, for example because the repository is on another host.
+    Unknown,
+}
+
+/// What has become of the branch of a task. The tasks of a session share one result.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct TaskResult {
+    /// Where it stands.
+    pub state: ResultState,
+    /// The branch or revision that the work is meant for.
+    pub base_branch: String,
+    /// The branch that a merge goes to.
+    pub merged_branch: String,
+    /// The id of the latest merge, repair or revert.
+    pub merge_task: Option<String>,
+    /// How often a merge has gone back to the agent.
+    pub repairs: u32,
+    /// What keeps it from being merged or discarded.
+    pub problem: Option<String>,
+}
+
+impl TaskResult {
+    /// Such as `in leasehold-merged/main`, `already in main`, or its problem.
+    pub fn in_words(&self) -> String {
+        self.problem.clone().unwrap_or_else(|| match self.state {
+            ResultState::Open | ResultState::Conflicting => "not merged".into(),
+            ResultState::Merging => "in the merge queue".into(),
+            ResultState::Merged => format!("in {}", self.merged_branch),
+            ResultState::Taken => format!("already in {}", self.base_branch),
+            ResultState::Deleted => "branch deleted".into(),
+            ResultState::Discarded => "discarded".into(),
+            ResultState::Unknown => "cannot read its repository here".into(),
+        })
+    }
+}

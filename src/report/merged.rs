@@ -1,0 +1,79 @@
+//! The merged branches in a report.
+
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::{Report, ReportedTask};
+use crate::domain::describe::quoted;
+use crate::domain::merge::{PASSED, ResultState};
+
+/// A merged branch with work that its base branch lacks.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct MergedBranch {
+    /// The root of the checkout.
+    pub repository: String,
+    /// Its name.
+    pub branch: String,
+    /// The branch that it is meant for.
+    pub base_branch: String,
+    /// `check passed` or `not checked`. Anything more is a reason to doubt its last commit.
+    pub check: String,
+    /// What has happened to the base branch since that check.
+    pub warning: Option<String>,
+    /// The number of changed files.
+    pub files: u64,
+    /// The number of added lines.
+    pub insertions: u64,
+    /// The number of removed lines.
+    pub deletions: u64,
+    /// The ids of its tasks.
+    pub task_ids: Vec<String>,
+}
+
+impl MergedBranch {
+    /// The command that takes it.
+    pub fn command(&self) -> String {
+        format!("git merge {}", quoted(&self.branch))
+    }
+
+    /// Whether its checks have passed without a doubt, with the current base.
+    pub fn is_sound(&self) -> bool {
+        self.check == PASSED && self.warning.is_none()
+    }
+
+    /// Such as `check passed · +412 −96 · in /srv/app`.
+    pub fn in_words(&self) -> String {
+        let MergedBranch { check, insertions, deletions, repository, .. } = self;
+        let warning = self.warning.iter().map(|warning| format!("; {warning}")).collect::<String>();
+        format!("{check}{warning} · +{insertions} −{deletions} · in {repository}")
+    }
+}
+
+impl ReportedTask {
+    /// Whether its work is in a merged branch that the user has not taken.
+    pub fn is_merged(&self) -> bool {
+        self.result.as_ref().is_some_and(|result| result.state == ResultState::Merged)
+    }
+}
+
+impl Report {
+    /// The listed tasks of a merged branch that need no attention, oldest first.
+    pub fn tasks_of(&self, branch: &MergedBranch) -> Vec<&ReportedTask> {
+        let tasks = self.still_open.iter().chain(&self.done);
+        tasks.filter(|task| task.is_merged() && branch.task_ids.contains(&task.id)).collect()
+    }
+
+    /// Those of the tasks that are not listed with a merged branch.
+    pub fn unmerged<'a>(&self, tasks: &'a [ReportedTask]) -> Vec<&'a ReportedTask> {
+        let is_listed = |task: &ReportedTask| {
+            task.is_merged() && self.merged_branches.iter().any(|it| it.task_ids.contains(&task.id))
+        };
+        tasks.iter().filter(|task| !is_listed(task)).collect()
+    }
+
+    /// How many earlier results the list leaves out.
+    pub fn omitted_open(&self) -> usize {
+        self.counts.still_open.saturating_sub(self.still_open.len())
+    }
+}

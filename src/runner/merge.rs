@@ -1,0 +1,187 @@
+//! Runs the checks of a merge, and moves the merged branch if they pass.
+
+use std::fs::File;
+use std::io;
+use std::time::{Duration, Instant};
+
+use rustix::io::fcntl_dupfd_cloexec;
+use rustix::stdio::{dup2_stderr, dup2_stdout, stderr, stdout};
+
+use super::script::{ScriptCheck, ScriptTree, line_of};
+use super::worktree::Unready;
+use super::{FAILED, Runner, STOPPED, say};
+use crate::domain::contract::Contract;
+use crate::domain::merge::{Candidate, NOT_CHECKED, PASSED, Verdict};
+use crate::process::End;
+use crate::worktree::{Needs, Tree, WorktreeError};
+
+/// A setup command that hangs would hold up all merges of the branch.
+const SETUP_TIMEOUT: Duration = Duration::from_secs(3600);
+
+struct Merge<'a> {
+    runner: &'a mut Runner,
+    tree: &'a mut Tree,
+    wanted: &'a ScriptTree,
+    /// The check that the tree was prepared for.
+    prepared: Option<&'a ScriptCheck>,
+}
+
+impl From<WorktreeError> for Unready {
+    fn from(error: WorktreeError) -> Unready {
+        Unready::Failed(error.to_string())
+    }
+}
+
+impl Runner {
+    /// Ends with 0 only if the merged branch is as requested.
+    pub(super) fn merge(
+        &mut self,
+        tree: &mut Tree,
+        wanted: &ScriptTree,
+        candidate: &Candidate,
+    ) -> Result<(), End> {
+        say(&candidate.request.in_words());
+        let mut merge = Merge { runner: self, tree, wanted, prepared: None };
+        let verdict = candidate.verdict.clone().map_or_else(|| merge.decide(candidate), Ok);
+        let verdict = verdict.map_err(|unready| unready.end(tree))?;
+        say(verdict.words());
+        let is_done = matches!(verdict, Verdict::Done(_));
+        tree.decide(verdict).map_err(|error| Unready::from(error).end(tree))?;
+        if is_done { Ok(()) } else { Err(FAILED) }
+    }
+}
+
+impl<'a> Merge<'a> {
+    fn decide(&mut self, candidate: &Candidate) -> Result<Verdict, Unready> {
+        let checks = &self.wanted.checks;
+        for check in checks {
+            say(&format!("running the check {} of {}", check.of.check.name(), check.of.owner));
+            if let Some(why) = self.run(check, &candidate.commit)? {
+                return self.blame(candidate, check, &why);
+            }
+        }
+        let doubts = &mut self.tree.record.warnings;
+        doubts.extend_from_slice(&candidate.doubts);
+        doubts.sort();
+        doubts.dedup();
+        let checked = match doubts.join("; ") {
+            _ if checks.is_empty() => NOT_CHECKED.into(),
+            doubts if doubts.is_empty() => PASSED.into(),
+            doubts if candidate.accepts_doubts => format!("{PASSED}, but {doubts}"),
+            doubts => {
+                let why = format!("{PASSED}, but {doubts}, so it is merged only on request");
+                return Ok(Verdict::Refused(why));
+            }
+        };
+        if self.runner.process.is_stopped() {
+            return Err(Unready::Stopped(STOPPED));
+        }
+        Ok(self.tree.advance(candidate, &checked)?)
+    }
+
+    /// Finds out whether a check also fails without the work. Only a failed merge pays for these runs.
+    fn blame(
+        &mut self,
+        candidate: &Candidate,
+        check: &'a ScriptCheck,
+        why: &str,
+    ) -> Result<Verdict, Unready> {
+        let Candidate { request, commit, start, base, work, old, .. } = candidate;
+        let (name, base_branch) = (request.merged_branch(), &request.base_branch);
+        if request.is_revert {
+            return Ok(Verdict::Refused(format!("without it, {why}")));
+        }
+        let mut fails = |commit: &str| {
+            say(&format!("repeating the check without {}, at {commit:.10}", work.name));
+            let result = silently(|| self.run(check, commit)).map_err(WorktreeError::from)?;
+            result.map(|why| why.is_some())
+        };
+        let is_innocent = match check.of.has_passed {
+            true => commit == start || fails(start)?,
+            // The check may need the work, such as a new test.
+            false => *base != work.base && fails(base)? && !fails(&work.base)?,
+        };
+        let doubt = candidate.doubts.iter().map(|doubt| format!("; {doubt}")).collect::<String>();
+        Ok(if !is_innocent {
+            Verdict::CheckFailed(format!("fails together with {name} ({why})"))
+        } else if check.of.has_passed && old.as_ref() == Some(start) {
+            Verdict::Refused(format!("{name} now fails by itself: {why}{doubt}"))
+        } else {
+            Verdict::Refused(format!(
+                "new commits of {base_branch} fail without this task: {why}{doubt}"
+            ))
+        })
+    }
+
+    /// Runs a check in a prepared tree of `commit`. Returns why it has failed.
+    fn run(&mut self, check: &'a ScriptCheck, commit: &str) -> Result<Option<String>, Unready> {
+        let inherited = self.runner.inherited.clone();
+        let variables = &mut self.runner.inherited;
+        variables.retain(|(name, _)| {
+            name != "PWD" && !check.of.place.env.keys().any(|own| name == &**own)
+        });
+        variables
+            .extend(check.of.place.env.iter().map(|(name, value)| (name.into(), value.into())));
+        let directory = self.tree.path.join(&check.of.place.subdirectory);
+        variables.push(("PWD".into(), directory.components().as_path().into()));
+        let result = self.prepare(check, commit).and_then(|()| self.check(check));
+        self.runner.inherited = inherited;
+        let why = match result {
+            Err(Unready::Setup(why)) => Some(why),
+            other => other?,
+        };
+        // That says nothing about the code, so the merge is retried.
+        let is_killed = |why: &&String| {
+            ["signal 9", "signal 15", "code 137", "code 143"].iter().any(|end| why.ends_with(end))
+        };
+        match why.as_ref().filter(is_killed) {
+            Some(why) => {
+                say(why);
+                Err(Unready::Stopped(FAILED))
+            }
+            None => Ok(why),
+        }
+    }
+
+    fn prepare(&mut self, check: &'a ScriptCheck, commit: &str) -> Result<(), Unready> {
+        let is_alike = self.prepared.take().is_some_and(|last| last.of.place == check.of.place);
+        if !(is_alike && self.tree.is_at(commit)) {
+            self.tree.recreate(commit, &check.of.place.subdirectory)?;
+            std::env::set_current_dir(self.tree.directory()).map_err(WorktreeError::from)?;
+        }
+        let commands = check.setup.iter().chain([&check.command]).map(line_of).collect();
+        let wanted = ScriptTree {
+            setup: check.setup.clone(),
+            is_prepared: check.of.place.is_prepared,
+            needs: Needs { commands, prefers_data: false, ..self.wanted.needs.clone() },
+            ..ScriptTree::default()
+        };
+        self.runner.project = None;
+        self.runner.prepare_tree(self.tree, &wanted, Some(Instant::now() + SETUP_TIMEOUT))?;
+        self.prepared = Some(check);
+        Ok(())
+    }
+
+    fn check(&mut self, check: &ScriptCheck) -> Result<Option<String>, Unready> {
+        let Merge { runner, tree, .. } = self;
+        let mut inspection = tree.inspect()?;
+        inspection.watch(runner.project.as_ref(), false)?;
+        runner.script.check = Some(check.command.clone());
+        let contract = Contract { check: Some(check.of.check.clone()), ..Contract::default() };
+        let why = runner.run_check(&contract).map_err(Unready::Stopped)?;
+        let line = line_of(&check.command);
+        let doubts = tree.after_check(inspection, runner.project.as_ref(), &line, false)?;
+        doubts.iter().for_each(|doubt| say(doubt));
+        Ok(why)
+    }
+}
+
+/// Discards the output of `work`, so that the task's output ends with that of the failed check.
+fn silently<T>(work: impl FnOnce() -> T) -> io::Result<T> {
+    let (out, err) = (fcntl_dupfd_cloexec(stdout(), 3)?, fcntl_dupfd_cloexec(stderr(), 3)?);
+    let null = File::options().write(true).open("/dev/null")?;
+    dup2_stdout(&null).and_then(|()| dup2_stderr(&null))?;
+    let result = work();
+    dup2_stdout(out).and_then(|()| dup2_stderr(err))?;
+    Ok(result)
+}

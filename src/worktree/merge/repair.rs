@@ -1,0 +1,160 @@
+//! Starts a merge in the tree of an agent, and keeps it off the task's branch until it is resolved.
+
+use std::collections::{BTreeSet, HashSet};
+use std::fs::{self, File};
+use std::os::unix::ffi::OsStrExt;
+use std::sync::Arc;
+
+use super::candidate::Foundation;
+use super::discard::draft_reference;
+use super::repository::{Repository, path_of};
+use crate::domain::merge::{UNRESOLVED, Work};
+use crate::process::temp_file::OwnedFile;
+use crate::worktree::stage::Snapshot;
+use crate::worktree::tree::{Merging, Tree};
+use crate::worktree::{Result, listed};
+
+impl Tree {
+    /// Finds what the attempt must merge: what an earlier one has left unresolved, or for a repair the merged branch.
+    pub(in crate::worktree) fn plan_repair(
+        &mut self,
+        base_branch: &str,
+        foundations: &[Foundation],
+        is_repair: bool,
+    ) -> Result<()> {
+        let (git, reference) = (self.repository_git(), draft_reference(&self.record.tree_id));
+        let is_current = git.resolve(&format!("{reference}^"))?.as_ref() == Some(&self.record.head);
+        let drafted = git.resolve(&format!("{reference}^2"))?.filter(|_| is_current);
+        if drafted.is_none() && !is_repair {
+            return Ok(());
+        }
+        let repository = Repository::of(self)?;
+        let (target, record) = (repository.target(base_branch)?, &self.record);
+        let onto = match drafted.clone() {
+            Some(onto) => onto,
+            None => repository.with_base(&target)?.ok().or(target.tip.clone()).unwrap_or_default(),
+        };
+        let work = Work {
+            tree_id: record.tree_id.clone(),
+            base: record.base.clone(),
+            head: record.head.clone(),
+            ..Work::default()
+        };
+        let merged = repository.combine(&target, &onto, &work, foundations, true)?.merged;
+        let conflicts = merged.conflicts();
+        let mut merging = Merging { onto, conflicts, files: merged.files, stages: merged.stages };
+        if drafted.is_some() {
+            merging.files = repository.files_of(&reference)?;
+            let unresolved = self.markers(&merging, &merging.files)?;
+            merging.stages.retain(|stage| unresolved.contains(&*path_of(stage).to_string_lossy()));
+        }
+        self.record.merging = Some(merging);
+        self.save()
+    }
+
+    /// Leaves the tree as `git merge --no-commit` would. An agent's sandbox may not write to git's files.
+    pub(crate) fn start_repair(&self) -> Result<()> {
+        let Some(Merging { onto, files, stages, .. }) = &self.record.merging else { return Ok(()) };
+        let (git, head) = (self.git()?, &self.record.head);
+        // Otherwise the agent's own commit could put markers on the branch.
+        git.run(["update-ref", "--no-deref", "HEAD", head])?;
+        git.run(["read-tree", "--reset", "-u", files])?;
+        // After the files, or a crash could leave a merge that drops the other side.
+        if onto != &self.record.base {
+            let git_dir = self.record.git_dir(&self.path);
+            fs::write(git_dir.join("MERGE_HEAD"), format!("{onto}\n"))?;
+            fs::write(git_dir.join("MERGE_MSG"), format!("{}\n", self.record.subject))?;
+        }
+        let removal = format!("0 {}\t", "0".repeat(onto.len()));
+        let removals =
+            stages.iter().flat_map(|it| [removal.as_bytes(), path_of(it).as_bytes(), b"\0"]);
+        let entries = removals.chain(stages.iter().flat_map(|stage| [stage.as_bytes(), b"\0"]));
+        let input = OwnedFile::create(&entries.collect::<Vec<_>>().concat())?;
+        let input = Arc::new(File::open(input.path())?);
+        git.holding(&input).run(["update-index", "-z", "--index-info"]).map(drop)
+    }
+
+    /// Says why the merge is unfinished, if it is.
+    pub(crate) fn unresolved(&self) -> Result<Option<String>> {
+        let Some(merging) = &self.record.merging else { return Ok(None) };
+        let files = Snapshot::take(&self.path, &self.record)?.files;
+        Ok(listed(self.markers(merging, &files)?).map(|names| format!("{UNRESOLVED}{names}")))
+    }
+
+    fn markers(&self, merging: &Merging, files: &str) -> Result<BTreeSet<String>> {
+        let repository = Repository::of(self)?;
+        let mut paths = repository.new_markers(&merging.onto, files)?;
+        // This line also underlines headings, so it counts only beyond those of both sides.
+        for path in &merging.conflicts {
+            let [now, ours, theirs] = [files, &self.record.head, &merging.onto].map(|version| {
+                let text = repository.text(version, path).unwrap_or_default();
+                text.lines().filter(|line| line.trim_end() == "=======").count()
+            });
+            paths.extend((now > ours + theirs).then(|| path.clone()));
+        }
+        Ok(paths)
+    }
+
+    /// Ends the merge of an attempt whose files are in `commit`. Returns what the branch gets.
+    pub(in crate::worktree) fn end_repair(&mut self, commit: String) -> Result<String> {
+        let Some(merging) = self.record.merging.clone() else { return Ok(commit) };
+        let (repository, head) = (Repository::of(self)?, self.record.head.clone());
+        let (git, onto) = (self.git()?, &merging.onto);
+        // The agent may have aborted the merge.
+        let is_merged = git.is_ancestor(onto, &commit)?;
+        let commit = if self.markers(&merging, &commit)?.is_empty() {
+            if is_merged {
+                self.record.warnings.extend(self.one_sided(&repository, &merging, &commit));
+                self.record.base.clone_from(onto);
+            }
+            if commit != head {
+                self.drop_draft()?;
+            }
+            commit
+        } else {
+            if is_merged {
+                let files = repository.files_of(&commit)?;
+                let draft = repository.commit(&files, &[&head, onto], "Unresolved merge")?;
+                git.run([
+                    "update-ref",
+                    "--no-deref",
+                    &draft_reference(&self.record.tree_id),
+                    &draft,
+                ])?;
+            }
+            // In this order, a crash cannot leave a merge that drops the other side.
+            git.run(["update-ref", "--no-deref", "HEAD", &head])?;
+            git.run(["read-tree", "--reset", "-u", &head])?;
+            head
+        };
+        self.record.merging = None;
+        Ok(commit)
+    }
+
+    /// Warns of conflicts that were resolved by dropping a change. No check may notice, and its task would count as merged.
+    fn one_sided(
+        &self,
+        repository: &Repository,
+        merging: &Merging,
+        commit: &str,
+    ) -> Option<String> {
+        let is_one_sided = |path: &&String| {
+            let [now, ours, theirs, base] =
+                [commit, &self.record.head, &merging.onto, &self.record.base]
+                    .map(|version| repository.text(version, path));
+            let known: HashSet<&str> =
+                now.iter().chain(&base).flat_map(|text| text.lines()).collect();
+            let is_lost = |side: &Option<String>| {
+                side.as_ref().is_none_or(|text| text.lines().any(|line| !known.contains(line)))
+            };
+            ours != theirs && (now == ours && is_lost(&theirs) || now == theirs && is_lost(&ours))
+        };
+        let names = listed(merging.conflicts.iter().filter(is_one_sided))?;
+        Some(format!("it kept only one side of the conflict in {names}"))
+    }
+
+    pub(super) fn drop_draft(&self) -> Result<()> {
+        let reference = draft_reference(&self.record.tree_id);
+        self.repository_git().run(["update-ref", "--no-deref", "-d", &reference]).map(drop)
+    }
+}

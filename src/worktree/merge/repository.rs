@@ -1,0 +1,242 @@
+//! Merges and commits without a working tree.
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::{BTreeSet, HashMap};
+use std::ffi::{OsStr, OsString};
+use std::fs::{self, DirBuilder};
+use std::hash::{BuildHasher, Hasher, RandomState};
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::path::{Path, PathBuf};
+
+use crate::domain::merge::{Work, merged_branch};
+use crate::worktree::branch::owns;
+use crate::worktree::commit::with_identity;
+use crate::worktree::git::{Git, fields};
+use crate::worktree::origin::TIMEOUT;
+use crate::worktree::tree::Tree;
+use crate::worktree::{Result, WorktreeError};
+
+/// A repository, with its branches as they were when it was opened.
+pub(crate) struct Repository {
+    pub(super) git: Git,
+    pub(super) common_dir: PathBuf,
+    pub(super) branches: HashMap<String, Branch>,
+    /// Whether git has `merge-tree --write-tree`.
+    pub(super) can_merge: bool,
+    /// The answers of `holds`, by its arguments.
+    pub(super) known: RefCell<HashMap<String, bool>>,
+    author: OnceCell<Git>,
+    /// Receives the objects of a reader.
+    scratch: Option<PathBuf>,
+}
+
+pub(super) struct Branch {
+    pub tip: String,
+    /// The directory in which it is checked out.
+    pub checkout: Option<String>,
+}
+
+/// The result of a merge. With conflicts, its files have markers.
+pub(super) struct Merged {
+    /// The id of the tree object.
+    pub files: String,
+    pub is_clean: bool,
+    /// The versions of the conflicting files, as input for `update-index --index-info`.
+    pub stages: Vec<OsString>,
+}
+
+/// The path in one of [`Merged::stages`].
+pub(super) fn path_of(stage: &OsStr) -> &OsStr {
+    OsStr::from_bytes(stage.as_bytes().splitn(2, |byte| *byte == b'\t').last().unwrap_or_default())
+}
+
+impl Merged {
+    pub fn conflicts(&self) -> BTreeSet<String> {
+        self.stages.iter().map(|stage| path_of(stage).to_string_lossy().into_owned()).collect()
+    }
+}
+
+impl Repository {
+    /// `path` replaces this process's `PATH`.
+    pub(crate) fn open(checkout: &str, path: Option<&str>) -> Result<Repository> {
+        let at = |directory: &Path| {
+            path.iter().fold(Git::at(directory), |git, path| git.variable("PATH", path))
+        };
+        let common_dir = at(checkout.as_ref()).timeout(TIMEOUT).common_dir()?;
+        Repository::new(at(&common_dir).variable("GIT_DIR", &common_dir), common_dir, checkout)
+    }
+
+    /// Opens it for questions, which write nothing to it.
+    pub(crate) fn read(checkout: &str) -> Result<Repository> {
+        let mut repository = Repository::open(checkout, None)?;
+        let name = format!("leasehold-{:016x}", RandomState::new().build_hasher().finish());
+        let scratch = std::path::absolute(std::env::temp_dir())?.join(name);
+        DirBuilder::new().mode(0o700).create(&scratch)?;
+        repository.scratch = Some(scratch.clone());
+        fs::create_dir(scratch.join("info"))?;
+        let objects = repository.common_dir.join("objects");
+        fs::write(scratch.join("info/alternates"), objects.as_os_str().as_bytes())?;
+        let git = repository.git.clone().timeout(TIMEOUT);
+        repository.git = git.variable("GIT_OBJECT_DIRECTORY", scratch);
+        Ok(repository)
+    }
+
+    pub(super) fn of(tree: &Tree) -> Result<Repository> {
+        let record = &tree.record;
+        Repository::new(tree.repository_git(), record.common_dir.clone(), &record.repository)
+    }
+
+    fn new(git: Git, common_dir: PathBuf, checkout: &str) -> Result<Repository> {
+        let mut git = git
+            .variable("GIT_NO_LAZY_FETCH", "1")
+            .setting("core.attributesFile", &format!("{checkout}/.gitattributes"))
+            .setting("log.showSignature", "false")
+            .trusting(&[])?;
+        // A task may have configured a merge driver. `true` is the usual way to keep one side.
+        let drivers = git.optional(["config", "-z", "--get-regexp", r"^merge\..*\.driver$"])?;
+        for entry in fields(&drivers.unwrap_or_default()) {
+            match entry.to_str().and_then(|entry| entry.split_once('\n')) {
+                Some((_, "true")) => {}
+                Some((key, _)) => git = git.setting(key, "git merge-file %A %O %B"),
+                None => return Err(WorktreeError::Failed("a merge driver is not valid".into())),
+            }
+        }
+        let format = "--format=%(refname:lstrip=2) %(objectname) %(worktreepath)";
+        let branch = |line: &str| {
+            let mut parts = line.splitn(3, ' ').map(str::to_owned);
+            let (name, tip) = (parts.next()?, parts.next()?);
+            Some((name, Branch { tip, checkout: parts.next().filter(|path| !path.is_empty()) }))
+        };
+        let listed = git.text(["for-each-ref", format, "refs/heads"])?;
+        let version = git.text(["version"])?;
+        let numbers = version.split([' ', '.']).filter_map(|part| part.parse::<u32>().ok());
+        Ok(Repository {
+            can_merge: numbers.take(2).ge([2, 38]),
+            branches: listed.lines().filter_map(branch).collect(),
+            git,
+            common_dir,
+            known: RefCell::default(),
+            author: OnceCell::new(),
+            scratch: None,
+        })
+    }
+
+    /// Tells clones apart. It is the same on all hosts that mount the repository.
+    pub(crate) fn identity(&self) -> Result<u64> {
+        Ok(self.common_dir.metadata()?.ino())
+    }
+
+    /// Why a base can have no merged branch, and what to do.
+    pub(crate) fn objection(&self, base_branch: &str) -> Option<(String, &'static str)> {
+        let name = merged_branch(base_branch);
+        let is_below = |a: &str, b: &str| a.strip_prefix(b).is_some_and(|it| it.starts_with('/'));
+        if !self.can_merge {
+            Some(("git is older than 2.38".into(), "upgrade git, or merge by hand"))
+        } else if !self.branches.contains_key(base_branch) {
+            let advice = "start from a local branch (--base), or merge by hand";
+            Some((format!("the base {base_branch} is not a branch"), advice))
+        } else {
+            let other =
+                self.branches.keys().find(|it| is_below(it, &name) || is_below(&name, it))?;
+            let why = format!("git cannot create {name} while the branch {other} exists");
+            Some((why, "rename or delete that branch"))
+        }
+    }
+
+    /// Says why a branch must not move, if it is checked out.
+    pub(crate) fn checked_out(&self, name: &str) -> Option<String> {
+        let checkout = self.branches.get(name)?.checkout.as_ref()?;
+        Some(format!("{name} is checked out in {checkout}; switch to another branch there"))
+    }
+
+    /// The branch of a task, unless it is gone or its name now belongs to another one.
+    pub(super) fn branch_of(&self, work: &Work) -> Result<Option<(&String, &Branch)>> {
+        Ok(match work.branch.as_ref().and_then(|name| self.branches.get_key_value(name)) {
+            Some((name, it)) if it.tip != work.head && !owns(&self.git, name, &work.tree_id)? => {
+                None
+            }
+            found => found,
+        })
+    }
+
+    /// The work with the commits that the user has added to its branch.
+    pub(super) fn extended(&self, work: &Work) -> Result<Work> {
+        Ok(match self.branch_of(work)?.filter(|(_, branch)| branch.tip != work.head) {
+            Some((_, branch)) => {
+                Work { head: branch.tip.clone(), merged_tip: None, ..work.clone() }
+            }
+            None => work.clone(),
+        })
+    }
+
+    /// Merges two commits. `base` replaces their common ancestor, as in a cherry-pick.
+    pub(super) fn merge(&self, base: Option<&str>, sides: [&str; 2]) -> Result<Merged> {
+        // `--merge-base` would need git 2.40.
+        let [ours, theirs] = sides.map(|side| match base {
+            Some(base) => self.commit(&format!("{side}^{{tree}}"), &[base], side),
+            None => Ok(side.into()),
+        });
+        let merge = ["merge-tree", "--write-tree", "--no-messages", "-z", &ours?, &theirs?];
+        let (is_clean, output) = self.git.answer(merge)?;
+        let mut entries = fields(&output);
+        let failed = || WorktreeError::Failed(format!("git cannot merge {}", sides.join(" and ")));
+        let files = entries.next().ok_or_else(failed)?.to_string_lossy().into_owned();
+        Ok(Merged { files, is_clean, stages: entries.map(Into::into).collect() })
+    }
+
+    pub(super) fn commit(&self, files: &str, parents: &[&str], message: &str) -> Result<String> {
+        let parents = parents.iter().flat_map(|parent| ["-p", parent]);
+        let commit = ["commit-tree", "--no-gpg-sign", "-m", message, files];
+        let author = self.author.get_or_init(|| with_identity(self.git.clone()));
+        author.text(commit.into_iter().chain(parents))
+    }
+
+    pub(super) fn files_of(&self, commit: &str) -> Result<String> {
+        self.git.text(["rev-parse", "--verify", &format!("{commit}^{{tree}}")])
+    }
+
+    pub(super) fn has(&self, commit: &str) -> Result<bool> {
+        Ok(self.git.resolve(&format!("{commit}^{{commit}}"))?.is_some())
+    }
+
+    /// The paths that differ. `options` are those of `git diff-tree`.
+    pub(super) fn changed(
+        &self,
+        from: &str,
+        to: &str,
+        options: &[&str],
+    ) -> Result<BTreeSet<String>> {
+        let diff = ["diff-tree", "-r", "-z", "--name-only", "--no-textconv"].iter().chain(options);
+        let listed = self.git.run(diff.chain(&["--end-of-options", from, to]))?;
+        Ok(fields(&listed).map(|path| path.to_string_lossy().into_owned()).collect())
+    }
+
+    /// The text of a file, or `None` if that version lacks it.
+    pub(super) fn text(&self, version: &str, path: &str) -> Option<String> {
+        self.git.text(["cat-file", "blob", &format!("{version}:{path}")]).ok()
+    }
+
+    /// The files that have gained conflict markers.
+    pub(super) fn new_markers(&self, from: &str, to: &str) -> Result<BTreeSet<String>> {
+        let is_marker = |line: &&str| {
+            let run = line.split_once(' ').unwrap_or_default().0;
+            run.len() >= 7 && ['<', '>', '|'].iter().any(|mark| run.chars().all(|c| c == *mark))
+        };
+        let count = |version, path: &str| {
+            self.text(version, path).map(|text| text.lines().filter(is_marker).count())
+        };
+        let options = ["--find-renames", "--text", "--diff-filter=d", r"-G^(<{7,}|>{7,}|\|{7,}) "];
+        let mut files = self.changed(from, to, &options)?;
+        files.retain(|path| count(to, path).is_none_or(|new| new > count(from, path).unwrap_or(0)));
+        Ok(files)
+    }
+}
+
+impl Drop for Repository {
+    fn drop(&mut self) {
+        if let Some(scratch) = &self.scratch {
+            let _ = fs::remove_dir_all(scratch);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! Asks git what has become of a task's branch.
+
+use std::collections::BTreeSet;
+
+use super::ledger::Target;
+use super::repository::Repository;
+use crate::domain::merge::{ResultState, Work};
+use crate::worktree::branch::marker;
+use crate::worktree::tree::Tree;
+use crate::worktree::{Result, listed};
+
+#[derive(Debug, Clone)]
+pub(crate) struct Standing {
+    pub state: ResultState,
+    /// Whether the merged branch holds some version of it.
+    pub is_held: bool,
+    pub has_branch: bool,
+    /// Such as `conflicts with main in a.py`.
+    pub conflict: Option<String>,
+}
+
+impl Standing {
+    pub const UNKNOWN: Standing =
+        Standing { state: ResultState::Unknown, is_held: false, has_branch: false, conflict: None };
+}
+
+impl Repository {
+    /// Unless `is_recent`, a branch that is gone counts as deleted without a search of the base.
+    pub(crate) fn standing(
+        &self,
+        target: &Target,
+        work: &Work,
+        is_recent: bool,
+    ) -> Result<Standing> {
+        let (held, has_branch) = (target.held(&work.tree_id), self.branch_of(work)?.is_some());
+        let (work, mut conflict) = (self.extended(work)?, None);
+        let may_be_taken = has_branch || (is_recent || held.is_some()) && self.has(&work.head)?;
+        let state = if may_be_taken && self.is_taken(target, &work, false)? {
+            ResultState::Taken
+        } else if held.is_some_and(|held| held.head == work.head || !has_branch) {
+            ResultState::Merged
+        } else if has_branch {
+            conflict = self.conflict(target, &work)?;
+            if conflict.is_some() { ResultState::Conflicting } else { ResultState::Open }
+        } else {
+            ResultState::Deleted
+        };
+        Ok(Standing { state, is_held: held.is_some(), has_branch, conflict })
+    }
+
+    /// Whether the base branch has the work. After a discard, its history may have the commits without their content.
+    pub(super) fn is_taken(
+        &self,
+        target: &Target,
+        work: &Work,
+        was_discarded: bool,
+    ) -> Result<bool> {
+        let (base, held) = (&target.base, target.held(&work.tree_id));
+        if *base == work.base || held.is_some_and(|held| held.head != work.head) {
+            return Ok(false);
+        }
+        if was_discarded || held.is_some() || self.revert_of(work, base)?.is_some() {
+            return self.has_content(base, &work.base, &work.head);
+        }
+        if let Some(tip) = &work.merged_tip
+            && self.has(tip)?
+            && self.holds(base, None, tip)?
+        {
+            return Ok(true);
+        }
+        let is_moved = !self.git.is_ancestor(&work.base, base)?
+            && self.git.is_ancestor(&work.base, &work.head)?;
+        self.holds(base, is_moved.then_some(&work.base), &work.head)
+    }
+
+    fn conflict(&self, target: &Target, work: &Work) -> Result<Option<String>> {
+        let others = [&target.base].into_iter().chain(&target.tip);
+        for other in others.filter(|other| self.can_merge && **other != work.base) {
+            let merged = self.merge(None, [other, &work.head])?;
+            if !merged.is_clean {
+                return self.conflict_in_words(target, work, &merged.conflicts()).map(Some);
+            }
+        }
+        Ok(None)
+    }
+
+    /// Names the merged tasks that have changed these files, or else the base.
+    pub(super) fn conflict_in_words(
+        &self,
+        target: &Target,
+        work: &Work,
+        files: &BTreeSet<String>,
+    ) -> Result<String> {
+        let mut others = BTreeSet::new();
+        for entry in target.entries.iter().filter(|entry| entry.work.tree_id != work.tree_id) {
+            if !self.changed(&entry.change[0], &entry.change[1], &[])?.is_disjoint(files) {
+                others.insert(&entry.work.name);
+            }
+        }
+        let others = listed(others).unwrap_or_else(|| target.base_branch.clone());
+        Ok(format!("conflicts with {others}{}", in_files(files)))
+    }
+}
+
+pub(super) fn in_files(files: &BTreeSet<String>) -> String {
+    listed(files).map(|names| format!(" in {names}")).unwrap_or_default()
+}
+
+impl Tree {
+    /// Moves the tree of a reply to the tip of the base branch, if that has the session's earlier work.
+    pub(in crate::worktree) fn restart_if_taken(
+        &mut self,
+        base_branch: &str,
+        earlier: &Work,
+    ) -> Result<()> {
+        if earlier.branch.is_none() || earlier.head != self.record.head {
+            return Ok(());
+        }
+        let _repository = self.lock_repository();
+        let repository = Repository::of(self)?;
+        let work = repository.extended(earlier)?;
+        // Without a base that git can compare, the reply continues its branch.
+        let is_taken = |target: &Target| repository.is_taken(target, &work, false).unwrap_or(false);
+        let Some(Target { base, .. }) = repository.target(base_branch).ok().filter(is_taken) else {
+            return Ok(());
+        };
+        match repository.branch_of(&work)? {
+            Some((name, branch)) if branch.checkout.is_none() => {
+                let (reference, marker) = (format!("refs/heads/{name}"), marker(&work.tree_id));
+                repository.git.run([
+                    "update-ref",
+                    "-m",
+                    &marker,
+                    &reference,
+                    &base,
+                    &branch.tip,
+                ])?;
+            }
+            _ => self.record.branch = None,
+        }
+        let record = &mut self.record;
+        (record.base, record.head, record.base_name) = (base.clone(), base, base_branch.into());
+        self.drop_draft()
+    }
+}
