@@ -23,6 +23,7 @@ pub use crate::{
         options::TaskOptions,
         pause::{Pause, PauseRefusal, Scope},
         pruning::{PruneRefusal, Pruning},
+        quota::{Quota, QuotaChange, WeeklyUsage},
         reason::{Reason, ReasonCode},
         redrive::{NewTry, RedriveRefusal},
         restart::RestartLimit,

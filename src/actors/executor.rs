@@ -7,6 +7,7 @@ mod output;
 pub(super) mod retention;
 pub(super) mod sharing;
 pub(crate) mod studio;
+mod usage;
 pub(super) mod worktrees;
 
 use std::cell::Cell;
@@ -179,10 +180,18 @@ fn start(state: &Rc<State>, work: Work, attempt: Attempt, kill_deadline: BootTim
 impl Task {
     async fn execute(&self, work: Work, orders: Orders) {
         let (deadline, stop) = (orders.kill_deadline.clone(), orders.stop.clone());
+        let may_use_limits = match &work {
+            Work::Claimed(task, ..) => task.limits().any(|name| !is_batch_limit(name)),
+            Work::Adopted(_) => true,
+        };
+        // Boxed, so that other tasks do not pay for its size.
+        let watch_usage =
+            async { Box::pin(usage::watch(&self.state.services, &self.attempt)).await };
         let result = tokio::select! {
             biased;
             result = self.run(work, orders) => result,
             never = self.enforce(deadline, stop) => match never {},
+            never = watch_usage, if may_use_limits => match never {},
         };
         self.controls.has_ended.set(true);
         if result.is_ok() && !self.may_halt.get() {

@@ -10,6 +10,7 @@ use super::sandbox::Sandbox;
 use super::{Agent, Provider, account};
 use crate::domain::ending::Cost;
 use crate::domain::ending::rounded_usd;
+use crate::domain::quota::WeeklyUsage;
 
 pub(super) static AGENT: Agent = Agent {
     name: "claude",
@@ -62,6 +63,7 @@ pub(super) static AGENT: Agent = Agent {
     access_warning: settings::warning,
     permission_flags: &[("--permission-mode", true), ("--dangerously-skip-permissions", false)],
     budget_flag: Some("--max-budget-usd"),
+    reports_weekly_usage: true,
     partial_flag: Some("--include-partial-messages"),
     sandbox: Sandbox::Bubblewrap(&["bwrap", "socat"], &["--proc", "/proc"]),
     parse,
@@ -84,15 +86,21 @@ fn parse(line: &Value) -> Option<Vec<Event>> {
         ("tool_progress" | "keep_alive", _) => vec![Event::Heartbeat],
         ("stream_event", _) if line["event"]["type"] == "ping" => vec![Event::Heartbeat],
         ("rate_limit_event", _) => {
-            match quota["status"] == "rejected" && quota["isUsingOverage"] != true {
-                true => vec![Event::QuotaExhausted(quota["resetsAt"].as_f64())],
-                false => vec![Event::QuotaAvailable],
-            }
+            let status = match quota["status"] == "rejected" && quota["isUsingOverage"] != true {
+                true => Event::QuotaExhausted(quota["resetsAt"].as_f64()),
+                false => Event::QuotaAvailable,
+            };
+            [status].into_iter().chain(weekly_usage(quota).map(Event::WeeklyUsage)).collect()
         }
         // Gemini CLI has an event of the same type.
         ("result", _) if line.get("status").is_none() => result(line),
         _ => return None,
     })
+}
+
+fn weekly_usage(quota: &Value) -> Option<WeeklyUsage> {
+    let week = &quota["unifiedWindows"]["seven_day"];
+    WeeklyUsage::new(week["utilization"].as_f64()? * 100.0, week["resetsAt"].as_f64()?)
 }
 
 fn assistant(line: &Value, block: &Value) -> Option<Event> {

@@ -48,6 +48,7 @@ pub(super) static AGENT: Agent = Agent {
         ("--skip-git-repo-check", false),
     ],
     budget_flag: None,
+    reports_weekly_usage: true,
     partial_flag: None,
     // Codex brings its own bubblewrap.
     sandbox: Sandbox::Bubblewrap(&[], &[]),

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::domain::ending::Cost;
+use crate::domain::quota::WeeklyUsage;
 use crate::domain::words::shortened_to_bytes;
 
 /// Something that an agent reports.
@@ -50,6 +51,8 @@ pub enum Event {
     Failed(Failure),
     /// The turn is complete. Without an answer here, the last message is the answer.
     Finished(Option<String>),
+    /// How much of the account's weekly quota is used.
+    WeeklyUsage(WeeklyUsage),
 }
 
 /// An error of an agent.

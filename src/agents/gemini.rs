@@ -39,6 +39,7 @@ pub(super) static AGENT: Agent = Agent {
         ("--skip-trust", false),
     ],
     budget_flag: None,
+    reports_weekly_usage: false,
     partial_flag: None,
     sandbox: Sandbox::Container,
     parse,

@@ -40,6 +40,9 @@ pub(crate) struct Report {
     /// Whether the total lacks a call that a later attempt may still finish and report.
     pub has_unfinished_call: bool,
     denied: Vec<String>,
+    /// Claude Code's last event with the weekly usage.
+    pub usage_event: Option<String>,
+    pub codex_session: Option<String>,
 }
 
 #[derive(Debug, Deserialize)]

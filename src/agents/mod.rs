@@ -13,6 +13,7 @@ mod instruction;
 pub(crate) mod li;
 mod lines;
 mod reset;
+pub(crate) mod rollout;
 mod sandbox;
 mod summary;
 mod surroundings;
@@ -37,6 +38,7 @@ pub(crate) use verdict::{Circumstances, Verdict};
 use crate::domain::agent_options::Access;
 use crate::domain::json::Map;
 use crate::domain::kinds::COMMAND;
+use crate::domain::quota::QuotaChange;
 use sandbox::Sandbox;
 
 /// All supported agents.
@@ -82,6 +84,7 @@ pub struct Agent {
     permission_flags: &'static [(&'static str, bool)],
     /// Absent if it reports no price.
     budget_flag: Option<&'static str>,
+    reports_weekly_usage: bool,
     /// The flag that streams an answer while it is generated.
     partial_flag: Option<&'static str>,
     sandbox: Sandbox,
@@ -117,6 +120,18 @@ impl Agent {
             COMMAND => Agent::named(args.get("action_command")?.as_str()?.rsplit('/').next()?),
             kind => Agent::named(kind),
         }
+    }
+
+    /// Why a limit of this agent cannot have these bounds.
+    pub fn quota_problem(&self, change: QuotaChange) -> Option<&'static str> {
+        if change.spend_usd.flatten().is_some() && self.budget_flag.is_none() {
+            return Some(match self.reports_weekly_usage {
+                true => "its agent reports no prices; set a reserve instead",
+                false => "its agent reports no prices",
+            });
+        }
+        (change.reserve_percent.flatten().is_some() && !self.reports_weekly_usage)
+            .then_some("its agent reports no weekly usage")
     }
 
     /// Why the agent cannot run commands in a sandbox here, and what to do about it. `path` is the task's `PATH`. This

@@ -10,6 +10,7 @@ use super::lines::{Lines, candidates, events};
 use super::reset::{JUST_OVER, UsageLimit, end_of_limit};
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::ending::Cost;
+use crate::domain::quota::WeeklyUsage;
 use crate::domain::secret::masked;
 use crate::domain::words::shortened_to_bytes;
 
@@ -51,6 +52,7 @@ pub struct Summary {
     pub(crate) has_run_command: bool,
     failure: Option<Failure>,
     quota: Option<UsageLimit>,
+    pub(crate) weekly_usage: Option<WeeklyUsage>,
     has_ended: bool,
     tail: VecDeque<String>,
 }
@@ -140,6 +142,7 @@ impl Summary {
                 self.quota = Some(UsageLimit { until, what: format!("usage limit of {of}") });
             }
             Event::QuotaAvailable => self.quota = None,
+            Event::WeeklyUsage(usage) => self.weekly_usage = Some(usage),
             Event::Total(cost) if self.totals.len() < MAX_SESSIONS => {
                 self.totals.insert(self.current_session.clone(), cost);
             }

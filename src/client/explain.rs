@@ -16,6 +16,7 @@ use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::{
     Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain, full_workers,
+    with_quotas,
 };
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
@@ -77,7 +78,8 @@ impl Queue {
             places: queued().filter_map(place).collect(),
             ..SeeCircumstances::default()
         };
-        let circumstances = self.read(query).await?;
+        let mut circumstances = self.read(query).await?;
+        let quotas = self.close_by_quotas(&mut circumstances.limits).await?;
         let mut around = self.surroundings(&circumstances);
         let mut needs = queued().filter_map(|task| task.required_capabilities.as_ref());
         if needs.any(|needs| gpus::are_mentioned(&needs.0)) {
@@ -108,7 +110,8 @@ impl Queue {
             let slots_of = |id: &str| circumstances.reports.get(id)?.concurrency?.try_into().ok();
             let full = with_slots.then(|| full_workers(&view, &around, slots_of)).flatten();
             let others = [held_gpus(task), failed_start(task), full].into_iter().flatten();
-            lost.into_iter().chain(explain(&view, &around)).chain(others).collect()
+            let found = with_quotas(explain(&view, &around), &around, &quotas);
+            lost.into_iter().chain(found).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())
     }
@@ -147,7 +150,8 @@ impl Queue {
             keys: spec.concurrency_key.iter().cloned().collect(),
             ..SeeCircumstances::default()
         };
-        let circumstances = self.read(query).await?;
+        let mut circumstances = self.read(query).await?;
+        let quotas = self.close_by_quotas(&mut circumstances.limits).await?;
         let mut around = self.surroundings(&circumstances);
         if settings.gpus.is_some() {
             around.gpus = self.gpus().await?;
@@ -162,7 +166,7 @@ impl Queue {
         view.key = spec.concurrency_key.map(|key| held(key, &circumstances));
         let queued_at = settings.when.place(around.now);
         view.ahead = self.read(count_ahead(queued_at)).await?;
-        Ok(WhatIf::New(explain(&view, &around)))
+        Ok(WhatIf::New(with_quotas(explain(&view, &around), &around, &quotas)))
     }
 
     pub(super) fn surroundings(&self, seen: &Circumstances) -> Surroundings {

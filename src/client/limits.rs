@@ -7,12 +7,15 @@ use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{CloseLimit, RemoveLimit, SetLimit, list_limits, missing_limit};
 
 impl Queue {
-    /// Lists all limits by name, each with the number of running tasks that use it.
+    /// Lists all limits by name, each with the number of running tasks that use it. A limit is also closed while a bound of its
+    /// [quota](Queue::quotas) is reached.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn limits(&self) -> Result<Vec<(Limit, usize)>, Error> {
-        self.read(list_limits()).await
+        let mut limits = self.read(list_limits()).await?;
+        self.close_by_quotas(&mut limits).await?;
+        Ok(limits)
     }
 
     /// Sets how many tasks may use a limit at once, on all workers together. `None` means any number. Running tasks go on.
@@ -65,7 +68,7 @@ impl Queue {
         self.change_limit(name, Some(until.unwrap_or(UNTIL_OPENED)), reason).await
     }
 
-    /// Opens a limit.
+    /// Opens a limit. A reached bound of its [quota](Queue::set_quota) keeps it closed.
     ///
     /// # Errors
     /// [`Error::NoLimit`] when there is no such limit.

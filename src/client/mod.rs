@@ -32,6 +32,7 @@ mod overview;
 mod paths;
 mod pause;
 mod prune;
+mod quotas;
 mod reconnect;
 mod reply;
 mod report;

@@ -123,6 +123,7 @@ impl Queue {
             reason: limit.reason.as_deref().map(masked),
             name: limit.name,
         }));
+        report.quotas = self.quotas().await?;
         report.missed_runs = self.missed_runs(since).await?;
         report.cost = ReportCost::from(&self.read(spent_since(since)).await?);
         Ok(report.with_headline())

@@ -2,8 +2,10 @@
 
 mod gpus;
 mod paths;
+mod quotas;
 mod view;
 
+pub(crate) use quotas::with_quotas;
 pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};
 
 use serde::Serialize;
@@ -11,6 +13,7 @@ use serde::Serialize;
 use crate::domain::scheduling::gpus::of_token as gpus_of;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
 use crate::domain::scheduling::pause::Pause;
+use crate::domain::scheduling::quota;
 use crate::domain::tasks::capability::{
     AGENTS, BATCHES, CapabilityClass, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES,
     host_of_worker, host_token, is_derived, is_elsewhere, serves_target, studio_token,
@@ -356,6 +359,17 @@ impl Findings {
             let until = limit.closed_until.filter(|until| *until < UNTIL_OPENED);
             let opens =
                 until.map_or(String::new(), |at| format!("it opens {}; ", moment(at, around.now)));
+            if let Some((why, command)) =
+                limit.reason.as_ref().and_then(|why| why.split_once(quota::ADVICE))
+            {
+                let opens = opens.trim_end_matches("; ");
+                let what = format!(
+                    "the limit {name} is closed ({why}): {opens}{}{command}",
+                    quota::ADVICE
+                );
+                let words = format!("limit {name} ({why}), closed until");
+                return self.block("limit", what, Short { words, at: until });
+            }
             // The reason of an account problem has its own advice.
             if let Some(why) =
                 limit.reason.as_ref().filter(|why| why.contains("`leasehold limit open"))

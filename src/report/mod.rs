@@ -24,6 +24,7 @@ pub use wording::{Notice, NoticeSubject};
 
 use crate::domain::ending::rounded_usd;
 use crate::domain::missed::MissedRuns;
+use crate::domain::quota::Quota;
 use crate::domain::timestamp;
 use crate::store::ops::Spent;
 
@@ -53,6 +54,8 @@ pub struct Report {
     pub blocked: Vec<BlockedTasks>,
     /// The limits that are closed now.
     pub closed_limits: Vec<ClosedLimit>,
+    /// The limits that have a bound or a known weekly usage.
+    pub quotas: Vec<Quota>,
     /// The scheduled times that got no task.
     pub missed_runs: Vec<MissedRuns>,
     /// The worktrees that are still on disk after their tasks have ended, also from before the period.
@@ -213,6 +216,7 @@ impl Report {
             attention: Vec::new(),
             blocked: Vec::new(),
             closed_limits: Vec::new(),
+            quotas: Vec::new(),
             missed_runs: Vec::new(),
             kept_worktrees: Vec::new(),
             done: Vec::new(),

@@ -64,7 +64,10 @@ impl Report {
                 .filter(|(count, _)| *count > 0)
                 .map(|(count, words)| format!("{count} {words}")),
         );
-        let cost = self.cost.in_words().map(|cost| format!(" · {cost}")).unwrap_or_default();
+        let mut cost = self.cost.in_words().map(|cost| format!(" · {cost}")).unwrap_or_default();
+        cost.extend(
+            self.quotas.iter().map(|quota| format!(" · {}: {}", quota.name, quota.in_words())),
+        );
         Report {
             headline: format!("Since {}: {}{cost}", self.time(self.since), parts.join(", ")),
             ..self
@@ -126,8 +129,8 @@ impl Report {
         let mut text = "closed".to_owned();
         text.extend(limit.opens_at.map(|at| format!(" until {}", self.time(at))));
         text.extend(limit.reason.iter().map(|reason| format!(": {reason}")));
-        // The reasons of an account problem and of a merge have their own advice.
-        if !text.contains("`leasehold limit open") && !text.contains(MERGED_PREFIX) {
+        // The reasons of an account problem, a quota and a merge have their own advice.
+        if !text.contains("`leasehold limit ") && !text.contains(MERGED_PREFIX) {
             text += &format!("; `leasehold limit open {}` opens it now", quoted(&limit.name));
         }
         Notice { subject: NoticeSubject::Limit, label: format!("limit {}", limit.name), text }

@@ -39,7 +39,7 @@ use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::RuntimeConfig;
 use crate::domain::capability::{
-    AGENTS, BATCHES, FORMATS, OURS, PATHS, PERMITTED, SNAPSHOTS, WORKTREES, host_of_worker,
+    AGENTS, BATCHES, FORMATS, OURS, PATHS, PERMITTED, QUOTAS, SNAPSHOTS, WORKTREES, host_of_worker,
     host_token, studio_token,
 };
 use crate::domain::claim_plan::Offer;
@@ -183,7 +183,7 @@ impl Runtime {
             config.advertise.push(SNAPSHOTS.into());
         }
         if !supervised.slots.is_empty() {
-            config.advertise.extend([AGENTS.into(), WORKTREES.into()]);
+            config.advertise.extend([AGENTS.into(), WORKTREES.into(), QUOTAS.into()]);
             config.advertise.push(studio_token(host_of_worker(&supervised.worker_id)));
             if matches!(config.store, StoreUrl::Postgres(_)) {
                 config.advertise.push(host_token(host_of_worker(&supervised.worker_id)));

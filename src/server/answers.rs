@@ -16,6 +16,7 @@ use leasehold::store::{
     EndedAttempt, Event as StoredEvent, HistoryEntry, Run, Schedule as StoredSchedule,
 };
 use leasehold::types::AgentOutcome;
+use leasehold::types::Quota;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Serialize, Serializer};
 
@@ -348,15 +349,45 @@ pub(crate) struct Limit {
     pub opens_at: Option<Time>,
     /// Why it is closed.
     pub reason: Option<String>,
+    /// Its bounds and usage, if it has a bound or a known weekly usage.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quota: Option<Quota>,
+    /// What its bounds cannot promise.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub caveats: Vec<String>,
 }
 
 impl Limit {
-    pub(crate) fn of((limit, used): (StoredLimit, usize), now: f64) -> Limit {
+    /// Whether it has reached a bound, so that opening it starts nothing.
+    pub(crate) fn is_held(&self) -> bool {
+        self.quota.as_ref().and_then(Quota::hold).is_some()
+    }
+
+    pub(crate) fn of(
+        (limit, used): (StoredLimit, usize),
+        quotas: &[Quota],
+        warnings: &[String],
+        now: f64,
+    ) -> Limit {
         let is_closed = limit.is_closed(now);
         let opens = limit.closed_until.filter(|_| is_closed && !limit.is_closed_for_good());
         let (opens_at, reason) = (opens.and_then(Time::of), limit.reason.filter(|_| is_closed));
         let reason = reason.map(|reason| secret::masked(&reason));
-        Limit { name: limit.name, slots: limit.slots, used, is_closed, opens_at, reason }
+        let quota = quotas.iter().find(|quota| quota.name == limit.name).cloned();
+        let bounded = quota.as_ref().filter(|quota| quota.is_bounded());
+        let caveats = bounded
+            .map(|quota| [warnings, &quota.caveats(limit.slots)].concat())
+            .unwrap_or_default();
+        Limit {
+            name: limit.name,
+            slots: limit.slots,
+            used,
+            is_closed,
+            opens_at,
+            reason,
+            quota,
+            caveats,
+        }
     }
 }
 

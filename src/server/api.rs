@@ -14,6 +14,7 @@ use std::sync::Arc;
 use actix_web::HttpResponse;
 use actix_web::http::Method;
 use leasehold::domain::event::EventId;
+use leasehold::types::{Quota, QuotaChange};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -238,8 +239,12 @@ async fn workers(input: Input<Nothing, Nothing>) -> Answer<Vec<Worker>> {
 
 impl Web {
     pub(crate) async fn limits(&self) -> Answer<Vec<Limit>> {
-        let limits = self.queue.limits().await?;
-        Ok(limits.into_iter().map(|limit| Limit::of(limit, now())).collect())
+        let (limits, quotas) = (self.queue.limits().await?, self.queue.quotas().await?);
+        let warnings = match quotas.iter().any(Quota::is_bounded) {
+            true => self.queue.quota_warnings().await?,
+            false => Vec::new(),
+        };
+        Ok(limits.into_iter().map(|limit| Limit::of(limit, &quotas, &warnings, now())).collect())
     }
 
     async fn limit(&self, name: &str) -> Answer<Limit> {
@@ -253,7 +258,16 @@ async fn limits(input: Input<Nothing, Nothing>) -> Answer<Vec<Limit>> {
 }
 
 async fn set_limit(input: Input<Nothing, LimitForm>) -> Answer<Limit> {
-    input.web.queue.set_limit(&input.name, input.body.slots.map(Within::count)).await?;
+    let LimitForm { slots, reserve_percent, spend_usd } = input.body;
+    let mut change = QuotaChange::default();
+    (change.reserve_percent, change.spend_usd) = (reserve_percent, spend_usd);
+    let has_bounds = change != QuotaChange::default();
+    if has_bounds {
+        input.web.queue.set_quota(&input.name, change).await?;
+    }
+    if slots.is_some() || !has_bounds {
+        input.web.queue.set_limit(&input.name, slots.flatten().map(Within::count)).await?;
+    }
     input.web.limit(&input.name).await
 }
 

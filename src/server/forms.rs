@@ -134,7 +134,24 @@ pub(crate) struct ReplyForm {
 #[serde(deny_unknown_fields)]
 pub(crate) struct LimitForm {
     /// How many tasks may use it at once. null means any number. Close it to let nothing start.
-    pub slots: Option<Within<1, 1_000_000>>,
+    /// A request with only bounds keeps the number.
+    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub slots: Option<Option<Within<1, 1_000_000>>>,
+    /// Start no attempt while less than this share of the weekly quota is left. null removes it, and omitting it keeps it.
+    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 99))]
+    pub reserve_percent: Option<Option<f64>>,
+    /// Start no attempt after this many dollars in 24 hours. null removes it, and omitting it keeps it.
+    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0.01, max = 1e9))]
+    pub spend_usd: Option<Option<f64>>,
+}
+
+/// Tells a field that is null from one that is omitted.
+fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
+    field: D,
+) -> Result<Option<T>, D::Error> {
+    T::deserialize(field).map(Some)
 }
 
 /// How a limit closes.

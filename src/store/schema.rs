@@ -225,6 +225,15 @@ tables! {
         reason -> Nullable<Text>,
     }
 
+    leasehold_quotas (name) {
+        name -> Text,
+        reserve_percent -> Nullable<Double>,
+        spend_usd -> Nullable<Double>,
+        used_percent -> Nullable<Double>,
+        resets_at -> Nullable<Double>,
+        read_at -> Nullable<Double>,
+    }
+
     leasehold_dependencies (task_id, after_id) {
         task_id -> Text,
         after_id -> Text,
@@ -316,6 +325,7 @@ tables! {
         input_tokens -> Nullable<BigInt>,
         output_tokens -> Nullable<BigInt>,
         cost_usd -> Nullable<Double>,
+        needs -> Nullable<Text>,
     }
 
     leasehold_worktrees (task_id) {

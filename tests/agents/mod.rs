@@ -3,6 +3,7 @@
 mod environment;
 mod failures;
 mod parsing;
+mod quotas;
 mod replies;
 mod results;
 mod shell;

@@ -20,6 +20,7 @@ class RealAgentTest(StudioBench):
         (self.home / ".claude").mkdir()
         (self.home / ".claude/settings.json").write_text('{"permissions": {"allow": ["Bash", "Write"]}}')
         (self.home / "work").write_text("echo once >>begun; until test -e go; do sleep 0.1; done")
+        (MOCK / "usage.json").write_text('{"seven_day": {"percent": 41}}')
         self.start()
         prompt = "script: shell sh work ;; write a.txt ;; answer"
         run = self.launch({"action_kind": "agent", "action_model": "claude", "action_prompt": prompt})
@@ -31,6 +32,8 @@ class RealAgentTest(StudioBench):
         [session], [task] = self.invocation(run)["sessions"], self.tasks()
         self.assertEqual([*self.statuses(run), session["status"]], ["completed"] * 2)
         self.assertEqual(task["lease_attempts"], 1)
+        self.cli("limit", "set", "claude", "--spend", "9")
+        self.assertRegex(self.cli("limit", "list"), r"41% of the week used, \$0.0[1-9] of")
         self.assertEqual(
             [(self.home / name).read_text() for name in ("begun", "a.txt")], ["once\n", "hello\n"]
         )

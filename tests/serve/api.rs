@@ -124,6 +124,13 @@ fn limits_and_schedules_are_changed_by_http() {
         };
         assert_eq!(ask("PUT", "/limits/gpu", r#"{"slots": 2}"#).with(200)["slots"], 2);
         assert_eq!(ask("PUT", "/limits/gpu", r#"{"slots": 0}"#).status, 400);
+        let put = |body| ask("PUT", "/limits/gpu", body).with(200);
+        assert_eq!(put(r#"{"spend_usd": 30}"#)["slots"], 2);
+        assert_eq!(put(r#"{"slots": 2}"#)["quota"]["spend_usd"], 30.0);
+        assert_eq!(put(r#"{"spend_usd": null}"#)["quota"], Value::Null);
+        for body in [r#"{"spend_usd": 30}"#, r#"{"reserve_percent": 0.2}"#] {
+            assert_eq!(ask("PUT", "/limits/codex", body).status, 400);
+        }
         let closed =
             ask("POST", "/limits/gpu/close", r#"{"until": "1h", "reason": "full"}"#).with(200);
         assert_eq!((&closed["is_closed"], &closed["reason"]), (&json!(true), &json!("full")));

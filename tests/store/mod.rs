@@ -11,7 +11,7 @@ mod events;
 mod hot;
 mod keys;
 mod kill;
-mod kit;
+pub(crate) mod kit;
 mod many;
 mod migrations;
 mod moments;

@@ -69,8 +69,10 @@ impl Pass {
             return Ok(Default::default());
         }
         let services = &self.state.services;
-        let (busy, limits) =
-            services.reader.read(busy_among(services.machine.clone(), names)).await?;
+        let (busy, limits) = services
+            .reader
+            .read(busy_among(services.machine.clone(), names, Some(services.clock.now())))
+            .await?;
         Ok((busy, self.room(limits)))
     }
 
@@ -192,8 +194,10 @@ impl Pass {
         let mut queued = services.reader.read(awaited_tasks(ids)).await?.queued;
         in_queue_order(&mut queued);
         let names = queued.iter().flat_map(QueuedTask::limits).map(str::to_owned).collect();
-        let (busy, limits) =
-            services.reader.read(busy_among(services.machine.clone(), Some(names))).await?;
+        let (busy, limits) = services
+            .reader
+            .read(busy_among(services.machine.clone(), Some(names), Some(services.clock.now())))
+            .await?;
         let room = self.room(limits);
         self.check_paths(queued.iter().map(|task| (0.0, task.required_capabilities.clone()))).await;
         let (in_flight, mut tasks) = (self.in_flight(), Vec::new());

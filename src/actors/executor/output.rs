@@ -7,6 +7,7 @@ use jiff::tz::TimeZone;
 use tracing::{info, warn};
 
 use super::agent::Ended;
+use super::usage::Meter;
 use crate::actors::services::Services;
 use crate::agents::{Agent, Cause, Summary, UsageLimit, end_of_limit, li};
 use crate::config::host_name;
@@ -117,6 +118,11 @@ pub(super) async fn look(
         // Without a guardian there are only the last bytes of the output.
         seen.output = ending.error_detail.clone().unwrap_or_default();
         seen.summary = Summary::of(seen.agent, &seen.output, "");
+    }
+    if seen.is_of_agent() {
+        Meter::new(attempt, &task, settings.clone())
+            .record(services, seen.summary.weekly_usage)
+            .await;
     }
     let can_resume = adapters.can_go_on(&task.action_kind) || settings.retry_command.is_some();
     let ended = Ended {

@@ -14,6 +14,7 @@ pub(crate) mod notify;
 pub(crate) mod operator;
 pub(crate) mod order;
 pub(crate) mod prompt;
+pub(crate) mod quota;
 pub(crate) mod selection;
 pub(crate) mod settings;
 pub(crate) mod shell;

@@ -4,21 +4,25 @@ use clap::Subcommand;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::limit::{Limit as Stored, UNTIL_OPENED};
 use leasehold::domain::words::plural;
-use leasehold::{Config, Queue};
-use serde::Serialize;
+use leasehold::types::{Quota, QuotaChange};
+use leasehold::{Config, Error, Queue};
+use serde::{Serialize, Serializer};
 
 use crate::cli::args::allow::AllowOption;
-use crate::cli::args::environment;
 use crate::cli::args::moment::Moment;
+use crate::cli::args::quota::QuotaOptions;
 use crate::cli::args::store::StoreOption;
+use crate::cli::args::{environment, limits};
 use crate::cli::config;
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Column};
+use crate::view::harmless::harmless;
 
 const EXAMPLES: &str = "\
 Examples:
   leasehold limit set claude 3               at most 3 tasks use it at once, on all workers
+  leasehold limit set claude --reserve 20%   leave a fifth of the weekly quota unused
   leasehold add --uses claude -- claude -p 'review the diff'
   leasehold limit close claude --until 05:00
   leasehold limit list";
@@ -36,13 +40,15 @@ pub(crate) struct Limit {
 
 #[derive(Debug, Subcommand)]
 enum Verb {
-    /// Create or change a limit
+    /// Create or change a limit. Settings that you omit stay as they are
     Set {
         /// Its name, such as claude or repo:shop
         name: String,
         /// How many tasks may use it at once, or `any` for no maximum
-        #[arg(value_parser = slots)]
-        slots: Slots,
+        #[arg(value_parser = slots, required_unless_present_any = ["reserve", "spend"])]
+        slots: Option<Slots>,
+        #[command(flatten)]
+        quota: QuotaOptions,
     },
     /// List the limits, their usage, and when closed ones reopen
     #[command(visible_alias = "ls")]
@@ -100,11 +106,9 @@ impl Limit {
         if let Verb::List { json } = &self.verb {
             return list(&store.read()?, *json).await;
         }
-        if let Verb::Set { name, slots: Slots(slots) } = &self.verb {
-            let queue = store.write(Config::default())?;
-            queue.set_limit(name, *slots).await?;
-            let answer = slots.map_or("any number of tasks".into(), |count| plural(count, "task"));
-            return out::print(&format!("{name}: {answer} at a time\n"));
+        if let Verb::Set { name, slots, quota } = &self.verb {
+            let change = quota.change(name).map_err(Failure::Refused)?;
+            return set(&store.write(Config::default())?, name, *slots, change).await;
         }
         let queue = store.write_existing(Config {
             own_kinds: config::kind_names(),
@@ -121,7 +125,12 @@ impl Limit {
                 }
             }
             Verb::Open { name, refresh_keys } => {
-                let mut answer = format!("{name} is open");
+                let mut answer = match quota_of(&queue, name).await?.hold() {
+                    Some((until, why)) => {
+                        format!("{name} stays closed until {}: {why}", text::short_time(until))
+                    }
+                    None => format!("{name} is open"),
+                };
                 if *refresh_keys {
                     let count = queue.refresh_keys(name, &environment::caller()).await?;
                     answer += &format!("; {} got the keys of this shell", plural(count, "task"));
@@ -139,6 +148,67 @@ impl Limit {
     }
 }
 
+async fn set(
+    queue: &Queue,
+    name: &str,
+    slots: Option<Slots>,
+    change: QuotaChange,
+) -> Result<(), Failure> {
+    if slots.is_none() {
+        // Without slots, an unknown name is most likely misspelt.
+        match limits::known().into_iter().find(|(known, _)| known == name) {
+            Some((_, slots)) => queue.make_limit(name, slots).await?,
+            None if slots_of(queue, name).await?.is_some() => {}
+            None => return Err(Error::NoLimit { name: name.into(), near: None }.into()),
+        }
+    }
+    // The bounds come first, so that no task starts in a new slot without them.
+    if change != QuotaChange::default() {
+        queue.set_quota(name, change).await?;
+    }
+    if let Some(Slots(slots)) = slots {
+        queue.set_limit(name, slots).await?;
+    }
+    let (slots, quota) = (slots_of(queue, name).await?.flatten(), quota_of(queue, name).await?);
+    let tasks =
+        slots.map_or("any number of tasks".into(), |count| plural(count.unsigned_abs(), "task"));
+    let mut answer = format!("{name}: {tasks} at a time");
+    answer
+        .extend(quota.reserve_percent.map(|percent| format!(", {percent}% of the week reserved")));
+    answer.extend(quota.spend_usd.map(|usd| format!(", up to ${usd:.2} in 24 h")));
+    answer.extend(notes(&quota, slots).map(|note| format!("\n  {note}")));
+    out::print(&(answer + "\n"))?;
+    warn_of_workers(queue, &[quota]).await
+}
+
+async fn slots_of(queue: &Queue, name: &str) -> Result<Option<Option<i32>>, Failure> {
+    Ok(queue
+        .limits()
+        .await?
+        .iter()
+        .find(|(limit, _)| limit.name == name)
+        .map(|(limit, _)| limit.slots))
+}
+
+async fn quota_of(queue: &Queue, name: &str) -> Result<Quota, Failure> {
+    Ok(queue.quotas().await?.into_iter().find(|quota| quota.name == name).unwrap_or_default())
+}
+
+fn notes(quota: &Quota, slots: Option<i32>) -> impl Iterator<Item = String> {
+    let hold =
+        quota.hold().map(|(until, why)| format!("closed until {}: {why}", text::short_time(until)));
+    hold.into_iter().chain(quota.caveats(slots))
+}
+
+async fn warn_of_workers(queue: &Queue, quotas: &[Quota]) -> Result<(), Failure> {
+    if quotas.iter().any(Quota::is_bounded) {
+        for warning in queue.quota_warnings().await? {
+            failure::say(&harmless(&warning));
+        }
+    }
+    Ok(())
+}
+
 #[derive(Serialize)]
 struct Row {
     name: String,
@@ -146,6 +216,17 @@ struct Row {
     used: usize,
     closed_until: Option<f64>,
     reason: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "with_unix_times")]
+    quota: Option<Quota>,
+}
+
+fn with_unix_times<S: Serializer>(quota: &Option<Quota>, serializer: S) -> Result<S::Ok, S::Error> {
+    let mut json = serde_json::to_value(quota).map_err(serde::ser::Error::custom)?;
+    if let Some(quota) = quota {
+        json["resets_at"] = quota.resets_at.into();
+        json["read_at"] = quota.read_at.into();
+    }
+    json.serialize(serializer)
 }
 
 const COLUMNS: &[Column<Row>] = &[
@@ -154,25 +235,46 @@ const COLUMNS: &[Column<Row>] = &[
         Some(slots) => format!("{} of {slots}", row.used),
         None => row.used.to_string(),
     }),
+    ("USAGE", |row| text::or_none(row.quota.as_ref().map(Quota::in_words))),
+    ("AS OF", |row| {
+        text::or_none(row.quota.as_ref().and_then(|quota| quota.read_at).map(text::short_time))
+    }),
+    ("RESERVE", |row| {
+        text::or_none(
+            row.quota.as_ref().and_then(|quota| Some(format!("{}%", quota.reserve_percent?))),
+        )
+    }),
     ("CLOSED", |row| match row.closed_until {
         Some(until) if until >= UNTIL_OPENED => "until opened".into(),
         until => text::or_none(until.map(|until| format!("until {}", text::short_time(until)))),
     }),
-    ("REASON", |row| text::or_none(row.reason.as_ref())),
+    ("REASON", |row| {
+        // The reason of a quota is too long for a column, and follows the table.
+        let of_quota = row.quota.as_ref().and_then(Quota::hold).map(|(_, why)| why);
+        text::or_none(row.reason.as_ref().filter(|_| row.reason != of_quota))
+    }),
 ];
 
 async fn list(queue: &Queue, as_json: bool) -> Result<(), Failure> {
-    let now = SystemClock.now();
+    let (now, quotas) = (SystemClock.now(), queue.quotas().await?);
     let row = |(limit, used): (Stored, usize)| {
         let is_closed = limit.is_closed(now);
         let Stored { name, slots, closed_until, reason } = limit;
         // An open limit still has the time and the reason of its last closing.
         let (closed_until, reason) = if is_closed { (closed_until, reason) } else { (None, None) };
-        Row { name, slots, used, closed_until, reason }
+        let quota = quotas.iter().find(|quota| quota.name == name).cloned();
+        Row { name, slots, used, closed_until, reason, quota }
     };
     let rows: Vec<Row> = queue.limits().await?.into_iter().map(row).collect();
     if rows.is_empty() && !as_json {
         return out::print("no limits; create one with `leasehold limit set NAME 3`\n");
     }
-    text::print_rows(as_json, &rows, COLUMNS)
+    text::print_rows(as_json, &rows, COLUMNS)?;
+    for Row { name, slots, quota, .. } in rows.iter().filter(|_| !as_json) {
+        let notes: Vec<_> = quota.iter().flat_map(|quota| notes(quota, *slots)).collect();
+        if !notes.is_empty() {
+            out::print(&format!("\n{}:\n  {}\n", harmless(name), notes.join("\n  ")))?;
+        }
+    }
+    warn_of_workers(queue, &quotas).await
 }

@@ -112,12 +112,15 @@ impl Overview {
             text += "\nNo worker is running: start one with `leasehold start`\n";
         }
         text += &older_workers(&queue, seen).await?;
+        let quotas = queue.quotas().await?;
         for (limit, _) in queue.limits().await? {
-            // Nothing else ends this wait, and the column of reasons is too narrow for the advice.
+            let is_held =
+                quotas.iter().any(|quota| quota.name == limit.name && quota.hold().is_some());
+            // This wait is long, and the column of reasons is too narrow for the advice.
             if let Some(reason) = limit
                 .reason
                 .as_ref()
-                .filter(|_| limit.is_closed_for_good() && whole.waiting_count > 0)
+                .filter(|_| (is_held || limit.is_closed_for_good()) && whole.waiting_count > 0)
             {
                 text += &format!("\nThe limit {} is closed: {}\n", limit.name, harmless(reason));
             }

@@ -84,7 +84,8 @@ pub(crate) async fn say_why_it_waits(queue: &Queue, id: &str) {
         return failure::say(NO_WORKER);
     }
     // The user asked for a start time, another task or a retry. Tasks of a dead worker are adopted soon.
-    if finding.short.at.is_some() || [OWNER, TASK, STATUS].contains(&finding.check) {
+    let has_start_time = finding.short.at.is_some() && finding.check != "limit";
+    if has_start_time || [OWNER, TASK, STATUS].contains(&finding.check) {
         return;
     }
     // If the task has started meanwhile, it may itself be the user of the full limit.

@@ -7,6 +7,7 @@ pub mod limit;
 pub mod missed;
 pub mod pause;
 pub(crate) mod queue_time;
+pub(crate) mod quota;
 pub mod ready;
 pub mod retry;
 pub mod schedule;

@@ -56,6 +56,9 @@ pub const BATCHES: &str = "leasehold:batches";
 /// A task has a token for each of its [`paths`] instead, which such a worker serves if it allows the path.
 pub const PATHS: &str = "leasehold:paths";
 
+/// The token of workers that obey and measure the quotas of limits. Older workers lack it, and so do those without guardians.
+pub(crate) const QUOTAS: &str = "leasehold:quotas";
+
 /// The token of replies whose session is on this host.
 pub(crate) fn host_token(host: &str) -> String {
     format!("leasehold:host:{host}")

@@ -320,7 +320,11 @@ const forms = {
     visit(task);
   },
   limit: async (fields, form) => {
-    await send('PUT', form.dataset.limit + encodeURIComponent(fields.name), { slots: Number(fields.slots) });
+    const limit = { slots: Number(fields.slots) };
+    for (const bound of ['reserve_percent', 'spend_usd']) {
+      if (fields[bound]) limit[bound] = fields[bound] === 'none' ? null : Number(fields[bound]);
+    }
+    await send('PUT', form.dataset.limit + encodeURIComponent(fields.name), limit);
     form.reset();
     say(`Up to ${fields.slots} tasks can use ${fields.name} at once`);
   },

@@ -304,6 +304,8 @@ pub(super) async fn workers(web: Data<Web>, request: HttpRequest) -> HttpRespons
     .await
 }
 
+const BOUND: &str = r"none|\d{1,9}(\.\d+)?";
+
 pub(super) async fn limits(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     answer(&web, &request, async |reader| {
         let limits = web.limits().await?;
@@ -328,6 +330,13 @@ pub(super) async fn limits(web: Data<Web>, request: HttpRequest) -> HttpResponse
                                     (limit.used) @if let Some(slots) = limit.slots { " of " (slots) } " in use"
                                 }
                             }
+                            @if let Some(quota) = &limit.quota {
+                                small {
+                                    (quota.in_words())
+                                    @if let Some(percent) = quota.reserve_percent { " · " (percent) "% reserved" }
+                                }
+                            }
+                            @for caveat in &limit.caveats { small { (harmless(caveat)) } }
                         }
                         @if let Some(slots) = limit.slots {
                             meter min="0" max=(slots) value=(limit.used) aria-label={ "Slots of " (limit.name) " in use" } {}
@@ -335,7 +344,8 @@ pub(super) async fn limits(web: Data<Web>, request: HttpRequest) -> HttpResponse
                         @if reader.may_operate() {
                             div.buttons {
                                 @let path = format!("/limits/{}", limit.name);
-                                @if limit.is_closed { (button("Open", &format!("{path}/open"), None)) }
+                                @if limit.is_held() {}
+                                @else if limit.is_closed { (button("Open", &format!("{path}/open"), None)) }
                                 @else { (button("Close", &format!("{path}/close"), Some("Really close?"))) }
                             }
                         }
@@ -346,6 +356,8 @@ pub(super) async fn limits(web: Data<Web>, request: HttpRequest) -> HttpResponse
                 form.card.add data-limit={ (crate::server::ROOT) "/limits/" } {
                     label { "Name" input name="name" required placeholder="claude" autocomplete="off"; }
                     label { "Tasks at once" input name="slots" type="number" min="1" max="1000000" required value="1"; }
+                    label { "Weekly reserve, %" input name="reserve_percent" pattern=(BOUND) placeholder="unchanged" title="1 to 99, or none"; }
+                    label { "Dollars in 24 h" input name="spend_usd" pattern=(BOUND) placeholder="unchanged" title="A number, or none"; }
                     button.main { "Save" }
                 }
             }

@@ -295,8 +295,9 @@ fn group(waiting: &Waiting, blocks: Option<&Finding>, reason: &str, limits: &[Li
         }
         (None, Some(_)) => (reason.to_owned(), what.clone()),
     };
-    let is_closed =
-        |name: &&str| limits.iter().any(|limit| limit.name == **name && limit.is_closed);
+    let is_closed = |name: &&str| {
+        limits.iter().any(|limit| limit.name == **name && limit.is_closed && !limit.is_held())
+    };
     Reason {
         count: waiting.count,
         limit: of_limit.map(|(name, _)| name).filter(is_closed).map(str::to_owned),

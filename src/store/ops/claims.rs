@@ -12,7 +12,7 @@ use super::limits::{self, empty_halted, have_room};
 use super::pauses::{is_paused, list_pauses};
 use super::tasks::{StoredTask, find_settings, is_stored};
 use super::waking::{has_expired, skip};
-use super::{Operation, Page, Position};
+use super::{Operation, Page, Position, quotas};
 use crate::domain::QueueTime;
 use crate::domain::capability::is_elsewhere;
 use crate::domain::claim_plan::{Offer, PAGE_ROWS};
@@ -302,13 +302,14 @@ impl<C: WithEvidence> Operation for StartTask<C> {
 pub fn busy(
     machine: Option<String>,
 ) -> impl Query<Output = (HashSet<String>, Vec<(Limit, usize)>)> {
-    busy_among(machine, None)
+    busy_among(machine, None, None)
 }
 
-/// As [`busy`]. With `names`, only those limits are read.
+/// As [`busy`]. With `names`, only those limits are read. With `now`, their quotas apply.
 pub(crate) fn busy_among(
     machine: Option<String>,
     names: Option<BTreeSet<String>>,
+    now: Option<f64>,
 ) -> impl Query<Output = (HashSet<String>, Vec<(Limit, usize)>)> {
     let keys = busy_keys(machine);
     query("read what is busy", move |conn| {
@@ -318,6 +319,9 @@ pub(crate) fn busy_among(
         };
         let mut limits = limits::with_use(conn, limits)?;
         empty_halted(conn, limits.iter_mut().map(|(limit, _)| limit))?;
+        if let Some(now) = now {
+            quotas::restrict(conn, &mut limits, now)?;
+        }
         Ok((keys.run(conn)?, limits))
     })
 }

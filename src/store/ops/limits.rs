@@ -8,9 +8,9 @@ use std::collections::{HashMap, HashSet};
 use diesel::dsl::sql;
 use diesel::sql_types::{BigInt, Text};
 
-use super::Operation;
 use super::batches::halted_limits;
 use super::new_notification::forget_closing;
+use super::{Operation, quotas};
 use crate::domain::batch::is_batch_limit;
 use crate::domain::limit::{Limit, UNTIL_OPENED, parked_for, used};
 use crate::domain::reason::ReasonCode;
@@ -137,6 +137,7 @@ impl Operation for RemoveLimit {
     fn run(&self, conn: &mut AnyConn) -> QueryResult<bool> {
         let removed = diesel::delete(leasehold_limits::table.find(&self.name)).execute(conn)?;
         forget_closing(conn, &self.name)?;
+        quotas::remove(conn, &self.name)?;
         Ok(removed > 0)
     }
 }
@@ -176,7 +177,9 @@ pub(super) fn with_use(conn: &mut AnyConn, limits: Vec<Limit>) -> QueryResult<Ve
 pub(super) fn have_room(conn: &mut AnyConn, names: &[&str], now: f64) -> QueryResult<bool> {
     let mut limits = named(conn, names)?;
     empty_halted(conn, limits.iter_mut())?;
-    Ok(with_use(conn, limits)?.iter().all(|(limit, used)| limit.room(*used, now) > 0))
+    let mut limits = with_use(conn, limits)?;
+    quotas::restrict(conn, &mut limits, now)?;
+    Ok(limits.iter().all(|(limit, used)| limit.room(*used, now) > 0))
 }
 
 /// Takes the slots from the limits of halted batches.
@@ -238,7 +241,7 @@ pub fn next_opening(now: f64) -> impl Query<Output = Option<f64>> {
     query("read when the next limit opens", move |conn| {
         let openings =
             closed_after(conn, 0.0)?.into_iter().filter_map(|limit| limit.next_change(now));
-        Ok(openings.min_by(f64::total_cmp))
+        Ok(openings.chain(quotas::openings(conn, now)?).min_by(f64::total_cmp))
     })
 }
 

@@ -32,6 +32,7 @@ mod output_chunks;
 mod overview;
 mod pauses;
 mod prune;
+mod quotas;
 mod removed_costs;
 mod report;
 mod results;
@@ -127,6 +128,7 @@ pub use overview::{
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
 pub(crate) use prune::resize_cache;
 pub use prune::{Prune, Pruned, ended_tasks, restart_log, settled_notifications, whole_history};
+pub(crate) use quotas::{RecordUsage, SetQuota, list_quotas};
 pub(crate) use removed_costs::list_removed_costs;
 pub(crate) use report::{
     Ended, Section, Spent, TaskFacts, count_waiting, ended_since, spent_since, task_facts,

@@ -1,6 +1,7 @@
 //! The costs of removed tasks. Money that was spent stays in the totals.
 
 use super::tasks::AttemptCost;
+use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::Condition;
 use crate::store::prelude::*;
@@ -38,10 +39,14 @@ pub(super) fn keep(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<()> {
     // An attempt can have both kinds of rows, so these get negative numbers.
     rows.extend(partial.into_iter().map(|(id, attempt, at)| (id, -attempt, at, None, None, None)));
     for (task_id, number, ended_at, input_tokens, output_tokens, usd) in rows {
-        let (kind, name): (String, Option<String>) = schedule_runs::table
+        let (kind, name, needs): (String, Option<String>, Option<JsonText>) = schedule_runs::table
             .left_join(leasehold_tasks::table.on(leasehold_tasks::task_id.eq(schedule_runs::id)))
             .filter(schedule_runs::id.eq(&task_id))
-            .select((schedule_runs::action_kind, leasehold_tasks::name.nullable()))
+            .select((
+                schedule_runs::action_kind,
+                leasehold_tasks::name.nullable(),
+                schedule_runs::required_capabilities,
+            ))
             .first(conn)?;
         let row = (
             dsl::task_id.eq(&task_id),
@@ -52,6 +57,7 @@ pub(super) fn keep(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<()> {
             dsl::input_tokens.eq(input_tokens),
             dsl::output_tokens.eq(output_tokens),
             dsl::cost_usd.eq(usd),
+            dsl::needs.eq(needs.map(|needs| needs.0)),
         );
         diesel::insert_into(dsl::leasehold_removed_costs).values(row).execute(conn)?;
     }

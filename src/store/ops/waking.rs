@@ -7,6 +7,7 @@ use super::batches::{DUE, batch_row};
 use super::change::{Change, WORKER, swap};
 use super::dependencies::{Awaited, awaited};
 use super::limits::next_opening;
+use super::quotas::BOUNDED;
 use super::tasks::locked_status;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::redrive::ended_in_words;
@@ -19,8 +20,8 @@ use crate::store::fragments::{Condition, Kept};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::schema::{
-    leasehold_batches, leasehold_limits, leasehold_schedules, leasehold_tasks, leasehold_workers,
-    schedule_runs,
+    leasehold_batches, leasehold_limits, leasehold_quotas, leasehold_schedules, leasehold_tasks,
+    leasehold_workers, schedule_runs,
 };
 
 const PAGE_ROWS: i64 = 500;
@@ -76,6 +77,7 @@ pub struct Glance {
     first_firing: Option<f64>,
     last_firing: Option<f64>,
     has_closed_limits: bool,
+    has_quotas: bool,
     /// Whether a worker could not read a cron expression, and may have postponed a firing.
     has_unread_schedules: bool,
     has_due_batches: bool,
@@ -92,6 +94,7 @@ impl Glance {
             && self.last_firing.is_none_or(|fired_at| fired_at <= now + WRONG_CLOCK)
             && next.is_none_or(|next| next > now)
             && !self.has_closed_limits
+            && !self.has_quotas
             && !self.has_unread_schedules
             && !self.has_due_batches;
         is_quiet.then_some(next)
@@ -132,6 +135,7 @@ pub fn glance(worker_id: String) -> impl Query<Output = Glance> {
                 .select(max(leasehold_schedules::fired_at))
                 .single_value(),
             exists(leasehold_limits::table.filter(leasehold_limits::closed_until.is_not_null())),
+            exists(leasehold_quotas::table.filter(BOUNDED)),
             exists(
                 leasehold_schedules::table
                     .filter(leasehold_schedules::paused_at.is_null())

@@ -11,6 +11,7 @@ from typing import Any
 from ..._queue import Error
 from .. import Json, bridge
 from ..patches import Patches
+from . import usage
 from .needs import EVENTS
 from .progress import Progress
 
@@ -24,6 +25,7 @@ def patch(patches: Patches, progress: Progress) -> None:
             async for event in events:
                 if SUSPECT.search(line := json.dumps(event)):
                     _record(line, progress)
+                usage.record(event, progress)
                 yield event
 
     for name in EVENTS:

@@ -45,6 +45,9 @@ class Progress:
     has_unfinished_call: bool = False
     # The tools that an agent was not allowed to use.
     denied: list[str] = field(default_factory=list)
+    # Claude Code's last event with the weekly usage, and the session in whose file Codex has written it.
+    usage_event: str | None = None
+    codex_session: str | None = None
 
     @staticmethod
     def load() -> Progress:

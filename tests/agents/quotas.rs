@@ -1,0 +1,118 @@
+//! The reserve and the spending bound of a limit.
+
+use std::fs;
+
+use leasehold::clock::{Clock, SystemClock};
+use leasehold::store::ops::{self, ClaimOutcome};
+use serde_json::{Value, json};
+use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
+use testkit::replay::{plan, program};
+
+use crate::agents::support::{agent, assert_has, exits, refusal, run, work};
+use crate::store::kit;
+
+fn limit(bench: &Bench) -> Value {
+    serde_json::from_str::<Value>(&run(bench, &["limit", "list", "--json"])).unwrap()[0].take()
+}
+
+/// How many of four tasks start when four workers claim them at once.
+fn race(bench: &Bench, at: f64) -> usize {
+    let outcomes = kit::at_once(4, |number| {
+        let (mut store, id) = (kit::store(&bench.place), format!("{at}-{number}"));
+        kit::write(&mut store, &kit::submit_requiring(&id, &["limit:claude"]));
+        let limits = vec!["limit:claude".into()];
+        kit::write(&mut store, &ops::Claim { limits, at, ..kit::claim(&id, None, &id, &id) })
+    });
+    outcomes.iter().filter(|outcome| **outcome != ClaimOutcome::Limited).count()
+}
+
+#[test]
+fn spending_counts_each_attempt_once_and_outlives_its_task() {
+    on_engines(|bench| {
+        plan(bench, &["work", "resumed"]);
+        agent(bench, "claude", &["--check", "test -e call.2"]);
+        work(bench, &[]);
+        run(bench, &["limit", "set", "claude", "--spend", "0.02"]);
+        run(bench, &["limit", "set", "claude", "3"]);
+        let held = limit(bench);
+        assert_eq!(held["quota"]["spent_usd"], 0.024);
+        run(bench, &["clean"]);
+        assert_eq!((bench.runs().len(), &limit(bench)), (0, &held));
+        assert_has(run(bench, &["limit", "open", "claude"]), "stays closed");
+
+        let until = held["closed_until"].as_f64().unwrap();
+        let mut conn = kit::Watched::new(&bench.place);
+        assert_eq!(conn.read(&ops::glance("worker".into())).quiet_until(until - 1.0), None);
+        assert!((conn.read(&ops::next_due(until - 1.0)).unwrap() - until).abs() < 0.001);
+        assert_eq!([race(bench, until - 1.0), race(bench, until + 1.0)], [0, 3]);
+    });
+}
+
+#[test]
+fn an_expired_reading_admits_one_of_many_claims() {
+    on_engines(|bench| {
+        run(bench, &["limit", "set", "claude", "3", "--reserve", "20%"]);
+        bench.place.raw().run("UPDATE leasehold_quotas SET used_percent = 81, resets_at = 1500");
+        assert_eq!([race(bench, 1499.0), race(bench, 1500.0)], [0, 1]);
+    });
+}
+
+#[test]
+fn a_running_task_reports_the_usage_and_its_end_keeps_a_newer_reading() {
+    on_engines(|bench| {
+        let report = |file: &str, share: f64| {
+            let week = json!({"utilization": share, "resetsAt": SystemClock.now() + 9000.0});
+            let event = json!({"type": "rate_limit_event", "rate_limit_info": {"unifiedWindows": {"seven_day": week}}});
+            fs::write(bench.file(file), format!("{event}\n")).unwrap();
+        };
+        let gate = |file| format!("until test -s {file}; do sleep 0.05; done; cat {file}");
+        plan(bench, &[&format!("work cat; {}; {}", gate("low"), gate("end")), "work cat - high"]);
+        report("high", 0.85);
+        run(bench, &["limit", "set", "claude", "2", "--reserve", "20%"]);
+        let [long, short, held] = [(); 3].map(|()| agent(bench, "claude", &[]));
+        let words = ["worker", "--allow-command", "claude", "-j", "3", "--until-empty"];
+        let mut worker = Worker::start(program(bench, &words), bench.log_file());
+        bench.until_status(&long, "running");
+        assert_has(run(bench, &["why", &short]), "! limit: the limit claude is full: one task");
+        report("low", 0.55);
+        bench.until_status(&short, "completed");
+        report("end", 0.55);
+        bench.until_status(&long, "completed");
+        for words in [
+            &["why", &held][..],
+            &["report"],
+            &["limit", "list"],
+            &[],
+            &["wait", &held, "--timeout", "0.1"],
+        ] {
+            let output = program(bench, words).output().unwrap();
+            let output = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+            let output = output.split_whitespace().collect::<Vec<_>>().join(" ");
+            assert_has(&output, "85% of the week used, and 20% is reserved");
+            assert_has(&output, "leasehold limit set claude --reserve none");
+        }
+        run(bench, &["limit", "set", "claude", "--reserve", "none"]);
+        worker.leaves_with(0);
+        assert_eq!(bench.run(&held).status, "completed");
+    });
+}
+
+#[test]
+fn a_bound_that_cannot_hold_is_refused_or_warned_of() {
+    on_sqlite(|bench| {
+        assert_has(refusal(bench, &["limit", "set", "codex", "1", "--spend", "9"]), "no prices");
+        assert_has(refusal(bench, &["limit", "set", "gemini", "--reserve", "9"]), "no weekly");
+        assert_has(refusal(bench, &["limit", "set", "cluade", "--spend", "9"]), "no limit");
+        let _worker = bench.worker(&[]).ready();
+        let warning =
+            || exits(0, &mut program(bench, &["limit", "set", "claude", "--spend", "9"])).1;
+        assert_eq!(warning(), "");
+        testkit::polling::until(|| {
+            bench
+                .place
+                .raw()
+                .run(r#"UPDATE workers SET advertised_capabilities = '["leasehold"]'"#);
+            testkit::polling::check(warning().contains("too old"), "no warning")
+        });
+    });
+}
