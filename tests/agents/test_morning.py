@@ -1,25 +1,61 @@
-"""Ten prompts in the evening, workers that are killed all night, and ten branches in the morning."""
+"""Ten prompts on a real project, processes that are killed all night, and one tested branch in the morning."""
 
 import http.server
 import json
 import os
 import random
+import shutil
+import signal
 import subprocess
 import threading
 import time
 from pathlib import Path
 
-from real import RepositoryTest, committed, git, run, show
+from real import RepositoryTest, git, run, show
 
 SEED = 71
 WORKER = ["leasehold", "worker", "-j", "4", "--until-empty", "--log", "warn"]
-NAMES = [f"todo.{number}" for number in range(1, 11)]
-# Once per step and worktree, this waits until a worker has been killed.
+MERGED = "leasehold-merged/main"
+PACKAGE = "src/itsdangerous"
+# `gate STEP KEY PID` waits once per step and key, until a worker has been killed, and perhaps that process.
 GATE = """#!/bin/sh
-mkdir "$0-$1-${PWD##*/}" 2>/dev/null || exit 0
-touch "$0.$1.$$"
-while test -e "$0.$1.$$"; do sleep 0.05; done
+mkdir "$0-$1-$2" 2>/dev/null || exit 0
+touch "$0.$1.$3.$$"
+while test -e "$0.$1.$3.$$"; do sleep 0.05; done
 """
+GIT = f"""#!/bin/sh
+for last; do :; done
+case " $* " in
+*" merge-tree "*) gate merge "$last" 0 ;;
+*" update-ref "*" refs/heads/{MERGED} "*)
+    gate before-update "$LEASEHOLD_TASK_ID" $PPID
+    kill -0 $PPID && {shutil.which("git")} "$@" && exec gate after-update "$LEASEHOLD_TASK_ID" $PPID
+    exit 1 ;;
+esac
+exec {shutil.which("git")} "$@"
+"""
+# Only a merge has a detached HEAD and no changes.
+CHECK = """#!/bin/sh -e
+git symbolic-ref -q HEAD || test -n "$(git status --porcelain)" || gate check "$LEASEHOLD_TASK_ID" $$
+pytest -q
+git rev-parse HEAD >>"$0-passed"
+"""
+KEEP_BOTH = "sed -i -e '/^<<<<<<< /d' -e '/^=======$/d' -e '/^>>>>>>> /d' CHANGES.rst"
+RENAME = "sed -i s/int_to_bytes/pack_int/ src/itsdangerous/*.py tests/test_itsdangerous/*.py"
+USE = "echo 'from itsdangerous.encoding import int_to_bytes' >tests/test_itsdangerous/test_new.py"
+# Either task of a pair may come second, so both can repair it.
+PROMPTS = {
+    "first": "shell echo first >>README.md",
+    "clean.1": "write clean.1",
+    "clean.2": f"shell echo '# A remark.' >>{PACKAGE}/signer.py",
+    "clean.3": "shell test -f .env && echo hello >clean.3",
+    "text.1": f"shell echo one >>CHANGES.rst\nrepair: shell {KEEP_BOTH}",
+    "text.2": f"shell echo two >>CHANGES.rst\nrepair: shell {KEEP_BOTH}",
+    "renames": f"shell {RENAME}\nrepair: shell {RENAME}",
+    "uses": f"shell {USE}\nrepair: shell {RENAME}",
+    "never": "shell echo never >>README.md",
+    "asks": r"write asks ;; say Which format?\nOUTCOME: question",
+}
 
 
 class Receiver(http.server.BaseHTTPRequestHandler):
@@ -35,8 +71,8 @@ class Receiver(http.server.BaseHTTPRequestHandler):
 
 
 def checkout():
-    files = [*Path().glob("[!.]*"), *map(Path, [".env", ".git/HEAD", ".git/config", ".git/index"])]
-    return git("rev-parse", "main"), {file: file.read_bytes() for file in files}
+    files = [*git("ls-files").splitlines(), ".env", ".git/HEAD", ".git/config", ".git/index"]
+    return git("rev-parse", "main"), git("ls-files", "--others"), {file: Path(file).read_bytes() for file in files}
 
 
 class MorningTest(RepositoryTest):
@@ -50,55 +86,62 @@ class MorningTest(RepositoryTest):
 
     def night(self, env):
         """Kills workers until one finds the queue empty. Returns the steps during which one was killed."""
-        chance, steps, end = random.Random(SEED), [], time.monotonic() + 400
+        chance, steps, end = random.Random(SEED), [], time.monotonic() + 600
         while time.monotonic() < end:
             with subprocess.Popen(WORKER, env=env) as worker:
-                try:
-                    self.assertEqual(worker.wait(chance.uniform(0.05, 3)), 0)
-                except subprocess.TimeoutExpired:
-                    waiting = list(self.root.glob("gate.*"))
-                    worker.kill()
-                else:
+                while not (waiting := list(self.root.glob("bin/gate.*"))) and time.monotonic() < end:
+                    try:
+                        self.assertEqual(worker.wait(chance.uniform(0.05, 0.3)), 0)
+                    except subprocess.TimeoutExpired:
+                        continue
                     return steps
+                worker.kill()
             for gate in waiting:
-                steps.append(gate.name.split(".")[1])
+                _, step, victim, _ = gate.name.split(".")
+                if int(victim) and (step not in steps or chance.random() < 0.25):
+                    os.kill(int(victim), signal.SIGKILL)
+                steps.append(step)
                 gate.unlink()
         self.fail(run("list"))
 
-    def test_ten_agents_leave_ten_branches_while_workers_are_killed(self):
-        gate = self.root / "gate"
-        gate.write_text(GATE)
-        gate.chmod(0o755)
+    def test_ten_agents_leave_one_tested_branch_while_processes_are_killed(self):
+        project, programs = Path(os.environ["PROJECTS"], "python"), self.root / "bin"
+        programs.mkdir()
+        for name, text in {"gate": GATE, "git": GIT, "check": CHECK}.items():
+            (programs / name).write_text(text)
+            (programs / name).chmod(0o755)
+        os.chdir(project)
         Path(".env").write_text("KEY=secret\n")
         Path(".worktreeinclude").write_text(".env\n")
-        Path("shared.txt").write_text("start\n")
-        git("add", ".")
-        git("-c", "user.name=user", "-c", "user.email=user@example.com", "commit", "-qm", "more")
-        Path(".git/info/attributes").write_text("todo.* filter=gate\n")
-        # The agents' own git calls do not wait.
-        git("config", "filter.gate.clean", f'test -n "$LEASEHOLD_TASK_ID" || {gate} commit; cat')
-        Path("shared.txt").write_text("the user's unfinished edit\n")
+        Path(".git/info/exclude").write_text(".env\n")
+        Path("README.md").write_text("the user's unfinished edit\n")
         before, receiver = checkout(), self.receiver()
         config = self.root / "config.toml"
         url = f"slack+http://127.0.0.1:{receiver.server_port}/services/T/B/x"
         config.write_text(f'[worker]\nnotify = "{url}"\nnotify_timeout = "2s"\n')
+        path = f"{project}/.venv/bin:{programs}:{os.environ['PATH']}"
+        shell = {**os.environ, "VIRTUAL_ENV": f"{project}/.venv", "PATH": path, "PYTHONDONTWRITEBYTECODE": "1"}
 
-        for name, agent in zip(NAMES, ["claude", "codex"] * 5, strict=True):
-            prompt = f"script: write {name} ;; shell test -f .env && echo {name} >>shared.txt"
-            options = ["--setup", f"{gate} setup", "--check", f"grep {name} shared.txt"]
-            run("agent", agent, "--name", name, *options, prompt)
+        for (name, prompt), agent in zip(PROMPTS.items(), ["claude", "codex"] * 5, strict=True):
+            after = ["--after-task", "first"] if name == "never" else []
+            run("agent", agent, "--name", name, "--merge", "--check", "check", *after, f"script: {prompt}", env=shell)
         steps = self.night({**os.environ, "LEASEHOLD_CONFIG": str(config)})
 
-        self.assertEqual(sorted(steps), ["commit"] * 10 + ["setup"] * 10)
-        branches = git("branch", "--format=%(refname:short)").split()
-        self.assertCountEqual(branches, ["main", *(f"leasehold/{name}" for name in NAMES)])
-        for name in NAMES:
-            self.assertEqual((show(name)["status"], committed(name)), ("completed", ["shared.txt", name]))
-            self.assertEqual(git("show", f"leasehold/{name}:shared.txt"), f"start\n{name}")
+        subjects = git("log", "--first-parent", "--format=%s", f"main..{MERGED}").splitlines()
+        self.assertCountEqual(subjects, [f"Merge {name}" for name in list(PROMPTS)[:8]], run("report"))
+        self.assertEqual(set(steps), {"merge", "check", "before-update", "after-update"})
+        tips = git("rev-list", "--walk-reflogs", MERGED).split()
+        self.assertEqual(len(tips), 8)
+        self.assertLessEqual(set(tips), set((programs / "check-passed").read_text().split()))
+        added = [line[1:] for line in git("diff", "main", MERGED).splitlines() if line.startswith("+")]
+        lines = ["first", "one", "two", "# A remark.", "hello", "never"]
+        self.assertEqual([added.count(line) for line in lines], [1, 1, 1, 1, 2, 0])
+        self.assertIn("pack_int", git("show", f"{MERGED}:tests/test_itsdangerous/test_new.py"))
+        self.assertEqual(sorted(show(name)["result"]["repairs"] for name in PROMPTS), [0] * 7 + [1, 1, 2])
         self.assertEqual(checkout(), before)
         self.assertEqual(list(self.root.glob("**/worktrees/*")), [])
         [message] = receiver.received.values()
-        self.assertIn("10 done", message)
-        self.assertEqual([name for name in NAMES if f"leasehold/{name} " not in message], [])
+        for part in ["8 merged, 2 need attention", f"git merge {MERGED}", "Which format?", "still conflicts"]:
+            self.assertIn(part, message)
         self.assertEqual(len(json.loads(run("notifications", "--json"))), 1)
         run("verify")

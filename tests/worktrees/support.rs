@@ -13,6 +13,8 @@ use testkit::polling::{check, until};
 /// For tasks that commit, since the user has no identity.
 pub(crate) const COMMIT: &str = "git -c user.name=t -c user.email=t@example.com commit -q";
 
+pub(crate) const MERGED: &str = "leasehold-merged/main";
+
 pub(crate) struct Repo<'a> {
     pub(crate) bench: &'a Bench,
     pub(crate) root: PathBuf,
@@ -146,7 +148,17 @@ impl<'a> Repo<'a> {
         self.worktree(&id)
     }
 
-    fn queue(&self) -> Queue {
+    /// Where the result of a task stands.
+    pub(crate) fn state(&self, task: &str) -> String {
+        self.show(task)["result"]["state"].as_str().unwrap().into()
+    }
+
+    /// What keeps it from being merged. Empty if nothing does.
+    pub(crate) fn problem(&self, task: &str) -> String {
+        self.show(task)["result"]["problem"].as_str().unwrap_or_default().into()
+    }
+
+    pub(crate) fn queue(&self) -> Queue {
         Queue::open(&self.bench.place.url).unwrap()
     }
 

@@ -163,13 +163,9 @@ impl Prune {
             false => queue.prunable(&pruning).await?,
         };
         // These get lines of their own below.
-        removable.skipped.retain(|left| {
-            is_narrowed
-                || !matches!(
-                    left.reason,
-                    LeftOutReason::HasWorktree(_) | LeftOutReason::AwaitsReply
-                )
-        });
+        removable
+            .skipped
+            .retain(|left| is_narrowed || !matches!(left.reason, LeftOutReason::HasWorktree(_)));
         selection::report_skipped(&removable.skipped);
         if self.dry_run {
             let count = removable.task_ids.len();

@@ -216,7 +216,12 @@ fn is_busy(conn: &mut AnyConn, own: &Offer, now: f64) -> QueryResult<bool> {
         return Ok(true);
     }
     let pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
-    let full_limits = Some(limits::closed_for_good(conn)?);
+    // A reserve can hold tasks for days, and the night's results must not wait for them.
+    let quotas = super::list_quotas(now).run(conn)?.into_iter();
+    let held =
+        quotas.filter(|quota| quota.hold().is_some_and(|(until, _)| until > now + STARTS_SOON));
+    let full_limits =
+        Some(held.map(|quota| quota.name).chain(limits::closed_for_good(conn)?).collect());
     let reports = list_reports().run(conn)?;
     let mut offers = vec![own.clone()];
     for worker in list_workers().run(conn)? {

@@ -1,6 +1,9 @@
 //! What a merged branch holds, according to the trailers of its own commits.
 
-use super::repository::Repository;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use super::repository::{History, Repository};
 use crate::domain::merge::{NOT_CHECKED, Work, merged_branch};
 use crate::domain::worktree::DiffStat;
 use crate::worktree::Result;
@@ -175,23 +178,38 @@ impl Repository {
         if files.is_empty() || fork == tip {
             return Ok(files.is_empty());
         }
-        let log = ["log", "-z", "--first-parent", "--reverse", "--name-only", "--no-renames"];
-        let log =
-            self.git.text(log.into_iter().chain(["--format=/%H", tip, "--not", fork, "--"]))?;
-        let (mut untouched, mut commit, mut candidates) = (files.clone(), tip, Vec::new());
-        for field in log.split('\0').map(|field| field.trim_start_matches('\n')) {
-            commit = field.strip_prefix('/').unwrap_or(commit);
-            untouched.remove(field);
-            candidates.extend((untouched.is_empty() && files.contains(field)).then_some(commit));
-        }
-        candidates.dedup();
-        let last = candidates.pop();
-        for commit in last.into_iter().chain(candidates.into_iter().take(MAX_SQUASHES)) {
+        let history = self.history(fork, tip)?;
+        let edits: Option<Vec<_>> = files.iter().map(|file| history.get(file)).collect();
+        let edits = edits.unwrap_or_default();
+        // Before this commit, some of the files were unchanged.
+        let first = edits.iter().filter_map(|commits| commits.first()).max();
+        let candidates = edits.into_iter().flatten().filter(|commit| Some(*commit) >= first);
+        let mut candidates: BTreeSet<_> = candidates.collect();
+        let last = candidates.pop_last();
+        for (_, commit) in last.into_iter().chain(candidates.into_iter().take(MAX_SQUASHES)) {
             if self.has_content(commit, from.unwrap_or(fork), head)? {
                 return Ok(true);
             }
         }
         Ok(false)
+    }
+
+    /// The branches of one night share their fork, so this is read once.
+    fn history(&self, fork: &str, tip: &str) -> Result<Rc<History>> {
+        let range = format!("{fork}..{tip}");
+        if let Some(known) = self.histories.borrow().get(&range) {
+            return Ok(Rc::clone(known));
+        }
+        let log = ["log", "-z", "--first-parent", "--reverse", "--name-only", "--no-renames"];
+        let log = self.git.text(log.into_iter().chain(["--format=/%H", &range, "--"]))?;
+        let (mut history, mut commit) = (History::new(), (0, String::new()));
+        for field in log.split('\0').map(|field| field.trim_start_matches('\n')) {
+            match field.strip_prefix('/') {
+                Some(id) => commit = (commit.0 + 1, id.into()),
+                None => history.entry(field.into()).or_default().push(commit.clone()),
+            }
+        }
+        Ok(Rc::clone(self.histories.borrow_mut().entry(range).or_insert(Rc::new(history))))
     }
 
     /// Whether applying a change to `commit` would add nothing.

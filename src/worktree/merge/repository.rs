@@ -8,6 +8,7 @@ use std::hash::{BuildHasher, Hasher, RandomState};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use crate::domain::merge::{Work, merged_branch};
 use crate::worktree::branch::owns;
@@ -26,10 +27,14 @@ pub(crate) struct Repository {
     pub(super) can_merge: bool,
     /// The answers of `holds`, by its arguments.
     pub(super) known: RefCell<HashMap<String, bool>>,
+    pub(super) histories: RefCell<HashMap<String, Rc<History>>>,
     author: OnceCell<Git>,
     /// Receives the objects of a reader.
     scratch: Option<PathBuf>,
 }
+
+/// For each path, the commits that have changed it, numbered from the oldest.
+pub(super) type History = HashMap<String, Vec<(usize, String)>>;
 
 pub(super) struct Branch {
     pub tip: String,
@@ -117,6 +122,7 @@ impl Repository {
             git,
             common_dir,
             known: RefCell::default(),
+            histories: RefCell::default(),
             author: OnceCell::new(),
             scratch: None,
         })
