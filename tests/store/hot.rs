@@ -27,7 +27,6 @@ const READY: &str = "leasehold_ready";
 const LEASES: &str = "leasehold_leases";
 const WAKES: &str = "leasehold_wakes";
 const EXPIRIES: &str = "leasehold_expiries";
-const QUOTAS: &str = "leasehold_bounded_quotas";
 const BATCH_STATUSES: &str = "leasehold_batch_statuses";
 const LISTING: &str = "leasehold_listing";
 pub const OUTBOX_KEY: &str = "the key of dispatch_outbox";
@@ -260,7 +259,7 @@ pub const ALL: [Hot; 34] = [
     },
     Hot {
         name: "tasks that are due, by either clock, and the time of the next one",
-        indexes: &[WAKES, EXPIRIES, WAKES, EXPIRIES, WAKES, EXPIRIES, QUOTAS],
+        indexes: &[WAKES, EXPIRIES, WAKES, EXPIRIES, WAKES, EXPIRIES],
         run: |on, _| {
             for now in [Moment::At(5_000.0), Moment::FromNow(0.0)] {
                 on.read(&ops::due_tasks(now));
@@ -277,7 +276,6 @@ pub const ALL: [Hot; 34] = [
             LEASES,
             WAKES,
             EXPIRIES,
-            QUOTAS,
             "leasehold_batch_ends",
             BATCH_STATUSES,
             BATCH_STATUSES,

@@ -148,9 +148,11 @@ pub fn check(place: &Place, tag: &str, state: &str, large: bool) {
         on.take();
         (hot.run)(&mut on, tag);
         let (mut used, mut plans) = (Vec::new(), Vec::new());
-        // Limits and schedules are few, too.
+        // Limits, their quotas and schedules are few, too.
         let is_small = |sql: &String| {
-            ["limits", "schedules"].iter().any(|t| sql.contains(&format!("leasehold_{t}")))
+            ["limits", "quotas", "schedules"]
+                .iter()
+                .any(|t| sql.contains(&format!("leasehold_{t}")))
                 && !sql.contains("schedule_runs")
         };
         for statement in statements(on.take()).filter(|sql| !is_small(sql)) {
@@ -161,9 +163,9 @@ pub fn check(place: &Place, tag: &str, state: &str, large: bool) {
                 Engine::Postgres => explain_postgres(&mut on, &statement, large),
             };
             plans.extend(plan.iter().cloned());
-            // Pauses, limits, schedules and workers are few, so these tables may be scanned.
+            // Pauses, limits, quotas, schedules and workers are few, so these tables may be scanned.
             let is_small = |line: &&String| {
-                let tables = ["pauses", "limits", "schedules", "workers"];
+                let tables = ["pauses", "limits", "quotas", "schedules", "workers"];
                 tables.iter().any(|table| line.contains(&format!("leasehold_{table}")))
             };
             for line in plan.iter().filter(|line| !is_small(line)) {

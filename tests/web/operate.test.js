@@ -107,3 +107,17 @@ test('without the script, a task is queued, found and cancelled', async () => {
 });
 
 test('nothing went wrong behind the scenes', () => assert.deepEqual(faults, []));
+
+test('the form of a limit sets, keeps and removes its bounds', async () => {
+  for (const [label, value, usage] of [
+    ['Weekly reserve, %', '20', 'weekly usage unknown · 20% reserved'],
+    ['Dollars in 24 h', '30', 'weekly usage unknown, $0.00 of $30.00 spent in 24 h · 20% reserved'],
+    ['Weekly reserve, %', 'none', '$0.00 of $30.00 spent in 24 h'],
+  ]) {
+    await page.goto(`${server.url}/limits`);
+    await page.getByLabel('Name', { exact: true }).fill('claude');
+    await page.getByLabel(label).fill(value);
+    await button('Save').click();
+    await page.getByText(usage, { exact: true }).waitFor();
+  }
+});
