@@ -9,6 +9,7 @@
 
 from ._batch import Batch, BatchCounts, BatchPlace
 from ._local import local
+from ._merges import MergeReport, TaskResult
 from ._options import AgentFields, TaskFields
 from ._queue import Change, Diff, Error, Event, Finding, Queue, Report, Task, Worktree
 from ._worker import worker
@@ -23,10 +24,12 @@ __all__ = [
     "Error",
     "Event",
     "Finding",
+    "MergeReport",
     "Queue",
     "Report",
     "Task",
     "TaskFields",
+    "TaskResult",
     "Worktree",
     "local",
     "worker",

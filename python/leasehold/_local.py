@@ -136,7 +136,7 @@ class _LocalQueue(Queue):
                 log.warning("leasehold: %s", STARTED)
 
     def _explain_wait(self, path: str) -> None:
-        status = self._ask("GET", path)["status"]
+        status = self._ask("GET", f"{path}?wait=0")["status"]
         # Do not restart a worker that we have seen running: the user probably stopped it.
         if status == "running" and self._starts_worker and not self._has_seen_worker:
             self._ensure_worker()

@@ -36,6 +36,7 @@ class ReplyFields(TypedDict, total=False):
     check: Command | None
     setup: Command | None
     network: bool | Iterable[str] | None
+    merge: bool | None
 
 
 # `as` is a keyword.

@@ -19,6 +19,7 @@ from urllib.parse import quote, urlencode, urlsplit
 
 from ._batch import Batch, BatchPlace, Each
 from ._fields import encode, parameters, seconds, task_id
+from ._merges import MergeReport, TaskResult
 from ._options import (
     AgentFields,
     Argument,
@@ -38,7 +39,7 @@ ENDED = ("completed", "failed", "timed_out", "skipped", "cancelled")
 WAIT = 30
 SILENCE = 60
 # These requests may write 100,000 tasks before they respond.
-BULK_REQUESTS = ("/batches", "/cancel", "/retry")
+BULK_REQUESTS = ("/batches", "/cancel", "/retry", "/merge", "/discard")
 BULK_SILENCE = 600
 PAGE_SIZE = 100
 # In seconds: the delay between the polls of an async wait doubles up to the maximum.
@@ -111,6 +112,7 @@ class _Details(TypedDict, total=False):
     branch: str | None
     batch: BatchPlace | None
     worktree: Worktree | None
+    result: TaskResult | None
     answer: str | None
     session_id: str | None
     denied_tools: list[str]
@@ -315,10 +317,21 @@ class Queue:
     ) -> Task:
         """Queues a follow-up in the session of an agent's task, and returns the new task.
 
-        ``options`` can replace its ``check``, ``setup`` and ``network``.
+        ``options`` can replace its ``check``, ``setup``, ``network`` and ``merge``.
         """
         body = encode({"text": text, "env": dict(env or {}), **options})
         return cast(Task, self._ask("POST", f"{_path(task)}/reply", body, _new_key(key)))
+
+    def merge(self, task: str | Task | Batch, *, env: Mapping[str, Argument] | None = None) -> MergeReport:
+        """Queues the merge of a task's or a batch's results into ``leasehold-merged/BASE``. :meth:`wait` includes it."""
+        return cast(MergeReport, self._ask("POST", f"{_path(task)}/merge", _body({"env": env})))
+
+    def discard(self, task: str | Task | Batch, *, env: Mapping[str, Argument] | None = None) -> MergeReport:
+        """Discards the results of a task or a batch, and deletes their branches. The commits stay for 30 days.
+
+        Work in the merged branch is discarded only when its revert in ``queued`` completes.
+        """
+        return cast(MergeReport, self._ask("POST", f"{_path(task)}/discard", _body({"env": env})))
 
     @overload
     def retry(self, task: str | Task, *, key: str | None = None, **options: Unpack[RetryFields]) -> Task: ...
@@ -366,7 +379,10 @@ class Queue:
     @overload
     def wait(self, task: Batch, timeout: float | timedelta | None = None) -> Batch: ...
     def wait(self, task: str | Task | Batch, timeout: float | timedelta | None = None) -> Task | Batch:
-        """Returns a task or a batch when it has ended. Raises TimeoutError if that takes more than ``timeout`` seconds."""
+        """Returns a task or a batch when it has ended. Raises TimeoutError if that takes more than ``timeout`` seconds.
+
+        This includes its merge. If that does not complete, ``status`` is that of the merge.
+        """
         limit = math.inf if timeout is None else seconds(timeout)
         end = time.monotonic() + limit
         with lending_slot(lambda: cast(Task, self._ask("GET", _path(task)))["id"]):
@@ -394,7 +410,7 @@ class Queue:
 
         limit = math.inf if timeout is None else seconds(timeout)
         end = time.monotonic() + limit
-        found: Task = await in_thread(lambda: self._ask("GET", _path(task)))
+        found: Task = await in_thread(lambda: self._ask("GET", f"{_path(task)}?wait=0"))
         path, delay, explained = _path(found), INITIAL_POLL, -math.inf
         with lending_slot(lambda: found["id"]):
             # A long poll would occupy a thread here and a slot of the server, also after a cancel.
@@ -404,7 +420,7 @@ class Queue:
                     explained = time.monotonic()
                 await asyncio.sleep(min(delay, end - time.monotonic()))
                 delay = min(delay * 2, MAX_POLL)
-                found = await in_thread(lambda: self._ask("GET", path))
+                found = await in_thread(lambda: self._ask("GET", f"{path}?wait=0"))
         return found
 
     def list(

@@ -70,6 +70,8 @@ verbs! {
     Agent(Box<agent::Agent>),
     Reply(Box<agent::Reply>),
     Report(report::Report),
+    Merge(commands::merge::Merge),
+    Discard(commands::merge::Discard),
     #[command(visible_alias = "ls")]
     List(list::List),
     Show(show::Show),
@@ -249,6 +251,8 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         Verb::Add(verb) => return verb.run(store).await,
         Verb::Agent(verb) => return verb.run(store).await,
         Verb::Reply(verb) => return verb.run(store).await,
+        Verb::Merge(verb) => return verb.run(store).await,
+        Verb::Discard(verb) => return verb.run(store).await,
         Verb::Submit(verb) => return verb.run(store).await,
         Verb::Wait(verb) => return verb.run(store).await,
         Verb::Worker(verb) => return verb.run(store).await,

@@ -68,7 +68,8 @@ impl Queue {
         Ok(cancelled)
     }
 
-    /// Cancels the selected tasks as [`Queue::cancel`] does, and reports the tasks left out.
+    /// Cancels the selected tasks as [`Queue::cancel`] does, and reports the tasks left out. Unless the selection has
+    /// statuses, an ended task stands for its unfinished merge or repair.
     ///
     /// The statuses of the selection are checked in the same transaction, so a selection of queued tasks never stops one that
     /// has just started.
@@ -80,12 +81,15 @@ impl Queue {
         selection: &Selection,
         by: &Principal,
     ) -> Result<CancelReport, Error> {
-        let mut selection = selection.in_batches(|status| !status.is_terminal());
+        let mut selection = selection.clone();
         let statuses = selection.statuses.clone();
         if selection.words.is_none() && statuses.is_empty() {
             selection = selection.unfinished();
         }
         let mut tasks = self.select_labelled(&selection).await?;
+        if selection.words.is_some() && statuses.is_empty() {
+            self.add_merges(&mut tasks).await?;
+        }
         let has_ended =
             |selected: &Selected| selected.task.state().is_some_and(Status::is_terminal);
         tasks.retain(|selected| selected.is_named || !has_ended(selected));
@@ -130,6 +134,35 @@ impl Queue {
         dependents.retain(|id| !batch_ids.contains(id));
         report.dependents = self.labels(dependents).await;
         Ok(report)
+    }
+
+    /// Selects the unfinished merges and repairs of ended tasks in their place.
+    async fn add_merges(&self, tasks: &mut Vec<Selected>) -> Result<(), Error> {
+        let (mut merges, mut unnamed) = (Vec::new(), Vec::new());
+        for one in tasks
+            .iter_mut()
+            .filter(|one| one.task.has_ended() && one.is_admitted && one.passed_over.is_none())
+        {
+            if !one.is_named {
+                unnamed.push(one.task.id.clone());
+            } else if let Some(merge) = self.last_merges(vec![one.task.id.clone()]).await?.pop() {
+                one.is_named = merge.has_ended();
+                merges.push((merge, true));
+            }
+        }
+        merges.extend(self.last_merges(unnamed).await?.into_iter().map(|merge| (merge, false)));
+        let mut seen: HashSet<String> = tasks.iter().map(|one| one.task.id.clone()).collect();
+        merges.retain(|(merge, _)| !merge.has_ended() && seen.insert(merge.id.clone()));
+        let labels = self.labels(merges.iter().map(|(merge, _)| merge.id.clone()).collect()).await;
+        tasks.extend(merges.into_iter().zip(labels).map(|((task, is_named), label)| Selected {
+            task,
+            label,
+            is_named,
+            is_of_batch: false,
+            is_admitted: true,
+            passed_over: None,
+        }));
+        Ok(())
     }
 
     async fn cancel_chunk(

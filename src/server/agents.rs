@@ -8,9 +8,10 @@ use leasehold::{Draft, NewTask, Patch};
 use super::Web;
 use super::answers::Task;
 use super::problem::Problem;
+use crate::view::merges::has_check;
 
-/// The check, the setup command and the network access that a reply replaces.
-pub(super) type ReplyChanges = (Option<Words>, Option<Words>, Option<Network>);
+/// The check, the setup command, the network access and the `merge` that a reply replaces.
+pub(super) type ReplyChanges = (Option<Words>, Option<Words>, Option<Network>, Option<bool>);
 
 impl Web {
     /// Warns of what would limit the agent or its check on this machine.
@@ -21,6 +22,16 @@ impl Web {
         }
         let (task, warning) = (task.clone(), self.agents.warnings);
         tokio::task::spawn_blocking(move || warning(&task)).await.into_iter().flatten().collect()
+    }
+
+    /// As [`Web::authorize`], for the copy of a task that a reply, a merge or a discard runs.
+    pub(super) fn authorize_follow_up(&self, task: &NewTask, verb: &str) -> Result<(), Problem> {
+        self.authorize(task).map_err(|mut problem| {
+            if problem.code == "command_not_allowlisted" {
+                problem.detail += &format!(". A {verb} also runs the check and the setup command of its task; `leasehold {verb}` needs no such permission");
+            }
+            problem
+        })
     }
 
     /// Queues a follow-up in the session of a task.
@@ -39,15 +50,15 @@ impl Web {
         let caller = self.caller_variables();
         let mut draft = Draft::of(self.queue.draft_reply(to, text, new, caller.as_ref()).await?);
         let mut patch = Patch::default();
-        (patch.check, patch.setup, patch.network) = changes;
+        (patch.check, patch.setup, patch.network, patch.merge) = changes;
         self.apply(&mut draft, &patch)?;
         self.normalize(&mut draft.task);
-        self.authorize(&draft.task).map_err(|mut problem| {
-            if problem.code == "command_not_allowlisted" {
-                problem.detail += ". A reply also runs the check and the setup command of its task; `leasehold reply` needs no such permission";
-            }
-            problem
-        })?;
+        self.authorize_follow_up(&draft.task, "reply")?;
+        let settings = &mut draft.task.settings;
+        // Its merge runs the checks of other tasks on this client's code, and the allow-list has seen none of them.
+        if self.owner.is_none() && settings.options().merge && !has_check(settings) {
+            (settings.permitted, settings.snapshot) = (false, None);
+        }
         let warnings =
             if draft.changes_what_runs() { self.warnings(&draft.task).await } else { Vec::new() };
         let mut queued = self.queue.submit_reply_to(to, draft.task, new, caller.as_ref()).await?;

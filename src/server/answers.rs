@@ -3,7 +3,7 @@
 mod batch;
 
 use jiff::Timestamp;
-use leasehold::client::{TaskDetail, TaskSummary};
+use leasehold::client::{TaskDetail, TaskResult, TaskSummary};
 use leasehold::domain::event::EventId;
 use leasehold::domain::gpus::WorkerGpus;
 use leasehold::domain::json::Value;
@@ -189,6 +189,8 @@ pub(crate) struct WholeTask {
     pub args: Value,
     #[serde(flatten)]
     pub definition: Definition,
+    /// Where the work on its branch stands. null if it has left none.
+    pub result: Option<TaskResult>,
 }
 
 impl WholeTask {
@@ -201,6 +203,7 @@ impl WholeTask {
             reported: detail.result.clone().into(),
             args: detail.task.action_args.value(),
             definition: detail.into(),
+            result: None,
         }
     }
 }

@@ -26,7 +26,9 @@ use super::forms::*;
 use super::live;
 use super::problem::{Answer, Problem};
 use crate::view::times::now;
-use actions::{cancel, cancel_batch, reply, retry, retry_batch};
+use actions::{
+    cancel, cancel_batch, discard, discard_batch, merge, merge_batch, reply, retry, retry_batch,
+};
 use batches::{batch, batch_tasks, batches, submit_batch};
 use diffs::{diff, raw_diff};
 use logs::{live_log, log, raw_log};
@@ -77,6 +79,18 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
         )
         .keyed()
         .creates(),
+        Endpoint::new(
+            post("/tasks/{task}/merge"),
+            Operate,
+            "Queue the merge of a task's result into the merged branch",
+            merge,
+        ),
+        Endpoint::new(
+            post("/tasks/{task}/discard"),
+            Operate,
+            "Discard a task's result and delete its branch. Merged work is reverted first",
+            discard,
+        ),
         Endpoint::new(
             get("/tasks/{task}/why"),
             Read,
@@ -162,6 +176,18 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
             retry_batch,
         )
         .creates(),
+        Endpoint::new(
+            post("/batches/{batch}/merge"),
+            Operate,
+            "Queue the merges of a batch's results",
+            merge_batch,
+        ),
+        Endpoint::new(
+            post("/batches/{batch}/discard"),
+            Operate,
+            "Discard the results of a batch",
+            discard_batch,
+        ),
         Endpoint::new(
             get("/report"),
             Read,

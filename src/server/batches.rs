@@ -112,13 +112,24 @@ impl Web {
 
     /// As [`Web::wait`].
     pub(super) async fn wait_batch(&self, batch: Batch, timeout: Duration) -> Answer<Batch> {
-        let must_wait = !timeout.is_zero() && !batch.has_ended();
-        let Some(_permit) = self.waits.try_acquire().ok().filter(|_| must_wait) else {
+        let Some(_permit) = self.waits.try_acquire().ok().filter(|_| !timeout.is_zero()) else {
             return Ok(batch);
         };
         let options = WaitOptions::default().timeout(self.site.wait(timeout)).fail_on_outage();
         let options = options.woken_by(self.newest.subscribe());
         Ok(self.queue.wait_batch(&batch.id, options, drop).await?)
+    }
+
+    /// Describes a batch, after a wait if there is a timeout.
+    pub(super) async fn batch_after(
+        &self,
+        batch: Batch,
+        timeout: Option<Duration>,
+    ) -> Answer<ShownBatch> {
+        match timeout {
+            Some(timeout) => self.awaited_batch(&self.wait_batch(batch, timeout).await?).await,
+            None => Ok(batch.into()),
+        }
     }
 
     /// Lists a page of the tasks of a batch, by their numbers. No status means any.
@@ -139,7 +150,7 @@ impl Web {
         Ok(Tasks { tasks: self.shown(&self.queue.tasks_by_id(ids).await?).await?, next })
     }
 
-    async fn first_of(&self, batch: &Batch, statuses: &[Status]) -> Answer<Option<Run>> {
+    pub(super) async fn first_of(&self, batch: &Batch, statuses: &[Status]) -> Answer<Option<Run>> {
         let first = self.queue.batch_tasks(batch, statuses, 0, 1).await?.into_iter();
         Ok(self.queue.tasks_by_id(first.map(|member| member.task_id).collect()).await?.pop())
     }
@@ -154,7 +165,9 @@ impl Web {
 
     /// Cancels the waiting tasks of a batch, and asks the workers to stop the running ones.
     pub(super) async fn cancel_batch(self: &Arc<Web>, batch: Batch) -> Answer<ShownBatch> {
-        if batch.has_ended() {
+        if batch.has_ended()
+            && self.queue.last_merges_of_batch(&batch.id).await?.iter().all(Run::has_ended)
+        {
             let detail =
                 format!("the batch has ended and cannot be cancelled: {}", batch.counts.outcomes());
             return Err(Problem::new(409, "has_ended", detail));

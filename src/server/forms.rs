@@ -127,6 +127,17 @@ pub(crate) struct ReplyForm {
     pub setup: Option<leasehold::types::Words>,
     /// Other network access. The operator must allow it.
     pub network: Option<leasehold::types::Network>,
+    /// Whether to merge the result. The default is that of the task.
+    pub merge: Option<bool>,
+}
+
+/// What a merge or a revert does not take from its task.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct MergeForm {
+    /// Variables, such as those whose values were erased when the task ended.
+    #[serde(default)]
+    pub env: std::collections::BTreeMap<String, String>,
 }
 
 /// A limit.

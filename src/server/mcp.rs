@@ -41,8 +41,9 @@ use super::forms::{AttemptNumber, RetryForm, Within, status};
 use super::live::watch;
 use super::logs::Wanted;
 use super::problem::{Problem, without_advice};
-use super::{Web, allowed};
+use super::{Web, allowed, merges};
 use crate::view::harmless::{Terminal, harmless, last_line};
+use crate::view::merges::{Decision, standing};
 use crate::view::patch::harmless_code;
 use crate::view::results::Reported;
 use crate::view::worktrees::{NO_CHANGES, Stat, TaskWorktree, notes};
@@ -105,6 +106,8 @@ struct Reply {
     setup: Option<Words>,
     /// Other network access. The operator must allow it.
     network: Option<Network>,
+    /// Whether to merge the result. The default is that of the task.
+    merge: Option<bool>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -245,9 +248,19 @@ impl Mcp {
         deadline.result(task, result).await
     }
 
-    /// How a task is, with the end of its output. A task that has failed is an error of the tool.
+    /// How a task is, with the end of its output. The failure of a task or of its merge is an error of the tool.
     async fn result(&self, task: &Run) -> Result<CallToolResult, Problem> {
+        let merge = self.web.deciding_merge(task).await?;
         let mut text = self.headline(task).await?;
+        text.extend(
+            self.web
+                .task_result(task)
+                .await?
+                .map(|result| format!("\nresult: {}", harmless(&standing(&result)))),
+        );
+        text.extend(
+            merge.as_ref().map(|merge| format!("\n{}", harmless(&merges::in_words(merge)))),
+        );
         let reported = Reported::from(self.web.queue.agent_result(&task.id).await?);
         text.extend(reported.cost().map(|cost| format!("\ncost: {cost}")));
         let answer =
@@ -262,13 +275,14 @@ impl Mcp {
         if !log.trim().is_empty() {
             text += &format!("\n\n{}", bounded(&log, bytes));
         }
-        let is_over = task.has_ended();
+        let last = merge.as_ref().unwrap_or(task);
+        let is_over = last.has_ended();
         if !is_over {
-            text += &unfinished(&task.id, task.state() == Some(Status::Running));
-            text += &self.lack(task).await?;
+            text += &unfinished(&task.id, last.state() == Some(Status::Running));
+            text += &self.lack(last).await?;
         }
         let content = vec![ContentBlock::text(text)];
-        Ok(match is_over && task.status != "completed" {
+        Ok(match is_over && last.status != "completed" {
             true => CallToolResult::error(content),
             false => CallToolResult::success(content),
         })
@@ -356,13 +370,27 @@ impl Mcp {
             }
             "reply" => {
                 self.need(Scope::Operate)?;
-                let Reply { task, text, check, setup, network } = read(arguments)?;
-                let (task, changes) = (self.web.find(&task).await?, (check, setup, network));
+                let Reply { task, text, check, setup, network, merge } = read(arguments)?;
+                let (task, changes) = (self.web.find(&task).await?, (check, setup, network, merge));
                 line(&self.web.reply(&task, &text, &NewTry::default(), changes).await?)
             }
+            "merge" => self.decide(Decision::Merge, read(arguments)?).await?,
+            "discard" => self.decide(Decision::Discard, read(arguments)?).await?,
             other => return Err(Problem::invalid(format!("there is no tool {other:?}"))),
         };
         Ok(CallToolResult::success(vec![ContentBlock::text(told)]).into())
+    }
+
+    async fn decide(&self, decision: Decision, named: Named) -> Told {
+        self.need(Scope::Operate)?;
+        let done = self.web.decide(decision, &named.task, Default::default()).await?;
+        let skipped = done.skipped.iter().map(|skipped| &skipped.message);
+        let mut lines: Vec<_> = done.changes().chain(skipped).map(|line| harmless(line)).collect();
+        lines.extend(done.warnings.iter().map(|warning| format!("warning: {warning}")));
+        if !done.queued.is_empty() {
+            lines.push(format!("Call wait with {:?} for the outcome.", named.task));
+        }
+        Ok(if lines.is_empty() { "no results".into() } else { bounded(&lines.join("\n"), LOG) })
     }
 
     async fn status(&self, named: Named) -> Told {
@@ -463,14 +491,15 @@ impl Mcp {
             at.and_then(Time::of).map(|time| json!(time).as_str().unwrap_or_default().to_owned())
         };
         let created = time(Some(run.created_at)).unwrap_or_default();
+        let (id, merge) = (run.id.clone(), self.web.deciding_merge(run).await?);
+        let run = merge.as_ref().unwrap_or(run);
         let changed = time(run.updated_at).unwrap_or_else(|| created.clone());
         let status = match run.state() {
             Some(Status::Cancelled) => TaskStatus::Cancelled,
             Some(status) if status.is_terminal() => TaskStatus::Completed,
             _ => TaskStatus::Working,
         };
-        let mut task =
-            Task::new(run.id.clone(), status, created, changed).with_poll_interval_ms(POLL);
+        let mut task = Task::new(id, status, created, changed).with_poll_interval_ms(POLL);
         if status == TaskStatus::Working {
             let message = match run.status.as_str() {
                 "running" => {
@@ -618,6 +647,16 @@ Give command as a list, such as [\"make\", \"test\"]: a string is a line for sh.
         tool::<Reply>(
             "reply",
             "Queue a follow-up in the session of an agent's task. Returns the id of the new task.",
+            runs(),
+        ),
+        tool::<Named>(
+            "merge",
+            "Queue the merge of a task's or a batch's results into the branch leasehold-merged/BASE, which advances only if the checks pass.",
+            runs(),
+        ),
+        tool::<Named>(
+            "discard",
+            "Discard the results of a task or a batch, and delete their branches. Merged work is reverted first.",
             runs(),
         ),
         tool::<List>("list", "List tasks, newest first.", reads()),

@@ -14,6 +14,7 @@ mod forms;
 mod live;
 mod logs;
 mod mcp;
+mod merges;
 mod metrics;
 mod owner;
 mod pages;

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use leasehold::client::{Changes, TaskDetail};
+use leasehold::client::{Changes, TaskDetail, TaskResult};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::notation::size_in_words;
 use leasehold::domain::secret::masked;
@@ -12,6 +12,8 @@ use leasehold::store::Run;
 use leasehold::{Error, Queue};
 use schemars::JsonSchema;
 use serde::Serialize;
+
+use super::merges::merge_command;
 
 pub(crate) const NO_CHANGES: &str = "no changes";
 pub(crate) const NOT_COMMITTED: &str = "not committed";
@@ -57,7 +59,8 @@ pub(crate) struct TaskWorktree {
 impl TaskWorktree {
     pub(crate) fn of(detail: &TaskDetail) -> Option<TaskWorktree> {
         let (tree, options) = (detail.worktree.as_ref(), detail.worktree_options());
-        if tree.is_none() && options.is_none() {
+        // A merge has the options of its task, but neither that base nor a branch.
+        if tree.is_none() && options.is_none() || detail.task.is_merge() {
             return None;
         }
         let options = options.cloned().unwrap_or_default();
@@ -124,15 +127,14 @@ impl TaskWorktree {
     }
 
     /// The command that merges the branch, once there is something on it.
-    pub(crate) fn merge_command(&self) -> Option<String> {
-        let branch = self.branch.as_ref().filter(|_| self.is_committed)?;
-        Some(format!("git merge {}", quoted(branch)))
+    pub(crate) fn merge_command(&self, result: Option<&TaskResult>) -> Option<String> {
+        merge_command(self.branch.as_ref().filter(|_| self.is_committed)?, result)
     }
 }
 
 /// Where a task runs. With a worktree that is not `cwd`, but its counterpart in the tree, while that exists.
 pub(crate) fn directory_of(detail: &TaskDetail) -> Option<String> {
-    let settings = detail.settings.as_ref()?;
+    let settings = detail.settings.as_ref().filter(|_| !detail.task.is_merge())?;
     let Some(worktree) = TaskWorktree::of(detail) else { return settings.cwd.clone() };
     let Some(repository) = worktree.repository else { return settings.cwd.clone() };
     let origin = settings.worktree.as_ref().and_then(|options| options.origin.as_ref());

@@ -47,6 +47,18 @@ class LocalTest(FreshHome):
         self.assertEqual(cli("log", "greeting"), "hello\n")
         cli("add", "--wait", 'test -z "$DRY_RUN"')
 
+    def test_a_worktree_takes_merge_from_the_project_file(self) -> None:
+        output("git", "init", "-qb", "main", "project")
+        os.chdir("project")
+        output("git", "-c", "user.name=a", "-c", "user.email=a@b", "commit", "--allow-empty", "-m", "First")
+        Path(".leasehold.toml").write_text("merge = true\n")
+        cli("init", "--trust")
+        queue = leasehold.local()
+        task = queue.submit("touch new", worktree=True, check="true")
+        self.assertEqual(queue.wait(task, 60)["result"]["state"], "merged")
+        queue.discard(task)
+        self.assertEqual(queue.wait(task, 60)["result"]["state"], "discarded")
+
     def test_a_relative_path_is_not_looked_up_in_path(self) -> None:
         Path("true").write_text("#!/bin/sh\nexit 3\n")
         Path("true").chmod(0o755)

@@ -11,6 +11,7 @@ async def calls(queue: leasehold.Queue) -> None:
     task = queue.submit(["train", 0.1, Path("data")], **shared)
     batch = queue.submit_batch("echo {n}", each={"n": range(3)}, after_task=[task, "other"], env={"SEED": 1})
     print((await queue.wait_async(batch))["counts"], queue.list(batch=batch))
+    print(queue.merge(batch)["queued"][0]["id"], queue.discard(queue.reply(task, "More", merge=False)))
 
     queue.submit("make", timout="1h")  # type: ignore[call-arg]
     queue.submit("make", gpus="two")  # type: ignore[arg-type]

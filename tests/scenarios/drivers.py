@@ -133,6 +133,9 @@ class Cli(CommandLine):
     def reply(self, task: str, text: str) -> str:
         return self.run("reply", task, text).strip()
 
+    def decide(self, verb: str, task: str) -> str:
+        return self.run(verb, task)
+
     def read(self, task: str) -> Fields:
         shown = self.whole(task)
         return facts({**shown, "kind": shown["action_kind"], "retry_of": shown["chain_parent_id"]})
@@ -232,6 +235,9 @@ class Http(Driver):
     def reply(self, task: str, text: str) -> str:
         return self.call("POST", f"/tasks/{task}/reply", {"text": text})["id"]
 
+    def decide(self, verb: str, task: str) -> str:
+        return self.text("POST", f"/tasks/{task}/{verb}")
+
     def read(self, task: str) -> Fields:
         return facts(self.call("GET", f"/tasks/{quote(task, '')}"))
 
@@ -322,6 +328,9 @@ class Mcp(Driver):
 
     def reply(self, task: str, text: str) -> str:
         return self.id_in(self.tool("reply", task=task, text=text))
+
+    def decide(self, verb: str, task: str) -> str:
+        return self.tool(verb, task=task)
 
     def read(self, task: str) -> Fields:
         line, whole = self.tool("status", task=task), self.whole(task)
@@ -424,6 +433,9 @@ class Pages(Driver):
     def reply(self, task: str, text: str) -> str:
         form = self.page(f"/tasks/{task}").one("[data-reply]")
         return self.send("POST", form.attributes["data-reply"], {"text": text, "env": {}})["id"]
+
+    def decide(self, verb: str, task: str) -> str:
+        return str(self.click(task, verb.title()))
 
     def read(self, task: str) -> Fields:
         page = self.page(f"/tasks/{quote(task, '')}")
@@ -529,6 +541,9 @@ class Python(Driver):
 
     def reply(self, task: str, text: str) -> str:
         return self.call(self.queue.reply, task, text)["id"]
+
+    def decide(self, verb: str, task: str) -> str:
+        return str(self.call(getattr(self.queue, verb), task))
 
     def read(self, task: str) -> Fields:
         return facts(self.whole(task))

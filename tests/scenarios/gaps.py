@@ -5,7 +5,7 @@ from __future__ import annotations
 # Methods of a driver.
 OPERATIONS = {
     *("submit", "read", "dump", "log", "tail", "cancel", "retry", "edit", "list", "why", "history"),
-    *("diff", "reply"),
+    *("diff", "reply", "decide"),
 }
 # Properties of an interface.
 TRAITS = {"error codes", "allow-list", "client rules", "scopes", "long arguments"}

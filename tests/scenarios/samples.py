@@ -93,6 +93,7 @@ def tasks(
             **command,
             **in_project,
             "worktree": Sample(True, {"execution_target": "local_worktree"}),
+            "merge": Sample(True, {"merge": True}),
             "no_prepare": Sample(True, {"no_prepare": True}),
             "base": Sample("main", {"worktree.base": "main", "worktree.origin.name": "main"}),
             "setup": Sample("echo a && echo b", {"worktree.setup": ["sh", "-c", "echo a && echo b"]}),

@@ -79,12 +79,12 @@ class Server:
         self.children.append(child)
         return child
 
-    def run(self, *arguments: str, stdin: str = "") -> subprocess.CompletedProcess[bytes]:
+    def run(self, *arguments: str, stdin: str = "", cwd: str = "") -> subprocess.CompletedProcess[bytes]:
         return subprocess.run(
             [self.program, *arguments],
             input=stdin.encode(),
             env=self.env,
-            cwd=self.home,
+            cwd=cwd or self.home,
             capture_output=True,
             timeout=DEADLINE,
             check=False,

@@ -144,6 +144,8 @@ fn an_agent_without_tasks_submits_waits_and_reads() {
                     "cancel",
                     "retry",
                     "reply",
+                    "merge",
+                    "discard",
                     "list",
                     "report"
                 ]

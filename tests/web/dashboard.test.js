@@ -215,6 +215,11 @@ test('on a phone, a diff is read and a reply adds to its branch', async () => {
   await file('logout.rs').getByText('+Do the same for logout').waitFor();
   await file('login.rs').waitFor();
   assert.equal(sh('git show leasehold/cookie:logout.rs; git status --porcelain'), 'Do the same for logout\n');
+  await page.getByRole('button', { name: 'Merge' }).click();
+  await page.getByText('cookie: merge into leasehold-merged/').waitFor();
+  await page.getByText('git merge leasehold-merged/').waitFor();
+  await page.getByRole('button', { name: 'Discard' }).click();
+  await page.getByRole('button', { name: 'Really revert and discard?' }).waitFor();
   pages.push(`/tasks/${id}`);
 });
 

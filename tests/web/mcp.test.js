@@ -48,7 +48,7 @@ test('the server says that it knows tasks', async () => {
   assert.equal((serverInfo ?? { name: 'leasehold' }).name, 'leasehold');
   const { tools } = await call('tools/list', {});
   tools.forEach(tool => schemas.ToolV2Schema.parse(tool));
-  assert.equal(tools.length, 12);
+  assert.equal(tools.length, 14);
 });
 
 test('a task goes on while the server is dead', async () => {
@@ -120,8 +120,8 @@ for (const [over, transport] of Object.entries(transports)) describe(`the SDK's 
     const { tools } = await client.listTools();
     const having = hint => tools.filter(tool => tool.annotations[hint]).map(tool => tool.name).join(' ');
     assert.equal(having('readOnlyHint'), 'wait status log diff list report');
-    assert.equal(having('destructiveHint'), 'run submit submit_batch cancel retry reply');
-    assert.equal(having('openWorldHint'), 'run submit submit_batch retry reply');
+    assert.equal(having('destructiveHint'), 'run submit submit_batch cancel retry reply merge discard');
+    assert.equal(having('openWorldHint'), 'run submit submit_batch retry reply merge discard');
   });
 
   test('a wait of any length is accepted, and one that times out names the next call', async () => {

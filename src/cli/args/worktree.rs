@@ -16,7 +16,7 @@ pub(crate) struct WorktreeOptions {
     #[arg(long)]
     worktree: bool,
     /// Run in the directory itself, without a worktree
-    #[arg(long, conflicts_with_all = ["worktree", "base", "base_task", "setup"])]
+    #[arg(long, conflicts_with_all = ["worktree", "base", "base_task", "setup", "merge"])]
     in_place: bool,
     /// Start the worktree from this branch, tag or commit [default: HEAD]
     #[arg(long, value_name = "REF", conflicts_with = "base_task")]
@@ -36,17 +36,43 @@ pub(crate) struct WorktreeOptions {
     /// Without that, a check may test your checkout instead.
     #[arg(long, conflicts_with = "in_place")]
     no_prepare: bool,
+    #[command(flatten)]
+    merging: MergeFlags,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct MergeFlags {
+    /// Merge the result into leasehold-merged/BASE
+    ///
+    /// That branch advances only if the checks of all tasks in it pass. A task that needs attention is merged only by
+    /// `leasehold merge`. Implies a worktree.
+    #[arg(long)]
+    merge: bool,
+    /// Do not merge the result, whatever .leasehold.toml or the earlier task says
+    #[arg(long, conflicts_with = "merge")]
+    no_merge: bool,
+}
+
+impl MergeFlags {
+    pub(crate) fn read(&self) -> Option<bool> {
+        (self.merge || self.no_merge).then_some(self.merge)
+    }
 }
 
 impl WorktreeOptions {
     pub(crate) fn is_requested(&self) -> bool {
-        self.worktree || self.base.is_some() || self.base_task.is_some() || self.setup.is_some()
+        self.worktree
+            || self.merging.merge
+            || self.base.is_some()
+            || self.base_task.is_some()
+            || self.setup.is_some()
     }
 
     pub(crate) fn add_to(&self, spec: &mut Spec, shell: &ShellOption) -> Result<(), Failure> {
         spec.worktree = self.worktree.then_some(true);
         spec.in_place = self.in_place.then_some(true);
         spec.no_prepare = self.no_prepare.then_some(true);
+        spec.merge = self.merging.read();
         spec.base.clone_from(&self.base);
         spec.base_task.clone_from(&self.base_task);
         let setup = self.setup.clone().map(|line| shell.command_line(&[line]));

@@ -22,10 +22,11 @@ use crate::cli::args::order::OrderOptions;
 use crate::cli::args::settings::SettingsOptions;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{Admission, shell, this_directory, traced};
+use crate::cli::config::project::ProjectFile;
 use crate::cli::input::source::is_stdin;
 use crate::cli::output::dry_run;
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::{print_batch, print_id, say_base, say_why_it_waits};
+use crate::cli::output::queued::{print_batch, print_id, say_base, say_merge, say_why_it_waits};
 use crate::cli::output::usage;
 
 const EXAMPLES: &str = "\
@@ -109,7 +110,8 @@ impl Add {
             return self.run_batch(store).await;
         }
         options.check_single("--each or --from")?;
-        let (url, config, task) = self.command.read_for::<Add>(store, "add", options.dry_run)?;
+        let (url, config, task) =
+            self.command.read_for::<Add>(store, "add", &self.queueing.state, options.dry_run)?;
         if options.dry_run {
             return self.queueing.dry_run(&config, task).await;
         }
@@ -137,7 +139,7 @@ impl Add {
         }
         let from_stdin = self.from.as_deref().is_some_and(is_stdin);
         options.check_stdin(&[("--from", from_stdin), ("--stdin", settings.reads_stdin())])?;
-        let (_, task) = self.command.task(settings.template_spec()?)?;
+        let (_, task) = self.command.task(settings.template_spec()?, &self.queueing.state)?;
         let admission = Admission::new(store, allow.list()?, options.dry_run)?;
         let template = self.queueing.prepared(self.command.admitted(task, &admission));
         let check = |program: &str, settings: &_| admission.check(program, settings);
@@ -173,6 +175,7 @@ impl QueueOptions {
         let task = self.prepared(task);
         task.clone().dry_run(config).await?;
         dry_run::print_task(&task)?;
+        say_merge(&task.settings);
         Ok(ExitCode::SUCCESS)
     }
 
@@ -186,6 +189,7 @@ impl QueueOptions {
         if self.batch.dry_run {
             batch.clone().dry_run(&config).await.map_err(|error| labels.explain(error))?;
             dry_run::print_batch(&batch)?;
+            say_merge(&batch.template.settings);
             return Ok(ExitCode::SUCCESS);
         }
         let queue = connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
@@ -238,18 +242,19 @@ impl CommandOptions {
         store: &StoreOption,
         verb: &str,
     ) -> Result<(StoreUrl, Config, NewTask), Failure> {
-        self.read_for::<V>(store, verb, false)
+        self.read_for::<V>(store, verb, &StateOption::default(), false)
     }
 
     fn read_for<V: clap::Args>(
         &self,
         store: &StoreOption,
         verb: &str,
+        state: &StateOption,
         is_dry_run: bool,
     ) -> Result<(StoreUrl, Config, NewTask), Failure> {
         self.check_words::<V>(verb)?;
         store.address()?;
-        let (program, task) = self.task(self.settings.spec()?)?;
+        let (program, task) = self.task(self.settings.spec()?, state)?;
         let admission = Admission::new(store, self.allow.list()?, is_dry_run)?;
         admission.check(&program, &task.settings)?;
         admission.warn_if_missing(&program, &task.settings);
@@ -266,7 +271,11 @@ impl CommandOptions {
     }
 
     /// Returns the program and its task. With `--from` there is no program yet.
-    fn task(&self, spec: Spec) -> Result<(String, NewTask), Failure> {
+    fn task(&self, mut spec: Spec, state: &StateOption) -> Result<(String, NewTask), Failure> {
+        // The tasks of a batch share their options, so they cannot take them from several projects.
+        if spec.cwd.is_some() || self.settings.directory_template().is_none() {
+            ProjectFile::add_merge(&mut spec, || state.directory())?;
+        }
         let (mut settings, stdin) = self.settings.settings_of(spec, this_directory)?;
         // In pueue, the number would name a task.
         if let Some(seconds) = self.settings.unitless_delay() {

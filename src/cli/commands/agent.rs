@@ -23,6 +23,7 @@ use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, cop
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
+use crate::cli::args::worktree::MergeFlags;
 use crate::cli::args::{agent_kinds, environment, tasks};
 use crate::cli::config;
 use crate::cli::config::project::{ProjectFile, without_placeholders};
@@ -89,6 +90,8 @@ pub(crate) struct Reply {
     /// Another command that prepares the worktree
     #[arg(long, value_name = "CMD")]
     setup: Option<String>,
+    #[command(flatten)]
+    merging: MergeFlags,
     #[command(flatten)]
     shell: ShellOption,
     /// A name for the reply [default: that of the task]
@@ -223,6 +226,7 @@ pub(super) fn add_defaults(
     let is_in_place = spec.in_place == Some(true) || spec.worktree == Some(false);
     spec.check = spec.check.take().or(file.check.filter(|_| !has_check).map(literal));
     spec.setup = spec.setup.take().or(file.setup.filter(|_| !is_in_place).map(literal));
+    spec.merge = spec.merge.or(file.merge.filter(|_| !is_in_place));
     spec.network =
         spec.network.take().or(file.network.filter(|_| spec.access == Some(Access::Edit)));
     Ok(())
@@ -320,6 +324,7 @@ impl Reply {
             }
             changes.setup = Some(Words::Many(self.shell.command_line(std::slice::from_ref(line))?));
         }
+        changes.merge = self.merging.read();
         changes.apply(&mut task.settings, SystemClock.now(), &TimeZone::system())?;
         agent_kinds::check(&task).map_err(Failure::Refused)?;
         let warnings = warnings(&task);
@@ -328,7 +333,7 @@ impl Reply {
     }
 }
 
-fn rules(allow: &AllowOption) -> Result<Config, Failure> {
+pub(super) fn rules(allow: &AllowOption) -> Result<Config, Failure> {
     Ok(Config {
         allow_commands: allow.list()?,
         own_kinds: config::kind_names(),

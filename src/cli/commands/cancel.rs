@@ -7,6 +7,7 @@ use leasehold::client::{CancelReport, TaskRef};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, OWNER};
 use leasehold::domain::words::plural;
+use leasehold::store::Run;
 
 use super::list;
 use crate::cli::args::locks::LockOption;
@@ -27,7 +28,8 @@ Examples:
 /// Cancel tasks
 ///
 /// A waiting task is cancelled at once. A running task is stopped by its worker, on any machine; if it exits first, its own
-/// result counts. Tasks that need it to complete are cancelled too. Exit code 1 means that a task or a batch had already ended.
+/// result counts. Its unfinished merge or repair, and tasks that need it to complete, are cancelled too.
+/// Exit code 1 means that a task or a batch had already ended.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Cancel {
@@ -55,6 +57,12 @@ impl Cancel {
         }
         let batches = self.submitter.batches(&queue, &self.tasks).await?;
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), &queue);
+        let mut ended = Vec::new();
+        for batch in batches.iter().filter(|batch| batch.has_ended() && self.statuses.is_empty()) {
+            if queue.last_merges_of_batch(&batch.id).await?.iter().all(Run::has_ended) {
+                ended.push(batch);
+            }
+        }
         let report =
             selection::explained(&queue, queue.cancel_many(&tasks, &operator()).await).await?;
         // One line for each TASK, unless a status, a pattern or a batch stands for any number of them.
@@ -69,7 +77,7 @@ impl Cancel {
         }
         report.warnings().iter().for_each(|warning| failure::say(warning));
         let mut code = selection::report("cancelled", &report.skipped, &report.left_out);
-        for batch in batches.iter().filter(|batch| batch.has_ended() && self.statuses.is_empty()) {
+        for batch in ended {
             failure::say(&format!(
                 "not cancelled: {}: already ended ({})",
                 batch.name,

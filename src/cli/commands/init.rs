@@ -120,7 +120,8 @@ impl Init {
             "# Defaults for `leasehold agent`. Run `leasehold init` to approve a change.\n\n\
              # Must pass after the agent has ended.\ncheck = {}\n\n\
              # Runs in each new worktree, which already has the dependencies of your checkout.\n{setup}\n\n\
-             # What the agent's commands may reach: false, true, or hosts such as [\"pypi.org\"].\nnetwork = {network}\n",
+             # What the agent's commands may reach: false, true, or hosts such as [\"pypi.org\"].\nnetwork = {network}\n\n\
+             # Merge each result that passes into the branch leasehold-merged/BASE.\n# merge = true\n",
             Value::from(check)
         ))
     }

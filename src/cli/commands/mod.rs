@@ -17,6 +17,7 @@ pub(crate) mod limit;
 pub(crate) mod list;
 pub(crate) mod log;
 pub(crate) mod manual;
+pub(crate) mod merge;
 pub(crate) mod notifications;
 pub(crate) mod overview;
 pub(crate) mod parallel;

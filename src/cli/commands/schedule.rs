@@ -22,7 +22,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::queued::{NO_WORKER, print_id};
+use crate::cli::output::queued::{NO_WORKER, print_id, say_merge};
 use crate::cli::output::text::{self, Column};
 use crate::view::tasks::command_of_schedule;
 use crate::view::times::time_of_schedule;
@@ -231,9 +231,11 @@ impl Add {
         let mut task = of_kind(self.uses.limited(task));
         make_missing(&queue, std::slice::from_ref(&task)).await?;
         let (snapshot, warning) = save_environment(&queue, &mut task.settings, self.save_secrets)?;
+        let settings = task.settings.clone();
         let added = queue.add_schedule(schedule, task).await;
         queue.release(snapshot).await;
         added?;
+        say_merge(&settings);
         warning.iter().for_each(|warning| failure::say(warning));
         report(&queue, &self.schedule, "first").await
     }

@@ -2,7 +2,7 @@
 
 mod batch;
 
-use leasehold::client::{Found, LinkedTask, TaskDetail};
+use leasehold::client::{Found, LinkedTask, TaskDetail, TaskResult};
 use leasehold::domain::batch::is_batch_limit;
 use leasehold::domain::capability::OURS;
 use leasehold::domain::describe::quoted;
@@ -23,6 +23,7 @@ use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{cost, out, text};
 use crate::view::harmless::{Terminal, harmless, last_redraw};
+use crate::view::merges::{INTERNAL_OPTIONS, standing};
 use crate::view::reasons::reasons;
 use crate::view::results::{Definition, Reported};
 use crate::view::tasks::{
@@ -72,6 +73,7 @@ struct Json<'a> {
     command: String,
     retried: bool,
     branch: Option<&'a str>,
+    result: Option<TaskResult>,
     #[serde(skip_serializing_if = "Option::is_none")]
     batch: Option<PlaceJson<'a>>,
     #[serde(flatten)]
@@ -89,6 +91,7 @@ impl Show {
         };
         let detail = queue.detail(&stored.id).await?;
         let (task, reported) = (&detail.task, Reported::from(detail.result.clone()));
+        let work = queue.task_result(&task.id).await?;
         if self.json {
             return out::print(&text::json_object(&Json {
                 stored: &stored,
@@ -101,6 +104,7 @@ impl Show {
                 command: command_of(task),
                 retried: detail.summary.is_retried,
                 branch: detail.worktree.as_ref().and_then(|tree| tree.branch.as_deref()),
+                result: work,
                 batch: detail.batch.as_ref().map(PlaceJson::of),
                 definition: Definition::from(&detail),
             })?);
@@ -111,7 +115,7 @@ impl Show {
         let paragraphs = [
             block("answer", reported.answer.as_deref()),
             result(&detail, &reported),
-            worktree(&detail),
+            worktree(&detail, work.as_ref()),
             facts(&detail, waits_for, steps),
             block("error", task.error_detail.as_deref()),
             detail.attempts.iter().map(attempt).collect(),
@@ -162,7 +166,7 @@ fn result(detail: &TaskDetail, reported: &Reported) -> String {
     ])
 }
 
-fn worktree(detail: &TaskDetail) -> String {
+fn worktree(detail: &TaskDetail, result: Option<&TaskResult>) -> String {
     let Some(tree) = TaskWorktree::of(detail) else { return String::new() };
     let id = &detail.summary.short_id;
     let see = format!("see `leasehold diff {id}`");
@@ -178,6 +182,7 @@ fn worktree(detail: &TaskDetail) -> String {
     lines([
         ("branch", tree.branch.clone().or_else(|| tree.is_committed.then(|| NO_CHANGES.into()))),
         ("changes", changes),
+        ("result", result.map(standing)),
         ("base", Some(tree.base_in_words(detail))),
         ("repository", tree.repository.clone()),
         ("setup", tree.setup_in_words()),
@@ -189,7 +194,8 @@ fn worktree(detail: &TaskDetail) -> String {
 fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) -> String {
     let (task, summary) = (&detail.task, &detail.summary);
     let is_running = detail.status == Some(Status::Running);
-    let outcome = || outcome_of(task).filter(|_| detail.status != Some(Status::Completed));
+    let outcome =
+        || outcome_of(task).filter(|_| detail.status != Some(Status::Completed) || task.is_merge());
     let duration = duration_of(task, summary).filter(|_| is_running || task.has_ended());
     // A worktree implies its target.
     let has_worktree = detail.settings.as_ref().is_some_and(|settings| settings.worktree.is_some());
@@ -273,6 +279,7 @@ fn arguments(task: &Run) -> Option<String> {
     let in_command: &[&str] = match task.action_kind.as_str() {
         COMMAND => &["action_command", "action_command_args"],
         WORKFLOW => &[],
+        _ if task.is_merge() => return None,
         _ => &["action_prompt", "prompt"],
     };
     let args = task.action_args.value();
@@ -288,7 +295,9 @@ fn settings(detail: &TaskDetail) -> Option<String> {
         return Some("written by a later version".into());
     }
     let Value::Object(mut settings) = Definition::from(detail).settings else { return None };
-    settings.retain(|name, _| !UNLISTED_SETTINGS.contains(&name.as_str()));
+    settings.retain(|name, _| {
+        !UNLISTED_SETTINGS.iter().chain(&INTERNAL_OPTIONS).any(|unlisted| unlisted == name)
+    });
     (!settings.is_empty()).then(|| dumps(&settings))
 }
 

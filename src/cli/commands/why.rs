@@ -17,6 +17,7 @@ use crate::cli::args::tasks;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{batch, compat, out, text};
 use crate::view::harmless::harmless;
+use crate::view::merges;
 use crate::view::outputs::{activity, attempt_dir};
 use crate::view::reasons::{LockLooks, needs_of};
 
@@ -100,6 +101,7 @@ impl Why {
 
     async fn of_run(&self, queue: &Queue, run: &Run) -> Result<Vec<Finding>, Failure> {
         let mut found = queue.why(&run.id).await?;
+        found.extend(queue.task_result(&run.id).await?.as_ref().map(merges::finding));
         if run.state() == Some(Status::Queued) {
             found.extend(self.locks_of(&needs_of(run))?);
             found.extend(self.older_copy(&run.id));

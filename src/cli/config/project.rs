@@ -21,7 +21,7 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::output::failure::{self, Failure};
 
 pub(crate) const NAME: &str = ".leasehold.toml";
-const KEYS: [&str; 3] = ["check", "setup", "network"];
+const KEYS: [&str; 4] = ["check", "setup", "network", "merge"];
 
 pub(crate) struct ProjectFile {
     file: File,
@@ -61,13 +61,46 @@ impl ProjectFile {
     ) -> Result<Spec, Failure> {
         let Some(project) = ProjectFile::find(directory)? else { return Ok(Spec::default()) };
         let spec = project.spec(shell)?;
-        if !project.is_approved(&state_dir()?) {
+        project.require_approval(&state_dir()?)?;
+        Ok(spec)
+    }
+
+    /// Gives a command with a worktree the file's `merge`. The other settings are for agents, so only this one needs approval.
+    pub(crate) fn add_merge(
+        spec: &mut Spec,
+        state_dir: impl FnOnce() -> Result<PathBuf, Failure>,
+    ) -> Result<(), Failure> {
+        let has_worktree = spec.worktree == Some(true)
+            || spec.base.is_some()
+            || spec.base_task.is_some()
+            || spec.setup.is_some();
+        if has_worktree
+            && spec.merge.is_none()
+            && let Some(project) = ProjectFile::find(spec.cwd.as_deref().unwrap_or(".").as_ref())?
+            && project.merges()?
+        {
+            project.require_approval(&state_dir()?)?;
+            spec.merge = Some(true);
+        }
+        Ok(())
+    }
+
+    pub(crate) fn merges(&self) -> Result<bool, Failure> {
+        match self.file.words(&["merge"])?.join(",").to_lowercase().as_str() {
+            "true" | "yes" | "on" | "1" => Ok(true),
+            "false" | "no" | "off" | "0" | "" => Ok(false),
+            _ => Err(self.file.error(&["merge"], "merge takes true or false")),
+        }
+    }
+
+    fn require_approval(&self, state_dir: &Path) -> Result<(), Failure> {
+        if !self.is_approved(state_dir) {
             return Err(Failure::Refused(format!(
                 "{} is new or has changed, and its commands would run outside the sandbox: review and approve it with `leasehold init`",
-                project.path().display()
+                self.path().display()
             )));
         }
-        Ok(spec)
+        Ok(())
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -86,6 +119,7 @@ impl ProjectFile {
         let network =
             hosts.map(|hosts| hosts.parse().map_err(|why| self.file.error(&["network"], why)));
         spec.network = network.transpose()?.filter(|network| *network != Network::Off);
+        spec.merge = self.merges()?.then_some(true);
         Ok(spec)
     }
 

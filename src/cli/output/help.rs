@@ -16,7 +16,7 @@ leasehold runs coding agents and other long jobs, and loses none of them.
 
 Tasks     add  list  show  log  wait  why  cancel  retry  edit  history  steps
           submit  remove  prune
-Agents    init  agent  reply  diff  report
+Agents    init  agent  reply  diff  report  merge  discard
 Workers   start  stop  restart  parallel  worker  workers  runs  service
 Web       serve  token  mcp
 Queue     limit  schedule  pause  resume  park  events  notifications
@@ -47,8 +47,8 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "wait",
         ],
         "agent" => &[
-            "each", "access", "model", "budget", "name", "check", "network", "in_place", "timeout",
-            "wait",
+            "each", "access", "model", "budget", "name", "check", "network", "merge", "in_place",
+            "timeout", "wait",
         ],
         "reply" => &["access", "model", "budget", "network", "check", "setup", "name", "wait"],
         "submit" => &[
@@ -83,6 +83,8 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "concurrency",
             "allow_command",
         ],
+        "merge" => &["wait", "variables", "json"],
+        "discard" => &["merged", "wait", "variables", "json"],
         "why" => &["what_if", "json"],
         "retry" => &["edit", "statuses", "since", "after"],
         "edit" => {

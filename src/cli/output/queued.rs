@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use leasehold::domain::batch::task_name;
+use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
@@ -10,6 +11,7 @@ use leasehold::{NewTask, Queue, preview};
 
 use super::failure::{self, Failure};
 use super::out;
+use crate::view::merges::{destination, has_check};
 
 pub(crate) const NO_WORKER: &str = "no worker is running: start one with `leasehold start`";
 
@@ -60,6 +62,7 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
     for warning in preview::warnings(&settings) {
         failure::say(&format!("warning: {warning}"));
     }
+    say_merge(&settings);
     let is_new = settings.reply_to().is_none();
     let options = settings.worktree.filter(|options| is_new && options.base_task.is_none());
     let Some(origin) = options.and_then(|options| options.origin) else { return };
@@ -70,6 +73,18 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
         ));
     } else if out::is_terminal() {
         failure::say(&format!("it runs in a worktree that starts from {base}"));
+    }
+}
+
+/// Names the branch that a task will be merged into.
+pub(crate) fn say_merge(settings: &TaskSettings) {
+    if let Some(branch) = destination(settings) {
+        let check = if has_check(settings) {
+            " if the checks pass"
+        } else {
+            ", not checked: it has no --check"
+        };
+        failure::say(&format!("the result will be merged into {branch}{check}"));
     }
 }
 

@@ -70,7 +70,7 @@ pub(crate) struct ShownBatch {
     /// How many of its tasks this request has cancelled or retried.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub affected: Option<usize>,
-    /// Only the response to a submit, a cancel or a retry has them.
+    /// Only the response to a submit, a wait, a cancel or a retry has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }

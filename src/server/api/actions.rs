@@ -1,4 +1,4 @@
-//! Endpoints that cancel, retry and reply to tasks.
+//! Endpoints that cancel, retry, merge, discard and reply to tasks.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,9 +10,10 @@ use leasehold::store::Run;
 
 use crate::server::answers::{OrBatch, ShownBatch, Task};
 use crate::server::endpoint::{Input, Nothing};
-use crate::server::forms::{ReplyForm, RetryForm, status};
+use crate::server::forms::{MergeForm, ReplyForm, RetryForm, status};
 use crate::server::problem::{Answer, Problem};
 use crate::server::{Web, actor};
+use crate::view::merges::{Decision, Merges};
 
 impl Web {
     /// Cancels the task with this id, or asks its worker to stop it. The warnings name its dependents, and another submitter.
@@ -112,6 +113,22 @@ pub(super) async fn retry_batch(input: Input<Nothing, RetryForm>) -> Answer<Show
     input.web.retry_batch(batch, statuses.map_err(Problem::invalid)?, input.body.env).await
 }
 
+pub(super) async fn merge(input: Input<Nothing, MergeForm>) -> Answer<Merges> {
+    input.web.decide(Decision::Merge, &input.name, input.body.env).await
+}
+
+pub(super) async fn merge_batch(input: Input<Nothing, MergeForm>) -> Answer<Merges> {
+    merge(Input { name: input.web.queue.batch(&input.name).await?.id, ..input }).await
+}
+
+pub(super) async fn discard(input: Input<Nothing, MergeForm>) -> Answer<Merges> {
+    input.web.decide(Decision::Discard, &input.name, input.body.env).await
+}
+
+pub(super) async fn discard_batch(input: Input<Nothing, MergeForm>) -> Answer<Merges> {
+    discard(Input { name: input.web.queue.batch(&input.name).await?.id, ..input }).await
+}
+
 pub(super) async fn reply(input: Input<Nothing, ReplyForm>) -> Answer<Task> {
     let to = input.web.find(&input.name).await?;
     let new = NewTry { key: input.key()?, env: input.body.env, ..NewTry::default() };
@@ -121,7 +138,7 @@ pub(super) async fn reply(input: Input<Nothing, ReplyForm>) -> Answer<Task> {
             &to,
             &input.body.text,
             &new,
-            (input.body.check, input.body.setup, input.body.network),
+            (input.body.check, input.body.setup, input.body.network, input.body.merge),
         )
         .await
 }

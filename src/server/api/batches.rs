@@ -37,7 +37,7 @@ pub(super) async fn batches(input: Input<BatchesQuery, Nothing>) -> Answer<Vec<S
 
 pub(super) async fn batch(input: Input<TaskQuery, Nothing>) -> Answer<ShownBatch> {
     let batch = input.web.queue.batch(&input.name).await?;
-    Ok(input.web.wait_batch(batch, input.query.patience()).await?.into())
+    input.web.batch_after(batch, input.query.patience()).await
 }
 
 /// Which tasks of a batch to list.

@@ -12,11 +12,12 @@ use serde::{Deserialize, Deserializer};
 
 use crate::server::Web;
 use crate::server::answers::{
-    Attempt, BatchPlace, Change, Finding, OrBatch, ShownBatch, Task, Tasks, WholeTask,
+    Attempt, BatchPlace, Change, Finding, OrBatch, Task, Tasks, WholeTask,
 };
 use crate::server::endpoint::{Input, Nothing};
 use crate::server::forms::{Within, status};
 use crate::server::problem::{Answer, Problem};
+use crate::view::merges;
 use crate::view::reasons::{LockLooks, needs_of, reasons};
 use crate::view::tasks::Labels;
 use crate::view::worktrees::worktrees_of;
@@ -60,6 +61,7 @@ impl Web {
     pub(crate) async fn why(&self, task: &Run) -> Answer<Vec<Checked>> {
         let mut found = self.queue.why(&task.id).await?;
         found.extend(LockLooks::new(self.locks.clone()).of(&needs_of(task)));
+        found.extend(self.task_result(task).await?.as_ref().map(merges::finding));
         Ok(found)
     }
 }
@@ -149,7 +151,11 @@ impl Web {
 
     /// Describes a task with its arguments, settings and result.
     pub(crate) async fn whole_task(&self, run: &Run) -> Answer<WholeTask> {
-        self.described(&self.queue.detail(&run.id).await?).await
+        let detail = self.queue.detail(&run.id).await?;
+        Ok(WholeTask {
+            result: self.task_result(&detail.task).await?,
+            ..self.described(&detail).await?
+        })
     }
 
     pub(crate) async fn described(&self, detail: &TaskDetail) -> Answer<WholeTask> {
@@ -162,21 +168,25 @@ impl Web {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TaskQuery {
-    /// Respond when it has ended, or after this many seconds.
+    /// Respond when it has ended, or after this many seconds. This includes its merge: until that has completed, `status` is
+    /// that of the merge.
     wait: Option<Within<0, 60>>,
 }
 
 impl TaskQuery {
-    pub(super) fn patience(&self) -> Duration {
-        Duration::from_secs(self.wait.map_or(0, |wait| wait.count().into()))
+    pub(super) fn patience(&self) -> Option<Duration> {
+        self.wait.map(|wait| Duration::from_secs(wait.count().into()))
     }
 }
 
 pub(super) async fn task(input: Input<TaskQuery, Nothing>) -> Answer<OrBatch<WholeTask>> {
     let (web, patience) = (input.web, input.query.patience());
     Ok(match web.queue.lookup(&input.name).await? {
-        Found::Task(run) => OrBatch::Task(web.whole_task(&web.wait(*run, patience).await?).await?),
-        Found::Batch(batch) => ShownBatch::from(web.wait_batch(*batch, patience).await?).into(),
+        Found::Task(run) => OrBatch::Task(match patience {
+            Some(timeout) => web.awaited_task(&web.wait(*run, timeout).await?).await?,
+            None => web.whole_task(&run).await?,
+        }),
+        Found::Batch(batch) => web.batch_after(*batch, patience).await?.into(),
     })
 }
 

@@ -255,6 +255,12 @@ function report(words, warnings = []) {
 
 function outcome(verb, result) {
   const name = result.name || result.short_id;
+  if (verb === 'merge' || verb === 'discard') {
+    const messages = [...result.queued, ...result.discarded, ...result.skipped].map(({ message }) => message);
+    if (messages.length <= 3) return messages.join('; ') || `Nothing to ${verb}`;
+    return `${result.queued.length} queued, ${result.skipped.length} skipped`;
+  }
+  if (verb === 'cancel' && result.status === 'completed') return `Cancelling the merge of ${name}`;
   if (verb === 'retry') return `Queued again as ${result.short_id}`;
   if (verb === 'run') return `Queued as ${result.short_id}`;
   if (verb === 'cancel' && result.status === 'running') return `Cancelling ${name}; waiting for it to exit`;

@@ -68,13 +68,15 @@ impl Mcp {
         timeout: Duration,
     ) -> Answer<CallToolResult> {
         let batch = self.web.wait_batch(batch, timeout).await?;
-        let mut text = self.summary(&batch).await?;
-        if !batch.has_ended() {
-            text += &unfinished(&batch.id, batch.status() == Status::Running);
+        let shown = self.web.awaited_batch(&batch).await?;
+        let status = Status::parse(shown.status).unwrap_or(batch.status());
+        let mut text = self.summary(&batch, &shown).await?;
+        if !status.is_terminal() {
+            text += &unfinished(&batch.id, status == Status::Running);
             text += &lack_in(&self.web.why_batch(&batch).await?);
         }
         let content = vec![ContentBlock::text(text)];
-        Ok(match batch.has_ended() && batch.status() != Status::Completed {
+        Ok(match status.is_terminal() && status != Status::Completed {
             true => CallToolResult::error(content),
             false => CallToolResult::success(content),
         })
@@ -82,12 +84,13 @@ impl Mcp {
 
     pub(super) async fn batch_status(&self, batch: &Batch) -> Told {
         let found = self.web.why_batch(batch).await?;
-        Ok(self.summary(batch).await? + &findings(&found) + &lack_in(&found))
+        let shown = self.web.awaited_batch(batch).await?;
+        Ok(self.summary(batch, &shown).await? + &findings(&found) + &lack_in(&found))
     }
 
     /// The counts and the first failures.
-    async fn summary(&self, batch: &Batch) -> Told {
-        let mut text = batch_line(&batch.clone().into());
+    async fn summary(&self, batch: &Batch, shown: &ShownBatch) -> Told {
+        let mut text = batch_line(shown);
         let failed = [Status::Failed, Status::TimedOut];
         let failures = self.web.batch_page(batch, &failed, None, MAX_FAILURES).await?.tasks;
         for task in &failures {

@@ -13,7 +13,8 @@ use maud::{Markup, html};
 use super::post::Fields;
 use super::selecting::{self, Action};
 use super::{
-    Page, Reader, answer, graph, length, mark, moment, see_other, shown_status, task_mark, words,
+    Page, Reader, answer, button, graph, length, mark, moment, see_other, shown_status, task_mark,
+    words,
 };
 use crate::server::access::Scope;
 use crate::server::answers::{Task, Time};
@@ -151,8 +152,9 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
         let after = query.get("after").map_or(Ok(0), str::parse);
         let after = after.map_err(|_| Problem::invalid("invalid `after`: give a task's number"))?;
         let tab = Tab::of(&query)?;
+        let has_results = batch.counts.completed > 0 && web.has_worktrees(&batch).await?;
         let main = html! {
-            (head(&batch, reader))
+            (head(&batch, has_results, reader))
             nav.tabs aria-label="Status" data-part="tabs" data-scroll {
                 @for other in TABS.iter().filter(|other| other.key == tab.key || (other.count)(&batch.counts) > 0) {
                     a href=(other.url(&batch.id, 0)) aria-current=[(other.key == tab.key).then_some("page")] {
@@ -168,7 +170,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
     .await
 }
 
-fn head(batch: &Batch, reader: &Reader) -> Markup {
+fn head(batch: &Batch, has_results: bool, reader: &Reader) -> Markup {
     let (counts, status) = (&batch.counts, batch.status().as_str());
     html! {
         div.head data-part="head" {
@@ -180,6 +182,7 @@ fn head(batch: &Batch, reader: &Reader) -> Markup {
                 form.buttons method="post" action=(selecting::PATH) {
                     input type="hidden" name="batch" value=(batch.id);
                     input type="hidden" name="all" value="1";
+                    @if has_results { (button("Merge", &format!("/batches/{}/merge", batch.id), None)) }
                     @if counts.failed > 0 || batch.is_halted { (Action::Retry.button("Retry failures")) }
                     @if batch.has_ended() { (Action::Remove.button("Remove the batch")) }
                     @else { (Action::Cancel.button("Cancel the rest")) }

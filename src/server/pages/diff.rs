@@ -1,19 +1,21 @@
 //! The branch and the diff on the page of a task.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::time::Duration;
 
 use leasehold::client::TaskDetail;
+use leasehold::domain::secret::masked;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Diff;
 use maud::{Markup, html};
 
+use crate::server::answers::WholeTask;
+use crate::server::merges::GIT_TIMEOUT;
 use crate::server::problem::Answer;
 use crate::server::{ROOT, Web};
 use crate::view::harmless::harmless;
 use crate::view::patch::{self, File, Kind, Line, harmless_code};
 use crate::view::results::grouped;
-use crate::view::worktrees::{Stat, TaskWorktree, notes};
+use crate::view::worktrees::{Stat, notes};
 
 /// These keep the page light, since it is fetched again after each event.
 const MAX_BYTES: usize = 256 << 10;
@@ -24,8 +26,6 @@ const MAX_FILE_LINES: usize = 1000;
 const MAX_LINE_CHARS: usize = 1000;
 /// A longer file starts collapsed.
 const MAX_OPEN_LINES: usize = 300;
-/// The rest of the page does not wait longer for git.
-const GIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The diff of a page, and what the reader must know about it.
 #[derive(Default)]
@@ -49,8 +49,8 @@ pub(super) async fn read(web: &Web, detail: &TaskDetail) -> Answer<Shown> {
 }
 
 /// The branch, its base, and how to merge it.
-pub(super) fn branch(detail: &TaskDetail, tree: Option<&TaskWorktree>, shown: &Shown) -> Markup {
-    let Some(tree) = tree else { return html! {} };
+pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, shown: &Shown) -> Markup {
+    let Some(tree) = &whole.definition.worktree else { return html! {} };
     let has_ended = detail.task.has_ended();
     // No event announces the removal of a tree, so the script polls for it.
     let is_settling = has_ended && tree.state == "active";
@@ -67,9 +67,16 @@ pub(super) fn branch(detail: &TaskDetail, tree: Option<&TaskWorktree>, shown: &S
                 @if stat.files > 0 { (size(stat)) a href="#output" { "Output ↓" } }
             }
             dl {
+                @if let Some(result) = &whole.result {
+                    dt { "State" }
+                    dd {
+                        (harmless(&masked(&result.in_words())))
+                        @if let Some(id) = result.merge_task.as_ref().filter(|id| **id != detail.task.id) { " · " a href={ "/tasks/" (id) } { "merge task" } }
+                    }
+                }
                 dt { "Base" } dd { (harmless(&tree.base_in_words(detail))) }
                 @if let Some(repository) = &tree.repository { dt { "Repository" } dd { code { (harmless(repository)) } } }
-                @if let Some(merge) = tree.merge_command() { dt { "Merge" } dd { code.copy { (harmless(&merge)) } } }
+                @if let Some(merge) = tree.merge_command(whole.result.as_ref()) { dt { "Merge" } dd { code.copy { (harmless(&merge)) } } }
                 @if let Some(setup) = tree.setup_in_words() { dt { "Setup" } dd { code { (harmless(&setup)) } } }
                 @if let Some(path) = &tree.path { dt { "Worktree" } dd { code { (harmless(path)) } } }
                 @if let Some(kept) = tree.kept_in_words() {

@@ -2,7 +2,7 @@
 
 use actix_web::web::{Data, Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::client::{LinkedTask, TaskDetail};
+use leasehold::client::{LinkedTask, ResultState, TaskDetail};
 use leasehold::domain::limit;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, STATUS};
@@ -19,6 +19,7 @@ use crate::server::answers::{Task, WholeTask};
 use crate::server::logs::{LogPart, USUAL, Wanted};
 use crate::server::problem::{Problem, without_advice};
 use crate::view::harmless::{harmless, last_redraw};
+use crate::view::merges::INTERNAL_OPTIONS;
 use crate::view::tasks::label_of;
 use crate::view::times::{exact_clock, now, short_time, time};
 use crate::view::worktrees::directory_of;
@@ -47,7 +48,8 @@ pub(super) async fn page(
     }
     answer(&web, &request, async |reader| {
         let detail = web.queue.detail(&web.find(&word).await?.id).await?;
-        let whole = web.described(&detail).await?;
+        let result = web.task_result(&detail.task).await?;
+        let whole = WholeTask { result, ..web.described(&detail).await? };
         let title = whole
             .task
             .name
@@ -87,12 +89,12 @@ async fn main(
                     details #command { summary { code { (harmless(&task.command)) } } }
                 } @else { p { code { (harmless(&task.command)) } } }
             }
-            @if reader.may_operate() { (actions(task, waits)) }
+            @if reader.may_operate() { (actions(whole, waits)) }
         }
         div.review {
             div.outcome {
                 (result::result(whole))
-                (diff::branch(detail, whole.definition.worktree.as_ref(), &changes_shown))
+                (diff::branch(detail, whole, &changes_shown))
             }
             @if whole.definition.worktree.is_some() { (diff::diff(detail, &changes_shown)) }
             @if reader.may_operate() { (result::reply(web, whole)) }
@@ -125,11 +127,23 @@ fn state(task: &Task) -> String {
     }
 }
 
-fn actions(task: &Task, waits: bool) -> Markup {
+fn actions(WholeTask { task, result, .. }: &WholeTask, waits: bool) -> Markup {
+    use ResultState::{Conflicting, Discarded, Merged, Merging, Open, Unknown};
+    let state = result.as_ref().map(|result| &result.state);
+    let has_question =
+        task.agent_outcome.is_some() && task.state == Some(Status::Failed) && !task.retried;
     let path = |verb: &str| format!("/tasks/{}/{verb}", task.id);
     html! {
         div.buttons {
             @if waits { button type="button" data-open="edit" { "Edit" } }
+            @if let Some(Open | Conflicting | Discarded | Unknown) = state { (button("Merge", &path("merge"), None)) }
+            @match state {
+                Some(Merging) => (button("Cancel the merge", &path("cancel"), Some("Really cancel?"))),
+                Some(Merged) => (button("Discard", &path("discard"), Some("Really revert and discard?"))),
+                Some(Open | Conflicting | Unknown) => (button("Discard", &path("discard"), Some("Really discard?"))),
+                None if has_question => (button("Discard", &path("discard"), Some("Really discard?"))),
+                _ => {}
+            }
             @if task.is_over() { (button("Retry", &path("retry"), None)) }
             @else { (button("Cancel", &path("cancel"), Some("Really cancel?"))) }
         }
@@ -224,7 +238,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
             @if let Some(timeout) = timeout {
                 dt { "Time limit" } dd.num { (length(timeout)) @if let Some(at) = stops { ", at " (short_time(at)) } }
             }
-            @for (name, value) in settings.iter().flat_map(|settings| settings.options().given()) {
+            @for (name, value) in settings.iter().flat_map(|settings| settings.options().given()).filter(|(name, _)| !INTERNAL_OPTIONS.contains(&name.as_str())) {
                 dt { (name) } dd { code { (harmless(&value.to_string())) } }
             }
             @if let Some(memory) = memory { dt { "Memory" } dd.num { (memory) } }

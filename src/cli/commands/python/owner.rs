@@ -14,6 +14,7 @@ use crate::cli::args::store::StateOption;
 use crate::cli::args::submitter::{Admission, check, shell, this_directory, traced};
 use crate::cli::args::{agent_kinds, editor, environment, limits};
 use crate::cli::commands::agent;
+use crate::cli::config::project::ProjectFile;
 use crate::cli::output::failure::Failure;
 use crate::server::{Answer, Owner, Problem};
 
@@ -127,7 +128,8 @@ fn complete(spec: &mut Spec) -> Answer<()> {
 
 fn add_project_defaults(spec: &mut Spec, is_batch: bool) -> Answer<()> {
     if spec.agent.is_none() {
-        return Ok(());
+        return ProjectFile::add_merge(spec, || StateOption::default().directory())
+            .map_err(invalid("merge"));
     }
     spec.access.get_or_insert(Access::Edit);
     agent::add_defaults(spec, &StateOption::default(), &ShellOption::default(), is_batch)

@@ -31,6 +31,7 @@ use crate::cli::args::submitter::{this_directory, with_shell};
 use crate::cli::args::{agent_kinds, environment};
 use crate::cli::config::project::ProjectFile;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::queued::say_merge;
 
 /// At most this many tasks are read before they are stored,
 const MAX_TASKS: usize = 4000;
@@ -154,14 +155,14 @@ struct Batch {
 
 /// Reads until nothing more comes or nobody listens. The tasks that were read go to the store whenever the input pauses.
 fn read_on(mut lines: Input, rules: &SubmitRules, batches: &mpsc::SyncSender<Batch>) {
-    let mut is_more = true;
+    let (mut is_more, mut merging) = (true, HashMap::new());
     while is_more {
         let (mut read, mut bytes, mut failure) = (Vec::new(), 0, None);
         while read.len() < MAX_TASKS && bytes < MAX_BYTES {
             match lines.next() {
                 Ok(Step::Item(line)) => {
                     bytes += line.text.as_ref().map_or(0, String::len);
-                    read.push((line.position, task_of(line, rules)));
+                    read.push((line.position, task_of(line, rules, &mut merging)));
                     continue;
                 }
                 Ok(Step::Quiet) => {}
@@ -279,7 +280,9 @@ impl Many<'_> {
                 }
                 Step::Quiet => {}
                 Step::End => {
-                    let read = |record: Record| (record.position, task_of(record, rules));
+                    let mut merging = HashMap::new();
+                    let read =
+                        |record: Record| (record.position, task_of(record, rules, &mut merging));
                     return Ok(records.into_iter().map(read).collect());
                 }
             }
@@ -292,7 +295,12 @@ impl Many<'_> {
     }
 }
 
-fn task_of(record: Record, rules: &SubmitRules) -> Result<NewTask, Refused> {
+/// `merging` caches the `merge` of project files by directory.
+fn task_of(
+    record: Record,
+    rules: &SubmitRules,
+    merging: &mut HashMap<String, bool>,
+) -> Result<NewTask, Refused> {
     let text = record.text?;
     let mut task = NewTask::from_json_text(&text, rules, SystemClock.now())
         .map_err(|refusal| advised(refusal.into(), &text))?;
@@ -305,6 +313,20 @@ fn task_of(record: Record, rules: &SubmitRules) -> Result<NewTask, Refused> {
         task = NewTask::try_from(spec).map_err(|refusal| advised(refusal.into(), &text))?;
         task.settings.is_cwd_implied = true;
     }
+    // Later, `false` could not be told from a missing field. `place_agents` refuses a file that is invalid or not approved.
+    let merges = |cwd: &String| {
+        let file = ProjectFile::find(cwd.as_ref()).ok().flatten();
+        file.is_some_and(|file| file.merges().unwrap_or(false))
+    };
+    if task.settings.access() >= Some(Access::Edit)
+        && let (Some(cwd), Some(_)) = (&task.settings.cwd, &task.settings.worktree)
+        && *merging.entry(cwd.clone()).or_insert_with_key(merges)
+        && Spec::from_json(&text).is_ok_and(|spec| spec.merge.is_none())
+    {
+        let mut default = Spec::default();
+        default.merge = Some(true);
+        default.apply(&mut task.settings, SystemClock.now(), &TimeZone::UTC)?;
+    }
     task.check(rules)?;
     agent_kinds::check(&task).map_err(|reason| Refused::new("agent", reason))?;
     Ok(limits::of_kind(task))
@@ -316,6 +338,8 @@ fn add_defaults(
     settings: &mut TaskSettings,
     is_private: bool,
 ) -> Result<(), Failure> {
+    // `task_of` has applied it.
+    file.merge = None;
     file.check
         .take_if(|_| settings.contract.as_ref().is_some_and(|contract| contract.check.is_some()));
     file.setup.take_if(|_| settings.worktree.as_ref().is_none_or(|tree| tree.setup.is_some()));
@@ -360,7 +384,9 @@ fn place_agents(queue: &Queue, tasks: &mut [NewTask]) -> Result<Vec<Snapshot>, F
             &kind.name,
             access.map(Access::as_str),
             task.settings.network() == Network::Off,
+            task.settings.options().merge,
         )) {
+            say_merge(&task.settings);
             let doubts = preview::warnings(&task.settings)
                 .into_iter()
                 .map(|doubt| format!("warning: {doubt}"));

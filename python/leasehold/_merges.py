@@ -1,0 +1,43 @@
+"""The types of the merge queue in the HTTP API."""
+
+from __future__ import annotations
+
+from typing import TypedDict
+
+
+class TaskResult(TypedDict):
+    """Where the work of a task stands. ``merge_task`` is the id of its latest merge, revert or repair.
+
+    ``state`` is ``open``, ``conflicting``, ``merging``, ``merged``, ``taken``, ``deleted``, ``discarded`` or ``unknown``.
+    """
+
+    state: str
+    base_branch: str
+    merged_branch: str
+    merge_task: str | None
+    repairs: int
+    problem: str | None
+
+
+class _Entry(TypedDict):
+    task: str
+    message: str
+
+
+class _Queued(_Entry):
+    id: str
+    branch: str
+
+
+class _Discarded(_Entry):
+    branch: str | None
+    commit: str | None
+
+
+class MergeReport(TypedDict):
+    """What ``merge`` or ``discard`` has done. ``queued`` has the new merge or revert tasks."""
+
+    queued: list[_Queued]
+    discarded: list[_Discarded]
+    skipped: list[_Entry]
+    warnings: list[str]

@@ -1,0 +1,125 @@
+//! Merges and discards for HTTP and MCP, and their part in a wait.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use leasehold::client::{Found, MergeOptions, Selection, TaskResult};
+use leasehold::domain::secret::masked;
+use leasehold::domain::status::Status;
+use leasehold::domain::worktree::TARGET;
+use leasehold::store::Run;
+use leasehold::types::Batch;
+
+use super::Web;
+use super::answers::{ShownBatch, WholeTask};
+use super::problem::Answer;
+use crate::view::merges::{Decision, Merges, REPAIR};
+use crate::view::tasks::outcome_of;
+
+/// The rest of a response does not wait longer for git.
+pub(super) const GIT_TIMEOUT: Duration = Duration::from_secs(5);
+/// How many merges the answer for a batch names.
+const MAX_NAMED: usize = 5;
+
+impl Web {
+    /// Merges or discards the results of a task or a batch. That may run their checks and agents, as a reply does.
+    pub(super) async fn decide(
+        &self,
+        decision: Decision,
+        word: &str,
+        env: BTreeMap<String, String>,
+    ) -> Answer<Merges> {
+        self.allow_variables(env.keys())?;
+        let selection = Selection::of([match self.queue.lookup(word).await? {
+            Found::Task(task) => task.id,
+            Found::Batch(batch) => batch.id,
+        }]);
+        let mut options = MergeOptions::default();
+        (options.env, options.caller) = (env, self.caller_variables());
+        let plan = match decision {
+            Decision::Merge => self.queue.plan_merge(&selection, &options).await?,
+            Decision::Discard => self.queue.plan_discard(&selection, &options).await?,
+        };
+        let verb = if decision == Decision::Merge { "merge" } else { "discard" };
+        plan.tasks().try_for_each(|task| self.authorize_follow_up(task, verb))?;
+        Ok(Merges::of(&self.queue.apply_plan(plan).await?, decision))
+    }
+
+    /// Where the result of a task stands. Nothing if git does not answer in time.
+    pub(super) async fn task_result(&self, task: &Run) -> Answer<Option<TaskResult>> {
+        if !task.has_ended() {
+            return Ok(None);
+        }
+        let result = tokio::time::timeout(GIT_TIMEOUT, self.queue.task_result(&task.id)).await;
+        Ok(result.unwrap_or(Ok(None))?)
+    }
+
+    /// The merge or repair that decides the outcome of a wait in place of this task.
+    pub(super) async fn deciding_merge(&self, task: &Run) -> Answer<Option<Run>> {
+        if !task.has_ended() || task.execution_target.as_deref() != Some(TARGET) {
+            return Ok(None);
+        }
+        let mut last = self.queue.last_merges(vec![task.id.clone()]).await?;
+        // The name of a task also means its repairs.
+        let stored = self.queue.stored_task(task).await;
+        let is_repair = stored.is_ok_and(|it| it.settings.options().given().contains_key(REPAIR));
+        if is_repair && last.is_empty() {
+            last.push(task.clone());
+        }
+        // A merge or a repair that was handed on has not failed for good.
+        let successor = last.first().filter(|_| is_repair || task.is_merge()).cloned();
+        Ok(open(last).pop().or(successor))
+    }
+
+    /// A task after a wait. Clients take `completed` for success, so an open merge lends it its status.
+    pub(super) async fn awaited_task(&self, run: &Run) -> Answer<WholeTask> {
+        // The merge is looked up for the status that the response has, and the result must not be older than the merge.
+        let detail = self.queue.detail(&run.id).await?;
+        let mut whole = self.described(&detail).await?;
+        if let Some(merge) = self.deciding_merge(&detail.task).await? {
+            whole.task.reason = Some(in_words(&merge));
+            whole.task.exit_code = merge.exit_code.filter(|_| merge.has_ended());
+            whole.task.status = merge.status;
+        }
+        Ok(WholeTask { result: self.task_result(&detail.task).await?, ..whole })
+    }
+
+    /// As [`Web::awaited_task`]. The warnings name the first open merges.
+    pub(super) async fn awaited_batch(&self, batch: &Batch) -> Answer<ShownBatch> {
+        let mut shown = ShownBatch::from(batch.clone());
+        if !batch.has_ended() {
+            return Ok(shown);
+        }
+        let merges = open(self.queue.last_merges_of_batch(&batch.id).await?);
+        if let Some(first) = merges.first() {
+            shown.status =
+                if first.has_ended() { Status::Failed } else { Status::Running }.as_str();
+        }
+        shown.warnings = merges.iter().take(MAX_NAMED).map(in_words).collect();
+        Ok(shown)
+    }
+
+    pub(super) async fn has_worktrees(&self, batch: &Batch) -> Answer<bool> {
+        let first = self.first_of(batch, &[]).await?;
+        // The first task may have been removed.
+        Ok(first.is_none_or(|task| task.execution_target.as_deref() == Some(TARGET)))
+    }
+}
+
+/// The last merges, reverts and repairs that have not succeeded, the unfinished ones first.
+fn open(mut merges: Vec<Run>) -> Vec<Run> {
+    let has_completed = |task: &Run| task.state() == Some(Status::Completed);
+    merges.retain(|last| !(last.is_merge() && has_completed(last)));
+    // A repair that no merge follows has left its task unmerged.
+    for repair in merges.iter_mut().filter(|last| has_completed(last)) {
+        (repair.status, repair.exit_code) = (Status::Failed.to_string(), None);
+    }
+    merges.sort_by_key(Run::has_ended);
+    merges
+}
+
+/// Such as `merge failed (task 7f3a01c2): conflicts in a.py`.
+pub(super) fn in_words(merge: &Run) -> String {
+    let why = outcome_of(merge).map(|why| format!(": {why}")).unwrap_or_default();
+    masked(&format!("merge {} (task {:.8}){why}", merge.status, merge.id))
+}
