@@ -83,6 +83,10 @@ impl Queue {
         limit: Option<usize>,
     ) -> Result<Result<Changes, NoDiff>, Error> {
         let Some(worktree) = self.worktree(id).await? else {
+            if let Some(request) = self.task(id).await?.merge_request() {
+                let why = format!("a merge has no diff of its own; see that of {}", request.name);
+                return Ok(Err(NoDiff::Unavailable(why)));
+            }
             return Ok(Err(self.why_no_diff(id).await?));
         };
         let is_committed = worktree.is_committed;

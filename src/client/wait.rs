@@ -18,7 +18,7 @@ use crate::domain::worktree;
 use crate::error::Error;
 use crate::guardian::WaitFile;
 use crate::store::Run;
-use crate::store::ops::{last_merges, list_tasks, merged_members, merges_among, task_page};
+use crate::store::ops::{list_tasks, merged_members, merges_among, task_page};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// With a feed of events, polling only covers events that are delayed.
@@ -491,20 +491,14 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
             .values()
             .filter(|it| it.execution_target.as_deref() == Some(worktree::TARGET));
         let ids: &Vec<String> = &trees.map(|task| task.id.clone()).collect();
-        let mut merges = self.merges(ids.clone()).await?;
+        let merges = self.merges(ids.clone()).await?;
         if !merges.is_empty() {
             // A merge or a repair that was handed on has not failed for good.
             let steps = self
                 .read(|queue| async move { queue.read(merges_among(ids.clone())).await })
                 .await?;
-            let next = self
-                .read(|queue| async move { queue.read(last_merges(ids.clone())).await })
-                .await?;
-            self.ended.retain(|_, task| !(steps.contains(&task.id) && next.contains_key(&task.id)));
-            self.ended.retain(|_, task| merges.iter().all(|merge| merge.id != task.id));
+            self.ended.retain(|_, task| !steps.contains(&task.id));
         }
-        merges.extend(self.ended.extract_if(.., |_, task| task.is_merge()).map(|(_, task)| task));
-        merges.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
         self.pending.make_contiguous().sort_by_key(|(rank, ..)| *rank);
         Ok(Waited {
             ended: self.ended.into_values().collect(),

@@ -53,7 +53,7 @@ impl Report {
             text += &format!("\n## {title}\n\n{}", items.concat());
             text.extend(footer.map(|footer| format!("- … {footer}\n")));
         }
-        text.extend(self.superseded_in_words().map(|note| format!("\n{note}\n")));
+        text.extend(self.footnotes().iter().map(|note| format!("\n{note}\n")));
         text
     }
 }

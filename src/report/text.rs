@@ -238,7 +238,7 @@ impl Report {
             lines.extend(layout.rows(rows));
             lines.extend(footer.iter().flat_map(|footer| layout.paragraph(footer, Tone::Faint)));
         }
-        if let Some(note) = self.superseded_in_words() {
+        for note in self.footnotes() {
             lines.push(String::new());
             lines.extend(layout.paragraph(&note, Tone::Faint));
         }

@@ -166,6 +166,13 @@ impl Report {
         }
     }
 
+    /// The remarks below the lists.
+    pub fn footnotes(&self) -> Vec<String> {
+        let has_bound = self.quotas.iter().any(|quota| quota.is_bounded());
+        let bounds = "Running attempts can overshoot a limit's bounds, and a subscription's dollars are notional: see `leasehold limit list`.";
+        self.superseded_in_words().into_iter().chain(has_bound.then(|| bounds.into())).collect()
+    }
+
     fn time(&self, at: f64) -> String {
         timestamp::in_words(at, self.until, &self.zone)
     }

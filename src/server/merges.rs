@@ -59,13 +59,10 @@ impl Web {
         if !task.has_ended() || task.execution_target.as_deref() != Some(TARGET) {
             return Ok(None);
         }
-        let mut last = self.queue.last_merges(vec![task.id.clone()]).await?;
+        let last = self.queue.last_merges(vec![task.id.clone()]).await?;
         // The name of a task also means its repairs.
         let stored = self.queue.stored_task(task).await;
         let is_repair = stored.is_ok_and(|it| it.settings.options().given().contains_key(REPAIR));
-        if is_repair && last.is_empty() {
-            last.push(task.clone());
-        }
         // A merge or a repair that was handed on has not failed for good.
         let successor = last.first().filter(|_| is_repair || task.is_merge()).cloned();
         Ok(open(last).pop().or(successor))

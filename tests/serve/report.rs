@@ -64,7 +64,7 @@ fn each_outcome_has_its_section_and_its_reason() {
 
         let report = report(bench);
         let counts = json!({
-            "done": 2, "attention": 4, "cancelled": 1, "superseded": 1, "running": 0, "waiting": 0, "kept_worktrees": 0
+            "done": 2, "attention": 4, "cancelled": 1, "superseded": 1, "running": 0, "waiting": 0, "kept_worktrees": 0, "merged": 0, "still_open": 0
         });
         assert_eq!(report["counts"], counts, "{report}");
         assert_eq!(named(&report["done"], "checked")["check"], "passed");

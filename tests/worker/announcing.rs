@@ -166,13 +166,16 @@ fn tasks_that_cannot_run_or_start_much_later_do_not_hold_the_report_back() {
         let receiver = Receiver::start();
         let later = bench.submit_script(&["--after", "168h"], "true");
         let unserved = bench.submit_script(&["--needs", "gpu"], "true");
+        run(bench, &["limit", "set", "week", "1", "--reserve", "20%"]);
+        bench.place.raw().run("UPDATE leasehold_quotas SET used_percent = 90, resets_at = 4e9");
+        bench.submit_script(&["--uses", "week"], "true");
         bench.submit_script(&["--after-task", &later, "--after-task", &unserved], "true");
         work(bench, &receiver, &["--once"]);
         assert!(stored(bench).is_empty(), "nothing has run");
         bench.submit_script(&[], "true");
         work(bench, &receiver, &["--once"]);
         assert_eq!(types(bench), [DRAINED]);
-        assert_eq!(stored(bench)[0]["data"]["report"]["counts"]["waiting"], 3);
+        assert_eq!(stored(bench)[0]["data"]["report"]["counts"]["waiting"], 4);
     });
 }
 

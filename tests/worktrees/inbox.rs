@@ -19,6 +19,7 @@ fn git_says_where_a_result_stands_and_open_ones_outlast_their_period() {
         repo.sh(&format!(
             "git config user.name t; git config user.email t@example.com
              git merge -q leasehold/plain; git cherry-pick leasehold/picked; git branch -D leasehold/deleted
+             git merge -q --no-edit leasehold/open; git revert --no-edit -m1 HEAD
              git merge -q --squash leasehold/squashed; echo 1 >conflicting; git add .; {COMMIT} -m both
              echo 2 >squashed; {COMMIT} -am later"
         ));

@@ -55,7 +55,7 @@ impl Queue {
         Ok(entry.filter(is_result).map(|entry| entry.result))
     }
 
-    /// Returns the last merge, revert or repair that has followed each of these tasks, each once.
+    /// Returns the last merge, revert or repair that has followed each of these tasks, each once. It may be the task itself.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.

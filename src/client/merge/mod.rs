@@ -373,15 +373,20 @@ impl Queue {
     #[doc(hidden)]
     pub async fn apply_plan(&self, plan: MergePlan) -> Result<MergeReport, Error> {
         let MergePlan { steps, caller, mut report } = plan;
+        let is_alone = steps.len() == 1;
         for (task, step) in steps {
             match step {
                 Step::Queued(id, branch) => report.queued.push(QueuedMerge { task, id, branch }),
                 Step::Queue { request, task: source, failed } => {
+                    let is_confined = source.settings.is_confined();
                     let (mut merge, mut renewed) =
                         (source.into_merge(&request), Renewed::default());
                     merge.settings.submitter = self.identity().map(str::to_owned);
-                    merge.settings.permitted |=
-                        caller.is_some() && self.url().check_private().is_ok();
+                    // The checks of other tasks run too. A client may cause that only if it could already run one.
+                    merge.settings.permitted = match caller {
+                        Some(_) => self.url().check_private().is_ok(),
+                        None => merge.settings.permitted && !is_confined,
+                    };
                     self.renew(&mut merge.settings, caller.as_ref(), &mut renewed)?;
                     let submit = self.checked_step(merge)?;
                     let id = submit.id.clone();
@@ -412,6 +417,9 @@ impl Queue {
                         Err(error) => {
                             let error =
                                 refusal("discarded", &task, &error.to_string(), "then discard it");
+                            if is_alone {
+                                return Err(error);
+                            }
                             report.skipped.push(LeftOut::new(task, error.into()));
                         }
                     }

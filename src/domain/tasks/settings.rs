@@ -274,6 +274,11 @@ impl TaskSettings {
             .collect()
     }
 
+    /// Whether it is an agent whose code runs only inside its sandbox.
+    pub(crate) fn is_confined(&self) -> bool {
+        self.access() == Some(Access::Edit) && self.tree_commands().is_empty()
+    }
+
     pub(crate) fn check_line(&self) -> Option<String> {
         Some(super::contract::command_line(&self.contract.as_ref()?.check.as_ref()?.argv))
     }

@@ -119,7 +119,7 @@ fn main(report: &Report, since: Option<&str>) -> Markup {
                 (more(report.omitted_unfinished(), &group_url(TaskGroup::Waiting)))
             }
         }
-        @if let Some(note) = report.superseded_in_words() { p.soft { (note) } }
+        @for note in report.footnotes() { p.soft { (note.replace('`', "")) } }
     }
 }
 

@@ -59,17 +59,19 @@ impl Links {
         std::iter::successors(next(id), move |id| next(id)).take(self.0.len())
     }
 
-    fn is_repair(&self, id: &str) -> bool {
+    /// Whether it is a merge, a revert or a repair.
+    fn is_step(&self, id: &str) -> bool {
         self.0.get(id).is_some_and(|link| link.merge_limit.is_some())
     }
 }
 
-/// Reads the last merge or repair that follows each of these tasks, by the id of the task.
+/// Reads the last merge or repair that follows each of these tasks, by the id of the task. It may be the task itself.
 pub(crate) fn last_merges(ids: Vec<String>) -> impl Query<Output = HashMap<String, Run>> {
     query("read the merges of tasks", move |conn| {
         at_one_moment(conn, |conn| {
             let links = Links::read(conn, ids.clone())?;
-            let ends = ids.iter().filter_map(|id| Some((id, links.after(id).last()?)));
+            let ends = ids.iter().map(|id| (id, links.after(id).last().unwrap_or(id)));
+            let ends = ends.filter(|(_, last)| links.is_step(last));
             let tasks = by_id(conn, ends.clone().map(|(_, last)| last.clone()).collect())?;
             Ok(ends.filter_map(|(id, last)| Some((id.clone(), tasks.get(last)?.clone()))).collect())
         })
@@ -80,7 +82,7 @@ pub(crate) fn last_merges(ids: Vec<String>) -> impl Query<Output = HashMap<Strin
 pub(crate) fn merges_among(ids: Vec<String>) -> impl Query<Output = HashSet<String>> {
     query("find merges and repairs", move |conn| {
         let links = Links::read(conn, ids.clone())?;
-        Ok(ids.iter().filter(|id| links.is_repair(id)).cloned().collect())
+        Ok(ids.iter().filter(|id| links.is_step(id)).cloned().collect())
     })
 }
 
@@ -132,7 +134,7 @@ pub(crate) fn stored_results(
             for trees in grouped(rows.into_iter().map(|it| (it.tree_id.clone(), it))).into_values()
             {
                 let task_ids: Vec<String> = trees.iter().map(|tree| tree.task_id.clone()).collect();
-                let own = task_ids.iter().rposition(|id| !links.is_repair(id)).unwrap_or(0);
+                let own = task_ids.iter().rposition(|id| !links.is_step(id)).unwrap_or(0);
                 let Some((tree, task)) = trees.last().zip(tasks.get(&task_ids[own])) else {
                     continue;
                 };
@@ -156,7 +158,7 @@ pub(crate) fn stored_results(
                     base_branch: base_branch(inherited.as_ref().unwrap_or(&tree.base_name)).into(),
                     repair_ids: task_ids[own + 1..].to_vec(),
                     merge_ids: links.after(&task.id).cloned().collect(),
-                    last_merge: tasks.get(last).filter(|_| links.is_repair(last)).cloned(),
+                    last_merge: tasks.get(last).filter(|_| links.is_step(last)).cloned(),
                     is_discarded: link.is_some_and(|link| link.discarded_at.is_some()),
                     tree: tree.clone(),
                     task: task.clone(),

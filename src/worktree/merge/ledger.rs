@@ -1,13 +1,10 @@
 //! What a merged branch holds, according to the trailers of its own commits.
 
-use std::collections::BTreeSet;
-use std::rc::Rc;
-
-use super::repository::{History, Repository};
+use super::repository::Repository;
 use crate::domain::merge::{NOT_CHECKED, Work, merged_branch};
 use crate::domain::worktree::DiffStat;
 use crate::worktree::Result;
-use crate::worktree::diff::{between, fork_point};
+use crate::worktree::diff::between;
 
 const MERGE: &str = "Leasehold-Merge: ";
 pub(super) const REVERT: &str = "Leasehold-Revert: ";
@@ -15,8 +12,6 @@ pub(super) const REVERT: &str = "Leasehold-Revert: ";
 pub(super) const BASE: &str = "Leasehold-Base: ";
 /// Begins the reflog's message for a tip. The result of its checks follows.
 pub(super) const CHECKED: &str = "leasehold: ";
-/// How many commits of a branch are tried as the squash of a change.
-const MAX_SQUASHES: usize = 20;
 
 /// A base branch and its merged branch.
 #[derive(Debug, Clone)]
@@ -151,77 +146,24 @@ impl Repository {
 
     /// The commit that has taken work out of the history of `commit`, unless a later one has merged it again.
     pub(super) fn revert_of(&self, work: &Work, commit: &str) -> Result<Option<String>> {
-        let [merge, revert] = [MERGE, REVERT].map(|name| format!("{name}{}", work.tree_id));
-        let log = ["log", "--topo-order", "-1", "--format=%H%n%B", "--fixed-strings"];
-        let filter = ["--grep", &merge, "--grep", &revert, commit, "--not", &work.base, "--"];
-        let latest = self.git.text(log.into_iter().chain(filter))?;
+        let range = format!("{}..{commit}", work.base);
+        let log = self.ask(&[
+            "log",
+            "-z",
+            "--topo-order",
+            "--format=%H%n%B",
+            "--grep",
+            MERGE,
+            "--grep",
+            REVERT,
+            &range,
+            "--",
+        ])?;
+        let latest = log.split('\0').find(|text| text.contains(&work.tree_id));
         // The message of a squash may quote both.
-        Ok(latest.lines().next().filter(|_| !latest.contains(MERGE)).map(Into::into))
-    }
-
-    /// Whether `tip` has got the changes up to `head`, also by a squash or a rebase. They start at `from`, or else where the
-    /// two have parted.
-    pub(super) fn holds(&self, tip: &str, from: Option<&str>, head: &str) -> Result<bool> {
-        let key = format!("{tip} {from:?} {head}");
-        if let Some(known) = self.known.borrow().get(&key) {
-            return Ok(*known);
-        }
-        let fork = fork_point(&self.git, tip, head)?;
-        let holds = fork == head || self.was_applied(tip, from, &fork, head)?;
-        self.known.borrow_mut().insert(key, holds);
-        Ok(holds)
-    }
-
-    /// Earlier commits count too, since later ones may have edited the same lines.
-    fn was_applied(&self, tip: &str, from: Option<&str>, fork: &str, head: &str) -> Result<bool> {
-        let files = self.changed(from.unwrap_or(fork), head, &[])?;
-        if files.is_empty() || fork == tip {
-            return Ok(files.is_empty());
-        }
-        let history = self.history(fork, tip)?;
-        let edits: Option<Vec<_>> = files.iter().map(|file| history.get(file)).collect();
-        let edits = edits.unwrap_or_default();
-        // Before this commit, some of the files were unchanged.
-        let first = edits.iter().filter_map(|commits| commits.first()).max();
-        let candidates = edits.into_iter().flatten().filter(|commit| Some(*commit) >= first);
-        let mut candidates: BTreeSet<_> = candidates.collect();
-        let last = candidates.pop_last();
-        for (_, commit) in last.into_iter().chain(candidates.into_iter().take(MAX_SQUASHES)) {
-            if self.has_content(commit, from.unwrap_or(fork), head)? {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    /// The branches of one night share their fork, so this is read once.
-    fn history(&self, fork: &str, tip: &str) -> Result<Rc<History>> {
-        let range = format!("{fork}..{tip}");
-        if let Some(known) = self.histories.borrow().get(&range) {
-            return Ok(Rc::clone(known));
-        }
-        let log = ["log", "-z", "--first-parent", "--reverse", "--name-only", "--no-renames"];
-        let log = self.git.text(log.into_iter().chain(["--format=/%H", &range, "--"]))?;
-        let (mut history, mut commit) = (History::new(), (0, String::new()));
-        for field in log.split('\0').map(|field| field.trim_start_matches('\n')) {
-            match field.strip_prefix('/') {
-                Some(id) => commit = (commit.0 + 1, id.into()),
-                None => history.entry(field.into()).or_default().push(commit.clone()),
-            }
-        }
-        Ok(Rc::clone(self.histories.borrow_mut().entry(range).or_insert(Rc::new(history))))
-    }
-
-    /// Whether applying a change to `commit` would add nothing.
-    pub(super) fn has_content(&self, commit: &str, from: &str, head: &str) -> Result<bool> {
-        if !self.can_merge {
-            return Ok(self.changed(from, head, &[])?.is_disjoint(&self.changed(
-                commit,
-                head,
-                &[],
-            )?));
-        }
-        let merged = self.merge(Some(from), [commit, head])?;
-        Ok(merged.is_clean && merged.files == self.files_of(commit)?)
+        Ok(latest
+            .filter(|text| !text.contains(MERGE))
+            .and_then(|text| text.lines().next())
+            .map(Into::into))
     }
 }

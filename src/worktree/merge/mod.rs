@@ -5,6 +5,7 @@
 
 mod advance;
 mod candidate;
+mod content;
 mod discard;
 mod ledger;
 mod repair;

@@ -25,8 +25,8 @@ pub(crate) struct Repository {
     pub(super) branches: HashMap<String, Branch>,
     /// Whether git has `merge-tree --write-tree`.
     pub(super) can_merge: bool,
-    /// The answers of `holds`, by its arguments.
-    pub(super) known: RefCell<HashMap<String, bool>>,
+    /// The answers of [`Repository::ask`], by its arguments.
+    known: RefCell<HashMap<String, Rc<str>>>,
     pub(super) histories: RefCell<HashMap<String, Rc<History>>>,
     author: OnceCell<Git>,
     /// Receives the objects of a reader.
@@ -176,11 +176,29 @@ impl Repository {
         })
     }
 
+    /// Runs git once for each question, since many branches share theirs. The output of exit code 1 is empty.
+    pub(super) fn ask(&self, args: &[&str]) -> Result<Rc<str>> {
+        self.once(args.join(" "), || {
+            let output = self.git.optional(args)?.unwrap_or_default();
+            Ok(String::from_utf8_lossy(&output).trim_end_matches('\n').into())
+        })
+    }
+
+    fn once(&self, key: String, find: impl FnOnce() -> Result<String>) -> Result<Rc<str>> {
+        if let Some(known) = self.known.borrow().get(&key) {
+            return Ok(Rc::clone(known));
+        }
+        let answer = find()?.into();
+        Ok(Rc::clone(self.known.borrow_mut().entry(key).or_insert(answer)))
+    }
+
     /// Merges two commits. `base` replaces their common ancestor, as in a cherry-pick.
     pub(super) fn merge(&self, base: Option<&str>, sides: [&str; 2]) -> Result<Merged> {
         // `--merge-base` would need git 2.40.
         let [ours, theirs] = sides.map(|side| match base {
-            Some(base) => self.commit(&format!("{side}^{{tree}}"), &[base], side),
+            Some(base) => self.once(format!("{side} on {base}"), || {
+                self.commit(&format!("{side}^{{tree}}"), &[base], side)
+            }),
             None => Ok(side.into()),
         });
         let merge = ["merge-tree", "--write-tree", "--no-messages", "-z", &ours?, &theirs?];
@@ -213,9 +231,9 @@ impl Repository {
         to: &str,
         options: &[&str],
     ) -> Result<BTreeSet<String>> {
-        let diff = ["diff-tree", "-r", "-z", "--name-only", "--no-textconv"].iter().chain(options);
-        let listed = self.git.run(diff.chain(&["--end-of-options", from, to]))?;
-        Ok(fields(&listed).map(|path| path.to_string_lossy().into_owned()).collect())
+        let diff = ["diff-tree", "-r", "-z", "--name-only", "--no-textconv"];
+        let listed = self.ask(&[&diff, options, &["--end-of-options", from, to]].concat())?;
+        Ok(listed.split_terminator('\0').map(Into::into).collect())
     }
 
     /// The text of a file, or `None` if that version lacks it.

@@ -62,21 +62,13 @@ impl Repository {
         if was_discarded || held.is_some() || self.revert_of(work, base)?.is_some() {
             return self.has_content(base, &work.base, &work.head);
         }
-        if let Some(tip) = &work.merged_tip
-            && self.has(tip)?
-            && self.holds(base, None, tip)?
-        {
-            return Ok(true);
-        }
-        let is_moved = !self.git.is_ancestor(&work.base, base)?
-            && self.git.is_ancestor(&work.base, &work.head)?;
-        self.holds(base, is_moved.then_some(&work.base), &work.head)
+        self.holds_work(base, work)
     }
 
     fn conflict(&self, target: &Target, work: &Work) -> Result<Option<String>> {
         let others = [&target.base].into_iter().chain(&target.tip);
         for other in others.filter(|other| self.can_merge && **other != work.base) {
-            let merged = self.merge(None, [other, &work.head])?;
+            let merged = self.merge(self.fork(other, work)?.as_deref(), [other, &work.head])?;
             if !merged.is_clean {
                 return self.conflict_in_words(target, work, &merged.conflicts()).map(Some);
             }

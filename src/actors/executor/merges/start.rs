@@ -2,7 +2,6 @@
 
 use crate::actors::services::Services;
 use crate::client::merge::in_repository;
-use crate::domain::agent_options::Access;
 use crate::domain::merge::{Candidate, MergeRequest, Verdict, Work};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
@@ -126,9 +125,8 @@ async fn checks(
             continue;
         };
         // A client's agent must not get its code run outside the sandbox by the checks of others.
-        let is_confined =
-            settings.access() == Some(Access::Edit) && settings.tree_commands().is_empty();
-        own.permitted &= settings.permitted || !is_confined || candidate.request.accepted.is_some();
+        own.permitted &=
+            settings.permitted || !settings.is_confined() || candidate.request.accepted.is_some();
         let owner = settings.name.clone().unwrap_or_else(|| short_id(id));
         let Some(check) =
             MergeCheck::of(&settings, repository, owner, candidate.held_before.contains(id))
