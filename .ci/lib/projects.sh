@@ -35,7 +35,7 @@ use_projects() { # NAME...
     for name; do
         mkdir "$projects/$name"
         (
-            cd "$projects/$name"
+            cd "$projects/$name" || exit
             "install_$name"
             printf '%s\n' .venv/ __pycache__/ node_modules/ .nyc_output/ coverage/ target/ Cargo.lock >.gitignore
             git init -q -b main

@@ -1,6 +1,7 @@
 //! Reads what users type and save. Every text file comes through here, so all accept the same encodings.
 
 pub(crate) mod arguments;
+mod markdown;
 pub(crate) mod paths;
 pub(crate) mod rows;
 pub(crate) mod source;

@@ -110,6 +110,8 @@ pub enum LeftOutReason {
     InMergedBranch(String),
     /// Its merge is unfinished, or has failed.
     NotMergedYet,
+    /// It was discarded.
+    Discarded,
 }
 
 impl From<Error> for LeftOutReason {
@@ -157,6 +159,7 @@ impl fmt::Display for LeftOutReason {
             Self::AwaitsReply => f.write_str("waiting for a reply; --status failed removes it"),
             Self::InMergedBranch(name) => write!(f, "it is in {name}, which you have not merged"),
             Self::NotMergedYet => f.write_str("its merge has not completed; merge or discard it"),
+            Self::Discarded => f.write_str("it was discarded; name it to retry it anyway"),
             Self::Expired => {
                 f.write_str("its expiry has passed; retry it by itself to run it anyway")
             }

@@ -5,7 +5,6 @@ use super::environment::{Queued, Renewed};
 use super::{Draft, NewTask, Queue, RetryOptions, Selection};
 use crate::domain::contract::Contract;
 use crate::domain::json::Value;
-use crate::domain::options::TaskOptions;
 use crate::domain::redrive::NewTry;
 use crate::domain::status::Status;
 use crate::domain::words::plural;
@@ -101,6 +100,7 @@ impl Queue {
         let mut draft = Draft::of(self.stored_task(&asking).await?);
         task.settings.batch.clone_from(&draft.task.settings.batch);
         task.app.required_capabilities.clone_from(&draft.task.app.required_capabilities);
+        task.leave_repairs();
         draft.task = task;
         let options =
             RetryOptions { caller: caller.cloned(), replacement: Some(draft), ..new.into() };
@@ -145,7 +145,7 @@ impl Queue {
 pub(super) fn make_reply(task: &mut NewTask, to: &str, text: &str) {
     task.leave_batch();
     task.settings.agent.get_or_insert_default().reply_to.get_or_insert(to.into());
-    task.settings.set_options(&TaskOptions { repair: None, ..task.settings.options() });
+    task.leave_repairs();
     task.app.args.insert("prompt".into(), Value::String(text.into()));
     task.stdin = None;
     // The expected files belong to the first prompt. The check holds for any work.

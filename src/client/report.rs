@@ -256,6 +256,9 @@ impl Queue {
             let stopped = entry.filter(|entry| entry.result.problem.is_some());
             let question =
                 stopped.and_then(|it| it.stored.last_merge.clone()).filter(Run::needs_reply);
+            // The last repair knows best what is in the way.
+            let repair = stopped.and_then(|it| all.get(it.stored.repair_ids.last()?));
+            facts.answer = repair.and_then(|repair| repair.answer.clone()).or(facts.answer);
             let (id, task) = (task.id.clone(), question.unwrap_or(task));
             let mask =
                 Mask { webhook: facts.settings.notify.as_ref().map(|notify| notify.to.clone()) };

@@ -287,6 +287,7 @@ impl Queue {
         let selection = selection
             .in_batches(|status| status.is_terminal() && status != Status::Completed)
             .without_retried();
+        let discarded = self.read(crate::store::ops::discarded()).await?;
         for Selected { task, label, is_named, is_of_batch, is_admitted, passed_over } in
             self.select_labelled(&selection).await?
         {
@@ -298,6 +299,8 @@ impl Queue {
             } else if is_named {
                 check_retryable(&task)?;
                 named.push(label);
+            } else if discarded.contains(&task.id) {
+                report.skipped.push(LeftOut::new(label, LeftOutReason::Discarded));
             } else if task.schedule_id.is_some() {
                 // lionagi's scheduler creates the next task itself.
             } else if check_retryable(&task).is_err() {

@@ -114,7 +114,7 @@ pub struct Waited {
     pub unfinished: Vec<Run>,
     /// The ids of tasks that were removed from the store before their outcome was read.
     pub removed: Vec<String>,
-    /// The last merge or repair of each task that has one. It is not in `ended`, but may be in `unfinished`.
+    /// The [last merges](Queue::last_merges) of the tasks. Merges and repairs are not in `ended`, but may be in `unfinished`.
     pub merges: Vec<Run>,
 }
 

@@ -29,6 +29,8 @@ pub struct MergedBranch {
     pub deletions: u64,
     /// The ids of its tasks.
     pub task_ids: Vec<String>,
+    /// The names of those whose latest work it lacks.
+    pub earlier_versions: Vec<String>,
 }
 
 impl MergedBranch {
@@ -45,7 +47,13 @@ impl MergedBranch {
     /// Such as `check passed · +412 −96 · in /srv/app`.
     pub fn in_words(&self) -> String {
         let MergedBranch { check, insertions, deletions, repository, .. } = self;
-        let warning = self.warning.iter().map(|warning| format!("; {warning}")).collect::<String>();
+        let mut warning =
+            self.warning.iter().map(|warning| format!("; {warning}")).collect::<String>();
+        warning.extend(
+            self.earlier_versions
+                .iter()
+                .map(|name| format!("; it has an earlier version of {name}")),
+        );
         format!("{check}{warning} · +{insertions} −{deletions} · in {repository}")
     }
 }

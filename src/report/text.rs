@@ -144,14 +144,20 @@ impl Row {
             .extend(task.unnamed_command().map(|command| Detail::Command(one_line(command))));
         row.details
             .extend(output.iter().map(|line| Detail::Output(harmless(&line.replace('\t', GAP)))));
+        let name = quoted(task.label.rsplit(' ').next().unwrap_or_default());
         if task.needs_reply() {
             let lines = task.answer.iter().flat_map(|answer| answer.lines());
             row.details.splice(..0, lines.map(|line| Detail::Whole(one_line(line))));
-            let name = quoted(task.label.rsplit(' ').next().unwrap_or_default());
             row.details.push(Detail::Command(harmless(&format!("leasehold reply {name} TEXT"))));
         } else {
             row.details
                 .extend(task.answer.as_deref().map(|answer| Detail::Answer(one_line(answer))));
+            if let Some(result) = task.result.as_ref().filter(|result| result.problem.is_some()) {
+                let log = result.merge_task.iter().map(|id| format!("leasehold log {id:.8}"));
+                let verb = if task.is_merged() { "discard" } else { "merge" };
+                let commands = log.chain([format!("leasehold {verb} {name}")]);
+                row.details.extend(commands.map(|command| Detail::Command(harmless(&command))));
+            }
         }
         row
     }

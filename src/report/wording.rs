@@ -243,10 +243,13 @@ impl ReportedTask {
 
     /// The duration, the cost, and notes such as `check passed`. Each may be empty.
     pub fn facts(&self) -> [String; 3] {
+        let has_obstacle =
+            self.result.as_ref().is_some_and(|it| it.problem.is_some() && it.merge_task.is_some());
+        let passed = if has_obstacle { "check passed alone" } else { "check passed" };
         let notes = [
             (self.reply_to.is_some(), "reply"),
             (self.retry_of.is_some() && self.reply_to.is_none(), "retry"),
-            (self.check == Some(CheckResult::Passed), "check passed"),
+            (self.check == Some(CheckResult::Passed), passed),
             (self.check == Some(CheckResult::Failed) && self.needs_reply(), "check failed"),
         ];
         let mut notes: Vec<String> = notes

@@ -12,6 +12,7 @@ use super::worktree::Unready;
 use super::{FAILED, Runner, STOPPED, say};
 use crate::domain::contract::Contract;
 use crate::domain::merge::{Candidate, NOT_CHECKED, PASSED, Verdict};
+use crate::launch::merge_check::MergeCheck;
 use crate::process::End;
 use crate::worktree::{Needs, Tree, WorktreeError};
 
@@ -22,8 +23,6 @@ struct Merge<'a> {
     runner: &'a mut Runner,
     tree: &'a mut Tree,
     wanted: &'a ScriptTree,
-    /// The check that the tree was prepared for.
-    prepared: Option<&'a ScriptCheck>,
 }
 
 impl From<WorktreeError> for Unready {
@@ -41,7 +40,7 @@ impl Runner {
         candidate: &Candidate,
     ) -> Result<(), End> {
         say(&candidate.request.in_words());
-        let mut merge = Merge { runner: self, tree, wanted, prepared: None };
+        let mut merge = Merge { runner: self, tree, wanted };
         let verdict = candidate.verdict.clone().map_or_else(|| merge.decide(candidate), Ok);
         let verdict = verdict.map_err(|unready| unready.end(tree))?;
         say(verdict.words());
@@ -51,9 +50,18 @@ impl Runner {
     }
 }
 
-impl<'a> Merge<'a> {
+impl Merge<'_> {
     fn decide(&mut self, candidate: &Candidate) -> Result<Verdict, Unready> {
         let checks = &self.wanted.checks;
+        for check in checks.iter().filter(|it| it.of.has_passed && candidate.is_unreviewed) {
+            let (line, MergeCheck { place, owner, .. }) = (line_of(&check.command), &check.of);
+            if let Some(names) = self.tree.edited_scripts(candidate, &line, &place.subdirectory)? {
+                let why = format!(
+                    "it edits {names}, which the check of {owner} runs, so it is merged only on request"
+                );
+                return Ok(Verdict::Refused(why));
+            }
+        }
         for check in checks {
             say(&format!("running the check {} of {}", check.of.check.name(), check.of.owner));
             if let Some(why) = self.run(check, &candidate.commit)? {
@@ -83,7 +91,7 @@ impl<'a> Merge<'a> {
     fn blame(
         &mut self,
         candidate: &Candidate,
-        check: &'a ScriptCheck,
+        check: &ScriptCheck,
         why: &str,
     ) -> Result<Verdict, Unready> {
         let Candidate { request, commit, start, base, work, old, .. } = candidate;
@@ -114,7 +122,7 @@ impl<'a> Merge<'a> {
     }
 
     /// Runs a check in a prepared tree of `commit`. Returns why it has failed.
-    fn run(&mut self, check: &'a ScriptCheck, commit: &str) -> Result<Option<String>, Unready> {
+    fn run(&mut self, check: &ScriptCheck, commit: &str) -> Result<Option<String>, Unready> {
         let inherited = self.runner.inherited.clone();
         let variables = &mut self.runner.inherited;
         variables.retain(|(name, _)| {
@@ -143,12 +151,10 @@ impl<'a> Merge<'a> {
         }
     }
 
-    fn prepare(&mut self, check: &'a ScriptCheck, commit: &str) -> Result<(), Unready> {
-        let is_alike = self.prepared.take().is_some_and(|last| last.of.place == check.of.place);
-        if !(is_alike && self.tree.is_at(commit)) {
-            self.tree.recreate(commit, &check.of.place.subdirectory)?;
-            std::env::set_current_dir(self.tree.directory()).map_err(WorktreeError::from)?;
-        }
+    /// Each run gets a new tree, since the output of one check could make another pass.
+    fn prepare(&mut self, check: &ScriptCheck, commit: &str) -> Result<(), Unready> {
+        self.tree.recreate(commit, &check.of.place.subdirectory)?;
+        std::env::set_current_dir(self.tree.directory()).map_err(WorktreeError::from)?;
         let commands = check.setup.iter().chain([&check.command]).map(line_of).collect();
         let wanted = ScriptTree {
             setup: check.setup.clone(),
@@ -157,9 +163,7 @@ impl<'a> Merge<'a> {
             ..ScriptTree::default()
         };
         self.runner.project = None;
-        self.runner.prepare_tree(self.tree, &wanted, Some(Instant::now() + SETUP_TIMEOUT))?;
-        self.prepared = Some(check);
-        Ok(())
+        self.runner.prepare_tree(self.tree, &wanted, Some(Instant::now() + SETUP_TIMEOUT))
     }
 
     fn check(&mut self, check: &ScriptCheck) -> Result<Option<String>, Unready> {

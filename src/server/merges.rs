@@ -107,7 +107,7 @@ impl Web {
 fn open(mut merges: Vec<Run>) -> Vec<Run> {
     let has_completed = |task: &Run| task.state() == Some(Status::Completed);
     merges.retain(|last| !(last.is_merge() && has_completed(last)));
-    // A repair that no merge follows has left its task unmerged.
+    // A task or a repair that no merge follows is unmerged.
     for repair in merges.iter_mut().filter(|last| has_completed(last)) {
         (repair.status, repair.exit_code) = (Status::Failed.to_string(), None);
     }

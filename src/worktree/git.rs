@@ -44,7 +44,7 @@ const REPOSITORY_VARIABLES: [&str; 12] = [
     "GIT_WORK_TREE",
 ];
 
-const CONFIG: [&str; 10] = [
+const CONFIG: [&str; 11] = [
     "core.hooksPath=/dev/null",
     "core.fsmonitor=",
     "core.ignoreStat=false",
@@ -56,6 +56,7 @@ const CONFIG: [&str; 10] = [
     "core.fsyncMethod=batch",
     // With `true`, a file with mixed line endings could not be committed.
     "core.safecrlf=false",
+    "i18n.logOutputEncoding=UTF-8",
     "submodule.recurse=false",
 ];
 

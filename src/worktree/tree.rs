@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use super::git::{Git, TIMEOUT};
 use super::{Result, WorktreeError};
 use crate::domain::fnv::fnv;
-use crate::domain::merge::Candidate;
+use crate::domain::merge::{Candidate, Work};
 use crate::domain::worktree::{DiffStat, TreeState, Worktree};
 use crate::process::disk::{self, DirectoryLock, found};
 
@@ -146,6 +146,8 @@ pub(super) struct Merging {
     /// The commit that is merged into the task's branch.
     pub onto: String,
     pub conflicts: BTreeSet<String>,
+    /// The results that must survive it.
+    pub works: Vec<Work>,
     /// The tree object that the agent starts from, and the index entries of its unresolved files.
     pub files: String,
     pub stages: Vec<OsString>,

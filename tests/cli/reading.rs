@@ -110,6 +110,7 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "after",
             "retries",
             "worktree",
+            "result",
             "devices",
         ];
         let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial"];

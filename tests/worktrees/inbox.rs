@@ -47,6 +47,7 @@ fn git_says_where_a_result_stands_and_open_ones_outlast_their_period() {
         assert_has(&kept, "merged: it is in leasehold-merged/main");
         assert_has(&kept, "asks: waiting for a reply");
         repo.run(&["discard", "asks"]);
+        assert!(!repo.run(&["list", "--group", "failed"]).contains("asks"));
         assert_eq!(later(), ["", "merged"]);
         repo.sh(&format!("git branch -D {MERGED}"));
         assert_eq!(repo.state("merged"), "open");

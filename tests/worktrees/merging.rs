@@ -75,6 +75,8 @@ fn tasks_that_change_one_line_are_each_repaired_once() {
         assert_eq!(repo.agent_runs(), 4 + 3);
         assert_eq!(repo.sh(&format!("git branch --no-merged {MERGED}")), "");
         assert_has(repo.run(&["report"]), ": 4 merged ·");
+        repo.run(&["discard", "t", "--wait", "--env", "KEY=secret"]);
+        assert_eq!(repo.changes(MERGED), "");
         repo.run(&["verify"]);
     });
 }
@@ -129,6 +131,7 @@ fn what_needs_attention_is_merged_only_by_name() {
         repo.add("child", &["--merge", "--base-task", "deletes"], "touch child");
         repo.work_in_order();
         assert_has(repo.problem("child"), "builds on deletes, which needs attention");
+        assert_has(exits(1, &mut repo.program(&["wait", "deletes"])).1, "deletes: not merged");
         let output = repo.program(&["merge", "del*"]).output().unwrap();
         assert_has(String::from_utf8_lossy(&output.stderr), "name it to merge it anyway");
         repo.repairs_with(KEEP_BOTH);
@@ -174,7 +177,7 @@ fn no_agent_is_blamed_for_the_base_or_the_machine() {
         assert_has(problem("early", "touch bad"), "new commits of main fail without this task");
         assert_eq!(problem("a", "true"), "");
         assert_has(problem("late", "touch bad"), "new commits of main fail without this task");
-        assert_has(problem("other", "echo 2 >a"), "new commits of main conflict with");
+        assert_has(problem("other", "echo 2 >a"), "a new commit of main conflicts with a in a");
         assert_has(problem("down", "touch ~/down"), "now fails by itself");
         assert_eq!((repo.changes(MERGED), repo.agent_runs()), ("M a".into(), 5));
     });
@@ -265,6 +268,9 @@ fn a_merge_follows_attributes_but_runs_no_configured_driver() {
         repo.work_in_order();
         assert_eq!(repo.sh(&format!("git show {MERGED}:a | xargs")), "a x y");
         assert_eq!(repo.problem("z"), "not merged: conflicts with x in sub/b");
+        repo.run(&["discard", "x"]);
+        repo.work();
+        assert_eq!(repo.problem("x"), "not discarded: its revert conflicts with y in a");
         assert!(!repo.bench.file("ran").exists());
     });
 }
@@ -277,5 +283,72 @@ fn a_merge_that_a_task_has_resolved_keeps_both_parents() {
         repo.sh(&format!("echo 2 >a; {COMMIT} -am new"));
         repo.work();
         assert_eq!(repo.sh("git rev-parse leasehold/t^2"), repo.sh("git rev-parse main"));
+    });
+}
+
+#[test]
+fn a_repair_cannot_pass_by_removing_work_or_a_check() {
+    in_repo(|repo| {
+        repo.complete("x", &["--merge", "--check", "sh t.sh"], "touch t.sh");
+        repo.complete("strict", &["--merge"], "echo 'test ! -e y' >t.sh; touch d");
+        for (name, script, repair, problem) in [
+            ("own", "echo 1 >y", "rm y", "removed the work of this task"),
+            ("other", "echo 1 >y", ": >t.sh; rm d", "removed the work of strict"),
+            ("script", "echo 1 >y", "echo true >t.sh", "edits t.sh, which the check of x runs"),
+            ("directory", "mkdir d; touch d/e", "true", "after 2 repairs"),
+        ] {
+            repo.repairs_with(repair);
+            repo.merging_agent(name, &[], script);
+            repo.work();
+            assert_has(repo.problem(name), problem);
+        }
+        repo.run(&["retry", "x"]);
+        repo.work();
+        assert_has(repo.problem("x"), "is a retry of");
+    });
+}
+
+#[test]
+fn a_repair_whose_account_is_closed_holds_up_no_other() {
+    in_repo(|repo| {
+        repo.repairs_with(KEEP_BOTH);
+        repo.run(&["limit", "set", "spent", "1"]);
+        repo.add("first", &["--merge"], "echo 1 >a");
+        repo.agent("held", &["--account", "spent"], "echo 2 >a");
+        repo.agent("free", &[], "echo 3 >a");
+        repo.run(&["limit", "close", "spent"]);
+        repo.run(&["merge", "held", "free"]);
+        let _worker = repo.worker(&[]);
+        repo.run(&["wait", "free", "--timeout", "2m"]);
+        assert_eq!(repo.state("held"), "merging");
+    });
+}
+
+#[test]
+fn the_merged_branch_keeps_track_when_the_user_edits_history() {
+    in_repo(|repo| {
+        let after = |script: &str, words: &[&str]| {
+            repo.sh(&format!("{script}; git switch -q main"));
+            repo.run(words);
+            repo.work();
+            repo.changes(MERGED)
+        };
+        repo.sh("git config user.name t; git config user.email t@example.com");
+        repo.add("x", &["--merge", "--check", "test ! -e bad"], "echo x >x; echo key >key");
+        repo.add("y", &["--merge"], "echo y >y");
+        repo.add("z", &["--merge"], "echo z >z");
+        repo.complete("bad", &[], "touch bad");
+        let rebase = format!("echo 1 >a; git commit -qam new; git rebase -q main {MERGED}");
+        assert_eq!(after(&rebase, &["merge", "bad"]), "A key A x A y A z");
+        let amend = "git switch -q leasehold/x; git rm -q key; git commit -q --amend -m x";
+        assert_eq!(after(amend, &["merge", "x"]), "A x A y A z");
+        let pick = "git cherry-pick leasehold/y; echo edited >y; git commit -qam edit";
+        assert_eq!(after(pick, &["merge", "x"]), "A x A z");
+        repo.complete("twin", &["--merge"], "echo z >z");
+        assert_eq!(after("true", &["discard", "z"]), "A x");
+        assert_has(repo.problem("twin"), "no longer in");
+        repo.complete("back", &["--merge"], "echo back >back");
+        after("git branch saved leasehold/back", &["discard", "back"]);
+        assert_eq!(after("git merge -q saved", &["merge", "x"]), "A x");
     });
 }

@@ -11,6 +11,7 @@ use crate::domain::ending::{Cost, Ending, UNMET, rounded_usd, storable};
 use crate::domain::json::{self, Value};
 use crate::domain::kinds::COMMAND;
 use crate::domain::limit::used;
+use crate::domain::merge::REPAIR_LIMIT;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, ClaimedTask};
 use crate::domain::settings::TaskSettings;
@@ -222,9 +223,10 @@ impl Ended<'_> {
     /// program, or else all that it uses.
     pub fn limits(&self) -> Vec<String> {
         let needs = self.task.required_capabilities.as_ref().map_or("", |needs| needs.0.as_str());
-        // The caps of Studio and of a batch stand for no account.
+        // The caps of Studio, of a batch and of repairs stand for no account.
         let uses: Vec<String> = used(needs)
             .filter(|name| !name.starts_with(studio::PREFIX) && !is_batch_limit(name))
+            .filter(|name| !name.starts_with(REPAIR_LIMIT))
             .map(str::to_owned)
             .collect();
         if let Some(agent) = self.behind_li

@@ -266,7 +266,7 @@ async fn say_merges(queue: &Queue, merges: &[Run]) {
     }
 }
 
-/// A repair that no merge follows has left its task unmerged.
+/// A task or a repair that no merge follows is unmerged.
 fn merge_code(last: &Run) -> u8 {
     exit_code(last).max(u8::from(!last.is_merge()))
 }

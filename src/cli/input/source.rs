@@ -8,7 +8,7 @@ use leasehold::domain::notation::excerpt;
 use leasehold::types::Parameters;
 
 use super::rows::{self, LINE};
-use super::{MAX_BYTES, expand_home, read_bytes, table};
+use super::{MAX_BYTES, expand_home, markdown, read_bytes, table};
 use crate::cli::output::failure::{self, Failure};
 
 #[derive(Debug, Clone, Copy)]
@@ -137,6 +137,9 @@ impl<'a> Source<'a> {
             match format.map_or_else(|| Format::detect(&text, wanted), Ok).map_err(refused)? {
                 Format::Table(separator) => table::read(unfenced(&text), separator, wanted),
                 Format::Json => rows::of_json(unfenced(&text), wanted),
+                Format::Lines if format.is_none() && file.to_lowercase().ends_with(".md") => {
+                    markdown::of_list(&text).unwrap_or_else(|| rows::of_lines(&text))
+                }
                 Format::Lines => rows::of_lines(&text),
             };
         let mut rows = rows.map_err(refused)?;

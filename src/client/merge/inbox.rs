@@ -39,7 +39,7 @@ pub(in crate::client) struct Inbox {
 impl Entry {
     /// Whether the merged branch holds it, or did when git could last be asked.
     pub fn is_held(&self) -> bool {
-        self.standing.is_held
+        self.standing.rank.is_some()
             || self.standing.state == ResultState::Unknown && self.stored.work.merged_tip.is_some()
     }
 }
@@ -55,7 +55,8 @@ impl Queue {
         Ok(entry.filter(is_result).map(|entry| entry.result))
     }
 
-    /// Returns the last merge, revert or repair that has followed each of these tasks, each once. It may be the task itself.
+    /// Returns the last merge, revert or repair that has followed each of these tasks, each once. It is the task itself
+    /// if that is the last one, or gets no merge because it needs attention.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
@@ -109,7 +110,9 @@ impl Queue {
                 _ if stored.is_discarded => ResultState::Discarded,
                 state => state,
             };
+            let is_empty = stored.tree.stat.files == 0 && last.is_some_and(Run::is_merge);
             let problem = match (state, last) {
+                (ResultState::Open, _) if is_empty && standing.rank.is_none() => None,
                 (
                     ResultState::Open | ResultState::Conflicting | ResultState::Unknown,
                     Some(last),
@@ -118,6 +121,9 @@ impl Queue {
                     if last.merge_request().is_some_and(|request| request.is_revert) =>
                 {
                     self.problem_of(last, state).await?
+                }
+                (ResultState::Open | ResultState::Unknown, None) if stored.is_held_back => {
+                    Some("not merged".into())
                 }
                 (ResultState::Conflicting, None) => standing.conflict.clone(),
                 _ => None,
@@ -144,7 +150,7 @@ impl Queue {
             return Ok(match last.state() {
                 Some(Status::Completed) => (state == ResultState::Open).then(|| {
                     format!(
-                        "it was merged, but {} lacks its latest commit",
+                        "it was merged, but its work has changed or is no longer in {}",
                         request.merged_branch()
                     )
                 }),
@@ -220,14 +226,18 @@ fn ask_git(
             continue;
         };
         let Ok(target) = repository.target(base_branch) else { continue };
-        let mut task_ids = Vec::new();
+        let (mut task_ids, mut earlier_versions) = (Vec::new(), Vec::new());
         for (result, is_here) in results {
             let is_recent = result.task.updated_at >= Some(since);
             let standing = repository.standing(&target, &result.work, is_recent).ok();
             if let Some(standing) =
                 standing.filter(|it| *is_here || it.state != ResultState::Deleted)
             {
-                task_ids.extend(standing.is_held.then(|| result.task.id.clone()));
+                task_ids.extend(standing.rank.map(|_| result.task.id.clone()));
+                let is_newer =
+                    matches!(standing.state, ResultState::Open | ResultState::Conflicting);
+                earlier_versions
+                    .extend(standing.rank.filter(|_| is_newer).map(|_| result.work.name.clone()));
                 standings.insert(result.work.tree_id.clone(), standing);
             }
         }
@@ -244,6 +254,7 @@ fn ask_git(
                 insertions: stat.insertions,
                 deletions: stat.deletions,
                 task_ids,
+                earlier_versions,
             });
         }
     }

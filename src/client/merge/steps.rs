@@ -7,7 +7,7 @@ use crate::client::{NewTask, Queue};
 use crate::domain::agent_options::Access;
 use crate::domain::contract::Contract;
 use crate::domain::limit;
-use crate::domain::merge::{KIND, MergeRequest, limit_name};
+use crate::domain::merge::{KIND, MergeRequest, REPAIR_LIMIT, limit_name};
 use crate::domain::options::TaskOptions;
 use crate::domain::retry::RetryPolicy;
 use crate::domain::settings::TaskSettings;
@@ -33,9 +33,18 @@ impl From<&StoredResult> for MergeRequest {
 }
 
 impl NewTask {
+    /// Turns the copy of a repair into an ordinary reply.
+    pub(in crate::client) fn leave_repairs(&mut self) {
+        self.app
+            .required_capabilities
+            .retain(|token| !token.starts_with(&limit::token(REPAIR_LIMIT)));
+        self.settings.set_options(&TaskOptions { repair: None, ..self.settings.options() });
+    }
+
     /// The merge of this task. It has the task's environment and needs, which its check and a repair may depend on.
     pub(crate) fn into_merge(mut self, request: &MergeRequest) -> NewTask {
         self.leave_batch();
+        self.leave_repairs();
         let NewTask { mut app, settings: old, .. } = self;
         let is_account = |name: &str| {
             name == app.action_kind
@@ -89,6 +98,7 @@ impl NewTask {
             return None;
         }
         make_reply(&mut self, &request.task, &repair_prompt(&request, output));
+        self.app.required_capabilities.push(limit::token(&request.repair_limit()));
         let settings = &mut self.settings;
         let options = TaskOptions { merge: true, repair: Some(request), ..settings.options() };
         (settings.env, settings.parameter_env) = (running.env, running.parameter_env);

@@ -37,7 +37,7 @@ impl Queue {
             stored.repair_ids.iter().for_each(|id| _ = questions.remove(id));
             let is_completed = task.state() == Some(Status::Completed);
             let is_superseded = state != Merging && replied.contains(&stored.work.tree_id)
-                || !is_completed && !standing.is_held && retried.contains(&task.id);
+                || !is_completed && standing.rank.is_none() && retried.contains(&task.id);
             if !task.has_ended() || is_superseded || questions.contains(&task.id) {
                 continue;
             }

@@ -14,6 +14,8 @@ use crate::domain::text::words::plural;
 pub(crate) const KIND: &str = "leasehold:merge";
 pub(crate) const MAX_REPAIRS: u32 = 2;
 pub(crate) const MERGED_PREFIX: &str = "leasehold-merged/";
+/// Begins the name of the limit that admits one repair at a time for a branch.
+pub(crate) const REPAIR_LIMIT: &str = "leasehold:repair:";
 pub(crate) const PASSED: &str = "check passed";
 pub(crate) const NOT_CHECKED: &str = "not checked";
 /// Begins the problem of a repair that has not finished its merge.
@@ -52,6 +54,10 @@ impl MergeRequest {
             .ok()
             .and_then(|it| it.as_object().cloned())
             .unwrap_or_default()
+    }
+
+    pub fn repair_limit(&self) -> String {
+        format!("{REPAIR_LIMIT}{}", self.limit.rsplit(':').next().unwrap_or_default())
     }
 
     pub fn merged_branch(&self) -> String {
@@ -101,6 +107,8 @@ pub(crate) struct Work {
     pub task_id: String,
     pub base: String,
     pub head: String,
+    /// The bases of the session before its repairs.
+    pub earlier_bases: Vec<String>,
     pub branch: Option<String>,
     /// The last commit of the merged branch that held it. Later work may have changed the same lines, so after a squash only
     /// this commit shows that the user has it.
@@ -125,6 +133,8 @@ pub(crate) struct Candidate {
     pub held: Vec<String>,
     /// Why the checks are not quite those of the tasks.
     pub doubts: Vec<String>,
+    /// Whether an agent has worked on it since a user last asked for its merge.
+    pub is_unreviewed: bool,
     /// Whether a user has put up with a doubtful check.
     pub accepts_doubts: bool,
     pub verdict: Option<Verdict>,

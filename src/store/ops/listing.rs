@@ -8,6 +8,7 @@ use diesel::sql_types::{Bool, Text};
 use super::Page;
 use super::agent_runs::{AgentResult, agent_result};
 use super::lineage::NOT_RETRIED;
+use super::results::NOT_DISCARDED;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{MultiBackend, Query, query};
@@ -51,7 +52,7 @@ pub(crate) fn settled_page(
                 .limit(limit.into())
                 .into_boxed();
             if tasks.without_retried {
-                list = list.filter(Condition(NOT_RETRIED));
+                list = list.filter(Condition(NOT_RETRIED)).filter(Condition(NOT_DISCARDED));
             }
             rows.extend(list.load::<Run>(conn)?);
         }

@@ -1,11 +1,20 @@
 //! Links tasks with their merges and repairs, and orders those of one branch.
+//!
+//! Repairs take turns. Otherwise tasks that change the same lines would be repaired against the same tip, and all but one would
+//! conflict again.
 
+use super::change::{Change, WORKER, swap};
 use super::dependencies::{After, store_dependencies};
 use super::limits::SetLimit;
-use super::worktrees::worktrees_of;
+use super::tasks::locked_status;
+use super::worktrees::{worktrees_in, worktrees_of};
 use super::{Operation, conversations};
 use crate::domain::merge::{KIND, MergeRequest};
+use crate::domain::payload::canonical_hash;
+use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
+use crate::domain::transition::Principal;
+use crate::domain::words::prefix;
 use crate::store::engine::{AnyConn, Query, lock_keys, on};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_results::dsl;
@@ -20,25 +29,38 @@ pub(super) fn add_row(conn: &mut AnyConn, task_id: &str) -> QueryResult<()> {
     Ok(())
 }
 
-/// Registers a new merge. The repairs that are waiting also wait for the merge of an earlier repair.
-pub(super) fn join_merge(conn: &mut AnyConn, id: &str, request: &MergeRequest) -> QueryResult<()> {
+/// Registers a new merge. After a repair, the next repairs wait for it, so that they start from its result.
+pub(super) fn join_merge(
+    conn: &mut AnyConn,
+    id: &str,
+    request: &MergeRequest,
+    at: f64,
+) -> QueryResult<()> {
     let unfinished = join(conn, id, &request.task, request)?;
     SetLimit { name: request.limit.clone(), slots: Some(1), only_missing: true }.run(conn)?;
-    for (repair, kind, status) in unfinished.iter().filter(|_| request.repairs > 0) {
-        if kind != KIND && status == Status::WaitingDependency.as_str() {
-            store_dependencies(
-                conn,
-                repair,
-                &[After { task_id: id.into(), must_complete: false }],
-            )?;
+    for (repair, _) in unfinished.iter().filter(|(_, kind)| request.repairs > 0 && kind != KIND) {
+        let Some(status @ (Status::Queued | Status::WaitingDependency)) =
+            locked_status(conn, repair)?
+        else {
+            continue;
+        };
+        store_dependencies(conn, repair, &[After { task_id: id.into(), must_complete: false }])?;
+        if status == Status::Queued {
+            let reason = Reason::new(ReasonCode::AFTER, "waiting for the merge of another repair");
+            let (by, hash) = (Principal::system(WORKER), canonical_hash(&(id, repair)));
+            let edge = (status, Status::WaitingDependency);
+            swap(conn, &Change::unleased(repair, edge, &reason, &by, at, prefix(&hash, 32)))?;
         }
+    }
+    let trees = worktrees_of(vec![request.task.clone()]).run(conn)?.into_iter();
+    for tree in worktrees_in(conn, Some(&Vec::from_iter(trees.map(|tree| tree.tree_id))))? {
+        let row = dsl::leasehold_results.find(tree.task_id);
+        diesel::update(row).set(dsl::discarded_at.eq(None::<f64>)).execute(conn)?;
     }
     pin(conn, id, request)
 }
 
-/// Registers a new repair, and adds the unfinished merges and repairs of its branch to `after`.
-///
-/// Otherwise tasks that change the same lines would be repaired against the same tip, and all but one would conflict again.
+/// Registers a new repair, and adds the unfinished merges of its branch to `after`.
 pub(super) fn join_repair(
     conn: &mut AnyConn,
     id: &str,
@@ -46,34 +68,34 @@ pub(super) fn join_repair(
     request: &MergeRequest,
     after: &mut Vec<After>,
 ) -> QueryResult<()> {
-    for (task_id, ..) in join(conn, id, follows, request)? {
-        if after.iter().all(|after| after.task_id != task_id) {
+    SetLimit { name: request.repair_limit(), slots: Some(1), only_missing: true }.run(conn)?;
+    for (task_id, kind) in join(conn, id, follows, request)? {
+        if kind == KIND && after.iter().all(|after| after.task_id != task_id) {
             after.push(After { task_id, must_complete: false });
         }
     }
     Ok(())
 }
 
-/// Returns the id, the kind and the status of the other unfinished tasks of the branch.
+/// Returns the id and the kind of the other unfinished tasks of the branch.
 fn join(
     conn: &mut AnyConn,
     id: &str,
     follows: &str,
     request: &MergeRequest,
-) -> QueryResult<Vec<(String, String, String)>> {
+) -> QueryResult<Vec<(String, String)>> {
     lock_keys(conn, vec![&request.limit])?;
     let open = Status::ALL.into_iter().filter(|status| !status.is_terminal()).map(Status::as_str);
     let unfinished = dsl::leasehold_results
         .inner_join(schedule_runs::table.on(schedule_runs::id.eq(dsl::task_id)))
         .filter(dsl::merge_limit.eq(&request.limit))
         .filter(schedule_runs::status.eq_any(open))
-        .select((schedule_runs::id, schedule_runs::action_kind, schedule_runs::status))
+        .select((schedule_runs::id, schedule_runs::action_kind))
         .load(conn)?;
     let row = (dsl::task_id.eq(id), dsl::merge_limit.eq(&request.limit));
     diesel::insert_into(dsl::leasehold_results).values(row).execute(conn)?;
     add_row(conn, follows)?;
-    let link = (dsl::next_id.eq(id), dsl::discarded_at.eq(None::<f64>));
-    diesel::update(dsl::leasehold_results.find(follows)).set(link).execute(conn)?;
+    diesel::update(dsl::leasehold_results.find(follows)).set(dsl::next_id.eq(id)).execute(conn)?;
     Ok(unfinished)
 }
 

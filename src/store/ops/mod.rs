@@ -134,8 +134,8 @@ pub(crate) use report::{
     Ended, Section, Spent, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
 };
 pub(crate) use results::{
-    Discard, Sequel, StoredResult, SubmitMerge, foundations, last_merges, merged_members,
-    merges_among, stored_results,
+    Discard, Sequel, StoredResult, SubmitMerge, discarded, foundations, last_merges,
+    merged_members, merges_among, stored_results,
 };
 pub(crate) use retries::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,

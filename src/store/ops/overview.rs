@@ -287,8 +287,9 @@ pub fn count_tasks(group: Group, most: u32) -> impl Query<Output = usize> {
             ),
             Group::LeftSince(since) => {
                 let left = format!(
-                    "status IN ('failed', 'timed_out') AND status NOT IN ('queued', 'running') AND {} AND updated_at",
-                    super::lineage::NOT_RETRIED
+                    "status IN ('failed', 'timed_out') AND status NOT IN ('queued', 'running') AND {} AND {} AND updated_at",
+                    super::lineage::NOT_RETRIED,
+                    super::results::NOT_DISCARDED
                 );
                 return counted(conn, &left, "status, updated_at", since, most);
             }

@@ -46,7 +46,11 @@ impl Links {
             for link in
                 dsl::leasehold_results.filter(dsl::task_id.eq_any(chunk)).load::<Link>(conn)?
             {
-                ids.extend(link.next_id.clone().filter(|id| !links.contains_key(id)));
+                ids.extend(
+                    link.next_id
+                        .clone()
+                        .filter(|id| *id != link.task_id && !links.contains_key(id)),
+                );
                 links.insert(link.task_id.clone(), link);
             }
         }
@@ -55,8 +59,12 @@ impl Links {
 
     /// The merges and repairs that follow a task, in their order.
     fn after<'a>(&'a self, id: &str) -> impl Iterator<Item = &'a String> + use<'a> {
-        let next = |id: &str| self.0.get(id)?.next_id.as_ref();
+        let next = |id: &str| self.0.get(id)?.next_id.as_ref().filter(|next| *next != id);
         std::iter::successors(next(id), move |id| next(id)).take(self.0.len())
+    }
+
+    fn is_held_back(&self, id: &str) -> bool {
+        self.0.get(id).is_some_and(|link| link.next_id.as_deref() == Some(id))
     }
 
     /// Whether it is a merge, a revert or a repair.
@@ -65,13 +73,14 @@ impl Links {
     }
 }
 
-/// Reads the last merge or repair that follows each of these tasks, by the id of the task. It may be the task itself.
+/// Reads the last merge or repair that follows each of these tasks, by the id of the task. It is the task itself
+/// if that is the last one, or if its merge is held back.
 pub(crate) fn last_merges(ids: Vec<String>) -> impl Query<Output = HashMap<String, Run>> {
     query("read the merges of tasks", move |conn| {
         at_one_moment(conn, |conn| {
             let links = Links::read(conn, ids.clone())?;
             let ends = ids.iter().map(|id| (id, links.after(id).last().unwrap_or(id)));
-            let ends = ends.filter(|(_, last)| links.is_step(last));
+            let ends = ends.filter(|(_, last)| links.is_step(last) || links.is_held_back(last));
             let tasks = by_id(conn, ends.clone().map(|(_, last)| last.clone()).collect())?;
             Ok(ends.filter_map(|(id, last)| Some((id.clone(), tasks.get(last)?.clone()))).collect())
         })
@@ -96,6 +105,15 @@ pub(crate) fn merged_members(batch_id: String) -> impl Query<Output = Vec<String
     })
 }
 
+/// Lists the ids of the discarded tasks.
+pub(crate) fn discarded() -> impl Query<Output = HashSet<String>> {
+    query("find the discarded tasks", move |conn| {
+        let ids =
+            dsl::leasehold_results.filter(dsl::discarded_at.is_not_null()).select(dsl::task_id);
+        Ok(ids.load::<String>(conn)?.into_iter().collect())
+    })
+}
+
 fn by_id(conn: &mut AnyConn, ids: Vec<String>) -> QueryResult<HashMap<String, Run>> {
     Ok(tasks_with_ids(ids).run(conn)?.into_iter().map(|task| (task.id.clone(), task)).collect())
 }
@@ -117,6 +135,8 @@ pub(crate) struct StoredResult {
     pub merge_ids: Vec<String>,
     pub last_merge: Option<Run>,
     pub is_discarded: bool,
+    /// Whether it was to be merged, but needs attention.
+    pub is_held_back: bool,
 }
 
 /// Reads the results of these trees, or else of all. Oldest first.
@@ -152,6 +172,11 @@ pub(crate) fn stored_results(
                         task_id: tree.task_id.clone(),
                         base: tree.base.clone(),
                         head: tree.head.clone(),
+                        earlier_bases: trees
+                            .iter()
+                            .map(|it| it.base.clone())
+                            .filter(|it| *it != tree.base)
+                            .collect(),
                         branch: tree.branch.clone(),
                         merged_tip: link.and_then(|link| link.merged_tip.clone()),
                     },
@@ -160,6 +185,7 @@ pub(crate) fn stored_results(
                     merge_ids: links.after(&task.id).cloned().collect(),
                     last_merge: tasks.get(last).filter(|_| links.is_step(last)).cloned(),
                     is_discarded: link.is_some_and(|link| link.discarded_at.is_some()),
+                    is_held_back: links.is_held_back(&tree.task_id),
                     tree: tree.clone(),
                     task: task.clone(),
                     task_ids,
@@ -246,6 +272,8 @@ pub(crate) struct Sequel {
     /// The new tip of the merged branch, and the ids of the tasks that it holds.
     pub merged: Option<(String, Vec<String>)>,
     pub discard: Option<Discard>,
+    /// Whether the task gets no merge, because it needs attention.
+    pub is_held_back: bool,
     /// Why the limit closes.
     pub closes: Option<String>,
 }
@@ -271,6 +299,12 @@ impl Sequel {
                     .set(dsl::merged_tip.eq(tip))
                     .execute(conn)?;
             }
+        }
+        if self.is_held_back {
+            add_row(conn, task_id)?;
+            diesel::update(dsl::leasehold_results.find(task_id))
+                .set(dsl::next_id.eq(task_id))
+                .execute(conn)?;
         }
         self.discard.iter().try_for_each(|discard| discard.run(conn))?;
         if let Some(why) = self.closes.as_ref().filter(|_| !status.is_terminal()) {

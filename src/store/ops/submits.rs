@@ -280,7 +280,7 @@ impl Submit {
             None => after,
         };
         if let Some(request) = MergeRequest::of(&spec.action_kind, &spec.args) {
-            merges::join_merge(conn, &self.id, &request)?;
+            merges::join_merge(conn, &self.id, &request, self.at)?;
         }
         let wake_at = self.hold_back(conn, &self.id, after, &self.transition_id)?;
         if !self.has_settings() && after.is_empty() {

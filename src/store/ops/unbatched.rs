@@ -3,6 +3,7 @@
 use diesel::sql_types::{Double, Text};
 
 use super::lineage::NOT_RETRIED;
+use super::results::NOT_DISCARDED;
 use crate::domain::capability::BATCHES;
 use crate::domain::ending::ATTENTION;
 use crate::domain::status::Status;
@@ -47,12 +48,20 @@ pub(crate) fn unbatched_ids(tasks: Unbatched, limit: u32) -> impl Query<Output =
                 settled("status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')"),
                 since,
             ),
-            Unbatched::FailedSince(since) => {
-                (settled(&format!("status IN ('failed', 'timed_out') AND {NOT_RETRIED}")), since)
-            }
+            Unbatched::FailedSince(since) => (
+                settled(&format!(
+                    "status IN ('failed', 'timed_out') AND {NOT_RETRIED} AND {NOT_DISCARDED}"
+                )),
+                since,
+            ),
             Unbatched::AttentionSince(since) => {
                 let start = format!("substr(status_reason_summary, 1, {})", ATTENTION.len());
-                (settled(&format!("status = 'completed' AND {start} = '{ATTENTION}'")), since)
+                (
+                    settled(&format!(
+                        "status = 'completed' AND {start} = '{ATTENTION}' AND {NOT_DISCARDED}"
+                    )),
+                    since,
+                )
             }
         };
         let statement = format!(

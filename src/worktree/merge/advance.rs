@@ -1,13 +1,15 @@
 //! The tree in which a merge runs its checks, and the move of the merged branch.
 
 use std::fs;
+use std::path::Path;
 
 use super::ledger::CHECKED;
 use super::repository::Repository;
 use crate::domain::merge::{Candidate, Verdict};
-use crate::worktree::Result;
-use crate::worktree::stage::Snapshot;
+use crate::worktree::diff::between;
+use crate::worktree::scripts::edited_scripts;
 use crate::worktree::tree::Tree;
+use crate::worktree::{Result, listed};
 
 impl Tree {
     /// Replaces the tree by an empty one at `commit`.
@@ -19,12 +21,21 @@ impl Tree {
         Ok(fs::create_dir_all(self.directory())?)
     }
 
-    /// Whether the tree has exactly the files of `commit`. A check may have changed them.
-    pub(crate) fn is_at(&self, commit: &str) -> bool {
-        let is_unchanged = |Snapshot { git, files, .. }| {
-            git.resolve(&format!("{commit}^{{tree}}")).is_ok_and(|id| id == Some(files))
+    /// Names the scripts of a check that the work of a candidate edits.
+    pub(crate) fn edited_scripts(
+        &self,
+        candidate: &Candidate,
+        check: &str,
+        subdirectory: &str,
+    ) -> Result<Option<String>> {
+        let (repository, Candidate { start, commit, .. }) = (Repository::of(self)?, candidate);
+        let changed = between(&repository.git, start, commit, 0)?.files;
+        let read = |file: &Path| {
+            [start, commit].map(|version| {
+                repository.text(version, &file.to_string_lossy()).unwrap_or_default()
+            })
         };
-        self.is_ready() && Snapshot::take(&self.path, &self.record).is_ok_and(is_unchanged)
+        Ok(listed(edited_scripts(check, subdirectory.as_ref(), &changed, &read)))
     }
 
     /// Moves the merged branch to a commit that has passed, if the branch is still where the merge found it.

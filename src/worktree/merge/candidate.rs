@@ -132,40 +132,75 @@ impl Repository {
                 false => Verdict::Done(format!("not in {name}")),
             }));
         };
-        let message = format!("Revert {}\n\n{REVERT}{}", work.name, work.tree_id);
-        let mut commit = tip.clone();
-        for entry in target.entries.iter().rev().filter(|it| it.work.tree_id == work.tree_id) {
-            let merged = self.merge(Some(&entry.change[1]), [&commit, &entry.change[0]])?;
-            if !merged.is_clean {
-                let words = self.conflict_in_words(target, work, &merged.conflicts())?;
-                return Ok(Some(Verdict::Refused(format!("its revert {words}"))));
-            }
-            commit = self.commit(&merged.files, &[&tip], &message)?;
+        let merged = self.without(target, &tip, &[&work.tree_id])?;
+        if !merged.is_clean {
+            let words = self.conflict_in_words(target, work, &merged.conflicts())?;
+            return Ok(Some(Verdict::Refused(format!("its revert {words}"))));
         }
+        let message = format!("Revert {}\n\n{REVERT}{}", work.name, work.tree_id);
+        let commit = self.commit(&merged.files, &[&self.with_trailers(target, &tip)?], &message)?;
         target.entries.retain(|entry| entry.work.tree_id != work.tree_id);
         (candidate.start, candidate.commit) = (tip, commit);
         Ok(None)
     }
 
-    /// Returns the merged branch with the base's new commits, or describes their conflict.
-    pub(super) fn with_base(&self, target: &Target) -> Result<Result<String, String>> {
-        let Target { base, base_branch, lost_base, .. } = target;
-        let Some(tip) = &target.tip else { return Ok(Ok(base.clone())) };
-        if lost_base.is_none() && self.git.is_ancestor(base, tip)? {
-            return Ok(Ok(tip.clone()));
+    /// Reverts the work of these sessions, newest first, up to the first conflict.
+    fn without(&self, target: &Target, tip: &str, tree_ids: &[&String]) -> Result<Merged> {
+        let mut merged = Merged { files: self.files_of(tip)?, is_clean: true, stages: Vec::new() };
+        for Entry { work, change: [before, after] } in target.entries.iter().rev() {
+            if merged.is_clean && tree_ids.contains(&&work.tree_id) {
+                merged = self.apply(&merged.files, after, before)?;
+            }
         }
-        let (merged, name) =
-            (self.merge(lost_base.as_deref(), [tip, base])?, merged_branch(base_branch));
+        Ok(merged)
+    }
+
+    fn with_trailers(&self, target: &Target, tip: &str) -> Result<String> {
+        match &*target.lost_trailers {
+            "" => Ok(tip.into()),
+            lost => self.commit(
+                &self.files_of(tip)?,
+                &[tip],
+                &format!("List the merged tasks\n\n{lost}"),
+            ),
+        }
+    }
+
+    /// Returns the merged branch with the base's new commits, or describes their conflict.
+    pub(super) fn with_base(&self, target: &mut Target) -> Result<Result<String, String>> {
+        let Target { base, base_branch, mut lost_base, tip, .. } = target.clone();
+        let Some(tip) = tip else { return Ok(Ok(base)) };
+        let (tip, name) = (self.with_trailers(target, &tip)?, merged_branch(&base_branch));
+        if lost_base.is_none() && self.git.is_ancestor(&base, &tip)? {
+            return Ok(Ok(tip));
+        }
+        let mut merged = self.merge(lost_base.as_deref(), [&tip, &base])?;
+        let conflicts = merged.conflicts();
         if !merged.is_clean {
+            // The user may have picked a result, and edited it since.
+            let is_picked = |work: &&Work| {
+                self.holds_work(&base, work).unwrap_or(false)
+                    && self.git.is_ancestor(&work.head, &base).is_ok_and(|is_merged| !is_merged)
+            };
+            let picked: Vec<String> =
+                target.works().filter(is_picked).map(|it| it.tree_id.clone()).collect();
+            let rest = self.without(target, &tip, &Vec::from_iter(&picked))?;
+            if rest.is_clean && !picked.is_empty() {
+                let fork = lost_base.get_or_insert(fork_point(&self.git, &base, &tip)?);
+                merged = self.merge(Some(fork), [&rest.files, &base])?;
+                target.entries.retain(|it| !(merged.is_clean && picked.contains(&it.work.tree_id)));
+            }
+        }
+        if !merged.is_clean {
+            let words = self.conflict_in_words(target, &Work::default(), &conflicts)?;
             return Ok(Err(format!(
-                "new commits of {base_branch} conflict with {name}{}; merge that branch yourself, or discard the tasks that changed those lines",
-                in_files(&merged.conflicts())
+                "a new commit of {base_branch} {words}; merge {name} yourself, or discard that work"
             )));
         }
         let trailers: String = target.entries.iter().map(|entry| trailer(&entry.work)).collect();
         let (parents, message): (&[&str], _) = match lost_base {
-            Some(_) => (&[base], format!("Rebuild {name} on {base_branch}\n\n{trailers}")),
-            None => (&[tip, base], format!("Merge {base_branch} into {name}\n\n")),
+            Some(_) => (&[&base], format!("Rebuild {name} on {base_branch}\n\n{trailers}")),
+            None => (&[&tip, &base], format!("Merge {base_branch} into {name}\n\n")),
         };
         self.commit(&merged.files, parents, &format!("{message}{BASE}{base}")).map(Ok)
     }
@@ -198,15 +233,24 @@ impl Repository {
             }
             brought.push(Foundation { work: part, ..foundation.clone() });
         }
-        if let Some(held) = target.held(&work.tree_id)
-            && git.is_ancestor(&from, &held.head)?
-        {
-            from.clone_from(&held.head);
+        let mut is_rewritten = false;
+        if let Some(held) = target.held(&work.tree_id) {
+            // After an amend, a merge would keep what the user has removed.
+            is_rewritten = !git.is_ancestor(&held.head, &work.head)?;
+            if git.is_ancestor(&from, &held.head)? {
+                from.clone_from(&held.head);
+            }
+        }
+        // A repair has moved its base, but its history still has the earlier ones.
+        for earlier in work.earlier_bases.iter().filter(|_| foundations.is_empty()) {
+            is_rewritten |= git.is_ancestor(earlier, &work.head).unwrap_or(false)
+                && !git.is_ancestor(earlier, onto)?;
         }
         // git would skip commits that are in the history, although their content was reverted.
         let revert = self.revert_of(work, onto)?;
         let restored = revert.map(|it| merge(Some(&it), onto, &format!("{it}^"))).transpose()?;
         let has_history = match git.is_ancestor(&work.head, onto)? {
+            _ if is_rewritten && !git.is_ancestor(onto, &work.head)? => false,
             true => restored.is_some(),
             false => {
                 git.is_ancestor(&from, onto)?
@@ -224,6 +268,6 @@ impl Repository {
             merged.is_clean &= restored.is_clean;
             merged.stages.extend(restored.stages);
         }
-        Ok(Combined { merged, has_history, brought })
+        Ok(Combined { merged, has_history: has_history && !is_rewritten, brought })
     }
 }

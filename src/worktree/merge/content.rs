@@ -17,15 +17,15 @@ impl Repository {
         Ok(*fork == *head || self.was_applied(tip, from, &fork, head)?)
     }
 
-    /// As [`Repository::holds`], for work that the user has not reverted since.
+    /// Whether nothing of the work is left in `commit`.
+    pub(super) fn lacks(&self, commit: &str, Work { base, head, .. }: &Work) -> bool {
+        self.changed(base, head, &[]).is_ok_and(|files| !files.is_empty())
+            && self.has_content(commit, head, base).unwrap_or(false)
+    }
+
+    /// As [`Repository::holds`], also through the merged branch.
     pub(super) fn holds_work(&self, tip: &str, work: &Work) -> Result<bool> {
         let Work { base, head, merged_tip, .. } = work;
-        let reverts = ["rev-list", "-1", "--grep=^This reverts commit", tip, "--not", base, "--"];
-        if !self.ask(&reverts)?.is_empty()
-            && self.changed(base, head, &[])?.is_disjoint(&self.changed(base, tip, &[])?)
-        {
-            return Ok(false);
-        }
         if let Some(merged) = merged_tip
             && self.has(merged)?
             && self.holds(tip, None, merged)?
@@ -79,7 +79,7 @@ impl Repository {
     }
 
     /// The branches of one night share their fork, so this is read once.
-    fn history(&self, fork: &str, tip: &str) -> Result<Rc<History>> {
+    pub(super) fn history(&self, fork: &str, tip: &str) -> Result<Rc<History>> {
         let range = format!("{fork}..{tip}");
         if let Some(known) = self.histories.borrow().get(&range) {
             return Ok(Rc::clone(known));
@@ -105,7 +105,7 @@ impl Repository {
                 &[],
             )?));
         }
-        let merged = self.merge(Some(from), [commit, head])?;
+        let merged = self.apply(commit, from, head)?;
         Ok(merged.is_clean && merged.files == self.files_of(commit)?)
     }
 }

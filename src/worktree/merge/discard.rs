@@ -3,7 +3,7 @@
 use super::repository::Repository;
 use crate::domain::merge::Work;
 use crate::worktree::branch::marker;
-use crate::worktree::{Result, WorktreeError};
+use crate::worktree::{Result, WorktreeError, listed};
 
 /// The references below it are named `TIME/TREE`.
 const DISCARDED: &str = "refs/leasehold/discarded/";
@@ -46,6 +46,19 @@ impl Repository {
             }
         }
         Ok((branch.map(|(name, _)| name.clone()), commit))
+    }
+
+    /// Names the branches of other tasks that have built on the work, or have merged it in a repair.
+    pub(crate) fn branches_with(&self, work: &Work) -> Result<Option<String>> {
+        let Some(own) = &work.branch else { return Ok(None) };
+        let list = [
+            "for-each-ref",
+            "--format=%(refname:lstrip=2)",
+            "--contains",
+            &work.head,
+            "refs/heads/leasehold/",
+        ];
+        Ok(listed(self.git.text(list)?.lines().filter(|name| name != own)))
     }
 
     /// Brings back the branch of discarded work, with the commits that the user had added. Returns its tip.

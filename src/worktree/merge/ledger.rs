@@ -20,10 +20,13 @@ pub(crate) struct Target {
     pub(super) base: String,
     /// The tip of the merged branch, unless it is missing or the base has all of its content.
     pub(super) tip: Option<String>,
-    /// The commit of the base branch that `tip` is built on, if a rebase or a reset has dropped it.
+    /// The commit of the base branch that `tip` is built on, if `tip` must be rebuilt: the base has dropped that commit, or has
+    /// taken work that `tip` reverts.
     pub(super) lost_base: Option<String>,
     /// Oldest first. A session has an entry for each time that it was merged.
     pub(super) entries: Vec<Entry>,
+    /// The trailers that a rebase or an amend of the merged branch has removed.
+    pub(super) lost_trailers: String,
 }
 
 #[derive(Debug, Clone)]
@@ -50,6 +53,29 @@ fn work_of(line: &str) -> Option<Work> {
     })
 }
 
+impl Entry {
+    /// For work that has no merge commit of its own.
+    fn of(work: Work) -> Entry {
+        Entry { change: [work.base.clone(), work.head.clone()], work }
+    }
+}
+
+/// The merged entries and the reverted ones in a log.
+fn entries_in(commits: &str) -> (Vec<Entry>, Vec<Entry>) {
+    let (mut merged, mut reverted) = (Vec::<Entry>::new(), Vec::new());
+    for (commit, message) in commits.split('\0').filter_map(|text| text.split_once('\n')) {
+        for tree_id in message.lines().filter_map(|line| line.strip_prefix(REVERT)) {
+            reverted.extend(merged.extract_if(.., |entry| entry.work.tree_id == tree_id));
+        }
+        let mut entries: Vec<Entry> = message.lines().filter_map(work_of).map(Entry::of).collect();
+        if let ([only], true) = (&mut entries[..], message.starts_with("Merge ")) {
+            only.change = [format!("{commit}^"), commit.into()];
+        }
+        merged.extend(entries);
+    }
+    (merged, reverted)
+}
+
 fn is_id(text: &str) -> bool {
     text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
@@ -60,11 +86,14 @@ impl Target {
         self.entries.iter().map(|entry| &entry.work).rfind(|work| work.tree_id == tree_id)
     }
 
-    /// The id of the latest merged task of each session.
-    pub(super) fn task_ids(&self) -> Vec<String> {
+    /// The latest merged work of each session.
+    pub(super) fn works(&self) -> impl Iterator<Item = &Work> {
         let works = self.entries.iter().map(|entry| &entry.work);
-        let latest = works.filter(|work| self.held(&work.tree_id) == Some(work));
-        latest.map(|work| work.task_id.clone()).collect()
+        works.filter(|work| self.held(&work.tree_id) == Some(work))
+    }
+
+    pub(super) fn task_ids(&self) -> Vec<String> {
+        self.works().map(|work| work.task_id.clone()).collect()
     }
 }
 
@@ -81,58 +110,93 @@ impl Repository {
             tip: None,
             lost_base: None,
             entries: Vec::new(),
+            lost_trailers: String::new(),
         };
         let Some(tip) = self.branches.get(&merged_branch(base_branch)).map(|it| &it.tip) else {
             return Ok(target);
         };
-        let log = |start: &str| {
-            let log = ["log", "-z", "--first-parent", "--reverse", "--format=%H%n%B"];
-            self.git.text(log.into_iter().chain([tip, "--not", &base, start, "--"]))
+        let log = |tip: &str, start: &str| {
+            self.ask(&[
+                "log",
+                "-z",
+                "--first-parent",
+                "--reverse",
+                "--format=%H%n%B",
+                tip,
+                "--not",
+                &base,
+                start,
+                "--",
+            ])
         };
-        let mut commits = log(&base)?;
+        let mut commits = log(tip, &base)?;
         let built_on = commits.lines().rev().find_map(|line| line.strip_prefix(BASE));
-        if let Some(built_on) = built_on.filter(|it| is_id(it)).map(str::to_owned)
-            && !self.git.is_ancestor(&built_on, &base)?
+        let built_on =
+            built_on.filter(|it| is_id(it) && self.git.is_ancestor(it, tip).unwrap_or(false));
+        let built_on = built_on.map(str::to_owned);
+        if let Some(built_on) = &built_on
+            && !self.git.is_ancestor(built_on, &base)?
             // The user may have merged the rewritten base into it.
-            && (!self.git.is_ancestor(&base, tip)? || self.git.is_ancestor(&base, &built_on)?)
+            && (!self.git.is_ancestor(&base, tip)? || self.git.is_ancestor(&base, built_on)?)
         {
-            commits = log(&built_on)?;
-            target.lost_base = Some(built_on);
+            commits = log(tip, built_on)?;
+            target.lost_base = Some(built_on.clone());
+        }
+        let reverted;
+        (target.entries, reverted) = entries_in(&commits);
+        if reverted.iter().any(|it| self.git.is_ancestor(&it.work.head, &base).unwrap_or(false)) {
+            target.lost_base = built_on;
         }
         if self.holds(&base, target.lost_base.as_deref(), tip)? {
-            return Ok(Target { lost_base: None, ..target });
+            return Ok(Target { lost_base: None, entries: Vec::new(), ..target });
         }
-        for (commit, message) in commits.split('\0').filter_map(|text| text.split_once('\n')) {
-            for tree_id in message.lines().filter_map(|line| line.strip_prefix(REVERT)) {
-                target.entries.retain(|entry| entry.work.tree_id != tree_id);
-            }
-            let works: Vec<Work> = message.lines().filter_map(work_of).collect();
-            let whole = (works.len() == 1).then(|| [format!("{commit}^"), commit.into()]);
-            target.entries.extend(works.into_iter().map(|work| {
-                let change =
-                    whole.clone().unwrap_or_else(|| [work.base.clone(), work.head.clone()]);
-                Entry { work, change }
-            }));
+        let own = self.checked_tips(base_branch)?.into_iter().next().map(|(own, _)| own);
+        if let Some(own) = own.as_ref().filter(|own| *own != tip) {
+            let mut lost = entries_in(&log(own, &base)?).0;
+            lost.retain(|it| target.held(&it.work.tree_id).is_none() && !self.lacks(tip, &it.work));
+            target.lost_trailers = lost.iter().map(|entry| trailer(&entry.work)).collect();
+            target.entries.extend(lost.into_iter().map(|entry| Entry::of(entry.work)));
         }
+        // A later commit may have undone a result, such as the revert of another one that made the same change.
+        let history = self.history(&base, tip)?;
+        let is_edited_again = |file: &String| history.get(file).is_none_or(|edits| edits.len() > 1);
+        let undone = target.works().filter(|work| {
+            self.changed(&work.base, &work.head, &[])
+                .is_ok_and(|files| files.iter().all(is_edited_again))
+                && self.lacks(tip, work)
+        });
+        let undone: Vec<String> = undone.map(|work| work.tree_id.clone()).collect();
+        target.entries.retain(|entry| !undone.contains(&entry.work.tree_id));
         Ok(Target { tip: Some(tip.clone()), ..target })
+    }
+
+    /// The commits to which merges have moved a merged branch, each with the result of its checks. Newest first.
+    fn checked_tips(&self, base_branch: &str) -> Result<Vec<(String, String)>> {
+        let reference = format!("refs/heads/{}", merged_branch(base_branch));
+        let log = self.ask(&["log", "--walk-reflogs", "--format=%H %gs", &reference, "--"])?;
+        let entries = log.lines().filter_map(|line| line.split_once(' '));
+        Ok(entries
+            .filter_map(|(id, text)| Some((id.into(), text.strip_prefix(CHECKED)?.into())))
+            .collect())
     }
 
     /// The result of the checks at the tip of a merged branch. `None` if somebody else has moved it there.
     pub(super) fn checked(&self, target: &Target) -> Result<Option<String>> {
         let Some(tip) = &target.tip else { return Ok(None) };
-        let reference = format!("refs/heads/{}", merged_branch(&target.base_branch));
-        let log = self.git.text(["log", "--walk-reflogs", "--format=%H %gs", &reference, "--"])?;
-        let start = format!("{tip} {CHECKED}");
-        Ok(log.lines().find_map(|line| line.strip_prefix(&start)).map(Into::into))
+        let mut tips = self.checked_tips(&target.base_branch)?.into_iter();
+        Ok(tips.find(|(id, _)| id == tip).map(|(_, checked)| checked))
     }
 
     /// The result of a merged branch's checks, its size, and a warning if the base has moved on.
     pub(crate) fn summary(&self, target: &Target) -> Result<(String, DiffStat, Option<String>)> {
         let Target { base, base_branch, .. } = target;
         let tip = target.tip.as_ref().unwrap_or(base);
-        let by_hand = || format!("{NOT_CHECKED} since it was changed by hand");
+        let by_hand =
+            || format!("{NOT_CHECKED}: it was changed by hand, or its reflog has expired");
         let warning = if target.lost_base.is_some() {
-            Some(format!("it has commits that {base_branch} has dropped"))
+            Some(format!(
+                "merging it now would undo changes of {base_branch}, so rebuild it first with `leasehold merge TASK`"
+            ))
         } else if self.git.is_ancestor(base, tip)? {
             None
         } else if self.can_merge && !self.merge(None, [base, tip])?.is_clean {

@@ -29,20 +29,39 @@ impl Tree {
             return Ok(());
         }
         let repository = Repository::of(self)?;
-        let (target, record) = (repository.target(base_branch)?, &self.record);
+        let (mut target, record) = (repository.target(base_branch)?, &self.record);
         let onto = match drafted.clone() {
             Some(onto) => onto,
-            None => repository.with_base(&target)?.ok().or(target.tip.clone()).unwrap_or_default(),
+            None => {
+                repository.with_base(&mut target)?.ok().or(target.tip.clone()).unwrap_or_default()
+            }
         };
         let work = Work {
+            name: "this task".into(),
             tree_id: record.tree_id.clone(),
             base: record.base.clone(),
             head: record.head.clone(),
             ..Work::default()
         };
         let merged = repository.combine(&target, &onto, &work, foundations, true)?.merged;
-        let conflicts = merged.conflicts();
-        let mut merging = Merging { onto, conflicts, files: merged.files, stages: merged.stages };
+        let mut conflicts = merged.conflicts();
+        if drafted.is_some() {
+            // The names of moved files differ in each merge.
+            conflicts.extend(
+                repository
+                    .changed(&onto, &reference, &[])?
+                    .into_iter()
+                    .filter(|it| it.contains('~')),
+            );
+        }
+        let works = target
+            .works()
+            .filter(|it| it.tree_id != work.tree_id)
+            .chain([&work])
+            .cloned()
+            .collect();
+        let mut merging =
+            Merging { works, onto, conflicts, files: merged.files, stages: merged.stages };
         if drafted.is_some() {
             merging.files = repository.files_of(&reference)?;
             let unresolved = self.markers(&merging, &merging.files)?;
@@ -90,7 +109,11 @@ impl Tree {
                 let text = repository.text(version, path).unwrap_or_default();
                 text.lines().filter(|line| line.trim_end() == "=======").count()
             });
-            paths.extend((now > ours + theirs).then(|| path.clone()));
+            // git moves a file that is in the way of a directory to `NAME~COMMIT`.
+            let is_moved =
+                path.rsplit_once('~').is_some_and(|(_, id)| id.len() == merging.onto.len());
+            let is_left = is_moved && repository.text(files, path).is_some();
+            paths.extend((is_left || now > ours + theirs).then(|| path.clone()));
         }
         Ok(paths)
     }
@@ -104,7 +127,12 @@ impl Tree {
         let is_merged = git.is_ancestor(onto, &commit)?;
         let commit = if self.markers(&merging, &commit)?.is_empty() {
             if is_merged {
-                self.record.warnings.extend(self.one_sided(&repository, &merging, &commit));
+                let undone = merging.works.iter().filter(|work| repository.lacks(&commit, work));
+                let undone = listed(undone.map(|work| &work.name))
+                    .map(|it| format!("it removed the work of {it}"));
+                self.record
+                    .warnings
+                    .extend(self.one_sided(&repository, &merging, &commit).or(undone));
                 self.record.base.clone_from(onto);
             }
             if commit != head {

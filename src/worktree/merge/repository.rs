@@ -18,9 +18,13 @@ use crate::worktree::origin::TIMEOUT;
 use crate::worktree::tree::Tree;
 use crate::worktree::{Result, WorktreeError};
 
+const TEXT_MERGE: &str = "git merge-file %A %O %B";
+
 /// A repository, with its branches as they were when it was opened.
 pub(crate) struct Repository {
     pub(super) git: Git,
+    /// The settings of the merge drivers that never conflict.
+    lenient_drivers: Vec<String>,
     pub(super) common_dir: PathBuf,
     pub(super) branches: HashMap<String, Branch>,
     /// Whether git has `merge-tree --write-tree`.
@@ -100,10 +104,11 @@ impl Repository {
             .trusting(&[])?;
         // A task may have configured a merge driver. `true` is the usual way to keep one side.
         let drivers = git.optional(["config", "-z", "--get-regexp", r"^merge\..*\.driver$"])?;
+        let mut lenient_drivers = vec!["merge.union.driver".to_owned()];
         for entry in fields(&drivers.unwrap_or_default()) {
             match entry.to_str().and_then(|entry| entry.split_once('\n')) {
-                Some((_, "true")) => {}
-                Some((key, _)) => git = git.setting(key, "git merge-file %A %O %B"),
+                Some((key, "true")) => lenient_drivers.push(key.into()),
+                Some((key, _)) => git = git.setting(key, TEXT_MERGE),
                 None => return Err(WorktreeError::Failed("a merge driver is not valid".into())),
             }
         }
@@ -120,6 +125,7 @@ impl Repository {
             can_merge: numbers.take(2).ge([2, 38]),
             branches: listed.lines().filter_map(branch).collect(),
             git,
+            lenient_drivers,
             common_dir,
             known: RefCell::default(),
             histories: RefCell::default(),
@@ -153,7 +159,12 @@ impl Repository {
     /// Says why a branch must not move, if it is checked out.
     pub(crate) fn checked_out(&self, name: &str) -> Option<String> {
         let checkout = self.branches.get(name)?.checkout.as_ref()?;
-        Some(format!("{name} is checked out in {checkout}; switch to another branch there"))
+        let advice = if Path::new(checkout).exists() {
+            "switch to another branch there"
+        } else {
+            "run `git worktree prune`"
+        };
+        Some(format!("{name} is checked out in {checkout}; {advice}"))
     }
 
     /// The branch of a task, unless it is gone or its name now belongs to another one.
@@ -192,8 +203,21 @@ impl Repository {
         Ok(Rc::clone(self.known.borrow_mut().entry(key).or_insert(answer)))
     }
 
-    /// Merges two commits. `base` replaces their common ancestor, as in a cherry-pick.
+    /// Merges two commits. `base` replaces their common ancestor, as in a cherry-pick; the sides may then be trees.
     pub(super) fn merge(&self, base: Option<&str>, sides: [&str; 2]) -> Result<Merged> {
+        self.merge_with(&self.git, base, sides)
+    }
+
+    /// Applies the change between two commits. Unlike a merge with `union`, it cannot succeed by leaving a part out.
+    pub(super) fn apply(&self, onto: &str, from: &str, to: &str) -> Result<Merged> {
+        let git = self
+            .lenient_drivers
+            .iter()
+            .fold(self.git.clone(), |git, key| git.setting(key, TEXT_MERGE));
+        self.merge_with(&git, Some(from), [onto, to])
+    }
+
+    fn merge_with(&self, git: &Git, base: Option<&str>, sides: [&str; 2]) -> Result<Merged> {
         // `--merge-base` would need git 2.40.
         let [ours, theirs] = sides.map(|side| match base {
             Some(base) => self.once(format!("{side} on {base}"), || {
@@ -202,7 +226,7 @@ impl Repository {
             None => Ok(side.into()),
         });
         let merge = ["merge-tree", "--write-tree", "--no-messages", "-z", &ours?, &theirs?];
-        let (is_clean, output) = self.git.answer(merge)?;
+        let (is_clean, output) = git.answer(merge)?;
         let mut entries = fields(&output);
         let failed = || WorktreeError::Failed(format!("git cannot merge {}", sides.join(" and ")));
         let files = entries.next().ok_or_else(failed)?.to_string_lossy().into_owned();

@@ -12,8 +12,8 @@ use crate::worktree::{Result, listed};
 #[derive(Debug, Clone)]
 pub(crate) struct Standing {
     pub state: ResultState,
-    /// Whether the merged branch holds some version of it.
-    pub is_held: bool,
+    /// Its place among the results of the merged branch, if that holds some version of it.
+    pub rank: Option<usize>,
     pub has_branch: bool,
     /// Such as `conflicts with main in a.py`.
     pub conflict: Option<String>,
@@ -21,7 +21,7 @@ pub(crate) struct Standing {
 
 impl Standing {
     pub const UNKNOWN: Standing =
-        Standing { state: ResultState::Unknown, is_held: false, has_branch: false, conflict: None };
+        Standing { state: ResultState::Unknown, rank: None, has_branch: false, conflict: None };
 }
 
 impl Repository {
@@ -45,7 +45,8 @@ impl Repository {
         } else {
             ResultState::Deleted
         };
-        Ok(Standing { state, is_held: held.is_some(), has_branch, conflict })
+        let rank = target.entries.iter().rposition(|entry| entry.work.tree_id == work.tree_id);
+        Ok(Standing { state, rank, has_branch, conflict })
     }
 
     /// Whether the base branch has the work. After a discard, its history may have the commits without their content.
@@ -60,9 +61,14 @@ impl Repository {
             return Ok(false);
         }
         if was_discarded || held.is_some() || self.revert_of(work, base)?.is_some() {
-            return self.has_content(base, &work.base, &work.head);
+            return Ok(!self.changed(&work.base, &work.head, &[])?.is_empty()
+                && self.has_content(base, &work.base, &work.head)?);
         }
-        self.holds_work(base, work)
+        // Any branch has an empty change.
+        if self.changed(&work.base, &work.head, &[])?.is_empty() {
+            return self.git.is_ancestor(&work.head, base);
+        }
+        Ok(self.holds_work(base, work)? && !self.lacks(base, work))
     }
 
     fn conflict(&self, target: &Target, work: &Work) -> Result<Option<String>> {

@@ -74,7 +74,7 @@ async fn after_task(
             .into_iter()
             .flat_map(|all| all.split("; "));
         if !reasons.all(|reason| accepted.split("; ").any(|known| known == reason)) {
-            return None;
+            return Some(Sequel { limit: request.limit, is_held_back: true, ..Sequel::default() });
         }
         (ending.reason.code, task.into_merge(&request), request.limit)
     } else {
@@ -124,8 +124,12 @@ async fn after_merge(
                 let (work, at) = (work.clone(), services.clock.now());
                 let deleted =
                     in_repository(&record.repository, move |it| it.discard(&work, at)).await;
-                warnings.extend(deleted.err().map(|error| format!("its branch stays: {error}")));
+                warnings
+                    .extend(deleted.err().map(|error| format!("the task's branch stays: {error}")));
                 sequel.discard = task_ids.map(|task_ids| Discard { task_ids, at });
+            }
+            if let Some(first) = warnings.first_mut() {
+                *first = format!("{} has moved, although {first}", request.merged_branch());
             }
             let reason = Reason::new(ReasonCode::COMPLETED, words);
             let ending =

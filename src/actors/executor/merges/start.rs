@@ -12,7 +12,8 @@ use crate::launch::merge_check::MergeCheck;
 use crate::off_thread::off_thread;
 use crate::report::phrases::attention_of;
 use crate::store::ops::{
-    StoredResult, find_settings, foundations, has_open_reply, stored_results, worktrees_of,
+    StoredResult, find_settings, find_task, foundations, has_open_reply, stored_results,
+    worktrees_of,
 };
 use crate::worktree::{Foundation, Repository, Session, WorktreeError};
 
@@ -98,6 +99,13 @@ pub(in crate::actors::executor) async fn plan(
     };
     let candidate = off_thread(build).await.map_err(WorktreeError::from).flatten();
     let mut candidate = candidate.map_err(|error| failure("SpawnError", &error))?;
+    if candidate.request.accepted.is_none()
+        && let Some(id) = merged_original(services, &candidate).await
+    {
+        let why =
+            format!("it is a retry of task {}, which is merged; discard that first", short_id(&id));
+        candidate.verdict = Some(Verdict::Refused(why));
+    }
     let checks = match candidate.verdict {
         None => checks(services, &mut candidate, settings, &tree.repository).await,
         Some(_) => Vec::new(),
@@ -105,6 +113,16 @@ pub(in crate::actors::executor) async fn plan(
     // The runner has it among `checks`.
     settings.contract = None;
     Ok((candidate, checks))
+}
+
+/// Finds an earlier try of the same task in the merged branch, unless this one is there too.
+async fn merged_original(services: &Services, candidate: &Candidate) -> Option<String> {
+    let held = services.read(|| worktrees_of(candidate.held_before.clone())).await;
+    let mut id = candidate.work.tree_id.clone();
+    while held.iter().all(|tree| tree.tree_id != id) {
+        id = services.read(|| find_task(id.clone())).await?.chain_parent_id?;
+    }
+    Some(id).filter(|id| *id != candidate.work.tree_id)
 }
 
 /// The distinct checks of the tasks that a candidate holds.
@@ -127,6 +145,10 @@ async fn checks(
         // A client's agent must not get its code run outside the sandbox by the checks of others.
         own.permitted &=
             settings.permitted || !settings.is_confined() || candidate.request.accepted.is_some();
+        let request = &candidate.request;
+        candidate.is_unreviewed |= *id == request.task
+            && settings.access().is_some()
+            && (request.accepted.is_none() || request.repairs > 0);
         let owner = settings.name.clone().unwrap_or_else(|| short_id(id));
         let Some(check) =
             MergeCheck::of(&settings, repository, owner, candidate.held_before.contains(id))

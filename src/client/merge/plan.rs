@@ -1,0 +1,242 @@
+//! Decides what a request to merge or to discard does with each selected task.
+
+use std::cmp::Reverse;
+use std::collections::{HashMap, HashSet};
+
+use super::inbox::Entry;
+use super::{MergeOptions, MergePlan, Step, in_repository, refusal};
+use crate::client::Queue;
+use crate::client::copy::copy_of;
+use crate::client::left_out::LeftOut;
+use crate::client::selection::{Selected, Selection};
+use crate::domain::merge::{MergeRequest, ResultState};
+use crate::domain::redrive::NewTry;
+use crate::domain::status::Status;
+use crate::domain::words::short_id;
+use crate::error::Error;
+use crate::report::phrases::attention_of;
+use crate::store::Run;
+use crate::store::ops::{has_open_reply, tasks_named};
+
+impl Queue {
+    pub(super) async fn plan(
+        &self,
+        selection: &Selection,
+        options: &MergeOptions,
+        discards: bool,
+    ) -> Result<MergePlan, Error> {
+        let mut selected = self.select_labelled(&selection.clone().without_retried()).await?;
+        selected.retain(|one| one.is_admitted);
+        let mut ids = Vec::new();
+        for one in &selected {
+            ids.push(self.source_of(&one.task).await?);
+        }
+        let entries = self.inbox_of(ids.clone()).await?;
+        let by_task: HashMap<&String, &Entry> = entries
+            .iter()
+            .flat_map(|entry| entry.stored.task_ids.iter().map(move |id| (id, entry)))
+            .collect();
+        let mut selected: Vec<_> =
+            selected.into_iter().zip(ids.iter().map(|id| by_task.get(id).copied())).collect();
+        if discards {
+            // Later work may build on earlier work.
+            selected.sort_by_key(|(_, entry)| Reverse(entry.and_then(|it| it.standing.rank)));
+        }
+        let mut plan = MergePlan { caller: options.caller.clone(), ..MergePlan::default() };
+        let mut seen = HashSet::new();
+        for (mut one, entry) in selected {
+            if let Some(reason) = one.passed_over.take() {
+                plan.report.skipped.push(LeftOut::new(one.label, reason));
+                continue;
+            }
+            if entry.is_some_and(|entry| seen.contains(&entry.stored.work.tree_id)) {
+                continue;
+            }
+            let step = match discards {
+                true => self.discard_step(&one, entry, options).await,
+                false => self.merge_step(&one, entry, options).await,
+            };
+            let taken = entry.filter(|entry| entry.result.state == ResultState::Taken);
+            match step {
+                Ok(step) => {
+                    plan.report.warnings.extend(taken.map(|entry| {
+                        format!("{} is {}, where it stays", one.label, entry.result.in_words())
+                    }));
+                    if let Some(entry) = entry.filter(|_| discards && taken.is_none()) {
+                        plan.report.warnings.extend(self.discard_warnings(selection, entry).await?);
+                    }
+                    seen.extend(entry.map(|entry| &entry.stored.work.tree_id));
+                    plan.steps.push((one.label, step));
+                }
+                Err(error) if one.is_named && (discards || taken.is_none()) => return Err(error),
+                Err(error) => plan.report.skipped.push(LeftOut::new(one.label, error.into())),
+            }
+        }
+        Ok(plan)
+    }
+
+    /// A merge stands for its task, and a reply that has not started for its session.
+    async fn source_of(&self, task: &Run) -> Result<String, Error> {
+        if let Some(request) = task.merge_request() {
+            return Ok(request.task);
+        }
+        let settings = self.settings_of(task).await?.and_then(|stored| stored.settings.ok());
+        let first =
+            settings.as_ref().and_then(|it| it.reply_to()).filter(|_| task.lease_attempts == 0);
+        Ok(first.unwrap_or(&task.id).into())
+    }
+
+    pub(super) async fn is_working(&self, Entry { stored, .. }: &Entry) -> Result<bool, Error> {
+        Ok(!stored.task.has_ended()
+            || self.read(has_open_reply(stored.work.tree_id.clone())).await?)
+    }
+
+    async fn merge_step(
+        &self,
+        one: &Selected,
+        entry: Option<&Entry>,
+        options: &MergeOptions,
+    ) -> Result<Step, Error> {
+        let refused = |why: &str, rule| Err(refusal("merged", &one.label, why, rule));
+        let unfinished = || refused("it has not ended", "wait for it, or queue tasks with --merge");
+        let Some(entry @ Entry { stored, result, .. }) = entry else {
+            return match one.task.has_ended() {
+                true => refused("it has no branch", "only a task that ran with --worktree has one"),
+                false => unfinished(),
+            };
+        };
+        if let Some(last) = stored.last_merge.as_ref().filter(|last| !last.has_ended()) {
+            return match last.merge_request().is_some_and(|request| request.is_revert) {
+                true => refused("it is being discarded", "wait for its revert, or cancel that"),
+                false => Ok(Step::Queued(last.id.clone(), result.merged_branch.clone())),
+            };
+        }
+        let latest = self.task(&stored.tree.task_id).await?;
+        let is_sound =
+            |task: &Run| task.state() == Some(Status::Completed) && attention_of(task).is_none();
+        if self.is_working(entry).await? {
+            return unfinished();
+        } else if !stored.tree.is_committed {
+            return refused(
+                "its work is not committed",
+                "`leasehold clean TASK --worktrees` tries that again",
+            );
+        } else if stored.work.branch.is_none() {
+            return refused("it has no changes", "there is nothing to do");
+        } else if result.state == ResultState::Taken {
+            return refused(&format!("it is {}", result.in_words()), "there is nothing to do");
+        } else if !one.is_named
+            && matches!(result.state, ResultState::Discarded | ResultState::Deleted)
+        {
+            return refused("it was discarded", "name it to merge it anyway");
+        } else if !(one.is_named || is_sound(&latest) || result.state == ResultState::Merged) {
+            return refused("it needs attention", "name it to merge it anyway");
+        }
+        let base = stored.base_branch.clone();
+        let objection = in_repository(&stored.tree.repository, move |it| Ok(it.objection(&base)));
+        if let Some((why, advice)) =
+            objection.await.ok().flatten().filter(|_| self.is_here(&stored.tree))
+        {
+            return refused(&why, advice);
+        }
+        let accepted = [&stored.task, &latest].map(|task| attention_of(task).unwrap_or_default());
+        let request = MergeRequest {
+            accepted: Some(accepted.join("; ")),
+            is_restored: matches!(result.state, ResultState::Discarded | ResultState::Deleted),
+            ..stored.into()
+        };
+        self.queue_step(entry, request, options).await
+    }
+
+    async fn discard_step(
+        &self,
+        one: &Selected,
+        entry: Option<&Entry>,
+        options: &MergeOptions,
+    ) -> Result<Step, Error> {
+        let refused = |why: &str, rule| Err(refusal("discarded", &one.label, why, rule));
+        let unfinished =
+            || refused("it is still waiting, running or being merged", "wait for it, or cancel it");
+        let mut task_ids = vec![one.task.id.clone()];
+        let Some(entry @ Entry { stored, result, standing }) = entry else {
+            return if one.task.has_ended() {
+                Ok(Step::Discard { task_ids, branch: None })
+            } else {
+                unfinished()
+            };
+        };
+        if result.state == ResultState::Merging || self.is_working(entry).await? {
+            return unfinished();
+        }
+        let (path, name) =
+            (&stored.tree.repository, stored.work.branch.clone().unwrap_or_default());
+        let checked_out = in_repository(path, move |it| Ok(it.checked_out(&name))).await;
+        if let Some(why) = checked_out.ok().flatten().filter(|_| standing.has_branch) {
+            return refused(&why, "then discard it");
+        }
+        let is_here = self.is_here(&stored.tree);
+        let is_gone = stored.work.branch.is_none()
+            || stored.is_discarded
+            || is_here && !std::path::Path::new(path).exists();
+        // A worker also deletes a branch that only its host has.
+        let is_elsewhere = !is_here && standing.state == ResultState::Unknown;
+        if !is_gone && (is_elsewhere || entry.is_held() && result.state != ResultState::Taken) {
+            let request =
+                MergeRequest { is_revert: true, accepted: Some(String::new()), ..stored.into() };
+            return self.queue_step(entry, request, options).await;
+        }
+        task_ids.extend(stored.task_ids.iter().chain(&stored.merge_ids).cloned());
+        Ok(Step::Discard {
+            task_ids,
+            branch: (!is_gone).then(|| (path.clone(), stored.work.clone())),
+        })
+    }
+
+    /// Names the other results that the user may have meant, and the branches that keep the work.
+    async fn discard_warnings(
+        &self,
+        selection: &Selection,
+        Entry { stored, .. }: &Entry,
+    ) -> Result<Vec<String>, Error> {
+        let (work, mut warnings) = (stored.work.clone(), Vec::new());
+        let name = &stored.work.name;
+        if selection.words.as_ref().is_some_and(|words| words.contains(name)) {
+            let wanted = name.clone();
+            let namesakes = self.read(tasks_named(move |name| name == wanted)).await?;
+            for other in self.inbox_of(namesakes.into_iter().map(|task| task.id).collect()).await? {
+                if other.stored.work.tree_id != work.tree_id
+                    && other.standing.has_branch
+                    && other.result.state != ResultState::Taken
+                {
+                    let [this, other] = [stored, &other.stored].map(|it| short_id(&it.task.id));
+                    warnings.push(format!(
+                        "{name} is task {this}; the result of an earlier {name} stays, as {other}"
+                    ));
+                }
+            }
+        }
+        let others =
+            in_repository(&stored.tree.repository, move |it| it.branches_with(&work)).await;
+        warnings.extend(others.ok().flatten().map(|others| {
+            format!("the work of {name} is also part of {others}, so merging that yourself brings it back")
+        }));
+        Ok(warnings)
+    }
+
+    async fn queue_step(
+        &self,
+        entry: &Entry,
+        request: MergeRequest,
+        options: &MergeOptions,
+    ) -> Result<Step, Error> {
+        let (task, new) = (
+            self.task(&request.task).await?,
+            NewTry { env: options.env.clone(), ..NewTry::default() },
+        );
+        let settings = self.settings_of(&task).await?;
+        let task = Box::new(copy_of(task, settings, &new, options.caller.as_ref())?);
+        let failed =
+            entry.stored.last_merge.as_ref().filter(|it| it.state() != Some(Status::Completed));
+        Ok(Step::Queue { request, task, failed: failed.map(|last| last.id.clone()) })
+    }
+}
