@@ -67,6 +67,8 @@ struct Row {
     label: String,
     /// The duration and the cost are columns of their own if there is no problem to describe.
     cells: [String; 2],
+    /// Whether the text also takes those columns.
+    is_wide: bool,
     text: String,
     branch: String,
     change: String,
@@ -87,6 +89,7 @@ impl Row {
             mark,
             label: harmless(label),
             cells: Default::default(),
+            is_wide: false,
             text: one_line(text),
             branch: String::new(),
             change: String::new(),
@@ -229,7 +232,7 @@ impl Report {
         let ready = self.merged_branches.iter().zip(&titles).map(|(branch, title)| {
             let mark = if branch.is_sound() { ("✓", Tone::Good) } else { ("!", Tone::Warning) };
             let mut rows = some_rows(self.tasks_of(branch));
-            rows.insert(0, Row::new(mark, "together", &branch.in_words()));
+            rows.insert(0, Row { is_wide: true, ..Row::new(mark, "together", &branch.in_words()) });
             (title.as_str(), rows, None)
         });
         sections.splice(1..1, ready);
@@ -268,7 +271,7 @@ impl Layout<'_> {
         let widest = |part: &dyn Fn(&Row) -> usize| rows.iter().map(part).max().unwrap_or(0);
         let cells = [0, 1].map(|index| widest(&|row| row.cells[index].width()));
         let text_of = |row: &Row| {
-            let used = row.cells.iter().zip(cells).filter(|(_, width)| *width > 0);
+            let used = row.cells.iter().zip(cells).filter(|(_, width)| *width > 0 && !row.is_wide);
             used.map(|(cell, width)| padded(cell, width) + GAP).collect::<String>() + &row.text
         };
         let branch = widest(&|row| row.branch.width());

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use testkit::bench::on_postgres;
 use testkit::polling::{check, until};
 
 use crate::worktrees::support::{
@@ -290,7 +291,11 @@ fn a_merge_that_a_task_has_resolved_keeps_both_parents() {
 fn a_repair_cannot_pass_by_removing_work_or_a_check() {
     in_repo(|repo| {
         repo.complete("x", &["--merge", "--check", "sh t.sh"], "touch t.sh");
-        repo.complete("strict", &["--merge"], "echo 'test ! -e y' >t.sh; touch d");
+        repo.complete(
+            "strict",
+            &["--merge", "--base-task", "x"],
+            "echo 'test ! -e y' >t.sh; touch d",
+        );
         for (name, script, repair, problem) in [
             ("own", "echo 1 >y", "rm y", "removed the work of this task"),
             ("other", "echo 1 >y", ": >t.sh; rm d", "removed the work of strict"),
@@ -345,10 +350,27 @@ fn the_merged_branch_keeps_track_when_the_user_edits_history() {
         let pick = "git cherry-pick leasehold/y; echo edited >y; git commit -qam edit";
         assert_eq!(after(pick, &["merge", "x"]), "A x A z");
         repo.complete("twin", &["--merge"], "echo z >z");
-        assert_eq!(after("true", &["discard", "z"]), "A x");
-        assert_has(repo.problem("twin"), "no longer in");
+        assert_eq!(after("true", &["discard", "z"]), "A x A z");
+        assert_eq!(after("true", &["discard", "twin"]), "A x");
+        repo.complete("gone", &["--merge"], "echo gone >gone");
+        after(&format!("git switch -q {MERGED}; git revert --no-edit -m1 HEAD"), &["report"]);
+        assert_has(repo.problem("gone"), "no longer in");
         repo.complete("back", &["--merge"], "echo back >back");
         after("git branch saved leasehold/back", &["discard", "back"]);
         assert_eq!(after("git merge -q saved", &["merge", "x"]), "A x");
+    });
+}
+
+#[test]
+fn a_worker_with_another_clone_leaves_the_task_waiting() {
+    on_postgres(|bench| {
+        let repo = Repo::new(bench);
+        repo.add("t", &["--merge"], "touch t");
+        repo.sh("mv .git ~/own; cp -r ~/own .git");
+        repo.worker(&["--once"]).leaves_with(0);
+        assert_has(repo.run(&["why", "t"]), "is another one here");
+        repo.sh("rm -rf .git; mv ~/own .git");
+        repo.work();
+        assert_eq!(repo.changes(MERGED), "A t");
     });
 }

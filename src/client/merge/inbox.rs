@@ -10,7 +10,7 @@ use crate::domain::merge::{ResultState, TaskResult, UNRESOLVED, merged_branch};
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
-use crate::domain::worktree::Worktree;
+use crate::domain::worktree::{TARGET, Worktree};
 use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::report::MergedBranch;
@@ -50,7 +50,11 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn task_result(&self, id: &str) -> Result<Option<TaskResult>, Error> {
-        let entry = self.inbox_of(vec![id.into()]).await?.pop();
+        let task = self.tasks_by_id(vec![id.into()]).await?.pop();
+        let has_tree =
+            |task: &Run| task.execution_target.as_deref() == Some(TARGET) && !task.is_merge();
+        let Some(task) = task.filter(has_tree) else { return Ok(None) };
+        let entry = self.inbox_of(vec![self.source_of(&task).await?]).await?.pop();
         let is_result = |it: &Entry| it.stored.work.branch.is_some() && it.stored.task.has_ended();
         Ok(entry.filter(is_result).map(|entry| entry.result))
     }
@@ -124,6 +128,9 @@ impl Queue {
                 }
                 (ResultState::Open | ResultState::Unknown, None) if stored.is_held_back => {
                     Some("not merged".into())
+                }
+                (ResultState::Conflicting, None) if stored.is_held_back => {
+                    standing.conflict.as_ref().map(|it| format!("not merged: {it}"))
                 }
                 (ResultState::Conflicting, None) => standing.conflict.clone(),
                 _ => None,

@@ -76,7 +76,7 @@ impl Queue {
     }
 
     /// A merge stands for its task, and a reply that has not started for its session.
-    async fn source_of(&self, task: &Run) -> Result<String, Error> {
+    pub(super) async fn source_of(&self, task: &Run) -> Result<String, Error> {
         if let Some(request) = task.merge_request() {
             return Ok(request.task);
         }

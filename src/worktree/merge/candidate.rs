@@ -138,7 +138,8 @@ impl Repository {
             return Ok(Some(Verdict::Refused(format!("its revert {words}"))));
         }
         let message = format!("Revert {}\n\n{REVERT}{}", work.name, work.tree_id);
-        let commit = self.commit(&merged.files, &[&self.with_trailers(target, &tip)?], &message)?;
+        let files = self.settle_shared(target, &tip, &work.tree_id, merged.files)?;
+        let commit = self.commit(&files, &[&self.with_trailers(target, &tip)?], &message)?;
         target.entries.retain(|entry| entry.work.tree_id != work.tree_id);
         (candidate.start, candidate.commit) = (tip, commit);
         Ok(None)
@@ -153,6 +154,30 @@ impl Repository {
             }
         }
         Ok(merged)
+    }
+
+    /// Corrects a revert for changes that several tasks have made. Only the first one's merge commit has them, and they must stay
+    /// until the last one goes.
+    fn settle_shared(
+        &self,
+        target: &Target,
+        tip: &str,
+        tree_id: &str,
+        mut files: String,
+    ) -> Result<String> {
+        let (own, others): (Vec<_>, Vec<_>) = target.works().partition(|it| it.tree_id == tree_id);
+        let mut changes: Vec<_> = own.iter().map(|work| [&work.head, &work.base]).collect();
+        for Work { base, head, .. } in others {
+            changes
+                .extend(self.has_content(tip, base, head).unwrap_or(false).then_some([base, head]));
+        }
+        for [from, to] in changes {
+            let merged = self.apply(&files, from, to)?;
+            if merged.is_clean {
+                files = merged.files;
+            }
+        }
+        Ok(files)
     }
 
     fn with_trailers(&self, target: &Target, tip: &str) -> Result<String> {

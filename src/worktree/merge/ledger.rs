@@ -157,7 +157,7 @@ impl Repository {
             target.lost_trailers = lost.iter().map(|entry| trailer(&entry.work)).collect();
             target.entries.extend(lost.into_iter().map(|entry| Entry::of(entry.work)));
         }
-        // A later commit may have undone a result, such as the revert of another one that made the same change.
+        // A later commit may have undone a result, such as a revert by hand.
         let history = self.history(&base, tip)?;
         let is_edited_again = |file: &String| history.get(file).is_none_or(|edits| edits.len() > 1);
         let undone = target.works().filter(|work| {
