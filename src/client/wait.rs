@@ -144,13 +144,13 @@ impl Queue {
     /// [`Error::NotFound`] if there is no such task. [`Error::Store`] if reconnecting cannot help, or the timeout passes during
     /// an outage.
     pub async fn wait_with(&self, id: &str, options: WaitOptions) -> Result<Run, Error> {
-        let Waited { mut ended, mut unfinished, merges, .. } =
+        let Waited { ended, unfinished, .. } =
             self.wait_ids(vec![id.to_owned()], options, drop).await?;
-        if ended.is_empty() && !merges.is_empty() {
-            return self.task(id).await;
+        match ended.into_iter().chain(unfinished).find(|task| task.id == id) {
+            Some(task) => Ok(task),
+            // It is a merge or a repair, or is missing.
+            None => self.task(id).await,
         }
-        let missing = || Error::NotFound { entity: "task", id: id.to_owned() };
-        ended.pop().or_else(|| unfinished.pop()).ok_or_else(missing)
     }
 
     /// Waits until the tasks that the selection matches now have ended.
@@ -492,7 +492,7 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
             .filter(|it| it.execution_target.as_deref() == Some(worktree::TARGET));
         let ids: &Vec<String> = &trees.map(|task| task.id.clone()).collect();
         let merges = self.merges(ids.clone()).await?;
-        if !merges.is_empty() {
+        if !ids.is_empty() {
             // A merge or a repair that was handed on has not failed for good.
             let steps = self
                 .read(|queue| async move { queue.read(merges_among(ids.clone())).await })

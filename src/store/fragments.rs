@@ -33,6 +33,10 @@ pub(super) const SETTLED: Condition = Condition("status NOT IN ('queued', 'runni
 /// Hides Studio's own row for a scheduled run that also has a task, so that the run is listed once.
 pub(super) const LISTED: &str = "coalesce(execution_target, '') <> 'leasehold'";
 
+/// Conditions on the rows of `schedule_runs`.
+pub(crate) const NOT_DISCARDED: &str = "NOT EXISTS (SELECT 1 FROM leasehold_results WHERE task_id = schedule_runs.id AND discarded_at IS NOT NULL)";
+pub(crate) const NO_MERGE: &str = "NOT EXISTS (SELECT 1 FROM leasehold_results WHERE task_id = schedule_runs.id AND merge_limit IS NOT NULL)";
+
 /// Appended to an id prefix, this sorts after every id with that prefix.
 pub(super) const LAST: &str = "zz";
 

@@ -101,7 +101,12 @@ impl Trees {
             false => tree.create()?,
         }
         if let Some(session) = session.filter(|_| !has_uncommitted) {
-            tree.plan_repair(&session.base_branch, &session.foundations, session.is_repair)?;
+            tree.plan_repair(
+                &session.work,
+                &session.base_branch,
+                &session.foundations,
+                session.is_repair,
+            )?;
         }
         fs::create_dir_all(tree.directory())?;
         Ok(tree)

@@ -26,7 +26,7 @@ while test -e "$0.$1.$3.$$"; do sleep 0.05; done
 GIT = f"""#!/bin/sh
 for last; do :; done
 case " $* " in
-*" merge-tree "*) gate merge "$last" 0 ;;
+*" merge-tree "*) test -z "$(git branch --points-at "$last" "leasehold/*" --list)" || gate merge "$last" 0 ;;
 *" update-ref "*" refs/heads/{MERGED} "*)
     gate before-update "$LEASEHOLD_TASK_ID" $PPID
     kill -0 $PPID && {shutil.which("git")} "$@" && exec gate after-update "$LEASEHOLD_TASK_ID" $PPID
@@ -43,9 +43,10 @@ git rev-parse HEAD >>"$0-passed"
 KEEP_BOTH = "sed -i -e '/^<<<<<<< /d' -e '/^=======$/d' -e '/^>>>>>>> /d' CHANGES.rst"
 RENAME = "sed -i s/int_to_bytes/pack_int/ src/itsdangerous/*.py tests/test_itsdangerous/*.py"
 USE = "echo 'from itsdangerous.encoding import int_to_bytes' >tests/test_itsdangerous/test_new.py"
-# Either task of a pair may come second, so both can repair it.
+# Either task of a pair may come second, so both have the same repair, or none.
 PROMPTS = {
-    "first": "shell echo first >>README.md",
+    "stubborn.1": "shell echo stubborn.1 >>README.md",
+    "stubborn.2": "shell echo stubborn.2 >>README.md",
     "clean.1": "write clean.1",
     "clean.2": f"shell echo '# A remark.' >>{PACKAGE}/signer.py",
     "clean.3": "shell test -f .env && echo hello >clean.3",
@@ -53,7 +54,6 @@ PROMPTS = {
     "text.2": f"shell echo two >>CHANGES.rst\nrepair: shell {KEEP_BOTH}",
     "renames": f"shell {RENAME}\nrepair: shell {RENAME}",
     "uses": f"shell {USE}\nrepair: shell {RENAME}",
-    "never": "shell echo never >>README.md",
     "asks": r"write asks ;; say Which format?\nOUTCOME: question",
 }
 
@@ -123,18 +123,19 @@ class MorningTest(RepositoryTest):
         shell = {**os.environ, "VIRTUAL_ENV": f"{project}/.venv", "PATH": path, "PYTHONDONTWRITEBYTECODE": "1"}
 
         for (name, prompt), agent in zip(PROMPTS.items(), ["claude", "codex"] * 5, strict=True):
-            after = ["--after-task", "first"] if name == "never" else []
-            run("agent", agent, "--name", name, "--merge", "--check", "check", *after, f"script: {prompt}", env=shell)
+            run("agent", agent, "--name", name, "--merge", "--check", "check", f"script: {prompt}", env=shell)
         steps = self.night({**os.environ, "LEASEHOLD_CONFIG": str(config)})
 
         subjects = git("log", "--first-parent", "--format=%s", f"main..{MERGED}").splitlines()
-        self.assertCountEqual(subjects, [f"Merge {name}" for name in list(PROMPTS)[:8]], run("report"))
+        first, never = sorted(["stubborn.1", "stubborn.2"], key=lambda name: f"Merge {name}" not in subjects)
+        expected = [f"Merge {name}" for name in PROMPTS if name not in (never, "asks")]
+        self.assertCountEqual(subjects, expected, run("report"))
         self.assertEqual(set(steps), {"merge", "check", "before-update", "after-update"})
         tips = git("rev-list", "--walk-reflogs", MERGED).split()
         self.assertEqual(len(tips), 8)
         self.assertLessEqual(set(tips), set((programs / "check-passed").read_text().split()))
         added = [line[1:] for line in git("diff", "main", MERGED).splitlines() if line.startswith("+")]
-        lines = ["first", "one", "two", "# A remark.", "hello", "never"]
+        lines = [first, "one", "two", "# A remark.", "hello", never]
         self.assertEqual([added.count(line) for line in lines], [1, 1, 1, 1, 2, 0])
         self.assertIn("pack_int", git("show", f"{MERGED}:tests/test_itsdangerous/test_new.py"))
         self.assertEqual(sorted(show(name)["result"]["repairs"] for name in PROMPTS), [0] * 7 + [1, 1, 2])

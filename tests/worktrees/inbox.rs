@@ -112,3 +112,30 @@ fn a_reply_to_work_that_the_user_has_taken_starts_from_the_current_base() {
         }
     });
 }
+
+#[test]
+fn a_squash_of_earlier_work_becomes_the_base_of_the_rest() {
+    in_repo(|repo| {
+        let squash = |what: &str| {
+            format!("git -c user.name=t -c user.email=t@example.com merge -q --squash {what}")
+        };
+        repo.agent("t", &["--merge"], "echo 1 >>a; echo debug >debug; echo old >old");
+        repo.run(&["reply", "t", "--no-merge", "rm debug"]);
+        repo.complete("next", &["--merge", "--base", MERGED], "echo 2 >>a");
+        repo.sh(&format!(
+            "{}; {COMMIT} -m part; git mv old new; {COMMIT} -m move",
+            squash(&format!("{MERGED}^"))
+        ));
+        assert_eq!(repo.state("t"), "open");
+        repo.run(&["merge", "t"]);
+        repo.work();
+        assert_eq!(repo.changes(MERGED), "M a D debug");
+
+        let resolve = "sed -i '/^[<=>]/d' a";
+        repo.sh(&format!(
+            "echo own >>a; {COMMIT} -am own; {} || {resolve}; {COMMIT} -am rest",
+            squash(MERGED)
+        ));
+        assert_eq!(["t", "next"].map(|name| repo.state(name)), ["taken"; 2]);
+    });
+}

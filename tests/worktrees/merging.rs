@@ -271,7 +271,7 @@ fn a_merge_follows_attributes_but_runs_no_configured_driver() {
         assert_eq!(repo.problem("z"), "not merged: conflicts with x in sub/b");
         repo.run(&["discard", "x"]);
         repo.work();
-        assert_eq!(repo.problem("x"), "not discarded: its revert conflicts with y in a");
+        assert_has(repo.problem("x"), "not discarded: its revert conflicts with y in a");
         assert!(!repo.bench.file("ran").exists());
     });
 }
@@ -326,6 +326,10 @@ fn a_repair_whose_account_is_closed_holds_up_no_other() {
         let _worker = repo.worker(&[]);
         repo.run(&["wait", "free", "--timeout", "2m"]);
         assert_eq!(repo.state("held"), "merging");
+        repo.sh("git merge -q leasehold/held");
+        repo.run(&["limit", "open", "spent"]);
+        repo.run(&["wait", "held"]);
+        assert_eq!(repo.agent_runs(), 3, "work that the user has merged needs no repair");
     });
 }
 

@@ -4,4 +4,4 @@ mod sequel;
 mod start;
 
 pub(super) use sequel::{conclude, reopen};
-pub(super) use start::{check_repository, plan, session};
+pub(super) use start::{check_needed, check_repository, plan, session};

@@ -71,6 +71,8 @@ pub(crate) async fn open(
         return Ok(None);
     };
     merges::check_repository(settings, &origin.repository).await?;
+    let session = Box::pin(merges::session(services, settings)).await;
+    merges::check_needed(session.as_ref(), &origin.repository).await?;
     let (mut candidate, mut checks) = (None, Vec::new());
     if let Some(request) = MergeRequest::of(&task.action_kind, &task.action_args) {
         let plan = Box::pin(merges::plan(services, request, settings, path.clone())).await?;
@@ -92,7 +94,7 @@ pub(crate) async fn open(
         stem: branch_stem(settings.name.as_deref(), &tree_id),
         subject: commit_subject(&task.action_kind, &task.action_args),
         start: Start { origin, earlier, may_start_over: settings.reply_to().is_none() },
-        session: Box::pin(merges::session(services, settings)).await,
+        session,
         candidate,
         host: host_name(),
         host_id,

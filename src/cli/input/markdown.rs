@@ -8,7 +8,13 @@ use super::rows::{LINE, Rows, check_count};
 fn item(line: &str) -> Option<&str> {
     let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
     let markers: &[char] = if rest.len() < line.len() { &['.', ')'] } else { &['-', '*', '+'] };
-    rest.strip_prefix(markers)?.strip_prefix([' ', '\t']).map(str::trim_start)
+    let text = rest.strip_prefix(markers)?.strip_prefix(char::is_whitespace)?.trim_start();
+    // `* * *` is a rule, and `- [ ]` a blank to fill in.
+    text.contains(char::is_alphanumeric).then_some(text)
+}
+
+fn is_ticked(line: &str) -> bool {
+    item(line.trim_start()).is_some_and(|text| text.starts_with("[x]") || text.starts_with("[X]"))
 }
 
 /// Returns `None` for a file that is mostly plain lines.
@@ -17,34 +23,42 @@ pub(super) fn of_list(text: &str) -> Option<Result<Rows, String>> {
     let indent =
         text.lines().filter(|line| item(line.trim_start()).is_some()).map(indent_of).min()?;
     let (mut items, mut plain, mut skipped) = (Vec::<String>::new(), 0, 0);
-    let (mut is_open, mut follows_blank, mut is_fenced) = (false, false, false);
+    let (mut is_open, mut follows_blank, mut is_fenced, mut is_comment) =
+        (false, false, false, false);
+    let (mut item_indent, mut ticked) = (indent, 0);
     for line in text.lines().map(str::trim_end) {
-        let is_fence = line.trim_start().starts_with("```");
-        let is_inner = is_fenced || is_fence || line.is_empty() || indent_of(line) > indent;
-        is_fenced ^= is_fence;
-        let is_heading = line.starts_with('#') && line.trim_start_matches('#').starts_with(' ');
-        if !is_inner && item(line.trim_start()).is_some() {
-            items.push(line.trim_start().into());
-            is_open = true;
+        let (start, depth) = (line.trim_start(), indent_of(line));
+        is_comment |= !is_fenced && start.starts_with("<!--");
+        let is_code = is_fenced || start.starts_with("```");
+        is_fenced ^= !is_comment && start.starts_with("```");
+        let is_inner = is_code || line.is_empty() || depth > item_indent;
+        // An open box counts also below a ticked one.
+        let is_item = |text: &str| !is_inner || !is_code && !is_open && text.starts_with("[ ]");
+        if is_comment {
+            skipped += 1;
+        } else if item(start).is_some_and(is_item) {
+            (is_open, item_indent) = (!is_ticked(line), depth);
+            ticked += usize::from(!is_open);
+            items.extend(is_open.then(|| start.into()));
         } else {
-            plain += usize::from(!is_inner && !is_heading);
-            is_open &= is_inner || !is_heading && !follows_blank;
+            let is_heading = line.starts_with('#') && line.trim_start_matches('#').starts_with(' ');
+            let is_prose = !is_heading && line.contains(char::is_alphanumeric);
+            plain += usize::from(!is_inner && is_prose);
+            is_open &= is_inner || is_prose && !follows_blank;
             match items.last_mut().filter(|_| is_open) {
                 Some(last) => last.extend(["\n", line]),
                 None => skipped += usize::from(!line.is_empty()),
             }
         }
+        is_comment &= !line.contains("-->");
         follows_blank = line.is_empty();
     }
-    let all = items.len();
-    items.retain(|text| {
-        !item(text).is_some_and(|text| ["[x]", "[X]"].iter().any(|tick| text.starts_with(tick)))
-    });
+    let all = items.len() + ticked;
     let values: Vec<String> = items.iter().map(|text| text.trim_end().into()).collect();
     let note = format!(
         "read as a list with {}, without {} and {}; write lines: before the file for one task per line",
         plural(values.len(), "open item"),
-        plural(all - values.len(), "ticked item"),
+        plural(ticked, "ticked item"),
         plural(skipped, "other line"),
     );
     let differs = values.len() != text.lines().filter(|line| !line.trim().is_empty()).count();
@@ -66,7 +80,10 @@ mod tests {
         let text = "# Tonight\r\nSome notes.\n\n- [ ] a\n  wrapped\n  - inner\n- [x] done\n  too\n\n## More\n1. b\n```\n- code\n```\n";
         let rows = of_list(text).unwrap().unwrap();
         assert_eq!(rows.values, ["- [ ] a\n  wrapped\n  - inner", "1. b\n```\n- code\n```"]);
-        assert!(rows.notes[0].contains("without 1 ticked item and 3 other lines"));
+        assert!(rows.notes[0].contains("without 1 ticked item and 4 other lines"));
+        let noisy =
+            of_list("-\u{a0}a\n* * *\n- [ ]\n<!--\n- later\n-->\n- [x] b\n  - [ ] c\n  - [x] d\n");
+        assert_eq!(noisy.unwrap().unwrap().values, ["-\u{a0}a", "- [ ] c"]);
         assert!(of_list("- [X] done").unwrap().is_err());
         for lines in ["a\nb\n", "- a\nb\nc\n", "- a\n- b\n"] {
             assert!(of_list(lines).is_none(), "{lines}");

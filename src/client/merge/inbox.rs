@@ -1,12 +1,12 @@
 //! Finds out where the results of tasks stand, from the store and from git.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use crate::client::Queue;
 use crate::client::left_out::LeftOutReason;
 use crate::config::host_name;
 use crate::domain::ending::UNMET;
-use crate::domain::merge::{ResultState, TaskResult, UNRESOLVED, merged_branch};
+use crate::domain::merge::{MergeRequest, ResultState, TaskResult, UNRESOLVED, merged_branch};
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
@@ -60,15 +60,31 @@ impl Queue {
     }
 
     /// Returns the last merge, revert or repair that has followed each of these tasks, each once. It is the task itself
-    /// if that is the last one, or gets no merge because it needs attention.
+    /// if that is the last one, or gets no merge because it needs attention. A failure is left out once the base has the work.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn last_merges(&self, ids: Vec<String>) -> Result<Vec<Run>, Error> {
         let mut found = self.read(last_merges(ids.clone())).await?;
-        let mut seen = std::collections::HashSet::new();
-        let merges = ids.iter().filter_map(|id| found.remove(id));
-        Ok(merges.filter(|merge| seen.insert(merge.id.clone())).collect())
+        let mut seen = HashSet::new();
+        let mut merges = Vec::new();
+        for last in ids.iter().filter_map(|id| found.remove(id)) {
+            if seen.insert(last.id.clone()) && !self.is_overtaken(&last).await? {
+                merges.push(last);
+            }
+        }
+        Ok(merges)
+    }
+
+    /// Whether the merge queue has stopped at this task, and the user has merged the work by hand.
+    async fn is_overtaken(&self, last: &Run) -> Result<bool, Error> {
+        let is_settled =
+            |request: MergeRequest| request.is_revert || last.state() == Some(Status::Completed);
+        if !last.has_ended() || last.merge_request().is_some_and(is_settled) {
+            return Ok(false);
+        }
+        let entry = self.inbox_of(vec![self.source_of(last).await?]).await?.pop();
+        Ok(entry.is_some_and(|entry| entry.result.state == ResultState::Taken))
     }
 
     /// As [`Queue::last_merges`], for the tasks of the batch with this id.

@@ -80,9 +80,11 @@ impl Queue {
         if let Some(request) = task.merge_request() {
             return Ok(request.task);
         }
+        if self.worktree(&task.id).await?.is_some() {
+            return Ok(task.id.clone());
+        }
         let settings = self.settings_of(task).await?.and_then(|stored| stored.settings.ok());
-        let first =
-            settings.as_ref().and_then(|it| it.reply_to()).filter(|_| task.lease_attempts == 0);
+        let first = settings.as_ref().and_then(|it| it.reply_to());
         Ok(first.unwrap_or(&task.id).into())
     }
 

@@ -107,8 +107,8 @@ pub(crate) struct Work {
     pub task_id: String,
     pub base: String,
     pub head: String,
-    /// The bases of the session before its repairs.
-    pub earlier_bases: Vec<String>,
+    /// The versions before its replies and repairs, oldest first.
+    pub earlier: Vec<Work>,
     pub branch: Option<String>,
     /// The last commit of the merged branch that held it. Later work may have changed the same lines, so after a squash only
     /// this commit shows that the user has it.

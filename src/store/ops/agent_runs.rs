@@ -8,7 +8,7 @@ use super::limits::close;
 use super::lineage::NOT_RETRIED;
 use super::outcomes::Finish;
 use super::output_chunks::LastOutput;
-use super::results::{NOT_DISCARDED, Sequel};
+use super::results::Sequel;
 use super::tasks::{AttemptCost, list_attempts, lost_leases};
 use crate::domain::ending::Cost;
 use crate::domain::limit::UNTIL_OPENED;
@@ -17,7 +17,7 @@ use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
-use crate::store::fragments::Condition;
+use crate::store::fragments::{Condition, NOT_DISCARDED};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_agent_runs, leasehold_tasks, schedule_runs};
 

@@ -8,12 +8,11 @@ use diesel::sql_types::{Bool, Text};
 use super::Page;
 use super::agent_runs::{AgentResult, agent_result};
 use super::lineage::NOT_RETRIED;
-use super::results::NOT_DISCARDED;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{MultiBackend, Query, query};
 use crate::store::fragments::{
-    Before, Condition, IDS_PER_STATEMENT, LAST, LISTED, Position, QUEUED, SETTLED,
+    Before, Condition, IDS_PER_STATEMENT, LAST, LISTED, NOT_DISCARDED, Position, QUEUED, SETTLED,
 };
 use crate::store::prelude::*;
 use crate::store::rows::Run;

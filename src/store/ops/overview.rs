@@ -13,7 +13,7 @@ use crate::domain::status::Status;
 use crate::domain::transition::Entity;
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::{
-    After, Before, Condition, Kept, LAST, LISTED, Position, QUEUED, SETTLED, START,
+    After, Before, Condition, Kept, LAST, LISTED, NOT_DISCARDED, Position, QUEUED, SETTLED, START,
 };
 use crate::store::prelude::*;
 use crate::store::rows::Run;
@@ -289,7 +289,7 @@ pub fn count_tasks(group: Group, most: u32) -> impl Query<Output = usize> {
                 let left = format!(
                     "status IN ('failed', 'timed_out') AND status NOT IN ('queued', 'running') AND {} AND {} AND updated_at",
                     super::lineage::NOT_RETRIED,
-                    super::results::NOT_DISCARDED
+                    NOT_DISCARDED
                 );
                 return counted(conn, &left, "status, updated_at", since, most);
             }

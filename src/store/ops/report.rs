@@ -6,7 +6,6 @@ use diesel::dsl::sql;
 use diesel::sql_types::{BigInt, Double, Integer, Nullable, Text};
 
 use super::lineage::NOT_RETRIED;
-use super::results::{NO_MERGE, NOT_DISCARDED};
 use crate::domain::ending::{ATTENTION, rounded_usd};
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
@@ -14,7 +13,7 @@ use crate::domain::status::Status;
 use crate::domain::transition::Entity;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on, query};
-use crate::store::fragments::LISTED;
+use crate::store::fragments::{LISTED, NO_MERGE, NOT_DISCARDED};
 use crate::store::prelude::*;
 use crate::store::schema::{
     leasehold_agent_runs, leasehold_attempts, leasehold_tasks, status_transitions,

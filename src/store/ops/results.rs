@@ -22,9 +22,6 @@ use crate::store::schema::leasehold_results::dsl;
 use crate::store::schema::{leasehold_batch_tasks as members, schedule_runs};
 
 const CHUNK: usize = 500;
-/// Conditions on the rows of `schedule_runs`.
-pub(super) const NOT_DISCARDED: &str = "NOT EXISTS (SELECT 1 FROM leasehold_results WHERE task_id = schedule_runs.id AND discarded_at IS NOT NULL)";
-pub(super) const NO_MERGE: &str = "NOT EXISTS (SELECT 1 FROM leasehold_results WHERE task_id = schedule_runs.id AND merge_limit IS NOT NULL)";
 
 #[derive(Debug, Default, Queryable)]
 struct Link {
@@ -165,21 +162,19 @@ pub(crate) fn stored_results(
                     true => foundations(tree.task_id.clone()).run(conn)?.0,
                     false => None,
                 };
+                let work_of = |tree: &Worktree| Work {
+                    name: names.get(&task.id).cloned().unwrap_or_else(|| short_id(&task.id)),
+                    tree_id: tree.tree_id.clone(),
+                    task_id: tree.task_id.clone(),
+                    base: tree.base.clone(),
+                    head: tree.head.clone(),
+                    branch: tree.branch.clone(),
+                    merged_tip: links.0.get(&tree.task_id).and_then(|link| link.merged_tip.clone()),
+                    earlier: Vec::new(),
+                };
+                let earlier = trees.iter().filter(|it| it.head != tree.head).map(work_of).collect();
                 results.push(StoredResult {
-                    work: Work {
-                        name: names.get(&task.id).cloned().unwrap_or_else(|| short_id(&task.id)),
-                        tree_id: tree.tree_id.clone(),
-                        task_id: tree.task_id.clone(),
-                        base: tree.base.clone(),
-                        head: tree.head.clone(),
-                        earlier_bases: trees
-                            .iter()
-                            .map(|it| it.base.clone())
-                            .filter(|it| *it != tree.base)
-                            .collect(),
-                        branch: tree.branch.clone(),
-                        merged_tip: link.and_then(|link| link.merged_tip.clone()),
-                    },
+                    work: Work { earlier, ..work_of(tree) },
                     base_branch: base_branch(inherited.as_ref().unwrap_or(&tree.base_name)).into(),
                     repair_ids: task_ids[own + 1..].to_vec(),
                     merge_ids: links.after(&task.id).cloned().collect(),

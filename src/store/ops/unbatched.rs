@@ -3,12 +3,11 @@
 use diesel::sql_types::{Double, Text};
 
 use super::lineage::NOT_RETRIED;
-use super::results::NOT_DISCARDED;
 use crate::domain::capability::BATCHES;
 use crate::domain::ending::ATTENTION;
 use crate::domain::status::Status;
 use crate::store::engine::{Query, on, query};
-use crate::store::fragments::LISTED;
+use crate::store::fragments::{LISTED, NOT_DISCARDED};
 use crate::store::prelude::*;
 
 /// Which tasks to list. Times are in Unix seconds.

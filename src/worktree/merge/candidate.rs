@@ -74,6 +74,7 @@ impl Repository {
         if candidate.request.is_restored {
             candidate.work.head = self.restore(&candidate.work)?;
         }
+        candidate.work = self.remainder(target, &candidate.work);
         let Candidate { request, work, .. } = &*candidate;
         let refused = |why| Ok(Some(Verdict::Refused(why)));
         if !self.has(&work.head)? {
@@ -135,7 +136,9 @@ impl Repository {
         let merged = self.without(target, &tip, &[&work.tree_id])?;
         if !merged.is_clean {
             let words = self.conflict_in_words(target, work, &merged.conflicts())?;
-            return Ok(Some(Verdict::Refused(format!("its revert {words}"))));
+            return Ok(Some(Verdict::Refused(format!(
+                "its revert {words}; discard that first, or undo the work on {name} yourself"
+            ))));
         }
         let message = format!("Revert {}\n\n{REVERT}{}", work.name, work.tree_id);
         let files = self.settle_shared(target, &tip, &work.tree_id, merged.files)?;
@@ -201,25 +204,25 @@ impl Repository {
         }
         let mut merged = self.merge(lost_base.as_deref(), [&tip, &base])?;
         let conflicts = merged.conflicts();
-        if !merged.is_clean {
-            // The user may have picked a result, and edited it since.
-            let is_picked = |work: &&Work| {
-                self.holds_work(&base, work).unwrap_or(false)
-                    && self.git.is_ancestor(&work.head, &base).is_ok_and(|is_merged| !is_merged)
-            };
-            let picked: Vec<String> =
-                target.works().filter(is_picked).map(|it| it.tree_id.clone()).collect();
-            let rest = self.without(target, &tip, &Vec::from_iter(&picked))?;
-            if rest.is_clean && !picked.is_empty() {
-                let fork = lost_base.get_or_insert(fork_point(&self.git, &base, &tip)?);
-                merged = self.merge(Some(fork), [&rest.files, &base])?;
-                target.entries.retain(|it| !(merged.is_clean && picked.contains(&it.work.tree_id)));
-            }
+        // The user may have picked a result, and edited, moved or reverted it since.
+        let is_picked = |work: &&Work| {
+            self.holds_work(&base, work).unwrap_or(false)
+                && self.git.is_ancestor(&work.head, &base).is_ok_and(|is_merged| !is_merged)
+                && !(merged.is_clean
+                    && self.has_content(&base, &work.base, &work.head).unwrap_or(true))
+        };
+        let picked: Vec<String> =
+            target.works().filter(is_picked).map(|it| it.tree_id.clone()).collect();
+        let rest = self.without(target, &tip, &Vec::from_iter(&picked))?;
+        if rest.is_clean && !picked.is_empty() {
+            let fork = lost_base.get_or_insert(fork_point(&self.git, &base, &tip)?);
+            merged = self.merge(Some(fork), [&rest.files, &base])?;
+            target.entries.retain(|it| !(merged.is_clean && picked.contains(&it.work.tree_id)));
         }
         if !merged.is_clean {
             let words = self.conflict_in_words(target, &Work::default(), &conflicts)?;
             return Ok(Err(format!(
-                "a new commit of {base_branch} {words}; merge {name} yourself, or discard that work"
+                "a new commit of {base_branch} {words}; merge {name} yourself, or delete it if you have done so, or discard that work"
             )));
         }
         let trailers: String = target.entries.iter().map(|entry| trailer(&entry.work)).collect();
@@ -267,7 +270,12 @@ impl Repository {
             }
         }
         // A repair has moved its base, but its history still has the earlier ones.
-        for earlier in work.earlier_bases.iter().filter(|_| foundations.is_empty()) {
+        for earlier in work
+            .earlier
+            .iter()
+            .map(|it| &it.base)
+            .filter(|it| foundations.is_empty() && **it != work.base)
+        {
             is_rewritten |= git.is_ancestor(earlier, &work.head).unwrap_or(false)
                 && !git.is_ancestor(earlier, onto)?;
         }

@@ -19,7 +19,7 @@ impl Repository {
 
     /// Whether nothing of the work is left in `commit`.
     pub(super) fn lacks(&self, commit: &str, Work { base, head, .. }: &Work) -> bool {
-        self.changed(base, head, &[]).is_ok_and(|files| !files.is_empty())
+        self.has_files(commit, base, head).is_ok_and(|is_intact| !is_intact)
             && self.has_content(commit, head, base).unwrap_or(false)
     }
 
@@ -71,7 +71,7 @@ impl Repository {
         let mut candidates: BTreeSet<_> = candidates.collect();
         let last = candidates.pop_last();
         for (_, commit) in last.into_iter().chain(candidates.into_iter().take(MAX_SQUASHES)) {
-            if self.has_content(commit, from.unwrap_or(fork), head)? {
+            if self.has_lines(commit, from.unwrap_or(fork), head)? {
                 return Ok(true);
             }
         }
@@ -96,14 +96,36 @@ impl Repository {
         Ok(Rc::clone(self.histories.borrow_mut().entry(range).or_insert(Rc::new(history))))
     }
 
+    /// As [`Repository::has_content`], but a file may conflict if it has all of the change's lines. The user has kept both sides then.
+    fn has_lines(&self, commit: &str, from: &str, head: &str) -> Result<bool> {
+        let has_files = self.has_files(commit, from, head)?;
+        if has_files || !self.can_merge {
+            return Ok(has_files);
+        }
+        let merged = self.apply(commit, from, head)?;
+        let is_resolved = |path: &String| {
+            let texts =
+                [from, head, commit].map(|version| self.text(version, path).unwrap_or_default());
+            let [old, new, now] =
+                texts.each_ref().map(|text| text.lines().collect::<BTreeSet<_>>());
+            let (added, removed) = (&new - &old, &old - &new);
+            !added.is_empty() && added.is_subset(&now) && removed.is_disjoint(&now)
+        };
+        let conflicts = merged.conflicts();
+        Ok(self.changed(commit, &merged.files, &[])?.is_subset(&conflicts)
+            && conflicts.iter().all(is_resolved))
+    }
+
+    /// Whether `commit` has the changed files exactly as `head` does. This needs no merge.
+    fn has_files(&self, commit: &str, from: &str, head: &str) -> Result<bool> {
+        Ok(self.changed(from, head, &[])?.is_disjoint(&self.changed(commit, head, &[])?))
+    }
+
     /// Whether applying a change to `commit` would add nothing.
     pub(super) fn has_content(&self, commit: &str, from: &str, head: &str) -> Result<bool> {
-        if !self.can_merge {
-            return Ok(self.changed(from, head, &[])?.is_disjoint(&self.changed(
-                commit,
-                head,
-                &[],
-            )?));
+        let has_files = self.has_files(commit, from, head)?;
+        if has_files || !self.can_merge {
+            return Ok(has_files);
         }
         let merged = self.apply(commit, from, head)?;
         Ok(merged.is_clean && merged.files == self.files_of(commit)?)

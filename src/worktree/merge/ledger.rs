@@ -21,7 +21,7 @@ pub(crate) struct Target {
     /// The tip of the merged branch, unless it is missing or the base has all of its content.
     pub(super) tip: Option<String>,
     /// The commit of the base branch that `tip` is built on, if `tip` must be rebuilt: the base has dropped that commit, or has
-    /// taken work that `tip` reverts.
+    /// taken work that `tip` reverts. After a squash of a part of the merged branch, it is the end of that part.
     pub(super) lost_base: Option<String>,
     /// Oldest first. A session has an entry for each time that it was merged.
     pub(super) entries: Vec<Entry>,
@@ -150,6 +150,10 @@ impl Repository {
         if self.holds(&base, target.lost_base.as_deref(), tip)? {
             return Ok(Target { lost_base: None, entries: Vec::new(), ..target });
         }
+        if let Some(part) = self.squashed_part(&target, tip, &commits)? {
+            target.entries = entries_in(&log(tip, &part)?).0;
+            target.lost_base = Some(part);
+        }
         let own = self.checked_tips(base_branch)?.into_iter().next().map(|(own, _)| own);
         if let Some(own) = own.as_ref().filter(|own| *own != tip) {
             let mut lost = entries_in(&log(own, &base)?).0;
@@ -168,6 +172,24 @@ impl Repository {
         let undone: Vec<String> = undone.map(|work| work.tree_id.clone()).collect();
         target.entries.retain(|entry| !undone.contains(&entry.work.tree_id));
         Ok(Target { tip: Some(tip.clone()), ..target })
+    }
+
+    /// The latest commit of a merged branch whose content the base has got since it was last taken in.
+    fn squashed_part(
+        &self,
+        Target { base, lost_base, .. }: &Target,
+        tip: &str,
+        commits: &str,
+    ) -> Result<Option<String>> {
+        if self.git.is_ancestor(base, tip)? {
+            return Ok(None);
+        }
+        for (commit, message) in commits.rsplit('\0').filter_map(|text| text.split_once('\n')) {
+            if message.contains(MERGE) && self.holds(base, lost_base.as_deref(), commit)? {
+                return Ok(Some(commit.into()));
+            }
+        }
+        Ok(None)
     }
 
     /// The commits to which merges have moved a merged branch, each with the result of its checks. Newest first.
@@ -195,7 +217,7 @@ impl Repository {
             || format!("{NOT_CHECKED}: it was changed by hand, or its reflog has expired");
         let warning = if target.lost_base.is_some() {
             Some(format!(
-                "merging it now would undo changes of {base_branch}, so rebuild it first with `leasehold merge TASK`"
+                "{base_branch} was rewritten or has a part of it, so rebuild it first with `leasehold merge TASK`"
             ))
         } else if self.git.is_ancestor(base, tip)? {
             None

@@ -18,6 +18,7 @@ impl Tree {
     /// Finds what the attempt must merge: what an earlier one has left unresolved, or for a repair the merged branch.
     pub(in crate::worktree) fn plan_repair(
         &mut self,
+        earlier: &Work,
         base_branch: &str,
         foundations: &[Foundation],
         is_repair: bool,
@@ -41,8 +42,10 @@ impl Tree {
             tree_id: record.tree_id.clone(),
             base: record.base.clone(),
             head: record.head.clone(),
+            earlier: earlier.earlier.clone(),
             ..Work::default()
         };
+        let work = repository.remainder(&target, &work);
         let merged = repository.combine(&target, &onto, &work, foundations, true)?.merged;
         let mut conflicts = merged.conflicts();
         if drafted.is_some() {

@@ -56,6 +56,7 @@ impl Repository {
         work: &Work,
         was_discarded: bool,
     ) -> Result<bool> {
+        let work = &self.remainder(target, work);
         let (base, held) = (&target.base, target.held(&work.tree_id));
         if *base == work.base || held.is_some_and(|held| held.head != work.head) {
             return Ok(false);
@@ -69,6 +70,20 @@ impl Repository {
             return self.git.is_ancestor(&work.head, base);
         }
         Ok(self.holds_work(base, work)? && !self.lacks(base, work))
+    }
+
+    /// The part of the work after the last version that the user has squashed or rebased. Measured from the old base, a reply that
+    /// takes something back would change nothing.
+    pub(super) fn remainder(&self, target: &Target, work: &Work) -> Work {
+        let is_ancestor = |a: &str, b: &str| self.git.is_ancestor(a, b).unwrap_or(false);
+        let taken = work.earlier.iter().rfind(|it| {
+            it.base == work.base
+                && ![&work.base, &work.head].contains(&&it.head)
+                && target.base != work.base
+                && is_ancestor(&it.head, &work.head)
+                && self.holds_work(&target.base, it).unwrap_or(false)
+        });
+        Work { base: taken.map_or(&work.base, |it| &it.head).clone(), ..work.clone() }
     }
 
     fn conflict(&self, target: &Target, work: &Work) -> Result<Option<String>> {

@@ -2,7 +2,8 @@
 
 use crate::actors::services::Services;
 use crate::client::merge::in_repository;
-use crate::domain::merge::{Candidate, MergeRequest, Verdict, Work};
+use crate::domain::ending::EndedBy;
+use crate::domain::merge::{Candidate, MergeRequest, ResultState, Verdict, Work};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::domain::words::short_id;
@@ -49,6 +50,21 @@ pub(in crate::actors::executor) async fn session(
         base_branch,
         work,
     })
+}
+
+/// Cancels a repair before it is paid for, if the user has merged its work meanwhile.
+pub(in crate::actors::executor) async fn check_needed(
+    session: Option<&Session>,
+    checkout: &str,
+) -> Result<(), LaunchFailure> {
+    let Some(session) = session.filter(|session| session.is_repair) else { return Ok(()) };
+    let (work, base_branch) = (session.work.clone(), session.base_branch.clone());
+    let standing =
+        in_repository(checkout, move |it| it.standing(&it.target(&base_branch)?, &work, true));
+    match standing.await.map(|standing| standing.state) {
+        Ok(ResultState::Taken) => Err(LaunchFailure::Stopped(EndedBy::Cancel)),
+        _ => Ok(()),
+    }
 }
 
 /// Leaves a task with the option `merge` to a worker that has its submitter's repository.
