@@ -123,9 +123,9 @@ impl Repository {
 
     /// Whether applying a change to `commit` would add nothing.
     pub(super) fn has_content(&self, commit: &str, from: &str, head: &str) -> Result<bool> {
-        let has_files = self.has_files(commit, from, head)?;
-        if has_files || !self.can_merge {
-            return Ok(has_files);
+        // Only a merge tells a renamed file from a deleted one.
+        if !self.can_merge {
+            return self.has_files(commit, from, head);
         }
         let merged = self.apply(commit, from, head)?;
         Ok(merged.is_clean && merged.files == self.files_of(commit)?)
