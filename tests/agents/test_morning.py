@@ -1,5 +1,6 @@
 """Ten prompts on a real project, processes that are killed all night, and one tested branch in the morning."""
 
+import contextlib
 import http.server
 import json
 import os
@@ -99,7 +100,9 @@ class MorningTest(RepositoryTest):
             for gate in waiting:
                 _, step, victim, _ = gate.name.split(".")
                 if int(victim) and (step not in steps or chance.random() < 0.25):
-                    os.kill(int(victim), signal.SIGKILL)
+                    # The git of a runner that was killed before the update may still reach the next gate.
+                    with contextlib.suppress(ProcessLookupError):
+                        os.kill(int(victim), signal.SIGKILL)
                 steps.append(step)
                 gate.unlink()
         self.fail(run("list"))
