@@ -168,6 +168,8 @@ class Report(TypedDict):
     missed_runs: list[dict[str, Any]]
     kept_worktrees: list[dict[str, Any]]
     done: list[dict[str, Any]]
+    still_open: list[dict[str, Any]]
+    merged_branches: list[dict[str, Any]]
     cancelled: list[dict[str, Any]]
     running: list[dict[str, Any]]
     waiting: list[dict[str, Any]]

@@ -544,7 +544,9 @@ class AttemptTest(Bench):
         self.assertEqual((self.lines("resumed"), report["has_unfinished_call"]), (["two"], False))
 
     def test_an_edit_that_codex_was_denied_is_recorded(self):
-        (self.home / "codex").write_text(f"#!/bin/sh\ncat '{TESTS}/agents/recordings/codex/denied.stdout'")
+        # It reads its prompt first, or `li` may die of SIGPIPE while writing it.
+        recording = f"{TESTS}/agents/recordings/codex/denied.stdout"
+        (self.home / "codex").write_text(f"#!/bin/sh\ncat >/dev/null; cat '{recording}'")
         (self.home / "codex").chmod(0o755)
         self.assertEqual(self.attempts([0], "agent", "agent", "codex", "work")["denied"], ["Edit"])
 
