@@ -6,7 +6,7 @@ from typing import TypedDict
 
 
 class TaskResult(TypedDict):
-    """Where the work of a task stands. ``merge_task`` is the id of its latest merge, revert or repair.
+    """The merge status of a task. ``merge_task`` is the id of its latest merge, revert or repair.
 
     ``state`` is ``open``, ``conflicting``, ``merging``, ``merged``, ``taken``, ``deleted``, ``discarded`` or ``unknown``.
     """

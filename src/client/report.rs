@@ -256,7 +256,7 @@ impl Queue {
             let stopped = entry.filter(|entry| entry.result.problem.is_some());
             let question =
                 stopped.and_then(|it| it.stored.last_merge.clone()).filter(Run::needs_reply);
-            // The last repair knows best what is in the way.
+            // Show the last repair's answer, which may explain why the merge failed.
             let repair = stopped.and_then(|it| all.get(it.stored.repair_ids.last()?));
             facts.answer = repair.and_then(|repair| repair.answer.clone()).or(facts.answer);
             let (id, task) = (task.id.clone(), question.unwrap_or(task));

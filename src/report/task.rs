@@ -65,7 +65,7 @@ pub struct ReportedTask {
     pub cost: ReportCost,
     /// What it left in its git worktree. Absent if it had none.
     pub worktree: Option<ReportedBranch>,
-    /// What has become of its branch.
+    /// The merge status of its branch.
     pub result: Option<TaskResult>,
 }
 

@@ -87,7 +87,7 @@ impl Merge<'_> {
         Ok(self.tree.advance(candidate, &checked)?)
     }
 
-    /// Finds out whether a check also fails without the work. Only a failed merge pays for these runs.
+    /// Finds out whether a check also fails without the work. These extra runs happen only after a failure.
     fn blame(
         &mut self,
         candidate: &Candidate,

@@ -189,7 +189,7 @@ pub(crate) struct WholeTask {
     pub args: Value,
     #[serde(flatten)]
     pub definition: Definition,
-    /// Where the work on its branch stands. null if it has left none.
+    /// The merge status of its branch. null if it has no branch.
     pub result: Option<TaskResult>,
 }
 
@@ -355,7 +355,7 @@ pub(crate) struct Limit {
     /// Its bounds and usage, if it has a bound or a known weekly usage.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quota: Option<Quota>,
-    /// What its bounds cannot promise.
+    /// The caveats of its bounds.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub caveats: Vec<String>,
 }

@@ -131,7 +131,7 @@ pub(crate) struct ReplyForm {
     pub merge: Option<bool>,
 }
 
-/// What a merge or a revert does not take from its task.
+/// The options of a merge or a revert.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct MergeForm {

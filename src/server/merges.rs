@@ -45,7 +45,7 @@ impl Web {
         Ok(Merges::of(&self.queue.apply_plan(plan).await?, decision))
     }
 
-    /// Where the result of a task stands. Nothing if git does not answer in time.
+    /// The merge status of a task. Nothing if git does not answer in time.
     pub(super) async fn task_result(&self, task: &Run) -> Answer<Option<TaskResult>> {
         if !task.has_ended() {
             return Ok(None);
@@ -68,7 +68,7 @@ impl Web {
         Ok(open(last).pop().or(successor))
     }
 
-    /// A task after a wait. Clients take `completed` for success, so an open merge lends it its status.
+    /// A task after a wait. Clients take `completed` for success, so it reports the status of an unfinished or failed merge.
     pub(super) async fn awaited_task(&self, run: &Run) -> Answer<WholeTask> {
         // The merge is looked up for the status that the response has, and the result must not be older than the merge.
         let detail = self.queue.detail(&run.id).await?;

@@ -20,7 +20,7 @@ pub(crate) enum Decision {
     Discard,
 }
 
-/// What a merge or a discard has done.
+/// The outcome of a merge or discard request.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(rename = "MergeReport")]
 pub(crate) struct Merges {
@@ -125,7 +125,7 @@ pub(crate) fn has_check(settings: &TaskSettings) -> bool {
     settings.contract.as_ref().is_some_and(|contract| contract.check.is_some())
 }
 
-/// Where a result stands, with its merge task.
+/// The merge status, with the id of the merge task.
 pub(crate) fn standing(result: &TaskResult) -> String {
     let task = result.merge_task.as_ref().map(|id| format!("; see task {id:.8}"));
     masked(&result.in_words()) + &task.unwrap_or_default()

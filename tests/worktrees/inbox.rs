@@ -1,4 +1,4 @@
-//! What has become of each branch, and `discard`.
+//! The merge status of branches, and `discard`.
 
 use futures_executor::block_on;
 

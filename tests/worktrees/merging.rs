@@ -1,4 +1,4 @@
-//! The merge queue: what reaches the merged branch, and who hears of an obstacle.
+//! The merge queue: checks, conflicts, repairs and changes of the base.
 
 use std::fs;
 

@@ -148,12 +148,12 @@ impl<'a> Repo<'a> {
         self.worktree(&id)
     }
 
-    /// Where the result of a task stands.
+    /// The merge status of a task.
     pub(crate) fn state(&self, task: &str) -> String {
         self.show(task)["result"]["state"].as_str().unwrap().into()
     }
 
-    /// What keeps it from being merged. Empty if nothing does.
+    /// Why it was not merged. Empty if there is no problem.
     pub(crate) fn problem(&self, task: &str) -> String {
         self.show(task)["result"]["problem"].as_str().unwrap_or_default().into()
     }

@@ -1,4 +1,4 @@
-//! Finds out where the results of tasks stand, from the store and from git.
+//! Reads the merge status of tasks from the store and from git.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
@@ -45,7 +45,7 @@ impl Entry {
 }
 
 impl Queue {
-    /// Asks git what has become of a task's branch. Returns `None` if it has no branch, or its session is still working.
+    /// Reads the merge status of a task's branch from git. Returns `None` if it has no branch, or its session is still working.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
@@ -104,7 +104,7 @@ impl Queue {
         Ok(self.inbox(self.results_of(task_ids).await?, f64::NEG_INFINITY).await?.entries)
     }
 
-    /// Another host may have a clone at the same path, which knows nothing of the branch.
+    /// Another host may have a clone at the same path, without the branch.
     pub(super) fn is_here(&self, tree: &Worktree) -> bool {
         matches!(self.url(), StoreUrl::Sqlite(_)) || tree.host == host_name()
     }
@@ -199,7 +199,7 @@ impl Queue {
         Ok(Some(format!("not merged: {why}")))
     }
 
-    /// Finds the tasks that the merge queue needs: later merges run the checks of merged tasks, and failures must stay in sight.
+    /// Finds the tasks that the merge queue needs: later merges run the checks of merged tasks, and failed merges must stay in the report.
     pub(in crate::client) async fn held_by_merges(
         &self,
         mut ids: Vec<String>,

@@ -29,7 +29,7 @@ pub struct MergeOptions {
     pub caller: Option<Variables>,
 }
 
-/// What a request to merge or to discard has done.
+/// The outcome of a merge or discard request.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct MergeReport {
@@ -39,7 +39,7 @@ pub struct MergeReport {
     pub discarded: Vec<Discarded>,
     /// The selected tasks that stay as they are.
     pub skipped: Vec<LeftOut>,
-    /// What the user should know.
+    /// Warnings for the user.
     pub warnings: Vec<String>,
 }
 

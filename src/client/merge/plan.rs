@@ -75,7 +75,7 @@ impl Queue {
         Ok(plan)
     }
 
-    /// A merge stands for its task, and a reply that has not started for its session.
+    /// Maps a merge to its source task, and a reply that has not started to the first task of its session.
     pub(super) async fn source_of(&self, task: &Run) -> Result<String, Error> {
         if let Some(request) = task.merge_request() {
             return Ok(request.task);

@@ -33,7 +33,7 @@ impl Queue {
         for Entry { stored, result, standing } in &inbox.entries {
             use ResultState::{Conflicting, Merged, Merging, Open, Taken};
             let (task, state) = (&stored.task, result.state);
-            // The task stands for its repairs.
+            // Repairs are reported under their task.
             stored.repair_ids.iter().for_each(|id| _ = questions.remove(id));
             let is_completed = task.state() == Some(Status::Completed);
             let is_superseded = state != Merging && replied.contains(&stored.work.tree_id)

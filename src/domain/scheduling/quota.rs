@@ -161,7 +161,7 @@ impl Quota {
         week.into_iter().chain(self.spending_in_words()).collect::<Vec<_>>().join(", ")
     }
 
-    /// What the bounds cannot promise, for a limit with this many slots.
+    /// The caveats of the bounds, for a limit with this many slots.
     pub fn caveats(&self, slots: Option<i32>) -> Vec<String> {
         let tasks = slots.map_or("any number of running tasks".into(), |slots| {
             plural(slots.unsigned_abs(), "running task")

@@ -1,4 +1,4 @@
-//! The merge queue's names, and what its tasks pass on to each other.
+//! The constants and data types of the merge queue.
 //!
 //! A task with the option `merge` is followed by a *merge*, a task of the kind [`KIND`]. A merge that fails is followed by a
 //! *repair*, a reply in the task's session, and that by another merge. Each is stored with the outcome of the one before.
@@ -39,7 +39,7 @@ pub(crate) struct MergeRequest {
     /// If a user has asked for the merge, the reasons for attention that the task had then.
     pub accepted: Option<String>,
     pub repairs: u32,
-    /// What the latest repair was for, such as `conflicts with todo.1 in a.py`.
+    /// The reason for the latest repair, such as `conflicts with todo.1 in a.py`.
     pub obstacle: String,
 }
 
@@ -135,7 +135,7 @@ pub(crate) struct Candidate {
     pub doubts: Vec<String>,
     /// Whether an agent has worked on it since a user last asked for its merge.
     pub is_unreviewed: bool,
-    /// Whether a user has put up with a doubtful check.
+    /// Whether a user has accepted a check with warnings.
     pub accepts_doubts: bool,
     pub verdict: Option<Verdict>,
 }
@@ -168,7 +168,7 @@ impl Verdict {
     }
 }
 
-/// Where the result of a task stands.
+/// The merge status of a task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -191,11 +191,11 @@ pub enum ResultState {
     Unknown,
 }
 
-/// What has become of the branch of a task. The tasks of a session share one result.
+/// The merge status of a task's branch. The tasks of a session share one result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct TaskResult {
-    /// Where it stands.
+    /// The current state.
     pub state: ResultState,
     /// The branch or revision that the work is meant for.
     pub base_branch: String,
@@ -205,7 +205,7 @@ pub struct TaskResult {
     pub merge_task: Option<String>,
     /// How often a merge has gone back to the agent.
     pub repairs: u32,
-    /// What keeps it from being merged or discarded.
+    /// Why it was not merged or discarded.
     pub problem: Option<String>,
 }
 

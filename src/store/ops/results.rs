@@ -115,7 +115,7 @@ fn by_id(conn: &mut AnyConn, ids: Vec<String>) -> QueryResult<HashMap<String, Ru
     Ok(tasks_with_ids(ids).run(conn)?.into_iter().map(|task| (task.id.clone(), task)).collect())
 }
 
-/// The tasks that have shared a worktree, and what they have left.
+/// The stored result of one worktree, which a task shares with its replies and repairs.
 #[derive(Debug, Clone)]
 pub(crate) struct StoredResult {
     /// That of the latest task.

@@ -11,7 +11,7 @@ use crate::worktree::Result;
 const MAX_SQUASHES: usize = 20;
 
 impl Repository {
-    /// Whether `tip` has got the changes up to `head`. They start at `from`, or else where the two have parted.
+    /// Whether `tip` contains the changes up to `head`. They start at `from`, or else at the merge base.
     pub(super) fn holds(&self, tip: &str, from: Option<&str>, head: &str) -> Result<bool> {
         let Some(fork) = self.merge_base(tip, head)? else { return Ok(false) };
         Ok(*fork == *head || self.was_applied(tip, from, &fork, head)?)
@@ -38,7 +38,7 @@ impl Repository {
         }
     }
 
-    /// Where work has parted from `tip`, if that descends from its base. `git merge-base` would walk the same history again for
+    /// The merge base of the work and `tip`, if that descends from its base. `git merge-base` would walk the same history again for
     /// each branch.
     pub(super) fn fork(&self, tip: &str, Work { base, head, .. }: &Work) -> Result<Option<String>> {
         if self.merge_base(tip, base)?.as_deref() != Some(base) {

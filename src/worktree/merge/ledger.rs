@@ -1,4 +1,4 @@
-//! What a merged branch holds, according to the trailers of its own commits.
+//! Reads the list of merged tasks from the commit trailers of a merged branch.
 
 use super::repository::Repository;
 use crate::domain::merge::{NOT_CHECKED, Work, merged_branch};
@@ -98,7 +98,7 @@ impl Target {
 }
 
 impl Repository {
-    /// `HEAD` stands in for a base that is no branch.
+    /// Uses `HEAD` if the base is not a branch.
     pub(crate) fn target(&self, base_branch: &str) -> Result<Target> {
         let base = match self.branches.get(base_branch) {
             Some(branch) => branch.tip.clone(),

@@ -1,7 +1,7 @@
 //! The git side of the [merge queue](crate::domain::merge).
 //!
-//! git is the record of what is merged. The merged branch names its results in trailers (`ledger.rs`), so a repeated merge finds
-//! its own work, and a branch that the user has reset or deleted holds nothing.
+//! Commit trailers on the merged branch list the merged tasks (`ledger.rs`). This makes merges idempotent, and keeps the list
+//! correct when the user resets or deletes the branch.
 
 mod advance;
 mod candidate;

@@ -121,7 +121,7 @@ impl Tree {
         Ok(paths)
     }
 
-    /// Ends the merge of an attempt whose files are in `commit`. Returns what the branch gets.
+    /// Ends the merge of an attempt whose files are in `commit`. Returns the new tip of the task's branch.
     pub(in crate::worktree) fn end_repair(&mut self, commit: String) -> Result<String> {
         let Some(merging) = self.record.merging.clone() else { return Ok(commit) };
         let (repository, head) = (Repository::of(self)?, self.record.head.clone());

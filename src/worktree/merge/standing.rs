@@ -1,4 +1,4 @@
-//! Asks git what has become of a task's branch.
+//! Determines whether a task's branch is open, conflicting, merged or deleted.
 
 use std::collections::BTreeSet;
 
