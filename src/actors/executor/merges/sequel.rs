@@ -6,7 +6,7 @@ use tracing::warn;
 
 use super::start::result_of;
 use crate::actors::services::Services;
-use crate::actors::services::patience::{PAUSES, wait};
+use crate::actors::services::patience::until_answered;
 use crate::client::NewTask;
 use crate::client::merge::in_repository;
 use crate::domain::ending::{ATTENTION, Ending, storable};
@@ -199,14 +199,12 @@ async fn repair(
 
 /// Asks the store until it answers.
 async fn read_task(services: &Services, id: &str) -> Option<NewTask> {
-    let (queue, mut pause) = (services.queue(), PAUSES.0);
-    loop {
-        match async { queue.signed_task(&queue.task(id).await?).await }.await {
-            Err(Error::Store(error)) => warn!(%error, "cannot read a task yet"),
-            result => return result.ok(),
-        }
-        wait(&mut pause, PAUSES.1).await;
-    }
+    let queue = services.queue();
+    let read = async || match async { queue.signed_task(&queue.task(id).await?).await }.await {
+        Err(Error::Store(error)) => Err(error),
+        result => Ok(result.ok()),
+    };
+    until_answered("read a task", read).await
 }
 
 /// Opens the limit that a merge has closed, once its branch is no longer checked out or the merge `has_ended`.
