@@ -3,6 +3,7 @@
 pub mod claim_plan;
 pub mod cron;
 pub mod gpus;
+pub(crate) mod health;
 pub mod limit;
 pub mod missed;
 pub mod pause;

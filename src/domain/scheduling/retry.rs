@@ -2,6 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::domain::tasks::reason::Reason;
+use crate::domain::text::json::{Map, Value};
+
 /// When a failed task is retried. Lost leases and shutdowns of the worker do not count as failures.
 ///
 /// ```
@@ -72,9 +75,76 @@ impl RetryPolicy {
     }
 }
 
+/// The kind of the evidence that has an [`Excuse`].
+const EXCUSE: &str = "leasehold_excuse";
+/// Failures are excused only while a task has had at most this many uncounted attempts, so that a broken task ends.
+const MAX_UNCOUNTED: i32 = 8;
+
+/// Which failures of a task were caused by the device or host that it ran on.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Excuse {
+    /// Whether the one that just happened was.
+    pub is_excused: bool,
+    /// How many earlier ones were counted on resources that are now set aside.
+    pub refunded: u32,
+}
+
+impl Excuse {
+    /// Adds it to the evidence of a failure on a resource, such as `GPU 2`.
+    pub fn attach_to(self, reason: &mut Reason, resource: &str) {
+        if self != Excuse::default() {
+            let mut evidence = Map::from([
+                ("kind".into(), Value::String(EXCUSE.into())),
+                ("refunded".into(), serde_json::Value::from(self.refunded).into()),
+            ]);
+            evidence
+                .extend(self.is_excused.then(|| ("blamed".into(), Value::String(resource.into()))));
+            reason.evidence_refs.push(evidence);
+        }
+    }
+
+    /// Reads the excuse of a failure, and the resource that is blamed for it.
+    pub fn of(reason: &Reason) -> (Excuse, Option<&str>) {
+        let is_excuse = |it: &&Map| it.get("kind").and_then(Value::as_str) == Some(EXCUSE);
+        let field = |name: &str| reason.evidence_refs.iter().find(is_excuse)?.get(name);
+        let blamed = field("blamed").and_then(Value::as_str);
+        let refunded = field("refunded").and_then(Value::as_number).unwrap_or(0);
+        (Excuse { is_excused: blamed.is_some(), refunded }, blamed)
+    }
+
+    /// The part of it that applies to the attempt with this number, after so many counted `failures`.
+    pub fn within(self, policy: &RetryPolicy, attempt: i32, failures: i32) -> Excuse {
+        let applies = policy.max_failures > 1 && attempt - failures <= MAX_UNCOUNTED;
+        if applies { self } else { Excuse::default() }
+    }
+
+    /// The number of counted failures, including the one that just happened.
+    pub fn count(self, before: i32) -> i32 {
+        before
+            .saturating_sub_unsigned(self.refunded)
+            .max(0)
+            .saturating_add((!self.is_excused).into())
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn excuses_need_retries_and_run_out() {
+        let attempts = |max_failures, excuse: Excuse| {
+            let (policy, mut failures) =
+                (RetryPolicy { max_failures, ..RetryPolicy::default() }, 0);
+            (1..100).find(|attempt| {
+                failures = excuse.within(&policy, *attempt, failures).count(failures);
+                policy.retry_pause(failures.unsigned_abs(), 1, 0.0).is_none()
+            })
+        };
+        let always = Excuse { is_excused: true, refunded: 1 };
+        assert_eq!(attempts(3, Excuse::default()), Some(3));
+        assert_eq!([1, 3].map(|max| attempts(max, always)), [Some(1), Some(3 + MAX_UNCOUNTED)]);
+    }
 
     #[test]
     fn the_pause_doubles_up_to_its_cap() {

@@ -12,6 +12,7 @@ use crate::domain::contract::{CHECK, UNSTARTED_CHECK};
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
 use crate::domain::notation::length_in_words;
 use crate::domain::reason::{Reason, ReasonCode};
+use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::domain::transition::{Patch, Precondition, Principal};
@@ -339,14 +340,24 @@ impl FromRunning<'_> {
         ending: &Ending,
         place: Option<&Place<'_>>,
     ) -> QueryResult<Option<Status>> {
+        let (excuse, blamed) = Excuse::of(&ending.reason);
         let named = place.map(|place| ending.clone().at(place));
         let ending = named.as_ref().unwrap_or(ending);
         // The next lines count a failure, so the lease is checked first.
         if !self.has_lease(conn)? || requested_cancel(conn, self.task_id)?.is_some() {
             return self.end(conn, ending);
         }
-        let next = retry_pause(conn, self.task_id, ending.exit_code, fraction(self.transition_id))?;
-        let Some(NextTry { failures, most, pause }) = next else { return self.end(conn, ending) };
+        let excuse = (excuse, self.precondition.lease_attempts.unwrap_or(i32::MAX));
+        let next = retry_pause(
+            conn,
+            self.task_id,
+            ending.exit_code,
+            excuse,
+            fraction(self.transition_id),
+        )?;
+        let Some(NextTry { failures, most, pause, is_excused }) = next else {
+            return self.end(conn, ending);
+        };
         let what = match (ending.reason.code, place) {
             (ReasonCode::CONTRACT_UNMET | ReasonCode::DEADLINE, _) => ending.reason.summary.clone(),
             _ if ending.is_of_agent() => ending.reason.summary.clone(),
@@ -354,8 +365,11 @@ impl FromRunning<'_> {
             (_, None) => start_failure(&ending.reason.summary)
                 .unwrap_or_else(|| format!("exit code {}", ending.exit_code)),
         };
-        let summary =
-            format!("failure {failures} of {most} ({what}): next attempt in {pause:.1} s");
+        let which = match blamed.filter(|_| is_excused) {
+            Some(resource) => format!("failure on {resource}, not counted"),
+            None => format!("failure {failures} of {most}"),
+        };
+        let summary = format!("{which} ({what}): next attempt in {pause:.1} s");
         let reason = Reason::new(ReasonCode::BACKOFF, summary);
         let status = self.move_to(conn, Status::RetryWait, &reason, self.principal, None)?;
         if status.is_some() {

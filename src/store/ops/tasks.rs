@@ -3,6 +3,7 @@
 
 use super::Operation;
 use crate::domain::ending::{EndedBy, Usage};
+use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
@@ -304,13 +305,16 @@ pub(crate) struct NextTry {
     pub most: u32,
     /// The pause before the attempt, in seconds.
     pub pause: f64,
+    /// Whether the last failure was not counted.
+    pub is_excused: bool,
 }
 
-/// Counts a failure. Returns the next attempt, if the retry policy allows one.
+/// Counts a failure, unless it has an excuse. Returns the next attempt, if the retry policy allows one.
 pub(crate) fn retry_pause(
     conn: &mut AnyConn,
     task_id: &str,
     exit_code: i32,
+    (excuse, attempt): (Excuse, i32),
     fraction: f64,
 ) -> QueryResult<Option<NextTry>> {
     use leasehold_tasks::dsl;
@@ -320,11 +324,12 @@ pub(crate) fn retry_pause(
     let Some((Some(text), failures)) = found else { return Ok(None) };
     let policy = TaskSettings::parse(&text.0).ok().and_then(|settings| settings.retry);
     let Some(policy) = policy else { return Ok(None) };
-    let failures = failures.saturating_add(1);
+    let excuse = excuse.within(&policy, attempt, failures);
+    let (failures, is_excused) = (excuse.count(failures), excuse.is_excused);
     diesel::update(row).set(dsl::failures.eq(failures)).execute(conn)?;
     let count = u32::try_from(failures).unwrap_or(u32::MAX);
     let pause = policy.retry_pause(count, exit_code, fraction);
-    Ok(pause.map(|pause| NextTry { failures: count, most: policy.max_failures, pause }))
+    Ok(pause.map(|pause| NextTry { failures: count, most: policy.max_failures, pause, is_excused }))
 }
 
 /// Sets when a failed task is queued again, in Unix seconds.
