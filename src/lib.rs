@@ -86,7 +86,7 @@ pub use domain::status::Status;
 pub use entry::guardian_entry;
 pub use error::{ERROR_CODES, Error};
 pub use launch::{Adapter, AdapterTask};
-pub use runtime::{Handle, Runtime};
+pub use runtime::{Handle, Runtime, RuntimeOptions};
 pub use store::ops::AgentResult;
 pub use store::{Event, Run};
 #[doc(hidden)]

@@ -11,7 +11,7 @@ pub use crate::{
         capability::{CapabilityClass, CapabilityClasses},
         contract::{Check, ExpectedFile, ExpectedJson, SeenFile},
         event::{CursorRefusal, EventId},
-        gpus::{Gpu, GpuState, Gpus, WorkerGpus},
+        gpus::{Gpu, GpuProcess, GpuState, Gpus, IgnoredProcesses, SetAside, WorkerGpus},
         idempotency_key::{IdempotencyKey, InvalidKey},
         json::{Map, Number, Value},
         limit::Limit,

@@ -164,6 +164,7 @@ class Report(TypedDict):
     attention: list[dict[str, Any]]
     blocked: list[dict[str, Any]]
     closed_limits: list[dict[str, Any]]
+    set_aside_gpus: list[dict[str, Any]]
     quotas: list[dict[str, Any]]
     missed_runs: list[dict[str, Any]]
     kept_worktrees: list[dict[str, Any]]

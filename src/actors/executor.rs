@@ -28,7 +28,6 @@ use super::{Child, DeathWatch};
 use crate::agents::Briefing;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::ending::EndedBy;
-use crate::domain::gpus;
 use crate::domain::limit;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, QueuedTask};
@@ -311,7 +310,7 @@ impl Task {
         }
         if !devices.is_empty() {
             info!(gpus = devices.join(","), "assigned");
-            settings.env.extend(gpus::variables(&devices));
+            settings.env.extend(services.gpus.begin(&self.attempt.task_id, &devices));
         }
         self.notifies.set(settings.notify.is_some());
         self.is_of_batch.set(settings.batch.is_some());

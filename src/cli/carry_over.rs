@@ -19,7 +19,7 @@ use super::output::failure::Failure;
 use super::output::usage;
 
 /// The settings of a worker that are variables.
-pub(crate) const VARIABLES: [&str; 9] = [
+pub(crate) const VARIABLES: [&str; 10] = [
     "LEASEHOLD_ALLOW_COMMANDS",
     "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST",
     "LEASEHOLD_ACCEPT_KINDS",
@@ -28,6 +28,7 @@ pub(crate) const VARIABLES: [&str; 9] = [
     "LEASEHOLD_NOTIFY_TOKEN",
     "LEASEHOLD_LOCK_DIR",
     "LEASEHOLD_GPUS",
+    "LEASEHOLD_IGNORE_GPU_PROCESSES",
     "LEASEHOLD_PUBLIC_URL",
 ];
 

@@ -51,6 +51,7 @@ impl Queue {
         if found.iter().any(|finding| finding.blocks && finding.check != SLOTS) {
             self.explain_deadlock(&task, &mut found).await?;
         }
+        found.extend(self.gpu_faults_of(&task).await?);
         Ok(found.into_iter().map(|found| Finding { what: masked(&found.what), ..found }).collect())
     }
 

@@ -4,8 +4,12 @@ use std::collections::BTreeMap;
 
 use super::Queue;
 use super::listing::MOST_COUNTED;
-use crate::domain::gpus::{self, WorkerGpus};
+use crate::domain::gpus::{self, Gpu, WorkerGpus};
+use crate::domain::status::Status;
+use crate::domain::why::Finding;
 use crate::error::Error;
+use crate::report::SetAsideGpu;
+use crate::store::Run;
 use crate::store::ops::{count_ready, list_gpus, ready_classes};
 
 impl Queue {
@@ -36,6 +40,50 @@ impl Queue {
             }
         }
         Ok(counts)
+    }
+
+    /// The devices that are set aside, as the latest worker of each has reported since this Unix time.
+    pub(super) async fn gpus_set_aside(&self, since: f64) -> Result<Vec<SetAsideGpu>, Error> {
+        let reports = self.gpus().await?;
+        if reports.values().flat_map(|gpus| &gpus.devices).all(|gpu| gpu.set_aside.is_none()) {
+            return Ok(Vec::new());
+        }
+        let now = self.shared.clock.now();
+        let since = since.min(now - self.shared.config.heartbeat_ttl);
+        let mut workers = self.workers().await?;
+        workers.retain(|it| it.worker.last_heartbeat_at >= since);
+        workers.sort_by(|a, b| a.worker.last_heartbeat_at.total_cmp(&b.worker.last_heartbeat_at));
+        let mut latest = BTreeMap::new();
+        for worker in workers {
+            let host = worker.host.unwrap_or(worker.worker.worker_id);
+            for gpu in worker.gpus.into_iter().flat_map(|gpus| gpus.devices) {
+                latest.insert((host.clone(), gpu.id.clone()), gpu);
+            }
+        }
+        let reported = |((host, id), gpu): (_, Gpu)| {
+            Some(SetAsideGpu {
+                host,
+                id,
+                reason: gpu.set_aside_in_words(now)?,
+                task_ids: gpu.set_aside?.task_ids,
+            })
+        };
+        Ok(latest.into_iter().filter_map(reported).collect())
+    }
+
+    /// Names the devices on which a task has failed, if they are set aside. A queued task is told of all devices.
+    pub(super) async fn gpu_faults_of(&self, task: &Run) -> Result<Vec<Finding>, Error> {
+        let has_gpus =
+            task.required_capabilities.as_ref().is_some_and(|it| gpus::are_mentioned(&it.0));
+        if !has_gpus || !matches!(task.state(), Some(Status::Failed | Status::RetryWait)) {
+            return Ok(Vec::new());
+        }
+        let finding = |SetAsideGpu { host, id, reason, .. }| {
+            let what = format!("it failed on GPU {id} of {host}, which is {reason}");
+            Finding { check: "gpus", blocks: false, what, short: Default::default() }
+        };
+        let aside = self.gpus_set_aside(0.0).await?.into_iter();
+        Ok(aside.filter(|gpu| gpu.task_ids.contains(&task.id)).map(finding).collect())
     }
 
     /// The devices of the latest attempt that had some.

@@ -90,7 +90,7 @@ pub use crate::guardian::{GapCause, LogGap, LogStream};
 pub use crate::report::{
     BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, MergedBranch, Notice, NoticeSubject,
     Report, ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask, RunningTask,
-    TextStyle, Tone, WaitingTasks,
+    SetAsideGpu, TextStyle, Tone, WaitingTasks,
 };
 pub use crate::store::ops::{
     AttemptCost, Edited, EngineFacts, HeldBack, Paused, Resent, SchemaFacts, Verified,

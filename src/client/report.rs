@@ -123,6 +123,7 @@ impl Queue {
             reason: limit.reason.as_deref().map(masked),
             name: limit.name,
         }));
+        report.set_aside_gpus = self.gpus_set_aside(since).await?;
         report.quotas = self.quotas().await?;
         report.missed_runs = self.missed_runs(since).await?;
         report.cost = ReportCost::from(&self.read(spent_since(since)).await?);

@@ -18,6 +18,16 @@ fn by_uuid(device: &Device) -> Option<String> {
     device.uuid.as_ref().map(|uuid| format!("gpu {}", uuid.to_ascii_lowercase()))
 }
 
+/// The name of a device on this machine, which is that of a lock of its holder.
+pub(super) fn name(device: &Device) -> String {
+    by_uuid(device).unwrap_or_else(|| by_id(device))
+}
+
+/// Held by each worker that can run the tasks of a store on the device with this [`name`].
+pub(super) fn offered_to(name: &str, store_id: &str) -> String {
+    format!("{name} offered to store {store_id}")
+}
+
 /// Held with a device, to show which store has it.
 pub(super) fn of_store(device: &Device, store_id: &str) -> String {
     format!("gpu {} of store {store_id}", device.id)

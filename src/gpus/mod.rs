@@ -5,11 +5,13 @@
 //! | `smi.rs` | runs `nvidia-smi` |
 //! | `survey.rs` | keeps its answers, and decides when they are too old |
 //! | `locks.rs` | the machine locks of a device, which the task's guardian holds |
+//! | `health.rs` | records how attempts end, and sets aside a device that keeps failing them |
 //! | `round.rs` | chooses devices, and reserves them for the oldest waiting task |
 //!
 //! Only the locks keep a device from being assigned twice. `nvidia-smi` runs on another thread, one query at a time, at the
-//! start and while a task is waiting for a device.
+//! start, while a task is waiting for a device, and after one has failed.
 
+mod health;
 mod locks;
 mod round;
 mod smi;
@@ -24,11 +26,15 @@ use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
+use health::{Ledger, Snapshot};
 pub(crate) use round::{Assignment, Round};
 use round::{Request, Verdict};
 use survey::{Program, Survey};
 
-use crate::domain::gpus::{self, Device, EXCLUSIVE, Gpu, GpuState, Gpus, MAX_GPUS, WorkerGpus};
+use crate::clock::Clock;
+use crate::domain::gpus::{
+    self, Device, EXCLUSIVE, Gpu, GpuState, Gpus, IgnoredProcesses, MAX_GPUS, WorkerGpus,
+};
 use crate::off_thread::off_thread;
 use crate::process::Probes;
 use crate::process::bounded::Bounded;
@@ -51,7 +57,9 @@ pub(crate) struct Pool {
     dir: Option<LockDir>,
     store_id: String,
     probes: Arc<Probes>,
+    clock: Arc<dyn Clock>,
     runner: Bounded,
+    ledger: Mutex<Ledger>,
     survey: Mutex<Survey>,
     waiting: Mutex<Waiting>,
     /// The last report, once there was one.
@@ -69,20 +77,32 @@ struct Waiting {
     since: Option<Instant>,
 }
 
+/// What a worker's settings say about its GPUs.
+#[derive(Debug)]
+pub(crate) struct Settings {
+    pub selection: Gpus,
+    pub ignored: IgnoredProcesses,
+    /// Whether its start makes the probes of its devices due.
+    pub probes_at_start: bool,
+}
+
 impl Pool {
     pub fn new(
-        selection: Gpus,
+        Settings { selection, ignored, probes_at_start }: Settings,
         dir: Option<LockDir>,
         store_id: String,
         probes: &Arc<Probes>,
+        clock: &Arc<dyn Clock>,
     ) -> Arc<Pool> {
         Arc::new_cyclic(|this| Pool {
             this: this.clone(),
             dir,
             store_id,
             probes: Arc::clone(probes),
+            clock: Arc::clone(clock),
             runner: Bounded::default(),
-            survey: Mutex::new(Survey::new(selection)),
+            ledger: Mutex::new(Ledger::new(probes_at_start)),
+            survey: Mutex::new(Survey::new(selection, ignored)),
             waiting: Mutex::default(),
             reported: Mutex::default(),
             changed: Notify::new(),
@@ -157,12 +177,10 @@ impl Pool {
     }
 
     fn query(&self, program: &Path, is_demanded: bool) {
-        let mut listed = Ok(());
-        if !self.survey().is_listed {
-            let gpus = smi::list_gpus(&self.runner, program);
-            listed = gpus.map(|gpus| self.survey().set_listed(&gpus));
-            self.changed.notify_one();
-        }
+        let known = self.survey().listed.clone();
+        let gpus = smi::list_gpus(&self.runner, program, &known);
+        let listed = gpus.map(|gpus| self.survey().set_listed(gpus));
+        self.changed.notify_one();
         let mut held = self.held_uuids();
         let answer = listed.and_then(|()| smi::list_processes(&self.runner, program));
         held.extend(self.held_uuids());
@@ -248,12 +266,14 @@ impl Pool {
     }
 
     fn current(&self) -> Option<WorkerGpus> {
+        // Each tick comes here, so the file is left to `watch`.
+        let health = Arc::clone(&self.ledger().latest);
         let survey = self.survey();
         let (is_detecting, trouble) = (survey.is_detecting(), survey.trouble());
         if survey.devices.is_empty() && !is_detecting && trouble.is_none() {
             return None;
         }
-        Some(match self.states(&survey) {
+        Some(match self.states(&survey, &health) {
             Ok(devices) => WorkerGpus { devices, is_detecting, trouble },
             Err(error) => {
                 let trouble = Some(format!("cannot use the locks of the GPUs: {error}"));
@@ -262,7 +282,7 @@ impl Pool {
         })
     }
 
-    fn states(&self, survey: &Survey) -> io::Result<Vec<Gpu>> {
+    fn states(&self, survey: &Survey, health: &Snapshot) -> io::Result<Vec<Gpu>> {
         let Some(dir) = self.dir.as_ref().filter(|_| !survey.devices.is_empty()) else {
             return Ok(Vec::new());
         };
@@ -270,20 +290,23 @@ impl Pool {
         let is_reserved = |line: &str| seen.has_earlier_ticket(line, f64::INFINITY);
         let state = |device: &Device| {
             let users = survey.users_of(device).filter(|it| it.are_outside() && !it.are_gone());
-            let (state, pids) = if locks::is_held(&seen, device)? {
+            let (state, users) = if locks::is_held(&seen, device)? {
                 let is_ours = seen.is_held(&locks::of_store(device, &self.store_id))?;
-                (if is_ours { GpuState::Task } else { GpuState::OtherStore }, Vec::new())
+                (if is_ours { GpuState::Task } else { GpuState::OtherStore }, None)
             } else if is_exclusive {
-                (GpuState::Exclusive, Vec::new())
-            } else if let Some(users) = users {
-                (GpuState::Outside, users.pids())
+                (GpuState::Exclusive, None)
+            } else if users.is_some() {
+                (GpuState::Outside, users)
             } else if is_reserved(&locks::by_id(device))? || is_reserved(locks::EXCLUSIVE_LINE)? {
-                (GpuState::Reserved, Vec::new())
+                (GpuState::Reserved, None)
             } else {
-                (GpuState::Free, Vec::new())
+                (GpuState::Free, None)
             };
+            let set_aside = health.report(device, survey);
             let Device { id, uuid } = device.clone();
-            Ok(Gpu { id, uuid, state, pids, task_id: None, task_name: None })
+            let (pids, processes) =
+                users.map(|it| (it.pids(), it.processes.clone())).unwrap_or_default();
+            Ok(Gpu { id, uuid, state, pids, processes, set_aside, task_id: None, task_name: None })
         };
         survey.devices.iter().map(state).collect()
     }
@@ -291,8 +314,10 @@ impl Pool {
     /// Whether a waiting task would fare differently now.
     fn has_verdict_changed(&self) -> bool {
         let (Some(dir), waiting) = (&self.dir, self.waiting()) else { return false };
+        let health = self.health();
         waiting.waiters.iter().any(|(request, verdict)| {
-            self.judge(dir, waiting.tickets.as_ref(), *request).is_ok_and(|now| now != *verdict)
+            self.judge(dir, waiting.tickets.as_ref(), request, &health)
+                .is_ok_and(|now| now != *verdict)
         })
     }
 
@@ -309,6 +334,7 @@ impl Pool {
     /// Calls `wake` whenever a waiting task may start, or the last report is outdated. Never returns.
     pub async fn watch(&self, wake: impl Fn()) {
         loop {
+            self.health();
             let current = self.current();
             let is_outdated = self.reported().as_ref().is_some_and(|last| *last != current);
             if self.is_pass_due() || is_outdated {

@@ -1,7 +1,7 @@
 //! Assigns devices in one claim pass, oldest task first.
 //!
 //! A task that cannot have its devices yet reserves them: later tasks of the pass get none, and its tickets keep the later
-//! tasks of other workers away. It reserves nothing while outside processes leave too few devices for it.
+//! tasks of other workers away. It reserves nothing while outside processes or faults leave too few devices for it.
 
 use std::io;
 use std::os::fd::OwnedFd;
@@ -9,6 +9,7 @@ use std::time::Instant;
 
 use tracing::{debug, warn};
 
+use super::health::Snapshot;
 use super::locks::{self, DEVICE_LINE, EXCLUSIVE_LINE};
 use super::{Pool, Waiting};
 use crate::domain::claim_plan::Offer;
@@ -24,12 +25,15 @@ pub(crate) struct Assignment {
 }
 
 /// What a task needs of the GPUs.
-#[derive(Debug, Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, PartialEq)]
 pub(super) struct Request {
+    task_id: String,
     count: usize,
     is_exclusive: bool,
     /// Its place in the queue, in Unix seconds.
     since: f64,
+    /// The devices that earlier tasks of its pass are waiting for.
+    reserved: Vec<Device>,
 }
 
 impl Request {
@@ -39,7 +43,14 @@ impl Request {
         let is_exclusive =
             needs.contains(EXCLUSIVE) && offer.serialization_tokens(task).contains(EXCLUSIVE);
         let since = task.place().unwrap_or(0.0);
-        (count > 0 || is_exclusive).then_some(Request { count, is_exclusive, since })
+        let request = || Request {
+            task_id: task.id.clone(),
+            count,
+            is_exclusive,
+            since,
+            reserved: Vec::new(),
+        };
+        (count > 0 || is_exclusive).then(request)
     }
 }
 
@@ -50,7 +61,9 @@ pub(super) enum Verdict {
     Start(Vec<Device>),
     /// It waits, and reserves these devices.
     Reserve(Vec<Device>),
-    /// It waits for outside processes, and later tasks may pass it.
+    /// It reserves these devices, and leaves those on which it has failed to later tasks.
+    Prefer(Vec<Device>),
+    /// It waits for outside processes or a repair, and later tasks may pass it.
     Yield,
 }
 
@@ -79,7 +92,8 @@ impl Pool {
         &self,
         dir: &LockDir,
         tickets: Option<&ByteLocks>,
-        request: Request,
+        request: &Request,
+        health: &Snapshot,
     ) -> io::Result<Verdict> {
         // Through the descriptor of this worker's own tickets, only those of others are seen.
         let opened;
@@ -93,18 +107,32 @@ impl Pool {
         let mut survey = self.survey();
         let (mut usable, mut free, mut must_ask) = (Vec::new(), Vec::new(), false);
         for device in &survey.devices {
+            if survey.loss_of(device).is_some() {
+                must_ask |= survey.is_loss_outdated();
+                continue;
+            }
             let is_held = locks::is_held(seen, device)?;
             let users = survey.users_of(device).filter(|_| !is_held);
             must_ask |= users.is_some_and(|users| survey.is_recheck_due(users));
-            if users.is_some_and(|users| users.are_lasting()) {
+            if users.is_some_and(|users| users.are_lasting()) || !health.admits(device) {
                 continue;
             }
             usable.push(device.clone());
-            let is_idle = !is_held && users.is_none();
-            if is_idle && !seen.has_earlier_ticket(&locks::by_id(device), request.since)? {
+            let is_idle = !is_held && users.is_none() && !health.awaits_outcome(device);
+            if is_idle
+                && !request.reserved.contains(device)
+                && !seen.has_earlier_ticket(&locks::by_id(device), request.since)?
+            {
                 free.push(device.clone());
             }
         }
+        // Draining the machine for a probe is not worth it, so only devices in service justify a reservation.
+        let in_service = usable.iter().filter(|device| !health.is_aside(device)).count();
+        let mut preferred = usable.clone();
+        preferred.retain(|device| !health.avoids(&request.task_id, device));
+        let is_choosy =
+            !request.is_exclusive && (request.count..usable.len()).contains(&preferred.len());
+        free.retain(|device| !is_choosy || preferred.contains(device));
         let other_line = if request.is_exclusive { DEVICE_LINE } else { EXCLUSIVE_LINE };
         let is_next = free.len() >= request.count
             && !seen.has_earlier_ticket(other_line, request.since)?
@@ -114,11 +142,15 @@ impl Pool {
             self.ask(&mut survey, true);
         }
         Ok(if is_next && !is_unchecked {
+            free.sort_by_key(|device| health.rank(&request.task_id, device));
             free.truncate(request.count);
-            Verdict::Start(free)
+            usable.retain(|device| free.contains(device));
+            Verdict::Start(usable)
         } else if request.count == 0 {
             Verdict::Reserve(Vec::new())
-        } else if usable.len() >= request.count || survey.is_detecting() && survey.is_awaited() {
+        } else if in_service >= request.count && is_choosy {
+            Verdict::Prefer(preferred)
+        } else if in_service >= request.count || survey.is_detecting() && survey.is_awaited() {
             Verdict::Reserve(usable)
         } else {
             Verdict::Yield
@@ -129,16 +161,23 @@ impl Pool {
 impl Round<'_> {
     /// Takes the devices of a task. Returns nothing if it must wait.
     pub fn assign(&mut self, task: &QueuedTask, offer: &Offer) -> Option<Assignment> {
-        let (Some(dir), Some(request)) = (&self.pool.dir, Request::of(task, offer)) else {
+        let (Some(dir), Some(mut request)) = (&self.pool.dir, Request::of(task, offer)) else {
             return Some(Assignment::default());
         };
-        let is_behind = |(earlier, verdict): &(Request, Verdict)| {
-            *verdict != Verdict::Yield || earlier.count <= request.count
+        let is_behind = |(earlier, verdict): &(Request, Verdict)| match verdict {
+            Verdict::Yield => earlier.count <= request.count,
+            Verdict::Prefer(_) => request.is_exclusive,
+            _ => true,
         };
         if self.waiters.iter().any(is_behind) || self.locked_out.is_some() {
             return None;
         }
-        let verdict = match self.try_assign(dir, &task.id, request) {
+        for (_, verdict) in &self.waiters {
+            if let Verdict::Prefer(devices) = verdict {
+                request.reserved.extend_from_slice(devices);
+            }
+        }
+        let verdict = match self.try_assign(dir, &request) {
             Ok(Ok(assignment)) => return Some(assignment),
             Ok(Err(verdict)) => verdict,
             // The task's other locks fail too, and are reported.
@@ -156,10 +195,11 @@ impl Round<'_> {
     fn try_assign(
         &self,
         dir: &LockDir,
-        task_id: &str,
-        request: Request,
+        request: &Request,
     ) -> io::Result<Result<Assignment, Verdict>> {
-        let verdict = self.pool.judge(dir, self.pool.waiting().tickets.as_ref(), request)?;
+        let health = self.pool.health();
+        let verdict =
+            self.pool.judge(dir, self.pool.waiting().tickets.as_ref(), request, &health)?;
         let Verdict::Start(devices) = verdict else { return Ok(Err(verdict)) };
         if devices.is_empty() {
             return Ok(Ok(Assignment::default()));
@@ -179,7 +219,7 @@ impl Round<'_> {
             // Another worker was faster.
             return Ok(Err(Verdict::Reserve(self.pool.survey().devices.clone())));
         }
-        held.share(&locks::of_task(task_id))?;
+        held.share(&locks::of_task(&request.task_id))?;
         locks.extend(held.into_descriptors());
         Ok(Ok(Assignment { devices: devices.into_iter().map(|it| it.id).collect(), locks }))
     }
@@ -195,7 +235,7 @@ impl Round<'_> {
             tickets.post_ticket(EXCLUSIVE_LINE, since)?;
         }
         for (request, verdict) in &self.waiters {
-            let Verdict::Reserve(devices) = verdict else { continue };
+            let (Verdict::Reserve(devices) | Verdict::Prefer(devices)) = verdict else { continue };
             let line = if request.is_exclusive { EXCLUSIVE_LINE } else { DEVICE_LINE };
             tickets.post_ticket(line, request.since)?;
             for device in devices {

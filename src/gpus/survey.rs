@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tracing::{info, warn};
 
 use super::smi;
-use crate::domain::gpus::{Device, Gpus, Listed};
+use crate::domain::gpus::{Device, GpuProcess, Gpus, IgnoredProcesses, Listed};
 use crate::process::children::stat_of;
 
 /// How long an answer is good enough to assign a device.
@@ -35,6 +35,7 @@ pub(super) struct Users {
     uuid: String,
     /// Each with whether it was visible in `/proc`. Those of other containers are not.
     pids: Vec<(i32, bool)>,
+    pub processes: Vec<GpuProcess>,
     /// Since when they are there without a task holding the device. Absent if a task held it.
     since: Option<Instant>,
 }
@@ -67,8 +68,10 @@ fn is_alive(pid: i32) -> bool {
 #[derive(Debug)]
 pub(super) struct Survey {
     selection: Gpus,
+    ignored: IgnoredProcesses,
     pub program: Program,
-    pub is_listed: bool,
+    /// All GPUs of the machine. Empty until `nvidia-smi` has listed them.
+    pub listed: Vec<Listed>,
     pub devices: Vec<Device>,
     /// Why some of the selected devices are not in `devices`.
     problems: Vec<String>,
@@ -84,13 +87,14 @@ pub(super) struct Survey {
 }
 
 impl Survey {
-    pub fn new(selection: Gpus) -> Survey {
+    pub fn new(selection: Gpus, ignored: IgnoredProcesses) -> Survey {
         let (devices, problems) = selection.resolve(None);
         let is_off = selection == Gpus::None;
         Survey {
             selection,
+            ignored,
             program: if is_off { Program::Missing } else { Program::Unknown },
-            is_listed: false,
+            listed: Vec::new(),
             devices,
             problems,
             users: Vec::new(),
@@ -109,8 +113,37 @@ impl Survey {
     /// Whether the first answer may still add devices.
     pub fn is_detecting(&self) -> bool {
         let is_incomplete = self.selection == Gpus::All || !self.problems.is_empty();
-        let is_first = self.answered_at.is_none() && self.program != Program::Missing;
-        is_incomplete && is_first && !self.is_listed
+        is_incomplete && !self.has_answered()
+    }
+
+    /// Whether the devices have the names that they will keep.
+    pub fn has_answered(&self) -> bool {
+        self.answered_at.is_some() || self.program == Program::Missing || !self.listed.is_empty()
+    }
+
+    fn reported_loss(&self, device: &Device) -> Option<&String> {
+        self.listed.iter().find(|gpu| gpu.index.to_string() == device.id)?.loss.as_ref()
+    }
+
+    fn are_all_lost(&self) -> bool {
+        self.devices.iter().all(|device| self.reported_loss(device).is_some())
+    }
+
+    /// The message of `nvidia-smi`, if a device is set aside as lost. The last ones never are.
+    pub fn loss_of(&self, device: &Device) -> Option<&String> {
+        self.reported_loss(device).filter(|_| !self.are_all_lost())
+    }
+
+    /// Whether CUDA may know a device by another index, since it skips a lost GPU before it.
+    pub fn may_be_renumbered(&self, device: &Device) -> bool {
+        let is_before = |gpu: &Listed| device.id.parse().is_ok_and(|index: u32| gpu.index < index);
+        self.listed.iter().any(|gpu| gpu.loss.is_some() && is_before(gpu))
+    }
+
+    /// Whether to check if a lost device is back.
+    pub fn is_loss_outdated(&self) -> bool {
+        self.answered_at.is_none_or(|at| at.elapsed() >= RECHECK_LASTING)
+            && (self.failure.is_none() || self.is_retry_due())
     }
 
     /// Whether devices may be assigned without waiting for another answer.
@@ -162,13 +195,26 @@ impl Survey {
     pub fn trouble(&self) -> Option<String> {
         let failure = self.failure.clone().or_else(|| self.is_overdue().then(smi::not_responding));
         let problems = self.problems.iter().filter(|_| !self.is_detecting()).cloned();
-        let all: Vec<String> = failure.into_iter().chain(problems).collect();
+        let lost = self.devices.iter().filter(|_| self.are_all_lost()).filter_map(|device| {
+            Some(format!(
+                "GPU {} is lost, but no other is left: {}",
+                device.id,
+                self.reported_loss(device)?
+            ))
+        });
+        let all: Vec<String> = failure.into_iter().chain(problems).chain(lost).collect();
         (!all.is_empty()).then(|| all.join("; "))
     }
 
-    pub fn set_listed(&mut self, listed: &[Listed]) {
-        (self.devices, self.problems) = self.selection.resolve(Some(listed));
-        self.is_listed = true;
+    pub fn set_listed(&mut self, listed: Vec<Listed>) {
+        if listed == self.listed {
+            return;
+        }
+        (self.devices, self.problems) = self.selection.resolve(Some(&listed));
+        for (gpu, loss) in listed.iter().filter_map(|gpu| Some((gpu.index, gpu.loss.as_ref()?))) {
+            warn!(gpu, "a GPU is lost: {loss}");
+        }
+        self.listed = listed;
         self.log_devices();
     }
 
@@ -190,7 +236,7 @@ impl Survey {
     /// Ends a query. `held` has the UUIDs of the devices that tasks held during it.
     pub fn set_answer(
         &mut self,
-        answer: Result<Vec<(String, Option<i32>)>, String>,
+        answer: Result<Vec<(String, GpuProcess)>, String>,
         held: &HashSet<String>,
     ) {
         let now = Instant::now();
@@ -208,13 +254,16 @@ impl Survey {
         if self.failure.take().is_some() {
             info!("{} is working again", smi::PROGRAM);
         }
+        processes.retain(|(_, process)| !self.ignored.has(process));
         processes.sort();
         let users = processes.chunk_by(|a, b| a.0 == b.0).map(|rows| {
             let uuid = rows[0].0.clone();
             let before = self.users.iter().find(|users| users.uuid == uuid);
             let since = before.and_then(|users| users.since).unwrap_or(now);
-            let pids = rows.iter().filter_map(|(_, pid)| *pid).map(|pid| (pid, is_alive(pid)));
-            Users { since: (!held.contains(&uuid)).then_some(since), pids: pids.collect(), uuid }
+            let processes: Vec<GpuProcess> = rows.iter().map(|(_, it)| it.clone()).collect();
+            let pids =
+                processes.iter().filter_map(|it| it.pid).map(|pid| (pid, is_alive(pid))).collect();
+            Users { since: (!held.contains(&uuid)).then_some(since), pids, processes, uuid }
         });
         self.users = users.collect();
     }

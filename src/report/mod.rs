@@ -54,6 +54,8 @@ pub struct Report {
     pub blocked: Vec<BlockedTasks>,
     /// The limits that are closed now.
     pub closed_limits: Vec<ClosedLimit>,
+    /// The GPUs that are set aside, or were when their worker stopped in the period.
+    pub set_aside_gpus: Vec<SetAsideGpu>,
     /// The limits that have a bound or a known weekly usage.
     pub quotas: Vec<Quota>,
     /// The scheduled times that got no task.
@@ -153,6 +155,20 @@ pub struct ClosedLimit {
     pub opens_at: Option<f64>,
 }
 
+/// A GPU that tasks do not get, because it is lost or keeps failing them.
+#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct SetAsideGpu {
+    /// The host that has it.
+    pub host: String,
+    /// Its index, or the id of a MIG instance.
+    pub id: String,
+    /// Why, with the last error, the next probe and what to do.
+    pub reason: String,
+    /// The latest tasks that have failed on it.
+    pub task_ids: Vec<String>,
+}
+
 /// A worktree with work that is on no branch.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
 #[non_exhaustive]
@@ -216,6 +232,7 @@ impl Report {
             attention: Vec::new(),
             blocked: Vec::new(),
             closed_limits: Vec::new(),
+            set_aside_gpus: Vec::new(),
             quotas: Vec::new(),
             missed_runs: Vec::new(),
             kept_worktrees: Vec::new(),

@@ -38,6 +38,8 @@ pub enum NoticeSubject {
     Schedule,
     /// The batch with this id.
     Batch(String),
+    /// A GPU of a worker.
+    Gpu,
 }
 
 impl Report {
@@ -74,7 +76,7 @@ impl Report {
         }
     }
 
-    /// How many things need attention: ended tasks, reasons that block tasks, closed limits, missed schedules and kept worktrees.
+    /// How many things need attention: ended tasks, reasons that block tasks, closed limits, GPUs, missed schedules and kept worktrees.
     pub fn attention_count(&self) -> usize {
         // A task whose commit failed counts once.
         let counted =
@@ -86,11 +88,12 @@ impl Report {
         self.counts.attention
             + self.blocked.len()
             + self.closed_limits.len()
+            + self.set_aside_gpus.len()
             + self.missed_runs.len()
             + trees
     }
 
-    /// Describes the batches with failures, and the blocked tasks, closed limits, missed runs and kept worktrees.
+    /// Describes the batches with failures, and the blocked tasks, closed limits, GPUs, missed runs and kept worktrees.
     pub fn notices(&self) -> Vec<Notice> {
         let blocked = self.blocked.iter().map(|tasks| Notice {
             subject: NoticeSubject::Task(tasks.task_id.clone()),
@@ -117,7 +120,13 @@ impl Report {
                 .failures_in_words()
                 .fold(batch.in_words(), |text, failure| format!("{text} · {failure}")),
         });
+        let gpus = self.set_aside_gpus.iter().map(|gpu| Notice {
+            subject: NoticeSubject::Gpu,
+            label: format!("GPU {}", gpu.id),
+            text: format!("on {}, {}", gpu.host, gpu.reason),
+        });
         batches
+            .chain(gpus)
             .chain(blocked)
             .chain(limits)
             .chain(missed)

@@ -43,6 +43,7 @@ use crate::domain::capability::{
     host_token, studio_token,
 };
 use crate::domain::claim_plan::Offer;
+use crate::domain::gpus::IgnoredProcesses;
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::kinds::Kinds;
 use crate::domain::notification::DefaultReceiver;
@@ -51,7 +52,7 @@ use crate::error::{Error, InvalidArgument};
 pub use crate::execution::{
     KillDeadline, LaunchFailure, Launched, Launcher, Orders, Stop, StopOrder, TaskEnd, TaskStart,
 };
-use crate::gpus::Pool;
+use crate::gpus::{self, Pool};
 use crate::ids::{IdSource, RandomIds};
 use crate::notify::Sender;
 use crate::process::Probes;
@@ -76,6 +77,16 @@ pub struct Outside {
     pub test_hook: Option<TestHook>,
     /// Called when an actor begins to handle a message.
     pub actor_test_hook: Option<ActorTestHook>,
+}
+
+/// The settings of a worker that [`RuntimeConfig`] does not have.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct RuntimeOptions {
+    /// Who is notified of what happens in the whole queue, as with [`Runtime::start_notifying`].
+    pub receiver: Option<DefaultReceiver>,
+    /// The processes outside the queue that do not keep tasks from their GPU.
+    pub ignored_gpu_processes: IgnoredProcesses,
 }
 
 /// How long a drop of [`Runtime`] waits. The actors give up earlier, unless they hang.
@@ -126,7 +137,19 @@ impl Runtime {
         config: RuntimeConfig,
         receiver: DefaultReceiver,
     ) -> Result<Runtime, Error> {
-        Runtime::assemble(config, Outside::default(), Some(receiver))
+        let options = RuntimeOptions { receiver: Some(receiver), ..RuntimeOptions::default() };
+        Runtime::start_with_options(config, options)
+    }
+
+    /// As [`Runtime::start`], with further settings.
+    ///
+    /// # Errors
+    /// As [`Runtime::start`].
+    pub fn start_with_options(
+        config: RuntimeConfig,
+        options: RuntimeOptions,
+    ) -> Result<Runtime, Error> {
+        Runtime::assemble(config, Outside::default(), options)
     }
 
     /// As [`Runtime::start`], with a clock, ids, a launcher or a test_hook of the caller's own.
@@ -135,13 +158,13 @@ impl Runtime {
     /// As [`Runtime::start`].
     #[doc(hidden)]
     pub fn start_with(config: RuntimeConfig, outside: Outside) -> Result<Runtime, Error> {
-        Runtime::assemble(config, outside, None)
+        Runtime::assemble(config, outside, RuntimeOptions::default())
     }
 
     fn assemble(
         mut config: RuntimeConfig,
         outside: Outside,
-        receiver: Option<DefaultReceiver>,
+        RuntimeOptions { receiver, ignored_gpu_processes }: RuntimeOptions,
     ) -> Result<Runtime, Error> {
         config.check()?;
         config.launch.run_permitted &= config.store.check_private().is_ok();
@@ -214,7 +237,13 @@ impl Runtime {
         offer.commands = is_ours.then(|| config.queue.allow_commands.clone());
         let li = Li::new(is_ours.then(|| config.launch.li.clone()), &probes);
         let launch = config.launch_settings();
-        let gpus = Pool::new(config.gpus.clone(), locks.clone(), store.read(&store_id())?, &probes);
+        let gpus = gpus::Settings {
+            selection: config.gpus.clone(),
+            ignored: ignored_gpu_processes,
+            // A worker that makes one tick may be started every minute, and each probe may cost a task.
+            probes_at_start: config.own_ticks,
+        };
+        let gpus = Pool::new(gpus, locks.clone(), store.read(&store_id())?, &probes, &clock);
         let services = Arc::new(Services {
             due: Arc::default(),
             writer,

@@ -1,34 +1,16 @@
 //! Tasks with `--gpus`, on a machine with a stand-in for `nvidia-smi`.
 
 use std::fs;
-use std::process::Command;
 
 use leasehold::NewTask;
 use leasehold::domain::task::TaskApplication;
 use testkit::bench::{Bench, Worker, needing, on_engines, on_sqlite, sh};
+use testkit::gpus::{program, uuid, worker};
 use testkit::machine;
 use testkit::polling::{check, until};
 use testkit::random::Chance;
 
 use crate::worker::support::printed;
-
-const STAND_IN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/support/nvidia-smi");
-const UUID_END: &str = "a5c3e1f-1111-2222-3333-444455556666";
-
-/// A worker that finds the stand-in. With so long a tick, only its own checks notice a free device.
-fn program(bench: &Bench, words: &[&str]) -> Command {
-    let bin = bench.file("bin");
-    if fs::create_dir(&bin).is_ok() {
-        std::os::unix::fs::symlink(STAND_IN, bin.join("nvidia-smi")).unwrap();
-    }
-    let mut program = bench.program([&["worker", "--tick", "300s"], words].concat());
-    program.env("PATH", format!("{}:{}", bin.display(), std::env::var("PATH").unwrap()));
-    program
-}
-
-fn worker(bench: &Bench, words: &[&str]) -> Worker {
-    Worker::start(program(bench, words), bench.log_file())
-}
 
 /// Appends its name and devices to `started`, and runs until the file `end-NAME` exists.
 fn held(name: &str) -> TaskApplication {
@@ -56,7 +38,7 @@ fn until_started(bench: &Bench, expected: &[&str]) {
 }
 
 #[track_caller]
-fn until_printed(bench: &Bench, words: &[&str], text: &str) {
+pub(super) fn until_printed(bench: &Bench, words: &[&str], text: &str) {
     until(|| {
         let output = printed(bench, words);
         check(output.contains(text), output)
@@ -187,18 +169,39 @@ fn devices_and_gpu_exclusive_take_turns() {
 #[test]
 fn a_gpu_with_an_outside_process_is_skipped_and_blocks_no_small_task() {
     on_sqlite(|bench| {
-        let apps = format!("GPU-0{UUID_END}, 4242424\nGPU-2{UUID_END}, [N/A]\n");
+        let apps = format!(
+            "{}, 4242424, 2048 MiB, /usr/bin/python\n{}, [N/A], [N/A], [N/A]\n",
+            uuid(0),
+            uuid(2)
+        );
         fs::write(bench.file("apps"), apps).unwrap();
         submit(bench, "big", 4);
         submit(bench, "small", 2);
         let _worker = worker(bench, &[]);
         until_started(bench, &["small 1,3"]);
-        let holders =
-            "GPU 0: outside process 4242424; GPU 1: task small; GPU 2: an outside process";
+        let holders = "GPU 0: outside process 4242424 (python, 2.0 GiB); GPU 1: task small; GPU 2: outside process (memory unknown)";
         until_printed(bench, &["why", "big"], holders);
+        until_printed(bench, &["why", "big"], "`leasehold restart --ignore-gpu-processes all`");
         fs::remove_file(bench.file("apps")).unwrap();
         end(bench, "small");
         until_started(bench, &["big 0,1,2,3", "small 1,3"]);
+    });
+}
+
+#[test]
+fn a_small_outside_process_is_ignored_unless_the_setting_says_otherwise() {
+    on_sqlite(|bench| {
+        fs::write(bench.file("apps"), format!("{}, 4242424, 160 MiB, /usr/bin/desktop\n", uuid(0)))
+            .unwrap();
+        submit(bench, "a", 1);
+        let mut strict = program(bench, &["worker", "--gpus=0"]);
+        strict.env("LEASEHOLD_IGNORE_GPU_PROCESSES", "100M");
+        let mut strict = Worker::start(strict, bench.log_file());
+        until_printed(bench, &["workers"], "outside process 4242424 (desktop, 160 MiB)");
+        until_printed(bench, &["workers"], "--ignore-gpu-processes 1G");
+        strict.end_at_once();
+        let _worker = worker(bench, &["--gpus=0"]);
+        until_started(bench, &["a 0"]);
     });
 }
 
@@ -226,7 +229,7 @@ fn the_task_and_its_check_get_the_devices_of_the_worker_and_not_of_the_submitter
         fs::write(bench.file("no-apps"), "").unwrap();
         let mut add = bench.program(["add", "--gpus", "2", "--check", ECHO, ECHO]);
         assert!(add.env("CUDA_VISIBLE_DEVICES", "7").output().unwrap().status.success());
-        let mut once = program(bench, &["--once"]);
+        let mut once = program(bench, &["worker", "--once"]);
         once.env("CUDA_VISIBLE_DEVICES", "3,GPU-1a,9,3,-1,0");
         Worker::start(once, bench.log_file()).leaves_with(0);
         assert_eq!(bench.lines("seen"), ["1,3 PCI_BUS_ID"; 2]);
@@ -235,6 +238,7 @@ fn the_task_and_its_check_get_the_devices_of_the_worker_and_not_of_the_submitter
             (&["add", "--gpus=1", "--env=CUDA_VISIBLE_DEVICES=", "true"][..], "the worker sets it"),
             (&["add", "--gpus=0,1", "true"], "give the number of GPUs"),
             (&["worker", "--gpus=0,0"], "GPU 0 is listed twice"),
+            (&["worker", "--ignore-gpu-processes=512"], "give a size with its unit"),
         ] {
             let stderr = String::from_utf8(bench.program(words).output().unwrap().stderr).unwrap();
             assert!(stderr.contains(error), "{stderr}");

@@ -8,6 +8,7 @@ mod allowed_paths;
 mod announcing;
 mod background;
 mod backups;
+mod bad_gpus;
 mod batch_shells;
 mod batch_templates;
 mod batches;

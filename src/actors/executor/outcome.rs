@@ -65,18 +65,23 @@ pub(crate) async fn read_idle_timeout(services: &Services, task_id: &str) -> Opt
     services.read(|| find_settings(task_id.to_owned())).await?.settings.ok()?.idle_timeout
 }
 
-/// What may need cleaning up when a task ends. If its settings were not read, both are assumed.
+/// What may need cleaning up when a task ends. If its settings were not read, all are assumed.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Belongings {
     pub worktree: bool,
     pub snapshot: bool,
+    pub gpus: bool,
 }
 
 impl Belongings {
-    pub const UNKNOWN: Belongings = Belongings { worktree: true, snapshot: true };
+    pub const UNKNOWN: Belongings = Belongings { worktree: true, snapshot: true, gpus: true };
 
     pub fn of(settings: &TaskSettings) -> Belongings {
-        Belongings { worktree: settings.worktree.is_some(), snapshot: settings.snapshot.is_some() }
+        Belongings {
+            worktree: settings.worktree.is_some(),
+            snapshot: settings.snapshot.is_some(),
+            gpus: settings.gpus.is_some(),
+        }
     }
 }
 
@@ -157,6 +162,10 @@ async fn conclude(
         Some(failure) => (failure, None),
         None => output::look(services, attempt, is_silent, outcome, &mut end).await,
     };
+    if belongings.gpus {
+        let ending = if let Outcome::Ended(ending) = &mut outcome { Some(ending) } else { None };
+        Box::pin(services.gpus.end(&attempt.task_id, ending)).await;
+    }
     let committed = match found {
         Some(found) => found.commit(services, &mut outcome).await,
         None => None,

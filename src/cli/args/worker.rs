@@ -3,10 +3,11 @@
 use std::env;
 use std::ffi::OsStr;
 use std::path::PathBuf;
+use std::str::FromStr;
 use std::time::Duration;
 
 use clap::{Command, FromArgMatches, ValueEnum};
-use leasehold::domain::gpus::{Gpus, VISIBLE_DEVICES};
+use leasehold::domain::gpus::{Gpus, IgnoredProcesses, VISIBLE_DEVICES};
 use leasehold::domain::notation;
 use leasehold::domain::notation::seconds;
 use leasehold::guardian::{DEFAULT_LOG_CAP, Retention};
@@ -27,6 +28,7 @@ use crate::cli::output::logging::LogOptions;
 use crate::cli::output::{systemd, usage};
 
 const GPUS: &str = "LEASEHOLD_GPUS";
+const IGNORE_GPU_PROCESSES: &str = "LEASEHOLD_IGNORE_GPU_PROCESSES";
 
 const ABOUT_SIGNALS: &str = "\
 After the first SIGINT or SIGTERM the worker stops claiming tasks, and running tasks have the --drain period to finish. \
@@ -80,6 +82,12 @@ pub(crate) struct WorkerOptions {
     /// nvidia-smi lists]
     #[arg(long, value_name = "LIST", allow_negative_numbers = true)]
     gpus: Option<Gpus>,
+    /// Share a GPU with outside processes below this size [default: 512M]
+    ///
+    /// A process outside the queue keeps tasks from its GPU if it uses at least this much GPU memory, or an unknown amount.
+    /// `all` ignores every process, and `none` no process. [env: LEASEHOLD_IGNORE_GPU_PROCESSES]
+    #[arg(long, value_name = "SIZE")]
+    ignore_gpu_processes: Option<IgnoredProcesses>,
     /// Advertise a capability. Can be repeated
     #[arg(long, value_name = "TOKEN")]
     advertise: Vec<String>,
@@ -192,6 +200,7 @@ impl WorkerOptions {
     /// Refuses options with which no worker would start.
     pub(crate) fn check(&self, store: &StoreOption) -> Result<(), Failure> {
         let config = self.config(store)?;
+        self.ignored_gpu_processes()?;
         config.check()?;
         self.outbox.receiver()?;
         self.web.public()?;
@@ -256,13 +265,17 @@ impl WorkerOptions {
     fn gpus(&self, has_locks: bool) -> Result<Gpus, Failure> {
         match (&self.gpus, variable(GPUS), env::var_os(VISIBLE_DEVICES)) {
             (Some(given), ..) => Ok(given.clone()),
-            (None, Some(setting), _) => setting.to_string_lossy().parse().map_err(|why| {
-                let name = if config::is_in_environment(GPUS) { GPUS } else { "gpus" };
-                config::blamed(GPUS, Failure::Refused(format!("{name}: {why}")))
-            }),
+            (None, Some(setting), _) => parsed(&setting, GPUS, "gpus"),
             _ if !has_locks => Ok(Gpus::None),
             (None, None, Some(visible)) => Ok(Gpus::visible(&visible.to_string_lossy())),
             (None, None, None) => Ok(Gpus::All),
+        }
+    }
+
+    pub(crate) fn ignored_gpu_processes(&self) -> Result<IgnoredProcesses, Failure> {
+        match (self.ignore_gpu_processes, variable(IGNORE_GPU_PROCESSES)) {
+            (None, Some(setting)) => parsed(&setting, IGNORE_GPU_PROCESSES, "ignore_gpu_processes"),
+            (given, _) => Ok(given.unwrap_or_default()),
         }
     }
 
@@ -276,6 +289,18 @@ impl WorkerOptions {
             named => Ok(named),
         }
     }
+}
+
+/// Parses a setting that comes from this variable, or from this key of the configuration file.
+fn parsed<T: FromStr<Err = String>>(
+    setting: &OsStr,
+    variable: &str,
+    key: &str,
+) -> Result<T, Failure> {
+    setting.to_string_lossy().parse().map_err(|why| {
+        let name = if config::is_in_environment(variable) { variable } else { key };
+        config::blamed(variable, Failure::Refused(format!("{name}: {why}")))
+    })
 }
 
 /// Reads the environment for the library, which never does.

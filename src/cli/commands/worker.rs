@@ -7,8 +7,7 @@ use std::time::Duration;
 
 use leasehold::runtime::{ExitReason, keeps_leases};
 use leasehold::store::StoreUrl;
-use leasehold::types::DefaultReceiver;
-use leasehold::{Error, Handle, Runtime, RuntimeConfig};
+use leasehold::{Error, Handle, Runtime, RuntimeConfig, RuntimeOptions};
 use tokio::sync::oneshot;
 use tracing::field::display;
 use tracing::{info, warn};
@@ -120,8 +119,10 @@ async fn work_on(
         end_with_parent()?;
     }
     let lock_dir = config.lock_dir.clone();
-    let Some(runtime) = start(config, options.outbox.receiver()?, parallel, &mut signals).await
-    else {
+    let mut more = RuntimeOptions::default();
+    more.receiver = options.outbox.receiver()?;
+    more.ignored_gpu_processes = options.ignored_gpu_processes()?;
+    let Some(runtime) = start(config, more, parallel, &mut signals).await else {
         info!("stopped before the store was open");
         return Ok(ExitCode::SUCCESS);
     };
@@ -301,15 +302,12 @@ async fn flush_notifications(handle: &Handle) {
 /// The file `parallel` passes the setting of `leasehold parallel` from one background worker to the next.
 async fn start(
     mut config: RuntimeConfig,
-    receiver: Option<DefaultReceiver>,
+    options: RuntimeOptions,
     parallel: Option<PathBuf>,
     signals: &mut Signals,
 ) -> Option<Result<Runtime, Error>> {
     let mut starting = tokio::task::spawn_blocking(move || {
-        let start = |config| match receiver {
-            Some(receiver) => Runtime::start_notifying(config, receiver),
-            None => Runtime::start(config),
-        };
+        let start = |config| Runtime::start_with_options(config, options);
         let Some(file) = parallel else { return start(config) };
         config.parallel = parallel::inherited(&file, &config)?;
         let (concurrency, parallel) = (config.concurrency, config.parallel);

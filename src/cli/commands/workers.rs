@@ -9,6 +9,8 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Column};
+use crate::view::harmless::harmless;
+use crate::view::times::now;
 
 const COLUMNS: &[Column<WorkerInfo>] = &[
     ("WORKER", |listed| listed.worker.worker_id.clone()),
@@ -52,7 +54,7 @@ fn trouble(listed: &WorkerInfo) -> String {
 /// List the workers, by name
 ///
 /// LAST SEEN is the time of the last heartbeat. TROUBLE shows why a worker cannot start tasks; it retries automatically.
-/// ALLOWS has its allowed commands. A second table shows who holds each GPU.
+/// ALLOWS has its allowed commands. A second table shows who holds each GPU, and which are set aside.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Workers {
     /// Include workers that have stopped or died
@@ -81,14 +83,20 @@ impl Workers {
             return out::print("no worker is running: start one with `leasehold start`\n");
         }
         text::print_rows(self.json, &workers, COLUMNS)?;
-        let mut devices = Vec::new();
-        for WorkerInfo { worker, gpus, .. } in workers.iter().filter(|it| it.left_at.is_none()) {
+        let (mut devices, mut notes) = (Vec::new(), String::new());
+        for WorkerInfo { worker, gpus, host, .. } in
+            workers.iter().filter(|it| it.left_at.is_none())
+        {
             let all = gpus.iter().flat_map(|gpus| &gpus.devices);
             devices.extend(all.map(|gpu| [worker.worker_id.clone(), gpu.id.clone(), gpu.holder()]));
+            for advice in gpus.iter().flat_map(|gpus| gpus.advice(now())) {
+                let host = host.as_ref().unwrap_or(&worker.worker_id);
+                notes += &format!("\n{}\n", harmless(&format!("On {host}, {advice}")));
+            }
         }
         if self.json || devices.is_empty() {
             return Ok(());
         }
-        out::print(&format!("\n{}", text::table(&devices, DEVICES)))
+        out::print(&format!("\n{}{notes}", text::table(&devices, DEVICES)))
     }
 }

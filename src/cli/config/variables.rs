@@ -34,7 +34,7 @@ enum Form {
     AllowList,
 }
 
-pub(crate) static VARIABLES: [Variable; 10] = [
+pub(crate) static VARIABLES: [Variable; 11] = [
     Variable {
         keys: &["store"],
         name: "LEASEHOLD_STORE",
@@ -98,6 +98,14 @@ pub(crate) static VARIABLES: [Variable; 10] = [
         default: "CUDA_VISIBLE_DEVICES, else all",
         description: "The GPUs that tasks get: indexes or UUIDs, all or none",
         form: Form::List,
+    },
+    Variable {
+        keys: &["worker", "ignore_gpu_processes"],
+        name: "LEASEHOLD_IGNORE_GPU_PROCESSES",
+        flag: Some("--ignore-gpu-processes"),
+        default: "512M",
+        description: "Outside processes with less GPU memory do not keep tasks from their GPU: a size, all or none",
+        form: Form::Word,
     },
     Variable {
         keys: &["worker", "notify"],

@@ -2,10 +2,12 @@
 //!
 //! A task with N GPUs needs the token `leasehold:gpus:N`. A worker with four devices advertises the tokens for 1 to 4.
 
+mod ignored;
 mod report;
 mod selection;
 
-pub use report::{Gpu, GpuState, WorkerGpus};
+pub use ignored::IgnoredProcesses;
+pub use report::{Gpu, GpuProcess, GpuState, SetAside, WorkerGpus};
 pub use selection::Gpus;
 pub(crate) use selection::{Device, Listed};
 

@@ -48,8 +48,9 @@ impl Findings {
             || able.iter().filter_map(|worker| Some((worker, around.gpus.get(&worker.id)?)));
         let available = |gpus: &WorkerGpus| {
             // The head of the queue has reserved the devices itself.
-            let own = if ahead == 0 { gpus.count(GpuState::Reserved) } else { 0 };
-            gpus.count(GpuState::Free) + own
+            let is_idle =
+                |state| state == GpuState::Free || state == GpuState::Reserved && ahead == 0;
+            gpus.devices.iter().filter(|gpu| is_idle(gpu.state) && gpu.set_aside.is_none()).count()
         };
         let blocks = reports().all(|(_, gpus)| available(gpus) < needed);
         let needs = in_words(needed);
@@ -58,7 +59,16 @@ impl Findings {
             let all = gpus.devices.len();
             let what =
                 format!("it needs {needs}, and {host} has {free} of {all} available ({gpus})");
-            self.block_if(blocks, "gpus", what, format!("waiting for {needs}"));
+            let aside = gpus.devices.iter().filter(|gpu| gpu.set_aside.is_some());
+            let aside: Vec<&str> = aside.map(|gpu| gpu.id.as_str()).collect();
+            let mut short = format!("waiting for {needs}");
+            short.extend(
+                (!aside.is_empty()).then(|| format!("; GPU {} set aside", aside.join(","))),
+            );
+            self.block_if(blocks, "gpus", what, short);
+            for advice in gpus.advice(around.now) {
+                self.say("gpus", format!("on {host}, {advice}"));
+            }
         }
     }
 }

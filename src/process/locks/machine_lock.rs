@@ -17,6 +17,7 @@ mod bytes;
 mod holder;
 pub(crate) mod id_lock;
 mod name;
+mod own_file;
 
 use std::collections::BTreeSet;
 use std::fmt;

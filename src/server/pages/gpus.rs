@@ -7,14 +7,15 @@ use leasehold::types::{GpuState, WorkerGpus};
 use maud::{Markup, html};
 
 use crate::view::harmless::harmless;
+use crate::view::times::now;
 
-/// One line for each device, with its holder.
+/// One line for each device, with its holder, and what to do about those that tasks cannot have.
 pub(super) fn devices(gpus: &WorkerGpus) -> Markup {
     html! {
         @if !gpus.devices.is_empty() {
             ul.gpus aria-label="GPUs" {
                 @for gpu in &gpus.devices {
-                    li.busy[gpu.state != GpuState::Free] {
+                    li.busy[gpu.state != GpuState::Free].aside[gpu.set_aside.is_some()] {
                         b title=[gpu.uuid.as_deref().map(harmless)] { "GPU " (harmless(&gpu.id)) } " "
                         @match &gpu.task_id {
                             Some(id) => a href={ "/tasks/" (id) } { (harmless(&gpu.holder())) },
@@ -24,6 +25,7 @@ pub(super) fn devices(gpus: &WorkerGpus) -> Markup {
                 }
             }
         }
+        @for advice in gpus.advice(now()) { small { (super::with_code(&advice)) } }
         @if gpus.is_detecting { small { "Detecting GPUs" } }
         @if let Some(trouble) = &gpus.trouble { small { "GPUs: " (harmless(trouble)) } }
     }

@@ -248,6 +248,15 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
     }
 }
 
+/// A sentence whose commands are between backticks.
+fn with_code(text: &str) -> Markup {
+    html! {
+        @for (index, part) in harmless(text).split('`').enumerate() {
+            @if index.is_multiple_of(2) { (part) } @else { code { (part) } }
+        }
+    }
+}
+
 /// The sign of a status. Its shape says the same as its colour.
 fn mark(status: &str) -> Markup {
     html! { i class={ "mark " (mark_of(status)) } role="img" aria-label=(words(status)) {} }

@@ -6,7 +6,7 @@ use leasehold::client::{Notice, NoticeSubject, Report, ReportedTask, TaskGroup};
 use maud::{Markup, html};
 use serde::Deserialize;
 
-use super::{Page, answer, group_url, mark};
+use super::{Page, answer, group_url, mark, with_code};
 use crate::server::Web;
 use crate::view::harmless::{Terminal, cut, harmless};
 
@@ -163,16 +163,10 @@ fn notice(notice: &Notice) -> Markup {
     let url = match &notice.subject {
         NoticeSubject::Task(id) => task_url(id),
         NoticeSubject::Batch(id) => format!("/batches/{id}"),
+        NoticeSubject::Gpu => "/workers".into(),
         NoticeSubject::Limit => "/limits".into(),
         NoticeSubject::Schedule => "/schedules".into(),
         _ => "/".into(),
     };
-    let text = html! {
-        p {
-            @for (index, part) in harmless(&notice.text).split('`').enumerate() {
-                @if index.is_multiple_of(2) { (part) } @else { code { (part) } }
-            }
-        }
-    };
-    entry("attention", &url, &notice.label, text)
+    entry("attention", &url, &notice.label, html! { p { (with_code(&notice.text)) } })
 }

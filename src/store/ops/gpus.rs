@@ -66,7 +66,7 @@ pub(crate) fn list_gpus() -> impl Query<Output = BTreeMap<String, WorkerGpus>> {
             let mut report: WorkerGpus = serde_json::from_str(text.as_deref()?).ok()?;
             for gpu in &mut report.devices {
                 if let Some(task_id) = holders.get(&(place, gpu.id.clone())) {
-                    (gpu.state, gpu.pids) = (GpuState::Task, Vec::new());
+                    (gpu.state, gpu.pids, gpu.processes) = (GpuState::Task, Vec::new(), Vec::new());
                     gpu.task_name = names.get(task_id).cloned();
                     gpu.task_id = Some(task_id.clone());
                 }

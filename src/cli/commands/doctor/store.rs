@@ -144,17 +144,23 @@ async fn clock(queue: &Queue) -> Result<String, Trouble> {
     }
 }
 
-/// One check for each live worker with GPUs, and one for tasks that fit on no worker.
+/// One check for each live worker with GPUs and each device that is set aside, and one for tasks that fit on no worker.
 async fn gpus(queue: &Queue) -> Result<Vec<Finding>, Trouble> {
     let (reports, mut checks) = (queue.gpus().await?, Vec::new());
     let workers = queue.live_workers().await?;
     for worker in &workers {
         let Some(gpus) = reports.get(&worker.id) else { continue };
-        let what = format!("{}: {gpus}", worker.host.as_ref().unwrap_or(&worker.id));
+        let host = worker.host.as_ref().unwrap_or(&worker.id);
+        let what = format!("{host}: {gpus}");
         checks.push(match gpus.trouble {
             Some(_) => Err(warning(what, "check nvidia-smi there, and the worker's --gpus")),
             None => Ok(what),
         });
+        for gpu in &gpus.devices {
+            let Some(words) = gpu.set_aside_in_words(SystemClock.now()) else { continue };
+            let what = format!("GPU {} of {host} is {words}", gpu.id);
+            checks.push(Err(warning(what, "repair it, or leave it out of the worker's --gpus")));
+        }
     }
     if !workers.is_empty() {
         for (needed, tasks) in queue.tasks_lacking_gpus().await? {

@@ -5,6 +5,9 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::domain::text::notation::{length_in_words, size_in_words};
+use crate::domain::text::words::plural;
+
 /// The GPUs of a worker.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
@@ -35,6 +38,44 @@ pub struct Gpu {
     pub task_name: Option<String>,
     /// The processes outside the queue that are computing on it, as far as their ids are known.
     pub pids: Vec<i32>,
+    /// The same processes, with their names and memory. Those that the worker ignores are left out.
+    pub processes: Vec<GpuProcess>,
+    /// Why tasks do not get it, even if its state is `free`.
+    pub set_aside: Option<SetAside>,
+}
+
+/// A process outside the queue that is computing on a GPU. In a container, `nvidia-smi` may know little about it.
+#[derive(
+    Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct GpuProcess {
+    /// Its process id.
+    pub pid: Option<i32>,
+    /// The name of its program.
+    pub name: Option<String>,
+    /// The GPU memory that it uses, in MiB.
+    pub memory_mib: Option<u64>,
+}
+
+/// Why a GPU is set aside.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct SetAside {
+    /// Whether nvidia-smi reports it as lost. Otherwise tasks keep failing on it.
+    pub is_lost: bool,
+    /// How many attempts in a row have failed quickly on it.
+    pub failures: u32,
+    /// The other devices of the last of them. One of those may be the broken one.
+    pub shared_with: Vec<String>,
+    /// The message of nvidia-smi, or the last line of the last failed attempt.
+    pub last_error: Option<String>,
+    /// From when one task may try it again, in Unix seconds. Absent if it is lost.
+    pub next_probe_at: Option<i64>,
+    /// The latest tasks that have failed on it.
+    pub task_ids: Vec<String>,
 }
 
 /// Whether a GPU is in use, and by whom.
@@ -42,7 +83,7 @@ pub struct Gpu {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum GpuState {
-    /// A task can have it.
+    /// Nobody is using it. A task can have it, unless it is set aside.
     #[default]
     Free,
     /// It is idle, and reserved for the oldest waiting task.
@@ -65,13 +106,30 @@ impl WorkerGpus {
     pub fn count(&self, state: GpuState) -> usize {
         self.devices.iter().filter(|gpu| gpu.state == state).count()
     }
+
+    /// For each device that is set aside or has an outside process, a sentence with what to do. `now` is in Unix seconds.
+    pub fn advice(&self, now: f64) -> Vec<String> {
+        let aside = |gpu: &Gpu| Some(format!("GPU {} is {}", gpu.id, gpu.set_aside_in_words(now)?));
+        let outside = self.devices.iter().filter(|gpu| gpu.state == GpuState::Outside);
+        let sizes = outside.flat_map(|gpu| &gpu.processes).map(|process| process.memory_mib);
+        let setting = sizes.map(|mib| mib.map_or(u64::MAX, |mib| mib / 1024 + 1)).max().map(|gib| {
+            let size = if gib == u64::MAX { "all".into() } else { format!("{gib}G") };
+            format!("to share GPUs with these outside processes, run `leasehold restart --ignore-gpu-processes {size}`")
+        });
+        self.devices.iter().filter_map(aside).chain(setting).collect()
+    }
 }
 
 impl Gpu {
     /// Its state in a few words, such as `free` or `task train`.
     pub fn holder(&self) -> String {
-        let pids: Vec<String> = self.pids.iter().map(ToString::to_string).collect();
+        let mut pids: Vec<String> = self.processes.iter().map(ToString::to_string).collect();
+        if pids.is_empty() {
+            // Earlier releases report only the ids.
+            pids.extend(self.pids.iter().map(ToString::to_string));
+        }
         match self.state {
+            GpuState::Free | GpuState::Reserved if self.set_aside.is_some() => "set aside".into(),
             GpuState::Free => "free".into(),
             GpuState::Reserved => "reserved for the oldest waiting task".into(),
             GpuState::Task => match (&self.task_name, &self.task_id) {
@@ -88,6 +146,44 @@ impl Gpu {
             },
             GpuState::Unknown => "unknown".into(),
         }
+    }
+
+    /// Why it is set aside, for how long, and what to do. `now` is in Unix seconds.
+    pub fn set_aside_in_words(&self, now: f64) -> Option<String> {
+        let aside = self.set_aside.as_ref()?;
+        let error = aside.last_error.as_ref().map_or(String::new(), |error| format!(" ({error})"));
+        let Some(probe_at) = aside.next_probe_at.filter(|_| !aside.is_lost) else {
+            return Some(format!(
+                "set aside: nvidia-smi reports it as lost{error}; reset it or reboot, and it is used again"
+            ));
+        };
+        let shared = match aside.shared_with.join(",") {
+            ids if ids.is_empty() => ids,
+            ids => format!(" and GPU {ids}"),
+        };
+        let probe = match probe_at as f64 - now {
+            _ if self.state == GpuState::Task => "a task is probing it now".into(),
+            left if left > 0.0 => format!(
+                "next probe in {}, or at once after `leasehold restart`",
+                length_in_words(left.ceil())
+            ),
+            _ => "the next task that finds no other GPU probes it".into(),
+        };
+        Some(format!(
+            "set aside: {} in a row failed quickly on it{shared}{error}; check it with `nvidia-smi -i {}`; {probe}",
+            plural(aside.failures, "attempt"),
+            self.id
+        ))
+    }
+}
+
+/// `4242 (python, 2.0 GiB)`.
+impl fmt::Display for GpuProcess {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let pid = self.pid.map_or(String::new(), |pid| format!("{pid} "));
+        let name = self.name.as_ref().map_or(String::new(), |name| format!("{name}, "));
+        let memory = self.memory_mib.map(|mib| size_in_words(mib.saturating_mul(1 << 20)));
+        write!(f, "{pid}({name}{})", memory.as_deref().unwrap_or("memory unknown"))
     }
 }
 

@@ -31,6 +31,10 @@ pub enum Gpus {
 pub(crate) struct Listed {
     pub index: u32,
     pub uuid: Option<String>,
+    /// Its PCI bus id, without the domain.
+    pub bus: Option<String>,
+    /// What `nvidia-smi` has reported, if the GPU is lost.
+    pub loss: Option<String>,
 }
 
 /// A device that tasks can have.
