@@ -1,16 +1,17 @@
 //! Commands, outcomes and costs in a few words. The front ends use the same ones as the report.
 
 use crate::agents::compat::said;
+use crate::domain::cause::{EarlierCause, cause};
 use crate::domain::describe::{describe, quoted};
 use crate::domain::ending::{ATTENTION, UNMET, start_failure};
-use crate::domain::harmless::{cut, last_line};
+use crate::domain::harmless::cut;
 use crate::domain::json::Value;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret;
 use crate::domain::status::Status;
 use crate::store::Run;
 
-/// How much of a task's last line is shown.
+/// How much of a failure's cause is shown.
 const LINE: usize = 200;
 
 /// What a task does, in one line and without secrets.
@@ -66,14 +67,17 @@ fn unmasked_outcome(task: &Run) -> Option<String> {
     if task.is_merge() && has_verdict {
         return task.status_reason_summary.clone();
     }
-    // Standard error comes first, and says more about a failure.
-    let last_line = detail.split("[stdout]").find_map(last_line);
-    let last_line = last_line.map(|line| said(&line).unwrap_or(line));
     match (task.status.as_str(), task.exit_code) {
         ("failed", Some(code)) if code != 0 => {
             let how =
                 if code < 0 { format!("signal {}", -code) } else { format!("exit code {code}") };
-            let line = last_line.filter(|line| !line.ends_with(&format!("exit code {code}")));
+            let earlier = task
+                .status_evidence_refs
+                .as_ref()
+                .and_then(|refs| EarlierCause::of_evidence(&refs.0));
+            let line = earlier.map(|it| it.cause).or_else(|| cause(detail, code));
+            let line = line.map(|line| said(&line).unwrap_or(line));
+            let line = line.filter(|line| !line.ends_with(&format!("exit code {code}")));
             Some(line.map_or_else(|| how.clone(), |line| format!("{how}: {}", cut(&line, LINE))))
         }
         ("running", _) => None,

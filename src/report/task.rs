@@ -7,6 +7,7 @@ use super::ReportCost;
 use super::phrases::{attention_of, command_of, outcome_of};
 use crate::agents::compat::said;
 use crate::domain::agent_outcome::AgentOutcome;
+use crate::domain::cause::cause;
 use crate::domain::contract::UNSTARTED_CHECK;
 use crate::domain::ending::UNMET;
 use crate::domain::harmless::{Terminal, cut, last_redraw};
@@ -122,7 +123,7 @@ impl ReportedTask {
         });
         let output = output_of(task.error_detail.as_deref().unwrap_or_default());
         // What follows an agent's turn is the output of its check. The output of a command has no such boundary.
-        let of_check = output.last().filter(|_| facts.answer.is_some());
+        let of_check = facts.answer.as_ref().and_then(|_| cause(&output.join("\n"), 1));
         let attempts = u32::try_from(task.lease_attempts).unwrap_or(0);
         let answer = facts.answer.map(|answer| {
             if task.needs_reply() { answer } else { shortened(&answer, MAX_ANSWER_CHARS) }
@@ -136,7 +137,7 @@ impl ReportedTask {
             ended_at: task.updated_at.unwrap_or(task.created_at),
             seconds: facts.seconds,
             attempts,
-            reason: reason_of(task, unmet, of_check).map(|reason| cut(&reason, MAX_LINE)),
+            reason: reason_of(task, unmet, of_check.as_ref()).map(|reason| cut(&reason, MAX_LINE)),
             check: match (unmet, task.declared().filter(|_| task.needs_reply())) {
                 (Some(_), _) => Some(CheckResult::Failed),
                 (_, Some(asked)) if !asked.is_contract_met => {
@@ -162,7 +163,7 @@ fn reason_of(task: &Run, unmet: Option<&str>, check_line: Option<&String>) -> Op
         count => format!(" after {count} attempts"),
     };
     if let Some(problem) = unmet {
-        // The last line of a check says more than its exit code.
+        // The output of a check says more than its exit code.
         let line = check_line.filter(|_| {
             problem.contains(" ended with exit code ") && !problem.ends_with(UNSTARTED_CHECK)
         });

@@ -11,6 +11,7 @@ use super::usage::Meter;
 use crate::actors::services::Services;
 use crate::agents::{Agent, Cause, Summary, UsageLimit, end_of_limit, li};
 use crate::config::host_name;
+use crate::domain::cause::EarlierCause;
 use crate::domain::ending::{EndedBy, Usage, storable};
 use crate::domain::json;
 use crate::domain::kinds::need_li;
@@ -155,6 +156,15 @@ pub(super) async fn look(
     {
         outcome = parked_for_streak(services, &ended, now).await.unwrap_or(outcome);
     }
+    if let Outcome::Ended(ending) = &mut outcome
+        && ending.reason.code == ReasonCode::EXIT_NONZERO
+        && !seen.is_of_agent()
+        && let Some((stdout, stderr)) = seen.output.split_at_checked(seen.stdout_bytes)
+        && let Some(detail) = &ending.error_detail
+        && let Some(cause) = EarlierCause::find(stdout, stderr, detail, ending.exit_code)
+    {
+        ending.reason.evidence_refs.extend(cause.evidence());
+    }
     if may_run_again && (can_resume || seen.li.is_some() || settings.worktree.is_some()) {
         let next = match &outcome {
             Outcome::Parked { until, .. } => *until,
@@ -206,7 +216,9 @@ async fn may_park(services: &Services, ended: &Ended<'_>) -> bool {
 struct Seen {
     /// The ends of both outputs.
     output: String,
-    /// The same for other hosts, if anything was written.
+    /// Where standard error begins in them.
+    stdout_bytes: usize,
+    /// The ends of the outputs for other hosts, if anything was written.
     last: Option<StoredOutput>,
     agent: Option<&'static Agent>,
     summary: Summary,
@@ -268,6 +280,7 @@ impl Seen {
         let last = StoredOutput { host: host_name(), stdout: stdout_tail, stderr: stderr_tail };
         Seen {
             output: format!("{stdout}\n{stderr}"),
+            stdout_bytes: stdout.len(),
             last: Some(last),
             agent,
             summary,

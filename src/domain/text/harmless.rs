@@ -105,7 +105,7 @@ pub fn last_redraw(line: &str) -> &str {
     line.trim_end_matches(['\n', '\r']).rsplit('\r').next().unwrap_or_default()
 }
 
-fn uncoloured(text: &str) -> String {
+pub(super) fn uncoloured(text: &str) -> String {
     let mut parts = text.split("\u{1b}[");
     let mut plain = parts.next().unwrap_or_default().to_owned();
     for part in parts {

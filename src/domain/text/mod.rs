@@ -2,6 +2,7 @@
 
 pub mod bashism;
 pub(crate) mod calendar_names;
+pub(crate) mod cause;
 pub mod decode;
 pub(crate) mod excerpt;
 pub(crate) mod fnv;
