@@ -2,7 +2,7 @@
 //!
 //! The settings of `[worker]` are the options of `leasehold worker`, so each has one name, one check and one description.
 
-mod file;
+pub(crate) mod file;
 mod kinds;
 pub(crate) mod project;
 mod variables;

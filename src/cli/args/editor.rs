@@ -21,6 +21,7 @@ use super::settings::{AgentOptions, SettingsOptions, absolute};
 use super::shell::ShellOption;
 use super::store::variable;
 use super::submitter::check;
+use crate::cli::config::file::syntax_advice;
 use crate::cli::input;
 use crate::cli::output::failure::Failure;
 
@@ -216,7 +217,11 @@ fn changed_fields(before: &str, path: &std::path::Path) -> Result<Table, Failure
     let mut fields: Table = after.parse().map_err(|error: toml::de::Error| {
         let start = error.span().map_or(0, |span| span.start);
         let line = after.bytes().take(start).filter(|byte| *byte == b'\n').count() + 1;
-        Failure::Refused(format!("line {line}: {}", abridged(error.message())))
+        Failure::Refused(format!(
+            "line {line}: {}{}",
+            abridged(error.message()),
+            syntax_advice(&after, line)
+        ))
     })?;
     let before: Table = before.parse()?;
     fields.retain(|name, value| before.get(name) != Some(value));

@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
-use leasehold::domain::decode::json_advice;
+use leasehold::domain::decode::{fence_advice, json_advice};
 use leasehold::domain::json::{self, Map, Value};
 use leasehold::domain::notation::{abridged, excerpt};
 use leasehold::domain::task::SubmitRefusal;
 
 use crate::cli::input;
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 
 /// Merges `--args`, each `--arg` and the words of a command. Returns any other JSON value unchanged: the library refuses
 /// it.
@@ -29,6 +29,11 @@ pub(crate) fn combined(
     for pair in pairs {
         let (key, value) = key_and_value(pair)?;
         set(map, key, value)?;
+    }
+    // Only `li` parses this text, when the task runs.
+    let flow = map.get("action_flow_yaml").and_then(Value::as_str).unwrap_or_default();
+    if let Some(advice) = flow.trim_start().lines().next().and_then(fence_advice) {
+        failure::warn(&format!("action_flow_yaml is not valid YAML: {advice}"));
     }
     if let [program, rest @ ..] = words {
         set(map, "action_command", Value::String(program.clone()))?;

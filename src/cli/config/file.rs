@@ -3,7 +3,7 @@
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-use leasehold::domain::decode::{line_at, lookalike};
+use leasehold::domain::decode::{fence_advice, line_at, lookalike};
 use leasehold::domain::notation::{abridged, excerpt};
 use toml::de::DeTable;
 use toml::{Table, Value};
@@ -56,9 +56,7 @@ impl File {
             }
             let number =
                 line_at(self.text.as_bytes(), span.start.min(self.text.len().saturating_sub(1)));
-            let line = self.text.lines().nth(number - 1).unwrap_or_default();
-            let advice =
-                syntax_advice(line).map(|advice| format!("; {advice}")).unwrap_or_default();
+            let advice = syntax_advice(&self.text, number);
             let (path, problem) = (self.path.display(), abridged(error.message()));
             return Err(Failure::Refused(format!("{path}: line {number}: {problem}{advice}")));
         }
@@ -158,7 +156,16 @@ pub(super) fn words_of(value: &Value) -> Option<Vec<String>> {
     }
 }
 
-fn syntax_advice(line: &str) -> Option<&'static str> {
+/// The end of a message about a syntax error in this line of TOML.
+pub(crate) fn syntax_advice(text: &str, number: usize) -> String {
+    let line = text.lines().nth(number - 1).unwrap_or_default();
+    // A string of several lines may have a fence on purpose.
+    let has_long_string = text.contains("\"\"\"") || text.contains("'''");
+    let advice = fence_advice(if has_long_string { line } else { text }).or(line_advice(line));
+    advice.map(|advice| format!("; {advice}")).unwrap_or_default()
+}
+
+fn line_advice(line: &str) -> Option<&'static str> {
     let line = line.split(" #").next().unwrap_or_default();
     let value = line.split_once('=').map(|(_, value)| value.trim());
     lookalike(line).or(match value {

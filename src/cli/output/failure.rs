@@ -109,6 +109,10 @@ pub(crate) fn confirm(question: &str) -> Result<bool, Failure> {
     Ok(["y", "yes"].contains(&answer.trim().to_lowercase().as_str()))
 }
 
+pub(crate) fn warn(warning: &str) {
+    say(&format!("warning: {warning}"));
+}
+
 /// One line on standard error.
 pub(crate) fn say(reason: &str) {
     // There is nobody left to tell that this went wrong.

@@ -69,14 +69,34 @@ pub fn lookalike(text: &str) -> Option<&'static str> {
     })
 }
 
+/// Whether a line opens or closes a Markdown code block.
+pub fn is_fence(line: &str) -> bool {
+    let line = line.trim();
+    let language = line.trim_start_matches(['`', '~']);
+    (line.starts_with("```") || line.starts_with("~~~")) && !language.contains(['`', '~'])
+}
+
+/// Names the code fence that text from a chat or a README often keeps.
+pub fn fence_advice(text: &str) -> Option<&'static str> {
+    text.lines()
+        .any(is_fence)
+        .then_some("remove the Markdown code fence (```) and any text outside it")
+}
+
 /// Names the likely cause of a syntax error in JSON, where the parser's words do not.
 pub fn json_advice(text: &str, error: &serde_json::Error) -> Option<&'static str> {
+    if let Some(advice) = fence_advice(text) {
+        return Some(advice);
+    }
     let line = text.lines().nth(error.line().checked_sub(1)?)?;
     let rest = &line[line.floor_char_boundary(error.column().saturating_sub(1))..];
     let next = &rest[..rest.ceil_char_boundary(1)];
     let is_quote = |c: char| matches!(c, '“' | '”');
+    let follows_comma =
+        || text[..rest.as_ptr().addr() - text.as_ptr().addr()].trim_end().ends_with(',');
     match next {
         "#" | "/" => Some("JSON has no comments"),
+        "}" | "]" if follows_comma() => Some("remove the comma before the closing bracket"),
         "'" => Some("JSON strings need double quotes"),
         _ if ["True", "False", "None"].iter().any(|word| rest.starts_with(word)) => {
             Some("JSON spells these true, false and null")
