@@ -27,7 +27,7 @@ pub use tasks::{
 };
 pub(crate) use tasks::{agent_outcome, merge, moves, network, options};
 pub(crate) use text::quote::quoted;
-pub use text::{bashism, decode, harmless, json, nearest, notation, secret, words};
+pub use text::{bashism, decode, habits, harmless, json, nearest, notation, secret, words};
 pub(crate) use text::{cause, excerpt, fnv, placeholders, stored_names, timestamp};
 
 pub use compat::modules::*;

@@ -6,6 +6,7 @@ pub(crate) mod contract;
 pub(crate) mod each;
 pub(crate) mod editor;
 pub(crate) mod environment;
+pub(crate) mod habits;
 pub(crate) mod kinds;
 pub(crate) mod limits;
 pub(crate) mod locks;

@@ -15,6 +15,7 @@ use crate::cli::args::allow::AllowOption;
 use crate::cli::args::each::BatchOptions;
 use crate::cli::args::each::plan::Plan;
 use crate::cli::args::environment;
+use crate::cli::args::habits;
 use crate::cli::args::limits;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::operator::connect;
@@ -106,6 +107,7 @@ pub(crate) struct CommandOptions {
 impl Add {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let options = &self.queueing.batch;
+        habits::warn_about(&self.command.words, options.has_each());
         if options.has_each() || self.from.is_some() {
             return self.run_batch(store).await;
         }

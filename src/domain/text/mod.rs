@@ -6,6 +6,7 @@ pub(crate) mod cause;
 pub mod decode;
 pub(crate) mod excerpt;
 pub(crate) mod fnv;
+pub mod habits;
 pub mod harmless;
 pub mod json;
 pub mod nearest;
