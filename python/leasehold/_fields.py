@@ -6,6 +6,7 @@ change here, only its type in _options.py.
 
 from __future__ import annotations
 
+import json
 import math
 import os
 from collections.abc import Iterable, Mapping
@@ -97,16 +98,25 @@ def _argument(name: str, value: object) -> str:
     return str(int(value) if isinstance(value, Integral) else value)
 
 
+def _value(name: str, value: object) -> str:
+    """A dict or a list becomes JSON, from which a placeholder such as ``{author.login}`` takes a field."""
+    if not isinstance(value, (dict, list, tuple)):
+        return _argument(name, value)
+    return json.dumps(
+        value, ensure_ascii=False, separators=(",", ":"), default=lambda item: _argument(name, item)
+    )
+
+
 def _column(name: str, values: object) -> list[str]:
     if not _is_list(values):
         raise _wrong_type(name, values, "a list, a range or another iterable of values")
-    return [_argument(f"{name}[{index}]", value) for index, value in enumerate(_bounded(name, values))]
+    return [_value(f"{name}[{index}]", value) for index, value in enumerate(_bounded(name, values))]
 
 
 def _row(name: str, row: object) -> dict[str, str]:
     if not isinstance(row, Mapping):
         raise _wrong_type(name, row, "a dict")
-    return {column: _argument(f"{name}[{column!r}]", value) for column, value in row.items()}
+    return {column: _value(f"{name}[{column!r}]", value) for column, value in row.items()}
 
 
 def _bounded(name: str, items: Any) -> list[object]:

@@ -160,7 +160,10 @@ fn text(value: Value, path: impl FnOnce() -> String) -> Result<String, BatchRefu
         Value::String(text) => Ok(text),
         Value::Number(number) => Ok(number.as_str().to_owned()),
         Value::Bool(truth) => Ok(truth.to_string()),
-        _ => invalid(format!("{} is invalid: give a string, a number or a boolean", path())),
+        Value::Array(_) | Value::Object(_) => Ok(value.to_string()),
+        Value::Null => {
+            invalid(format!("{} is invalid: give a value, or \"\" for an empty one", path()))
+        }
     }
 }
 
@@ -170,8 +173,8 @@ impl JsonSchema for BatchForm {
     }
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
-        let value =
-            json!({ "anyOf": [{ "type": "string" }, { "type": "number" }, { "type": "boolean" }] });
+        let kinds = ["string", "number", "boolean", "object", "array"];
+        let value = json!({ "anyOf": kinds.map(|kind| json!({ "type": kind })) });
         let list = |items| json!({ "type": "array", "items": items, "minItems": 1 });
         let object = |values| json!({ "type": "object", "additionalProperties": values, "minProperties": 1 });
         let each = json!({
@@ -188,7 +191,7 @@ impl JsonSchema for BatchForm {
         if let Some(fields) = schema.get_mut("properties").and_then(|all| all.as_object_mut()) {
             fields.extend(BATCH_FIELDS.map(String::from).into_iter().zip(schemas));
         }
-        let about = "A batch. The fields of a task are its template, in which {column} and {index} are replaced. The name, the key and the notification belong to the whole batch.";
+        let about = "A batch. The fields of a task are its template, in which {column} and {index} are replaced, also as in {seed:02d}, {author.login} and {file.stem}. The name, the key and the notification belong to the whole batch.";
         let example = json!({ "command": ["make", "SEED={seed}"], "each": { "seed": [1, 2, 3] }, "name": "sweep" });
         schema.insert("description".into(), about.into());
         schema.insert("examples".into(), json!([example]));

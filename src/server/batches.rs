@@ -57,6 +57,7 @@ impl Web {
                 web.create_limits(task).await?;
             }
             warnings.extend(web.warnings(&batch.template).await);
+            warnings.extend(batch.warnings());
             let snapshots = web.save_environment(std::slice::from_mut(&mut batch.template))?;
             let id = web.queue.submit_batch(batch).await;
             web.queue.release(snapshots).await;

@@ -16,7 +16,7 @@ pub fn check(input: &[u8]) {
         false if reader::has_column(&text, &wanted) => reader::read(&text, b',', &wanted),
         false => reader::read(&text, b'\t', &[]),
     };
-    for rows in [read, rows::of_lines(&text)].into_iter().flatten() {
+    for rows in [read, rows::of_typed_lines(&text)].into_iter().flatten() {
         let width = rows.columns.len().max(1);
         assert!(rows.values.iter().all(|row| row.split('\0').count() == width), "{rows:?}");
         drop(rows.into_parameters());

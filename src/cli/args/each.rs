@@ -21,7 +21,8 @@ pub(crate) struct BatchOptions {
     ///
     /// Give NAME=a,b,c, NAME=1..60, a file, or - for standard input. A file is CSV or TSV with a header, JSON Lines, or plain
     /// lines for {line}. csv:, tsv:, jsonl: or lines: before the file sets its format. Repeat the flag for a grid. {index} is
-    /// the number of the task. Values stay text, also in a quoted command line.
+    /// the number of the task. {seed:02d} formats a value, {file.stem} takes a part of a path, and {author.login} a field of
+    /// JSON. Values stay text, also in a quoted command line.
     #[arg(long, value_name = "LIST|FILE", help_heading = HEADING)]
     each: Vec<String>,
     /// Run at most N tasks of the batch at once
@@ -79,24 +80,25 @@ impl BatchOptions {
 
     /// Reads the grid of all `--each`.
     fn parameters(&self, template: &NewTask) -> Result<Parameters, Failure> {
-        let mut wanted = NewBatch::names_in(template);
+        let (mut braced, mut known) = (NewBatch::names_in(template), Vec::new());
         let mut sources: Vec<_> = self.sources()?.into_iter().enumerate().collect();
         sources.sort_by_key(|(_, source)| source.is_detected());
-        let (mut tables, mut count, mut bytes, mut columns) = (Vec::new(), 1_u128, 0, 0);
+        let (mut tables, mut count, mut bytes) = (Vec::new(), 1_u128, 0);
         for (place, source) in sources {
             // The exact size of a grid helps to split it, but is not worth expanding any number of ranges.
             if count > (MAX_BATCH_TASKS as u128).pow(2) {
                 return Err(Failure::Refused(at_least(count)));
             }
-            let table = source.read(&wanted, &mut bytes)?;
+            let wanted = || NewBatch::missing_columns(template, &known);
+            let table = source.read(wanted, &braced, &mut bytes)?;
             count *= table.count() as u128;
-            columns += table.columns().len();
-            if columns > MAX_COLUMNS {
+            known.extend_from_slice(table.columns());
+            if known.len() > MAX_COLUMNS {
                 return Err(Failure::Refused(format!(
                     "a batch may have at most {MAX_COLUMNS} columns: remove those that are not used"
                 )));
             }
-            wanted.retain(|name| !table.columns().contains(name));
+            braced.retain(|name| !table.columns().contains(name));
             tables.push((place, table));
         }
         tables.sort_by_key(|(place, _)| *place);

@@ -6,6 +6,9 @@ use super::rows::{LINE, Rows, check_count};
 
 /// The text after the marker of a list item.
 fn item(line: &str) -> Option<&str> {
+    if has_box(line) {
+        return line[3..].contains(char::is_alphanumeric).then_some(line);
+    }
     let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
     let markers: &[char] = if rest.len() < line.len() { &['.', ')'] } else { &['-', '*', '+'] };
     let text = rest.strip_prefix(markers)?.strip_prefix(char::is_whitespace)?.trim_start();
@@ -13,12 +16,27 @@ fn item(line: &str) -> Option<&str> {
     text.contains(char::is_alphanumeric).then_some(text)
 }
 
-fn is_ticked(line: &str) -> bool {
-    item(line.trim_start()).is_some_and(|text| text.starts_with("[x]") || text.starts_with("[X]"))
+fn has_box(text: &str) -> bool {
+    ["[ ] ", "[x] ", "[X] "].iter().any(|mark| text.starts_with(mark))
 }
 
-/// Returns `None` for a file that is mostly plain lines.
-pub(super) fn of_list(text: &str) -> Option<Result<Rows, String>> {
+/// Also an item that is cancelled or struck through.
+fn is_ticked(line: &str) -> bool {
+    item(line.trim_start()).is_some_and(|text| {
+        let is_struck = text.trim_start_matches("[ ] ").starts_with("~~") && text.ends_with("~~");
+        // `[x](…)` is a link.
+        let is_marked = ["[x]", "[X]", "[-]"].iter().any(|mark| text.starts_with(mark));
+        is_struck || is_marked && !text[3..].starts_with('(')
+    })
+}
+
+/// Returns `None` for plain lines. A checklist in a Markdown file always counts. A checklist in another file, and a list
+/// without boxes in a Markdown file, count if the file has little else.
+pub(super) fn of_list(text: &str, file: &str) -> Option<Result<Rows, String>> {
+    let is_checklist = text.lines().any(|line| item(line.trim_start()).is_some_and(has_box));
+    let file = file.to_lowercase();
+    let is_markdown = file.ends_with(".md") || file.ends_with(".markdown");
+    (is_checklist || is_markdown).then_some(())?;
     let indent_of = |line: &str| line.len() - line.trim_start_matches([' ', '\t']).len();
     let indent =
         text.lines().filter(|line| item(line.trim_start()).is_some()).map(indent_of).min()?;
@@ -62,7 +80,7 @@ pub(super) fn of_list(text: &str) -> Option<Result<Rows, String>> {
         plural(skipped, "other line"),
     );
     let differs = values.len() != text.lines().filter(|line| !line.trim().is_empty()).count();
-    (differs && all > 0 && all >= plain).then(|| {
+    (differs && all > 0 && (is_checklist && is_markdown || all >= plain)).then(|| {
         check_count(0, values.iter())?;
         if values.is_empty() {
             return Err("all of its items are ticked, so the batch would have no tasks".into());
@@ -73,7 +91,19 @@ pub(super) fn of_list(text: &str) -> Option<Result<Rows, String>> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    fn of_list(text: &str) -> Option<Result<super::Rows, String>> {
+        super::of_list(text, "TODO.md")
+    }
+
+    #[test]
+    fn a_checklist_counts_among_prose_and_in_other_files() {
+        let text = "Notes\non\nthe\nplan\nfor\nthe\nday\n\n- [x] a\n- [-] b\n- [ ] ~~c~~\n[x] d\n[ ] e\n    f\n- [x](link)\n";
+        let rows = of_list(text).unwrap().unwrap();
+        assert_eq!(rows.values, ["[ ] e\n    f", "- [x](link)"]);
+        assert!(super::of_list(text, "-").is_none());
+        assert_eq!(super::of_list("- [x] a\n- [ ] b\n", "-").unwrap().unwrap().values, ["- [ ] b"]);
+        assert!(super::of_list("# a\n- b\n", "-").is_none());
+    }
 
     #[test]
     fn only_open_items_become_rows() {

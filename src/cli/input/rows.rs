@@ -1,7 +1,7 @@
 //! The parameters in one input of `--each`, and the readers of plain lines and JSON.
 
 use leasehold::domain::batch::MAX_ROW_BYTES;
-use leasehold::domain::decode::{json_advice, line_at};
+use leasehold::domain::decode::{is_fence, json_advice, line_at};
 use leasehold::domain::json::{self, Value};
 use leasehold::domain::notation::excerpt;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
@@ -87,6 +87,26 @@ pub(crate) fn of_lines(text: &str) -> Result<Rows, String> {
     }
     let values = lines.map(str::to_owned).collect();
     Ok(Rows { columns: vec![LINE.into()], values, ..Rows::default() })
+}
+
+/// As [`of_lines`], with a note for the first line that is probably not meant as a value.
+pub(crate) fn of_typed_lines(text: &str) -> Result<Rows, String> {
+    let mut rows = of_lines(text)?;
+    let oddity = |line: &str| match line {
+        _ if line.starts_with("# ") || line.starts_with("#!") => Some("looks like a comment"),
+        _ if line.trim_start().starts_with("- [x] ") => Some("is a ticked item"),
+        _ if is_fence(line) => Some("is a Markdown code fence"),
+        _ if line.trim().is_empty() => None,
+        _ => line.ends_with([' ', '\u{a0}']).then_some("ends with a space"),
+    };
+    if let Some((what, number)) =
+        text.lines().zip(1..).find_map(|(line, at)| Some((oddity(line)?, at)))
+    {
+        rows.note(format!(
+            "line {number} {what}, and becomes a value as it is; write lines: before the file if that is intended"
+        ));
+    }
+    Ok(rows)
 }
 
 fn line_of(part: &str, text: &str) -> usize {

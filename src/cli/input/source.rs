@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use leasehold::domain::batch::parse_values;
+use leasehold::domain::batch::{parse_values, values_warning};
 use leasehold::domain::decode;
 use leasehold::domain::notation::excerpt;
 use leasehold::types::Parameters;
@@ -35,11 +35,14 @@ impl Format {
     }
 
     /// Only the template tells a list of sentences with commas from a CSV file.
-    fn detect(text: &str, wanted: &[String]) -> Result<Format, String> {
+    fn detect(text: &str, wanted: &[String], braced: &[String]) -> Result<Format, String> {
         let mut columns = wanted.to_vec();
         columns.retain(|name| name != LINE && name != "index");
         let wants_lines = wanted.iter().any(|name| name == LINE);
-        let is_name = |name: &String| name.chars().all(|c| c.is_alphanumeric() || "_-".contains(c));
+        // `{a.b}` may belong to another program, but `{a}` needs a column.
+        let is_name = |name: &String| {
+            braced.contains(name) && name.chars().all(|c| c.is_alphanumeric() || "_-".contains(c))
+        };
         let needs_columns = !wants_lines && columns.iter().any(is_name);
         if rows::is_json(unfenced(text)) {
             let has_key = columns.iter().any(|name| text.contains(&format!("\"{name}\"")));
@@ -97,6 +100,9 @@ impl<'a> Source<'a> {
                     "--each {shown} is both a list of values and a file: write ./{shown} for the file, or a space after = for the values"
                 )))
             }
+            None if word.contains('*') && !path.exists() => Err(Failure::Refused(format!(
+                "--each {shown:?}: there is no such file; for one task per matching file, write --each <(ls -d {shown}) and {{line}}"
+            ))),
             None if word != "-" && path.try_exists().is_ok_and(|exists| !exists) => {
                 Err(Failure::Refused(format!(
                     "--each {shown:?}: there is no such file; give a file, - for standard input, NAME=a,b,c or NAME=1..60"
@@ -115,13 +121,23 @@ impl<'a> Source<'a> {
         matches!(self, Source::File { format: None, .. })
     }
 
-    /// Reads the parameters. `wanted` are the placeholders that have no column yet. `bytes` adds up the sizes of the files.
-    pub(crate) fn read(&self, wanted: &[String], bytes: &mut u64) -> Result<Parameters, Failure> {
+    /// Reads the parameters. `wanted` returns the columns that the template can still use, and `braced` are its texts in
+    /// braces that have none yet. `bytes` adds up the sizes of the files.
+    pub(crate) fn read(
+        &self,
+        wanted: impl FnOnce() -> Vec<String>,
+        braced: &[String],
+        bytes: &mut u64,
+    ) -> Result<Parameters, Failure> {
         let (file, format) = match *self {
             Source::File { file, format } => (file, format),
             Source::Values { name, text } => {
+                let shown = excerpt(name);
+                if let Some(warning) = values_warning(name, text) {
+                    failure::warn(&format!("--each {shown}: {warning}"));
+                }
                 return parse_values(name, text)
-                    .map_err(|why| Failure::Refused(format!("--each {}: {why}", excerpt(name))));
+                    .map_err(|why| Failure::Refused(format!("--each {shown}: {why}")));
             }
         };
         let (text, shown) = (read_file(file)?, shown(file));
@@ -133,15 +149,15 @@ impl<'a> Source<'a> {
                 MAX_BYTES >> 20
             )));
         }
-        let rows =
-            match format.map_or_else(|| Format::detect(&text, wanted), Ok).map_err(refused)? {
-                Format::Table(separator) => table::read(unfenced(&text), separator, wanted),
-                Format::Json => rows::of_json(unfenced(&text), wanted),
-                Format::Lines if format.is_none() && file.to_lowercase().ends_with(".md") => {
-                    markdown::of_list(&text).unwrap_or_else(|| rows::of_lines(&text))
-                }
-                Format::Lines => rows::of_lines(&text),
-            };
+        let wanted = &wanted();
+        let detected = || Format::detect(&text, wanted, braced);
+        let rows = match format.map_or_else(detected, Ok).map_err(refused)? {
+            Format::Table(separator) => table::read(unfenced(&text), separator, wanted),
+            Format::Json => rows::of_json(unfenced(&text), wanted),
+            Format::Lines if format.is_some() => rows::of_lines(&text),
+            Format::Lines => markdown::of_list(unfenced(&text), file)
+                .unwrap_or_else(|| rows::of_typed_lines(unfenced(&text))),
+        };
         let mut rows = rows.map_err(refused)?;
         if rows.values.is_empty() {
             return Err(refused(match text.trim().is_empty() || rows.columns.is_empty() {

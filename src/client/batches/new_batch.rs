@@ -1,11 +1,13 @@
 //! A batch to submit, and how its template becomes tasks.
 
+mod advice;
+
 use std::fmt;
 use std::sync::Arc;
 
 use crate::client::NewTask;
 use crate::domain::batch::{
-    BatchRefusal, Columns, INDEX, Parameters, Role, Template, Templates, task_name,
+    BatchRefusal, Columns, Parameters, Role, Template, Templates, task_name,
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
@@ -19,7 +21,8 @@ pub const MAX_BATCH_BYTES: usize = 256 << 20;
 /// A batch to submit: one task for each row of parameters.
 ///
 /// `{column}` is replaced in the command or the prompt, and in the directory, the variables, the check, the expected files, the
-/// retry command, the model, the flags, the base and the setup. `{index}` is the number of the task. In the line of `sh -c`,
+/// retry command, the model, the flags, the base and the setup. `{index}` is the number of the task. `{seed:02d}` formats a
+/// value, `{author.login}` takes a field of JSON, and `{file.stem}` a part of a path. In the line of `sh -c`,
 /// values are quoted. Where a value might be executed or split, such as after `ssh` or `eval`, it must have no shell
 /// characters. The name, the key and the notification of the template belong to the whole batch.
 ///
@@ -166,11 +169,11 @@ impl NewBatch {
 
     /// The names of the variables that are filled from parameters, and do not look secret.
     fn parameter_variables(&self) -> Vec<String> {
-        let is_column = |name: &str| {
-            name == INDEX || self.parameters.columns().iter().any(|column| column == name)
-        };
+        let columns = Columns::new(self.parameters.columns());
         let is_kept = |(name, value): &(&String, &String)| {
-            braced_in(value).any(is_column) && !is_secret(name) && masked(value) == **value
+            !columns.placeholders_in(value).is_empty()
+                && !is_secret(name)
+                && masked(value) == **value
         };
         self.template.settings.env.iter().filter(is_kept).map(|(name, _)| name.clone()).collect()
     }
@@ -185,11 +188,7 @@ impl NewBatch {
 
     /// Parses the texts of the template, in the order of [`visit`].
     fn fields(&self) -> Result<Vec<Template>, BatchRefusal> {
-        let mut columns = self.parameters.columns().to_vec();
-        if !columns.iter().any(|column| column == INDEX) {
-            columns.push(INDEX.into());
-        }
-        let columns = Columns::new(&columns);
+        let columns = Columns::new(self.parameters.columns());
         let name = self.template.settings.name.as_deref().unwrap_or_default();
         if Template::parse(name, &columns, false)?.has_placeholders() {
             let why = "the name of a batch has no placeholders: its tasks are named NAME.1, NAME.2 and so on";

@@ -1,19 +1,23 @@
 //! Batches: tasks that are made from one template and a table of parameters.
 
 mod parameters;
+mod placeholder;
 mod progress;
 mod refusal;
 mod shell;
 mod template;
 mod values;
+mod warnings;
 
 pub use parameters::Parameters;
+pub(crate) use placeholder::Columns;
 pub(crate) use progress::seconds_left;
 pub use progress::{Batch, BatchCounts};
 pub use refusal::BatchRefusal;
 pub(crate) use shell::Tracer;
-pub(crate) use template::{Columns, INDEX, Role, Template, Templates};
-pub use values::parse_values;
+pub(crate) use template::{Role, Template, Templates};
+pub use values::{parse_values, values_warning};
+pub(crate) use warnings::warnings;
 
 /// The maximum number of tasks in a batch. A batch is stored in one transaction, which blocks other writers on SQLite.
 pub const MAX_BATCH_TASKS: usize = 100_000;

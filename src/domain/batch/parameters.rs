@@ -1,6 +1,7 @@
 //! The parameters of a batch: one table, or the grid of several.
 
 use std::collections::HashSet;
+use std::ops::Range;
 use std::sync::Arc;
 
 use super::{BatchRefusal, MAX_BATCH_TASKS, MAX_ROW_BYTES};
@@ -138,6 +139,14 @@ impl Parameters {
             table.bytes.iter().map(|bytes| bytes.saturating_mul(count / table.rows.len()))
         });
         sizes.collect()
+    }
+
+    /// The tables of the grid, each with the numbers of its columns and its rows. NUL separates the values of a row.
+    pub(super) fn tables(&self) -> impl Iterator<Item = (Range<usize>, &[Box<str>])> {
+        self.tables.iter().scan(0, |end, table| {
+            *end += table.bytes.len();
+            Some((*end - table.bytes.len()..*end, &table.rows[..]))
+        })
     }
 
     /// The values of a row, counted from 0, in the order of the columns.

@@ -1,14 +1,11 @@
 //! A text with placeholders such as `{lr}`.
 
-use std::collections::HashMap;
-
+use super::placeholder::{Columns, Placeholder, scan};
 use super::shell::{Quoting, Tracer};
 use super::{BatchRefusal, MAX_ROW_BYTES};
 use crate::domain::text::json;
-use crate::domain::text::placeholders::{Piece, pieces};
+use crate::domain::text::placeholders::Piece;
 
-/// The placeholder for the number of a task, unless a column has this name.
-pub(crate) const INDEX: &str = "index";
 /// The placeholders that a worker fills in the commands of a task with a `retry_command`.
 const OF_ATTEMPT: [&str; 3] = ["id", "attempt", "session"];
 
@@ -27,18 +24,6 @@ pub(crate) enum Role<'a> {
     Command {
         is_filled_again: bool,
     },
-}
-
-/// The names that placeholders may have.
-pub(crate) struct Columns<'a> {
-    names: &'a [String],
-    indexes: HashMap<&'a str, usize>,
-}
-
-impl Columns<'_> {
-    pub fn new(names: &[String]) -> Columns<'_> {
-        Columns { names, indexes: names.iter().map(String::as_str).zip(0..).collect() }
-    }
 }
 
 /// Parses the texts of a task together, since a command may evaluate a variable.
@@ -94,8 +79,8 @@ impl Templates {
 /// A parsed text.
 #[derive(Debug, Clone)]
 pub(crate) struct Template {
-    /// The text before each placeholder, and its column.
-    parts: Vec<(String, usize)>,
+    /// The text before each placeholder, and the placeholder.
+    parts: Vec<(String, Placeholder)>,
     end: String,
     /// One for each placeholder, unless it is plain text.
     quotings: Vec<Quoting>,
@@ -116,22 +101,22 @@ impl Template {
         columns: &Columns<'_>,
         is_filled_again: bool,
     ) -> Result<Template, BatchRefusal> {
-        let column = |name: &str| columns.indexes.get(name).copied();
         let is_of_attempt = |name: &str| is_filled_again && OF_ATTEMPT.contains(&name);
         let (mut parts, mut literal) = (Vec::new(), String::new());
-        for (piece, written) in pieces(text) {
+        for (piece, range, is_in_python) in scan(text) {
+            let (written, find) = (&text[range], |name| columns.find(name, is_in_python));
             match piece {
-                Piece::Placeholder(name) if let Some(column) = column(name) => {
-                    parts.push((std::mem::take(&mut literal), column));
+                Piece::Placeholder(name) if let Some(placeholder) = find(name) => {
+                    parts.push((std::mem::take(&mut literal), placeholder));
                 }
                 Piece::Placeholder(name) | Piece::Escaped(name) if is_of_attempt(name) => {
                     literal += written
                 }
                 Piece::Placeholder(name) if is_name(name) => {
-                    let (name, columns) = (name.to_owned(), columns.names.to_vec());
-                    return Err(BatchRefusal::UnknownPlaceholder { name, columns });
+                    let columns = columns.names.iter().map(|name| (*name).into()).collect();
+                    return Err(BatchRefusal::UnknownPlaceholder { name: name.into(), columns });
                 }
-                Piece::Escaped(name) if is_name(name) || column(name).is_some() => {
+                Piece::Escaped(name) if is_name(name) || find(name).is_some() => {
                     literal.extend(["{", name, "}"])
                 }
                 _ => literal += written,
@@ -152,20 +137,22 @@ impl Template {
     /// The least size of this text in `count` stored tasks, if the columns have these total sizes.
     pub fn stored_bytes(&self, count: usize, columns: &[usize]) -> usize {
         let literal: usize = self.literals().into_iter().map(json::escaped_len).sum();
-        let values = self.parts.iter().filter_map(|(_, column)| columns.get(*column).copied());
+        let plain = self.parts.iter().filter(|(_, placeholder)| placeholder.is_plain());
+        let values = plain.filter_map(|(_, placeholder)| columns.get(placeholder.column).copied());
         values.fold(literal.saturating_mul(count), usize::saturating_add)
     }
 
     /// `added` counts the bytes that values have added to the task.
     ///
     /// # Errors
-    /// A value would not stay text, or the task grows too large.
+    /// A value cannot be derived or would not stay text, or the task grows too large.
     pub fn fill(&self, row: &[&str], added: &mut usize) -> Result<String, BatchRefusal> {
         let (mut assignments, mut text) = (String::new(), String::new());
-        for (index, (before, column)) in self.parts.iter().enumerate() {
+        for (index, (before, placeholder)) in self.parts.iter().enumerate() {
             text.push_str(before);
-            let protected = self.is_filled_again.then(|| protected(row[*column]));
-            let value = protected.as_deref().unwrap_or(row[*column]);
+            let value = placeholder.apply(row[placeholder.column])?;
+            let protected = self.is_filled_again.then(|| protected(&value));
+            let value = protected.as_deref().unwrap_or(&value);
             let length = text.len() + assignments.len();
             match self.quotings.get(index) {
                 Some(quoting) => text += &quoting.write(index, value, &mut assignments)?,

@@ -1,7 +1,10 @@
 //! Parses the values of one parameter: `a,b,c`, `1..60`, or both.
 
+mod notations;
+
 use super::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 use crate::domain::text::notation::excerpt;
+pub use notations::values_warning;
 
 const AS_TEXT: &str = "to keep it as text, put it in double quotes";
 
@@ -21,7 +24,7 @@ pub fn parse_values(name: &str, text: &str) -> Result<Parameters, BatchRefusal> 
     for item in items {
         let count = item.count() as i128;
         match item {
-            Item::Text(text) => values.push(text),
+            Item::Text(text) | Item::Quoted(text) => values.push(text),
             Item::Range { first, step, width, .. } => {
                 values.extend((0..count).map(|index| first + index * step).map(|number| {
                     let sign = if number < 0 { "-" } else { "" };
@@ -35,13 +38,18 @@ pub fn parse_values(name: &str, text: &str) -> Result<Parameters, BatchRefusal> 
 
 enum Item {
     Text(String),
+    Quoted(String),
     Range { first: i128, last: i128, step: i128, width: usize },
 }
 
 impl Item {
+    fn unquoted(&self) -> Option<&str> {
+        if let Item::Text(text) = self { Some(text) } else { None }
+    }
+
     fn count(&self) -> u128 {
         match self {
-            Item::Text(_) => 1,
+            Item::Text(_) | Item::Quoted(_) => 1,
             Item::Range { first, last, step, .. } => ((last - first) / step).unsigned_abs() + 1,
         }
     }
@@ -82,7 +90,7 @@ fn quoted(mut rest: &str) -> Result<(Item, &str), String> {
     let mut value = String::new();
     while let Some((text, after)) = rest.split_once('"') {
         value.push_str(text);
-        let Some(after) = after.strip_prefix('"') else { return Ok((Item::Text(value), after)) };
+        let Some(after) = after.strip_prefix('"') else { return Ok((Item::Quoted(value), after)) };
         value.push('"');
         rest = after;
     }

@@ -64,6 +64,10 @@ static PATTERNS: LazyLock<Vec<Option<Regex>>> = LazyLock::new(|| {
     RULES.iter().map(|(pattern, ..)| Regex::new(&whole(pattern)).ok()).collect()
 });
 
+/// A placeholder with a separator for thousands, such as `{steps:,d}`, which is not a brace expansion.
+static THOUSANDS: LazyLock<Option<Regex>> =
+    LazyLock::new(|| Regex::new(r"\{\w[\w.\[\]-]*:[\d<>^+]*,(?:\.\d+)?[dfg%]?\}").ok());
+
 /// Lists the bash syntax outside of quotes, comments and here-documents.
 ///
 /// ```
@@ -72,7 +76,10 @@ static PATTERNS: LazyLock<Vec<Option<Regex>>> = LazyLock::new(|| {
 /// assert!(find("echo '&>' >log 2>&1").is_empty());
 /// ```
 pub fn find(line: &str) -> Vec<Bashism> {
-    let (code, mut found) = (code_of(line), Vec::new());
+    let (mut code, mut found) = (code_of(line), Vec::new());
+    if let Some(format) = THOUSANDS.as_ref().filter(|_| code.contains(',')) {
+        code = format.replace_all(&code, "_").into_owned();
+    }
     for ((_, syntax, probe), pattern) in RULES.iter().zip(&*PATTERNS) {
         for captures in pattern.iter().flat_map(|pattern| pattern.captures_iter(&code)) {
             let name = captures.get(1).map_or("", |name| name.as_str());
@@ -155,7 +162,7 @@ mod tests {
             "UID=1; echo $UID",
             "make CFLAGS+=-g",
             "echo `date` time",
-            "echo {id} {{id}}",
+            "echo {id} {{id}} {n:,} {n:12,.2f}",
             "echo \"é\\",
             "echo $((time + 1))",
         ] {

@@ -21,8 +21,8 @@ const MAX_FAILURES: u32 = 5;
 
 pub(super) fn submit_tool(annotations: ToolAnnotations) -> Tool {
     let about = "Queue one task for each set of parameters, as a batch. The other fields are those of submit: {column} in the \
-command, the prompt, cwd or check is replaced by its value, and {index} by the task's number. Pass a value as a string to keep its \
-exact digits. wait, status, cancel, retry and list accept the name of the batch.";
+command, the prompt, cwd or check is replaced by its value, and {index} by the task's number. {seed:02d}, {author.login} and {file.stem} \
+work as in Python. Pass a value as a string to keep its exact digits. wait, status, cancel, retry and list accept the name of the batch.";
     let mut tool =
         tool_with_schema("submit_batch", about, annotations, input_schema::<BatchForm>());
     // `run` and `submit` describe the same fields, and a third copy would cost the model tokens.

@@ -80,7 +80,11 @@ impl Plan {
     ) -> Result<Plan, Failure> {
         let context = Context::take(&mut template, settings);
         let parameters = options.parameters(&template)?;
-        Plan::of_rows(options.limited(NewBatch::new(template, parameters)), context, check)
+        let batch = options.limited(NewBatch::new(template, parameters));
+        let plan = Plan::of_rows(batch, context, check)?;
+        let warnings = plan.batch.warnings_with(|name| std::env::var_os(name).is_some());
+        warnings.iter().for_each(|warning| failure::warn(warning));
+        Ok(plan)
     }
 
     /// Plans a batch whose parameters are known. `directory` has a placeholder, and is relative to the template's `cwd`.
@@ -101,19 +105,13 @@ impl Plan {
         context.has_programs = program_of(&batch.template).contains('{');
         let parameters = batch.parameters().clone();
         refuse_command_lines(&batch.template, &parameters)?;
-        refuse_varying_needs(&batch.template, &parameters)?;
+        refuse_varying_needs(&batch)?;
         let mut plan = Plan {
             batch: context.attach(batch),
             limited: Vec::new(),
             labels: Labels::Rows(parameters),
         };
         plan.check_programs(&context, context.has_programs, check)?;
-        if plan.batch.is_uniform() {
-            let column = plan.batch.parameters().columns().first().map_or("", String::as_str);
-            failure::say(&format!(
-                "warning: all tasks are the same, since no placeholder such as {{{column}}} is used"
-            ));
-        }
         Ok(plan)
     }
 
@@ -203,7 +201,7 @@ impl Plan {
     }
 
     fn advised(&self, refusal: &BatchRefusal) -> Failure {
-        let used = NewBatch::names_in(&self.batch.template);
+        let used = NewBatch::missing_columns(&self.batch.template, &[]);
         let columns = self.batch.parameters().columns();
         let advice = match refusal {
             BatchRefusal::UnknownPlaceholder { name, .. } if name == LINE => {
@@ -230,14 +228,10 @@ fn keep_limits(kept: &mut Vec<NewTask>, task: NewTask) {
 }
 
 /// Such a task would wait for ever, for a worker that advertises the braces.
-fn refuse_varying_needs(template: &NewTask, parameters: &Parameters) -> Result<(), Failure> {
-    let names = parameters.columns().iter().map(String::as_str).chain(["index"]);
-    let is_needed = |placeholder: &String| {
-        template.app.required_capabilities.iter().any(|token| token.contains(placeholder.as_str()))
-    };
-    match names.map(|name| format!("{{{name}}}")).find(is_needed) {
+fn refuse_varying_needs(batch: &NewBatch) -> Result<(), Failure> {
+    match batch.template.app.required_capabilities.iter().find_map(|it| batch.placeholder_in(it)) {
         Some(placeholder) => Err(Failure::Refused(format!(
-            "--needs, --uses and --account have no placeholders: queue one batch for each value of {placeholder}"
+            "--needs, --uses and --account have no placeholders: queue one batch for each value of {{{placeholder}}}"
         ))),
         None => Ok(()),
     }
