@@ -153,6 +153,8 @@ fn a_refused_batch_names_the_row_and_stores_nothing() {
         (1, "--each 'f=a,\"\"' --expect-file {f} -- true", "row 2 (f=): "),
         (1, "--each cmds.txt {line}", "leasehold add --from FILE"),
         (1, "--each cmds.txt -- sh -c {line}", "leasehold add --from FILE"),
+        (1, "--each n=1,x -- echo {n:02d}", "row 2 (n=x): cannot fill {n:02d}"),
+        (1, "--each x=1 --needs {x.stem} -- true", "each value of {x.stem}"),
         (1, "--each x=1 --stdin {x}.txt -- cat", "--stdin has no placeholders"),
         (1, "--each x=1 --needs {x} -- true", "have no placeholders"),
         (1, "--each x=1 --name a{x} -- echo {x}", "name"),
@@ -219,9 +221,9 @@ fn directories_variables_checks_and_limits_follow_each_row() {
 fn a_list_of_commands_runs_like_add() {
     let home = Home::new();
     home.script("one", "echo $MINE >1");
-    home.write("cmds", "# first\r\n./one\r\n\r\n  echo {x} {index} >2\r\ncd /\r\n");
+    home.write("cmds", "# first\r\n./one\r\n\r\n  echo {x} {index} >2\r\ncd / && pwd\r\n");
     let printed = home.sh("leasehold add --dry-run --from - <cmds").done();
-    assert_eq!(printed, "./one\necho {x} {index} >2\ncd /\n");
+    assert_eq!(printed, "./one\necho {x} {index} >2\ncd / && pwd\n");
     home.ok("MINE=mine leasehold add --from cmds");
     home.work();
     assert_eq!([home.read("1"), home.read("2")], ["mine\n", "{x} {index}\n"]);
@@ -230,11 +232,83 @@ fn a_list_of_commands_runs_like_add() {
         ("true\nabsent --flag\n", "cmds: line 2: "),
         ("echo a \\\n b\n", "line 1: it ends with a backslash"),
         ("{\"command\": \"true\"}\n", "leasehold submit --from"),
+        ("$ true\n", "line 1: the command begins with the prompt of a shell"),
         ("# nothing\n", "it has no commands"),
     ] {
         home.write("cmds", text);
         home.refuses(1, "add", "--from cmds", words);
     }
+}
+
+#[test]
+fn a_script_in_place_of_a_list_gets_one_warning_for_each_cause() {
+    let home = Home::new();
+    home.write("cmds", "#!/bin/sh\ncd /\n\ntrue a &\ntrue b &\ntrue c &\n");
+    let answer = home.ok("leasehold add --dry-run --from cmds");
+    assert_eq!(answer.out.lines().count(), 4);
+    let [directory, background] = answer.err.lines().collect::<Vec<_>>()[..] else {
+        panic!("{answer}")
+    };
+    assert!(
+        directory.contains("cmds: line 2: `cd /` does not affect") && directory.contains("--cwd"),
+        "{answer}"
+    );
+    assert!(background.contains("line 4 (and 2 more): `true a &` starts a background"), "{answer}");
+}
+
+#[test]
+fn words_that_were_not_meant_for_the_command_get_a_warning() {
+    let home = Home::new();
+    for (arguments, words) in [
+        ("echo a --gpus 1", "--gpus follows the command"),
+        ("-- echo {x} --each x=1,2", "--each follows the command"),
+        ("--each x={1..3} -- echo {x}", "the command begins at \"x=2\""),
+        ("'echo {} ::: a b'", "GNU parallel's syntax"),
+        ("'$ echo a'", "remove the $"),
+        ("-- echo –lr 1", "typographic dash"),
+    ] {
+        let answer = home.sh(&format!("leasehold add --dry-run {arguments}"));
+        assert!(
+            answer.err.starts_with("leasehold: warning: ") && answer.err.contains(words),
+            "{answer}"
+        );
+    }
+    for arguments in [
+        "-- echo --gpus 1",
+        "--timeout 9 echo --timeout 1",
+        "echo docker run --gpus all",
+        "-- echo parallel ::: a",
+        "echo '“a” – b'",
+    ] {
+        home.sh(&format!("leasehold add --dry-run {arguments}")).done();
+    }
+}
+
+#[test]
+fn a_pasted_code_fence_is_named_as_the_cause() {
+    let home = Home::new();
+    home.write("steps.json", "Here it is:\n```json\n{\"steps\": []}\n```\n");
+    home.sh("leasehold submit workflow --args @steps.json")
+        .refused(1, "remove the Markdown code fence");
+    home.ok("mkdir -p .config/leasehold");
+    home.write(".config/leasehold/config.toml", "```toml\nshell = 'bash'\n```\n");
+    home.sh("leasehold add true").refused(1, "remove the Markdown code fence");
+}
+
+#[test]
+fn the_reason_of_a_failure_is_its_exception_even_before_the_stored_output() {
+    let home = Home::new();
+    home.script(
+        "train",
+        "exec >&2; echo ValueError: nan, token=hunter2; yes wandb: syncing | head -$1; exit 3",
+    );
+    home.ok("leasehold add --name b --each lines=1,500 -- train {lines}");
+    home.work();
+    let shown = home.ok("leasehold show b").out;
+    assert_eq!(shown.matches("exit code 3: ValueError: nan, token=***").count(), 2, "{shown}");
+    let stored = home.ok("leasehold show b.2 --json").out;
+    let detail = serde_json::from_str::<Value>(&stored).unwrap()["error_detail"].clone();
+    assert_eq!((detail.as_str().unwrap().len(), stored.contains("hunter2")), (2048, false));
 }
 
 #[test]

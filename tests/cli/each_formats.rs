@@ -49,6 +49,83 @@ fn lists_and_ranges() {
 }
 
 #[test]
+fn the_lists_of_other_tools_get_a_warning_with_a_form_that_works() {
+    let home = Home::new();
+    home.write("a.dat", "");
+    home.write("b.dat", "");
+    for (typed, values) in [
+        ("1-3,7", "1 / 2 / 3 / 7"),
+        ("0-4:2%2", "0 / 2 / 4"),
+        ("{1..3}", "1 / 2 / 3"),
+        ("run{1..2}", "run1 / run2"),
+        ("a..c", "a / b / c"),
+        ("1:5:2", "1 / 3 / 5"),
+        ("0:5:10", "0 / 5 / 10"),
+        ("range(1,4)", "1 / 2 / 3"),
+        ("range(4, 0, -2)", "4 / 2"),
+        ("choice(a,b)", "a / b"),
+        ("interval(0,1)", "0.1 / 0.2 / 0.5"),
+        ("[64,64],[128,128]", "'[64,64]' / '[128,128]'"),
+        ("['a', 'b']", "a / b"),
+        ("“a”,“b”", "a / b"),
+        ("1\n2", "1 / 2"),
+        ("adam sgd", "adam / sgd"),
+        ("0,1;0,2", "0.1 / 0.2"),
+        ("*.dat", "a.dat / b.dat"),
+    ] {
+        home.write("typed", typed);
+        let warning = dry_run(&home, "\"x=$(cat typed)\"", "{x}").err;
+        let advice =
+            warning.splitn(3, "--each ").nth(2).unwrap_or_else(|| panic!("{typed}: {warning}"));
+        let each = [";", " for ", " and ", "\n"]
+            .iter()
+            .fold(advice, |it, end| it.split(end).next().unwrap());
+        let corrected =
+            dry_run(&home, each, if advice.contains("{line}") { "{line}" } else { "{x}" });
+        assert_eq!(
+            (printed(&corrected).as_str(), corrected.err.as_str()),
+            (values, ""),
+            "{warning}"
+        );
+    }
+    for values in [
+        "2024-01-05,2024-01,2023-2024,gpt-4,llama-3-8b,1e-3,-1",
+        "12:30",
+        "cuda:0,1:3,a b,f(x),[64],2*3,.*,http://a/b?.c",
+        "Fix the bug",
+        "--fast --quiet",
+        r#""1-10","*.dat","[1,2]""#,
+    ] {
+        dry_run(&home, &format!("'x={values}'"), "{x}").done();
+    }
+}
+
+#[test]
+fn a_derived_placeholder_finds_its_column_in_a_file() {
+    let home = Home::new();
+    for (text, template, values) in [
+        ("Title\n\nSeed,b\n7,x\n", "{seed:02d}", "07"),
+        ("{\"a\": {\"b\": [1, 2]}}\n", "{a.b[1]}", "2"),
+        ("a/b.txt\nc.txt\n", "{line.stem}", "b / c"),
+        ("a\nb\n", "{index} {other.field}", "1 '{other.field}' / 2 '{other.field}'"),
+        ("a\nb\n", "{line} 'f\"{a:d}\"'", "a 'f\"{a:d}\"' / b 'f\"{a:d}\"'"),
+    ] {
+        home.write("f", text);
+        assert_eq!(printed(&dry_run(&home, "f", template)), values);
+    }
+}
+
+#[test]
+fn plain_lines_lose_their_code_fence_and_report_a_comment() {
+    let home = Home::new();
+    home.write("f", "```\na\n# b\n```\n");
+    let answer = dry_run(&home, "f", "{line}");
+    assert_eq!(printed(&answer), "a / '# b'");
+    assert!(answer.err.contains("line 3 looks like a comment"), "{answer}");
+    assert_eq!(dry_run(&home, "lines:f", "{line}").done().lines().count(), 4);
+}
+
+#[test]
 fn tables_as_spreadsheets_save_them() {
     let home = Home::new();
     let utf16 = "\u{feff}a\tb\r\n007\tx y\r\n2\tz\r\n".encode_utf16().flat_map(u16::to_le_bytes);
@@ -137,6 +214,7 @@ fn a_file_that_could_be_misread_is_refused_with_the_cause() {
         ("t.jsonl", b"{\"a\":1}\n{\"b\":1}\n", "line 2: the key \"a\" is missing"),
         ("t.jsonl", b"{\"b\":1}\n{\"a\":1}\n", "line 1: the key \"a\" is missing"),
         ("t.jsonl", b"{\"a\":1}\n{'a':1}\n", "line 2 column 2; JSON strings need double quotes"),
+        ("t.json", b"[{\"a\":1},\n]", "remove the comma before the closing bracket"),
         ("t.jsonl", b"{\"a\":1}\n3\n", "line 2: 3 is not an object"),
     ] {
         home.write(file, bytes);

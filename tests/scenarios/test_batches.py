@@ -11,14 +11,13 @@ from scenario import ENDED, Scenario
 from server import until
 
 
-def submit_batch(via: Driver, **fields: Any) -> None:
+def submit_batch(via: Driver, **fields: Any) -> Any:
     if isinstance(via, Mcp):
-        via.tool("submit_batch", **fields)
-    elif isinstance(via, Python):
-        via.call(via.queue.submit_batch, **fields)
-    else:
-        assert isinstance(via, Http)
-        via.call("POST", "/batches", fields)
+        return via.tool("submit_batch", **fields)
+    if isinstance(via, Python):
+        return via.call(via.queue.submit_batch, **fields)
+    assert isinstance(via, Http)
+    return via.call("POST", "/batches", fields)
 
 
 class Batches(Scenario):
@@ -38,6 +37,18 @@ class Batches(Scenario):
                 self.assertEqual(self.counts(name)["completed"], 4)
                 logs = [self.http.log(f"{name}.{index}") for index in (1, 2, 3, 4)]
                 self.assertEqual(logs, [f"<{value}>" for value in values])
+
+    def test_values_are_derived_and_a_near_placeholder_gets_a_warning(self) -> None:
+        command = ["echo", "{n:02d}", "{issue.files[0].stem}", "{ n }"]
+        for number, via in enumerate(self.remote()):
+            with self.subTest(via=via.name):
+                name, rows = f"derived{number}", [{"n": 7, "issue": {"files": ["a/é.py"]}}]
+                self.assertIn("write {n}", str(submit_batch(via, name=name, command=command, each=rows)))
+                self.assertEqual(self.counts(name)["completed"], 1)
+                self.assertEqual(self.http.log(f"{name}.1"), "07 é { n }\n")
+                rows.append({"n": 8, "issue": {}})
+                refused = self.rejected(submit_batch, via, command=command, each=rows)
+                self.assertRegex(str(refused), "task 2: .*has no field files")
 
     def test_its_name_cancels_it(self) -> None:
         for number, via in enumerate(self.remote()):
