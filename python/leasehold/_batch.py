@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Literal, TypeAlias, TypedDict
+from typing import Any, Literal, TypeAlias, TypedDict
 
 Each: TypeAlias = Mapping[str, Iterable[object]] | Iterable[Mapping[str, object]]
 
@@ -15,13 +15,14 @@ class BatchCounts(TypedDict):
     waiting: int
     running: int
     completed: int
+    attention: int
     failed: int
     cancelled: int
     skipped: int
 
 
 class _Changes(TypedDict, total=False):
-    """``affected`` is the number of tasks that ``cancel`` or ``retry`` has applied to."""
+    """``affected`` is the number of tasks that a call such as ``cancel`` or ``edit`` has applied to."""
 
     affected: int
     warnings: list[str]
@@ -43,6 +44,7 @@ class Batch(_Changes):
     limit: str | None
     halt_after: int | None
     is_halted: bool
+    is_paused: bool
     submitter: str | None
     submitted_at: str | None
     ended_at: str | None
@@ -55,3 +57,20 @@ class BatchPlace(TypedDict):
     name: str
     number: int
     parameters: dict[str, str]
+
+
+def flat_row(task: Mapping[str, Any]) -> dict[str, Any]:
+    """Returns the name, the status, the parameters and the results of a task in one dict."""
+    row = {"task": task["name"], "status": task["status"]}
+    parameters = (task["batch"] or {}).get("parameters", {})
+    results = {
+        name: float(value) if value in ("NaN", "Infinity", "-Infinity") else value
+        for name, value in task["results"].items()
+    }
+    for prefix, fields in (("param_", parameters), ("result_", results)):
+        for name, value in fields.items():
+            heading = name
+            while heading in row:
+                heading = prefix + heading
+            row[heading] = value
+    return row

@@ -60,6 +60,9 @@ class _Changeable(ReplyFields, _AddressSpace, total=False):
     grace: Duration | None
     after: Time | None
     priority: int | None
+    next: bool | None
+    metric: str | Iterable[str] | None
+    output_file: str | os.PathLike[str] | None
     max_failures: int | None
     backoff: Duration | None
     backoff_cap: Duration | None
@@ -113,10 +116,14 @@ class TaskFields(AgentFields, total=False):
 class RetryFields(TypedDict, total=False):
     env: Mapping[str, Argument] | None
     statuses: Iterable[str] | None
+    resume: bool | None
+    timeout: Duration | None
+    next: bool | None
 
 
 class Filters(TypedDict, total=False):
     batch: Reference | None
+    sort: str | None
     submitter: str | None
     mine: bool | None
     cursor: str | None

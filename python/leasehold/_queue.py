@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, TypedDict, cast, overload
 from urllib.parse import quote, urlencode, urlsplit
 
-from ._batch import Batch, BatchPlace, Each
+from ._batch import Batch, BatchPlace, Each, flat_row
 from ._fields import encode, parameters, seconds, task_id
 from ._merges import MergeReport, TaskResult
 from ._options import (
@@ -39,9 +39,10 @@ ENDED = ("completed", "failed", "timed_out", "skipped", "cancelled")
 WAIT = 30
 SILENCE = 60
 # These requests may write 100,000 tasks before they respond.
-BULK_REQUESTS = ("/batches", "/cancel", "/retry", "/merge", "/discard")
+BULK_REQUESTS = ("/batches", "/cancel", "/retry", "/merge", "/discard", "/pause", "/resume")
 BULK_SILENCE = 600
 PAGE_SIZE = 100
+MAX_PAGE_SIZE = 1000
 # In seconds: the delay between the polls of an async wait doubles up to the maximum.
 INITIAL_POLL = 0.05
 MAX_POLL = 1.0
@@ -111,6 +112,8 @@ class _Details(TypedDict, total=False):
     retries: list[str]
     branch: str | None
     batch: BatchPlace | None
+    results: dict[str, float | str | bool]
+    paused: bool
     worktree: Worktree | None
     result: TaskResult | None
     answer: str | None
@@ -222,7 +225,8 @@ class Queue:
     each call retries for ``patience`` seconds, and never submits a task twice.
 
     Wherever a task is expected, pass a task that a call has returned, its id, a prefix of its id, or its name.
-    :meth:`get`, :meth:`wait`, :meth:`cancel` and :meth:`retry` also take a batch or its name, and then return a :class:`Batch`.
+    :meth:`get`, :meth:`wait`, :meth:`edit`, :meth:`pause`, :meth:`resume`, :meth:`cancel` and :meth:`retry` also take a batch
+    or its name, and then return a :class:`Batch`.
     """
 
     def __init__(
@@ -279,6 +283,18 @@ class Queue:
     def batches(self, limit: int = 100) -> builtins.list[Batch]:
         """Returns the unfinished batches, and then the ended ones, newest first."""
         return cast("list[Batch]", self._ask("GET", f"/batches?{urlencode({'limit': limit})}"))
+
+    def results(
+        self, batch: str | Batch, *, sort: str | None = None, limit: int | None = None
+    ) -> builtins.list[dict[str, Any]]:
+        """Returns a flat row for each task of a batch: ``task``, ``status``, its parameters and its results.
+
+        ``sort="-acc"`` puts the largest ``acc`` first. The rows suit ``pandas.DataFrame``: NaN is a float, and parameters are
+        text. A name that is taken gets the prefix ``param_`` or ``result_``.
+        """
+        size = MAX_PAGE_SIZE if limit is None else max(1, min(MAX_PAGE_SIZE, limit))
+        query = _body({"batch": batch, "sort": sort, "limit": size})
+        return [flat_row(task) for task in islice(self._tasks(self._page(query), query), limit)]
 
     def submit_many(self, tasks: Iterable[Mapping[str, Any]]) -> builtins.list[str]:
         """Queues all tasks or none, and returns their ids in order.
@@ -345,8 +361,8 @@ class Queue:
     ) -> Task | Batch:
         """Queues an ended task again, with the dependents that its failure cancelled, and returns the new task.
 
-        ``options`` takes the fields of the HTTP API, such as ``env`` for the variables that were erased when the task ended.
-        For a batch, this retries its failures, or its tasks with the given ``statuses``.
+        ``options`` takes the fields of the HTTP API, such as ``env`` for the variables that were erased when the task ended,
+        or ``resume=True`` to continue from its checkpoint. For a batch, this retries its failures, or its tasks with the given ``statuses``.
         """
         path, body = f"{_path(task)}/retry", _body(options)
         try:
@@ -357,9 +373,32 @@ class Queue:
         # Only the server knows that a name belongs to a batch, whose retry takes no key.
         return cast(Batch, self._ask("POST", path, body))
 
-    def edit(self, task: str | Task, **changes: Unpack[EditFields]) -> Task:
-        """Changes the given fields of a task that has not started, such as ``command``, ``timeout`` or ``after``."""
+    @overload
+    def edit(self, task: str | Task, **changes: Unpack[EditFields]) -> Task: ...
+    @overload
+    def edit(self, task: Batch, **changes: Unpack[EditFields]) -> Batch: ...
+    def edit(self, task: str | Task | Batch, **changes: Unpack[EditFields]) -> Task | Batch:
+        """Changes the given fields of a task that has not started, such as ``command``, ``timeout`` or ``next``.
+
+        For a batch, this changes each waiting task, and fills placeholders from its parameters.
+        """
         return cast(Task, self._ask("PATCH", _path(task), encode(changes)))
+
+    @overload
+    def pause(self, task: str | Task, reason: str | None = None) -> Task: ...
+    @overload
+    def pause(self, task: Batch, reason: str | None = None) -> Batch: ...
+    def pause(self, task: str | Task | Batch, reason: str | None = None) -> Task | Batch:
+        """Keeps a waiting task or the tasks of a batch from starting, until :meth:`resume`."""
+        return cast(Task, self._ask("POST", f"{_path(task)}/pause", _body({"reason": reason})))
+
+    @overload
+    def resume(self, task: str | Task) -> Task: ...
+    @overload
+    def resume(self, task: Batch) -> Batch: ...
+    def resume(self, task: str | Task | Batch) -> Task | Batch:
+        """Lets a paused task or batch start again."""
+        return cast(Task, self._ask("POST", f"{_path(task)}/resume"))
 
     @overload
     def cancel(self, task: str | Task) -> Task: ...
@@ -432,7 +471,8 @@ class Queue:
         """Yields all tasks, or the first ``limit``, newest first. Pages are fetched as needed.
 
         Queued tasks come in queue order if ``status`` is ``"queued"``. ``filters`` takes other query parameters of the HTTP API.
-        With ``batch``, the tasks of that batch come by their numbers. ``submitter="ada"`` and ``mine=True`` filter by submitter.
+        With ``batch``, the tasks of that batch come by their numbers, or by a result with ``sort="-acc"``.
+        ``submitter="ada"`` and ``mine=True`` filter by submitter.
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must not be negative")
@@ -596,7 +636,7 @@ def _exchange(
 ) -> HTTPResponse:
     try:
         connection.connect()
-        if method == "POST" and path.endswith(BULK_REQUESTS):
+        if method == "PATCH" or (method == "POST" and path.endswith(BULK_REQUESTS)):
             connection.sock.settimeout(BULK_SILENCE)
         # The server rejects an oversized body without reading it, and its response says why.
         with suppress(BrokenPipeError, ConnectionResetError):

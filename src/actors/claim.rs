@@ -77,6 +77,8 @@ pub(crate) struct Claimed {
     pub next: Option<String>,
     /// Whether some of the candidates need GPUs.
     pub has_gpu_tasks: bool,
+    /// Whether a claim was refused for a pause, or for the unfinished cancel of its batch.
+    pub was_refused: bool,
 }
 
 /// Claims tasks.
@@ -92,6 +94,8 @@ struct Pass {
     state: Rc<State>,
     /// The pauses at the last look.
     paused: Rc<RefCell<Pauses>>,
+    /// See [`Claimed::was_refused`].
+    was_refused: Rc<Cell<bool>>,
     /// What the last pass has left over.
     ahead: Rc<RefCell<Option<Ahead>>>,
     /// Whether this host's clock was found to be wrong.
@@ -118,6 +122,7 @@ impl ClaimActor {
     pub fn new(state: Rc<State>, watch: DeathWatch) -> Self {
         let pass = Pass {
             paused: Rc::default(),
+            was_refused: Rc::default(),
             ahead: Rc::default(),
             is_off: Rc::default(),
             crowded_at: Rc::default(),
@@ -212,7 +217,8 @@ impl Handler<Claim> for ClaimActor {
             if let Some(dir) = services.locks.as_ref().filter(|_| !services.config.own_ticks) {
                 pass.awaited.look(dir).await;
             }
-            claimed.map(|(won, lost)| Claimed { won, lost, next, has_gpu_tasks })
+            let was_refused = pass.was_refused.take();
+            claimed.map(|(won, lost)| Claimed { won, lost, next, has_gpu_tasks, was_refused })
         };
         Box::pin(claimed.instrument(self.span.clone()))
     }
@@ -448,6 +454,7 @@ impl Pass {
                 Ok(false)
             }
             lost => {
+                self.was_refused.update(|before| before || lost == ClaimOutcome::Paused);
                 debug!(task_id = %task.id, ?lost, "not claimed");
                 Ok(false)
             }

@@ -4,6 +4,7 @@ mod agent;
 mod merges;
 pub(super) mod outcome;
 mod output;
+mod results;
 pub(super) mod retention;
 pub(super) mod sharing;
 pub(crate) mod studio;
@@ -28,6 +29,7 @@ use super::{Child, DeathWatch};
 use crate::agents::Briefing;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::ending::EndedBy;
+use crate::domain::health::family_of;
 use crate::domain::limit;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, QueuedTask};
@@ -310,7 +312,8 @@ impl Task {
         }
         if !devices.is_empty() {
             info!(gpus = devices.join(","), "assigned");
-            settings.env.extend(services.gpus.begin(&self.attempt.task_id, &devices));
+            let family = family_of(settings.batch.as_deref(), &task.action_kind, &task.action_args);
+            settings.env.extend(services.gpus.begin(&self.attempt.task_id, &family, &devices));
         }
         self.notifies.set(settings.notify.is_some());
         self.is_of_batch.set(settings.batch.is_some());

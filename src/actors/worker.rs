@@ -123,6 +123,10 @@ impl Steps {
             }
             let pass = self.claim.send(Claim { limit, gpu_slots, after }).await??;
             claimed += pass.won;
+            if pass.was_refused {
+                // The tasks of a cancelled batch would come up again until somebody cancels them.
+                self.reaper.send(Reap).await??;
+            }
             // The end of each task makes another tick.
             let may_have_gpu_tasks = gpu_slots > 0 && (pass.has_gpu_tasks || pass.next.is_some());
             if pass.won == free && !may_have_gpu_tasks {

@@ -1,20 +1,22 @@
 //! Cancelling tasks.
 
-use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
+use std::sync::Arc;
+
+use futures_util::future::join;
 
 use super::Queue;
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
 use crate::domain::status::Status;
-use crate::domain::transition::Principal;
+use crate::domain::transition::{Principal, TransitionRefusal};
 use crate::environment::cleanup;
 use crate::error::Error;
 use crate::store::ops::{
     Cancel, CancelOutcome, CancelTasks, Cancelled, members_among, waiting_dependents,
+    waiting_members,
 };
-
-/// How many tasks share a transaction.
-const CHUNK: usize = 200;
+use crate::store::sets::TASKS_PER_TRANSACTION;
 
 /// What [`Queue::cancel_many`] did. Each list has the oldest task first.
 #[derive(Debug, Default)]
@@ -72,7 +74,8 @@ impl Queue {
     /// statuses, an ended task stands for its unfinished merge or repair.
     ///
     /// The statuses of the selection are checked in the same transaction, so a selection of queued tasks never stops one that
-    /// has just started.
+    /// has just started. If all waiting tasks of a batch are selected, none of them starts after the first transaction, and
+    /// workers cancel the rest even if this call does not return.
     ///
     /// # Errors
     /// As [`Queue::select`], and nothing was cancelled then. [`Error::Store`] may stop half way; the same call continues.
@@ -102,36 +105,61 @@ impl Queue {
         {
             report.skipped.extend(passed_over.map(|reason| LeftOut::new(label, reason)));
         }
-        // The lists are reversed below.
-        report.skipped.reverse();
-        // Newest first: the end of a task would otherwise start or cancel its dependents before their turn.
         tasks.sort_by(|Selected { task: a, .. }, Selected { task: b, .. }| {
-            b.created_at.total_cmp(&a.created_at).then_with(|| b.id.cmp(&a.id))
+            a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id))
         });
+        let ids = || tasks.iter().map(|selected| selected.task.id.clone());
+        let batches = self.batches_of(&tasks).await?;
+        let batch_ids: HashSet<&str> = batches.iter().flatten().map(|id| &**id).collect();
         // Read first, since a worker begins to cancel them at once.
-        let ids: Vec<String> = tasks.iter().map(|selected| selected.task.id.clone()).collect();
-        let (members, batches) = self.read(members_among(ids.clone())).await?;
-        let batch_ids: HashSet<String> = batches.into_keys().collect();
-        let awaited = ids.into_iter().chain(batch_ids.iter().cloned()).collect();
+        let awaited = ids().chain(batch_ids.iter().map(|id| (*id).to_owned())).collect();
         let mut edges = self.read(waiting_dependents(awaited)).await?;
-        // A batch cannot complete without all of its tasks.
-        edges.extend(members.into_iter().map(|member| (member.batch_id, member.task_id)));
-        for chunk in tasks.chunks(CHUNK) {
-            self.cancel_chunk(chunk, &statuses, by, &mut report).await?;
+        if !edges.is_empty() {
+            // A batch cannot complete without all of its tasks.
+            edges.extend(
+                batches
+                    .iter()
+                    .zip(ids())
+                    .filter_map(|(batch, id)| Some((batch.as_deref()?.into(), id))),
+            );
         }
-        // After an error, a worker's next tick or sweep does both.
-        let ended = report.cancelled.iter().map(|task| task.id.clone()).collect();
-        self.release_paths(self.snapshots(ended).await.unwrap_or_default()).await;
+        let apart = self.apart_if(tasks.len() > TASKS_PER_TRANSACTION);
+        let beside = async {
+            // A failed read only shortens the report, and a worker's sweep also releases snapshots.
+            let submitters =
+                apart.submitters(ids().filter(|_| self.identity().is_some()).collect()).await;
+            (
+                submitters.unwrap_or_default(),
+                apart.snapshots(ids().collect()).await.unwrap_or_default(),
+            )
+        };
+        let (outcomes, (submitters, snapshots)) =
+            join(self.cancel_all(&tasks, &batches, statuses, by), beside).await;
+        for (Selected { label, is_named, .. }, outcome) in tasks.into_iter().zip(outcomes?) {
+            let reason = match outcome {
+                CancelOutcome::Cancelled => {
+                    report.cancelled.push(label);
+                    continue;
+                }
+                CancelOutcome::Requested => {
+                    report.stopping.push(label);
+                    continue;
+                }
+                CancelOutcome::Left(status) if status.is_terminal() => LeftOutReason::Ended(status),
+                CancelOutcome::NotFound => LeftOutReason::Removed,
+                CancelOutcome::Left(status) => LeftOutReason::NotSelected(status.to_string()),
+            };
+            let list = if is_named { &mut report.left_out } else { &mut report.skipped };
+            list.push(LeftOut::new(label, reason));
+        }
+        self.release_paths(snapshots).await;
+        // After an error, a worker's next tick does this.
         if !batch_ids.is_empty() {
             let _ = self.settle_batches().await;
         }
-        report.cancelled.reverse();
-        report.stopping.reverse();
-        report.left_out.reverse();
-        report.skipped.reverse();
-        report.foreign = self.foreign(report.cancelled.iter().chain(&report.stopping)).await;
+        report.foreign = self.foreign(report.cancelled.iter().chain(&report.stopping), submitters);
         let mut dependents = taken_along(&report, &edges);
-        dependents.retain(|id| !batch_ids.contains(id));
+        dependents.retain(|id| !batch_ids.contains(id.as_str()));
         report.dependents = self.labels(dependents).await;
         Ok(report)
     }
@@ -158,49 +186,107 @@ impl Queue {
             task,
             label,
             is_named,
-            is_of_batch: false,
+            of_batch: None,
             is_admitted: true,
             passed_over: None,
         }));
         Ok(())
     }
 
-    async fn cancel_chunk(
+    /// Returns the batch of each task, if it has one.
+    async fn batches_of(&self, tasks: &[Selected]) -> Result<Vec<Option<Arc<str>>>, Error> {
+        let others = tasks.iter().filter(|one| one.of_batch.is_none());
+        let (members, _) =
+            self.read(members_among(others.map(|one| one.task.id.clone()).collect())).await?;
+        let found: HashMap<_, _> =
+            members.into_iter().map(|it| (it.task_id, it.batch_id)).collect();
+        let batch = |one: &Selected| {
+            one.of_batch.clone().or_else(|| Some(found.get(&one.task.id)?.as_str().into()))
+        };
+        Ok(tasks.iter().map(batch).collect())
+    }
+
+    /// Returns the batches that have no waiting tasks besides the selected ones.
+    async fn whole_batches(
         &self,
         tasks: &[Selected],
-        statuses: &[Status],
-        by: &Principal,
-        report: &mut CancelReport,
-    ) -> Result<(), Error> {
-        let (at, ids) = (self.shared.clock.now(), &self.shared.ids);
-        let cancel = |selected: &Selected| {
-            Cancel::new(&selected.task.id, by.clone(), at, ids.transition_id())
-        };
-        let cancels = tasks.iter().map(cancel).collect::<Result<_, _>>()?;
-        let results = self.write(CancelTasks { cancels, statuses: statuses.to_vec() }).await?;
-        for (Selected { label, is_named, .. }, result) in tasks.iter().zip(results) {
-            let reason = match result {
-                CancelOutcome::Cancelled => {
-                    report.cancelled.push(label.clone());
-                    continue;
-                }
-                CancelOutcome::Requested => {
-                    if self.url().file().is_some() {
-                        // The request is stored, whatever happens here.
-                        let _ = self.stop_unattended(&label.id).await;
-                    }
-                    report.stopping.push(label.clone());
-                    continue;
-                }
-                CancelOutcome::Left(status) if status.is_terminal() => LeftOutReason::Ended(status),
-                CancelOutcome::NotFound => LeftOutReason::Removed,
-                CancelOutcome::Left(status) => LeftOutReason::NotSelected(status.to_string()),
-            };
-            let list = if *is_named { &mut report.left_out } else { &mut report.skipped };
-            list.push(LeftOut::new(label.clone(), reason));
+        batches: &[Option<Arc<str>>],
+    ) -> Result<Vec<String>, Error> {
+        let selected: HashSet<&str> = tasks.iter().map(|one| one.task.id.as_str()).collect();
+        let mut whole = Vec::new();
+        for id in batches.iter().flatten().collect::<BTreeSet<_>>() {
+            let waiting = self.read(waiting_members(id.to_string())).await?;
+            if !waiting.is_empty() && waiting.iter().all(|id| selected.contains(id.as_str())) {
+                whole.push(id.to_string());
+            }
         }
-        Ok(())
+        Ok(whole)
     }
+
+    /// Returns the outcome for each task. The tasks are sorted, oldest first.
+    async fn cancel_all(
+        &self,
+        tasks: &[Selected],
+        batches: &[Option<Arc<str>>],
+        statuses: Vec<Status>,
+        by: &Principal,
+    ) -> Result<Vec<CancelOutcome>, Error> {
+        if by.id.contains('\0') {
+            return Err(TransitionRefusal::Nul.into());
+        }
+        let marked = match tasks.len() > TASKS_PER_TRANSACTION {
+            true => self.whole_batches(tasks, batches).await?,
+            false => Vec::new(),
+        };
+        let is_marked =
+            |at: usize| batches[at].as_deref().is_some_and(|id| marked.iter().any(|it| it == id));
+        // Newest first: the end of a task would otherwise start or cancel its dependents before their turn. The running
+        // tasks of marked batches come even earlier, since workers cancel only the waiting ones.
+        let mut order: Vec<usize> = (0..tasks.len()).collect();
+        order.sort_by(|a, b| tasks[*b].task.created_at.total_cmp(&tasks[*a].task.created_at));
+        order.sort_by_key(|at| !(is_running(&tasks[*at]) && is_marked(*at)));
+        let operation = |chunk: &[usize], batches| {
+            let task = |at: &usize| (tasks[*at].task.id.clone(), self.shared.ids.transition_id());
+            let (tasks, statuses) = (chunk.iter().map(task).collect(), statuses.clone());
+            CancelTasks { tasks, statuses, batches, by: by.clone(), at: self.shared.clock.now() }
+        };
+        let second = if marked.is_empty() { None } else { self.second_writer().await };
+        let mut chunks = order.chunks(TASKS_PER_TRANSACTION).peekable();
+        let (mut outcomes, mut unmarked) =
+            (vec![CancelOutcome::NotFound; tasks.len()], marked.clone());
+        while let Some(chunk) = chunks.next() {
+            // The order does not matter for tasks that cannot start.
+            let is_held =
+                |chunk: &[usize]| unmarked.is_empty() && chunk.iter().all(|at| is_marked(*at));
+            let other = chunks.next_if(|next| second.is_some() && is_held(chunk) && is_held(next));
+            let beside = async {
+                let Some((queue, chunk)) = second.as_ref().zip(other) else {
+                    return Ok(Vec::new());
+                };
+                queue.write(operation(chunk, Vec::new())).await
+            };
+            let (first, beside) =
+                join(self.write(operation(chunk, std::mem::take(&mut unmarked))), beside).await;
+            let done =
+                chunk.iter().zip(first?).chain(other.unwrap_or_default().iter().zip(beside?));
+            for (&at, outcome) in done {
+                let task = &tasks[at].task;
+                if outcome == CancelOutcome::Requested && self.url().file().is_some() {
+                    // The request is stored, whatever happens here.
+                    let _ = self.stop_unattended(&task.id).await;
+                }
+                let was_helped = outcome == CancelOutcome::Left(Status::Cancelled)
+                    && is_marked(at)
+                    && !task.has_ended();
+                outcomes[at] = if was_helped { CancelOutcome::Cancelled } else { outcome };
+            }
+        }
+        Ok(outcomes)
+    }
+}
+
+fn is_running(one: &Selected) -> bool {
+    one.task.status == Status::Running.as_str()
 }
 
 /// Returns the dependents of the tasks that were cancelled. Each edge is a task and its dependency.

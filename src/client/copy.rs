@@ -56,6 +56,9 @@ pub(super) fn copy_of(
     let (settings, mut differing) = (&mut task.settings, Vec::new());
     new.env.iter().for_each(|(name, value)| settings.set_variable(name, value));
     settings.when = new.when;
+    if settings.options().resumes.is_some() {
+        settings.set_resumed(None);
+    }
     names.retain(|name| !new.env.contains_key(name));
     names.retain(|name| {
         if let Some(value) = settings.parameter_env.get(name) {

@@ -3,8 +3,9 @@
 use std::collections::HashMap;
 
 use super::{BatchTask, Queue};
+use crate::domain::capability::PAUSED;
 use crate::domain::claim_plan::required_tokens;
-use crate::domain::json::Value;
+use crate::domain::json::{Map, Value};
 use crate::domain::notification::Destination;
 use crate::domain::secret::{self, HIDDEN};
 use crate::domain::settings::TaskSettings;
@@ -58,6 +59,8 @@ pub struct TaskDetail {
     pub needs: Vec<String>,
     /// Its place in a batch, unless a retry has taken it.
     pub batch: Option<BatchTask>,
+    /// The results of its latest attempt, if it belongs to a batch or has a metric.
+    pub results: Map,
     /// The GPUs of its latest attempt, as in `CUDA_VISIBLE_DEVICES`.
     pub gpus: Vec<String>,
     /// The dependencies that have not completed.
@@ -133,7 +136,8 @@ impl Queue {
             status: task.state(),
             summary: self.summaries([&task]).await?.remove(id).unwrap_or_default(),
             settings: settings.and_then(|settings| mask.settings(&settings)),
-            needs: required_tokens(needs).unwrap_or_default(),
+            needs: required_tokens(needs).into_iter().flatten().filter(|it| it != PAUSED).collect(),
+            results: self.results(vec![id.to_owned()]).await?.remove(id).unwrap_or_default(),
             batch: self.batch_places(vec![id.to_owned()]).await?.remove(id),
             gpus: if has_gpus { self.devices_of(id).await? } else { Vec::new() },
             dependencies: self

@@ -5,7 +5,7 @@ use jiff::tz::TimeZone;
 use super::NewTask;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::settings::{SettingsRefusal, TaskSettings, When};
-use crate::domain::spec::{NewTaskRefusal, Patch};
+use crate::domain::spec::{NewTaskRefusal, Patch, Spec};
 
 /// A copy of a stored task that is being edited. [`Queue::draft_edit`](super::Queue::draft_edit) creates one.
 #[derive(Debug, Clone)]
@@ -30,7 +30,16 @@ impl Draft {
     /// # Errors
     /// The first field that is not valid for this task. The draft is unchanged then.
     pub fn apply(&mut self, patch: &Patch) -> Result<(), NewTaskRefusal> {
-        let mut changes = (**patch).clone();
+        self.apply_at((**patch).clone(), SystemClock.now(), &TimeZone::system())
+    }
+
+    /// As [`Draft::apply`]. Relative times count from `now`, in Unix seconds.
+    pub(super) fn apply_at(
+        &mut self,
+        mut changes: Spec,
+        now: f64,
+        zone: &TimeZone,
+    ) -> Result<(), NewTaskRefusal> {
         (changes.agent, changes.account, changes.expires) = (None, None, None);
         (changes.worktree, changes.in_place) = (None, None);
         (changes.base, changes.base_task) = (None, None);
@@ -46,14 +55,15 @@ impl Draft {
         }
         let mut task = self.task.clone();
         changes.apply_arguments(&mut task.app)?;
-        changes.apply(&mut task.settings, SystemClock.now(), &TimeZone::system())?;
+        changes.apply(&mut task.settings, now, zone)?;
         self.is_rewritten |= changes.command.is_some()
             || changes.args.is_some()
             || changes.cwd.is_some()
             || changes.env.is_some()
             || changes.stdin.is_some();
+        self.priority = changes.rank()?.or(self.priority);
         task.stdin = changes.stdin.map(|input| input.0).or(task.stdin);
-        (self.task, self.priority) = (task, changes.priority.or(self.priority));
+        self.task = task;
         Ok(())
     }
 

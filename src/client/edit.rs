@@ -1,12 +1,14 @@
 //! Changing tasks that have not started.
 
+mod many;
+
 use super::{Draft, NewTask, Queue};
 use crate::domain::settings::TaskSettings;
 use crate::domain::spec::{EditRefusal, Patch};
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::Run;
-use crate::store::ops::{Edit, Edited, Submit};
+use crate::store::ops::{BatchEdit, Edit, EditTasks, Edited, Submit};
 
 impl Queue {
     /// Changes a task that has not started. Only the fields that the patch has change.
@@ -74,21 +76,38 @@ impl Queue {
     pub(super) fn checked_draft(&self, draft: Draft) -> Result<Submit, Error> {
         match draft.changes_what_runs() {
             true => self.shared.checked(draft.task),
-            false => self.shared.rechecked(draft.task, Default::default()),
+            false => self.shared.rechecked(draft.task, &mut Default::default()),
         }
     }
 
     async fn replace(&self, id: &str, new: Submit, priority: Option<i32>) -> Result<Edited, Error> {
+        let edits = vec![self.edit_of(id, new, priority).await?];
+        let snapshots = self.snapshots(vec![id.to_owned()]).await?;
+        let edited = self.store_edits(edits, Vec::new(), self.shared.clock.now()).await?.pop();
+        self.release_paths(snapshots).await;
+        Ok(edited.unwrap_or(Edited::NotFound))
+    }
+
+    async fn edit_of(&self, id: &str, new: Submit, priority: Option<i32>) -> Result<Edit, Error> {
         if new.settings.studio.is_some() {
             self.check_studio_edit(id, &new).await?;
         }
         let Submit { spec, settings, stdin, .. } = new;
         let (task_id, args, needs) = (id.to_owned(), spec.args, spec.required_capabilities);
-        let edit = Edit { task_id, args, needs, settings, stdin, priority };
-        let snapshots = self.snapshots(vec![id.to_owned()]).await?;
-        let edited = self.write(edit).await?;
-        self.release_paths(snapshots).await;
-        Ok(edited)
+        Ok(Edit { task_id, args, needs, settings, stdin, priority })
+    }
+
+    async fn store_edits(
+        &self,
+        edits: Vec<Edit>,
+        batches: Vec<BatchEdit>,
+        at: f64,
+    ) -> Result<Vec<Edited>, Error> {
+        let has_start = edits.iter().any(|edit| edit.settings.when.not_before.is_some());
+        let transition_ids =
+            edits.iter().filter(|_| has_start).map(|_| self.shared.ids.transition_id()).collect();
+        let by = self.identity().unwrap_or("edit").to_owned();
+        Ok(self.write(EditTasks { edits, transition_ids, batches, by, at }).await?)
     }
 
     /// Refuses changes that would be ignored, since the worker runs the command that Studio has recorded.

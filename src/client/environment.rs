@@ -6,7 +6,7 @@ use std::io;
 use std::path::Path;
 
 use super::Queue;
-use super::validate::Privacy;
+use super::validate::Rechecks;
 use crate::agents::Agent;
 use crate::domain::limit::used;
 use crate::domain::settings::TaskSettings;
@@ -39,7 +39,7 @@ pub(super) struct Renewed {
     warnings: Vec<String>,
     /// The variables that were taken from the caller.
     refilled: BTreeSet<String>,
-    pub privacy: Privacy,
+    pub rechecks: Rechecks,
 }
 
 impl Renewed {

@@ -15,7 +15,7 @@ use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::{
-    Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain, full_workers,
+    Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain, full_workers, paused,
     with_quotas,
 };
 use crate::domain::words::short_id;
@@ -25,7 +25,7 @@ use crate::error::Error;
 use crate::process::machine_lock::LockState;
 use crate::store::ops::{
     Circumstances, SeeCircumstances, WorkerReport, count_ahead, find_key, find_task, list_steps,
-    snapshots_of,
+    members_among, snapshots_of, task_pauses,
 };
 use crate::store::{Run, Worker};
 
@@ -103,6 +103,7 @@ impl Queue {
                 lost.remove(&id);
             }
         }
+        let mut pauses = self.pause_findings(tasks, around.now).await?;
         let interrupted = self.interrupted(tasks).await?;
         let findings = |task: &Run| {
             let lost = lost.remove(&task.id);
@@ -112,9 +113,36 @@ impl Queue {
             let full = with_slots.then(|| full_workers(&view, &around, slots_of)).flatten();
             let others = [held_gpus(task), failed_start(task), full].into_iter().flatten();
             let found = with_quotas(explain(&view, &around), &around, &quotas);
-            lost.into_iter().chain(found).chain(others).collect()
+            pauses.remove(&task.id).into_iter().chain(lost).chain(found).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())
+    }
+
+    /// Returns a finding for each waiting task that is paused, by itself or with its batch.
+    async fn pause_findings(
+        &self,
+        tasks: &[Run],
+        now: f64,
+    ) -> Result<HashMap<String, Finding>, Error> {
+        let ids: Vec<String> = tasks
+            .iter()
+            .filter(|task| task.is_paused() && status(task) != Status::Running)
+            .map(|task| task.id.clone())
+            .collect();
+        if ids.is_empty() {
+            return Ok(HashMap::new());
+        }
+        let (members, batches) = self.read(members_among(ids.clone())).await?;
+        let pauses = self
+            .read(task_pauses(Some(ids.iter().cloned().chain(batches.into_keys()).collect())))
+            .await?;
+        let pauses: HashMap<_, _> = pauses.iter().map(|pause| (&pause.id, pause)).collect();
+        let batches: HashMap<_, _> = members.iter().map(|it| (&it.task_id, &it.batch_id)).collect();
+        let finding = |id: &String| {
+            let pause = pauses.get(id).or_else(|| pauses.get(batches.get(id)?));
+            (id.clone(), paused(id, pause.copied(), now))
+        };
+        Ok(ids.iter().map(finding).collect())
     }
 
     /// Returns the progress of a workflow. Other tasks have no progress.

@@ -59,6 +59,20 @@ impl fmt::Display for LeftOut {
     }
 }
 
+/// What an edit, a pause or a resume of many tasks did.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct ChangeReport {
+    /// The tasks that were changed.
+    pub changed: Vec<TaskRef>,
+    /// The tasks that were given by id or name and were not changed, and those for which the change is not valid.
+    pub left_out: Vec<LeftOut>,
+    /// The other unfinished tasks that matched, such as those that have started.
+    pub skipped: Vec<LeftOut>,
+    /// Likely mistakes in an edit, and what it does not reach.
+    pub warnings: Vec<String>,
+}
+
 /// Why a task was left out.
 #[derive(Debug)]
 #[non_exhaustive]
@@ -112,6 +126,10 @@ pub enum LeftOutReason {
     NotMergedYet,
     /// It was discarded.
     Discarded,
+    /// It is running.
+    Started,
+    /// It has results, and other tasks of the batch with this name stay.
+    HasResults(String),
 }
 
 impl From<Error> for LeftOutReason {
@@ -160,6 +178,10 @@ impl fmt::Display for LeftOutReason {
             Self::InMergedBranch(name) => write!(f, "it is in {name}, which you have not merged"),
             Self::NotMergedYet => f.write_str("its merge has not completed; merge or discard it"),
             Self::Discarded => f.write_str("it was discarded; name it to retry it anyway"),
+            Self::HasResults(name) => {
+                write!(f, "batch {name} still needs the results; remove the whole batch by name")
+            }
+            Self::Started => f.write_str("already running"),
             Self::Expired => {
                 f.write_str("its expiry has passed; retry it by itself to run it anyway")
             }

@@ -53,7 +53,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 pub use batch_overview::{BatchOverview, BatchState};
-pub use batches::{BatchTask, MAX_BATCH_BYTES, NewBatch};
+pub use batches::{BatchResults, BatchTask, MAX_BATCH_BYTES, NewBatch};
 pub use cancel::CancelReport;
 pub use changes::{Changes, NoDiff};
 pub use dependency_graph::{DependencyGraph, GraphEdge, GraphNode};
@@ -63,7 +63,7 @@ pub use environment::Queued;
 pub use events::EventReader;
 pub use explain::WhatIf;
 pub use find::Found;
-pub use left_out::{LeftOut, LeftOutReason, TaskRef};
+pub use left_out::{ChangeReport, LeftOut, LeftOutReason, TaskRef};
 pub use listing::{MOST_COUNTED, TaskCursor, TaskFilter, TaskGroup, TaskPage};
 pub(crate) use logs::last_output_in;
 pub use logs::{LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, Logs, last_output};
@@ -211,6 +211,21 @@ impl Queue {
     pub fn reading_apart(self) -> Result<Queue, Error> {
         let store = self.reader.same_store(self.shared.url.clone());
         Ok(Queue { reader: Reader::start(store).map_err(out_of_threads)?, ..self })
+    }
+
+    /// This queue, whose reads go on beside a long write if that `is_worthwhile`.
+    fn apart_if(&self, is_worthwhile: bool) -> Queue {
+        let apart = is_worthwhile.then(|| self.clone().reading_apart().ok());
+        apart.flatten().unwrap_or_else(|| self.clone())
+    }
+
+    /// This queue with another connection, if PostgreSQL grants one. Beside a worker, all writes stay with its actor.
+    async fn second_writer(&self) -> Option<Queue> {
+        let url = Some(self.url().clone())
+            .filter(|url| url.file().is_none() && self.shared.wake.is_none())?;
+        let store = off_thread(move || Store::open(&url, Mode::Write)).await.ok()?.ok()?;
+        let (reader, writer) = start_both(store).ok()?;
+        Some(Queue { reader, writer, ..self.clone() })
     }
 
     /// The queue of a worker in this process, whose threads it uses.

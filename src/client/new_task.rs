@@ -15,7 +15,7 @@ use crate::domain::json::Value;
 use crate::domain::limit;
 use crate::domain::notification::Notify;
 use crate::domain::retry::RetryPolicy;
-use crate::domain::settings::{TaskSettings, is_traceparent};
+use crate::domain::settings::{TaskSettings, When, is_traceparent};
 use crate::domain::spec::{NewTaskRefusal, Spec, Words};
 use crate::domain::task::{COMMAND, SubmitRules, TaskApplication, TaskSpec};
 use crate::store::ops::After;
@@ -221,6 +221,12 @@ impl NewTask {
     pub fn priority(mut self, priority: i32) -> NewTask {
         self.settings.when.priority = priority;
         self
+    }
+
+    /// Starts the task before all that are waiting, however old they are.
+    #[must_use]
+    pub fn next(self) -> NewTask {
+        self.priority(When::NEXT)
     }
 
     /// Gives up after this many failures instead of the first one.

@@ -5,6 +5,7 @@ use super::environment::{Queued, Renewed};
 use super::{Draft, NewTask, Queue, RetryOptions, Selection};
 use crate::domain::contract::Contract;
 use crate::domain::json::Value;
+use crate::domain::options::TaskOptions;
 use crate::domain::redrive::NewTry;
 use crate::domain::status::Status;
 use crate::domain::words::plural;
@@ -148,6 +149,8 @@ pub(super) fn make_reply(task: &mut NewTask, to: &str, text: &str) {
     task.leave_repairs();
     task.app.args.insert("prompt".into(), Value::String(text.into()));
     task.stdin = None;
+    // Somebody else may be replying.
+    task.settings.set_options(&TaskOptions { output_file: None, ..task.settings.options() });
     // The expected files belong to the first prompt. The check holds for any work.
     let kept = |old: Contract| Contract {
         check: old.check,

@@ -1,29 +1,38 @@
 //! Retrying ended tasks.
 
+mod resume;
+
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fmt;
+use std::path::PathBuf;
 use std::sync::Arc;
 
+use futures_util::future::join;
+use resume::Checkpoints;
+
+use super::batches::{BYPASSED, Patches};
 use super::copy::{check_retryable, copy_of};
 use super::environment::{Queued, Renewed};
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
-use super::{Draft, Queue};
+use super::{Draft, NewTask, Queue};
 use crate::domain::pruning::Pruning;
 use crate::domain::reason::ReasonCode;
 use crate::domain::redrive::{NewTry, REMOVED, RedriveRefusal};
 use crate::domain::settings::{TaskSettings, When};
+use crate::domain::spec::{Spec, Words};
 use crate::domain::status::Status;
 use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, START, Submit, Submitted,
-    cancelled_after, ended_tasks, find_task, retried_among, retry_candidates,
+    cancelled_after, ended_tasks, find_task, members_among, retried_among, retry_candidates,
 };
+use crate::store::sets::TASKS_PER_TRANSACTION;
 use crate::store::{Run, StoreError};
 
 /// How many tasks that were selected by status or pattern share a transaction.
-const CHUNK: usize = 200;
+const CHUNK: usize = TASKS_PER_TRANSACTION;
 /// Each new environment snapshot holds a file descriptor until its tasks are stored.
 const MAX_OPEN_SNAPSHOTS: usize = 20;
 /// How often a retry starts over because new dependents were submitted meanwhile.
@@ -39,8 +48,16 @@ pub struct RetryOptions {
     pub not_before: Option<f64>,
     /// The expiry of the selected tasks, in Unix seconds. By default they keep one that is still ahead.
     pub expires: Option<f64>,
-    /// The priority of the selected tasks. By default they keep theirs.
+    /// The priority of the selected tasks, or [`When::NEXT`]. By default they keep theirs.
     pub priority: Option<i32>,
+    /// The timeout of the selected tasks, in seconds. By default they keep theirs.
+    pub timeout: Option<f64>,
+    /// A new command for the selected tasks. For a task of a batch, its placeholders are filled. The allow-list applies.
+    pub command: Option<Vec<String>>,
+    /// Whether the selected tasks continue their work: they keep their task directory, and begin with their retry command.
+    pub resume: bool,
+    /// The state directory of this host. With it, the report knows which tasks have left a task directory.
+    pub state_dir: Option<PathBuf>,
     /// Environment variables for the new tasks. The store erases their values when a task ends. Repeating the old value of a
     /// selected task does not change what its dependents had.
     pub env: BTreeMap<String, String>,
@@ -91,6 +108,10 @@ impl RetryOptions {
         When { not_before, expires, priority: self.priority.unwrap_or(old.priority) }
     }
 
+    fn changes_what_runs(&self) -> bool {
+        self.command.is_some() || self.replacement.as_ref().is_some_and(Draft::changes_what_runs)
+    }
+
     fn new_try(&self, key: Option<String>, when: When) -> NewTry {
         NewTry { key, when, env: self.env.clone() }
     }
@@ -122,6 +143,8 @@ pub struct RetryReport {
     pub skipped: Vec<LeftOut>,
     /// Warnings about variables that were taken from the caller, or could not be carried over.
     pub warnings: Vec<String>,
+    /// The retried tasks that start afresh, although [`RetryOptions::resume`] could continue their work.
+    pub resumable: Vec<TaskRef>,
 }
 
 /// The state of one call of [`Queue::retry_many`].
@@ -133,12 +156,15 @@ struct Retrying<'a> {
     report: RetryReport,
     /// Shared by all transactions, so that a batch has one snapshot again.
     renewed: Renewed,
-    /// Ids for the copies, the next one last. In order, they touch far fewer pages of the indexes than random ones.
-    new_ids: Vec<String>,
     /// The batches with retried tasks, whose dependents are next.
     batches: BTreeSet<String>,
     /// The variables of the options that only repeat the erased value of a selected task.
     restated: BTreeSet<String>,
+    checkpoints: Checkpoints,
+    /// The new command.
+    patches: Option<Patches>,
+    /// The submit time of the copies that run next. A later one would overtake the earlier ones.
+    began_at: f64,
 }
 
 /// The copies for one transaction.
@@ -201,7 +227,7 @@ impl Queue {
             return Err(InvalidArgument { what: "the status", given, rule }.into());
         }
         let (env, when) = (options.env.clone(), options.when(When::default()));
-        TaskSettings { env, when, ..TaskSettings::default() }.check()?;
+        TaskSettings { env, when, timeout: options.timeout, ..TaskSettings::default() }.check()?;
         let mut report = RetryReport::default();
         let (named, matched) = self.roots(selection, &mut report).await?;
         if (options.key.is_some() || options.replacement.is_some())
@@ -220,14 +246,22 @@ impl Queue {
             options,
             report,
             renewed: Renewed::default(),
-            new_ids: Vec::new(),
             batches: BTreeSet::new(),
             restated: BTreeSet::new(),
+            checkpoints: self.checkpoints(options).await?,
+            patches: options.command.clone().map(|words| {
+                Patches::new(
+                    &Spec { command: Some(Words::Many(words)), ..Spec::default() }.into(),
+                    0.0,
+                )
+            }),
+            began_at: self.shared.clock.now(),
         };
         let done = self.retry_all(named, matched, &mut run).await;
         self.release_renewed(&mut run).await;
         done?;
         run.report.settle();
+        run.checkpoints.add_to(&mut run.report);
         Ok(run.report)
     }
 
@@ -239,18 +273,18 @@ impl Queue {
         run: &mut Retrying<'_>,
     ) -> Result<(), Error> {
         loop {
-            if matched.len() > CHUNK {
-                run.new_ids = self.shared.ids.sorted_task_ids(matched.len());
-                run.new_ids.reverse();
-            }
-            let mut rest = &matched[..];
+            run.renewed.rechecks.reserve_ids(named.len() + matched.len(), &*self.shared.ids);
+            let apart = self.apart_if(matched.len() > CHUNK);
+            let (mut rest, mut ahead) = (&matched[..], None);
             while !(named.is_empty() && rest.is_empty()) {
                 let (chunk, later) = rest.split_at(rest.len().min(CHUNK));
-                let mut roots: HashMap<String, bool> =
-                    chunk.iter().map(|task| (task.id.clone(), false)).collect();
+                let mut roots = unnamed(chunk);
                 roots.extend(named.drain(..).map(|task| (task.id, true)));
-                match self.retry_chunk(&roots, run).await {
-                    Ok(()) => rest = later,
+                let has_room = run.renewed.open_files() <= MAX_OPEN_SNAPSHOTS;
+                let next =
+                    later.chunks(CHUNK).next().filter(|_| has_room).map(|tasks| (&apart, tasks));
+                match self.retry_chunk(&roots, ahead.take(), next, run).await {
+                    Ok(prepared) => (rest, ahead) = (later, prepared),
                     // The caller must still learn the ids of the tasks that are stored.
                     Err(Error::Store(error)) if !run.report.retried.is_empty() => {
                         let refused = || LeftOutReason::Refused(error.clone().into());
@@ -260,7 +294,7 @@ impl Queue {
                     }
                     Err(error) => return Err(error),
                 }
-                if run.renewed.open_files() > MAX_OPEN_SNAPSHOTS {
+                if ahead.is_none() && run.renewed.open_files() > MAX_OPEN_SNAPSHOTS {
                     self.release_renewed(run).await;
                 }
             }
@@ -273,7 +307,10 @@ impl Queue {
     }
 
     async fn release_renewed(&self, run: &mut Retrying<'_>) {
-        let queued = self.queued(Ok(String::new()), std::mem::take(&mut run.renewed)).await;
+        let mut renewed = Renewed::default();
+        std::mem::swap(&mut renewed.rechecks, &mut run.renewed.rechecks);
+        let queued =
+            self.queued(Ok(String::new()), std::mem::replace(&mut run.renewed, renewed)).await;
         run.report.warnings.extend(queued.into_iter().flat_map(|queued| queued.warnings));
     }
 
@@ -287,8 +324,10 @@ impl Queue {
         let selection = selection
             .in_batches(|status| status.is_terminal() && status != Status::Completed)
             .without_retried();
+        // A cancel that was cut short must not take the retries along.
+        self.settle_batches().await?;
         let discarded = self.read(crate::store::ops::discarded()).await?;
-        for Selected { task, label, is_named, is_of_batch, is_admitted, passed_over } in
+        for Selected { task, label, is_named, of_batch, is_admitted, passed_over } in
             self.select_labelled(&selection).await?
         {
             let is_completed = task.status == Status::Completed.as_str();
@@ -307,7 +346,7 @@ impl Queue {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Unfinished));
             } else if is_completed && selection.statuses.is_empty() {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Ended(Status::Completed)));
-            } else if is_of_batch
+            } else if of_batch.is_some()
                 && selection.statuses.is_empty()
                 && let Some(status) = task.state().filter(|_| !is_failure(&task))
             {
@@ -320,15 +359,33 @@ impl Queue {
     }
 
     /// Retries tasks in one transaction. Each root comes with whether it was given by its id or name.
+    ///
+    /// Meanwhile it prepares the `next` tasks on another connection. Their transaction notices if that is outdated by then.
     async fn retry_chunk(
         &self,
         roots: &HashMap<String, bool>,
+        mut prepared: Option<Prepared>,
+        mut next: Option<(&Queue, &[TaskRef])>,
         run: &mut Retrying<'_>,
-    ) -> Result<(), Error> {
+    ) -> Result<Option<Prepared>, Error> {
+        let mut ahead = None;
         for _ in 0..MAX_ROUNDS {
-            let prepared = self.prepare(roots, run).await?;
-            if self.store_copies(prepared, run).await? {
-                return Ok(());
+            let prepared = match prepared.take() {
+                Some(prepared) => prepared,
+                None => self.prepare(roots, run).await?,
+            };
+            let copies = prepared.operation.copies.values().flatten();
+            let ids: Vec<&str> = copies.map(|copy| copy.id.as_str()).collect();
+            let prepare_next = async {
+                let (queue, tasks) = next.take()?;
+                // After an error, they are prepared again at their turn.
+                queue.prepare(&unnamed(tasks), run).await.ok()
+            };
+            let (stored, early) =
+                join(self.insert(prepared.operation.clone(), &ids), prepare_next).await;
+            ahead = ahead.or(early);
+            if self.record(stored?, prepared, run).await? {
+                return Ok(ahead);
             }
         }
         Err(StoreError::Overloaded.into())
@@ -337,15 +394,21 @@ impl Queue {
     async fn prepare(
         &self,
         roots: &HashMap<String, bool>,
-        Retrying { selection, options, selected, renewed, new_ids, restated, report, .. }: &mut Retrying<'_>,
+        Retrying {
+            selection,
+            options,
+            selected,
+            renewed,
+            restated,
+            report,
+            checkpoints,
+            patches,
+            began_at,
+            ..
+        }: &mut Retrying<'_>,
     ) -> Result<Prepared, Error> {
         let candidates = self.read(retry_candidates(roots.keys().cloned().collect())).await?;
-        if candidates.len() > CHUNK.max(new_ids.len()) {
-            *new_ids = self.shared.ids.sorted_task_ids(candidates.len());
-            new_ids.reverse();
-        }
-        let ids = candidates.iter().map(|candidate| candidate.task.id.clone()).collect();
-        let mut submitters = self.submitters(ids).await?;
+        renewed.rechecks.reserve_ids(candidates.len(), &*self.shared.ids);
         let (mut copies, mut refusals) = (HashMap::new(), HashMap::new());
         let (mut tasks, mut checked_roots) = (Vec::new(), Vec::new());
         for old in
@@ -355,7 +418,10 @@ impl Queue {
                 options.env.iter().filter(|(name, value)| old.was_given(name, value) == Some(true));
             restated.extend(same.map(|(name, _)| name.clone()));
         }
-        for candidate in candidates {
+        let filled = roots.keys().filter(|_| patches.as_ref().is_some_and(Patches::has_braces));
+        let (members, batches) = self.read(members_among(filled.cloned().collect())).await?;
+        let members: HashMap<_, _> = members.iter().map(|it| (&it.task_id, it)).collect();
+        for mut candidate in candidates {
             let id = candidate.task.id.clone();
             let (settings, is_selected) = (settings_in(&candidate), selected.contains(&id));
             let env = variables_for(settings, is_selected, options, restated, &mut report.warnings);
@@ -370,13 +436,37 @@ impl Queue {
                 let latest_id = (options.key.is_none() || !is_named).then(|| latest_id.clone());
                 checked_roots.push(Root { id: id.clone(), is_required: is_named, latest_id });
             }
-            match self.copy(candidate, is_selected, env, options, renewed).await {
-                Ok(copy) => {
-                    let mut copy = Submit { id: new_ids.pop().unwrap_or(copy.id), ..copy };
+            let original = candidate.submitter.take();
+            let copy = async {
+                let resumes = match is_selected {
+                    true => self.resumed(&candidate, options, checkpoints).await?,
+                    false => None,
+                };
+                let changes = |mut new: NewTask| {
+                    new.settings.timeout = options.timeout.or(new.settings.timeout);
+                    if resumes.is_some() {
+                        new.settings.set_resumed(resumes);
+                    }
+                    let Some(patches) = patches else { return Ok(new) };
+                    report.warnings.extend(
+                        patches
+                            .is_bypassed(&new.settings, false)
+                            .then(|| format!("warning: {BYPASSED}")),
+                    );
+                    let row =
+                        members.get(&id).and_then(|it| Some((*it, batches.get(&it.batch_id)?)));
+                    Ok(patches.apply(Draft::of(new), row, is_named, false)?.task)
+                };
+                self.copy(candidate, is_selected.then_some(changes), env, options, renewed).await
+            };
+            match copy.await {
+                Ok(mut copy) => {
+                    if copy.settings.when.priority == When::NEXT {
+                        copy.at = *began_at;
+                    }
                     // The name must lead the original submitter to the retry. A new command belongs to its author.
-                    let is_new = is_selected
-                        && options.replacement.as_ref().is_some_and(Draft::changes_what_runs);
-                    let original = submitters.remove(&id).filter(|_| !is_new);
+                    let is_new = is_selected && options.changes_what_runs();
+                    let original = original.filter(|_| !is_new);
                     copy.settings.submitter =
                         original.or_else(|| self.identity().map(str::to_owned));
                     copies.insert(id.clone(), Some(copy));
@@ -399,16 +489,16 @@ impl Queue {
         Ok(Prepared { operation, tasks, refusals })
     }
 
-    /// Builds and checks the new task for a selected task or a dependent.
+    /// Builds and checks the new task for a selected task, which has `changes`, or for a dependent.
     async fn copy(
         &self,
         Candidate { task, stored, when: old, .. }: Candidate,
-        is_selected: bool,
+        changes: Option<impl FnOnce(NewTask) -> Result<NewTask, Error>>,
         env: BTreeMap<String, String>,
         options: &RetryOptions,
         renewed: &mut Renewed,
     ) -> Result<Submit, LeftOutReason> {
-        let now = self.shared.clock.now();
+        let (now, is_selected) = (self.shared.clock.now(), changes.is_some());
         if !is_selected && old.expires.is_some_and(|expires| expires <= now) {
             return Err(LeftOutReason::Expired);
         }
@@ -416,44 +506,46 @@ impl Queue {
         let old = When { not_before: ahead(old.not_before), expires: ahead(old.expires), ..old };
         let caller = options.caller.as_ref();
         let copied: Vec<_> = options.copied.iter().filter(|name| env.contains_key(*name)).collect();
-        let mut submit = match options.replacement.clone().filter(|_| is_selected) {
+        let mut new = match options.replacement.clone().filter(|_| is_selected) {
             Some(draft) => {
-                let (is_new, mut new) = (draft.changes_what_runs(), draft.task);
+                let mut new = draft.task;
                 let When { not_before, expires, .. } = new.settings.when;
                 let priority = draft.priority;
                 let own = RetryOptions { not_before, expires, priority, ..RetryOptions::default() };
                 new.settings.when = options.when(own.when(old));
                 new.app.idempotency_key = options.key.clone().or(new.app.idempotency_key);
                 self.resolve(&mut new, &HashSet::new(), &mut HashSet::new()).await?;
-                if is_new {
-                    self.shared.checked(new)?
-                } else {
-                    self.shared.rechecked(new, renewed.privacy.clone())?
-                }
+                new
             }
             None => {
                 let new = match is_selected {
                     true => NewTry { key: options.key.clone(), when: options.when(old), env },
                     false => NewTry { key: None, when: RetryOptions::default().when(old), env },
                 };
-                let copy = copy_of(task, stored, &new, caller).map_err(Error::from)?;
-                self.shared.rechecked(copy, renewed.privacy.clone())?
+                copy_of(task, stored, &new, caller).map_err(Error::from)?
             }
+        };
+        if let Some(changes) = changes {
+            new = changes(new)?;
+        }
+        let mut submit = match is_selected && options.changes_what_runs() {
+            true => self.shared.checked_among(new, &mut renewed.rechecks)?,
+            false => self.shared.rechecked(new, &mut renewed.rechecks)?,
         };
         submit.settings.mark_copied(copied);
         self.renew(&mut submit.settings, caller, renewed)?;
         Ok(submit)
     }
 
-    /// Stores the copies that are needed. Returns false if they must be prepared again.
-    async fn store_copies(
+    /// Reports what a transaction has `stored`. Returns false if its copies must be prepared again.
+    async fn record(
         &self,
+        stored: Option<RetriedTasks>,
         Prepared { operation, tasks, mut refusals }: Prepared,
         Retrying { selected, report, batches, .. }: &mut Retrying<'_>,
     ) -> Result<bool, Error> {
         let copies = &operation.copies;
-        let ids: Vec<&str> = copies.values().flatten().map(|copy| copy.id.as_str()).collect();
-        let fates = match self.insert(operation.clone(), &ids).await? {
+        let fates = match stored {
             Some(RetriedTasks::Done(fates)) => fates,
             Some(RetriedTasks::Refused(id, obstacle)) => return Err(refusal(id, obstacle)),
             Some(RetriedTasks::Outdated) => return Ok(false),
@@ -557,7 +649,7 @@ impl Queue {
         self.shared
             .rechecked(
                 self.draft_retry(&self.task(id).await?, &options).await?.task,
-                Default::default(),
+                &mut Default::default(),
             )
             .map(drop)
     }
@@ -617,6 +709,10 @@ impl RetryReport {
         let mut seen = HashSet::new();
         self.warnings.retain(|warning| seen.insert(warning.clone()));
     }
+}
+
+fn unnamed(tasks: &[TaskRef]) -> HashMap<String, bool> {
+    tasks.iter().map(|task| (task.id.clone(), false)).collect()
 }
 
 fn settings_in(candidate: &Candidate) -> Option<&TaskSettings> {

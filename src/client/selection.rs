@@ -1,10 +1,11 @@
 //! Selecting tasks by id, name, pattern, submitter, status and time.
 
 use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
 
 use super::Queue;
 use super::find::Named;
-use super::left_out::{LeftOutReason, TaskRef};
+use super::left_out::{ChangeReport, LeftOut, LeftOutReason, TaskRef};
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::error::{Error, InvalidArgument};
@@ -130,6 +131,11 @@ impl Selection {
         Selection { with_earlier_tries: true, ..self.clone() }
     }
 
+    /// Whether a batch stands for all of its tasks.
+    pub(super) fn has_whole_batches(&self) -> bool {
+        self.statuses.is_empty() && self.since.is_none() && self.older_than.is_none()
+    }
+
     fn check(&self) -> Result<(), InvalidArgument> {
         for (what, seconds) in [("since", self.since), ("older_than", self.older_than)] {
             if let Some(seconds) = seconds.filter(|seconds| seconds.is_nan() || *seconds < 0.0) {
@@ -159,12 +165,20 @@ pub(super) struct Selected {
     pub label: TaskRef,
     /// Whether it was given by its id or name.
     pub is_named: bool,
-    /// Whether it was selected only as a part of its batch.
-    pub is_of_batch: bool,
+    /// The id of its batch, if it was selected only as a part of that.
+    pub of_batch: Option<Arc<str>>,
     /// Whether it meets the conditions on status and time.
     pub is_admitted: bool,
     /// Why a change must skip it.
     pub passed_over: Option<LeftOutReason>,
+}
+
+impl ChangeReport {
+    pub(super) fn leave_out(&mut self, one: &Selected, reason: LeftOutReason) {
+        let is_mistake = one.is_named || matches!(reason, LeftOutReason::Refused(_));
+        let list = if is_mistake { &mut self.left_out } else { &mut self.skipped };
+        list.push(LeftOut::new(one.label.clone(), reason));
+    }
 }
 
 impl Queue {
@@ -191,6 +205,32 @@ impl Queue {
         Ok(tasks)
     }
 
+    /// Selects the unfinished tasks for a change. The others are left out if they are given by id or name.
+    pub(super) async fn select_unfinished(
+        &self,
+        selection: &Selection,
+        report: &mut ChangeReport,
+    ) -> Result<Vec<Selected>, Error> {
+        let mut selection = selection.in_batches(|status| !status.is_terminal());
+        if selection.words.is_none() && selection.statuses.is_empty() {
+            selection = selection.unfinished();
+        }
+        let mut tasks = self.select_labelled(&selection).await?;
+        tasks.retain_mut(|one| {
+            let ended = one.task.state().filter(|status| status.is_terminal());
+            let reason = match ended {
+                Some(_) if !one.is_named => return false,
+                Some(status) => LeftOutReason::Ended(status),
+                None if !one.is_admitted => LeftOutReason::NotSelected(one.task.status.clone()),
+                None if let Some(reason) = one.passed_over.take() => reason,
+                None => return true,
+            };
+            report.leave_out(one, reason);
+            false
+        });
+        Ok(tasks)
+    }
+
     /// Adds the names to ids. A report is made after the change, so a failed read only costs it the names.
     pub(super) async fn labels(&self, ids: Vec<String>) -> Vec<TaskRef> {
         let mut names = self.read(names_of(ids.clone())).await.unwrap_or_default();
@@ -203,6 +243,7 @@ impl Queue {
         selection.check()?;
         let (mut tasks, mut named, mut matched) = (Vec::new(), HashSet::new(), HashSet::new());
         let (mut wanted, mut passed_over) = (HashSet::new(), HashMap::new());
+        let mut batches = HashMap::new();
         let preference = || match &selection.submitter {
             Some(submitter) => vec![Some(submitter.clone())],
             None => self.preference(),
@@ -222,9 +263,10 @@ impl Queue {
                     continue;
                 }
                 Ok(Named::Batch(batch)) => {
-                    let members = self.selected_of_batch(batch.id, selection).await?;
-                    wanted.extend(members.iter().map(|task| task.id.clone()));
-                    tasks.extend(members);
+                    let (id, start) = (Arc::<str>::from(&*batch.id), tasks.len());
+                    tasks.extend(self.selected_of_batch(batch.id, selection).await?);
+                    batches
+                        .extend(tasks[start..].iter().map(|it| (it.id.clone(), Arc::clone(&id))));
                     continue;
                 }
                 Err(error) => error,
@@ -254,16 +296,16 @@ impl Queue {
             let (is_named, is_admitted) = (named.contains(&task.id), selection.admits(&task, now));
             if (is_named || is_admitted) && seen.insert(task.id.clone()) {
                 let label = TaskRef { id: task.id.clone(), name: None };
-                let is_of_batch =
-                    selection.words.is_some() && !is_named && !matched.contains(&task.id);
-                let is_wanted = is_named || wanted.contains(&task.id);
+                let batch = batches.remove(&task.id);
+                let is_wanted = is_named || batch.is_some() || wanted.contains(&task.id);
+                let of_batch = batch.filter(|_| !is_named && !matched.contains(&task.id));
                 let passed_over = passed_over.remove(&task.id).filter(|_| !is_wanted);
                 let passed_over = passed_over.map(LeftOutReason::OtherSubmitter);
                 selected.push(Selected {
                     task,
                     label,
                     is_named,
-                    is_of_batch,
+                    of_batch,
                     is_admitted,
                     passed_over,
                 });

@@ -95,7 +95,7 @@ impl Queue {
         names: &HashSet<String>,
         known: &mut Known,
     ) -> Vec<Result<Arc<Submit>, Error>> {
-        let mut checked = Vec::new();
+        let (mut checked, has_sorted_ids) = (Vec::new(), known.ids.len() > 0);
         for task in tasks {
             let submit = match task.after.iter().find(|after| names.contains(&after.task_id)) {
                 // An older task may have the same name.
@@ -105,11 +105,16 @@ impl Queue {
                     rule: "submit all of them in one transaction, as --atomic does",
                 }
                 .into()),
-                None => self.prepared(task, &HashSet::new(), known).await.map(Arc::new),
+                None => self.prepared(task, &HashSet::new(), known).await,
             };
             checked.push(submit);
         }
-        checked
+        // With one time, the store records their submitter only once. Their ids keep them in order.
+        if has_sorted_ids && checked.iter().flatten().all(Submit::is_bare) {
+            let now = self.shared.clock.now();
+            checked.iter_mut().flatten().for_each(|submit| submit.at = now);
+        }
+        checked.into_iter().map(|submit| submit.map(Arc::new)).collect()
     }
 
     /// Stores tasks in one transaction. After a `fault` of the store nothing is tried any more.
@@ -368,7 +373,7 @@ fn awaited_names(tasks: &[NewTask]) -> HashSet<String> {
 }
 
 /// Merges entries that name the same task.
-fn each_once(all: Vec<After>) -> Vec<After> {
+pub(super) fn each_once(all: Vec<After>) -> Vec<After> {
     let (mut after, mut places) = (Vec::<After>::new(), HashMap::<String, usize>::new());
     for one in all {
         match places.get(&one.task_id) {

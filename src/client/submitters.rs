@@ -119,22 +119,22 @@ impl Queue {
         Ok(())
     }
 
-    /// Groups the tasks of other submitters. A report is made after the change, so a failed read only shortens it.
-    pub(super) async fn foreign<'a>(
+    /// Groups the tasks of other submitters.
+    pub(super) fn foreign<'a>(
         &self,
-        tasks: impl Iterator<Item = &'a TaskRef> + Clone,
+        tasks: impl Iterator<Item = &'a TaskRef>,
+        mut submitters: HashMap<String, String>,
     ) -> BTreeMap<String, Vec<TaskRef>> {
-        let mut groups: BTreeMap<String, Vec<TaskRef>> = BTreeMap::new();
-        if self.identity.is_some() {
-            let ids = tasks.clone().map(|task| task.id.clone()).collect();
-            let mut submitters = self.submitters(ids).await.unwrap_or_default();
-            for task in tasks {
-                if let Some(submitter) = submitters.remove(&task.id) {
-                    groups.entry(submitter).or_default().push(task.clone());
-                }
+        let mut groups: BTreeMap<String, Vec<&TaskRef>> = BTreeMap::new();
+        for task in tasks {
+            if let Some(submitter) = submitters.remove(&task.id) {
+                groups.entry(submitter).or_default().push(task);
             }
-            groups.retain(|submitter, _| self.is_foreign(Some(submitter)));
         }
+        groups.retain(|submitter, _| self.is_foreign(Some(submitter)));
         groups
+            .into_iter()
+            .map(|(name, tasks)| (name, tasks.into_iter().cloned().collect()))
+            .collect()
     }
 }

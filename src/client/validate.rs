@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::HashSet;
+use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use super::paths::Admitted;
@@ -11,7 +12,7 @@ use crate::config::Config;
 use crate::domain::allow::AllowList;
 use crate::domain::capability::{
     AGENTS, BATCHES, DEFAULT_TARGET, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours,
-    is_derived, studio_token,
+    host_token, is_derived, studio_token,
 };
 use crate::domain::json::Value;
 use crate::domain::kinds::{ACTION_KINDS, without_alias};
@@ -26,7 +27,27 @@ use crate::store::StoreUrl;
 use crate::store::ops::Submit;
 
 /// Caches whether the store is private, which takes longer to check than the rest of a task.
-pub(super) type Privacy = Arc<OnceLock<Result<(), String>>>;
+type Privacy = Arc<OnceLock<Result<(), String>>>;
+
+/// What the checks of stored tasks share. Those of a batch usually have the same kinds and programs.
+#[derive(Default)]
+pub(super) struct Rechecks {
+    privacy: Privacy,
+    latest: Option<(Programs, Validator)>,
+    /// For tasks that have been changed.
+    strict: Option<Validator>,
+    /// Ids for the next tasks. In order, they touch far fewer pages of the indexes than random ones.
+    ids: std::vec::IntoIter<String>,
+}
+
+impl Rechecks {
+    /// Makes sure that the next `count` tasks get ascending ids.
+    pub fn reserve_ids(&mut self, count: usize, ids: &dyn IdSource) {
+        if count > self.ids.len() {
+            self.ids = ids.sorted_task_ids(count).into_iter();
+        }
+    }
+}
 
 /// Validates tasks. Reuse it for a batch, since it caches the checks of paths and of the store's permissions.
 pub(crate) struct Validator {
@@ -43,7 +64,7 @@ impl Validator {
 
     /// Validates a task and generates its ids.
     pub fn one(
-        mut self,
+        &mut self,
         task: NewTask,
         clock: &dyn Clock,
         ids: &dyn IdSource,
@@ -101,6 +122,11 @@ impl Validator {
             let rule = "access, model, budget and flags need a coding agent, such as claude";
             return refused("agent", rule);
         }
+        if settings.options().output_file.is_some() && !settings.permitted {
+            let given = "set for a task that the allow-list applies to".into();
+            let rule = "queue it with `leasehold add` on a private store, or redirect the output in the command";
+            return Err(SettingsRefusal { setting: "output_file", given, rule }.into());
+        }
         settings.check()?;
         settings.permit(&rules.allow_commands)?;
         if rules.plans {
@@ -129,6 +155,16 @@ fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), Settings
         }
         app.execution_target = worktree::TARGET.into();
     }
+    // A worktree must not get the file.
+    let mut options = settings.options();
+    if let Some(path) = options.output_file.as_mut().filter(|path| !path.starts_with('/')) {
+        let Some(cwd) = &settings.cwd else {
+            let (given, rule) = (format!("{path:?}"), "give an absolute path, or cwd too");
+            return Err(SettingsRefusal { setting: "output_file", given, rule });
+        };
+        *path = Path::new(cwd).join(&*path).to_string_lossy().into_owned();
+        settings.set_options(&options);
+    }
     Ok(())
 }
 
@@ -150,7 +186,9 @@ fn derive_capabilities(NewTask { app, settings, stdin, .. }: &mut NewTask, rules
     needs.extend(token(settings.notify.iter().any(|notify| notify.names_format()), FORMATS));
     needs.extend(token(settings.batch.is_some(), BATCHES));
     needs.extend(settings.gpus.map(gpus::token));
-    needs.extend(settings.options().tokens());
+    let options = settings.options();
+    needs.extend(options.tokens());
+    needs.extend(options.resumes.and_then(|earlier| Some(host_token(&earlier.host?))));
     needs.extend(token(settings.snapshot.is_some(), SNAPSHOTS));
     needs.extend(token(settings.worktree.is_some(), WORKTREES));
     needs.extend(settings.studio.iter().map(|run| studio_token(&run.host)));
@@ -167,17 +205,47 @@ impl Shared {
     }
 
     /// Checks a task that the store has accepted before. Its kinds and programs need no allow-list here; workers apply theirs.
-    pub(super) fn rechecked(&self, task: NewTask, privacy: Privacy) -> Result<Submit, Error> {
-        let Programs { mut kinds, commands } = Programs::of(&task.app.action_kind, &task.app.args);
-        kinds.retain(|kind| kind != COMMAND && !ACTION_KINDS.contains(&without_alias(kind)));
+    pub(super) fn rechecked(&self, task: NewTask, known: &mut Rechecks) -> Result<Submit, Error> {
+        self.revalidated(task, known).map(|submit| self.with_ids(submit, known))
+    }
+
+    /// As [`Shared::checked`], for one of many tasks.
+    pub(super) fn checked_among(
+        &self,
+        task: NewTask,
+        known: &mut Rechecks,
+    ) -> Result<Submit, Error> {
+        let submit = known
+            .strict
+            .get_or_insert_with(|| self.validator())
+            .validate(task, self.clock.now())?;
+        Ok(self.with_ids(submit, known))
+    }
+
+    fn with_ids(&self, submit: Submit, known: &mut Rechecks) -> Submit {
+        let id = known.ids.next().unwrap_or_else(|| self.ids.task_id());
+        Submit { id, transition_id: self.ids.transition_id(), ..submit }
+    }
+
+    /// As [`Shared::rechecked`], without ids.
+    pub(super) fn revalidated(&self, task: NewTask, known: &mut Rechecks) -> Result<Submit, Error> {
+        let mut programs = Programs::of(&task.app.action_kind, &task.app.args);
+        programs
+            .kinds
+            .retain(|kind| kind != COMMAND && !ACTION_KINDS.contains(&without_alias(kind)));
         let cwd = task.settings.cwd.as_deref();
         let paths = task.paths().into_iter().filter_map(|program| absolute(&program, cwd));
-        let commands: Vec<_> =
-            commands.into_iter().chain(task.settings.programs()).chain(paths).collect();
-        let mut config = self.config.clone();
-        config.own_kinds.extend(kinds);
-        config.allow_commands = AllowList::of(commands.iter().map(String::as_str));
-        let store = Some((self.url.clone(), privacy));
-        Validator { store, ..Validator::new(&config) }.one(task, &*self.clock, &*self.ids)
+        programs.commands.extend(task.settings.programs().chain(paths));
+        let validator = match &mut known.latest {
+            Some((latest, validator)) if *latest == programs => validator,
+            latest => {
+                let mut config = self.config.clone();
+                config.own_kinds.extend(programs.kinds.iter().cloned());
+                config.allow_commands = AllowList::of(programs.commands.iter().map(String::as_str));
+                let store = Some((self.url.clone(), Arc::clone(&known.privacy)));
+                &mut latest.insert((programs, Validator { store, ..Validator::new(&config) })).1
+            }
+        };
+        validator.validate(task, self.clock.now())
     }
 }

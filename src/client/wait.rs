@@ -11,14 +11,14 @@ use super::selection::Selection;
 use super::{Queue, sleep};
 use crate::domain::batch::Batch;
 use crate::domain::event::EventId;
-use crate::domain::pause::Scope;
+use crate::domain::pause::{Scope, TaskPause};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::domain::worktree;
 use crate::error::Error;
 use crate::guardian::WaitFile;
 use crate::store::Run;
-use crate::store::ops::{list_tasks, merged_members, merges_among, task_page};
+use crate::store::ops::{list_tasks, members_among, merged_members, merges_among, task_page};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// With a feed of events, polling only covers events that are delayed.
@@ -91,6 +91,8 @@ pub enum Stall {
     WorkersBlocked(String),
     /// The queue or a part of it is paused.
     Paused(Scope),
+    /// One of the tasks is paused, or their batch.
+    TaskPaused(TaskPause),
 }
 
 impl fmt::Display for Stall {
@@ -100,6 +102,7 @@ impl fmt::Display for Stall {
             Stall::WorkersBlocked(why) => write!(f, "no worker can start tasks: {why}"),
             Stall::Paused(Scope::Queue) => f.write_str("the queue is paused"),
             Stall::Paused(scope) => write!(f, "{scope} is paused"),
+            Stall::TaskPaused(pause) => write!(f, "{pause} is paused"),
         }
     }
 }
@@ -257,7 +260,7 @@ impl Queue {
                 waiter.merges(members).await?;
                 return Ok(batch);
             }
-            waiter.report_stalls().await?;
+            waiter.report_stalls(Some(id)).await?;
             if batch.counts.running == 0 {
                 let batch = &batch;
                 let task =
@@ -305,13 +308,24 @@ impl Queue {
         }
     }
 
-    async fn stalls(&self) -> Result<Vec<Stall>, Error> {
+    /// `ids` are the tasks or the batch of a wait.
+    async fn stalls(&self, ids: &[String]) -> Result<Vec<Stall>, Error> {
+        let mut own = self.task_pauses().await?;
+        if !own.is_empty() {
+            let (_, batches) = self.read(members_among(ids.to_vec())).await?;
+            let ids: HashSet<&String> = ids.iter().chain(batches.keys()).collect();
+            own.retain(|pause| ids.contains(&pause.id));
+        }
         let workers = self.live_workers().await?;
         let troubles: Option<Vec<_>> = workers.into_iter().map(|worker| worker.trouble).collect();
         let of_workers =
             troubles.map(|mut all| all.pop().map_or(Stall::NoWorker, Stall::WorkersBlocked));
         let pauses = self.pauses().await?.into_iter().map(|pause| Stall::Paused(pause.scope));
-        Ok(of_workers.into_iter().chain(pauses).collect())
+        Ok(of_workers
+            .into_iter()
+            .chain(pauses)
+            .chain(own.into_iter().next().map(Stall::TaskPaused))
+            .collect())
     }
 }
 
@@ -426,7 +440,7 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
         let _lends_slot =
             WaitFile::create(self.pending.iter().map(|(_, task, _)| task.id.as_str()));
         while !self.pending.is_empty() {
-            self.report_stalls().await?;
+            self.report_stalls(None).await?;
             self.pause().await;
             // The result of a timeout must be current for every task.
             let is_last = self.time_left().is_zero();
@@ -457,11 +471,13 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
         sleep(left.min(POLL_INTERVAL)).await;
     }
 
-    async fn report_stalls(&mut self) -> Result<(), Error> {
+    async fn report_stalls(&mut self, batch: Option<&str>) -> Result<(), Error> {
         if self.next_stall_check.is_none_or(|at| Instant::now() < at) {
             return Ok(());
         }
-        let stalls = self.read(|queue| async move { queue.stalls().await }).await?;
+        let ids = self.pending.iter().map(|(_, task, _)| task.id.as_str()).chain(batch);
+        let ids = &ids.map(str::to_owned).collect::<Vec<_>>();
+        let stalls = self.read(|queue| async move { queue.stalls(ids).await }).await?;
         for stall in stalls.iter().filter(|stall| !self.stalls.contains(stall)) {
             (self.report)(WaitEvent::Stalled(stall.clone()));
         }

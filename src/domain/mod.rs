@@ -9,6 +9,7 @@ pub(crate) mod compat;
 pub mod consistency;
 mod leases;
 mod notifications;
+pub mod results;
 mod scheduling;
 mod tasks;
 mod text;

@@ -8,21 +8,26 @@ mod view;
 pub(crate) use quotas::with_quotas;
 pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};
 
+use std::fmt::Display;
+
 use serde::Serialize;
 
+use crate::domain::describe::quoted;
 use crate::domain::scheduling::gpus::of_token as gpus_of;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
-use crate::domain::scheduling::pause::Pause;
+use crate::domain::scheduling::pause::{Pause, TaskPause};
 use crate::domain::scheduling::quota;
 use crate::domain::tasks::capability::{
-    AGENTS, BATCHES, CapabilityClass, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES,
+    AGENTS, BATCHES, CapabilityClass, FORMATS, OURS, PAUSED, PERMITTED, SNAPSHOTS, WORKTREES,
     host_of_worker, host_token, is_derived, is_elsewhere, serves_target, studio_token,
 };
 use crate::domain::tasks::ending::start_failure;
 use crate::domain::tasks::kinds::need_li;
+use crate::domain::tasks::options::NEED_GUARDIANS;
 use crate::domain::tasks::paths::of_token as path_of;
 use crate::domain::tasks::status::Status;
 use crate::domain::tasks::task::{COMMAND, WORKFLOW};
+use crate::domain::tasks::transition::Principal;
 use crate::domain::text::notation::length_in_words;
 use crate::domain::text::words::short_id;
 
@@ -104,6 +109,29 @@ pub(crate) fn full_workers(
     Some(Finding { check: SLOTS, blocks: true, what, short: "waiting for a slot".into() })
 }
 
+/// Reports that a task is paused, by itself or with its batch.
+pub(crate) fn paused(task_id: &str, pause: Option<&TaskPause>, now: f64) -> Finding {
+    let (what, label) = match pause {
+        Some(pause @ TaskPause { since, by, reason, .. }) => {
+            (pause_in_words(now - since, by, pause, reason.as_deref()), pause.label())
+        }
+        None => ("it is paused".into(), task_id),
+    };
+    let what = format!("{what}; run `leasehold resume {}`", quoted(label));
+    Finding { check: "pause", blocks: true, what, short: "paused".into() }
+}
+
+fn pause_in_words(
+    seconds: f64,
+    by: &Principal,
+    scope: &dyn Display,
+    reason: Option<&str>,
+) -> String {
+    let since = length_in_words(seconds.max(0.0).round());
+    let reason = reason.map_or(String::new(), |reason| format!(": {reason}"));
+    format!("paused {since} ago by {} {}: {scope}{reason}", by.kind.as_str(), by.id)
+}
+
 #[derive(Default)]
 struct Findings(Vec<Finding>);
 
@@ -174,10 +202,7 @@ impl Findings {
     fn pauses(&mut self, view: &View, around: &Surroundings) {
         let holds = |pause: &&Pause| pause.scope.has(&view.kind, &view.target);
         for Pause { scope, since, by, reason } in around.pauses.iter().filter(holds) {
-            let since = length_in_words((around.now - since).max(0.0).round());
-            let (kind, id) = (by.kind.as_str(), &by.id);
-            let reason = reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
-            let what = format!("paused {since} ago by {kind} {id}: {scope}{reason}");
+            let what = pause_in_words(around.now - since, by, scope, reason.as_deref());
             self.block("pause", what, "paused");
         }
     }
@@ -242,8 +267,9 @@ impl Findings {
         for path in &paths {
             self.path(path, &live, of_live);
         }
-        let is_advertised =
-            |token: &&String| limit::of_token(token).is_none() && path_of(token).is_none();
+        let is_advertised = |token: &&String| {
+            limit::of_token(token).is_none() && path_of(token).is_none() && *token != PAUSED
+        };
         let needs: Vec<String> = needs.iter().filter(is_advertised).cloned().collect();
         let mut tokens: Vec<&String> = needs.iter().collect();
         tokens.dedup();
@@ -324,8 +350,10 @@ impl Findings {
                 (what.into(), "needs a newer worker")
             }
             _ if let Some(option) = super::capability::option_of(token) => {
+                let or =
+                    if NEED_GUARDIANS.contains(&option) { ", or have no guardians" } else { "" };
                 let what = format!(
-                    "the running workers are too old for its option {option}: run `leasehold restart`"
+                    "the running workers are too old for its option {option}{or}: run `leasehold restart`"
                 );
                 (what, "needs a newer worker")
             }
@@ -340,7 +368,8 @@ impl Findings {
                     .find(|worker| host_token(host_of_worker(&worker.id)) == token);
                 let host =
                     there.and_then(|worker| worker.host.as_deref()).unwrap_or("another host");
-                let what = format!("its session is on {host}, where no worker is running");
+                let what =
+                    format!("its session or checkpoint is on {host}, where no worker is running");
                 (what, "no worker on the host of its session")
             }
         };

@@ -97,7 +97,8 @@ impl Launcher for GuardianLauncher {
             let TaskStart { task, settings, grace, locks, .. } = start;
             let mut command = command;
             let task_dir = TaskDir::of(&slot, &task.id);
-            if let Some(dir) = &task_dir {
+            let resumed = settings.options().resumes.and_then(|it| TaskDir::of(&slot, &it.task_id));
+            if let Some(dir) = resumed.as_ref().or(task_dir.as_ref()) {
                 command.env.push((TASK_DIR.into(), dir.path().into()));
             }
             let mut spec = GuardianSpec::new(command, orders.kill_deadline.now(), grace);
@@ -110,10 +111,10 @@ impl Launcher for GuardianLauncher {
             let forks = Arc::clone(&server);
             let begin = move || {
                 let server = forks.get().map_err(|error| start_failure(&error))?;
-                task_dir
-                    .iter()
-                    .try_for_each(TaskDir::make)
-                    .map_err(|error| no_directory(&error))?;
+                let make = |dir: &TaskDir| {
+                    resumed.as_ref().map_or_else(|| dir.make(), |it| dir.link_to(it))
+                };
+                task_dir.iter().try_for_each(make).map_err(|error| no_directory(&error))?;
                 // A guardian is idle only after a short task, so this one is probably short too.
                 let (idle, number) = (server.idle.take(), task.lease_attempts.into());
                 let dir = AttemptDir::create_with(&slot, &task.id, number, log_cap, idle.is_some())

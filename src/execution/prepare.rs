@@ -30,6 +30,9 @@ use crate::store::StoreUrl;
 use crate::studio::{RecordedCommand, wrap};
 use crate::worktree::{data_directory, is_repository_variable};
 
+/// So many attempts of a resumed task are searched for its session.
+const RESUMED_ATTEMPTS: i64 = 100;
+
 /// What a worker needs to turn tasks into commands.
 #[derive(Debug, Clone)]
 pub(crate) struct Commands {
@@ -154,8 +157,10 @@ impl Commands {
     /// Returns the values of the placeholders. Looks for earlier attempts on this machine only if the task has a retry command.
     fn attempt_words(&self, start: &TaskStart) -> AttemptWords {
         let TaskStart { task, settings, .. } = start;
+        let resumed = settings.options().resumes.map(|earlier| earlier.task_id);
         let mut words = AttemptWords {
-            id: task.id.clone(),
+            // The task may keep its files under this id.
+            id: resumed.clone().unwrap_or_else(|| task.id.clone()),
             number: task.lease_attempts,
             briefing: start.briefing.clone(),
             ..AttemptWords::default()
@@ -164,11 +169,14 @@ impl Commands {
             settings.retry_command.is_some() || self.settings.adapters.can_go_on(&task.action_kind);
         if let Some(slot) = self.slot.as_ref().filter(|_| can_go_on) {
             let earlier = AttemptDir::session_before(slot, &task.id, task.lease_attempts.into());
+            let of_resumed = |id| AttemptDir::session_before(slot, id, RESUMED_ATTEMPTS).flatten();
+            let earlier = earlier.or_else(|| resumed.as_deref().map(of_resumed));
             (words.has_begun, words.session) = (earlier.is_some(), earlier.flatten());
         }
         // An earlier attempt may have ended during the setup.
-        words.has_begun &=
-            words.session.is_some() || start.worktree.as_ref().is_none_or(|tree| tree.is_reused);
+        words.has_begun &= words.session.is_some()
+            || resumed.is_some()
+            || start.worktree.as_ref().is_none_or(|tree| tree.is_reused);
         if let Some(session) = &start.briefing.session {
             (words.has_begun, words.session) = (true, Some(session.clone()));
         }

@@ -10,10 +10,12 @@ use tracing::{debug, info, warn};
 
 use super::survey::Survey;
 use super::{Pool, locks};
+use crate::domain::cause::{EarlierCause, cause};
 use crate::domain::ending::{Ending, start_failure, storable};
 use crate::domain::gpus::{self, Device, SetAside};
-use crate::domain::harmless::{cut, last_line};
+use crate::domain::harmless::cut;
 use crate::domain::health::{Aside, End, Health, Run};
+use crate::domain::json;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
@@ -125,7 +127,7 @@ fn reconcile(health: &mut Health, seen: &ByteLocks, own: &[String], now: f64) {
     });
     for name in own {
         if !health.running().iter().any(|run| run.resources.contains(name)) && is_held(name) {
-            health.begin(name, vec![name.clone()], now);
+            health.begin(name, name, vec![name.clone()], now);
         }
     }
 }
@@ -217,7 +219,7 @@ impl Pool {
     }
 
     /// Records that a task starts on these devices, and returns its variables.
-    pub fn begin(&self, task_id: &str, ids: &[String]) -> [(String, String); 2] {
+    pub fn begin(&self, task_id: &str, family: &str, ids: &[String]) -> [(String, String); 2] {
         let survey = self.survey();
         let devices = || survey.devices.iter().filter(|device| ids.contains(&device.id));
         let names: Vec<String> = devices().map(locks::name).collect();
@@ -228,7 +230,7 @@ impl Pool {
         drop(survey);
         self.with_health(|health, _, now| {
             health.update(now, |run| !run.resources.iter().any(|name| names.contains(name)));
-            health.begin(task_id, names, now);
+            health.begin(task_id, family, names, now);
         });
         gpus::variables(uuids.as_deref().unwrap_or(ids))
     }
@@ -267,12 +269,14 @@ impl Pool {
     }
 }
 
-/// The last line of a failure that a device may have caused. It is empty if the task printed nothing.
+/// The cause of a failure that a device may have caused. It is empty if the task printed nothing.
 fn error_of(ending: &Ending) -> Option<String> {
     let detail = ending.error_detail.as_deref().unwrap_or_default();
     let is_related = ending.reason.code == ReasonCode::EXIT_NONZERO
         && !UNRELATED_EXITS.contains(&ending.exit_code)
         && start_failure(detail).is_none();
-    let line = last_line(detail).filter(|line| *line != format!("exit code {}", ending.exit_code));
+    let earlier = EarlierCause::of_evidence(&json::dumps(&ending.reason.evidence_refs));
+    let line = earlier.map(|it| it.cause).or_else(|| cause(detail, ending.exit_code));
+    let line = line.filter(|line| *line != format!("exit code {}", ending.exit_code));
     is_related.then(|| cut(&storable(&masked(&line.unwrap_or_default())), MAX_ERROR))
 }

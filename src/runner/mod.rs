@@ -1,12 +1,13 @@
 //! The runner: a process that runs the steps of a workflow and checks the completion contract of a task.
 //!
-//! Only workflows and tasks with a contract or a git worktree need a runner. The runner is this program, executed again. Its guardian
+//! Only workflows and tasks with a contract, a git worktree or an output file need a runner. The runner is this program, executed again. Its guardian
 //! treats it like any other task, so leases, timeouts, cancels and adoption work as usual.
 //!
 //! The runner stores the start of a step before the step starts. It stores the end before the next step starts. It
 //! stops as soon as the task is in another attempt.
 
 pub(crate) mod artifact;
+mod copies;
 mod merge;
 pub(crate) mod process;
 pub(crate) mod script;
@@ -20,13 +21,15 @@ use std::time::{Duration, Instant};
 use crate::clock::{Clock, SystemClock};
 use crate::domain::contract::{CANNOT_RUN, CHECK, Contract, ExpectedFile, leftovers_in_words};
 use crate::domain::json_schema::LONGEST_JSON;
+use crate::domain::results;
 use crate::domain::run::Attempt;
 use crate::domain::workflow::{self, BegunStep};
-use crate::guardian::{TASK_DIR, TaskDir};
+use crate::guardian::{Findings, TASK_DIR, TaskDir};
 use crate::process::{End, SpawnError, TaskCommand, sys};
 use crate::store::ops::{StepRecord, StoreSteps, list_steps};
 use crate::store::{Store, StoreError};
 use crate::worktree::{Project, Role};
+use copies::OutputFile;
 use process::{Limits, RunnerProcess, StepEnd, StepResult};
 use script::{Script, ScriptStep};
 
@@ -42,7 +45,7 @@ const FAILED: End = End::Exited(1);
 /// Runs this process as a runner.
 pub(crate) fn run() -> ! {
     let inherited = std::env::vars_os().collect();
-    let (process, bytes) = match RunnerProcess::enter() {
+    let (mut process, bytes) = match RunnerProcess::enter() {
         Ok(entered) => entered,
         Err(error) => {
             say(&format!("this machine cannot run a workflow: {error}"));
@@ -61,6 +64,13 @@ pub(crate) fn run() -> ! {
     for (name, value) in &script.variables {
         sys::set_variable(name, value);
     }
+    match script.output_file.as_deref().map(OutputFile::open).transpose() {
+        Ok(file) => process.output_file = file,
+        Err(problem) => {
+            let _ = writeln!(io::stderr(), "SpawnError: {problem}");
+            process.leave_as(FAILED)
+        }
+    }
     let store = Store::known(script.store());
     let steps = std::mem::take(&mut script.steps);
     let mut runner = Runner {
@@ -70,6 +80,7 @@ pub(crate) fn run() -> ! {
         inherited,
         store,
         project: None,
+        findings: Findings::default(),
         is_silence_reported: false,
     };
     let until = runner.script.timeout.map(|timeout| Instant::now() + timeout);
@@ -86,6 +97,14 @@ pub(crate) fn run() -> ! {
         }
     });
     let end = result.err().unwrap_or(End::Exited(0));
+    let warning = runner.process.output_file.take().and_then(|file| file.problem);
+    let findings = Findings { warning, ..runner.findings };
+    let has_findings = findings != Findings::default();
+    if let Some(directory) = std::env::var_os(TASK_DIR).filter(|_| has_findings)
+        && let Err(error) = TaskDir::of_this_task(directory.into()).note_findings(&findings)
+    {
+        say(&format!("cannot pass on the results: {error}"));
+    }
     runner.process.leave_as(end)
 }
 
@@ -114,6 +133,7 @@ struct Runner {
     store: Store,
     /// Absent without a prepared worktree.
     project: Option<Project>,
+    findings: Findings,
     /// Whether the standard error already says that the store does not answer.
     is_silence_reported: bool,
 }
@@ -211,7 +231,7 @@ impl Runner {
                 Err(error) => {
                     let _ = writeln!(io::stderr(), "SpawnError: {error}");
                     let end = StepEnd::Exited(FAILED);
-                    return Ok(StepResult { end, leftovers: 0, stdout: Vec::new() });
+                    return Ok(StepResult { end, leftovers: 0, stdout: Vec::new(), bytes: [0; 2] });
                 }
             }
         }
@@ -236,17 +256,56 @@ impl Runner {
 
     fn limits(&self, until: Option<Instant>, kept_stdout: usize) -> Limits {
         let Script { limits: resources, grace, .. } = self.script;
-        Limits { resources, until, grace, kept_stdout, is_stdout_diverted: false }
+        Limits {
+            resources,
+            until,
+            grace,
+            kept_stdout,
+            is_stdout_diverted: false,
+            counts_bytes: false,
+        }
     }
 
     /// Checks the completion contract. A violation is stored as a failed last step.
     fn check(&mut self, outcome: &StepsOutcome) -> Result<(), End> {
         let Some(contract) = self.script.contract.take() else { return Ok(()) };
-        let problem = match check_files(&contract, outcome) {
+        let problem = match self.check_files(&contract, outcome) {
             Ok(()) => self.run_check(&contract)?,
             Err(why) => Some(why),
         };
         problem.map_or(Ok(()), |problem| self.fail_check(problem))
+    }
+
+    /// Checks the files and the JSON output that the contract demands. The runner is in the task's directory, so relative
+    /// paths start there.
+    fn check_files(&mut self, contract: &Contract, outcome: &StepsOutcome) -> Result<(), String> {
+        if contract.no_leftovers
+            && let Some(why) = leftovers_in_words(outcome.leftovers)
+        {
+            return Err(why);
+        }
+        for file in &contract.files {
+            contract.judge_file(file, artifact::look(Path::new(&file.path)), outcome.started_at)?;
+        }
+        let Some(json) = &contract.json else { return Ok(()) };
+        let bytes = match &json.path {
+            None => &outcome.stdout,
+            Some(path) => {
+                let expected = ExpectedFile { path: path.clone(), not_empty: false };
+                contract.judge_file(
+                    &expected,
+                    artifact::look(Path::new(path)),
+                    outcome.started_at,
+                )?;
+                &artifact::read(Path::new(path), LONGEST_JSON)
+                    .map_err(|error| format!("{} cannot be read: {error}", json.subject()))?
+            }
+        };
+        let Some(text) = str::from_utf8(bytes).ok().filter(|_| self.script.has_results) else {
+            return json.judge(bytes);
+        };
+        self.findings.results = Some(results::of_document(text).unwrap_or_default());
+        json.judge(results::with_quoted_nan(text).as_bytes())
     }
 
     fn fail_check(&mut self, problem: String) -> Result<(), End> {
@@ -271,9 +330,13 @@ impl Runner {
         let name = check.name();
         let command = self.command(Role::Check, 0, command, None);
         let until = Instant::now() + Duration::from_secs_f64(check.timeout);
-        let limits = self.limits(Some(until), 0);
+        let limits =
+            Limits { counts_bytes: self.script.has_results, ..self.limits(Some(until), 0) };
         let end = match self.run_allowed(command, &limits) {
-            Ok(result) => result.end,
+            Ok(result) => {
+                self.findings.check_bytes = result.bytes;
+                result.end
+            }
             Err(error) => {
                 return Ok(Some(format!("the check {name} {CANNOT_RUN}: {error}")));
             }
@@ -339,26 +402,5 @@ impl Runner {
             }
             pause = (pause * 2).min(STORE_PAUSES.1);
         }
-    }
-}
-
-/// Checks the files and the JSON output that the contract demands. The runner is in the task's directory, so relative
-/// paths start there.
-fn check_files(contract: &Contract, outcome: &StepsOutcome) -> Result<(), String> {
-    if contract.no_leftovers
-        && let Some(why) = leftovers_in_words(outcome.leftovers)
-    {
-        return Err(why);
-    }
-    for file in &contract.files {
-        contract.judge_file(file, artifact::look(Path::new(&file.path)), outcome.started_at)?;
-    }
-    let Some(json) = &contract.json else { return Ok(()) };
-    let Some(path) = &json.path else { return json.judge(&outcome.stdout) };
-    let expected = ExpectedFile { path: path.clone(), not_empty: false };
-    contract.judge_file(&expected, artifact::look(Path::new(path)), outcome.started_at)?;
-    match artifact::read(Path::new(path), LONGEST_JSON) {
-        Ok(bytes) => json.judge(&bytes),
-        Err(error) => Err(format!("{} cannot be read: {error}", json.subject())),
     }
 }

@@ -4,7 +4,7 @@
 //! step before the next step starts. Each step has its own session, and dies with the runner.
 
 use std::fs::File;
-use std::io::{self, Read, Write};
+use std::io::{self, Read};
 use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
 use std::time::{Duration, Instant};
 
@@ -16,8 +16,8 @@ use rustix::process::{
 };
 use rustix::time::Timespec;
 
+use super::copies::{OutputCopy, OutputFile};
 use crate::domain::settings::TaskLimits;
-use crate::guardian::process::output::{pipe, read_pipe};
 use crate::guardian::process::task::Plan;
 use crate::guardian::process::tree::Tree;
 use crate::guardian::protocol::spec::{Encoder, Terms};
@@ -50,6 +50,8 @@ pub(crate) struct Limits {
     pub kept_stdout: usize,
     /// Whether the standard output goes to the runner's standard error instead.
     pub is_stdout_diverted: bool,
+    /// Whether [`StepResult::bytes`] is needed.
+    pub counts_bytes: bool,
 }
 
 /// How a step ended.
@@ -71,6 +73,8 @@ pub(crate) struct StepResult {
     /// The number of processes that the step left running. They were ended.
     pub leftovers: u64,
     pub stdout: Vec<u8>,
+    /// The sizes of its standard output and its standard error.
+    pub bytes: [usize; 2],
 }
 
 /// The process of the runner.
@@ -85,6 +89,9 @@ pub(crate) struct RunnerProcess {
     signalled_at: Option<Instant>,
     is_stopped_by_parent: bool,
     buffer: Box<[u8]>,
+    pub output_file: Option<OutputFile>,
+    /// The outputs of the current step that pass through the runner, the standard output first.
+    copies: Vec<OutputCopy>,
 }
 
 impl RunnerProcess {
@@ -106,13 +113,15 @@ impl RunnerProcess {
             signalled_at: None,
             is_stopped_by_parent: false,
             buffer: vec![0; BUFFER].into_boxed_slice(),
+            output_file: None,
+            copies: Vec::new(),
         };
         Ok((process, script))
     }
 
     /// Whether the runner was told to stop.
     pub(crate) fn is_stopped(&mut self) -> bool {
-        self.wait(None, Duration::ZERO);
+        self.wait(Duration::ZERO);
         self.is_stopped
     }
 
@@ -120,7 +129,7 @@ impl RunnerProcess {
     pub(crate) fn pause(&mut self, length: Duration) -> bool {
         let until = Instant::now() + length;
         while !self.is_stopped && Instant::now() < until {
-            self.wait(None, until.saturating_duration_since(Instant::now()));
+            self.wait(until.saturating_duration_since(Instant::now()));
         }
         self.is_stopped()
     }
@@ -138,8 +147,9 @@ impl RunnerProcess {
         let prepared = Prepared::new(command, [], |temp| {
             Ok(file.insert(OwnedFile::create(&temp.contents)?).path().into())
         })?;
-        let mut copy = None;
-        let mut tree = start(command, &prepared, limits, &mut copy)?;
+        let (mut tree, copies) =
+            start(command, &prepared, limits, limits.counts_bytes || self.output_file.is_some())?;
+        self.copies = copies;
         // `kill_at` is set only when the step has reached its time limit.
         let (mut is_term_sent, mut kill_at) = (false, None);
         let began = Instant::now();
@@ -164,8 +174,7 @@ impl RunnerProcess {
             let patience =
                 due.map_or(Duration::from_secs(3600), |due| due.saturating_duration_since(now));
             let patience = if kill_at.is_some() { patience.min(POLL_PAUSE) } else { patience };
-            self.wait(copy.as_ref(), patience);
-            copy.iter_mut().for_each(|copy| copy.pass_on(&mut self.buffer));
+            self.wait(patience);
             tree.reap_orphans(false, &mut self.buffer);
         };
         self.pause(result_delay(end.code(), began.elapsed()));
@@ -177,11 +186,17 @@ impl RunnerProcess {
             (false, _) if self.sweep(&mut tree) => StepEnd::Exited(end),
             (false, _) => StepEnd::Unkillable,
         };
-        let stdout = copy.map_or_else(Vec::new, |mut copy| {
-            copy.pass_on(&mut self.buffer);
-            copy.kept
-        });
-        Ok(StepResult { end, leftovers: tree.leftovers, stdout })
+        // After a stop, other processes of the step may still be saving their work. A closed pipe would kill them.
+        let is_stopped = matches!(end, StepEnd::Stopped(_) | StepEnd::TooLong(_));
+        let until = kill_at.unwrap_or_else(|| Instant::now() + limits.grace);
+        self.wait(Duration::ZERO);
+        while is_stopped && Instant::now() < until && self.copies.iter().any(|it| it.pipe.is_some())
+        {
+            self.wait(until.saturating_duration_since(Instant::now()));
+        }
+        let bytes = [0, 1].map(|at| self.copies.get(at).map_or(0, |copy| copy.bytes));
+        let stdout = self.copies.drain(..).next().map(|copy| copy.kept).unwrap_or_default();
+        Ok(StepResult { end, leftovers: tree.leftovers, stdout, bytes })
     }
 
     /// Ends the leftover processes of a step. Returns whether all are gone.
@@ -190,7 +205,7 @@ impl RunnerProcess {
         if tree.reap_orphans(true, &mut self.buffer) > 0 {
             tree.terminate(&mut self.buffer);
             while tree.reap_orphans(true, &mut self.buffer) > 0 && Instant::now() < until {
-                self.wait(None, POLL_PAUSE);
+                self.wait(POLL_PAUSE);
             }
         }
         until = Instant::now() + KILL_PATIENCE;
@@ -206,22 +221,26 @@ impl RunnerProcess {
                 return false;
             }
             if round.reaped == 0 {
-                self.wait(None, POLL_PAUSE);
+                self.wait(POLL_PAUSE);
             }
         }
     }
 
-    /// Waits until a child changes its state, output arrives, or the runner is told to stop.
-    fn wait(&mut self, copy: Option<&StdoutCopy>, patience: Duration) {
+    /// Waits until a child changes its state, output arrives, or the runner is told to stop. Passes the output on.
+    fn wait(&mut self, patience: Duration) {
         let patience = Timespec::try_from(patience).ok();
-        let output = copy.and_then(|copy| copy.pipe.as_ref());
-        let mut fds =
-            [&self.stop_signals, &self.child_signals, output.unwrap_or(&self.child_signals)]
-                .map(|fd| PollFd::new(fd, PollFlags::IN));
+        let [stdout, stderr] = [0, 1].map(|at| {
+            self.copies.get(at).and_then(|copy| copy.pipe.as_ref()).unwrap_or(&self.child_signals)
+        });
+        let mut fds = [&self.stop_signals, &self.child_signals, stdout, stderr]
+            .map(|fd| PollFd::new(fd, PollFlags::IN));
         if poll(&mut fds, patience.as_ref()).is_err_and(|errno| errno != Errno::INTR) {
             std::thread::sleep(POLL_PAUSE);
         }
         let [stop_signals, child_signals, ..] = fds.map(|fd| !fd.revents().is_empty());
+        for copy in &mut self.copies {
+            copy.pass_on(&mut self.buffer, &mut self.output_file);
+        }
         if child_signals {
             while read(&self.child_signals, &mut *self.buffer).is_ok_and(|length| length > 0) {}
         }
@@ -254,34 +273,13 @@ impl RunnerProcess {
     }
 }
 
-/// Copies the standard output of a step to that of the runner, and keeps the beginning.
-struct StdoutCopy {
-    pipe: Option<OwnedFd>,
-    /// The standard output of the runner, without a buffer.
-    stdout: File,
-    kept: Vec<u8>,
-    most: usize,
-}
-
-impl StdoutCopy {
-    /// Copies the output that is available now.
-    fn pass_on(&mut self, buffer: &mut [u8]) {
-        while let Some(bytes) = read_pipe(&mut self.pipe, buffer) {
-            let room = self.most - self.kept.len();
-            self.kept.extend_from_slice(&bytes[..bytes.len().min(room)]);
-            // Fails if nobody reads the output.
-            let _ = self.stdout.write_all(bytes);
-        }
-    }
-}
-
 /// Starts the process of a step. When this returns, its program is running.
 fn start(
     command: &TaskCommand,
     prepared: &Prepared,
     limits: &Limits,
-    copy: &mut Option<StdoutCopy>,
-) -> Result<Tree, SpawnError> {
+    copies_all: bool,
+) -> Result<(Tree, Vec<OutputCopy>), SpawnError> {
     let setup =
         |step| move |error: io::Error| SpawnError::new(SpawnFault::Setup { step }, Some(error));
     let outputs = setup("setting up its standard streams");
@@ -292,13 +290,14 @@ fn start(
         true => rustix::stdio::stderr(),
         false => rustix::stdio::stdout(),
     })?;
-    if limits.kept_stdout > 0 {
-        let (ours, theirs) = pipe().map_err(|errno| outputs(errno.into()))?;
-        let stdout = File::from(std::mem::replace(&mut stdout, theirs));
-        let most = limits.kept_stdout;
-        *copy = Some(StdoutCopy { pipe: Some(ours), stdout, kept: Vec::new(), most });
+    let (mut stderr, mut copies) = (duplicate(rustix::stdio::stderr())?, Vec::new());
+    if copies_all || limits.kept_stdout > 0 {
+        copies.push(OutputCopy::insert(&mut stdout, limits.kept_stdout).map_err(&outputs)?);
     }
-    let standard = [OwnedFd::from(stdin), stdout, duplicate(rustix::stdio::stderr())?];
+    if copies_all {
+        copies.push(OutputCopy::insert(&mut stderr, 0).map_err(&outputs)?);
+    }
+    let standard = [OwnedFd::from(stdin), stdout, stderr];
     let children = Tree::open_children().map_err(|errno| setup("watching it")(errno.into()))?;
 
     let mut encoder = Encoder::new(&Terms { limits: limits.resources, ..Terms::default() });
@@ -308,7 +307,7 @@ fn start(
     let started = plan.start(standard, None).map_err(|errno| setup("creating it")(errno.into()))?;
     let mut tree = Tree::new(started.pid, children, None, false);
     match start_failure(started.exec_result) {
-        None => Ok(tree),
+        None => Ok((tree, copies)),
         Some((step, errno)) => {
             tree.abandon();
             let error = prepared.start_error(step, errno);

@@ -53,6 +53,11 @@ pub(crate) struct Script {
     pub check: Option<TaskCommand>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub worktree: Option<ScriptTree>,
+    /// Whether the fields of the contract's document are results.
+    #[serde(default)]
+    pub has_results: bool,
+    /// The file to which all output is appended.
+    pub output_file: Option<PathBuf>,
     /// The check of commands that are paths. Absent if the task needs no allow-list.
     pub paths: Option<PathCheck>,
 }
@@ -102,7 +107,10 @@ enum Address {
 
 /// Whether a task needs a runner.
 pub(crate) fn needs_runner(kind: &str, settings: &TaskSettings) -> bool {
-    kind == WORKFLOW || settings.contract.is_some() || settings.worktree.is_some()
+    kind == WORKFLOW
+        || settings.contract.is_some()
+        || settings.worktree.is_some()
+        || settings.options().output_file.is_some()
 }
 
 /// Returns the command that starts a runner for a claimed task. This already looks up the programs of all steps.
@@ -140,6 +148,10 @@ pub(crate) fn runner_command(
     let check = check.map(|check| program_for(COMMAND, &check.as_command(), None, launch));
     let program = |argv: &[String]| program_for(COMMAND, &command_arguments(argv), None, launch);
     let (setup, options) = (settings.setup().map(program).transpose()?, settings.options());
+    if options.output_file.is_some() && !launch.run_permitted {
+        let why = "this worker writes an output file only for tasks that need no allow-list";
+        return Err(failure("OutputFileNotAllowed", &why));
+    }
     let mut checks = Vec::new();
     for of in start.worktree.iter().flat_map(|tree| tree.checks.clone()) {
         let setup = of.place.setup.as_deref().map(program).transpose()?;
@@ -171,6 +183,8 @@ pub(crate) fn runner_command(
         contract: contract.cloned(),
         check: check.transpose()?,
         worktree,
+        has_results: settings.has_results(),
+        output_file: options.output_file.map(Into::into),
         paths: (!launch.run_permitted)
             .then(|| PathCheck::new(&launch.allow_commands, start.program_directory())),
     };

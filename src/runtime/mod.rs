@@ -198,7 +198,7 @@ impl Runtime {
         let supervised = supervise(&config, &mut store, &ids, &probes)?;
         let adapters = &config.launch.adapters;
         config.advertise.extend([OURS.into(), FORMATS.into(), BATCHES.into()]);
-        config.advertise.extend(options::known_tokens());
+        config.advertise.extend(options::known_tokens(!supervised.slots.is_empty()));
         if config.launch.run_permitted {
             config.advertise.push(PERMITTED.into());
         }

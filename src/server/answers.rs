@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use leasehold::client::{TaskDetail, TaskResult, TaskSummary};
 use leasehold::domain::event::EventId;
 use leasehold::domain::gpus::WorkerGpus;
-use leasehold::domain::json::Value;
+use leasehold::domain::json::{Map, Value};
 use leasehold::domain::limit::Limit as StoredLimit;
 use leasehold::domain::secret;
 use leasehold::domain::status::Status;
@@ -112,6 +112,11 @@ pub(crate) struct Task {
     pub branch: Option<String>,
     /// Its batch, with its number and parameters. null without a batch, and once a retry has taken its place.
     pub batch: Option<BatchPlace>,
+    /// The numbers, texts and booleans that a task of a batch or with a metric has reported. NaN and Infinity are texts.
+    #[schemars(with = "std::collections::BTreeMap<String, serde_json::Value>")]
+    pub results: Map,
+    /// Whether it is paused, by itself or with its batch.
+    pub paused: bool,
     /// What an ended task with a worktree has left, in a few words.
     #[serde(skip)]
     pub left: Option<String>,
@@ -166,6 +171,8 @@ impl Task {
             retried: summary.is_retried,
             branch: None,
             batch: None,
+            results: Map::new(),
+            paused: task.is_paused(),
             left: None,
             warnings: Vec::new(),
         }

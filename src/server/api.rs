@@ -6,6 +6,7 @@ mod diffs;
 mod logs;
 mod report;
 mod schedules;
+mod steering;
 mod submits;
 mod tasks;
 
@@ -26,6 +27,7 @@ use super::forms::*;
 use super::live;
 use super::problem::{Answer, Problem};
 use crate::view::times::now;
+pub(super) use actions::resume_hint;
 use actions::{
     cancel, cancel_batch, discard, discard_batch, merge, merge_batch, reply, retry, retry_batch,
 };
@@ -38,8 +40,9 @@ use schedules::{
     add_schedule, edit_schedule, pause_schedule, remove_schedule, resume_schedule, run_schedule,
     schedules,
 };
+use steering::{edit, edit_batch, pause, pause_batch, resume, resume_batch};
 pub(super) use submits::base_warning;
-use submits::{edit, submit, submit_many};
+use submits::{submit, submit_many};
 use tasks::{attempts, history, task, tasks, why};
 
 /// All endpoints.
@@ -56,7 +59,24 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
             .creates(),
         Endpoint::new(get("/tasks"), Read, "List tasks, newest first", tasks),
         Endpoint::new(get("/tasks/{task}"), Read, "Get a task or a batch", task),
-        Endpoint::new(patch("/tasks/{task}"), Operate, "Change a task that has not started", edit),
+        Endpoint::new(
+            patch("/tasks/{task}"),
+            Operate,
+            "Change a task that has not started, or the waiting tasks of a batch",
+            edit,
+        ),
+        Endpoint::new(
+            post("/tasks/{task}/pause"),
+            Operate,
+            "Keep a waiting task or a batch from starting",
+            pause,
+        ),
+        Endpoint::new(
+            post("/tasks/{task}/resume"),
+            Operate,
+            "Resume a paused task or batch",
+            resume,
+        ),
         Endpoint::new(
             post("/tasks/{task}/cancel"),
             Operate,
@@ -158,9 +178,27 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
         ),
         Endpoint::new(get("/batches/{batch}"), Read, "Get a batch", batch),
         Endpoint::new(
+            patch("/batches/{batch}"),
+            Operate,
+            "Change the waiting tasks of a batch",
+            edit_batch,
+        ),
+        Endpoint::new(
+            post("/batches/{batch}/pause"),
+            Operate,
+            "Keep the tasks of a batch from starting",
+            pause_batch,
+        ),
+        Endpoint::new(
+            post("/batches/{batch}/resume"),
+            Operate,
+            "Resume a paused batch",
+            resume_batch,
+        ),
+        Endpoint::new(
             get("/batches/{batch}/tasks"),
             Read,
-            "List the tasks of a batch by their numbers",
+            "List the tasks of a batch with their results, by their numbers or sorted",
             batch_tasks,
         ),
         Endpoint::new(

@@ -1,10 +1,9 @@
 //! The operations on batches that HTTP and MCP share.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use leasehold::client::{LeftOutReason, NewBatch, RetryOptions, Selection, WaitOptions};
+use leasehold::client::{BatchTask, LeftOutReason, NewBatch, Selection, WaitOptions};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::Finding;
 use leasehold::store::Run;
@@ -16,17 +15,17 @@ use tokio::sync::Semaphore;
 use super::Web;
 use super::answers::{ShownBatch, Tasks};
 use super::batch_form::BatchForm;
+use super::forms::RetryForm;
 use super::problem::{Answer, Problem};
 
 /// An operation on a whole batch holds all of its tasks in memory, so the others wait for their turn.
 static BULK_OPERATIONS: Semaphore = Semaphore::const_new(2);
 /// How many tasks that a retry has left out are named.
 const MAX_LEFT_OUT: usize = 10;
-const WAITING: [Status; 3] = [Status::Queued, Status::RetryWait, Status::WaitingDependency];
 
 impl Web {
     /// Runs an operation that may compute for seconds on a thread that serves no requests.
-    async fn in_bulk<T, F>(
+    pub(super) async fn in_bulk<T, F>(
         self: &Arc<Web>,
         operation: impl FnOnce(Arc<Web>) -> F + Send + 'static,
     ) -> Answer<T>
@@ -66,6 +65,7 @@ impl Web {
                 Err(error) if error.is_not_found() => return Err(Problem::removed("batch", &id)),
                 batch => batch?,
             };
+            warnings.extend(web.queue.chain_warning(&batch).await?);
             if let Some(first) = web.first_of(&batch, &[]).await? {
                 let tree = web.whole_task(&first).await?.definition.worktree;
                 warnings.extend(super::api::base_warning(tree));
@@ -133,22 +133,43 @@ impl Web {
         }
     }
 
-    /// Lists a page of the tasks of a batch, by their numbers. No status means any.
+    /// Lists a page of the tasks of a batch, by their numbers or in the order of `sort`. No status means any.
     pub(super) async fn batch_page(
         &self,
         batch: &Batch,
         statuses: &[Status],
+        sort: Option<&str>,
         cursor: Option<&str>,
         limit: u32,
     ) -> Answer<Tasks> {
         let after = cursor.map_or(Ok(0), str::parse).map_err(|_| Problem::invalid_cursor())?;
-        let limit = limit.max(1);
-        let mut members = self.queue.batch_tasks(batch, statuses, after, limit + 1).await?;
-        let has_more = members.len() > limit as usize;
-        members.truncate(limit as usize);
-        let next = members.last().filter(|_| has_more).map(|last| last.number.to_string());
+        let (members, next) = self.members(batch, statuses, sort, after, limit.max(1)).await?;
+        let next = next.map(|after| after.to_string());
         let ids = members.into_iter().map(|member| member.task_id).collect();
         Ok(Tasks { tasks: self.shown(&self.queue.tasks_by_id(ids).await?).await?, next })
+    }
+
+    /// Also returns the `after` of the next page: the number of a task, or with `sort` a rank.
+    pub(super) async fn members(
+        &self,
+        batch: &Batch,
+        statuses: &[Status],
+        sort: Option<&str>,
+        after: u32,
+        limit: u32,
+    ) -> Answer<(Vec<BatchTask>, Option<u32>)> {
+        let mut members = match sort {
+            Some(sort) => {
+                let (offset, limit) = (after as usize, limit as usize + 1);
+                self.queue.batch_results(batch, statuses, sort, offset, limit).await?.tasks
+            }
+            None => self.queue.batch_tasks(batch, statuses, after, limit + 1).await?,
+        };
+        let has_more = members.len() > limit as usize;
+        members.truncate(limit as usize);
+        let next = members.last().filter(|_| has_more);
+        let next = next.map(|last| if sort.is_some() { after + limit } else { last.number });
+        Ok((members, next))
     }
 
     pub(super) async fn first_of(&self, batch: &Batch, statuses: &[Status]) -> Answer<Option<Run>> {
@@ -158,7 +179,7 @@ impl Web {
 
     /// The findings for the first waiting task of a batch.
     pub(super) async fn why_batch(&self, batch: &Batch) -> Answer<Vec<Finding>> {
-        match self.first_of(batch, &WAITING).await? {
+        match self.first_of(batch, &Status::WAITING).await? {
             Some(task) => self.why(&task).await,
             None => Ok(Vec::new()),
         }
@@ -189,9 +210,10 @@ impl Web {
     pub(super) async fn retry_batch(
         self: &Arc<Web>,
         batch: Batch,
-        statuses: Vec<Status>,
-        env: BTreeMap<String, String>,
+        form: RetryForm,
     ) -> Answer<ShownBatch> {
+        let (statuses, options) = (form.statuses()?, self.retry_options(form));
+        let env = options.env.clone();
         self.allow_variables(env.keys())?;
         self.in_bulk(|web| async move {
             let selection = Selection::of([&batch.id]).statuses(statuses.clone());
@@ -207,11 +229,10 @@ impl Web {
                     web.check_known_variables(&task, &env).await?;
                 }
             }
-            let mut options = RetryOptions::default();
-            (options.env, options.caller) = (env, web.caller_variables());
             let mut report = web.queue.retry_many(&selection, &options).await?;
             let mut warnings = std::mem::take(&mut report.warnings);
             warnings.truncate(MAX_LEFT_OUT);
+            warnings.extend(super::api::resume_hint(&report));
             let named = report.left_out.iter().take(MAX_LEFT_OUT);
             warnings.extend(named.map(|task| format!("not retried: {task}")));
             let more = report.left_out.len().saturating_sub(MAX_LEFT_OUT);

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::marker::PhantomData;
 
 use leasehold::domain::notation::excerpt;
+use leasehold::domain::spec::Seconds;
 use leasehold::domain::status::Status;
 use leasehold::{NewTask, Patch, Spec};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -109,6 +110,28 @@ pub(crate) struct RetryForm {
     /// The variables whose values were erased when the task ended.
     #[serde(default)]
     pub env: std::collections::BTreeMap<String, String>,
+    /// Continue from the checkpoint: keep the task directory, and begin with the retry command.
+    #[serde(default)]
+    pub resume: bool,
+    /// A new timeout.
+    pub timeout: Option<Seconds>,
+    /// Start before all tasks that are waiting now.
+    #[serde(default)]
+    pub next: bool,
+}
+
+impl RetryForm {
+    pub(crate) fn statuses(&self) -> Result<Vec<Status>, Problem> {
+        self.statuses.iter().map(|word| status(word).map_err(Problem::invalid)).collect()
+    }
+}
+
+/// The pause of a task or a batch.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct PauseForm {
+    /// Why it is paused.
+    pub reason: Option<String>,
 }
 
 /// A follow-up for a coding agent.

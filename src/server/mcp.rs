@@ -18,6 +18,7 @@ use http_body_util::{BodyDataStream, Full};
 use leasehold::client::{Found, TextStyle};
 use leasehold::domain::agent_options::Access;
 use leasehold::domain::redrive::NewTry;
+use leasehold::domain::spec::Seconds;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, short};
 use leasehold::store::Run;
@@ -45,7 +46,7 @@ use super::{Web, allowed, merges};
 use crate::view::harmless::{Terminal, harmless, last_line};
 use crate::view::merges::{Decision, standing};
 use crate::view::patch::harmless_code;
-use crate::view::results::Reported;
+use crate::view::results::{Reported, results_in_words};
 use crate::view::worktrees::{NO_CHANGES, Stat, TaskWorktree, notes};
 use batches::changed;
 use deadline::{Deadline, unfinished};
@@ -91,6 +92,11 @@ struct Retry {
     /// For a batch: retry its tasks with these statuses, such as cancelled, instead of its failures.
     #[serde(default)]
     statuses: Vec<String>,
+    /// Continue from the checkpoint in the task directory.
+    #[serde(default)]
+    resume: bool,
+    /// A new timeout.
+    timeout: Option<Seconds>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -149,8 +155,10 @@ struct ReadDiff {
 struct List {
     /// queued, running, failed and so on. The default is all.
     status: Option<String>,
-    /// Only the tasks of this batch, by their numbers and with their parameters.
+    /// Only the tasks of this batch, by their numbers and with their parameters and results.
     batch: Option<String>,
+    /// Sort that batch by a result or a parameter, such as -acc for the largest first.
+    sort: Option<String>,
     /// Only the tasks of this USER, USER@HOST or token.
     submitter: Option<String>,
     /// Only your own tasks.
@@ -361,8 +369,9 @@ impl Mcp {
             }
             "retry" => {
                 self.need(Scope::Operate)?;
-                let Retry { task, statuses } = read(arguments)?;
-                let form = RetryForm { statuses, env: Default::default() };
+                let Retry { task, statuses, resume, timeout } = read(arguments)?;
+                let form =
+                    RetryForm { statuses, env: Default::default(), resume, timeout, next: false };
                 match self.web.retry(&task, None, form).await? {
                     OrBatch::Task(task) => line(&task),
                     OrBatch::Batch(batch) => changed("retried", &batch),
@@ -456,7 +465,16 @@ impl Mcp {
         let status = wanted.status.as_deref().map(status).transpose().map_err(Problem::invalid)?;
         let limit = wanted.limit.unwrap_or(LISTED).min(200);
         let submitter = self.web.submitter(wanted.submitter.as_deref(), wanted.mine)?;
-        let page = self.web.tasks(wanted.batch.as_deref(), status, submitter, None, limit).await?;
+        let page = self
+            .web
+            .tasks(
+                (wanted.batch.as_deref(), wanted.sort.as_deref()),
+                status,
+                submitter,
+                None,
+                limit,
+            )
+            .await?;
         let (mut lines, mut bytes) = (Vec::new(), 0);
         for line in page.tasks.iter().map(line) {
             bytes += line.len() + 1;
@@ -563,6 +581,9 @@ fn line(task: &Shown) -> String {
         let pairs: Vec<_> =
             place.parameters.iter().map(|(name, value)| format!("{name}={value}")).collect();
         command += &format!(" | {:.200}", harmless(&pairs.join(" ")));
+    }
+    if !task.results.is_empty() {
+        command += &format!(" | {:.400}", harmless(&results_in_words(&task.results)));
     }
     let warnings: String =
         task.warnings.iter().map(|warning| format!("\nwarning: {warning}")).collect();

@@ -18,8 +18,11 @@ pub(crate) trait Owner: Send + Sync {
     /// Checks a batch with that directory. Also returns one task for each set of limits that the batch uses.
     fn batch(&self, batch: NewBatch, directory: Option<&str>) -> Answer<(NewBatch, Vec<NewTask>)>;
 
-    /// Applies and checks the changes of an edit or a reply.
-    fn patch(&self, draft: &mut Draft, patch: Patch) -> Answer<()>;
+    /// Resolves the paths and the programs in the changes of an edit or a reply.
+    fn resolve(&self, patch: &mut Patch) -> Answer<()>;
+
+    /// Checks a task with those changes.
+    fn check(&self, draft: &Draft) -> Answer<()>;
 
     /// Saves the environment for new tasks. The snapshots go to [`Queue::release`] once the tasks are stored.
     fn save_environment(&self, queue: &Queue, tasks: &mut [NewTask]) -> Answer<Vec<Snapshot>>;
@@ -36,12 +39,22 @@ impl Web {
         }
     }
 
-    /// Only the owner's changes keep a task's environment and its exemption from the allow-list.
     pub(super) fn apply(&self, draft: &mut Draft, patch: &Patch) -> Answer<()> {
+        draft.apply(&self.resolved(patch)?)?;
+        self.vet(draft)
+    }
+
+    pub(super) fn resolved(&self, patch: &Patch) -> Answer<Patch> {
+        let mut patch = patch.clone();
+        self.owner.iter().try_for_each(|owner| owner.resolve(&mut patch))?;
+        Ok(patch)
+    }
+
+    /// Only the owner's changes keep a task's environment and its exemption from the allow-list.
+    pub(super) fn vet(&self, draft: &mut Draft) -> Answer<()> {
         if let Some(owner) = &self.owner {
-            return owner.patch(draft, patch.clone());
+            return owner.check(draft);
         }
-        draft.apply(patch)?;
         draft.distrust();
         Ok(())
     }

@@ -31,6 +31,7 @@ pub(crate) mod relocation;
 mod restored;
 mod rows;
 mod schema;
+pub(crate) mod sets;
 pub(crate) mod threads;
 mod url;
 pub(crate) mod watch;

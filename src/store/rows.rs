@@ -75,6 +75,12 @@ impl Run {
         self.state().is_none_or(Status::is_terminal)
     }
 
+    /// Whether it is unfinished and paused, by itself or with its batch. A running task then gets no further attempt.
+    pub fn is_paused(&self) -> bool {
+        let needs = self.required_capabilities.as_ref().map(|text| text.0.as_str());
+        !self.has_ended() && crate::domain::capability::is_paused(needs)
+    }
+
     /// What the coding agent of an ended task has said of its own work, if it has.
     pub fn agent_outcome(&self) -> Option<AgentOutcome> {
         self.declared().map(|declared| declared.outcome)

@@ -393,6 +393,30 @@ tables! {
         status -> Text,
         parameters -> Json,
     }
+
+    leasehold_submitters (submitted_at) {
+        submitted_at -> Double,
+        submitter -> Text,
+    }
+
+    leasehold_batch_cancels (batch_id) {
+        batch_id -> Text,
+        source -> Text,
+        actor -> Text,
+    }
+
+    leasehold_task_pauses (id) {
+        id -> Text,
+        since -> Double,
+        source -> Text,
+        actor -> Text,
+        reason -> Nullable<Text>,
+    }
+
+    leasehold_task_results (task_id) {
+        task_id -> Text,
+        fields -> Json,
+    }
 }
 
 diesel::allow_tables_to_appear_in_same_query!(leasehold_workers, workers);

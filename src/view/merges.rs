@@ -10,8 +10,8 @@ use serde::Serialize;
 
 const MERGED_PREFIX: &str = "leasehold-merged/";
 pub(crate) const REPAIR: &str = "repair";
-/// Options that the merge queue sets for itself.
-pub(crate) const INTERNAL_OPTIONS: [&str; 2] = [REPAIR, "merge_repository"];
+/// Options that the queue sets for itself.
+pub(crate) const INTERNAL_OPTIONS: [&str; 3] = [REPAIR, "merge_repository", "resumes"];
 
 /// What to do with a result.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -2,7 +2,9 @@
 
 use leasehold::AgentResult;
 use leasehold::client::{LinkedTask, TaskDetail};
+use leasehold::domain::describe::quoted;
 use leasehold::domain::json::{Map, Value};
+use leasehold::domain::results::text_of;
 pub(crate) use leasehold::report::phrases::{at_least, dollars, grouped, tokens};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -40,6 +42,29 @@ impl From<&TaskDetail> for Definition {
             worktree: TaskWorktree::of(detail),
         }
     }
+}
+
+/// A result for people. A fraction keeps six significant digits.
+pub(crate) fn rounded(result: &Value) -> String {
+    let text = text_of(result);
+    let is_long_fraction = text.len() > 8 && text.contains(['.', 'e', 'E']);
+    let number = result.as_number::<f64>().filter(|number| is_long_fraction && number.is_finite());
+    number.map_or(text, |number| significant(number, 6))
+}
+
+/// Very large and very small numbers get an exponent.
+pub(crate) fn significant(number: f64, digits: usize) -> String {
+    let number: f64 = format!("{number:.*e}", digits - 1).parse().unwrap_or(number);
+    match number == 0.0 || (1e-4..1e9).contains(&number.abs()) {
+        true => number.to_string(),
+        false => format!("{number:e}"),
+    }
+}
+
+/// Such as `acc=0.931 loss=0.21`.
+pub(crate) fn results_in_words(results: &Map) -> String {
+    let pairs = results.iter().map(|(name, value)| format!("{name}={}", quoted(&rounded(value))));
+    pairs.collect::<Vec<_>>().join(" ")
 }
 
 /// The result of a coding agent's task, across all ended attempts.

@@ -96,7 +96,7 @@ fn a_batch_with_failures_is_waited_for_shown_reported_and_retried() {
             (&shown["status"], &shown["failures"][1]["name"]),
             (&json!("failed"), &json!("sweep.4"))
         );
-        assert_eq!(run(&cli, &["log", "sweep"]).out, "row 2\n");
+        assert_eq!(run(&cli, &["log", "sweep"]).out, "row 1\nrow 2\nrow 3\nrow 4\n");
         for verb in ["history", "diff", "steps"] {
             run(&cli, &[verb, "sweep"]).refused(1, "sweep is a batch: name one of its tasks");
         }

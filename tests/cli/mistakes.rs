@@ -37,7 +37,7 @@ fn a_typical_mistake_gets_one_line_that_says_what_to_type() {
         (&["add", " "], 2, "give a program to run"),
         // what pueue would take
         (&["follow", "report"], 2, "use `leasehold log -f TASK`"),
-        (&["add", "-i", "--", "true"], 2, "use --priority 100"),
+        (&["add", "-i", "--", "true"], 2, "use --next"),
         (&["top"], 2, "`leasehold` alone shows"),
         (&["service"], 2, "`leasehold service install|uninstall`"),
         (&["restart", "report"], 2, "`leasehold retry TASK`"),

@@ -278,7 +278,6 @@ fn a_waiting_task_can_be_edited() {
     let edited = Answer::of(edit.env("EDITOR", "sed -i s/command/comand/").output().unwrap());
     edited.refused(1, "did you mean command?");
     home.run(&["edit", "final", "--cwd", "/nowhere"]).refused(1, "create it or name another");
-    home.run(&["edit", "final", "--after", "1h"]).refused(1, "add it again with --after");
     home.start(&[]);
     home.add(&["--name", "tonight", "--after", "1h", "--", "echo", "now"]);
     home.run(&["edit", "tonight", "--after", "0s"]).done();

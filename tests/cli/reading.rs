@@ -112,6 +112,7 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "worktree",
             "result",
             "devices",
+            "paused",
         ];
         let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial"];
         let summary = [
@@ -122,6 +123,7 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "retried",
             "branch",
             "agent_outcome",
+            "results",
         ];
         let mut expected = cli.columns_of("schedule_runs");
         expected.extend(only_shown.into_iter().chain(cost).chain(summary).map(String::from));

@@ -191,3 +191,29 @@ fn every_way_of_queueing_records_the_submitter() {
         assert_eq!(ci.listed("--mine").len(), 3);
     }
 }
+
+#[test]
+fn the_tasks_of_a_bulk_submit_share_their_submitter_until_the_last_is_removed() {
+    for engine in engines() {
+        let cli = Cli::new(engine);
+        let (ada, bob, file) =
+            (User(&cli, ADA), User(&cli, BOB), cli.place.dir.path().join("tasks"));
+        std::fs::write(&file, "{\"command\": [\"true\"]}\n".repeat(1001)).unwrap();
+        let ids = ada.out(&format!("submit --from {}", file.display()));
+        let ids: Vec<&str> = ids.lines().collect();
+        let count = |table| {
+            cli.place.raw().texts(&format!("SELECT 'x' AS value FROM leasehold_{table}")).len()
+        };
+        assert_eq!((count("tasks"), count("submitters")), (0, 2));
+        assert_eq!(bob.json("list --submitter ada -n 1")[0]["id"], ids[1000]);
+        assert_eq!(bob.json("list --mine"), json!([]));
+        bob.out(&format!("edit {} --timeout 1h", ids[0]));
+        bob.out("cancel --status queued");
+        let retry = bob.out(&format!("retry {}", ids[0]));
+        bob.out(&format!("remove {}", ids[2..].join(" ")));
+        for id in [ids[0], ids[1], &retry] {
+            assert_eq!(bob.json(&format!("show {id}"))["submitter"], ADA);
+        }
+        assert_eq!(count("submitters"), 1);
+    }
+}

@@ -120,9 +120,12 @@ fn the_program_feels_at_home_in_a_terminal() {
 fn prune_asks_before_it_takes_a_bare_number_as_seconds() {
     let Some(terminal) = Terminal::open() else { return };
     terminal.type_in("leasehold add --name old true; leasehold cancel old");
-    for (answer, result) in [("", "nothing was removed"), ("y", "1 task removed")] {
-        terminal.type_in("clear; leasehold prune --older-than 0.001");
-        terminal.shows("ago? [y/N]");
+    // The questions differ, since the first may still be on the screen.
+    for (age, answer, result) in
+        [("0.001", "", "nothing was removed"), ("0.002", "y", "1 task removed")]
+    {
+        terminal.type_in(&format!("clear; leasehold prune --older-than {age}"));
+        terminal.shows(&format!("{age} seconds ago? [y/N]"));
         terminal.type_in(answer);
         terminal.shows(result);
     }

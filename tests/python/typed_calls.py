@@ -19,5 +19,5 @@ async def calls(queue: leasehold.Queue) -> None:
     queue.agent("claude", "Fix it", timout="1h")  # type: ignore[call-arg]
     queue.reply(task, "More", chek="make")  # type: ignore[call-arg]
     queue.retry(task, evn={})  # type: ignore[call-overload]
-    queue.edit(task, key="fixed")  # type: ignore[call-arg]
+    queue.edit(task, key="fixed")  # type: ignore[call-overload]
     queue.list(mien=True)  # type: ignore[call-arg]

@@ -490,9 +490,8 @@ class Pages(Driver):
         form = page.one("[data-patch]")
         inputs = {field.attributes["name"]: field.attributes for field in form.all("[name]")}
         assert fields.keys() <= inputs.keys() <= gaps.EDIT_DIALOG, f"the dialog has {list(inputs)}"
-        typed = {
-            name: (int if inputs[name].get("type") == "number" else str)(fields[name]) for name in fields
-        }
+        types = {"number": int, "checkbox": bool}
+        typed = {name: types.get(inputs[name].get("type", ""), str)(fields[name]) for name in fields}
         self.send("PATCH", form.attributes["data-patch"], typed)
 
     def follow(self, path: str) -> Listing:

@@ -64,4 +64,4 @@ NOT_EDITABLE = {
 # Editable fields that `leasehold edit` has no flag for.
 NO_EDIT_FLAG = {"args", "flags"}
 # The dialog on the page of a task has only these.
-EDIT_DIALOG = {"name", "priority", "timeout", "after"}
+EDIT_DIALOG = {"name", "priority", "next", "timeout", "after"}

@@ -55,6 +55,8 @@ def tasks(
         "retries and dependencies": {
             **command,
             "max_failures": Sample(4, {"retry.max_failures": 4}),
+            "next": Sample(True, {"priority": "next"}),
+            "metric": Sample(["acc=acc: (.+)"], {"metric": ["acc=acc: (.+)"]}),
             "backoff": Sample("3s", {"retry.base": 3}),
             "backoff_cap": Sample("1m", {"retry.cap": 60}),
             "retry_on": Sample([75, "SIGKILL"], {"retry.only": [75, -9]}),
@@ -122,3 +124,5 @@ def tasks(
 
 # A key can be used only once, so these have a scenario of their own.
 KEYS = ("key", "idempotency_key")
+# Only the owner of the store may set it.
+UNSAMPLED = {*KEYS, "output_file"}

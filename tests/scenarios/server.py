@@ -140,6 +140,7 @@ class Server:
         for name in ("shell", "snapshot", "permitted"):
             settings.pop(name, None)
         needs = json.loads(run["required_capabilities"] or "[]")
+        minutes = round(math.remainder(run["created_at"] - run["queued_at"], LATER) / 60)
         return _flat(
             {
                 **settings,
@@ -149,7 +150,7 @@ class Server:
                 "args": json.loads(run["action_args"]),
                 "env": json.loads(extra.get("variables") or "{}"),
                 "needs": sorted(need for need in needs if need.split(":")[0] != "leasehold"),
-                "priority": round(math.remainder(run["created_at"] - run["queued_at"], LATER) / 60),
+                "priority": "next" if abs(minutes) > 100 else minutes,
                 "after_task": [row["after_id"] for row in after if row["must_complete"]],
                 "after_end": [row["after_id"] for row in after if not row["must_complete"]],
             }

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 from typing import Any
 
@@ -70,3 +71,19 @@ class Batches(Scenario):
         fields = self.http.fields("post", "/tasks") | {"each", "max_parallel", "halt_after"}
         self.assertEqual(self.http.fields("post", "/batches"), fields)
         self.assertEqual(self.drivers["mcp"].tools()["submit_batch"], fields)
+
+    def test_results_are_ranked(self) -> None:
+        queue = self.drivers["python"].queue
+        command = ["sh", "-c", """echo "{\\"acc\\": $0, \\"status\\": true}" """, "{v}"]
+        queue.submit_batch(command, name="ranked", each={"v": [1, "NaN", 2]}, after="1h")
+        self.assertTrue(queue.pause("ranked")["is_paused"])
+        self.assertEqual(queue.edit("ranked", after="0s", next=True)["affected"], 3)
+        queue.resume("ranked")
+        self.assertEqual(self.counts("ranked")["completed"], 3)
+        best, _, last = queue.results("ranked", sort="-acc")
+        self.assertEqual(
+            best, {"task": "ranked.3", "status": "completed", "v": "2", "acc": 2, "result_status": True}
+        )
+        self.assertTrue(math.isnan(last["acc"]))
+        listed = self.drivers["mcp"].tool("list", batch="ranked", sort="-acc", limit=1)
+        self.assertRegex(listed, r"ranked\.3 .* v=2 \| acc=2 status=true")

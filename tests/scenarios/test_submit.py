@@ -92,7 +92,7 @@ class Submit(Scenario):
 
     def test_every_field_has_a_sample(self) -> None:
         self.assertEqual(
-            self.fields, {name for sample in self.samples.values() for name in sample} | {*samples.KEYS}
+            self.fields, {name for sample in self.samples.values() for name in sample} | samples.UNSAMPLED
         )
 
     def test_every_field_is_an_argument_of_the_mcp_tools(self) -> None:
@@ -106,7 +106,7 @@ class Submit(Scenario):
         passed = {
             name for sample in self.samples.values() if any(v.takes(sample) for v in verbs) for name in sample
         }
-        self.assertEqual(self.fields - passed, {*samples.KEYS})
+        self.assertEqual(self.fields - passed, samples.UNSAMPLED)
 
     def test_every_field_stores_the_same(self) -> None:
         for title, sample in self.samples.items():

@@ -102,7 +102,6 @@ fn the_routes_of_a_task_take_a_batch_or_say_why_not() {
             ("GET", "/attempts", ""),
             ("GET", "/diff", ""),
             ("POST", "/reply", r#"{"text": "more"}"#),
-            ("PATCH", "", r#"{"priority": 1}"#),
         ] {
             let problem = server.ask(method, &format!("/api/v1/tasks/b{path}"), body).with(409);
             assert_eq!(problem["code"], "is_batch", "{path}");
@@ -202,5 +201,56 @@ fn invalid_and_oversized_batches_are_refused() {
         let detail = "unknown field 'max_paralel': did you mean max_parallel?";
         assert_eq!(post(&server, "/batches", body).with(400)["detail"], detail);
         assert_eq!(bench.runs(), []);
+    });
+}
+
+#[test]
+fn a_batch_is_steered_and_ranked() {
+    on_sqlite(|bench| {
+        let server = Server::start(bench, &[]);
+        let patch = |body: Value| server.ask("PATCH", "/api/v1/batches/s", &body.to_string());
+        let mut body = json!({ "name": "s", "command": ["true"], "after": "1h", "each": { "n": [2, 3, 1] }, "output_file": "/tmp/{n}" });
+        assert_eq!(post(&server, "/batches", &body).with(400)["code"], "output_file");
+        body["output_file"] = Value::Null;
+        post(&server, "/batches", body).with(201);
+        assert_eq!(
+            post(&server, "/batches/s/pause", json!({ "reason": "wait" })).with(200)["is_paused"],
+            true
+        );
+        assert_eq!(server.get("/tasks/s.2")["paused"], true);
+        patch(json!({ "command": ["id", "{n}"] })).with(403);
+        patch(json!({ "output_file": "/tmp/{n}" })).with(400);
+        let command = ["sh", "-c", r#"echo "{\"<b>\": $0}""#, "{n}"];
+        assert_eq!(patch(json!({ "command": command, "after": "0s" })).with(200)["affected"], 3);
+        assert_eq!(post(&server, "/tasks/s/resume", "").with(200)["affected"], 3);
+        assert_eq!(server.ended("s")["status"], "completed");
+        assert_eq!(post(&server, "/tasks/s.1/pause", "").with(409)["code"], "has_ended");
+
+        let first = server.get("/batches/s/tasks?sort=-%3Cb%3E&limit=2");
+        assert_eq!(
+            (names(&first), &first["tasks"][0]["results"]),
+            (vec!["s.2", "s.1"], &json!({ "<b>": 3 }))
+        );
+        let rest = server.get(&format!(
+            "/tasks?batch=s&sort=-%3Cb%3E&cursor={}",
+            first["next"].as_str().unwrap()
+        ));
+        assert_eq!((names(&rest), &rest["next"]), (vec!["s.3"], &Value::Null));
+        let page = server
+            .ask(
+                "GET",
+                &format!(
+                    "/batches/{}?sort=%3Cb%3E",
+                    server.get("/batches/s")["id"].as_str().unwrap()
+                ),
+                "",
+            )
+            .body;
+        assert!(
+            page.contains("<title>s.2: n = 3, &lt;b&gt; = 3</title>")
+                && page.contains("sort=-%3Cb%3E"),
+            "{page}"
+        );
+        assert!(page.find(">s.3<") < page.find(">s.1<"), "{page}");
     });
 }

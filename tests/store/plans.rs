@@ -163,9 +163,10 @@ pub fn check(place: &Place, tag: &str, state: &str, large: bool) {
                 Engine::Postgres => explain_postgres(&mut on, &statement, large),
             };
             plans.extend(plan.iter().cloned());
-            // Pauses, limits, quotas, schedules and workers are few, so these tables may be scanned.
+            // Pauses, unfinished cancels, limits, quotas, schedules and workers are few, so these tables may be scanned.
             let is_small = |line: &&String| {
-                let tables = ["pauses", "limits", "quotas", "schedules", "workers"];
+                let tables =
+                    ["pauses", "batch_cancels", "limits", "quotas", "schedules", "workers"];
                 tables.iter().any(|table| line.contains(&format!("leasehold_{table}")))
             };
             for line in plan.iter().filter(|line| !is_small(line)) {
@@ -176,7 +177,11 @@ pub fn check(place: &Place, tag: &str, state: &str, large: bool) {
                         plan.join("\n")
                     ));
                 }
-                used.extend(index_in(line).map(str::to_owned));
+                // Each check for a pause also looks up the task's batch.
+                let is_of_pause = |index: &&str| {
+                    *index == "leasehold_batch_members" && statement.contains("leasehold_pauses")
+                };
+                used.extend(index_in(line).filter(|index| !is_of_pause(index)).map(str::to_owned));
             }
         }
         if place.engine == Engine::Postgres {

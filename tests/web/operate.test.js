@@ -46,8 +46,8 @@ test('a refresh keeps a half-filled form, and the queue is paused and resumed', 
   await heading('1 ended');
   await button('Pause the queue').click();
   await page.getByText(/by \S+@\S+: new <b>driver<\/b>/).waitFor();
-  const script = 'test {lr} != 0.2 || test -e fixed || exit 3; test {lr} != 0.4 || until test -e go; do sleep 0.1; done';
-  leasehold('add', '--name', 'sweep', '--after-task', 'prepare', '--each', 'lr=0.1,0.2,0.3,0.4', '--', 'sh', '-c', script);
+  const script = 'test {lr} != 0.2 || test -e fixed || exit 3; test {lr} != 0.4 || until test -e go; do sleep 0.1; done; echo acc {lr}';
+  leasehold('add', '--name', 'sweep', '--after-task', 'prepare', '--each', 'lr=0.1,0.2,0.3,0.4', '--metric', 'acc=acc (.+)', '--', 'sh', '-c', script);
   await server.submit('true', { name: 'plot', after_end: 'sweep' });
   await page.locator('.batch', { hasText: '0/4' }).waitFor();
   await button('Resume the whole queue').click();
@@ -67,6 +67,15 @@ test('the new pages suit everybody, also in the dark and on a phone', async () =
       assert.deepEqual(found, [], `${path} at ${width}, ${colorScheme}`);
     }
   }
+});
+
+test('a batch is sorted by a result, and its plot leads to a task', async () => {
+  await page.goto(`${server.url}/batches/sweep`);
+  await page.getByRole('columnheader', { name: 'acc' }).getByRole('link').click();
+  await page.locator('[aria-sort=descending]').waitFor();
+  assert.deepEqual(await page.getByRole('rowheader').allTextContents(), ['sweep.3', 'sweep.1', 'sweep.2', 'sweep.4']);
+  await page.locator('.scatter circle').last().click();
+  await page.getByText('acc = 0.3').waitFor();
 });
 
 test('a selection survives a refresh, and is retried', async () => {

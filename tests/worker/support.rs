@@ -44,3 +44,28 @@ pub(crate) fn paths_below(directory: &Path) -> Vec<PathBuf> {
 pub(crate) fn now() -> f64 {
     SystemClock.now()
 }
+
+/// Runs a command line in which `lh` is the program, and returns its exit code, its output and its messages.
+pub(crate) fn typed(bench: &Bench, line: &str) -> (i32, String, String) {
+    let (program, mut shell) = (bench.program([""; 0]), bench.place.command("sh"));
+    shell.envs(program.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    shell.args(["-c", &format!("lh() {{ \"$0\" \"$@\"; }}; {line}")]).arg(program.get_program());
+    let output = shell.current_dir(bench.file("")).output().unwrap();
+    let text = |bytes| String::from_utf8(bytes).unwrap();
+    (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
+}
+
+/// The output of a command line that must succeed.
+#[track_caller]
+pub(crate) fn done(bench: &Bench, line: &str) -> String {
+    let (code, out, err) = typed(bench, line);
+    assert_eq!(code, 0, "{line}: {out}{err}");
+    out
+}
+
+/// Asserts the exit code of a command line, and a part of its messages.
+#[track_caller]
+pub(crate) fn assert_says(bench: &Bench, line: &str, code: i32, part: &str) {
+    let answer = typed(bench, line);
+    assert!(answer.0 == code && answer.2.contains(part), "{line}: {answer:?}");
+}

@@ -10,8 +10,9 @@ use crate::environment::cleanup;
 use metrics::counter;
 use tracing::{debug, info, warn};
 
+use super::results::Sources;
 use super::retention::retain_logs;
-use super::{merges, output, sharing, worktrees};
+use super::{merges, output, results, sharing, worktrees};
 use crate::actors::services::Services;
 use crate::actors::state::{State, TaskEnded};
 use crate::domain::ending::{EndedBy, Ending, Execution};
@@ -65,22 +66,25 @@ pub(crate) async fn read_idle_timeout(services: &Services, task_id: &str) -> Opt
     services.read(|| find_settings(task_id.to_owned())).await?.settings.ok()?.idle_timeout
 }
 
-/// What may need cleaning up when a task ends. If its settings were not read, all are assumed.
+/// What may need cleaning up or collecting when a task ends. If its settings were not read, all of it is assumed.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Belongings {
     pub worktree: bool,
     pub snapshot: bool,
     pub gpus: bool,
+    results: Sources,
 }
 
 impl Belongings {
-    pub const UNKNOWN: Belongings = Belongings { worktree: true, snapshot: true, gpus: true };
+    pub const UNKNOWN: Belongings =
+        Belongings { worktree: true, snapshot: true, gpus: true, results: Sources::Settings };
 
     pub fn of(settings: &TaskSettings) -> Belongings {
         Belongings {
             worktree: settings.worktree.is_some(),
             snapshot: settings.snapshot.is_some(),
             gpus: settings.gpus.is_some(),
+            results: Sources::of(settings),
         }
     }
 }
@@ -166,6 +170,9 @@ async fn conclude(
         let ending = if let Outcome::Ended(ending) = &mut outcome { Some(ending) } else { None };
         Box::pin(services.gpus.end(&attempt.task_id, ending)).await;
     }
+    let (sources, is_agent) = (belongings.results, report.is_some());
+    let results =
+        results::collect(services, attempt, sources, is_silent, is_agent, &mut outcome).await;
     let committed = match found {
         Some(found) => found.commit(services, &mut outcome).await,
         None => None,
@@ -185,7 +192,7 @@ async fn conclude(
         at: services.clock.now(),
         transition_id: services.ids.transition_id(),
     };
-    let status = store(services, finish, report, last_output, &sequel).await;
+    let status = store(services, finish, report, last_output, &sequel, results).await;
     if sequel.is_some() {
         services.due.wake();
     }
@@ -206,12 +213,19 @@ async fn store(
     mut report: Option<AgentReport>,
     mut last_output: Option<LastOutput>,
     sequel: &Option<Box<Sequel>>,
+    mut results: Option<Map>,
 ) -> Option<Status> {
     let attempt = &finish.attempt.clone();
     let (mut pause, mut tries, mut refusals) = (PAUSES.0, 0, 0);
     let status = loop {
         let sequel = sequel.clone().filter(|_| refusals <= MOST_REFUSALS);
-        let write = FinishWith(finish.clone(), report.clone(), last_output.clone(), sequel);
+        let write = FinishWith(
+            finish.clone(),
+            report.clone(),
+            last_output.clone(),
+            sequel,
+            results.clone(),
+        );
         match services.writer.write_grouped(write, Lane::First).await {
             Ok(Some(status)) => {
                 info!(%status, "ended");
@@ -238,7 +252,7 @@ async fn store(
                     warn!("storing the outcome without the task's output");
                     ending.reason.summary = "the store rejected this task's output".into();
                     ending.error_detail = None;
-                    report = None;
+                    (report, results) = (None, None);
                 }
                 if tries == 0 {
                     let (launcher, waits) = (Arc::clone(&services.launcher), attempt.clone());

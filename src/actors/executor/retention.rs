@@ -16,7 +16,7 @@ use crate::guardian::{AttemptDir, TaskDir};
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
 use crate::process::sys::give_memory_back;
-use crate::store::ops::{LastUser, directory_user, find_task};
+use crate::store::ops::{LastUser, directory_user, find_task, latest_retry};
 
 /// How often to scan for old logs. A shorter retention period shortens it.
 const REMOVE_EVERY: Duration = Duration::from_secs(600);
@@ -53,7 +53,11 @@ async fn remove_task_dirs(services: &Arc<Services>) {
     let Some(first) = unchanged.iter().find_map(|id| TaskDir::of(&slot, id)) else { return };
     let are_all_unused = is_unused(first.path().parent().unwrap_or(first.path())).await;
     for task_id in unchanged {
-        let Ok(task) = services.reader.read(find_task(task_id.clone())).await else { return };
+        // A retry may resume in this directory.
+        let Ok(latest) = services.reader.read(latest_retry(task_id.clone())).await else { return };
+        let Ok(task) = services.reader.read(find_task(latest.unwrap_or_default())).await else {
+            return;
+        };
         let has_ended =
             task.is_none_or(|task| Status::parse(&task.status).is_some_and(Status::is_terminal));
         let Some(dir) = TaskDir::of(&slot, &task_id).filter(|_| has_ended) else { continue };

@@ -59,7 +59,7 @@ fn without_requirements(arg: Arg) -> Arg {
 impl Changes {
     /// Returns the patch, or `None` if no flag was given.
     pub(crate) fn patch(&self) -> Result<Option<Patch>, Failure> {
-        let mut spec = self.settings.spec()?;
+        let mut spec = self.settings.patch_spec()?;
         if spec.expires.is_some() {
             return Err(Failure::WrongWord(
                 "the expiry of a task cannot be changed: cancel the task and add it again".into(),
@@ -96,6 +96,22 @@ pub(crate) fn check_changes(draft: &Draft) -> Result<(), Failure> {
         program.filter(|_| settings.permitted).map(|name| check(name, settings)).transpose()?;
     }
     Ok(())
+}
+
+/// Runs [`check_changes`] for many tasks. A command is looked up again only if its program or directory differs.
+#[derive(Default)]
+pub(crate) struct Checks(Option<(Value, Option<String>)>);
+
+impl Checks {
+    pub(crate) fn run(&mut self, draft: &Draft) -> Result<(), Failure> {
+        let NewTask { app, settings, .. } = &draft.task;
+        let key = app.args.get("action_command").map(|name| (name.clone(), settings.cwd.clone()));
+        if key.is_none() || key != self.0 {
+            check_changes(draft)?;
+            self.0 = key;
+        }
+        Ok(())
+    }
 }
 
 /// A file that the user has saved. It stays until the changes are stored, so that an error costs no typing.

@@ -47,6 +47,24 @@ pub(crate) fn warn_about(words: &[String], has_each: bool) {
             "::: is GNU parallel's syntax, and is passed as text: write --each x=a,b,c before the command, and {x} in it",
         );
     }
+    let line = words.join(" ");
+    if (line.contains("| tee ") || line.contains("|tee ") || line.contains("|& tee "))
+        && !line.contains("pipefail")
+    {
+        failure::warn(
+            "the exit code of a pipeline is that of tee, so a failure would count as completed: use --output-file instead",
+        );
+    }
+    let has_gpus = before.iter().any(|word| word.to_string_lossy().starts_with("--gpu"));
+    if has_gpus
+        && all().any(|word| {
+            word.strip_prefix("CUDA_VISIBLE_DEVICES=").is_some_and(|it| !it.contains('$'))
+        })
+    {
+        failure::warn(
+            "the command sets CUDA_VISIBLE_DEVICES, and so ignores the GPUs that it is given: remove that",
+        );
+    }
     if all().next() == Some("$") {
         failure::warn(PROMPT);
     }

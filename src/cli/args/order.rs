@@ -9,7 +9,8 @@ use crate::cli::output::failure::Failure;
 pub(crate) struct OrderOptions {
     /// Start when this task has completed. Can be repeated
     ///
-    /// If that task fails, this one is cancelled. `leasehold retry` of the failed task retries both.
+    /// If that task fails, this one is cancelled. `leasehold retry` of the failed task retries both. In a batch,
+    /// 'train.{index}' makes each task wait for the task with its number in the batch train.
     #[arg(long, value_name = "TASK")]
     after_task: Vec<String>,
     /// Start when this task has ended with any status. Can be repeated
@@ -40,7 +41,9 @@ impl OrderOptions {
 
     /// As [`linked`](Self::linked), for a task that is submitted now. Makes the limits of the configuration file.
     pub(crate) async fn ordered(&self, task: NewTask, queue: &Queue) -> Result<NewTask, Failure> {
-        for word in self.after_task.iter().chain(&self.after_end) {
+        // A batch fills in placeholders, and the submit reports what is missing then.
+        for word in self.after_task.iter().chain(&self.after_end).filter(|word| !word.contains('{'))
+        {
             tasks::lookup(queue, word).await?;
         }
         limits::make_missing(queue, std::slice::from_ref(&task)).await?;

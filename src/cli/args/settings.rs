@@ -70,6 +70,20 @@ pub(crate) struct SettingsOptions {
     #[arg(long, value_name = "FILE|-")]
     #[serde(skip)]
     stdin: Option<String>,
+    /// Take a result from the output, such as 'acc=accuracy: (\S+)'. Can be repeated
+    ///
+    /// The value is the first group of the last match, in standard output or standard error. A task of a batch needs no metric
+    /// if its last line is a JSON object. `list BATCH --results` shows the results.
+    #[arg(long = "metric", value_name = "NAME=REGEX")]
+    #[serde(skip)]
+    metrics: Vec<String>,
+    /// Also append the complete output to this file, such as 'logs/{index}.log'
+    ///
+    /// The log of a long output lacks its middle. A relative path starts at --cwd, and missing directories are created. This
+    /// needs a store that only you can write to.
+    #[arg(long, value_name = "PATH")]
+    #[serde(skip)]
+    output_file: Option<String>,
     #[command(flatten)]
     #[serde(skip)]
     pub(crate) shell: ShellOption,
@@ -131,6 +145,11 @@ impl SettingsOptions {
 
     /// The fields that the flags set.
     pub(crate) fn spec(&self) -> Result<Spec, Failure> {
+        if self.output_file.as_ref().is_some_and(|path| path.contains('{')) {
+            failure::warn(
+                "--output-file has placeholders only in a batch, so its braces are part of the name",
+            );
+        }
         self.spec_in(self.cwd.as_deref())
     }
 
@@ -145,6 +164,16 @@ impl SettingsOptions {
             )));
         }
         self.spec_in(self.cwd.as_deref().filter(|_| self.directory_template().is_none()))
+    }
+
+    /// The fields for an edit. A directory with a placeholder need not exist as written.
+    pub(crate) fn patch_spec(&self) -> Result<Spec, Failure> {
+        let Some(template) = self.directory_template() else {
+            return self.spec_in(self.cwd.as_deref());
+        };
+        let mut spec = self.spec_in(None)?;
+        spec.cwd = Some(directory_text(&std::path::absolute(template)?)?);
+        Ok(spec)
     }
 
     pub(crate) fn directory_template(&self) -> Option<&str> {
@@ -170,7 +199,9 @@ impl SettingsOptions {
         spec.env = Some(variables(&self.variables)?).filter(|env| !env.is_empty());
         spec.after = self.when.after.map(|start| Time::At(start.moment.at));
         spec.expires = self.when.expires.map(|moment| Time::At(moment.at));
-        spec.priority = self.when.priority;
+        (spec.priority, spec.next) = (self.when.priority, self.when.next.then_some(true));
+        spec.metric = (!self.metrics.is_empty()).then(|| Words::Many(self.metrics.clone()));
+        spec.output_file = self.output_file.as_deref().map(output_path).transpose()?;
         self.contract.add_to(&mut spec, &self.shell)?;
         self.worktree.add_to(&mut spec, &self.shell)?;
         let RetryOptions { retry_command, retry_on, never, .. } = &self.retry;
@@ -202,6 +233,14 @@ pub(crate) fn absolute(option: &str, given: &str) -> Result<String, Failure> {
         return Err(refused(&format_args!("no directory {path}: create it or name another")));
     }
     directory_text(&path)
+}
+
+/// No shell expands `~` in quotes, which the braces of a placeholder often get.
+fn output_path(given: &str) -> Result<String, Failure> {
+    match given.strip_prefix("~/").zip(std::env::home_dir()) {
+        Some((rest, home)) => directory_text(&home.join(rest)),
+        None => Ok(given.to_owned()),
+    }
 }
 
 /// The flags of coding agents.
@@ -295,7 +334,12 @@ pub(crate) struct WhenOptions {
     ///
     /// Each point moves the task ahead as if it had been submitted a minute earlier. The default is 0.
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
-    pub(crate) priority: Option<i32>,
+    priority: Option<i32>,
+    /// Start it before all tasks that are waiting now
+    ///
+    /// Running tasks continue, and limits and dependencies still apply. Of several such tasks, the latest starts first.
+    #[arg(long, conflicts_with = "priority")]
+    next: bool,
 }
 
 #[derive(Debug, clap::Args, Serialize)]
@@ -306,13 +350,13 @@ struct RetryOptions {
     /// shutdown of the worker and a lack of resources do not count as failures.
     #[arg(long, value_name = "N")]
     max_failures: Option<u32>,
-    /// Run this command in further attempts, to resume the work of the first. Give one quoted command line
+    /// Run this command in further attempts and in `retry --resume`, to resume the work of the first. Give one quoted command line
     ///
     /// In both commands {id} is the id of the task, {attempt} the number of the attempt, and {session} the session that an
     /// earlier attempt of Claude Code (with --output-format stream-json) or Codex (with --json) has named. Where no attempt
     /// has begun on the machine, or no session is known, the first command runs again. ${id} is left to the shell, and
     /// {{id}} is the text {id}.
-    #[arg(long, value_name = "CMD", requires = "max_failures")]
+    #[arg(long, value_name = "CMD")]
     #[serde(skip)]
     retry_command: Option<String>,
     /// The longest delay after the first failure. It doubles with each failure [default: 1s]
@@ -338,8 +382,13 @@ impl WhenOptions {
         When {
             not_before: self.after.map(|start| start.moment.at),
             expires: self.expires.map(|moment| moment.at),
-            priority: self.priority.unwrap_or(0),
+            priority: self.rank().unwrap_or(0),
         }
+    }
+
+    /// The priority, if a flag sets it.
+    pub(crate) fn rank(&self) -> Option<i32> {
+        self.next.then_some(When::NEXT).or(self.priority.map(|it| it.min(When::NEXT - 1)))
     }
 }
 

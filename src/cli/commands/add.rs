@@ -304,7 +304,10 @@ impl CommandOptions {
         let command = StoreOption::augment_args(V::augment_args(clap::Command::new("")));
         let options = command.get_arguments().filter(|option| !option.is_hide_set());
         let near = |long: &str| nearest(long, options.filter_map(clap::Arg::get_long));
-        let hint = match (usage::meant(word), word.strip_prefix("--").and_then(near)) {
+        let hint = match (
+            usage::meant(word.split('=').next().unwrap_or(word)),
+            word.strip_prefix("--").and_then(near),
+        ) {
             (Some(advice), _) => advice.to_owned(),
             (None, Some(option)) => format!("did you mean --{option}?"),
             (None, None) => format!("see `leasehold {verb} --help`"),

@@ -1,29 +1,47 @@
 //! `leasehold edit`.
 
-use leasehold::{Config, Draft, Queue};
+use std::process::ExitCode;
 
+use leasehold::client::{ChangeReport, Found};
+use leasehold::domain::status::Status;
+use leasehold::domain::words::plural;
+use leasehold::environment::Snapshot;
+use leasehold::{Config, Draft, Patch, Queue};
+
+use super::list;
 use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::editor::{self, Changes};
+use crate::cli::args::selection::{self, SubmitterOption};
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
 use crate::cli::args::{environment, tasks};
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 
 const EXAMPLES: &str = "\
 Examples:
   leasehold edit train               opens the command in $EDITOR
   leasehold edit train --after 0s    starts it now
+  leasehold edit sweep --timeout 4h
   leasehold edit train -- ./train.sh --epochs 5";
 
-/// Change a task that has not started
+/// Change tasks that have not started
 ///
-/// Only what is given changes. Without options, the command or prompt, the directory and the name open in $VISUAL or $EDITOR.
+/// Only what is given changes. Without options, the command or prompt, the directory and the name of one task open in $VISUAL
+/// or $EDITOR.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Edit {
-    /// The task: its id, id prefix or name
-    task: String,
+    /// A task or batch: an id, a name, or a pattern such as 'plot-*'
+    ///
+    /// A batch or a pattern stands for its waiting tasks. Placeholders such as {lr} are filled from each task's parameters.
+    #[arg(value_name = "TASK", required = true)]
+    tasks: Vec<String>,
+    /// Only tasks that are queued, retry_wait or waiting_dependency. Can be repeated
+    #[arg(long = "status", value_name = "STATUS", value_parser = list::status(), hide_possible_values = true)]
+    statuses: Vec<Status>,
+    #[command(flatten)]
+    submitter: SubmitterOption,
     /// Replace the saved environment with that of this shell
     #[arg(long)]
     refresh_env: bool,
@@ -36,7 +54,7 @@ pub(crate) struct Edit {
 }
 
 impl Edit {
-    pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+    pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let patch = self.changes.patch()?;
         let config = Config {
             allow_commands: self.allow.list()?,
@@ -44,34 +62,97 @@ impl Edit {
             ..Config::default()
         };
         let queue = store.write_existing(config)?;
-        let task = tasks::find(&queue, &self.task).await?;
-        let mut draft = queue.draft_edit(&task).await?;
-        if patch.is_some() || self.refresh_env {
-            editor::apply(&mut draft, &patch.unwrap_or_default())?;
-            return self.save(&queue, &task.id, draft).await;
+        if patch.is_none() && !self.refresh_env {
+            return self.in_editor(&queue).await.map(|()| ExitCode::SUCCESS);
         }
+        let mut snapshots = Vec::new();
+        let report = self.update(&queue, &patch.unwrap_or_default(), &mut snapshots).await;
+        queue.release(snapshots.into_iter().filter_map(|(_, snapshot)| snapshot)).await;
+        let ChangeReport { changed, skipped, left_out, warnings, .. } = report?;
+        warnings.iter().for_each(|warning| failure::warn(warning));
+        if changed.is_empty() && left_out.is_empty() {
+            selection::report_skipped(&skipped);
+            return Err(Failure::Refused(
+                "nothing was changed: none of these tasks is waiting; `leasehold retry` takes --timeout, and a command after --".into(),
+            ));
+        }
+        let is_one = matches!(&self.tasks[..], [word] if queue.find(word).await.is_ok());
+        let count = if is_one { String::new() } else { plural(changed.len(), "task") + " " };
+        if !changed.is_empty() {
+            out::print(&format!("{count}changed\n"))?;
+        }
+        Ok(selection::report("changed", &skipped, &left_out))
+    }
+
+    /// `snapshots` collects the saved environments. Tasks with the same variables share one.
+    async fn update(
+        &self,
+        queue: &Queue,
+        patch: &Patch,
+        snapshots: &mut Vec<(Variables, Option<Snapshot>)>,
+    ) -> Result<ChangeReport, Failure> {
+        let mut checks = editor::Checks::default();
+        let finish = |draft: &mut Draft| {
+            checks.run(draft).map_err(Stop::Check)?;
+            let settings = &mut draft.task.settings;
+            settings.mark_copied(self.changes.settings.copied_variables());
+            if self.refresh_env {
+                (settings.shell, settings.snapshot) = (shell(), None);
+                let key = (settings.env.keys().cloned().collect(), settings.worktree.is_some());
+                match snapshots.iter().find(|(other, _)| *other == key) {
+                    Some((_, saved)) => settings.snapshot = saved.as_ref().map(Snapshot::path),
+                    None => {
+                        let saved = environment::save(queue, &StateOption::default(), settings);
+                        snapshots.push((key, saved.map_err(Stop::Check)?));
+                    }
+                }
+            }
+            Ok(())
+        };
+        let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), queue);
+        match queue.update_many_with(&tasks, patch, finish).await {
+            Ok(report) => Ok(report),
+            Err(Stop::Check(failure)) => Err(failure),
+            Err(Stop::Queue(error)) => selection::explained(queue, Err(error)).await,
+        }
+    }
+
+    async fn in_editor(&self, queue: &Queue) -> Result<(), Failure> {
+        let only_one = || {
+            let words = "the editor opens one task: give options such as --timeout 4h, or a command after --";
+            Err(Failure::WrongWord(words.into()))
+        };
+        let [word] = &self.tasks[..] else { return only_one() };
+        let task = match tasks::lookup(queue, word).await {
+            Ok(Found::Task(task)) => task,
+            Err(failure) if !word.contains(['*', '?', '[']) => return Err(failure),
+            _ => return only_one(),
+        };
+        let mut draft = queue.draft_edit(&task).await?;
         let Some(saved) = editor::open(&draft.task, &[])? else {
             return out::print("nothing has changed\n");
         };
         let result = async {
             saved.apply(&mut draft, &self.changes.settings.shell)?;
-            self.save(&queue, &task.id, draft).await
+            queue.save(&task.id, draft).await?;
+            out::print("changed\n")
         }
         .await;
         saved.close(result)
     }
+}
 
-    async fn save(&self, queue: &Queue, id: &str, mut draft: Draft) -> Result<(), Failure> {
-        draft.task.settings.mark_copied(self.changes.settings.copied_variables());
-        let mut snapshot = None;
-        if self.refresh_env {
-            let settings = &mut draft.task.settings;
-            (settings.shell, settings.snapshot) = (shell(), None);
-            snapshot = environment::save(queue, &StateOption::default(), settings)?;
-        }
-        let saved = queue.save(id, draft).await;
-        queue.release(snapshot).await;
-        saved?;
-        out::print("changed\n")
+/// What a saved environment depends on: the names of a task's own variables, and whether it has a worktree.
+type Variables = (Vec<String>, bool);
+
+/// Why an edit ends early.
+enum Stop {
+    Queue(leasehold::Error),
+    Check(Failure),
+}
+
+impl From<leasehold::Error> for Stop {
+    fn from(error: leasehold::Error) -> Stop {
+        Stop::Queue(error)
     }
 }

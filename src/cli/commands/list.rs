@@ -2,13 +2,14 @@
 
 mod batches;
 mod export;
+mod results;
 
 use std::collections::HashSet;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leasehold::Queue;
 use leasehold::client::{BatchTask, MOST_COUNTED, TaskFilter, TaskGroup, TaskSummary};
-use leasehold::domain::json::Value;
+use leasehold::domain::json::{Map, Value};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
@@ -34,9 +35,9 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold list --mine
   leasehold list sweep --status failed
-  leasehold list sweep --csv > results.csv
-  leasehold list --group waiting
-  leasehold list --limit 1000 --json";
+  leasehold list sweep --results --sort=-acc -n 5
+  leasehold list sweep --results --csv > results.csv
+  leasehold list --group waiting";
 
 /// List the running tasks and the newest others
 ///
@@ -56,16 +57,34 @@ pub(crate) struct List {
     /// Only the tasks behind one count of the overview
     ///
     /// ended, failed and attention cover the last 24 hours. failed includes timed-out tasks and leaves out retried ones.
-    #[arg(long, value_name = "GROUP", value_parser = group(), conflicts_with_all = ["statuses", "tasks"])]
+    /// attention also takes a batch.
+    #[arg(long, value_name = "GROUP", value_parser = group(), conflicts_with = "statuses")]
     group: Option<TaskGroup>,
+    /// Show the results of a batch beside its parameters
+    ///
+    /// They are the fields of a task's --expect-json document, or else of its last line of output if that is a JSON object, and
+    /// the values of its --metric. CSV and JSON have all digits.
+    #[arg(long, requires = "tasks", conflicts_with = "group")]
+    results: bool,
+    /// Sort a batch by a result; -acc puts the largest first
+    ///
+    /// It also takes parameters, and several names with commas. Tasks that have not completed come after the others, and missing values and NaN last.
+    #[arg(
+        long,
+        value_name = "NAME",
+        allow_hyphen_values = true,
+        requires = "tasks",
+        conflicts_with = "group"
+    )]
+    sort: Option<String>,
     #[command(flatten)]
     submitter: SubmitterOption,
     /// List at most COUNT tasks [default: 100, or all with --csv]
     #[arg(long, short = 'n', value_name = "COUNT", allow_negative_numbers = true)]
     limit: Option<u32>,
-    /// Print a JSON array of rows, with the columns of the table schedule_runs, name, submitter, why, branch and cost_usd
+    /// Print a JSON array of rows
     ///
-    /// Times are in Unix seconds. Only `show --json` has the columns trigger_context, action_args, error_detail and
+    /// Each has the columns of the table schedule_runs, name, submitter, why, branch, results and cost_usd. Times are in Unix seconds. Only `show --json` has the columns trigger_context, action_args, error_detail and
     /// status_reason_summary, since they may hold secrets.
     #[arg(long)]
     json: bool,
@@ -148,9 +167,18 @@ impl List {
                 .await;
         }
         let batches = self.submitter.batches(&queue, &self.tasks).await?;
-        let (tasks, omitted) = self.read(&queue, &batches).await?;
+        let (tasks, omitted, results) = match (self.has_results(), self.only(&batches)) {
+            (true, Some(batch)) => results::read(&queue, batch, self).await?,
+            (true, None) => {
+                return Err(self.needs_batch(&queue, "--results and --sort need").await);
+            }
+            (false, _) => self
+                .read(&queue, &batches)
+                .await
+                .map(|(tasks, omitted)| (tasks, omitted, Vec::new()))?,
+        };
         if self.csv {
-            return export::print(&queue, &tasks, &batches).await;
+            return export::print(&queue, &tasks, &batches, &results).await;
         }
         let mut places =
             queue.batch_places(tasks.iter().map(|task| task.id.clone()).collect()).await?;
@@ -168,9 +196,11 @@ impl List {
         let rows: Vec<Row> = tasks.into_iter().zip(reasons).map(row).collect();
         if self.json {
             let ids: Vec<String> = rows.iter().map(|row| row.task.id.clone()).collect();
-            let mut results = queue.agent_results(&ids).await?;
+            let mut answers = queue.agent_results(&ids).await?;
+            let mut results = queue.results(ids).await?;
             let json = |row: &Row| {
-                as_json(row, &results.remove(&row.task.id).map(Reported::from).unwrap_or_default())
+                let reported = answers.remove(&row.task.id).map(Reported::from);
+                as_json(row, &reported.unwrap_or_default(), results.remove(&row.task.id))
             };
             let rows = rows.iter().map(json).collect::<Result<Vec<_>, _>>()?;
             if omitted > 0 && !batches.is_empty() && self.limit.is_none() {
@@ -191,9 +221,11 @@ impl List {
         }
         if !batches.is_empty() {
             let more = format!("… and {omitted} more: see --limit, --status and --csv\n");
-            return out::print(
-                &(with_parameters(&rows, &batches) + if omitted > 0 { &more } else { "" }),
-            );
+            let table = match self.has_results() {
+                true => results::table(&rows, &batches[0], &results),
+                false => with_parameters(&rows, &batches),
+            };
+            return out::print(&(table + if omitted > 0 { &more } else { "" }));
         }
         let is_narrow = text::width().is_some_and(|width| width < NARROW);
         let columns = columns(&rows).filter(|(heading, _)| !is_narrow || *heading != "ADDED");
@@ -202,12 +234,48 @@ impl List {
         )
     }
 
+    fn has_results(&self) -> bool {
+        self.results || self.sort.is_some()
+    }
+
+    /// The batch, if nothing else is named.
+    fn only<'a>(&self, batches: &'a [Batch]) -> Option<&'a Batch> {
+        batches.first().filter(|_| self.tasks.len() == 1)
+    }
+
+    async fn needs_batch(&self, queue: &Queue, subject: &str) -> Failure {
+        let found =
+            selection::explained(queue, queue.select(&selection::of(&self.tasks, &[])).await).await;
+        let words = format!(
+            "{subject} one batch: see `leasehold list --batches`, or `leasehold show TASK`"
+        );
+        found.err().unwrap_or(Failure::WrongWord(words))
+    }
+
     fn limit(&self) -> u32 {
         self.limit.unwrap_or(if self.csv { u32::MAX } else { DEFAULT_LIMIT })
     }
 
     /// The tasks to list, oldest first, and how many others match. JSON has no place for that number, so it is not counted.
     async fn read(&self, queue: &Queue, batches: &[Batch]) -> Result<(Vec<Run>, usize), Failure> {
+        match (self.only(batches), self.group) {
+            (Some(batch), None) => {
+                return Ok(queue.first_tasks(batch, &self.statuses, self.limit()).await?);
+            }
+            (Some(batch), Some(TaskGroup::Attention)) => {
+                let mut ids: Vec<_> =
+                    queue.batch_attention(batch).await?.into_iter().map(|it| it.task_id).collect();
+                let omitted = ids.split_off(ids.len().min(self.limit() as usize)).len();
+                return Ok((queue.tasks_by_id(ids).await?, omitted));
+            }
+            (None, Some(TaskGroup::Attention)) if !self.tasks.is_empty() => {
+                return Err(self.needs_batch(queue, "--group attention takes").await);
+            }
+            (_, Some(_)) if !self.tasks.is_empty() => {
+                return Err(Failure::WrongWord("this group takes no TASK: use --status".into()));
+            }
+            _ => {}
+        }
         let submitter = self.submitter.filter(queue);
         let narrowed = |filter: TaskFilter| filter.submitted_by(submitter.clone());
         let filters: Vec<TaskFilter> = self.filters().into_iter().map(narrowed).collect();
@@ -307,7 +375,7 @@ fn parameter(row: &Row, name: &str) -> String {
     text::or_none(parameters.find(|(other, _)| other == name).map(|(_, value)| value))
 }
 
-fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
+fn as_json(row: &Row, reported: &Reported, results: Option<Map>) -> Result<Value, Failure> {
     let mut value = Value::of(&row.task)?;
     if let (Value::Object(columns), Value::Object(result)) = (&mut value, Value::of(reported)?) {
         columns.retain(|name, _| !UNLISTED.contains(&name.as_str()));
@@ -324,6 +392,7 @@ fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
         columns.insert("retried".into(), Value::Bool(row.summary.is_retried));
         let branch = row.worktree.as_ref().and_then(|tree| tree.branch.clone());
         columns.insert("branch".into(), text(&branch));
+        columns.insert("results".into(), Value::Object(results.unwrap_or_default()));
         if let Some(place) = &row.place {
             columns.insert("batch".into(), Value::of(&PlaceJson::of(place))?);
         }

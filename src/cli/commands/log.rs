@@ -6,15 +6,17 @@ use leasehold::Queue;
 use leasehold::client::{
     Found, LogChunk, LogEntry, LogGap, LogNote, LogOptions, LogStart, LogStream, TaskFilter,
 };
+use leasehold::domain::describe::quoted;
 use leasehold::domain::status::Status;
+use leasehold::domain::words::{plural, shortened};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 
+use super::list;
 use super::wait::say_end;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::tasks;
-use crate::cli::output::batch::{FAILED, first_task};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::say_why_it_waits;
@@ -22,6 +24,8 @@ use crate::view::harmless::{Terminal, harmless};
 use crate::view::tasks::{command_of, outcome_of};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// How many characters of its parameters stand above the output of a task in a batch.
+const MAX_HEADING: usize = 200;
 const CHUNK_BYTES: usize = 256 << 10;
 /// How often `--follow` reports a gap that keeps growing.
 const GAP_INTERVAL: Duration = Duration::from_secs(10);
@@ -31,7 +35,8 @@ Examples:
   leasehold log train
   leasehold log -f train       waits for the start, and follows retries
   leasehold log -n 20 train    the last 20 lines
-  leasehold log -n +5 train    from line 5";
+  leasehold log -n +5 train    from line 5
+  leasehold log -n 3 sweep     the end of each task of a batch";
 
 /// Print the output of a task, while it runs and afterwards
 ///
@@ -49,9 +54,12 @@ Examples:
 pub(crate) struct Log {
     /// The task: its id, an id prefix, or its name [default: your newest running task, or else your newest]
     ///
-    /// A batch stands for its first running task, or else for its first failure, or else for its first task.
+    /// For a batch, the output of each task is printed in order. Their names go to standard error.
     #[arg(value_name = "TASK")]
     task: Option<String>,
+    /// Of a batch, only the tasks with this status. Can be repeated
+    #[arg(long = "status", value_name = "STATUS", value_parser = list::status(), hide_possible_values = true, requires = "task")]
+    statuses: Vec<Status>,
     /// Wait for the task to start, and follow it until it ends
     #[arg(long, short)]
     follow: bool,
@@ -96,20 +104,75 @@ impl Log {
         let queue = store.read_with(self.locks.if_usable(&self.state))?;
         let task = match &self.task {
             Some(word) => match tasks::lookup(&queue, word).await? {
-                Found::Task(task) => *task,
-                Found::Batch(batch) => of_batch(&queue, &batch).await?,
+                Found::Task(task) if self.statuses.is_empty() => *task,
+                Found::Task(_) => return Err(Failure::WrongWord("--status needs a batch".into())),
+                Found::Batch(batch) => return self.print_batch(&queue, &batch).await,
             },
             None => newest(&queue).await?,
         };
-        let mut logs = queue.logs(&task.id, self.options()?).await?;
-        let mut printer = Printer::new(self.follow);
+        self.print(&queue, &task.id, &mut Printer::new(self.follow)).await
+    }
+
+    /// A task without output does not keep the others from being printed.
+    async fn print_batch(&self, queue: &Queue, batch: &Batch) -> Result<(), Failure> {
+        let (mut after, mut printed, mut unstarted, mut missing) = (0, 0, 0, 0);
+        // One by one, since following a task takes long, and later ones may be retried meanwhile.
+        while let Some(place) = queue.batch_tasks(batch, &self.statuses, after, 1).await?.pop() {
+            after = place.number;
+            let task = queue.tasks_by_id(vec![place.task_id.clone()]).await?.pop();
+            if task
+                .as_ref()
+                .is_some_and(|it| it.lease_attempts == 0 && (!self.follow || it.has_ended()))
+            {
+                unstarted += 1;
+                continue;
+            }
+            let values =
+                place.parameters.iter().map(|(name, value)| format!(" {name}={}", quoted(value)));
+            failure::say(&format!(
+                "==> {}{} <==",
+                place.name(),
+                shortened(&values.collect::<String>(), MAX_HEADING)
+            ));
+            let mut printer = Printer::new(self.follow);
+            match self.print(queue, &place.task_id, &mut printer).await {
+                Ok(()) => printed += 1,
+                Err(failure) => {
+                    failure::say(&failure.words());
+                    missing += 1;
+                }
+            }
+            if (printer.is_in_line && out::copy(b"\n")?) || out::is_closed() {
+                return Ok(());
+            }
+        }
+        let unstarted =
+            (unstarted > 0).then(|| format!("{} not started", plural(unstarted, "task")));
+        match (printed, missing, unstarted) {
+            (_, 1.., _) => Err(Failure::Refused(format!(
+                "the output of {} is missing",
+                plural(missing, "task")
+            ))),
+            (0, _, why) => {
+                let why = why.unwrap_or_else(|| "no task has this status".into());
+                Err(Failure::Refused(format!("{} has no output: {why}", batch.name)))
+            }
+            (.., why) => {
+                why.iter().for_each(|words| failure::say(words));
+                Ok(())
+            }
+        }
+    }
+
+    async fn print(&self, queue: &Queue, id: &str, printer: &mut Printer) -> Result<(), Failure> {
+        let mut logs = queue.logs(id, self.options()?).await?;
         while let Some(chunk) = logs.read(CHUNK_BYTES).await? {
             if printer.attempt.replace(chunk.attempt).is_some_and(|last| last != chunk.attempt) {
                 failure::say(&format!("attempt {}", chunk.attempt));
             }
             for entry in &chunk.entries {
                 if let LogEntry::Note(note) = entry {
-                    self.report(note, chunk.attempt, &queue, logs.task()).await?;
+                    self.report(note, chunk.attempt, queue, logs.task()).await?;
                 }
             }
             if printer.print(&chunk)? || out::is_closed() {
@@ -202,12 +265,21 @@ struct Printer {
     /// While the disk stays full, each poll finds a little more lost output.
     unreported: Vec<LogGap>,
     reported_at: Option<Instant>,
+    /// Whether the last line lacks its end.
+    is_in_line: bool,
 }
 
 impl Printer {
     fn new(follows: bool) -> Printer {
         let terminal = out::is_terminal().then(Terminal::default);
-        Printer { terminal, follows, attempt: None, unreported: Vec::new(), reported_at: None }
+        Printer {
+            terminal,
+            follows,
+            attempt: None,
+            unreported: Vec::new(),
+            reported_at: None,
+            is_in_line: false,
+        }
     }
 
     /// Returns whether the reader has exited.
@@ -223,6 +295,7 @@ impl Printer {
                 LogEntry::Note(note @ LogNote::Incomplete) => failure::say(&note.to_string()),
                 LogEntry::Output(_, bytes) => {
                     self.report_gaps();
+                    self.is_in_line = bytes.last().map_or(self.is_in_line, |last| *last != b'\n');
                     let text = self.terminal.as_mut().map(|terminal| terminal.harmless(bytes));
                     if out::copy(text.as_ref().map_or(bytes, |text| text.as_bytes()))? {
                         return Ok(true);
@@ -255,22 +328,6 @@ impl Printer {
             self.reported_at = Some(Instant::now());
         }
     }
-}
-
-/// The first running task of a batch, or else its first failure, or else its first task.
-async fn of_batch(queue: &Queue, batch: &Batch) -> Result<Run, Failure> {
-    for statuses in [&[Status::Running][..], &FAILED, &[]] {
-        if let Some(task) = first_task(queue, batch, statuses).await? {
-            let names = queue.names(std::slice::from_ref(&task.id)).await?;
-            let name = names.get(&task.id).unwrap_or(&task.id);
-            failure::say(&format!("{} is a batch; this is the output of {name}", batch.name));
-            return Ok(task);
-        }
-    }
-    Err(Failure::Refused(format!(
-        "{} is a batch: name one of its tasks; see `leasehold list`",
-        batch.name
-    )))
 }
 
 /// The newest running task, or else the newest. One's own come first.

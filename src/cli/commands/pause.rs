@@ -1,12 +1,16 @@
 //! `leasehold pause` and `leasehold resume`.
 
-use leasehold::Config;
-use leasehold::client::Paused;
-use leasehold::domain::pause::{Pause as Stored, Scope};
+use std::process::ExitCode;
+
+use leasehold::client::{ChangeReport, Paused, Selection};
+use leasehold::domain::pause::{Pause as Stored, Scope, TaskPause};
+use leasehold::domain::words::plural;
+use leasehold::{Config, Queue};
 use serde::Serialize;
 
 use crate::cli::args::allow::KindOption;
 use crate::cli::args::operator::operator;
+use crate::cli::args::selection::{self, SubmitterOption};
 use crate::cli::args::store::StoreOption;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -16,13 +20,18 @@ use crate::view::harmless::harmless;
 const EXAMPLES: &str = "\
 Examples:
   leasehold pause --reason 'the model is being replaced'
+  leasehold pause sweep
   leasehold pause --kind play
   leasehold pause --list
   leasehold resume --kind play";
 
-/// Stop starting new tasks: in the whole queue, or of one kind or target
+/// Further paused tasks are only in the list.
+const MAX_NAMED: usize = 5;
+
+/// Stop starting new tasks: in the whole queue, or of a batch, kind or target
 ///
-/// Applies to every worker of the store until `resume`. Running tasks continue, and new tasks are accepted.
+/// Applies to every worker of the store until `resume`. Running tasks continue, and new tasks are accepted. Paused tasks keep
+/// their place in the queue.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Pause {
@@ -32,7 +41,7 @@ pub(crate) struct Pause {
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
     /// List the pauses
-    #[arg(long, conflicts_with_all = ["all", "kind", "target", "reason"])]
+    #[arg(long, conflicts_with_all = ["all", "kind", "target", "reason", "tasks"])]
     list: bool,
     /// Print the list as a JSON array
     ///
@@ -41,9 +50,9 @@ pub(crate) struct Pause {
     json: bool,
 }
 
-/// Resume the queue, a kind or a target
+/// Resume the queue, a task, a batch, a kind or a target
 ///
-/// A kind or target that was paused separately stays paused when the whole queue resumes.
+/// What was paused separately stays paused when the whole queue resumes. A task of a paused batch can be resumed alone.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Resume {
     #[command(flatten)]
@@ -55,12 +64,17 @@ struct ScopeOptions {
     #[command(flatten)]
     which: WhichOptions,
     #[command(flatten)]
+    submitter: SubmitterOption,
+    #[command(flatten)]
     kinds: KindOption,
 }
 
 #[derive(Debug, clap::Args)]
 #[group(multiple = false)]
 struct WhichOptions {
+    /// A waiting task or a batch: an id, an id prefix, a name, or a pattern such as 'plot-*'
+    #[arg(value_name = "TASK")]
+    tasks: Vec<String>,
     /// The whole queue (the default)
     #[arg(long)]
     all: bool,
@@ -73,7 +87,16 @@ struct WhichOptions {
 }
 
 impl ScopeOptions {
+    fn selection(&self, queue: &Queue) -> Selection {
+        self.submitter.narrow(Selection::of(&self.which.tasks), queue)
+    }
+
     fn read(&self) -> Result<Scope, Failure> {
+        if self.submitter.is_given() && self.which.tasks.is_empty() {
+            return Err(Failure::WrongWord(
+                "a submitter narrows a TASK: give one, such as '*'".into(),
+            ));
+        }
         Ok(match (&self.which.kind, &self.which.target) {
             (Some(kind), _) if self.kinds.read()?.contains(kind) => Scope::Kind(kind.clone()),
             (Some(kind), _) => Scope::kind(kind)?,
@@ -84,12 +107,20 @@ impl ScopeOptions {
 }
 
 impl Pause {
-    pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+    pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         if self.list {
-            return self.list(store).await;
+            return self.list(store).await.map(|()| ExitCode::SUCCESS);
         }
         let scope = self.scope.read()?;
         let queue = store.write_existing(Config::default())?;
+        if !self.scope.which.tasks.is_empty() {
+            let tasks = self.scope.selection(&queue);
+            let report = queue.pause_many(&tasks, operator(), self.reason.clone()).await;
+            return self
+                .scope
+                .print(&queue, "paused", selection::explained(&queue, report).await?)
+                .await;
+        }
         let answer = match queue.pause(scope.clone(), operator(), self.reason.clone()).await? {
             Paused::Before(pause) => format!("already paused: {}", told(&pause)),
             _ => format!("paused: {scope}"),
@@ -98,29 +129,71 @@ impl Pause {
         if out::is_terminal() {
             failure::say("running tasks continue; others wait for `leasehold resume`");
         }
-        Ok(())
+        Ok(ExitCode::SUCCESS)
     }
 
     async fn list(&self, store: &StoreOption) -> Result<(), Failure> {
-        let rows: Vec<Row> = store.read()?.pauses().await?.into_iter().map(Row::from).collect();
+        let queue = store.read()?;
+        let mut rows: Vec<Row> = queue.pauses().await?.into_iter().map(Row::from).collect();
+        rows.extend(queue.task_pauses().await?.into_iter().map(Row::from));
         text::print_rows(self.json, &rows, COLUMNS)
     }
 }
 
 impl Resume {
-    pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+    pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let scope = self.scope.read()?;
         let queue = store.write_existing(Config::default())?;
+        if !self.scope.which.tasks.is_empty() {
+            let report = queue.resume_many(&self.scope.selection(&queue)).await;
+            let code = self
+                .scope
+                .print(&queue, "resumed", selection::explained(&queue, report).await?)
+                .await?;
+            for pause in queue.pauses().await? {
+                failure::say(&format!("still paused: {}", pause.scope));
+            }
+            return Ok(code);
+        }
         let mut answer = match queue.resume(&scope).await? {
             Some(pause) => format!("resumed: {}", told(&pause)),
             None => format!("not paused: {scope}"),
         };
-        let left: Vec<String> =
+        let mut left: Vec<String> =
             queue.pauses().await?.iter().map(|pause| pause.scope.to_string()).collect();
+        let of_tasks = queue.task_pauses().await?;
+        left.extend(of_tasks.iter().take(MAX_NAMED).map(TaskPause::to_string));
+        left.extend(
+            (of_tasks.len() > MAX_NAMED).then(|| "more: see `leasehold pause --list`".into()),
+        );
         if !left.is_empty() {
             answer += &format!("; still paused: {}", left.join(", "));
         }
-        out::print(&(harmless(&answer) + "\n"))
+        out::print(&(harmless(&answer) + "\n")).map(|()| ExitCode::SUCCESS)
+    }
+}
+
+impl ScopeOptions {
+    /// Says what was `done` with the tasks, and returns the exit code.
+    async fn print(
+        &self,
+        queue: &Queue,
+        done: &str,
+        report: ChangeReport,
+    ) -> Result<ExitCode, Failure> {
+        out::print(&format!("{} {done}\n", plural(report.changed.len(), "task")))?;
+        let mut code = selection::report(done, &report.skipped, &report.left_out);
+        for batch in self.submitter.batches(queue, &self.which.tasks).await? {
+            if batch.has_ended() {
+                failure::say(&format!(
+                    "not {done}: {}: already ended ({})",
+                    batch.name,
+                    batch.counts.outcomes()
+                ));
+                code = ExitCode::FAILURE;
+            }
+        }
+        Ok(code)
     }
 }
 
@@ -153,5 +226,13 @@ impl From<Stored> for Row {
     fn from(Stored { scope, since, by, reason }: Stored) -> Row {
         let (source, value) = (by.kind.as_str(), scope.value().to_owned());
         Row { scope: scope.word(), value, since, source, actor: by.id, reason }
+    }
+}
+
+impl From<TaskPause> for Row {
+    fn from(pause: TaskPause) -> Row {
+        let (scope, value) = (pause.noun(), pause.label().to_owned());
+        let TaskPause { since, by, reason, .. } = pause;
+        Row { scope, value, since, source: by.kind.as_str(), actor: by.id, reason }
     }
 }

@@ -17,7 +17,7 @@ use crate::cli::args::environment::caller;
 use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::settings::{WhenOptions, copied, variables};
 use crate::cli::args::shell::ShellOption;
-use crate::cli::args::store::StoreOption;
+use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{editor, selection, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{batch, out};
@@ -26,7 +26,8 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold retry train
   leasehold retry --edit train
-  leasehold retry sweep
+  leasehold retry --resume --timeout 8h train
+  leasehold retry sweep -- python train.py --lr {lr} --batch-size 16
   leasehold retry --status failed --status timed_out --since 1h
   leasehold retry train --key report:2026-11-30:again --after 10m";
 
@@ -49,6 +50,14 @@ pub(crate) struct Retry {
     /// Change the command or prompt in $VISUAL or $EDITOR first. Takes one task
     #[arg(long, short, conflicts_with_all = ["statuses", "since", "mine", "submitter"])]
     edit: bool,
+    /// Continue from the checkpoint instead of starting afresh
+    ///
+    /// The new task gets the old one's LEASEHOLD_TASK_DIR, on the same host, and begins with its --retry-command.
+    #[arg(long)]
+    resume: bool,
+    /// A new timeout for the new tasks, such as 8h
+    #[arg(long, value_name = "DURATION", value_parser = seconds)]
+    timeout: Option<f64>,
     /// Only tasks with this status that were not retried yet. Can be repeated
     #[arg(long = "status", value_name = "STATUS", value_parser = list::status())]
     statuses: Vec<Status>,
@@ -74,6 +83,11 @@ pub(crate) struct Retry {
     kinds: KindOption,
     #[command(flatten)]
     shell: ShellOption,
+    #[command(flatten)]
+    state: StateOption,
+    /// A new command for the new tasks, after --. Placeholders such as {lr} are filled from each task's parameters
+    #[arg(last = true, value_name = "CMD", conflicts_with = "edit")]
+    words: Vec<String>,
 }
 
 impl Retry {
@@ -156,7 +170,10 @@ impl Retry {
         options.key.clone_from(&self.key);
         options.not_before = when.not_before;
         options.expires = when.expires;
-        options.priority = self.when.priority;
+        (options.priority, options.timeout) = (self.when.rank(), self.timeout);
+        (options.resume, options.state_dir) = (self.resume, self.state.directory().ok());
+        options.command =
+            (!self.words.is_empty()).then(|| self.shell.command_line(&self.words)).transpose()?;
         options.env = variables(&self.variables)?;
         options.copied = copied(&self.variables).map(Into::into).collect();
         options.caller = Some(caller());
@@ -172,6 +189,17 @@ fn print(report: &RetryReport, with_ids: bool) -> Result<(), Failure> {
                 "{task} was retried as {new_id}, but the id cannot be written: {error}"
             ))
         })?;
+    }
+    match (&report.resumable[..], &report.retried[..]) {
+        ([], _) => {}
+        ([task], [RetriedTask { new_id, .. }]) => failure::say(&format!(
+            "{task} starts afresh. To continue from its checkpoint instead: `leasehold cancel {new_id:.8}`, then `leasehold retry --resume {:.8}`",
+            task.id
+        )),
+        (tasks, _) => failure::say(&format!(
+            "starting afresh: {}. `leasehold retry --resume` continues from checkpoints instead",
+            TaskRef::list(tasks).unwrap_or_default()
+        )),
     }
     let dependents = report.dependents.iter().map(|retried| &retried.task).chain(&report.waiting);
     if let Some(names) = TaskRef::list(dependents) {

@@ -25,7 +25,7 @@ use crate::cli::output::{cost, out, text};
 use crate::view::harmless::{Terminal, harmless, last_redraw};
 use crate::view::merges::{INTERNAL_OPTIONS, standing};
 use crate::view::reasons::reasons;
-use crate::view::results::{Definition, Reported};
+use crate::view::results::{Definition, Reported, results_in_words};
 use crate::view::tasks::{
     AFTER_INTERRUPTION, INTERRUPTED, attention_of, command_of, duration_of, has_failed, label_of,
     outcome_of,
@@ -74,6 +74,8 @@ struct Json<'a> {
     retried: bool,
     branch: Option<&'a str>,
     result: Option<TaskResult>,
+    results: &'a Map,
+    paused: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     batch: Option<PlaceJson<'a>>,
     #[serde(flatten)]
@@ -105,6 +107,8 @@ impl Show {
                 retried: detail.summary.is_retried,
                 branch: detail.worktree.as_ref().and_then(|tree| tree.branch.as_deref()),
                 result: work,
+                results: &detail.results,
+                paused: stored.is_paused(),
                 batch: detail.batch.as_ref().map(PlaceJson::of),
                 definition: Definition::from(&detail),
             })?);
@@ -211,6 +215,7 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
             detail.batch.as_ref().map(|place| format!("{}, task {}", place.batch, place.number)),
         ),
         ("parameters", parameters(detail)),
+        ("results", Some(results_in_words(&detail.results))),
         ("arguments", arguments(task)),
         ("directory", directory_of(detail)),
         ("id", Some(task.id.clone())),
@@ -227,6 +232,10 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("worker", task.leased_by.clone().filter(|_| is_running)),
         ("after", Some(linked(&detail.dependencies))),
         ("retry of", Some(linked(detail.retry_of.as_slice()))),
+        (
+            "resumes",
+            detail.settings.as_ref().and_then(|it| Some(format!("{:.8}", it.resumed_task()?))),
+        ),
         ("retried as", Some(linked(&detail.retries))),
         ("limits", Some(chosen_limits(detail))),
         ("needs", Some(chosen_needs(detail))),

@@ -285,6 +285,10 @@ fn reporter() -> impl FnMut(WaitEvent) {
         }
         WaitEvent::Stalled(stall) => failure::say(&match stall {
             Stall::NoWorker => format!("{stall}; start one with `leasehold start`"),
+            Stall::TaskPaused(ref pause) => format!(
+                "{stall}; resume it with `leasehold resume {}`",
+                leasehold::domain::describe::quoted(pause.label())
+            ),
             Stall::Paused(_) => format!("{stall}; resume it with `leasehold resume`"),
             _ => stall.to_string(),
         }),

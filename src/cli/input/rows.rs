@@ -168,6 +168,9 @@ pub(crate) fn of_json(text: &str, wanted: &[String]) -> Result<Rows, String> {
                 ));
             }
             rows.columns = object.keys().cloned().collect();
+            if items.len() == 1 && object.values().any(|value| value.as_array().is_some()) {
+                rows.note("one object is one task, and its lists stay whole; for a grid, write --each a=1,2 --each b=3,4".into());
+            }
         }
         let is_first = |name: &&String| rows.columns.contains(name);
         if let Some(name) = wanted.iter().find(|name| is_first(name) != object.contains_key(*name))

@@ -214,6 +214,17 @@ pub(crate) fn read(text: &str, preferred: u8, wanted: &[String]) -> Result<Rows,
         if values.len() > 1 && values.iter().zip(&rows.columns).all(is_name) {
             rows.note("a row that repeats the header is skipped".into());
         } else {
+            let is_comment = |value: &String| {
+                value.starts_with("# ")
+                    || value
+                        .strip_prefix('#')
+                        .is_some_and(|it| it.contains('.') && it.parse::<f64>().is_ok())
+            };
+            if values.first().is_some_and(is_comment) {
+                rows.note(format!(
+                    "line {line} looks like a comment, but becomes a task: remove it"
+                ));
+            }
             rows.push(values, wanted, || line);
             last_line = line;
         }

@@ -2,6 +2,7 @@
 
 use leasehold::client::{BatchTask, Found};
 use leasehold::domain::describe::quoted;
+use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::status::Status;
 use leasehold::store::Run;
 use leasehold::types::Batch;
@@ -14,7 +15,7 @@ pub(crate) const FAILED: [Status; 2] = [Status::Failed, Status::TimedOut];
 /// Further failures are only counted.
 const MAX_FAILURES: u32 = 5;
 
-/// A task of a batch that failed or timed out.
+/// A task of a batch that failed, timed out, or needs attention.
 #[derive(Serialize)]
 pub(crate) struct Failed {
     id: String,
@@ -23,6 +24,8 @@ pub(crate) struct Failed {
     reason: String,
     #[serde(skip)]
     needs_reply: bool,
+    #[serde(skip)]
+    is_removed: bool,
 }
 
 impl Failed {
@@ -33,7 +36,17 @@ impl Failed {
 }
 
 pub(crate) async fn first_failures(queue: &Queue, batch: &Batch) -> Result<Vec<Failed>, Error> {
-    let places = queue.batch_tasks(batch, &FAILED, 0, MAX_FAILURES).await?;
+    described(queue, queue.batch_tasks(batch, &FAILED, 0, MAX_FAILURES).await?).await
+}
+
+/// The first completed tasks that need attention.
+pub(crate) async fn first_attention(queue: &Queue, batch: &Batch) -> Result<Vec<Failed>, Error> {
+    let mut places = queue.batch_attention(batch).await?;
+    places.truncate(MAX_FAILURES as usize);
+    described(queue, places).await
+}
+
+async fn described(queue: &Queue, places: Vec<BatchTask>) -> Result<Vec<Failed>, Error> {
     let tasks =
         queue.tasks_by_id(places.iter().map(|place| place.task_id.clone()).collect()).await?;
     let failed = |place: BatchTask| Failed {
@@ -44,6 +57,7 @@ pub(crate) async fn first_failures(queue: &Queue, batch: &Batch) -> Result<Vec<F
             None => "the task was removed".into(),
         },
         needs_reply: tasks.iter().any(|task| task.id == place.task_id && task.needs_reply()),
+        is_removed: !tasks.iter().any(|task| task.id == place.task_id),
         id: place.task_id,
     };
     Ok(places.into_iter().map(failed).collect())
@@ -80,8 +94,9 @@ pub(crate) async fn remedies(
         let task = argument(queue, &asking.id, &asking.name).await;
         commands.push((format!("leasehold reply {task} TEXT"), "answers its agent"));
     }
-    let has_others = batch.counts.failed > failures.iter().filter(|task| task.needs_reply).count();
-    if let Some(first) = failures.first().filter(|_| has_others) {
+    let has_others =
+        batch.counts.failed > failures.iter().filter(|it| it.needs_reply || it.is_removed).count();
+    if let Some(first) = failures.iter().find(|task| !task.is_removed).filter(|_| has_others) {
         let task = argument(queue, &first.id, &first.name).await;
         commands.push((format!("leasehold log {task}"), "shows the output of the first failure"));
         if batch.counts.failed > failures.len() {
@@ -96,7 +111,21 @@ pub(crate) async fn remedies(
             },
         ));
     }
-    if batch.counts.cancelled > 0 && !batch.is_halted {
+    if batch.counts.attention > MAX_FAILURES as usize {
+        commands.push((
+            format!("leasehold list {name} --group attention"),
+            "lists all that need attention",
+        ));
+    }
+    if batch.is_paused {
+        commands.push((format!("leasehold resume {name}"), "lets its tasks start again"));
+    }
+    if let Some(dependency) = failed_dependency(queue, batch).await {
+        commands.push((
+            format!("leasehold retry {dependency}"),
+            "retries a dependency that did not complete, and the tasks that needed it",
+        ));
+    } else if batch.counts.cancelled > 0 && !batch.is_halted {
         commands.push((
             format!("leasehold retry {name} --status cancelled"),
             "retries the cancelled tasks",
@@ -109,6 +138,27 @@ pub(crate) async fn remedies(
         ));
     }
     commands
+}
+
+/// The argument for the task or the batch because of which the first cancelled task was cancelled.
+async fn failed_dependency(queue: &Queue, batch: &Batch) -> Option<String> {
+    let first = first_task(queue, batch, &[Status::Cancelled]).await.ok()??;
+    first.status_reason_code.filter(|code| code == ReasonCode::AFTER_FAILED.as_str())?;
+    let mut dependencies = queue.detail(&first.id).await.ok()?.dependencies.into_iter();
+    let failed = dependencies.find(|it| it.status.is_some_and(Status::is_terminal))?;
+    Some(argument(queue, &failed.id, failed.name.as_ref().unwrap_or(&failed.id)).await)
+}
+
+/// The command that shows the results, if the first completed task has some.
+pub(crate) async fn results_command(
+    queue: &Queue,
+    batch: &Batch,
+) -> Option<(String, &'static str)> {
+    let first = queue.batch_tasks(batch, &[Status::Completed], 0, 1).await.ok()?.pop()?;
+    let name = argument(queue, &batch.id, &batch.name).await;
+    (!first.results.is_empty()).then(|| {
+        (format!("leasehold list {name} --results"), "compares the results; --sort ranks them")
+    })
 }
 
 /// Such as `sweep: 58 completed, 2 failed`.

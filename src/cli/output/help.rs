@@ -43,7 +43,7 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "gpus",
             "timeout",
             "max_failures",
-            "priority",
+            "next",
             "wait",
         ],
         "agent" => &[
@@ -86,9 +86,9 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
         "merge" => &["wait", "variables", "json"],
         "discard" => &["merged", "wait", "variables", "json"],
         "why" => &["what_if", "json"],
-        "retry" => &["edit", "statuses", "since", "after"],
+        "retry" => &["edit", "resume", "timeout", "statuses", "since", "after"],
         "edit" => {
-            &["after", "name", "prompt", "cwd", "variables", "timeout", "max_failures", "priority"]
+            &["after", "name", "prompt", "cwd", "variables", "timeout", "max_failures", "next"]
         }
         _ => return None,
     })

@@ -48,6 +48,7 @@ pub(crate) async fn print_batch(
         true => format!("nothing was queued, since the key belongs to a batch of {tasks}"),
         false => format!("queued {tasks}"),
     });
+    queue.chain_warning(&batch).await.iter().flatten().for_each(|warning| failure::warn(warning));
     let first = queue.batch_tasks(&batch, &[], 0, 1).await.unwrap_or_default().pop();
     Ok(first.map(|task| task.task_id))
 }

@@ -19,7 +19,7 @@ const SEE: &str = "`leasehold` alone shows running and waiting tasks";
 const GROUP: &str = "use a limit: `leasehold limit set NAME 2`, and `leasehold add --uses NAME`";
 
 /// What people type who know pueue, or who take a verb for another one, and what to type instead.
-const MEANT: [(&str, &str); 35] = [
+const MEANT: [(&str, &str); 37] = [
     ("top", SEE),
     ("ps", SEE),
     ("jobs", SEE),
@@ -38,9 +38,9 @@ const MEANT: [(&str, &str); 35] = [
     ("delete", "use `leasehold remove TASK`"),
     ("format-status", "use `leasehold list --json`"),
     ("follow", "use `leasehold log -f TASK`"),
-    ("stash", "use `leasehold add --after TIME`"),
+    ("stash", "use `leasehold pause TASK`"),
     ("enqueue", "use `leasehold add`"),
-    ("switch", "use `leasehold edit TASK --priority N`"),
+    ("switch", "use `leasehold edit TASK --next`"),
     ("shutdown", "use `leasehold stop`"),
     ("env", "use `leasehold add --env NAME=VALUE`"),
     ("send", "a task gets its input at the start: `leasehold add --stdin FILE`"),
@@ -48,13 +48,15 @@ const MEANT: [(&str, &str); 35] = [
     ("group", GROUP),
     ("-g", GROUP),
     ("--group", GROUP),
-    ("-i", "use --priority 100"),
-    ("--immediate", "use --priority 100"),
+    ("-i", "use --next"),
+    ("--immediate", "use --next"),
+    ("--array", "use --each n=1..10, and {n} in the command"),
+    ("--gres", "use --gpus N"),
+    ("-j", "use --max-parallel N for a batch, or `leasehold parallel N`"),
     ("-p", "leave it out: add prints only the id"),
     ("start", "it starts a worker, and workers start the tasks"),
     ("stop", "it stops the worker; to stop a task: `leasehold cancel TASK`"),
     ("restart", "it restarts the worker; to run a task again: `leasehold retry TASK`"),
-    ("pause", "it pauses the queue, not a single task"),
 ];
 
 /// What to type instead of a word that many know from elsewhere.

@@ -2,24 +2,33 @@
 
 mod dry_run;
 mod new_batch;
+mod output_files;
+mod patches;
+mod results;
+mod row_after;
 mod settle;
 mod submit;
 
 use std::collections::HashMap;
 
 pub use new_batch::{MAX_BATCH_BYTES, NewBatch};
+pub(super) use output_files::OutputFiles;
+pub(super) use patches::{BYPASSED, Patches};
+pub use results::BatchResults;
 
 use super::{Found, NewTask, Queue};
 use crate::domain::batch::{Batch, is_batch_limit, task_name};
+use crate::domain::json::Map;
 use crate::domain::limit::of_token;
 use crate::domain::secret::{HIDDEN, is_secret, masked};
 use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
-    Member, batch_members, members_among, preferred_batch, read_batch, recent_batches,
-    tasks_with_ids,
+    Member, batch_members, count_stored_members, members_among, members_with_results,
+    preferred_batch, read_batch, recent_batches, tasks_with_ids,
 };
+use crate::store::sets::TASKS_PER_TRANSACTION;
 
 /// The place of a task in its batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,6 +46,8 @@ pub struct BatchTask {
     pub status: Option<Status>,
     /// Each column with its value. Secrets are masked.
     pub parameters: Vec<(String, String)>,
+    /// The results of its latest attempt: numbers, short texts and booleans, by name.
+    pub results: Map,
 }
 
 impl BatchTask {
@@ -45,7 +56,7 @@ impl BatchTask {
         task_name(&self.batch, self.number)
     }
 
-    fn of(member: Member, batch: &str, columns: &[String]) -> BatchTask {
+    fn of((member, results): (Member, Map), batch: &str, columns: &[String]) -> BatchTask {
         let values: Vec<String> = serde_json::from_str(&member.parameters.0).unwrap_or_default();
         let shown = |(column, value): (&String, String)| {
             (column.clone(), if is_secret(column) { HIDDEN.into() } else { masked(&value) })
@@ -57,6 +68,7 @@ impl BatchTask {
             task_id: member.task_id,
             status: Status::parse(&member.status),
             parameters: columns.iter().zip(values).map(shown).collect(),
+            results,
         }
     }
 }
@@ -108,9 +120,36 @@ impl Queue {
         limit: u32,
     ) -> Result<Vec<BatchTask>, Error> {
         let after = i32::try_from(after).unwrap_or(i32::MAX);
-        let members = batch_members(batch.id.clone(), statuses.to_vec(), after, limit);
+        let members = members_with_results(batch.id.clone(), statuses.to_vec(), after, limit);
         let members = self.read(members).await?.into_iter();
         Ok(members.map(|member| BatchTask::of(member, &batch.name, &batch.columns)).collect())
+    }
+
+    /// Reads the first `limit` tasks of a batch that were not removed, and counts the others. No status means any.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    #[doc(hidden)]
+    pub async fn first_tasks(
+        &self,
+        batch: &Batch,
+        statuses: &[Status],
+        limit: u32,
+    ) -> Result<(Vec<Run>, usize), Error> {
+        let (mut tasks, mut after) = (Vec::new(), 0);
+        while tasks.len() < limit as usize {
+            let page = batch_members(batch.id.clone(), statuses.to_vec(), after, limit.max(100));
+            let members = self.read(page).await?;
+            let Some(last) = members.last() else { return Ok((tasks, 0)) };
+            after = last.number;
+            tasks.extend(
+                self.tasks_by_id(members.into_iter().map(|it| it.task_id).collect()).await?,
+            );
+        }
+        tasks.truncate(limit as usize);
+        let all = self.read(count_stored_members(batch.id.clone(), statuses.to_vec())).await?;
+        let others = usize::try_from(all).unwrap_or(0).saturating_sub(tasks.len());
+        Ok((tasks, others))
     }
 
     /// Returns the places of those tasks that belong to a batch, by their ids. A task that was retried has left its place to
@@ -123,12 +162,15 @@ impl Queue {
         ids: Vec<String>,
     ) -> Result<HashMap<String, BatchTask>, Error> {
         let (members, rows) = self.read(members_among(ids)).await?;
+        let mut results =
+            self.results(members.iter().map(|it| it.task_id.clone()).collect()).await?;
         let columns = |text: &str| serde_json::from_str::<Vec<String>>(text).unwrap_or_default();
         let batches: HashMap<_, _> =
             rows.iter().map(|(id, row)| (id, (&row.name, columns(&row.column_names.0)))).collect();
         let place = |member: Member| {
             let (name, columns) = batches.get(&member.batch_id)?;
-            Some((member.task_id.clone(), BatchTask::of(member, name, columns)))
+            let results = results.remove(&member.task_id).unwrap_or_default();
+            Some((member.task_id.clone(), BatchTask::of((member, results), name, columns)))
         };
         Ok(members.into_iter().filter_map(place).collect())
     }
@@ -138,7 +180,11 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn tasks_by_id(&self, ids: Vec<String>) -> Result<Vec<Run>, Error> {
-        let mut tasks = self.read(tasks_with_ids(ids.clone())).await?;
+        let mut tasks = Vec::with_capacity(ids.len());
+        // The driver holds a whole result in memory.
+        for ids in ids.chunks(TASKS_PER_TRANSACTION) {
+            tasks.extend(self.read(tasks_with_ids(ids.to_vec())).await?);
+        }
         let ranks: HashMap<&String, usize> = ids.iter().zip(0..).collect();
         tasks.sort_by_cached_key(|task| ranks.get(&task.id).copied());
         Ok(tasks)

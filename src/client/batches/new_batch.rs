@@ -21,7 +21,7 @@ pub const MAX_BATCH_BYTES: usize = 256 << 20;
 /// A batch to submit: one task for each row of parameters.
 ///
 /// `{column}` is replaced in the command or the prompt, and in the directory, the variables, the check, the expected files, the
-/// retry command, the model, the flags, the base and the setup. `{index}` is the number of the task. `{seed:02d}` formats a
+/// retry command, the model, the flags, the base, the setup, the output file and the dependencies. `{index}` is the number of the task. `{seed:02d}` formats a
 /// value, `{author.login}` takes a field of JSON, and `{file.stem}` a part of a path. In the line of `sh -c`,
 /// values are quoted. Where a value might be executed or split, such as after `ssh` or `eval`, it must have no shell
 /// characters. The name, the key and the notification of the template belong to the whole batch.
@@ -148,10 +148,7 @@ impl NewBatch {
         let kept = self.parameter_variables();
         Ok((0..self.parameters.count()).map(move |index| {
             let mut task = self.task(&fields, index)?;
-            let TaskSettings { env, parameter_env, .. } = &mut task.settings;
-            parameter_env.extend(
-                kept.iter().filter_map(|name| Some((name.clone(), env.get(name)?.clone()))),
-            );
+            task.settings.keep_variables(&kept);
             Ok(task)
         }))
     }
@@ -170,11 +167,8 @@ impl NewBatch {
     /// The names of the variables that are filled from parameters, and do not look secret.
     fn parameter_variables(&self) -> Vec<String> {
         let columns = Columns::new(self.parameters.columns());
-        let is_kept = |(name, value): &(&String, &String)| {
-            !columns.placeholders_in(value).is_empty()
-                && !is_secret(name)
-                && masked(value) == **value
-        };
+        let is_kept =
+            |(name, value): &(&String, &String)| is_parameter_variable(name, value, &columns);
         self.template.settings.env.iter().filter(is_kept).map(|(name, _)| name.clone()).collect()
     }
 
@@ -225,7 +219,7 @@ impl NewBatch {
     }
 }
 
-type Visitor<'a> = dyn FnMut(&mut [&mut String], Role<'_>) + 'a;
+pub(super) type Visitor<'a> = dyn FnMut(&mut [&mut String], Role<'_>) + 'a;
 
 /// Visits each text of a task that may have placeholders, always in the same order.
 fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
@@ -245,16 +239,21 @@ fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
         texts.extend(agent.model.iter_mut().chain(&mut agent.flags));
     }
     texts.extend(options.texts().plain);
+    texts.extend(task.after.iter_mut().map(|after| &mut after.task_id));
     each(&mut texts, Role::Text);
     task.settings.set_options(&options);
 }
 
-fn visit_command(mut words: Vec<&mut String>, is_filled_again: bool, each: &mut Visitor<'_>) {
+pub(super) fn visit_command(
+    mut words: Vec<&mut String>,
+    is_filled_again: bool,
+    each: &mut Visitor<'_>,
+) {
     each(&mut words, Role::Command { is_filled_again });
 }
 
 /// The steps of a workflow have commands too, at any depth.
-fn visit_arguments(args: &mut Map, is_filled_again: bool, each: &mut Visitor<'_>) {
+pub(super) fn visit_arguments(args: &mut Map, is_filled_again: bool, each: &mut Visitor<'_>) {
     let (mut program, mut words) = (None, Vec::new());
     for (name, value) in args.iter_mut() {
         match (name.as_str(), value) {
@@ -279,4 +278,9 @@ fn visit_value(value: &mut Value, each: &mut Visitor<'_>) {
         Value::Object(args) => visit_arguments(args, false, each),
         _ => {}
     }
+}
+
+/// Whether a variable is filled from parameters, and does not look secret.
+pub(super) fn is_parameter_variable(name: &str, value: &str, columns: &Columns<'_>) -> bool {
+    !columns.placeholders_in(value).is_empty() && !is_secret(name) && masked(value) == value
 }

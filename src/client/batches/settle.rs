@@ -3,12 +3,10 @@
 use crate::client::Queue;
 use crate::store::StoreError;
 use crate::store::ops::{EndBatch, HaltBatch, due_batches};
-
-/// How many tasks of a halted batch are cancelled in one transaction.
-const CANCELLED_AT_ONCE: usize = 200;
+use crate::store::sets::TASKS_PER_TRANSACTION;
 
 impl Queue {
-    /// Cancels the waiting tasks of batches with too many failures, and records the end of finished batches. Returns the
+    /// Cancels the waiting tasks of batches with too many failures or an unfinished cancel, and records the end of finished batches. Returns the
     /// cancelled tasks, and whether any batch was due. Workers do this at each tick.
     pub(crate) async fn settle_batches(&self) -> Result<(Vec<String>, bool), StoreError> {
         let (clock, ids) = (&self.shared.clock, &self.shared.ids);
@@ -17,7 +15,8 @@ impl Queue {
         for (id, must_halt) in due {
             let mut has_more = must_halt;
             while has_more {
-                let transition_ids = (0..CANCELLED_AT_ONCE).map(|_| ids.transition_id()).collect();
+                let transition_ids =
+                    (0..TASKS_PER_TRANSACTION).map(|_| ids.transition_id()).collect();
                 let halt = HaltBatch { id: id.clone(), at: clock.now(), transition_ids };
                 let tasks = self.write(halt).await?;
                 has_more = !tasks.is_empty();

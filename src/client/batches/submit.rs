@@ -3,12 +3,12 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use super::NewBatch;
 use super::new_batch::MAX_BATCH_BYTES;
+use super::{NewBatch, OutputFiles};
 use crate::client::worktrees::Origins;
 use crate::client::{NewTask, Queue};
 use crate::config::Config;
-use crate::domain::batch::{BatchRefusal, is_batch_limit, limit_name};
+use crate::domain::batch::{BatchRefusal, Columns, is_batch_limit, limit_name};
 use crate::domain::idempotency_key::IdempotencyKey;
 use crate::domain::notation::excerpt;
 use crate::domain::settings::{SettingsRefusal, TaskSettings};
@@ -16,7 +16,7 @@ use crate::domain::task::SubmitRefusal;
 use crate::domain::{QueueTime, json, limit, payload};
 use crate::error::Error;
 use crate::store::JsonText;
-use crate::store::ops::{BatchRow, BatchedTask, Common, Submit, SubmitBatch, Submitted};
+use crate::store::ops::{After, BatchRow, BatchedTask, Common, Submit, SubmitBatch, Submitted};
 
 /// Leaves room for the number in the name of a task.
 const MAX_NAME_CHARS: usize = 93;
@@ -42,6 +42,9 @@ pub(super) struct Expansion {
     max_held_bytes: usize,
     /// The hash of all tasks so far, if the batch has a key.
     hash: Option<String>,
+    /// The dependencies of each task, if they have placeholders.
+    row_after: Vec<Vec<After>>,
+    files: OutputFiles,
 }
 
 impl Queue {
@@ -67,15 +70,18 @@ impl Queue {
 
     async fn checked_batch(&self, mut batch: NewBatch) -> Result<SubmitBatch, Error> {
         batch.template = batch.template.clone().after_base();
+        let columns = Columns::new(batch.parameters.columns());
+        let differs = |after: &mut After| !columns.placeholders_in(&after.task_id).is_empty();
+        let by_row: Vec<After> = batch.template.after.extract_if(.., differs).collect();
         self.resolve(&mut batch.template, &HashSet::new(), &mut HashSet::new()).await?;
         let (id, now) = (self.shared.ids.task_id(), self.shared.clock.now());
         let row = Queue::batch_row(&mut batch, &self.shared.config, id, now)?;
         let key = batch.template.app.idempotency_key.take();
         key.as_deref().map(IdempotencyKey::check).transpose().map_err(SubmitRefusal::from)?;
-        let after = std::mem::take(&mut batch.template.after);
+        let after = std::mem::replace(&mut batch.template.after, by_row);
         // Each task stores each dependency, with two ids.
-        if after.len().saturating_mul(2 * row.id.len() * batch.parameters.count()) > MAX_BATCH_BYTES
-        {
+        let edges = after.len() + batch.template.after.len();
+        if edges.saturating_mul(2 * row.id.len() * batch.parameters.count()) > MAX_BATCH_BYTES {
             return Err(BatchRefusal::TooLarge(MAX_BATCH_BYTES).into());
         }
         let options = (&row.column_names.0, row.max_parallel, row.halt_after, &row.notify);
@@ -96,7 +102,8 @@ impl Queue {
             drop(expansion);
             expansion = expand(usize::MAX).await?;
         }
-        let Expansion { first, mut tasks, hash, .. } = expansion;
+        let Expansion { first, mut tasks, hash, row_after, .. } = expansion;
+        let row_after = self.resolve_rows(row_after, &after).await?;
         let first =
             first.ok_or_else(|| BatchRefusal::Parameters("the batch has no tasks".into()))?;
         let first = Submit { after, ..first };
@@ -104,12 +111,13 @@ impl Queue {
         // All tasks have the same time, so their ids decide the order of the queue. Sorted ids also fill the indexes fastest.
         let ids = self.shared.ids.sorted_task_ids(tasks.len());
         tasks.iter_mut().zip(ids).for_each(|(task, id)| task.id = id);
-        let waiting = if first.waits() { tasks.len() } else { 0 };
+        let waiting = if first.waits() || !row_after.is_empty() { tasks.len() } else { 0 };
         let transition_ids = (0..waiting).map(|_| self.shared.ids.transition_id()).collect();
         Ok(SubmitBatch {
             batch: row,
             first: Arc::new(first),
             tasks: Arc::new(tasks),
+            row_after: Arc::new(row_after),
             transition_ids: Arc::new(transition_ids),
             key: key.zip(hash),
         })
@@ -197,6 +205,9 @@ impl Expansion {
         if let Some(hash) = &mut self.hash {
             *hash = payload::canonical_hash(&(&*hash, hash_without_batch(&submit), row));
         }
+        self.files.add(&submit.settings)?;
+        self.row_after
+            .extend(Some(std::mem::take(&mut submit.after)).filter(|after| !after.is_empty()));
         if self.first.is_none() {
             self.first = Some(submit.clone());
         }

@@ -135,6 +135,6 @@ impl Queue {
 
     /// Validates a merge or a repair. Its programs are those of a task that was accepted.
     pub(crate) fn checked_step(&self, task: NewTask) -> Result<Submit, Error> {
-        self.shared.rechecked(task, Default::default())
+        self.shared.rechecked(task, &mut Default::default())
     }
 }

@@ -9,7 +9,10 @@ use crate::client::selection::{Selected, Selection};
 use crate::domain::pruning::Pruning;
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
-use crate::store::ops::{Needs, START, ended_tasks, needs, unanswered};
+use crate::store::ops::{
+    Member, Needs, START, count_stored_members, ended_tasks, having_results, members_among, needs,
+    unanswered,
+};
 
 impl Queue {
     /// Finds the tasks that [`Queue::prune`] would remove now, and those that it would keep. Nothing is written.
@@ -39,7 +42,7 @@ impl Queue {
         let mut removable = Removable::default();
         let selected = self.select_labelled(&selection.with_earlier_tries()).await?;
         let mut named = HashSet::new();
-        for Selected { task, label, is_named, is_of_batch, is_admitted, passed_over } in selected {
+        for Selected { task, label, is_named, of_batch, is_admitted, passed_over } in selected {
             let has_ended = task.state().is_some_and(Status::is_terminal);
             let reason = if !has_ended && is_named {
                 let given = format!("removed while it is {} ({label})", task.status);
@@ -55,7 +58,7 @@ impl Queue {
             } else if task.schedule_id.is_some() {
                 LeftOutReason::Scheduled
             } else {
-                named.extend((is_named || is_of_batch).then(|| task.id.clone()));
+                named.extend((is_named || of_batch.is_some()).then(|| task.id.clone()));
                 removable.task_ids.push(task.id);
                 continue;
             };
@@ -106,6 +109,7 @@ impl Queue {
         held.extend(spared.into_iter().map(|id| (id, LeftOutReason::AwaitsReply)));
         let mut going: HashSet<&String> =
             found.task_ids.iter().filter(|id| !held.contains_key(*id)).collect();
+        let compared = self.compared(&found.task_ids, named.as_ref()).await?;
         // A task that stays for a retry can hold its halted batch, and the other way round.
         loop {
             for batch in &needs.batches {
@@ -122,6 +126,14 @@ impl Queue {
                 let staying = batch.task_ids.iter().filter(|id| going.remove(id));
                 held.extend(staying.map(|id| (id.clone(), reason(batch.name.clone()))));
             }
+            for Compared { name, with_results, selected, stored } in &compared {
+                if selected.iter().filter(|id| going.contains(id)).count() < *stored {
+                    let staying = with_results.iter().filter(|id| going.remove(id));
+                    held.extend(
+                        staying.map(|id| (id.clone(), LeftOutReason::HasResults(name.clone()))),
+                    );
+                }
+            }
             let (ids, holders): (Vec<_>, Vec<_>) =
                 take_linked(&needs, &mut going, named.as_ref()).into_iter().unzip();
             if ids.is_empty() {
@@ -136,6 +148,49 @@ impl Queue {
         }
         Ok(found)
     }
+
+    /// Finds the batches whose completed tasks have results among those to remove, unless they are `named`.
+    async fn compared(
+        &self,
+        ids: &[String],
+        named: Option<&HashSet<String>>,
+    ) -> Result<Vec<Compared>, Error> {
+        let mut with_results = self.read(having_results(ids.to_vec())).await?;
+        with_results.retain(|id| !named.is_some_and(|named| named.contains(id)));
+        if with_results.is_empty() {
+            return Ok(Vec::new());
+        }
+        let (members, rows) = self.read(members_among(ids.to_vec())).await?;
+        let mut batches = HashMap::new();
+        for (id, row) in rows {
+            let stored = self.read(count_stored_members(id.clone(), Vec::new())).await?;
+            batches.insert(
+                id,
+                Compared {
+                    name: row.name,
+                    stored: stored.try_into().unwrap_or(0),
+                    ..Compared::default()
+                },
+            );
+        }
+        for Member { batch_id, task_id, status, .. } in members {
+            let Some(batch) = batches.get_mut(&batch_id) else { continue };
+            let counts = status == Status::Completed.as_str() && with_results.contains(&task_id);
+            batch.with_results.extend(counts.then(|| task_id.clone()));
+            batch.selected.push(task_id);
+        }
+        Ok(batches.into_values().collect())
+    }
+}
+
+/// A batch whose results go together. With some of them missing, the wrong task would rank first.
+#[derive(Default)]
+struct Compared {
+    name: String,
+    with_results: Vec<String>,
+    /// Its tasks that are to be removed, and how many it has.
+    selected: Vec<String>,
+    stored: usize,
 }
 
 /// Takes the tasks out of `going` that are linked to one that stays, unless they are `named`. Returns each with that task.

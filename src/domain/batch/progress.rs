@@ -27,6 +27,8 @@ pub struct Batch {
     pub halt_after: Option<u32>,
     /// Whether that has happened since its latest retry.
     pub is_halted: bool,
+    /// Whether it is paused.
+    pub is_paused: bool,
     /// `USER@HOST` or the name of a token, if it was recorded.
     pub submitter: Option<String>,
     /// When it was submitted, in Unix seconds.
@@ -49,6 +51,8 @@ pub struct BatchCounts {
     pub running: usize,
     /// Completed.
     pub completed: usize,
+    /// Those of the completed tasks that need attention, as after killed leftover processes.
+    pub attention: usize,
     /// Failed or timed out.
     pub failed: usize,
     /// Cancelled.
@@ -96,7 +100,16 @@ impl BatchCounts {
     pub fn outcomes(&self) -> String {
         let ended = [(self.completed, "completed")].into_iter().chain(self.problems());
         let all = ended.chain([(self.running, "running"), (self.waiting, "waiting")]);
-        counted(all).collect::<Vec<_>>().join(", ")
+        let mut parts: Vec<String> = counted(all).collect();
+        if let Some((completed, attention)) = parts.first_mut().zip(self.attention_in_words()) {
+            *completed += &format!(" ({attention})");
+        }
+        parts.join(", ")
+    }
+
+    fn attention_in_words(&self) -> Option<String> {
+        let verb = if self.attention == 1 { "needs" } else { "need" };
+        (self.attention > 0).then(|| format!("{} {verb} attention", self.attention))
     }
 }
 
@@ -120,7 +133,9 @@ impl Batch {
         let counts = &self.counts;
         let mut parts = vec![format!("{}/{}", counts.ended(), counts.total)];
         parts.extend(counted([(counts.running, "running")].into_iter().chain(counts.problems())));
+        parts.extend(counts.attention_in_words());
         parts.extend(self.is_halted.then(|| "halted".to_owned()));
+        parts.extend(self.is_paused.then(|| "paused".to_owned()));
         let left = self.seconds_left.map(|seconds| length_in_words(seconds.max(1.0)));
         parts.extend(left.map(|left| format!("about {left} left")));
         parts.join(" · ")

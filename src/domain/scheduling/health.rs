@@ -1,15 +1,18 @@
 //! Decides when a resource that tasks run on, such as a device or a host, is set aside.
 //!
 //! A broken resource fails tasks faster than the others finish them, so it would get most of the queue. Broken tasks look the
-//! same at first. So a resource is blamed only while another one is seen to work, and is probed with a task from time to time.
+//! same at first. So a resource is blamed only while a sibling of its tasks works on another one, and is probed from time to time.
 //!
-//! Resources and tasks are names, and times are Unix seconds.
+//! Resources, tasks and families of siblings are names, and times are Unix seconds.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
 use super::retry::Excuse;
+use crate::domain::tasks::describe::describe;
+use crate::domain::tasks::payload::canonical_hash;
+use crate::domain::text::json::Map;
 
 /// A resource is set aside after this many quick failures in a row.
 const MAX_STREAK: u32 = 3;
@@ -43,6 +46,8 @@ struct Record {
     last_failure: (f64, f64),
     /// When an attempt last succeeded, or ended after a long run.
     worked_at: Option<f64>,
+    /// The family of that attempt.
+    worked_for: String,
     aside: Option<Aside>,
 }
 
@@ -69,6 +74,7 @@ pub(crate) struct Aside {
 pub(crate) struct Run {
     pub task: String,
     pub resources: Vec<String>,
+    family: String,
     /// When its processes were first seen to be gone.
     pub gone_at: Option<f64>,
     started_at: f64,
@@ -98,11 +104,24 @@ pub(crate) enum End<'a> {
     Other,
 }
 
+/// The tasks of a batch are siblings, and so are others whose commands begin with the same two words, such as `python train.py`.
+pub(crate) fn family_of(batch: Option<&str>, kind: &str, args: &Map) -> String {
+    let start = || describe(kind, args).split_whitespace().take(2).collect::<Vec<_>>().join(" ");
+    // A command may hold secrets.
+    batch.map_or_else(|| canonical_hash(&start()), str::to_owned)
+}
+
 impl Health {
-    /// Records the start of an attempt.
-    pub fn begin(&mut self, task: &str, resources: Vec<String>, now: f64) {
+    /// Records the start of an attempt. Tasks of one `family` are expected to work or fail alike.
+    pub fn begin(&mut self, task: &str, family: &str, resources: Vec<String>, now: f64) {
         self.running.retain(|run| run.task != task);
-        self.running.push(Run { task: task.into(), resources, started_at: now, ..Run::default() });
+        self.running.push(Run {
+            task: task.into(),
+            family: family.into(),
+            resources,
+            started_at: now,
+            ..Run::default()
+        });
     }
 
     /// The attempts whose end is not recorded yet.
@@ -124,7 +143,7 @@ impl Health {
         for run in self.running.iter_mut().filter(|run| !run.is_long) {
             run.is_long = run.gone_at.unwrap_or(now) - run.started_at >= LONG_RUN;
             for name in run.resources.iter().filter(|_| run.is_long) {
-                self.resources.insert(name.clone(), Record::working(now));
+                self.resources.insert(name.clone(), Record::working(&run.family, now));
             }
         }
     }
@@ -137,7 +156,7 @@ impl Health {
         };
         let run = self.running.remove(index);
         if end == End::Succeeded || run.is_long && end != End::Down {
-            let working = |name: &String| (name.clone(), Record::working(now));
+            let working = |name: &String| (name.clone(), Record::working(&run.family, now));
             self.resources.extend(run.resources.iter().map(working));
         }
         let is_suspect = match end {
@@ -183,9 +202,9 @@ impl Health {
             let (started_at, ended_at) = record.last_failure;
             (record.streak, record.last_failure) = (record.streak + 1, (run.started_at, now));
             is_suspect |= record.streak > 1
-                && self.working_since(ended_at, &run.resources).any(|other| other.streak == 0);
+                && self.working_since(ended_at, Some(run)).any(|other| other.streak == 0);
             // If all tasks are broken, no attempt elsewhere outlives two of them.
-            let is_outlived = self.working_since(started_at, &run.resources).next().is_some();
+            let is_outlived = self.working_since(started_at, Some(run)).next().is_some();
             match &mut record.aside {
                 Some(aside) => aside.failed_probes += i32::from(run.started_at >= aside.since),
                 None if record.streak >= MAX_STREAK && is_outlived => {
@@ -220,7 +239,7 @@ impl Health {
         let is_acquitted = |name: &String, aside: &Aside| {
             let is_telling = !error.is_empty() || self.failure_of(&run.task, name).is_some();
             is_on_good_resources && is_telling && letters(error) == letters(&aside.error)
-                || self.working_since(aside.compared_since, &[]).next().is_none()
+                || self.working_since(aside.compared_since, None).next().is_none()
         };
         let names = self.resources.keys();
         let names = names.filter(|name| self.aside(name).is_some_and(|it| is_acquitted(name, it)));
@@ -230,12 +249,21 @@ impl Health {
     }
 
     /// The resources in service that have been running an attempt since this time, or on which one has worked since.
-    fn working_since(&self, time: f64, except: &[String]) -> impl Iterator<Item = Record> {
-        let running = self.running.iter().filter(move |run| run.started_at <= time);
-        let worked = self.resources.iter().filter(move |(_, it)| it.worked_at >= Some(time));
+    /// With `beside`, only the siblings of that attempt count, on other resources.
+    fn working_since(&self, time: f64, beside: Option<&Run>) -> impl Iterator<Item = Record> {
+        let counts = move |family: &str| beside.is_none_or(|run| run.family == family);
+        let running =
+            self.running.iter().filter(move |run| run.started_at <= time && counts(&run.family));
+        let worked = self
+            .resources
+            .iter()
+            .filter(move |(_, it)| it.worked_at >= Some(time) && counts(&it.worked_for));
         let names = running.flat_map(|run| &run.resources).chain(worked.map(|(name, _)| name));
-        let record = |name| self.resources.get(name).cloned().unwrap_or_default();
-        names.filter(|name| !except.contains(name)).map(record).filter(|it| it.aside.is_none())
+        let others =
+            names.filter(move |name| beside.is_none_or(|run| !run.resources.contains(name)));
+        others
+            .map(|name| self.resources.get(name).cloned().unwrap_or_default())
+            .filter(|it| it.aside.is_none())
     }
 
     fn is_probe(&self, run: &Run) -> bool {
@@ -301,8 +329,8 @@ impl Health {
 }
 
 impl Record {
-    fn working(now: f64) -> Record {
-        Record { worked_at: Some(now), ..Record::default() }
+    fn working(family: &str, now: f64) -> Record {
+        Record { worked_at: Some(now), worked_for: family.into(), ..Record::default() }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Pauses of the whole queue, of a kind or of an execution target.
+//! Pauses of the whole queue, of a kind, of an execution target, or of single tasks and batches.
 //!
 //! No worker on the store claims a paused task. Running tasks go on, and new tasks can still be submitted.
 
@@ -156,6 +156,42 @@ impl Pause {
             }
         }
         Ok(Pause { scope, since, by, reason })
+    }
+}
+
+/// The pause of one task or batch.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct TaskPause {
+    /// The id of the task or the batch.
+    pub id: String,
+    /// Its name, if it has one.
+    pub name: Option<String>,
+    /// Whether it is a batch.
+    pub is_batch: bool,
+    /// When the pause began, in Unix seconds.
+    pub since: f64,
+    /// Who paused it.
+    pub by: Principal,
+    /// Why, as that person wrote it.
+    pub reason: Option<String>,
+}
+
+impl TaskPause {
+    /// The name, or else the id.
+    pub fn label(&self) -> &str {
+        self.name.as_ref().unwrap_or(&self.id)
+    }
+
+    /// `batch` or `task`.
+    pub fn noun(&self) -> &'static str {
+        if self.is_batch { "batch" } else { "task" }
+    }
+}
+
+impl fmt::Display for TaskPause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "the {} {}", self.noun(), self.label())
     }
 }
 

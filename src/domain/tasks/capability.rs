@@ -51,6 +51,9 @@ pub const FORMATS: &str = "leasehold:formats";
 /// The token of the tasks of a batch. Older workers lack it. A trigger in `migrations/` searches for this text.
 pub const BATCHES: &str = "leasehold:batches";
 
+/// The token of paused tasks. No worker advertises it, so those of every release and of lionagi leave them queued.
+pub(crate) const PAUSED: &str = "leasehold:paused";
+
 /// The token of workers whose allow-list has paths. Older workers lack it.
 ///
 /// A task has a token for each of its [`paths`] instead, which such a worker serves if it allows the path.
@@ -74,9 +77,9 @@ pub(crate) fn host_of_worker(worker_id: &str) -> &str {
     worker_id.split(':').next().unwrap_or_default()
 }
 
-/// Whether a token follows from the settings of its task, and is added again whenever the task is stored.
+/// Whether a token follows from the settings or the state of its task, and is added again whenever the task is stored.
 pub(crate) fn is_derived(token: &str) -> bool {
-    [AGENTS, BATCHES, FORMATS, SNAPSHOTS, WORKTREES].contains(&token)
+    [AGENTS, BATCHES, FORMATS, PAUSED, SNAPSHOTS, WORKTREES].contains(&token)
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
         || gpus::of_token(token).is_some()
@@ -87,6 +90,11 @@ pub(crate) fn is_derived(token: &str) -> bool {
 /// Whether these stored tokens include [`PERMITTED`].
 pub fn are_permitted(needs: Option<&str>) -> bool {
     needs.is_some_and(|needs| needs.contains(PERMITTED))
+}
+
+/// Whether these stored tokens include [`PAUSED`].
+pub(crate) fn is_paused(needs: Option<&str>) -> bool {
+    needs.is_some_and(|needs| needs.contains(&format!("\"{PAUSED}\"")))
 }
 
 /// Whether only leasehold's workers serve tasks with these tokens.

@@ -14,6 +14,7 @@ use thiserror::Error;
 use super::capability::OPTION_PREFIX;
 use super::merge::MergeRequest;
 use super::network::Network;
+use crate::domain::results::check_metrics;
 use crate::domain::text::notation::abridged;
 
 /// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`](super::spec::Spec) with the
@@ -28,12 +29,27 @@ pub struct TaskOptions {
     pub no_prepare: bool,
     /// Whether the result goes to the merged branch of its base.
     pub merge: bool,
+    /// Patterns that find results in the output, each as `NAME=REGEX`.
+    pub metric: Vec<String>,
+    /// The file to which the complete output is appended.
+    pub output_file: Option<String>,
+    /// The earlier task whose work this retry continues.
+    pub(crate) resumes: Option<Resumed>,
     /// Tells the submitter's repository from its clones on other hosts.
     pub(crate) merge_repository: Option<u64>,
     /// The merge that this reply repairs.
     pub(crate) repair: Option<MergeRequest>,
     #[cfg(test)]
     pub(crate) sample: Option<Vec<String>>,
+}
+
+/// A task whose directory a retry keeps.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Resumed {
+    pub task_id: String,
+    /// The id of the host that has the directory. Absent on SQLite, where all workers are on one.
+    pub host: Option<String>,
 }
 
 /// The options whose sizes are limited, and in which a batch fills placeholders.
@@ -49,6 +65,9 @@ impl TaskOptions {
     pub(super) fn check(&self) -> Result<(), SettingsRefusal> {
         let TaskOptions {
             network,
+            metric,
+            output_file,
+            resumes: _,
             no_prepare: _,
             merge: _,
             merge_repository: _,
@@ -59,6 +78,17 @@ impl TaskOptions {
         if network.as_ref().is_some_and(|network| !network.is_valid()) {
             let (given, rule) = ("this list".into(), "give hosts such as pypi.org");
             return Err(SettingsRefusal { setting: "network", given, rule });
+        }
+        check_metrics(metric).map_err(|(given, rule)| SettingsRefusal {
+            setting: "metric",
+            given,
+            rule,
+        })?;
+        let is_no_file =
+            |path: &&String| path.is_empty() || path.ends_with('/') || path.contains('\0');
+        if let Some(path) = output_file.as_ref().filter(is_no_file) {
+            let (given, rule) = (format!("{path:?}"), "give the path of a file");
+            return Err(SettingsRefusal { setting: "output_file", given, rule });
         }
         #[cfg(test)]
         if sample.as_ref().is_some_and(|argv| argv.first().is_none_or(String::is_empty)) {
@@ -71,6 +101,9 @@ impl TaskOptions {
     pub(crate) fn texts(&mut self) -> Texts<'_> {
         let TaskOptions {
             network: _,
+            metric: _,
+            output_file,
+            resumes: _,
             no_prepare: _,
             merge: _,
             merge_repository: _,
@@ -82,7 +115,7 @@ impl TaskOptions {
             #[cfg(test)]
             sample,
         ];
-        let plain: [&mut Option<String>; _] = [];
+        let plain = [output_file];
         Texts {
             commands: commands.into_iter().flatten().collect(),
             plain: plain.into_iter().flatten().collect(),
@@ -93,6 +126,9 @@ impl TaskOptions {
     pub(crate) fn what_runs(self) -> TaskOptions {
         TaskOptions {
             network: self.network,
+            metric: Vec::new(),
+            output_file: self.output_file,
+            resumes: self.resumes,
             no_prepare: self.no_prepare,
             merge: self.merge,
             merge_repository: self.merge_repository,
@@ -126,9 +162,14 @@ impl TaskOptions {
     }
 }
 
-/// The capabilities for all options of this version.
-pub(crate) fn known_tokens() -> impl Iterator<Item = String> {
-    tokens_of(TaskOptions::default().fields())
+/// The options that need the logs or the task directories of a worker with guardians.
+pub(crate) const NEED_GUARDIANS: [&str; 2] = ["metric", "resumes"];
+
+/// The capabilities for all options that a worker of this version supports.
+pub(crate) fn known_tokens(has_guardians: bool) -> impl Iterator<Item = String> {
+    let mut options = TaskOptions::default().fields();
+    options.retain(|name, _| has_guardians || !NEED_GUARDIANS.contains(&name.as_str()));
+    tokens_of(options)
 }
 
 fn tokens_of(options: Map<String, Value>) -> impl Iterator<Item = String> {

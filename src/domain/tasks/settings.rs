@@ -10,7 +10,7 @@ use super::allow::AllowList;
 use super::contract::{Check, Contract};
 use super::network::Network;
 pub use super::options::SettingsRefusal;
-use super::options::{TaskOptions, carrier};
+use super::options::{Resumed, TaskOptions, carrier};
 use super::task::SubmitRefusal;
 use super::worktree::WorktreeOptions;
 use crate::domain::notifications::notification::Notify;
@@ -153,14 +153,26 @@ pub struct When {
     pub not_before: Option<f64>,
     /// The task is skipped if it has not started by this time, in Unix seconds.
     pub expires: Option<f64>,
-    /// From -100 to 100. Each step counts like one minute of waiting in the queue.
+    /// From -100 to 100, or [`When::NEXT`]. Each step counts like one minute of waiting in the queue.
     pub priority: i32,
 }
 
 impl When {
+    /// The priority that puts a task ahead of all that are waiting, however old they are.
+    pub const NEXT: i32 = QueueTime::NEXT;
+
     /// The time by which the queue sorts a task that is submitted `at`. Both are in Unix seconds.
     pub fn place(&self, at: f64) -> f64 {
         QueueTime::place_of(at, self.priority)
+    }
+}
+
+pub(super) fn checked_priority(priority: i32) -> Result<i32, SettingsRefusal> {
+    let rule =
+        "give a number from -100 to 100, or start the task before all others with next (--next)";
+    match priority {
+        -100..=100 => Ok(priority),
+        _ => Err(SettingsRefusal { setting: "priority", given: priority.to_string(), rule }),
     }
 }
 
@@ -248,6 +260,28 @@ impl TaskSettings {
                 when: harmless,
                 ..TaskSettings::default()
             }
+    }
+
+    /// Whether the worker collects the results of the task.
+    pub(crate) fn has_results(&self) -> bool {
+        self.batch.is_some() || !self.options().metric.is_empty()
+    }
+
+    /// Keeps the values of these variables when the task ends, since they come from the parameters of its batch.
+    pub(crate) fn keep_variables(&mut self, names: &[String]) {
+        let values =
+            names.iter().filter_map(|name| Some((name.clone(), self.env.get(name)?.clone())));
+        self.parameter_env.extend(values);
+    }
+
+    /// The id of the earlier task whose work this retry continues.
+    pub fn resumed_task(&self) -> Option<String> {
+        Some(self.options().resumes?.task_id)
+    }
+
+    /// Makes a retry start afresh, or continue the work of an earlier task.
+    pub(crate) fn set_resumed(&mut self, resumes: Option<Resumed>) {
+        self.set_options(&TaskOptions { resumes, ..self.options() });
     }
 
     /// For a reply, the id of the first task of its conversation.
@@ -370,8 +404,8 @@ impl TaskSettings {
                 "give a time later than the start time",
             );
         }
-        if !(-100..=100).contains(&priority) {
-            return refused("priority", priority.to_string(), "give a number from -100 to 100");
+        if priority != When::NEXT {
+            checked_priority(priority)?;
         }
         let TaskLimits { open_files, address_space, cpu_seconds } = self.limits.unwrap_or_default();
         for (setting, limit) in

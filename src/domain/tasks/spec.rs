@@ -22,7 +22,7 @@ use super::capability::DEFAULT_TARGET;
 use super::contract::{CHECK_SECONDS, Check, Contract};
 use super::network::Network;
 use super::options::TaskOptions;
-use super::settings::{TaskLimits, TaskSettings};
+use super::settings::{TaskLimits, TaskSettings, When, checked_priority};
 use super::task::{COMMAND, TaskApplication};
 use super::worktree::WorktreeOptions;
 use crate::domain::notifications::notification::Notify;
@@ -127,7 +127,10 @@ pub struct Spec {
     /// Each point counts as one minute of waiting in the queue. The default is 0.
     #[schemars(range(min = -100, max = 100), extend("writeOnly" = true))]
     pub priority: Option<i32>,
-    /// Start when these tasks have completed: ids or names.
+    /// Start before all tasks that are waiting now, however old they are.
+    #[schemars(extend("writeOnly" = true))]
+    pub next: Option<bool>,
+    /// Start when these tasks have completed: ids or names. In a batch they may have placeholders, as in train.{index}.
     pub after_task: Option<Words>,
     /// Start when these tasks have ended with any status.
     pub after_end: Option<Words>,
@@ -163,6 +166,10 @@ pub struct Spec {
     #[serde(default, deserialize_with = "values::contract")]
     #[schemars(with = "Option<Object>")]
     pub contract: Option<Contract>,
+    /// Results to take from the output, each as NAME=REGEX. The first group of the last match is the value.
+    pub metric: Option<Words>,
+    /// Append the complete output to this file too. Only for tasks that need no allow-list, and never for remote clients.
+    pub output_file: Option<String>,
     /// Who is notified when the task ends: a URL, or command:NAME.
     pub notify: Option<String>,
     /// How often the notification is attempted. The default is 12.
@@ -228,7 +235,7 @@ impl Spec {
         };
         set(&mut settings.when.not_before, &at("after", &self.after)?);
         set(&mut settings.when.expires, &at("expires", &self.expires)?);
-        set(&mut settings.when.priority, &self.priority);
+        set(&mut settings.when.priority, &self.rank()?);
 
         let mut limits = settings.limits.unwrap_or_default();
         set(&mut limits.open_files, &self.nofile);
@@ -242,6 +249,15 @@ impl Spec {
         self.apply_contract(settings)?;
         self.apply_notify(&mut settings.notify)?;
         Ok(settings.check()?)
+    }
+
+    /// The value for [`When::priority`], if `priority` or `next` is given.
+    pub(crate) fn rank(&self) -> Result<Option<i32>, NewTaskRefusal> {
+        match (self.next == Some(true), self.priority) {
+            (true, Some(_)) => Err(conflict("next", "priority")),
+            (true, None) => Ok(Some(When::NEXT)),
+            (false, priority) => Ok(priority.map(checked_priority).transpose()?),
+        }
     }
 
     /// Whether [`apply`](Self::apply) uses its time zone. Looking up the system's zone takes a millisecond.
@@ -439,6 +455,12 @@ pub fn prompt_name(args: &Map) -> Option<&'static str> {
     ["prompt", "action_prompt"].into_iter().find(|name| args.contains_key(*name))
 }
 
+/// A new metric replaces the old one with its name.
+fn with_metrics(mut old: Vec<String>, new: Vec<String>) -> Vec<String> {
+    old.retain(|it| !new.iter().any(|other| other.split('=').next() == it.split('=').next()));
+    [old, new].concat()
+}
+
 impl TaskOptions {
     /// Overrides the options that `spec` sets, and keeps the rest.
     fn with(self, spec: &Spec) -> TaskOptions {
@@ -446,6 +468,9 @@ impl TaskOptions {
             network: spec.network.clone().or(self.network),
             no_prepare: spec.no_prepare.unwrap_or(self.no_prepare),
             merge: spec.merge.unwrap_or(self.merge),
+            metric: with_metrics(self.metric, spec.metric.iter().flat_map(Words::to_vec).collect()),
+            output_file: spec.output_file.clone().or(self.output_file),
+            resumes: self.resumes,
             merge_repository: self.merge_repository,
             repair: self.repair,
             #[cfg(test)]

@@ -36,6 +36,9 @@ stored_names! {
 }
 
 impl Status {
+    /// The statuses of a task that has not ended and is not running.
+    pub const WAITING: [Status; 3] = [Status::Queued, Status::WaitingDependency, Status::RetryWait];
+
     /// The statuses that may follow this one.
     pub const fn next(self) -> &'static [Status] {
         use Status::*;

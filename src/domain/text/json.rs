@@ -19,7 +19,7 @@ pub const MAX_DEPTH: usize = 127;
 pub type Map = IndexMap<String, Value>;
 
 /// A JSON value.
-#[derive(Debug, Clone, Default, PartialEq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum Value {
     /// `null`.

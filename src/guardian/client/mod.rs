@@ -14,6 +14,7 @@ mod idle;
 mod keeping;
 mod leftovers;
 mod logs;
+mod metrics;
 mod names;
 mod retention;
 mod spec;
@@ -39,6 +40,7 @@ pub use logs::{LogPiece, LogReader};
 pub use retention::Retention;
 pub use spec::{DEFAULT_LOG_CAP, GuardianSpec};
 pub use start::Begun;
+pub(crate) use task_dir::Findings;
 pub use task_dir::{TaskDir, VARIABLE as TASK_DIR};
 pub(crate) use waits::WaitFile;
 

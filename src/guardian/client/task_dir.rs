@@ -2,7 +2,7 @@
 
 use std::fs::{self, DirBuilder, File};
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::DirBuilderExt;
+use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
@@ -11,10 +11,13 @@ use tracing::warn;
 
 use super::names::directory_name;
 use crate::agents::{UsageLimit, is_session, li};
+use crate::domain::json::Map;
 use crate::process::{damage, disk};
 
 /// The variable that names the directory to the processes of the task.
 pub const VARIABLE: &str = "LEASEHOLD_TASK_DIR";
+/// The directory of all tasks, in the state directory.
+const TASKS: &str = "tasks";
 /// The file in which a task asks for a pause.
 const WISH: &str = "leasehold-park.json";
 /// The file with the session of a coding agent. It is empty if none is known.
@@ -23,6 +26,8 @@ const SESSION: &str = ".leasehold-session";
 const LEFTOVERS: &str = ".leasehold-leftovers";
 /// The progress and the result of a run of `li`.
 const LI: &str = ".leasehold-li.json";
+/// What the runner of an attempt has found.
+const FINDINGS: &str = ".leasehold-findings.json";
 /// Exists if the task has queued others. They may need its directory, even an empty one.
 const CHILDREN: &str = ".leasehold-children";
 /// The directory with a file for each wait of the task.
@@ -38,11 +43,35 @@ struct Wish {
     reason: Option<String>,
 }
 
+/// What only the runner sees, and the worker stores with the outcome.
+#[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Findings {
+    /// The fields of the document that has met the contract. A later task may overwrite the file itself.
+    pub results: Option<Map>,
+    /// Why the task needs attention if it completes.
+    pub warning: Option<String>,
+    /// How much of the end of the standard output and of the standard error is the check's, and so has no results.
+    pub check_bytes: [usize; 2],
+}
+
 impl TaskDir {
     /// The directory of a task whose attempts are in this slot.
     pub(crate) fn of(slot: &Path, task_id: &str) -> Option<TaskDir> {
-        let name = directory_name(task_id, 0);
-        Some(TaskDir(below(slot)?.join(name.strip_suffix(".0").unwrap_or(&name))))
+        Some(TaskDir(below(slot)?.join(name_of(task_id))))
+    }
+
+    /// Whether a task has left a directory in a state directory.
+    pub(crate) fn exists_in(state_dir: &Path, store_id: &str, task_id: &str) -> bool {
+        state_dir.join(TASKS).join(store_id).join(name_of(task_id)).is_dir()
+    }
+
+    /// Makes this a link to the directory of an earlier task. Checkpoints may contain that path.
+    pub(crate) fn link_to(&self, earlier: &TaskDir) -> io::Result<()> {
+        earlier.make()?;
+        match symlink(earlier.0.file_name().unwrap_or_default(), &self.0) {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
+            linked => linked,
+        }
     }
 
     /// The directory of the task that this process belongs to.
@@ -59,10 +88,11 @@ impl TaskDir {
     pub(crate) fn make(&self) -> io::Result<()> {
         match DirBuilder::new().mode(0o700).create(&self.0) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists && self.0.is_dir() => {
-                for name in [WISH, SESSION, LEFTOVERS] {
+                for name in [WISH, SESSION, LEFTOVERS, FINDINGS] {
                     damage::make_way_for_file(&self.0.join(name));
                 }
                 disk::found(fs::remove_file(self.0.join(LEFTOVERS)))?;
+                disk::found(fs::remove_file(self.0.join(FINDINGS)))?;
                 disk::found(fs::remove_file(self.0.join(WISH))).map(drop)
             }
             Err(_) => damage::make_directory(&self.0, 2),
@@ -119,6 +149,14 @@ impl TaskDir {
         fs::read_to_string(self.0.join(LEFTOVERS)).ok()?.parse().ok()
     }
 
+    pub(crate) fn note_findings(&self, findings: &Findings) -> io::Result<()> {
+        fs::write(self.0.join(FINDINGS), serde_json::to_vec(findings)?)
+    }
+
+    pub(crate) fn findings(&self) -> Option<Findings> {
+        serde_json::from_slice(&fs::read(self.0.join(FINDINGS)).ok()?).ok()
+    }
+
     /// Stores the session for the next attempt, in case the logs are gone by then.
     pub(crate) fn remember(&self, session: Option<&str>) -> io::Result<()> {
         fs::write(self.0.join(SESSION), session.unwrap_or_default())
@@ -139,7 +177,7 @@ impl TaskDir {
         if fs::remove_dir(&self.0).is_ok() {
             return;
         }
-        for name in [WISH, SESSION, LEFTOVERS, LI] {
+        for name in [WISH, SESSION, LEFTOVERS, LI, FINDINGS] {
             let _ = fs::remove_file(self.0.join(name));
         }
         let _ = fs::remove_dir_all(self.0.join(WAITS));
@@ -168,7 +206,12 @@ impl TaskDir {
     }
 }
 
+fn name_of(task_id: &str) -> String {
+    let name = directory_name(task_id, 0);
+    name.strip_suffix(".0").unwrap_or(&name).to_owned()
+}
+
 fn below(slot: &Path) -> Option<PathBuf> {
     let store = slot.parent()?;
-    Some(store.parent()?.join("tasks").join(store.file_name()?))
+    Some(store.parent()?.join(TASKS).join(store.file_name()?))
 }

@@ -62,23 +62,34 @@ pub(crate) struct ShownBatch {
     pub halt_after: Option<u32>,
     /// Whether `halt_after` has cancelled its waiting tasks.
     pub is_halted: bool,
+    /// Whether its waiting tasks are kept from starting.
+    pub is_paused: bool,
     /// USER@HOST or the name of a token. null if none was recorded.
     pub submitter: Option<String>,
     pub submitted_at: Option<Time>,
     /// When its end was recorded, which is a moment after the end of its last task.
     pub ended_at: Option<Time>,
-    /// How many of its tasks this request has cancelled or retried.
+    /// How many of its tasks this request has changed, cancelled or retried.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub affected: Option<usize>,
-    /// Only the response to a submit, a wait, a cancel or a retry has them.
+    /// Only the response to a submit, a wait or a change has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }
 
 impl From<Batch> for ShownBatch {
     fn from(batch: Batch) -> ShownBatch {
-        let BatchCounts { total, waiting, running, completed, failed, cancelled, skipped, .. } =
-            batch.counts;
+        let BatchCounts {
+            total,
+            waiting,
+            running,
+            completed,
+            attention,
+            failed,
+            cancelled,
+            skipped,
+            ..
+        } = batch.counts;
         ShownBatch {
             status: batch.status().as_str(),
             progress: batch.progress(),
@@ -88,12 +99,22 @@ impl From<Batch> for ShownBatch {
             is_batch: true,
             command: batch.description,
             columns: batch.columns,
-            counts: Counts { total, waiting, running, completed, failed, cancelled, skipped },
+            counts: Counts {
+                total,
+                waiting,
+                running,
+                completed,
+                attention,
+                failed,
+                cancelled,
+                skipped,
+            },
             seconds_left: batch.seconds_left,
             max_parallel: batch.max_parallel,
             limit: batch.limit,
             halt_after: batch.halt_after,
             is_halted: batch.is_halted,
+            is_paused: batch.is_paused,
             submitted_at: Time::of(batch.created_at),
             ended_at: batch.ended_at.and_then(Time::of),
             affected: None,
@@ -111,6 +132,8 @@ pub(crate) struct Counts {
     pub waiting: usize,
     pub running: usize,
     pub completed: usize,
+    /// Those of the completed tasks that need attention.
+    pub attention: usize,
     /// Failed or timed out.
     pub failed: usize,
     pub cancelled: usize,

@@ -3,14 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use leasehold::client::{Found, LeftOutReason, RetryOptions, Selection};
+use leasehold::client::{Found, LeftOutReason, RetryOptions, RetryReport, Selection, TaskRef};
 use leasehold::domain::redrive::NewTry;
+use leasehold::domain::settings::When;
 use leasehold::environment::Environment;
 use leasehold::store::Run;
 
 use crate::server::answers::{OrBatch, ShownBatch, Task};
 use crate::server::endpoint::{Input, Nothing};
-use crate::server::forms::{MergeForm, ReplyForm, RetryForm, status};
+use crate::server::forms::{MergeForm, ReplyForm, RetryForm};
 use crate::server::problem::{Answer, Problem};
 use crate::server::{Web, actor};
 use crate::view::merges::{Decision, Merges};
@@ -44,17 +45,16 @@ impl Web {
         self: &Arc<Web>,
         word: &str,
         key: Option<String>,
-        RetryForm { statuses, env }: RetryForm,
+        form: RetryForm,
     ) -> Answer<OrBatch<Task>> {
-        let statuses: Result<Vec<_>, _> = statuses.iter().map(|word| status(word)).collect();
-        let statuses = statuses.map_err(Problem::invalid)?;
+        let statuses = form.statuses()?;
         let task = match self.queue.lookup(word).await? {
             Found::Task(task) if statuses.is_empty() => task,
             Found::Task(_) => {
                 return Err(Problem::invalid("statuses applies only to a batch: leave it out"));
             }
             Found::Batch(batch) if key.is_none() => {
-                return Ok(self.retry_batch(*batch, statuses, env).await?.into());
+                return Ok(self.retry_batch(*batch, form).await?.into());
             }
             Found::Batch(batch) => {
                 let detail =
@@ -62,12 +62,22 @@ impl Web {
                 return Err(Problem::new(409, "is_batch", detail));
             }
         };
-        self.allow_variables(env.keys())?;
-        self.check_known_variables(&task, &env).await?;
-        let mut options = RetryOptions::default();
-        (options.key, options.env, options.caller) = (key, env, self.caller_variables());
-        let report = self.queue.retry_many(&Selection::of([word]), &options).await?;
+        self.allow_variables(form.env.keys())?;
+        self.check_known_variables(&task, &form.env).await?;
+        let mut options = self.retry_options(form);
+        options.key = key;
+        let mut report = self.queue.retry_many(&Selection::of([word]), &options).await?;
+        report.warnings.extend(resume_hint(&report));
         Ok(OrBatch::Task(self.shown_queued(report.into_queued(word)?).await?))
+    }
+
+    pub(crate) fn retry_options(&self, form: RetryForm) -> RetryOptions {
+        let mut options = RetryOptions::default();
+        (options.env, options.caller) = (form.env, self.caller_variables());
+        (options.resume, options.state_dir) = (form.resume, Some(self.state_dir.clone()));
+        (options.timeout, options.priority) =
+            (form.timeout.map(f64::from), form.next.then_some(When::NEXT));
+        options
     }
 
     /// A client's retry may set only the variables that the task had.
@@ -93,6 +103,13 @@ impl Web {
     }
 }
 
+pub(crate) fn resume_hint(report: &RetryReport) -> Option<String> {
+    let names = TaskRef::list(&report.resumable)?;
+    Some(format!(
+        "starting afresh: {names}; a retry with resume continues from the checkpoint instead"
+    ))
+}
+
 pub(super) async fn cancel(input: Input<Nothing, Nothing>) -> Answer<OrBatch<Task>> {
     input.web.cancel_named(&input.name).await
 }
@@ -108,9 +125,7 @@ pub(super) async fn cancel_batch(input: Input<Nothing, Nothing>) -> Answer<Shown
 }
 
 pub(super) async fn retry_batch(input: Input<Nothing, RetryForm>) -> Answer<ShownBatch> {
-    let statuses: Result<Vec<_>, _> = input.body.statuses.iter().map(|word| status(word)).collect();
-    let batch = input.web.queue.batch(&input.name).await?;
-    input.web.retry_batch(batch, statuses.map_err(Problem::invalid)?, input.body.env).await
+    input.web.retry_batch(input.web.queue.batch(&input.name).await?, input.body).await
 }
 
 pub(super) async fn merge(input: Input<Nothing, MergeForm>) -> Answer<Merges> {

@@ -48,6 +48,9 @@ pub(super) struct BatchTasksQuery {
     #[serde(default, deserialize_with = "parsed")]
     #[schemars(with = "Option<String>", extend("examples" = Status::ALL.map(Status::as_str)))]
     status: Option<Status>,
+    /// Sort by results or parameters, such as -acc for the largest first. Separate several with commas. Completed tasks come
+    /// first, and missing values and NaN last.
+    sort: Option<String>,
     /// The maximum number of tasks. The default is 100.
     limit: Option<Within<1, 1000>>,
     /// The `next` of the previous page.
@@ -55,8 +58,8 @@ pub(super) struct BatchTasksQuery {
 }
 
 pub(super) async fn batch_tasks(input: Input<BatchTasksQuery, Nothing>) -> Answer<Tasks> {
-    let BatchTasksQuery { status, limit, cursor } = input.query;
+    let BatchTasksQuery { status, sort, limit, cursor } = input.query;
     let (batch, limit) =
         (input.web.queue.batch(&input.name).await?, limit.map_or(100, Within::count));
-    input.web.batch_page(&batch, status.as_slice(), cursor.as_deref(), limit).await
+    input.web.batch_page(&batch, status.as_slice(), sort.as_deref(), cursor.as_deref(), limit).await
 }

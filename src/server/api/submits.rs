@@ -1,4 +1,4 @@
-//! Endpoints that submit and edit tasks.
+//! Endpoints that submit tasks.
 
 use std::collections::HashSet;
 
@@ -18,6 +18,10 @@ impl Web {
     pub(super) fn patch(&self, draft: &mut Draft, patch: &Patch) -> Answer<()> {
         self.allow_variables(patch.env.iter().flat_map(|env| env.keys()))?;
         self.apply(draft, patch)?;
+        self.authorize_changes(draft)
+    }
+
+    pub(super) fn authorize_changes(&self, draft: &mut Draft) -> Answer<()> {
         if !draft.changes_what_runs() {
             return Ok(());
         }
@@ -112,13 +116,4 @@ pub(super) async fn submit_many(input: Input<Nothing, ManyForm>) -> Answer<Submi
         warnings.extend(whole.await.ok().and_then(|whole| base_warning(whole.definition.worktree)));
     }
     Ok(Submitted { ids, warnings })
-}
-
-pub(super) async fn edit(input: Input<Nothing, Unparsed<Patch>>) -> Answer<Task> {
-    let (web, patch) = (&input.web, input.body.patch()?);
-    let task = web.find(&input.name).await?;
-    let mut draft = web.queue.draft_edit(&task).await?;
-    web.patch(&mut draft, &patch)?;
-    web.queue.save(&task.id, draft).await?;
-    web.shown_one(&task.id).await
 }

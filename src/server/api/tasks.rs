@@ -36,10 +36,12 @@ impl Web {
         let reasons = self.reasons(tasks).await?;
         let labels = Labels::of(&self.queue, tasks).await?;
         let trees = worktrees_of(&self.queue, tasks).await?;
-        let ids = tasks.iter().map(|task| task.id.clone()).collect();
-        let mut places = self.queue.batch_places(ids).await?;
+        let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
+        let mut places = self.queue.batch_places(ids.clone()).await?;
+        let mut results = self.queue.results(ids).await?;
         let shown = |(task, reason): (&Run, _)| Task {
             batch: places.remove(&task.id).map(BatchPlace::from),
+            results: results.remove(&task.id).unwrap_or_default(),
             ..Task::of(task, labels.summary(task), reason).with_worktree(task, trees.get(&task.id))
         };
         Ok(tasks.iter().zip(reasons).map(shown).collect())
@@ -76,6 +78,8 @@ pub(crate) struct TasksQuery {
     status: Option<Status>,
     /// Only the tasks of this batch, by their numbers.
     batch: Option<String>,
+    /// Sort that batch by results or parameters, such as -acc for the largest first.
+    sort: Option<String>,
     /// Only the tasks of this USER, USER@HOST or token, newest first.
     submitter: Option<String>,
     /// Only the tasks of the caller, newest first.
@@ -93,10 +97,10 @@ pub(super) fn parsed<'de, D: Deserializer<'de>>(
 }
 
 pub(super) async fn tasks(input: Input<TasksQuery, Nothing>) -> Answer<Tasks> {
-    let TasksQuery { status, batch, submitter, mine, limit, cursor } = input.query;
+    let TasksQuery { status, batch, sort, submitter, mine, limit, cursor } = input.query;
     let (web, cursor, limit) = (input.web, cursor.as_deref(), limit.map_or(100, Within::count));
     let submitter = web.submitter(submitter.as_deref(), mine == Some(true))?;
-    web.tasks(batch.as_deref(), status, submitter, cursor, limit).await
+    web.tasks((batch.as_deref(), sort.as_deref()), status, submitter, cursor, limit).await
 }
 
 impl Web {
@@ -116,7 +120,7 @@ impl Web {
     /// Lists a page of tasks.
     pub(crate) async fn tasks(
         &self,
-        batch: Option<&str>,
+        (batch, sort): (Option<&str>, Option<&str>),
         status: Option<Status>,
         submitter: Option<SubmitterFilter>,
         cursor: Option<&str>,
@@ -124,13 +128,14 @@ impl Web {
     ) -> Answer<Tasks> {
         let filter = status.map_or(TaskFilter::All, TaskFilter::Status);
         match (batch, submitter) {
+            (None, _) if sort.is_some() => Err(Problem::invalid("sort needs a batch")),
             (None, submitter) => self.list(&filter.submitted_by(submitter), cursor, limit).await,
             (Some(_), Some(_)) => {
                 Err(Problem::invalid("a batch has one submitter: leave out submitter and mine"))
             }
             (Some(batch), None) => {
                 let batch = self.queue.batch(batch).await?;
-                self.batch_page(&batch, status.as_slice(), cursor, limit).await
+                self.batch_page(&batch, status.as_slice(), sort, cursor, limit).await
             }
         }
     }
@@ -160,7 +165,9 @@ impl Web {
 
     pub(crate) async fn described(&self, detail: &TaskDetail) -> Answer<WholeTask> {
         let reason = self.reasons(std::slice::from_ref(&detail.task)).await?.pop().flatten();
-        Ok(WholeTask::of(detail, reason))
+        let mut whole = WholeTask::of(detail, reason);
+        whole.task.results.clone_from(&detail.results);
+        Ok(whole)
     }
 }
 

@@ -310,6 +310,7 @@ const forms = {
   signIn: async fields => { await send('POST', `${root}/sign-in`, fields); location.assign(`${root}/`); },
   patch: async (fields, form) => {
     const given = Object.fromEntries(Object.entries(fields).filter(([name, value]) => value !== form.elements[name].defaultValue));
+    if (given.next) given.next = true;
     if (given.priority) given.priority = Number(given.priority);
     const task = Object.keys(given).length ? await send('PATCH', form.dataset.patch, given) : {};
     form.closest('dialog').close();

@@ -88,17 +88,24 @@ impl Mcp {
         Ok(self.summary(batch, &shown).await? + &findings(&found) + &lack_in(&found))
     }
 
-    /// The counts and the first failures.
+    /// The counts, and the first tasks that failed or need attention.
     async fn summary(&self, batch: &Batch, shown: &ShownBatch) -> Told {
         let mut text = batch_line(shown);
         let failed = [Status::Failed, Status::TimedOut];
-        let failures = self.web.batch_page(batch, &failed, None, MAX_FAILURES).await?.tasks;
+        let failures = self.web.batch_page(batch, &failed, None, None, MAX_FAILURES).await?.tasks;
         for task in &failures {
             let _ = write!(text, "\n{:.600}", harmless(&line(task)));
         }
         let more = batch.counts.failed.saturating_sub(failures.len());
         if more > 0 {
             let _ = write!(text, "\n[and {more} more failures: call list with batch and status]");
+        }
+        let flagged =
+            self.web.queue.batch_attention(batch).await?.into_iter().take(MAX_FAILURES as usize);
+        let flagged =
+            self.web.queue.tasks_by_id(flagged.map(|task| task.task_id).collect()).await?;
+        for task in self.web.shown(&flagged).await? {
+            let _ = write!(text, "\n{:.600}", harmless(&line(&task)));
         }
         Ok(text)
     }

@@ -1,14 +1,19 @@
 //! The list of batches, and the page of one.
 
+mod results;
+
 use std::collections::HashMap;
 
 use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::BatchTask;
 use leasehold::domain::batch::{Batch, BatchCounts};
+use leasehold::domain::results::{ResultColumn, text_of};
 use leasehold::domain::status::Status;
 use leasehold::domain::words::shortened;
 use maud::{Markup, html};
+
+use results::{Results, View};
 
 use super::post::Fields;
 use super::selecting::{self, Action};
@@ -21,9 +26,11 @@ use crate::server::answers::{Task, Time};
 use crate::server::problem::{Answer, Problem};
 use crate::server::{Web, allowed};
 use crate::view::harmless::harmless;
+use crate::view::results::rounded;
 
 const PAGE: u32 = 50;
 const MAX_LISTED: u32 = 100;
+const MAX_FLAGGED: usize = 5;
 /// A longer value is cut in the table, in characters. The task's page has all of it.
 const MAX_VALUE: usize = 120;
 
@@ -37,8 +44,7 @@ pub(super) struct Tab {
     count: fn(&BatchCounts) -> usize,
 }
 
-pub(super) const WAITING: &[Status] =
-    &[Status::Queued, Status::WaitingDependency, Status::RetryWait];
+pub(super) const WAITING: &[Status] = &Status::WAITING;
 
 static TABS: [Tab; 7] = [
     Tab { key: "", title: "All", statuses: &[], count: |n| n.total },
@@ -72,13 +78,8 @@ impl Tab {
         tab.ok_or_else(|| Problem::invalid(format!("unknown status: choose {known}")))
     }
 
-    /// The URL of the page that follows the task with the number `after`.
-    pub(super) fn url(&self, batch_id: &str, after: u32) -> String {
-        match (self.key, after) {
-            ("", 0) => format!("/batches/{batch_id}"),
-            (key, 0) => format!("/batches/{batch_id}?status={key}"),
-            (key, _) => format!("/batches/{batch_id}?status={key}&after={after}"),
-        }
+    pub(super) fn url(&self, batch_id: &str) -> String {
+        View { status: self.key, ..View::default() }.url(batch_id)
     }
 }
 
@@ -152,17 +153,31 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
         let after = query.get("after").map_or(Ok(0), str::parse);
         let after = after.map_err(|_| Problem::invalid("invalid `after`: give a task's number"))?;
         let tab = Tab::of(&query)?;
-        let has_results = batch.counts.completed > 0 && web.has_worktrees(&batch).await?;
+        let view = View { status: tab.key, after, ..View::of(&query) };
+        let (places, next) = web.members(&batch, tab.statuses, view.sort, after, PAGE).await?;
+        let results = Results::read(&web, &batch, &places).await?;
+        let has_branches = batch.counts.completed > 0 && web.has_worktrees(&batch).await?;
         let main = html! {
-            (head(&batch, has_results, reader))
+            (head(&batch, has_branches, reader))
+            (attention(&web, &batch, reader).await?)
+            (results.plot(&batch, &view))
             nav.tabs aria-label="Status" data-part="tabs" data-scroll {
                 @for other in TABS.iter().filter(|other| other.key == tab.key || (other.count)(&batch.counts) > 0) {
-                    a href=(other.url(&batch.id, 0)) aria-current=[(other.key == tab.key).then_some("page")] {
+                    a href=(View { status: other.key, after: 0, ..view }.url(&batch.id)) aria-current=[(other.key == tab.key).then_some("page")] {
                         (other.title) " " span.num { ((other.count)(&batch.counts)) }
                     }
                 }
             }
-            div data-part="tasks" { (tasks(&web, &batch, tab, after, reader).await?) }
+            div data-part="tasks" { 
+                (tasks(&web, &batch, (tab, &view), &places, &results.columns, reader).await?)
+                @if after > 0 || next.is_some() {
+                    p.more {
+                        @if after > 0 { a href=(View { after: 0, ..view }.url(&batch.id)) { "First page" } }
+                        @if after > 0 && next.is_some() { " · " }
+                        @if let Some(after) = next { a rel="next" href=(View { after, ..view }.url(&batch.id)) { "Next page" } }
+                    }
+                }
+            }
             (graph::picture(&web.queue.dependency_graph(&batch.id).await?))
         };
         Ok(Page { title: batch.name, main })
@@ -170,7 +185,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
     .await
 }
 
-fn head(batch: &Batch, has_results: bool, reader: &Reader) -> Markup {
+fn head(batch: &Batch, has_branches: bool, reader: &Reader) -> Markup {
     let (counts, status) = (&batch.counts, batch.status().as_str());
     html! {
         div.head data-part="head" {
@@ -182,7 +197,9 @@ fn head(batch: &Batch, has_results: bool, reader: &Reader) -> Markup {
                 form.buttons method="post" action=(selecting::PATH) {
                     input type="hidden" name="batch" value=(batch.id);
                     input type="hidden" name="all" value="1";
-                    @if has_results { (button("Merge", &format!("/batches/{}/merge", batch.id), None)) }
+                    @if batch.is_paused { (button("Resume", &format!("/batches/{}/resume", batch.id), None)) }
+                    @else if counts.waiting > 0 { (button("Pause", &format!("/batches/{}/pause", batch.id), None)) }
+                    @if has_branches { (button("Merge", &format!("/batches/{}/merge", batch.id), None)) }
                     @if counts.failed > 0 || batch.is_halted { (Action::Retry.button("Retry failures")) }
                     @if batch.has_ended() { (Action::Remove.button("Remove the batch")) }
                     @else { (Action::Cancel.button("Cancel the rest")) }
@@ -203,10 +220,27 @@ fn head(batch: &Batch, has_results: bool, reader: &Reader) -> Markup {
     }
 }
 
-async fn tasks(web: &Web, batch: &Batch, tab: &Tab, after: u32, reader: &Reader) -> Answer<Markup> {
-    let mut places = web.queue.batch_tasks(batch, tab.statuses, after, PAGE + 1).await?;
-    let has_next = places.len() > PAGE as usize;
-    places.truncate(PAGE as usize);
+/// The first completed tasks that need attention.
+async fn attention(web: &Web, batch: &Batch, reader: &Reader) -> Answer<Markup> {
+    let places = web.queue.batch_attention(batch).await?;
+    let ids = places.iter().take(MAX_FLAGGED).map(|place| place.task_id.clone()).collect();
+    let tasks = web.shown(&web.queue.tasks_by_id(ids).await?).await?;
+    Ok(html! {
+        section.card data-part="attention" aria-label="Needs attention" hidden[tasks.is_empty()] {
+            @for task in &tasks { (super::row(task, None, reader)) }
+            @if places.len() > MAX_FLAGGED { p.note.soft { "and " (places.len() - MAX_FLAGGED) " more that need attention" } }
+        }
+    })
+}
+
+async fn tasks(
+    web: &Web,
+    batch: &Batch,
+    (tab, view): (&Tab, &View<'_>),
+    places: &[BatchTask],
+    results: &[ResultColumn],
+    reader: &Reader,
+) -> Answer<Markup> {
     let ids = places.iter().map(|place| place.task_id.clone()).collect();
     let shown = web.shown(&web.queue.tasks_by_id(ids).await?).await?;
     let by_id: HashMap<&String, &Task> = shown.iter().map(|task| (&task.id, task)).collect();
@@ -217,30 +251,28 @@ async fn tasks(web: &Web, batch: &Batch, tab: &Tab, after: u32, reader: &Reader)
                     @if reader.may_operate() { td {} }
                     th scope="col" { "Task" }
                     th scope="col" { "Status" }
-                    @for column in &batch.columns { th scope="col" { (harmless(column)) } }
+                    @for column in &batch.columns { (view.heading(batch, column, false)) }
+                    @for column in results { (view.heading(batch, &column.heading, true)) }
                     th.end scope="col" { "Duration" }
                 } }
-                tbody { @for place in &places { (row(place, by_id.get(&place.task_id).copied(), reader)) } }
+                tbody { @for place in places { (row(place, results, by_id.get(&place.task_id).copied(), reader)) } }
             }
         }
     };
     let list = [("batch", batch.id.as_str()), ("status", tab.key)];
-    let last = places.last().filter(|_| has_next);
     Ok(html! {
         @if places.is_empty() { p.count.soft { "No tasks" } }
         @else { (selecting::form(&list, &shown, (tab.count)(&batch.counts), tab.statuses, &table, reader)) }
-        @if after > 0 || has_next {
-            p.more {
-                @if after > 0 { a href=(tab.url(&batch.id, 0)) { "First page" } }
-                @if after > 0 && has_next { " · " }
-                @if let Some(last) = last { a rel="next" href=(tab.url(&batch.id, last.number)) { "Next page" } }
-            }
-        }
     })
 }
 
 /// `task` is missing if it was removed.
-fn row(place: &BatchTask, task: Option<&Task>, reader: &Reader) -> Markup {
+fn row(
+    place: &BatchTask,
+    results: &[ResultColumn],
+    task: Option<&Task>,
+    reader: &Reader,
+) -> Markup {
     let name = harmless(&task.and_then(|task| task.name.clone()).unwrap_or_else(|| place.name()));
     html! {
         tr {
@@ -256,6 +288,10 @@ fn row(place: &BatchTask, task: Option<&Task>, reader: &Reader) -> Markup {
                 td.soft { (words(place.status.map_or("unknown", Status::as_str))) ", removed" }
             }
             @for (_, value) in &place.parameters { td { code { (harmless(&shortened(value, MAX_VALUE))) } } }
+            @for column in results {
+                @let value = place.results.get(&column.name);
+                td.num.end title=[value.map(|it| harmless(&text_of(it)))] { (harmless(&shortened(&value.map(rounded).unwrap_or_default(), MAX_VALUE))) }
+            }
             td.num.end { @if let Some(seconds) = task.and_then(|task| task.seconds) { (length(seconds)) } }
         }
     }

@@ -54,7 +54,7 @@ impl Chosen {
         let mut ids: Vec<String> = ticked.map(str::to_owned).collect();
         if let Some(word) = fields.get("batch") {
             let (id, tab) = (queue.batch(word).await?.id, Tab::of(fields)?);
-            let (statuses, back) = (tab.statuses, tab.url(&id, 0));
+            let (statuses, back) = (tab.statuses, tab.url(&id));
             ids.retain(|_| !is_all);
             return Ok(Chosen { ids, whole_batch: is_all.then_some(id), statuses, is_all, back });
         }

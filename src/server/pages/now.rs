@@ -162,7 +162,10 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
 
 /// A batch that waits says why, unless some of its tasks are running.
 fn batch(web: &Web, state: &BatchState, limits: &[Limit]) -> Markup {
-    let waiting = state.waiting.as_ref().filter(|_| state.batch.counts.running == 0);
+    let waiting = state
+        .waiting
+        .as_ref()
+        .filter(|_| state.batch.counts.running == 0 && !state.batch.is_paused);
     let reason = waiting.map(|waiting| {
         let locks = LockLooks::new(web.locks.clone()).of(&needs_of(&waiting.first));
         let found = [waiting.found.clone(), locks].concat();

@@ -4,6 +4,7 @@ use actix_web::web::{Data, Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{LinkedTask, ResultState, TaskDetail};
 use leasehold::domain::limit;
+use leasehold::domain::results::text_of;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, STATUS};
 use leasehold::store::HistoryEntry;
@@ -109,7 +110,7 @@ async fn main(
             }
         }
         (graph::picture(&web.queue.dependency_graph(&run.id).await?))
-        @if reader.may_operate() && !task.is_over() { (edit(detail, &found)) }
+        @if reader.may_operate() && !task.is_over() { (edit(detail)) }
     })
 }
 
@@ -136,6 +137,8 @@ fn actions(WholeTask { task, result, .. }: &WholeTask, waits: bool) -> Markup {
     html! {
         div.buttons {
             @if waits { button type="button" data-open="edit" { "Edit" } }
+            @if task.paused { (button("Resume", &format!("/tasks/{}/resume", task.id), None)) }
+            @else if waits { (button("Pause", &format!("/tasks/{}/pause", task.id), None)) }
             @if let Some(Open | Conflicting | Discarded | Unknown) = state { (button("Merge", &path("merge"), None)) }
             @match state {
                 Some(Merging) => (button("Cancel the merge", &path("cancel"), Some("Really cancel?"))),
@@ -225,6 +228,10 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
             } @else if let Some(batch) = settings.and_then(|settings| settings.batch.as_ref()) {
                 dt { "Batch" } dd { a href={ "/batches/" (batch) } { "before a retry" } }
             }
+            @if !detail.results.is_empty() {
+                dt { "Results" }
+                dd { @for (name, value) in &detail.results { div { code { (harmless(name)) " = " (harmless(&text_of(value))) } } } }
+            }
             @if let Some(by) = &task.submitter { dt { "Submitter" } dd { (super::submitter_link(by)) } }
             dt { "Kind" } dd { (harmless(&task.kind)) }
             @if let Some(host) = &task.host { dt { "Host" } dd { (harmless(host)) } }
@@ -277,7 +284,7 @@ fn changes(task: &Task, history: &[HistoryEntry]) -> Markup {
 }
 
 /// The form that changes a waiting task. Empty fields change nothing.
-fn edit(detail: &TaskDetail, found: &[Finding]) -> Markup {
+fn edit(detail: &TaskDetail) -> Markup {
     let timeout = detail.settings.as_ref().and_then(|settings| settings.timeout);
     let timeout = timeout.map(|seconds| format!("{seconds}s"));
     html! {
@@ -287,9 +294,8 @@ fn edit(detail: &TaskDetail, found: &[Finding]) -> Markup {
                 label { "Name" input name="name" value=[detail.summary.name.as_deref()] autocomplete="off"; }
                 label { "Priority, from -100 to 100" input name="priority" type="number" min="-100" max="100" placeholder="unchanged"; }
                 label { "Time limit, such as 2h" input name="timeout" value=[timeout] autocomplete="off"; }
-                @if found.iter().any(|finding| finding.check == "not before") {
-                    label { "Start" input name="after" placeholder="unchanged; 22:00 or 10m" autocomplete="off"; }
-                }
+                label { "Start" input name="after" placeholder="unchanged; 22:00 or 10m" autocomplete="off"; }
+                label.option { input name="next" type="checkbox"; "Start before all other waiting tasks" }
                 p.problem role="alert" {}
                 div.buttons { button type="button" data-close { "Close" } button.main { "Save" } }
             }

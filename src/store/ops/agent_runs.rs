@@ -9,15 +9,17 @@ use super::lineage::NOT_RETRIED;
 use super::outcomes::Finish;
 use super::output_chunks::LastOutput;
 use super::results::Sequel;
+use super::task_results::store_results;
 use super::tasks::{AttemptCost, list_attempts, lost_leases};
 use crate::domain::ending::Cost;
+use crate::domain::json::Map;
 use crate::domain::limit::UNTIL_OPENED;
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
-use crate::store::fragments::{Condition, NOT_DISCARDED};
+use crate::store::fragments::{Condition, NEEDS_ATTENTION, NOT_DISCARDED};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_agent_runs, leasehold_tasks, schedule_runs};
 
@@ -60,6 +62,7 @@ pub(crate) struct FinishWith(
     pub Option<AgentReport>,
     pub Option<LastOutput>,
     pub Option<Box<Sequel>>,
+    pub Option<Map>,
 );
 
 impl Operation for FinishWith {
@@ -81,7 +84,7 @@ impl Operation for FinishWith {
     }
 
     fn plain_change(&self) -> Option<PlainChange<'_>> {
-        self.0.plain_change().filter(|_| self.1.is_none() && self.2.is_none() && self.3.is_none())
+        self.0.plain_change().filter(|_| matches!(self, FinishWith(_, None, None, None, None)))
     }
 
     fn after_plain_change(&self, made: Made) -> Option<Self::Output> {
@@ -92,6 +95,9 @@ impl Operation for FinishWith {
         let status = self.0.run(conn)?;
         if let (Some(_), Some(output)) = (status, &self.2) {
             output.store(conn, &self.0.attempt)?;
+        }
+        if let (Some(_), Some(results)) = (status, &self.4) {
+            store_results(conn, &self.0.attempt.task_id, results)?;
         }
         if let (Some(status), Some(sequel)) = (status, &self.3) {
             sequel.store(conn, &self.0.attempt.task_id, status)?;
@@ -205,8 +211,7 @@ pub fn needing_attention(since: f64, limit: u32) -> impl Query<Output = Vec<Stri
         use schedule_runs::dsl;
         dsl::schedule_runs
             .select(dsl::id)
-            // The text of the index `leasehold_attention`.
-            .filter(Condition("status = 'completed' AND substr(status_reason_summary, 1, 17) = 'exit code 0, but '"))
+            .filter(NEEDS_ATTENTION)
             .filter(dsl::updated_at.ge(since))
             .filter(Condition(NOT_DISCARDED))
             .order(dsl::updated_at.desc())

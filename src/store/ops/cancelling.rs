@@ -1,14 +1,16 @@
 //! Cancelling tasks.
 
+use std::collections::BTreeMap;
+
 use super::Operation;
-use super::change::{Change, swap};
+use super::batches::{begin_cancel, cancel_reason, locked_batch};
+use super::change::{Change, Changes, swap, swap_all};
 use super::events::event_of;
-use super::tasks::{locked_status, record_cancel};
+use super::tasks::{locked_status, locked_statuses, record_cancel};
 use crate::domain::event::EventId;
-use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, TransitionRefusal};
-use crate::store::engine::{AnyConn, Evidence};
+use crate::store::engine::{AnyConn, Evidence, with_large_cache};
 use crate::store::prelude::*;
 
 /// Cancels a waiting task, or asks the worker of a running task to stop it.
@@ -96,11 +98,7 @@ impl Cancel {
         if status == Status::Running {
             return record_cancel(conn, &self.task_id, &self.by, self.at);
         }
-        let summary = match status {
-            Status::RetryWait => "cancelled while waiting for its next attempt",
-            _ => "task application cancelled before lease",
-        };
-        let reason = Reason::new(ReasonCode::CANCELLED_ORCHESTRATOR, summary);
+        let reason = cancel_reason(status);
         let edge = (status, Status::Cancelled);
         let change =
             Change::unleased(&self.task_id, edge, &reason, &self.by, self.at, &self.transition_id);
@@ -121,9 +119,15 @@ pub(crate) enum CancelOutcome {
 /// Cancels those tasks that still have one of the statuses.
 #[derive(Debug, Clone)]
 pub(crate) struct CancelTasks {
-    pub cancels: Vec<Cancel>,
+    /// The id of each task, with the id for its transition.
+    pub tasks: Vec<(String, String)>,
     /// Empty means any.
     pub statuses: Vec<Status>,
+    /// The batches to mark, since their other waiting tasks follow in later transactions.
+    pub batches: Vec<String>,
+    pub by: Principal,
+    /// When, in Unix seconds.
+    pub at: f64,
 }
 
 impl Operation for CancelTasks {
@@ -133,28 +137,51 @@ impl Operation for CancelTasks {
     type Output = Vec<CancelOutcome>;
 
     fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
-        let mut results = self.cancels.iter().zip(output);
-        let (cancel, _) = results.find(|(_, outcome)| **outcome == CancelOutcome::Cancelled)?;
-        Some(Evidence::HistoryEntry(&cancel.transition_id))
+        let mut results = self.tasks.iter().zip(output);
+        let ((_, id), _) = results.find(|(_, outcome)| **outcome == CancelOutcome::Cancelled)?;
+        Some(Evidence::HistoryEntry(id))
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        let is_selected = |status| self.statuses.is_empty() || self.statuses.contains(&status);
-        let cancel = |cancel: &Cancel| {
-            // The row stays locked, so no worker can claim the task between the check and the cancel.
-            let Some(status) = locked_status(conn, &cancel.task_id)? else {
-                return Ok(CancelOutcome::NotFound);
-            };
-            if status.is_terminal() || !is_selected(status) {
-                return Ok(CancelOutcome::Left(status));
+        for id in &self.batches {
+            if locked_batch(conn, id)?.is_some_and(|row| row.ended_at.is_none()) {
+                begin_cancel(conn, id, &self.by)?;
             }
-            cancel.apply(conn, status)?;
-            Ok(if status == Status::Running {
-                CancelOutcome::Requested
-            } else {
-                CancelOutcome::Cancelled
-            })
-        };
-        self.cancels.iter().map(cancel).collect()
+        }
+        with_large_cache(conn, |conn| self.cancel(conn))
+    }
+}
+
+impl CancelTasks {
+    fn cancel(&self, conn: &mut AnyConn) -> QueryResult<Vec<CancelOutcome>> {
+        // The rows stay locked, so no worker can claim a task between the check and the cancel.
+        let statuses = locked_statuses(conn, self.tasks.iter().map(|(id, _)| id))?;
+        let is_selected = |status| self.statuses.is_empty() || self.statuses.contains(&status);
+        let (mut outcomes, mut waiting) = (Vec::new(), BTreeMap::<Status, Vec<_>>::new());
+        for (id, transition_id) in &self.tasks {
+            outcomes.push(match statuses.get(id).copied() {
+                None => CancelOutcome::NotFound,
+                Some(status) if status.is_terminal() || !is_selected(status) => {
+                    CancelOutcome::Left(status)
+                }
+                Some(Status::Running) => {
+                    record_cancel(conn, id, &self.by, self.at)?;
+                    CancelOutcome::Requested
+                }
+                Some(status) => {
+                    waiting.entry(status).or_default().push((id.as_str(), transition_id.as_str()));
+                    CancelOutcome::Cancelled
+                }
+            });
+        }
+        for (from, tasks) in waiting {
+            let (to, reason) = (Status::Cancelled, &cancel_reason(from));
+            swap_all(
+                conn,
+                &Changes { from, to, reason, principal: &self.by, at: self.at },
+                &tasks,
+            )?;
+        }
+        Ok(outcomes)
     }
 }

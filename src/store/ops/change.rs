@@ -1,15 +1,17 @@
 //! The only place that changes a status. Each change updates the row if its status is still the expected one, and writes a
 //! transition.
 //!
-//! [`swap`] changes a task, [`swap_dispatch`] changes a notification. Both run in the caller's transaction.
+//! [`swap`] changes a task, [`swap_all`] many waiting ones, and [`swap_dispatch`] a notification. All run in the caller's transaction.
 
 mod batch;
 mod dispatch;
+mod many;
 mod plain;
 mod statement;
 
-pub(crate) use batch::swap_member;
+pub(crate) use batch::swap_members;
 pub(crate) use dispatch::{DispatchChange, swap_dispatch};
+pub(crate) use many::{Changes, swap_all};
 #[cfg(feature = "postgres")]
 pub(crate) use plain::make_plain_changes;
 pub use plain::{Made, PlainChange, PlainKind};

@@ -4,15 +4,17 @@
 //! task. A waiting task that can still start keeps its start time, if it has one. All others get the wake time 0, so the next
 //! tick of any worker checks them. A task can also wait for a batch, whose id then takes the place of a task's.
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::batches::{BatchName, batch_statuses, end_of_batch};
 use super::tasks::locked_status;
 use super::{Called, Operation, Preference, called, grouped, is_stored, missing_limit};
 use crate::domain::status::Status;
 use crate::store::engine::{AnyConn, Evidence, Query, query};
+use crate::store::fragments::Kept;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_dependencies, leasehold_tasks, schedule_runs};
+use crate::store::sets::{Bulk, Ids};
 
 /// Another task that a task waits for.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -101,61 +103,102 @@ pub(super) enum Awaited {
     Failed(String, String),
 }
 
-/// Stores what a new task waits for. Its own row is there already.
+/// Stores what each task waits for, and returns the state of that. The tasks' own rows are there already.
 pub(super) fn store_dependencies(
     conn: &mut AnyConn,
-    task_id: &str,
-    after: &[After],
-) -> QueryResult<Awaited> {
-    use leasehold_dependencies::dsl;
-    if after.is_empty() {
-        return Ok(Awaited::None);
-    }
-    for After { task_id: after_id, must_complete } in after {
-        let row = (
-            dsl::task_id.eq(task_id),
-            dsl::after_id.eq(after_id),
-            dsl::must_complete.eq(i32::from(*must_complete)),
-            dsl::ended_as.eq(end_of(conn, after_id)?),
-        );
-        diesel::insert_into(dsl::leasehold_dependencies).values(row).execute(conn)?;
-    }
-    awaited(conn, task_id)
+    tasks: &[(&str, &[After])],
+) -> QueryResult<Vec<Awaited>> {
+    let edges = || tasks.iter().flat_map(|(id, after)| after.iter().map(move |after| (*id, after)));
+    let ends = ends_of(conn, edges().map(|(_, after)| after.task_id.as_str()).collect())?;
+    let end_of = |after: &After| ends.get(&after.task_id)?.as_deref();
+    let insert = Bulk {
+        sql: "INSERT INTO leasehold_dependencies (task_id, after_id, must_complete, ended_as) SELECT * FROM {rows}",
+        columns: [
+            ("task_id", "TEXT"),
+            ("after_id", "TEXT"),
+            ("must", "INTEGER"),
+            ("ended_as", "TEXT"),
+        ],
+        shared: &[],
+    };
+    let rows = edges().map(|(id, after)| {
+        let must = if after.must_complete { "1" } else { "0" };
+        [Some(id), Some(&after.task_id), Some(must), end_of(after)]
+    });
+    insert.run(conn, rows)?;
+    let state = |after: &[After]| Awaited::of(after.iter().map(|after| (after, end_of(after))));
+    Ok(tasks.iter().map(|(_, after)| state(after)).collect())
 }
 
-/// Returns the final status of a task. On PostgreSQL, this waits for a transaction that is changing the task.
-fn end_of(conn: &mut AnyConn, task_id: &str) -> QueryResult<Option<String>> {
-    let row = schedule_runs::table.find(task_id).select(schedule_runs::status);
-    let word: Option<String> = match conn {
+/// Returns the final status of each task or batch, if it has one. On PostgreSQL, this waits for a transaction that is changing it.
+fn ends_of(
+    conn: &mut AnyConn,
+    all: BTreeSet<&str>,
+) -> QueryResult<HashMap<String, Option<String>>> {
+    if all.is_empty() {
+        return Ok(HashMap::new());
+    }
+    let ids = Ids::new(conn, &all);
+    let rows = schedule_runs::table.select((schedule_runs::id, schedule_runs::status));
+    let rows = rows.filter(ids.have("id"));
+    let rows: Vec<(String, String)> = match conn {
         #[cfg(feature = "postgres")]
-        AnyConn::Postgres(c) => row.for_share().first(c).optional()?,
-        AnyConn::Sqlite(c) => row.first(c).optional()?,
+        AnyConn::Postgres(c) => Kept(rows.for_share()).load(c)?,
+        AnyConn::Sqlite(c) => Kept(rows).load(c)?,
     };
-    Ok(match word {
-        Some(word) if Status::parse(&word).is_some_and(Status::is_terminal) => Some(word),
-        Some(_) => None,
-        None => end_of_batch(conn, task_id)?.unwrap_or_else(|| Some("removed".into())),
-    })
+    let is_end = |word: &String| Status::parse(word).is_some_and(Status::is_terminal);
+    let mut ends: HashMap<_, _> =
+        rows.into_iter().map(|(id, word)| (id, Some(word).filter(is_end))).collect();
+    for id in all {
+        if !ends.contains_key(id) {
+            ends.insert(
+                id.into(),
+                end_of_batch(conn, id)?.unwrap_or_else(|| Some("removed".into())),
+            );
+        }
+    }
+    Ok(ends)
+}
+
+impl Awaited {
+    /// Combines dependencies, each with its final status if it has one.
+    fn of<'a>(edges: impl Iterator<Item = (&'a After, Option<&'a str>)>) -> Awaited {
+        let mut state = Awaited::None;
+        for (After { task_id, must_complete }, ended_as) in edges {
+            match ended_as {
+                None => state = Awaited::Open,
+                Some(end) if *must_complete && end != Status::Completed.as_str() => {
+                    return Awaited::Failed(task_id.clone(), end.into());
+                }
+                Some(_) if state == Awaited::None => state = Awaited::Over,
+                Some(_) => {}
+            }
+        }
+        state
+    }
 }
 
 /// Returns the combined state of all tasks that this task waits for.
 pub(super) fn awaited(conn: &mut AnyConn, task_id: &str) -> QueryResult<Awaited> {
-    use leasehold_dependencies::dsl;
-    let rows: Vec<(String, i32, Option<String>)> = dsl::leasehold_dependencies
-        .filter(dsl::task_id.eq(task_id))
-        .select((dsl::after_id, dsl::must_complete, dsl::ended_as))
-        .load(conn)?;
-    let mut state = if rows.is_empty() { Awaited::None } else { Awaited::Over };
-    for (after_id, must_complete, ended_as) in rows {
-        match ended_as {
-            None => state = Awaited::Open,
-            Some(end) if must_complete != 0 && end != Status::Completed.as_str() => {
-                return Ok(Awaited::Failed(after_id, end));
-            }
-            Some(_) => {}
-        }
-    }
-    Ok(state)
+    let edges = edges_of(conn, [task_id])?.remove(task_id).unwrap_or_default();
+    Ok(Awaited::of(edges.iter().map(|(after, end)| (after, end.as_deref()))))
+}
+
+/// The dependencies of a task, each with its final status if it has one.
+pub(super) type Edges = Vec<(After, Option<String>)>;
+
+fn edges_of(
+    conn: &mut AnyConn,
+    task_ids: impl IntoIterator<Item: AsRef<str>>,
+) -> QueryResult<HashMap<String, Edges>> {
+    let ids = Ids::new(conn, task_ids);
+    let rows: Vec<(String, String, i32, Option<String>)> =
+        Kept(leasehold_dependencies::table.filter(ids.have("task_id"))).load(conn)?;
+    Ok(grouped(
+        rows.into_iter().map(|(id, task_id, must, end)| {
+            (id, (After { task_id, must_complete: must != 0 }, end))
+        }),
+    ))
 }
 
 /// Reads what these tasks still wait for, each with its status.
@@ -188,11 +231,14 @@ pub(super) fn unended(conn: &mut AnyConn, task_id: &str) -> QueryResult<Vec<Stri
         .load(conn)
 }
 
-/// Lists the waiting tasks for which this one has ended without completing. The flag is [`After::must_complete`].
-pub(super) fn stranded_by(conn: &mut AnyConn, ended_id: &str) -> QueryResult<Vec<(String, bool)>> {
-    let is_stranded = |edge: &Dependent| edge.is_waiting() && edge.ended_as.is_some();
-    let stranded = dependents(conn, ended_id)?.into_iter().filter(is_stranded);
-    Ok(stranded.map(|edge| (edge.task_id, edge.must_complete != 0)).collect())
+/// Lists the waiting tasks for which each of these has ended without completing.
+pub(super) fn stranded_by(
+    conn: &mut AnyConn,
+    ended_ids: impl IntoIterator<Item: AsRef<str>>,
+) -> QueryResult<HashMap<String, Vec<Dependent>>> {
+    let mut edges = dependents(conn, ended_ids)?;
+    edges.retain(|edge| edge.is_waiting() && edge.ended_as.is_some());
+    Ok(grouped(edges.into_iter().map(|edge| (edge.after_id.clone(), edge))))
 }
 
 /// Makes a task wait for the retry of one of its dependencies, unless it has stopped waiting.
@@ -224,7 +270,8 @@ pub(super) fn wait_for_retry(
     let start = wake_at.filter(|at| *at > 0.0).or(not_before).filter(|at| *at > now);
     diesel::update(row).set(leasehold_tasks::wake_at.eq(start)).execute(conn)?;
     let after = After { task_id: retry_id.to_owned(), must_complete };
-    if matches!(store_dependencies(conn, task_id, &[after])?, Awaited::Failed(..)) {
+    store_dependencies(conn, &[(task_id, &[after])])?;
+    if matches!(awaited(conn, task_id)?, Awaited::Failed(..)) {
         diesel::update(row).set(leasehold_tasks::wake_at.eq(0.0)).execute(conn)?;
     }
     Ok(())
@@ -234,6 +281,7 @@ pub(super) fn wait_for_retry(
 #[derive(Debug, Queryable)]
 pub(super) struct Dependent {
     pub task_id: String,
+    pub after_id: String,
     pub must_complete: i32,
     /// The final status of the other task.
     pub ended_as: Option<String>,
@@ -247,20 +295,25 @@ impl Dependent {
     }
 }
 
-/// Lists the dependents of a task. A task that has completed has none.
-pub(super) fn dependents(conn: &mut AnyConn, after_id: &str) -> QueryResult<Vec<Dependent>> {
+/// Lists the dependents of these tasks. A task that has completed has none.
+pub(super) fn dependents(
+    conn: &mut AnyConn,
+    after_ids: impl IntoIterator<Item: AsRef<str>>,
+) -> QueryResult<Vec<Dependent>> {
     use leasehold_dependencies::dsl;
-    let mut rows: Vec<Dependent> = dsl::leasehold_dependencies
+    let ids = Ids::new(conn, after_ids);
+    let rows = dsl::leasehold_dependencies
         .inner_join(schedule_runs::table.on(schedule_runs::id.eq(dsl::task_id)))
-        .filter(dsl::after_id.eq(after_id))
+        .filter(ids.have("after_id"))
         .select((
             dsl::task_id,
+            dsl::after_id,
             dsl::must_complete,
             dsl::ended_as,
             schedule_runs::status,
             schedule_runs::status_reason_code,
-        ))
-        .load(conn)?;
+        ));
+    let mut rows: Vec<Dependent> = Kept(rows).load(conn)?;
     rows.retain(|row| row.ended_as.as_deref() != Some(Status::Completed.as_str()));
     Ok(rows)
 }
@@ -272,14 +325,14 @@ pub(crate) fn waiting_dependents(
 ) -> impl Query<Output = Vec<(String, String)>> {
     query("read the dependents of tasks", move |conn| {
         let mut seen: HashSet<String> = task_ids.iter().cloned().collect();
-        let (mut found, mut open) = (Vec::new(), VecDeque::from(task_ids.clone()));
-        while let Some(id) = open.pop_front() {
-            for edge in dependents(conn, &id)? {
+        let (mut found, mut open) = (Vec::new(), task_ids.clone());
+        while !open.is_empty() {
+            for edge in dependents(conn, std::mem::take(&mut open))? {
                 if edge.must_complete != 0 && edge.is_waiting() {
                     if seen.insert(edge.task_id.clone()) {
-                        open.push_back(edge.task_id.clone());
+                        open.push(edge.task_id.clone());
                     }
-                    found.push((edge.task_id, id.clone()));
+                    found.push((edge.task_id, edge.after_id));
                 }
             }
         }
@@ -287,26 +340,22 @@ pub(crate) fn waiting_dependents(
     })
 }
 
-/// Reads the dependencies of a task that have not completed, each with its final status if it has one.
+/// Reads the dependencies of these tasks that have not completed.
 pub(super) fn unmet(
     conn: &mut AnyConn,
-    task_id: &str,
-) -> QueryResult<Vec<(After, Option<String>)>> {
-    use leasehold_dependencies::dsl;
-    let rows: Vec<(String, i32, Option<String>)> = dsl::leasehold_dependencies
-        .filter(dsl::task_id.eq(task_id))
-        .filter(dsl::ended_as.is_null().or(dsl::ended_as.ne(Status::Completed.as_str())))
-        .select((dsl::after_id, dsl::must_complete, dsl::ended_as))
-        .load(conn)?;
-    let after =
-        |(task_id, must, end): (_, i32, _)| (After { task_id, must_complete: must != 0 }, end);
-    Ok(rows.into_iter().map(after).collect())
+    task_ids: impl IntoIterator<Item: AsRef<str>>,
+) -> QueryResult<HashMap<String, Edges>> {
+    let mut edges = edges_of(conn, task_ids)?;
+    for edges in edges.values_mut() {
+        edges.retain(|(_, end)| end.as_deref() != Some(Status::Completed.as_str()));
+    }
+    Ok(edges)
 }
 
 /// Reads what a task waits for or has waited for. Tasks that have completed are left out.
 pub fn dependencies_of(task_id: String) -> impl Query<Output = Vec<After>> {
     query("read what a task waits for", move |conn| {
-        Ok(unmet(conn, &task_id)?.into_iter().map(|(after, _)| after).collect())
+        Ok(unmet(conn, [&task_id])?.into_values().flatten().map(|(after, _)| after).collect())
     })
 }
 

@@ -1,16 +1,25 @@
-//! Changing a task that has not started.
+//! Changing tasks that have not started.
 
-use super::tasks::locked_status;
+use std::collections::HashMap;
+
+use diesel::sqlite::Sqlite;
+
+use super::holding::{Held, hold_back};
+use super::tasks::load_locked;
 use super::{Operation, conversations};
 use crate::domain::QueueTime;
+use crate::domain::capability::{PAUSED, is_paused};
 use crate::domain::json::{self, Map};
 use crate::domain::merge::MergeRequest;
-use crate::domain::settings::TaskSettings;
+use crate::domain::settings::{TaskSettings, When};
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
-use crate::store::engine::{AnyConn, Upload, on};
+use crate::store::engine::{AnyConn, Upload, on, with_large_cache};
+use crate::store::fragments::Kept;
 use crate::store::prelude::*;
-use crate::store::schema::{leasehold_tasks, schedule_runs};
+use crate::store::schema::{leasehold_batches, leasehold_tasks, schedule_runs};
+use crate::store::sets::{Bulk, Ids, TASKS_PER_TRANSACTION};
+use crate::store::words::known_status;
 
 /// Replaces what a waiting task will do. Its expiry and its idempotency key stay.
 #[derive(Debug, Clone)]
@@ -54,64 +63,209 @@ impl Operation for Edit {
         self.settings.reply_to().into_iter().collect()
     }
 
+    /// A queued task gets no start time, since that needs a transition.
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Edited> {
-        use schedule_runs::dsl;
-        // This locks the row, so that no worker claims the task meanwhile.
-        let Some(status) = locked_status(conn, &self.task_id)? else { return Ok(Edited::NotFound) };
-        if status == Status::Running || status.is_terminal() {
-            return Ok(Edited::TooLate(status));
-        }
-        if let Some(start) = self.settings.when.not_before {
-            use leasehold_tasks::dsl;
-            let waiting =
-                dsl::leasehold_tasks.find(&self.task_id).filter(dsl::wake_at.is_not_null());
-            let times = (dsl::wake_at.eq(start), dsl::not_before.eq(start));
-            if diesel::update(waiting).set(times).execute(conn)? == 0 {
-                return Ok(Edited::WaitsForNoTime);
-            }
-        }
-        let task = dsl::schedule_runs.find(&self.task_id);
-        let (created_at, queued_at): (f64, Option<f64>) =
-            task.select((dsl::created_at, dsl::queued_at)).first(conn)?;
-        let place = match self.priority {
-            Some(priority) => Some(QueueTime::place_of(created_at, priority)),
-            None => queued_at.map(|at| QueueTime(at).place()),
-        };
-        let args = json::dumps(&self.args);
-        let bytes = args.len();
-        let new = (
-            dsl::action_args.eq(JsonText(args)),
-            dsl::required_capabilities.eq(JsonText(json::dumps(&self.needs))),
-            dsl::queued_at.eq(place.map(|place| QueueTime::new(place, &self.needs).0)),
-        );
-        on!(&mut *conn, c => c.upload(bytes, |c| diesel::update(task).set(new).execute(c)))?;
-        if let Some(first) = self.settings.reply_to() {
-            conversations::pin(conn, first, &self.task_id)?;
-        }
-        if self.settings.options().merge
-            && let Some(request) =
-                MergeRequest::of(&task.select(dsl::action_kind).first::<String>(conn)?, &self.args)
-        {
-            super::merges::pin(conn, &self.task_id, &request)?;
-        }
-        let env = &self.settings.env;
-        let more = (
-            leasehold_tasks::settings.eq(JsonText(self.settings.sealed_text(&self.task_id))),
-            leasehold_tasks::variables.eq((!env.is_empty()).then(|| JsonText(json::dumps(env)))),
-            leasehold_tasks::stdin.eq(self.stdin.as_deref()),
-            leasehold_tasks::name.eq(&self.settings.name),
-            leasehold_tasks::named_at.eq(self.settings.name.as_ref().map(|_| created_at)),
-        );
-        // The upsert sends stdin twice.
-        let bytes = 2 * self.stdin.as_ref().map_or(0, Vec::len);
-        on!(conn, c => c.upload(bytes, |c| {
-            diesel::insert_into(leasehold_tasks::table)
-                .values((leasehold_tasks::task_id.eq(&self.task_id), more.clone()))
-                .on_conflict(leasehold_tasks::task_id)
-                .do_update()
-                .set(more)
-                .execute(c)
-                .map(|_| Edited::Yes)
-        }))
+        Ok(apply(conn, std::slice::from_ref(self), None, 0)?.pop().unwrap_or(Edited::NotFound))
     }
+}
+
+/// The parts of an edit that belong to a whole batch.
+#[derive(Debug, Clone)]
+pub(crate) struct BatchEdit {
+    pub id: String,
+    pub description: String,
+    pub notify: Option<JsonText>,
+}
+
+/// Changes many tasks. Any waiting task can get a start time. Those that move to the front keep the order of the edits.
+#[derive(Debug, Clone)]
+pub(crate) struct EditTasks {
+    pub edits: Vec<Edit>,
+    /// One for each edit, if some have a start time.
+    pub transition_ids: Vec<String>,
+    pub batches: Vec<BatchEdit>,
+    /// The operator in the history.
+    pub by: String,
+    /// When, in Unix seconds.
+    pub at: f64,
+}
+
+impl Operation for EditTasks {
+    const NAME: &'static str = Edit::NAME;
+    type Output = Vec<Edited>;
+
+    fn exclusive_keys(&self) -> Vec<&str> {
+        self.edits.iter().flat_map(Operation::exclusive_keys).collect()
+    }
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<Vec<Edited>> {
+        use leasehold_batches::dsl;
+        for BatchEdit { id, description, notify } in &self.batches {
+            let new = (dsl::description.eq(description), dsl::notify.eq(notify));
+            on!(&mut *conn, c => diesel::update(dsl::leasehold_batches.find(id)).set(new).execute(c))?;
+        }
+        with_large_cache(conn, |conn| {
+            let mut results = Vec::with_capacity(self.edits.len());
+            for edits in self.edits.chunks(TASKS_PER_TRANSACTION) {
+                results.extend(apply(conn, edits, Some(self), results.len())?);
+            }
+            Ok(results)
+        })
+    }
+}
+
+#[derive(Queryable, Selectable)]
+#[diesel(table_name = schedule_runs)]
+struct Row {
+    id: String,
+    status: String,
+    action_kind: String,
+    action_args: JsonText,
+    required_capabilities: Option<JsonText>,
+    created_at: f64,
+    queued_at: Option<f64>,
+}
+
+/// The first of the `edits` has this `offset` among `all`.
+fn apply(
+    conn: &mut AnyConn,
+    edits: &[Edit],
+    all: Option<&EditTasks>,
+    offset: usize,
+) -> QueryResult<Vec<Edited>> {
+    let ids = Ids::new(conn, edits.iter().map(|edit| &edit.task_id));
+    let rows = schedule_runs::table.select(<Row as Selectable<Sqlite>>::construct_selection());
+    // The locks keep workers from claiming the tasks meanwhile.
+    let rows: Vec<Row> = load_locked!(conn, rows.filter(ids.have("id")))?;
+    let rows: HashMap<&String, &Row> = rows.iter().map(|row| (&row.id, row)).collect();
+    let (mut results, mut changes, mut delayed) = (Vec::new(), Vec::new(), Vec::new());
+    for (index, edit) in edits.iter().enumerate() {
+        let Some(&row) = rows.get(&edit.task_id) else {
+            results.push(Edited::NotFound);
+            continue;
+        };
+        let (status, start) = (known_status(&row.status)?, edit.settings.when.not_before);
+        if !Status::WAITING.contains(&status) {
+            results.push(Edited::TooLate(status));
+            continue;
+        }
+        match all.filter(|_| start.is_some() && status == Status::Queued) {
+            Some(all) => {
+                delayed.extend(all.transition_ids.get(offset + index).map(|transition_id| Held {
+                    id: &row.id,
+                    transition_id,
+                    after: &[],
+                    start: start.filter(|start| *start > all.at),
+                    by: &all.by,
+                }))
+            }
+            None if start.is_some() && status == Status::Queued => {
+                results.push(Edited::WaitsForNoTime);
+                continue;
+            }
+            None => {}
+        }
+        changes.push((edit, row));
+        results.push(Edited::Yes);
+    }
+    store_runs(conn, &changes, all.map(|all| (all.at, all.edits.len() - offset)))?;
+    store_settings(conn, &changes)?;
+    hold_back(conn, &delayed, all.map_or(0.0, |all| all.at))?;
+    for (edit, row) in changes {
+        if let Some(first) = edit.settings.reply_to() {
+            conversations::pin(conn, first, &row.id)?;
+        }
+        if let Some(request) = MergeRequest::of(&row.action_kind, &edit.args) {
+            super::merges::pin(conn, &row.id, &request)?;
+        }
+    }
+    Ok(results)
+}
+
+/// Writes only the rows of `schedule_runs` that differ, since their indexes are costly.
+/// `front` has the time and the highest rank for tasks that run next.
+fn store_runs(
+    conn: &mut AnyConn,
+    changes: &[(&Edit, &Row)],
+    front: Option<(f64, usize)>,
+) -> QueryResult<()> {
+    let changed = changes.iter().enumerate().filter_map(|(index, (edit, row))| {
+        let old_needs = row.required_capabilities.as_ref().map(|text| text.0.as_str());
+        let mut needs = edit.needs.clone();
+        needs.extend(is_paused(old_needs).then(|| PAUSED.to_owned()));
+        let place = match edit.priority {
+            Some(When::NEXT) => {
+                let (now, rank) = front.unwrap_or((row.created_at, 0));
+                Some(QueueTime::next(now, rank.saturating_sub(index)))
+            }
+            Some(priority) => Some(QueueTime::place_of(row.created_at, priority)),
+            None => row.queued_at.map(|at| QueueTime(at).place()),
+        };
+        let queued_at = place.map(|place| QueueTime::new(place, &edit.needs).0);
+        let (args, needs) = (json::dumps(&edit.args), json::dumps(&needs));
+        let is_same =
+            (&args, Some(&*needs), queued_at) == (&row.action_args.0, old_needs, row.queued_at);
+        (!is_same).then(|| (row.id.as_str(), args, needs, queued_at.map(|at| at.to_string())))
+    });
+    let changed: Vec<_> = changed.collect();
+    let update = Bulk {
+        sql: "UPDATE schedule_runs SET action_args = args, required_capabilities = needs, queued_at = place
+              FROM {rows} WHERE id = task_id",
+        columns: [("task_id", "TEXT"), ("args", "JSON"), ("needs", "JSON"), ("place", "FLOAT")],
+        shared: &[],
+    };
+    let rows = changed
+        .iter()
+        .map(|(id, args, needs, place)| [Some(*id), Some(args), Some(needs), place.as_deref()]);
+    update.run(conn, rows).map(drop)
+}
+
+fn store_settings(conn: &mut AnyConn, changes: &[(&Edit, &Row)]) -> QueryResult<()> {
+    // A queued task gets its wake time together with its transition.
+    const UPSERT: Bulk<'_, 7> = Bulk {
+        sql: "INSERT INTO leasehold_tasks (task_id, name, settings, variables, named_at, not_before, wake_at)
+SELECT * FROM {rows} WHERE TRUE ON CONFLICT (task_id) DO UPDATE SET name = excluded.name, settings = excluded.settings,
+  variables = excluded.variables, named_at = excluded.named_at, stdin = NULL,
+  not_before = coalesce(excluded.not_before, leasehold_tasks.not_before),
+  wake_at = coalesce(excluded.wake_at, leasehold_tasks.wake_at)",
+        columns: [
+            ("id", "TEXT"),
+            ("name", "TEXT"),
+            ("settings", "JSON"),
+            ("variables", "JSON"),
+            ("named_at", "FLOAT"),
+            ("not_before", "FLOAT"),
+            ("wake_at", "FLOAT"),
+        ],
+        shared: &[],
+    };
+    let texts = changes.iter().map(|(Edit { settings, .. }, row)| {
+        let (env, start) = (&settings.env, settings.when.not_before);
+        let named_at = settings.name.as_ref().map(|_| row.created_at);
+        let times = [named_at, start, start.filter(|_| row.status != Status::Queued.as_str())];
+        let variables = (!env.is_empty()).then(|| json::dumps(env));
+        (settings.sealed_text(&row.id), variables, times.map(|at| Some(at?.to_string())))
+    });
+    let texts: Vec<_> = texts.collect();
+    let rows = changes.iter().zip(&texts).map(|((edit, row), (settings, variables, times))| {
+        let ([named_at, start, wake_at], name) =
+            (times.each_ref().map(Option::as_deref), edit.settings.name.as_deref());
+        [
+            Some(row.id.as_str()),
+            name,
+            Some(settings),
+            variables.as_deref(),
+            named_at,
+            start,
+            wake_at,
+        ]
+    });
+    UPSERT.run(conn, rows)?;
+    for (Edit { stdin, .. }, row) in changes {
+        let Some(stdin) = stdin else { continue };
+        let update = diesel::update(leasehold_tasks::table.find(&row.id))
+            .set(leasehold_tasks::stdin.eq(stdin));
+        on!(&mut *conn, c => c.upload(stdin.len(), |c| update.execute(c)))?;
+    }
+    Ok(())
 }

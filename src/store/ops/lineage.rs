@@ -3,38 +3,18 @@
 //! `chain_parent_id` links a retry to its task. When either is removed, `leasehold_lineage` keeps the link, so removing
 //! tasks never changes what a later retry does.
 
-use std::collections::{BTreeMap, HashSet, VecDeque};
+use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 
 use diesel::dsl::exists;
-use diesel::sql_types::{Double, Integer, Nullable, Text};
 
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::{Condition, IDS_PER_STATEMENT, Kept};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_dependencies, leasehold_lineage, schedule_runs};
+use crate::store::sets::Ids;
 
-/// A task and its direct retries, from both tables.
-const NEIGHBOURS: &str = "
-SELECT id, chain_parent_id AS parent_id, created_at, status, 1 AS is_stored FROM schedule_runs WHERE id = $1
-UNION ALL SELECT id, chain_parent_id, created_at, status, 1 FROM schedule_runs WHERE chain_parent_id = $1
-UNION ALL SELECT task_id, parent_id, created_at, ended_as, 0 FROM leasehold_lineage WHERE task_id = $1
-UNION ALL SELECT task_id, parent_id, created_at, ended_as, 0 FROM leasehold_lineage WHERE parent_id = $1";
 /// A longer lineage is kept for good, since reading it would hold up other writers.
 const MAX_FORGOTTEN: usize = 200;
-
-#[derive(QueryableByName)]
-struct Row {
-    #[diesel(sql_type = Text)]
-    id: String,
-    #[diesel(sql_type = Nullable<Text>)]
-    parent_id: Option<String>,
-    #[diesel(sql_type = Double)]
-    created_at: f64,
-    #[diesel(sql_type = Nullable<Text>)]
-    status: Option<String>,
-    #[diesel(sql_type = Integer)]
-    is_stored: i32,
-}
 
 /// One task of a lineage.
 #[derive(Debug, Clone)]
@@ -46,32 +26,71 @@ pub(super) struct Member {
     is_retried: bool,
 }
 
-/// Reads a task, and the ids of its parent and its retries.
-fn member(conn: &mut AnyConn, id: &str) -> QueryResult<(Option<Member>, Vec<String>)> {
-    let rows: Vec<Row> =
-        on!(conn, c => Kept(diesel::sql_query(NEIGHBOURS).bind::<Text, _>(id)).load(c))?;
-    let (own, retries): (Vec<Row>, Vec<Row>) = rows.into_iter().partition(|row| row.id == id);
-    let member = own.iter().max_by_key(|row| row.is_stored).map(|row| Member {
-        id: id.to_owned(),
-        status: row.status.clone().unwrap_or_default(),
-        is_removed: row.is_stored == 0,
-        created_at: row.created_at,
-        is_retried: !retries.is_empty(),
-    });
-    let parents = own.into_iter().filter_map(|row| row.parent_id);
-    Ok((member, parents.chain(retries.into_iter().map(|row| row.id)).collect()))
+/// Tasks by their ids, each with the ids of its parent and its retries.
+#[derive(Default)]
+struct Links(HashMap<String, (Option<Member>, Vec<String>)>);
+
+impl Links {
+    /// Reads these tasks from both tables. Returns their neighbours that are not read yet.
+    fn read(&mut self, conn: &mut AnyConn, task_ids: Vec<String>) -> QueryResult<Vec<String>> {
+        use leasehold_lineage::dsl as saved;
+        use schedule_runs::dsl as runs;
+        type Row = (String, Option<String>, f64, Option<String>);
+        let ids = Ids::new(conn, &task_ids);
+        self.0.extend(task_ids.into_iter().map(|id| (id, Default::default())));
+        let removed = saved::leasehold_lineage;
+        let stored = (runs::id, runs::chain_parent_id, runs::created_at, runs::status.nullable());
+        let stored = runs::schedule_runs.select(stored);
+        let mut neighbours = Vec::new();
+        // A stored task comes last, and so replaces its saved link.
+        for (rows, is_removed) in [
+            (Kept(removed.filter(ids.have("task_id"))).load::<Row>(conn)?, true),
+            (Kept(stored.filter(ids.have("id"))).load(conn)?, false),
+        ] {
+            for (id, parent, created_at, status) in rows {
+                let Some((member, linked)) = self.0.get_mut(&id) else { continue };
+                let status = status.unwrap_or_default();
+                *member = Some(Member { id, status, is_removed, created_at, is_retried: false });
+                linked.extend(parent.clone());
+                neighbours.extend(parent);
+            }
+        }
+        let mut retries: Vec<Row> = Kept(removed.filter(ids.have("parent_id"))).load(conn)?;
+        retries.extend(Kept(stored.filter(ids.have("chain_parent_id"))).load::<Row>(conn)?);
+        for (id, parent, ..) in retries {
+            let Some((member, linked)) = parent.and_then(|id| self.0.get_mut(&id)) else {
+                continue;
+            };
+            member.iter_mut().for_each(|member| member.is_retried = true);
+            linked.push(id.clone());
+            neighbours.push(id);
+        }
+        neighbours.retain(|id| !self.0.contains_key(id));
+        Ok(neighbours)
+    }
+
+    fn lineage(&self, id: &str) -> Vec<Member> {
+        let (mut members, mut open, mut seen) = (Vec::new(), vec![id], HashSet::from([id]));
+        while let Some((member, linked)) = open.pop().and_then(|id| self.0.get(id)) {
+            members.extend(member.clone());
+            open.extend(linked.iter().map(String::as_str).filter(|id| seen.insert(id)));
+        }
+        members
+    }
 }
 
-/// Reads the lineage of a task. It is empty for a removed task that had no retries.
-pub(super) fn lineage(conn: &mut AnyConn, id: &str) -> QueryResult<Vec<Member>> {
-    let (mut members, mut open) = (Vec::new(), vec![id.to_owned()]);
-    let mut seen = HashSet::from([id.to_owned()]);
-    while let Some(id) = open.pop() {
-        let (found, neighbours) = member(conn, &id)?;
-        members.extend(found);
-        open.extend(neighbours.into_iter().filter(|id| seen.insert(id.clone())));
+/// Reads the lineage of each task. It is empty for a removed task that had no retries.
+pub(super) fn lineages(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<Vec<Vec<Member>>> {
+    let (mut links, mut open) = (Links::default(), task_ids.to_vec());
+    while !open.is_empty() {
+        open = links.read(conn, open)?;
     }
-    Ok(members)
+    Ok(task_ids.iter().map(|id| links.lineage(id)).collect())
+}
+
+/// As [`lineages`], for one task.
+pub(super) fn lineage(conn: &mut AnyConn, id: &str) -> QueryResult<Vec<Member>> {
+    Ok(lineages(conn, &[id.to_owned()])?.concat())
 }
 
 /// Returns the member that stands for a lineage. The links decide before the times do, since clocks differ between hosts.
@@ -96,11 +115,10 @@ pub(crate) fn retried_among(task_ids: Vec<String>) -> impl Query<Output = HashSe
     query("check which tasks were retried", move |conn| {
         let not_retried = Condition(NOT_RETRIED);
         let mut retried: HashSet<String> = task_ids.iter().cloned().collect();
-        for ids in task_ids.chunks(IDS_PER_STATEMENT) {
-            let rows = schedule_runs::table.filter(schedule_runs::id.eq_any(ids));
-            for id in rows.filter(not_retried).select(schedule_runs::id).load::<String>(conn)? {
-                retried.remove(&id);
-            }
+        let ids = Ids::new(conn, &task_ids);
+        let rows = schedule_runs::table.filter(ids.have("id")).filter(not_retried);
+        for id in Kept(rows.select(schedule_runs::id)).load::<String>(conn)? {
+            retried.remove(&id);
         }
         Ok(retried)
     })
@@ -166,7 +184,9 @@ pub(super) fn forget_unused(conn: &mut AnyConn, removed: Vec<String>) -> QueryRe
         let (mut seen, mut open) = (HashSet::from([id.clone()]), VecDeque::from([id]));
         let mut is_needed = false;
         while !is_needed && let Some(id) = open.pop_front() {
-            let (found, neighbours) = member(conn, &id)?;
+            let mut links = Links::default();
+            let neighbours = links.read(conn, vec![id.clone()])?;
+            let found = links.0.remove(&id).and_then(|(member, _)| member);
             let edges =
                 leasehold_dependencies::table.filter(leasehold_dependencies::after_id.eq(&id));
             is_needed = seen.len() > MAX_FORGOTTEN

@@ -44,7 +44,8 @@ pub(super) fn join_merge(
         else {
             continue;
         };
-        store_dependencies(conn, repair, &[After { task_id: id.into(), must_complete: false }])?;
+        let after = After { task_id: id.into(), must_complete: false };
+        store_dependencies(conn, &[(repair, &[after])])?;
         if status == Status::Queued {
             let reason = Reason::new(ReasonCode::AFTER, "waiting for the merge of another repair");
             let (by, hash) = (Principal::system(WORKER), canonical_hash(&(id, repair)));

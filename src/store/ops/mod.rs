@@ -16,6 +16,7 @@ mod error_streaks;
 mod events;
 mod explain;
 mod gpus;
+mod holding;
 mod kept_leases;
 mod leases;
 mod limits;
@@ -30,6 +31,7 @@ mod outbox;
 mod outcomes;
 mod output_chunks;
 mod overview;
+mod pause_token;
 mod pauses;
 mod prune;
 mod quotas;
@@ -44,6 +46,8 @@ mod steps;
 mod studio;
 mod submits;
 mod submitters;
+mod task_pauses;
+mod task_results;
 mod tasks;
 mod transitions;
 mod unbatched;
@@ -69,8 +73,9 @@ pub(crate) use announcements::{
 pub(crate) use awaited::awaited_tasks;
 pub(crate) use batches::{
     BatchName, BatchRow, BatchedTask, Common, EndBatch, HaltBatch, Member, SubmitBatch,
-    batch_beginning_with, batch_members, batch_names, batch_notification, due_batches,
-    earlier_tries, members_among, read_batch, recent_batches,
+    batch_beginning_with, batch_members, batch_names, batch_notification, count_stored_members,
+    due_batches, earlier_tries, find_batch_row, members_among, members_needing_attention,
+    read_batch, recent_batches, waiting_members,
 };
 pub use cancelling::{Cancel, Cancelled};
 pub(crate) use cancelling::{CancelOutcome, CancelTasks};
@@ -90,6 +95,7 @@ pub use consistency::{Verified, Verify};
 pub(crate) use conversations::{Conversation, find_conversation};
 pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_of};
 pub(crate) use dependencies::{FindOwnLinks, waiting_dependents};
+pub(crate) use edits::{BatchEdit, EditTasks};
 pub use edits::{Edit, Edited};
 pub(crate) use error_streaks::CountProviderError;
 pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_event};
@@ -154,12 +160,14 @@ pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
 pub(crate) use submitters::{
     Called, Preference, called, preferred_batch, submitted_by, submitters_of,
 };
-pub(crate) use tasks::tasks_with_ids;
+pub(crate) use task_pauses::{PauseTasks, task_pauses};
+pub(crate) use task_results::{having_results, members_with_results, results_of};
 pub use tasks::{
     AttemptCost, AttemptEnd, KeepHome, StoredSettings, StoredTask, find_settings, find_task,
     is_stored, leased_attempts, list_attempts, list_children, list_costs, list_tasks, list_workers,
     starts_of, stored_output, task_history,
 };
+pub(crate) use tasks::{settings_of, tasks_with_ids};
 pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};
 pub(crate) use unbatched::{Unbatched, unbatched_ids};
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};

@@ -18,6 +18,7 @@ use crate::store::fragments::{
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_tasks, schedule_runs, status_transitions};
+use crate::store::sets::Ids;
 
 /// The texts of partial indexes.
 const RUNNING: Condition = Condition("status = 'running'");
@@ -334,16 +335,14 @@ fn counted(
 pub fn names_of(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
     query("read the names of tasks", move |conn| {
         use leasehold_tasks::dsl;
-        let mut names = HashMap::new();
-        for task_ids in task_ids.chunks(500) {
-            let rows: Vec<(String, Option<String>)> = dsl::leasehold_tasks
-                .select((dsl::task_id, dsl::name))
-                .filter(dsl::task_id.eq_any(task_ids))
-                .filter(dsl::name.is_not_null())
-                .load(conn)?;
-            names.extend(rows.into_iter().filter_map(|(id, name)| Some((id, name?))));
+        if task_ids.is_empty() {
+            return Ok(HashMap::new());
         }
-        Ok(names)
+        let ids = Ids::new(conn, &task_ids);
+        let rows = dsl::leasehold_tasks.select((dsl::task_id, dsl::name));
+        let rows: Vec<(String, Option<String>)> =
+            Kept(rows.filter(ids.have("task_id"))).load(conn)?;
+        Ok(rows.into_iter().filter_map(|(id, name)| Some((id, name?))).collect())
     })
 }
 

@@ -13,10 +13,14 @@ use crate::store::fragments::Condition;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_pauses, schedule_runs};
 
-/// Matches the rows of `schedule_runs` that a pause keeps from starting.
+/// Matches the rows of `schedule_runs` that a pause keeps from starting, or the unfinished cancel of their batch.
 pub(crate) const PAUSED: Condition = Condition(
-    "EXISTS (SELECT 1 FROM leasehold_pauses WHERE scope = 'queue' \
-     OR (scope = 'kind' AND value = action_kind) OR (scope = 'target' AND value = execution_target))",
+    r#"(EXISTS (SELECT 1 FROM leasehold_pauses WHERE scope = 'queue'
+      OR (scope = 'kind' AND value = action_kind) OR (scope = 'target' AND value = execution_target))
+    OR CASE WHEN CAST(required_capabilities AS TEXT) LIKE '%"leasehold:paused"%' THEN TRUE
+      WHEN CAST(required_capabilities AS TEXT) LIKE '%"leasehold:batches"%' THEN EXISTS (SELECT 1 FROM leasehold_batch_cancels
+        WHERE batch_id = (SELECT batch_id FROM leasehold_batch_tasks WHERE task_id = schedule_runs.id))
+      ELSE FALSE END)"#,
 );
 
 /// Stores a pause.

@@ -123,9 +123,10 @@ impl Prune {
                     .execute(conn)?;
             }
         }
-        let tasks = diesel::delete(schedule_runs::table)
-            .filter(schedule_runs::id.eq_any(ids()))
-            .execute(conn)?;
+        let removed = schedule_runs::table.filter(schedule_runs::id.eq_any(ids()));
+        let times: Vec<f64> = removed.clone().select(schedule_runs::created_at).load(conn)?;
+        let tasks = diesel::delete(removed).execute(conn)?;
+        super::submitters::forget_submitters(conn, &times)?;
         output_chunks::forget(conn, &task_ids)?;
         lineage::forget_unused(conn, related)?;
         batches::forget_emptied(conn, &task_ids)?;

@@ -6,7 +6,7 @@
 
 mod graph;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
 pub(crate) use graph::Obstacle;
@@ -14,26 +14,30 @@ use graph::{Graph, Node, Step};
 
 use super::Operation;
 use super::batches::reopen;
-use super::dependencies::{After, stranded_by, unended, wait_for_retry};
-use super::lineage::{latest, lineage};
+use super::dependencies::{After, Dependent, stranded_by, unended, wait_for_retry};
+use super::lineage::{latest, lineages};
 use super::schedules::open_tasks;
-use super::submits::{Submit, Submitted};
-use super::tasks::{StoredSettings, find_settings, find_task, locked_status};
+use super::submits::{Submit, Submitted, insert_retries};
+use super::submitters::shared_submitters;
+use super::tasks::{SettingsRow, StoredSettings, locked_status, locked_statuses, tasks_with_ids};
 use crate::domain::QueueTime;
 use crate::domain::schedule::ScheduledTask;
 use crate::domain::settings::When;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Query, query, with_large_cache};
+use crate::store::fragments::Kept;
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{leasehold_schedules, leasehold_tasks};
+use crate::store::sets::Ids;
 
 /// A task that a retry may have to copy.
 #[derive(Debug)]
 pub(crate) struct Candidate {
     pub task: Run,
     pub stored: Option<StoredSettings>,
+    pub submitter: Option<String>,
     /// The times and the priority as the user set them. The times may have passed.
     pub when: When,
     /// The latest retry of the same work, which may be this task.
@@ -45,19 +49,28 @@ pub(crate) struct Candidate {
 pub(crate) fn retry_candidates(task_ids: Vec<String>) -> impl Query<Output = Vec<Candidate>> {
     let read = move |conn: &mut AnyConn| {
         let mut graph = Graph::default();
-        for id in &task_ids {
-            graph.add(Node { id: id.clone(), is_waiting: false, lineage: lineage(conn, id)? });
+        for (id, lineage) in task_ids.iter().zip(lineages(conn, &task_ids)?) {
+            graph.add(Node { id: id.clone(), is_waiting: false, lineage });
         }
         graph.add_dependents(conn, false)?;
-        let mut candidates = Vec::with_capacity(graph.nodes.len());
-        for node in &graph.nodes {
-            let Some(task) = find_task(node.id.clone()).run(conn)? else { continue };
-            let latest = latest(&node.lineage);
+        let nodes: HashMap<&String, &Node> = graph.nodes.iter().map(|it| (&it.id, it)).collect();
+        let ids: Vec<String> = graph.nodes.iter().map(|node| node.id.clone()).collect();
+        let mut rows = rows_beside(conn, &ids)?;
+        let unsigned =
+            ids.iter().filter(|id| rows.get(*id).is_none_or(|(_, (.., by))| by.is_none()));
+        let mut shared = shared_submitters(conn, unsigned.collect())?;
+        let mut candidates = Vec::with_capacity(ids.len());
+        for task in tasks_with_ids(ids).run(conn)? {
+            let latest = nodes.get(&task.id).and_then(|node| latest(&node.lineage));
             let status = latest.and_then(|latest| Status::parse(&latest.status));
+            let (settings, beside) = rows.remove(&task.id).unzip();
+            let (stored, (not_before, not_after, submitter)) =
+                (settings.map(SettingsRow::read), beside.unwrap_or_default());
             candidates.push(Candidate {
-                stored: find_settings(node.id.clone()).run(conn)?,
-                when: when_of(conn, &task)?,
-                latest_id: latest.map_or(&node.id, |latest| &latest.id).clone(),
+                when: when_of(&task, stored.as_ref(), not_before, not_after),
+                stored,
+                submitter: submitter.or_else(|| shared.remove(&task.id)),
+                latest_id: latest.map_or(&task.id, |latest| &latest.id).clone(),
                 is_latest_unfinished: !status.is_some_and(Status::is_terminal),
                 task,
             });
@@ -71,20 +84,31 @@ pub(crate) fn retry_candidates(task_ids: Vec<String>) -> impl Query<Output = Vec
     query("read the tasks to retry", move |conn| with_large_cache(conn, &read))
 }
 
-fn when_of(conn: &mut AnyConn, task: &Run) -> QueryResult<When> {
+/// The start time, the expiry and the submitter.
+type Beside = (Option<f64>, Option<f64>, Option<String>);
+
+fn rows_beside(
+    conn: &mut AnyConn,
+    task_ids: &[String],
+) -> QueryResult<HashMap<String, (SettingsRow, Beside)>> {
     use leasehold_tasks::dsl;
-    let times = (dsl::wake_at, dsl::not_before, dsl::expires_at, dsl::not_after);
-    let row = dsl::leasehold_tasks.find(&task.id).select(times);
-    let (wake_at, not_before, expires_at, not_after): (
-        Option<f64>,
-        Option<f64>,
-        Option<f64>,
-        Option<f64>,
-    ) = row.first(conn).optional()?.unwrap_or_default();
+    let ids = Ids::new(conn, task_ids);
+    let columns = (SettingsRow::columns(), (dsl::not_before, dsl::not_after, dsl::submitter));
+    let rows = dsl::leasehold_tasks.select((dsl::task_id, columns)).filter(ids.have("task_id"));
+    Ok(Kept(rows).load(conn)?.into_iter().collect())
+}
+
+fn when_of(
+    task: &Run,
+    stored: Option<&StoredSettings>,
+    not_before: Option<f64>,
+    not_after: Option<f64>,
+) -> When {
+    let (wake_at, expires_at) = stored.map(|it| (it.wake_at, it.expires_at)).unwrap_or_default();
     // After an attempt, the wake time is the end of a backoff.
     let start = wake_at.filter(|at| *at > 0.0).or(not_before).filter(|_| task.lease_attempts == 0);
     let priority = task.queued_at.map_or(0, |at| QueueTime(at).priority(task.created_at));
-    Ok(When { not_before: start, expires: expires_at.or(not_after), priority })
+    When { not_before: start, expires: expires_at.or(not_after), priority }
 }
 
 /// An ended task that the user wants to retry.
@@ -175,9 +199,13 @@ impl RetryTasks {
             .into_iter()
             .collect();
         // Only dependencies that a retry has added can close a cycle: the caller's, and those that order replies and firings.
-        let mut may_cycle = false;
+        let (mut may_cycle, mut ordinary) = (false, Vec::new());
         for (node, copy, after) in &copied {
             let schedule = copy.settings.name.as_deref().filter(|name| schedules.contains(*name));
+            if schedule.is_some() || !copy.is_ordinary() {
+                // It may wait for them.
+                insert_retries(conn, &std::mem::take(&mut ordinary))?;
+            }
             let firings = match schedule {
                 Some(name) => open_firings(conn, name, node, copy)?,
                 None => None,
@@ -186,7 +214,13 @@ impl RetryTasks {
             may_cycle |= !more.is_empty()
                 || copy.settings.reply_to().is_some()
                 || after.iter().any(|after| !after.must_complete);
-            let submitted = copy.retry_of(conn, &node.id, &merged(after.iter().chain(more)))?;
+            let after = merged(after.iter().chain(more));
+            let submitted = if schedule.is_none() && copy.is_ordinary() {
+                ordinary.push((node.id.as_str(), *copy, after));
+                Submitted::New
+            } else {
+                copy.retry_of(conn, &node.id, &after)?
+            };
             if submitted != Submitted::New {
                 // Only the single root has a key, and it comes first.
                 return Ok(RetriedTasks::Done(vec![(node.id.clone(), Fate::Copied(submitted))]));
@@ -197,12 +231,19 @@ impl RetryTasks {
             }
             fates.push((node.id.clone(), Fate::Copied(submitted)));
         }
-        let batches = copied.iter().filter_map(|(_, copy, _)| copy.settings.batch.as_ref());
-        for batch in batches.collect::<BTreeSet<_>>() {
-            reopen(conn, batch, self.at)?;
+        insert_retries(conn, &ordinary)?;
+        let mut batches = BTreeMap::<&String, Vec<&str>>::new();
+        for (_, copy, _) in &copied {
+            copy.settings.batch.iter().for_each(|id| batches.entry(id).or_default().push(&copy.id));
         }
+        for (batch, retry_ids) in batches {
+            reopen(conn, batch, &retry_ids, self.at)?;
+        }
+        let members = copied.iter().flat_map(|(node, ..)| &node.lineage);
+        let stranded = stranded_by(conn, members.map(|member| &member.id))?;
         for (node, copy, _) in &copied {
-            for id in self.redirect(conn, node, &copy.id, may_cycle)? {
+            let edges = node.lineage.iter().filter_map(|member| stranded.get(&member.id));
+            for id in self.redirect(conn, edges.flatten().collect(), &copy.id, may_cycle)? {
                 fates.retain(|(other, _)| *other != id);
                 fates.push((id, Fate::LeftOut(Obstacle::Cycle)));
             }
@@ -217,14 +258,15 @@ impl RetryTasks {
     /// Returns a graph of the roots that can still be retried, and the fates of the others.
     fn lock_roots(&self, conn: &mut AnyConn) -> QueryResult<(Graph, Vec<(String, Fate)>)> {
         let (mut graph, mut fates) = (Graph::default(), Vec::new());
-        for root in &self.roots {
+        let ids: Vec<String> = self.roots.iter().map(|root| root.id.clone()).collect();
+        // The lock makes a second retry wait, and keeps the task from being removed.
+        let stored = locked_statuses(conn, &ids)?;
+        for (root, lineage) in self.roots.iter().zip(lineages(conn, &ids)?) {
             let id = root.id.clone();
-            // The lock makes a second retry wait, and keeps the task from being removed.
-            if locked_status(conn, &id)?.is_none() {
+            if !stored.contains_key(&id) {
                 fates.push((id, Fate::LeftOut(Obstacle::Removed)));
                 continue;
             }
-            let lineage = lineage(conn, &id)?;
             match latest(&lineage).zip(root.latest_id.as_ref()) {
                 Some((latest, expected)) if latest.id != *expected => {
                     fates.push((id, Fate::LeftOut(Obstacle::Superseded(latest.id.clone()))));
@@ -240,23 +282,20 @@ impl RetryTasks {
     fn redirect(
         &self,
         conn: &mut AnyConn,
-        node: &Node,
+        stranded: Vec<&Dependent>,
         retry_id: &str,
         may_cycle: bool,
     ) -> QueryResult<Vec<String>> {
         let mut cyclic = Vec::new();
-        for member in &node.lineage {
-            let stranded = stranded_by(conn, &member.id)?;
-            let upstream = match may_cycle && !stranded.is_empty() {
-                true => upstream(conn, retry_id)?,
-                false => HashSet::new(),
-            };
-            for (id, must_complete) in stranded {
-                if id != retry_id && !upstream.contains(&id) {
-                    wait_for_retry(conn, &id, &member.id, retry_id, self.at)?;
-                } else if must_complete {
-                    cyclic.push(id);
-                }
+        let upstream = match may_cycle && !stranded.is_empty() {
+            true => upstream(conn, retry_id)?,
+            false => HashSet::new(),
+        };
+        for Dependent { task_id, after_id, must_complete, .. } in stranded {
+            if task_id != retry_id && !upstream.contains(task_id) {
+                wait_for_retry(conn, task_id, after_id, retry_id, self.at)?;
+            } else if *must_complete != 0 {
+                cyclic.push(task_id.clone());
             }
         }
         Ok(cyclic)

@@ -11,6 +11,7 @@ use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::{Kept, SNAPSHOT};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_schedules, leasehold_tasks};
+use crate::store::sets::Ids;
 
 /// Whether a snapshot is still in use.
 #[derive(Debug)]
@@ -61,14 +62,14 @@ pub(crate) fn snapshot_use(path: String) -> impl Query<Output = SnapshotUse> {
 /// Reads the snapshots of those tasks that have one.
 pub(crate) fn snapshots_of(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
     query("read the environment snapshots of tasks", move |conn| {
-        let mut found = HashMap::new();
-        let Some(conn) = sqlite(conn) else { return Ok(found) };
-        for id in &task_ids {
-            let row = leasehold_tasks::table.find(id).select(sql::<Nullable<Text>>(SNAPSHOT));
-            let path: Option<Option<String>> = Kept(row).get_result(conn).optional()?;
-            found.extend(path.flatten().map(|path| (id.clone(), path)));
-        }
-        Ok(found)
+        let ids = Ids::new(conn, &task_ids);
+        let Some(conn) = sqlite(conn).filter(|_| !task_ids.is_empty()) else {
+            return Ok(HashMap::new());
+        };
+        let columns = (leasehold_tasks::task_id, sql::<Nullable<Text>>(SNAPSHOT));
+        let rows = leasehold_tasks::table.select(columns).filter(ids.have("task_id"));
+        let rows: Vec<(String, Option<String>)> = Kept(rows).load(conn)?;
+        Ok(rows.into_iter().filter_map(|(id, path)| Some((id, path?))).collect())
     })
 }
 

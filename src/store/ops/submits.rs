@@ -1,22 +1,24 @@
 //! Storing new tasks, and retries of ended tasks.
 
-use super::batches::{reopen, replace_task};
-use super::change::{Change, swap};
-use super::dependencies::{After, Awaited, store_dependencies, stranded_by, wait_for_retry};
+mod together;
+
+pub(super) use together::insert_retries;
+pub(crate) use together::insert_together;
+
+use super::batches::{reopen, replace_tasks};
+use super::dependencies::{After, stranded_by, wait_for_retry};
+use super::holding::{Held, hold_back};
 use super::tasks::locked_status;
 use super::{Operation, conversations, merges};
-use crate::domain::merge::MergeRequest;
-use crate::domain::reason::{Reason, ReasonCode};
+use crate::domain::merge::{self, MergeRequest};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::domain::task::TaskSpec;
-use crate::domain::transition::Principal;
 use crate::domain::{QueueTime, json, payload};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Upload, on};
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_keys, leasehold_tasks, schedule_runs};
-use diesel::sql_query;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -193,9 +195,10 @@ impl Operation for Retry {
         let submitted = self.submit.retry_of(conn, &self.ended_id, &self.submit.after)?;
         if submitted == Submitted::New {
             if let Some(batch) = &self.submit.settings.batch {
-                reopen(conn, batch, self.submit.at)?;
+                reopen(conn, batch, &[&self.submit.id], self.submit.at)?;
             }
-            for (task_id, _) in stranded_by(conn, &self.ended_id)? {
+            for edge in stranded_by(conn, [&self.ended_id])?.into_values().flatten() {
+                let task_id = edge.task_id;
                 wait_for_retry(conn, &task_id, &self.ended_id, &self.submit.id, self.submit.at)?;
             }
             for follower in &self.followers {
@@ -246,7 +249,7 @@ impl Submit {
         let spec = &self.spec;
         let when = self.settings.when;
         if let Some(parent) = parent.filter(|_| self.settings.batch.is_some()) {
-            replace_task(conn, parent.id, &self.id)?;
+            replace_tasks(conn, &[(parent.id, &self.id)])?;
         }
         let args = json::dumps(&spec.args);
         let bytes = args.len();
@@ -282,7 +285,6 @@ impl Submit {
         if let Some(request) = MergeRequest::of(&spec.action_kind, &spec.args) {
             merges::join_merge(conn, &self.id, &request, self.at)?;
         }
-        let wake_at = self.hold_back(conn, &self.id, after, &self.transition_id)?;
         if !self.has_settings() && after.is_empty() {
             return Ok(());
         }
@@ -293,7 +295,6 @@ impl Submit {
             leasehold_tasks::variables.eq(variables),
             leasehold_tasks::stdin.eq(self.stdin.as_deref()),
             leasehold_tasks::lease_expiries.eq(0),
-            leasehold_tasks::wake_at.eq(wake_at),
             leasehold_tasks::expires_at.eq(when.expires),
             leasehold_tasks::not_before.eq(self.start_time()),
             leasehold_tasks::not_after.eq(when.expires),
@@ -303,7 +304,8 @@ impl Submit {
             leasehold_tasks::submitter.eq(&self.settings.submitter),
         );
         let insert = diesel::insert_into(leasehold_tasks::table).values(more);
-        on!(conn, c => c.upload(self.input_bytes(), |c| insert.execute(c).map(drop)))
+        on!(&mut *conn, c => c.upload(self.input_bytes(), |c| insert.execute(c)))?;
+        hold_back(conn, &[self.held(after)], self.at)
     }
 
     pub(super) fn input_bytes(&self) -> usize {
@@ -318,6 +320,14 @@ impl Submit {
     /// The start time, if it is still ahead.
     pub(super) fn start_time(&self) -> Option<f64> {
         self.settings.when.not_before.filter(|start| *start > self.at)
+    }
+
+    /// Whether only its submitter needs a row in `leasehold_tasks`.
+    pub(crate) fn is_bare(&self) -> bool {
+        let submitter = self.settings.submitter.clone();
+        self.stdin.is_none()
+            && self.after.is_empty()
+            && self.settings == TaskSettings { submitter, ..TaskSettings::default() }
     }
 
     /// Whether it has a row in `leasehold_tasks`.
@@ -335,30 +345,23 @@ impl Submit {
         (!env.is_empty()).then(|| json::dumps(env))
     }
 
-    /// Makes the new task `id` wait for `after` and for the start time, and returns its wake time. This runs in the same
-    /// transaction as the insert, so that no worker can claim the task too early, not even lionagi's.
-    pub(super) fn hold_back(
-        &self,
-        conn: &mut AnyConn,
-        id: &str,
-        after: &[After],
-        transition_id: &str,
-    ) -> QueryResult<Option<f64>> {
-        let awaited = store_dependencies(conn, id, after)?;
-        let reason = match awaited {
-            Awaited::Open | Awaited::Failed(..) => {
-                Reason::new(ReasonCode::AFTER, "waiting for its dependencies")
-            }
-            _ if self.start_time().is_some() => {
-                Reason::new(ReasonCode::NOT_BEFORE, "waiting for its start time")
-            }
-            _ => return Ok(None),
-        };
-        let edge = (Status::Queued, Status::WaitingDependency);
-        let by = Principal::operator(self.settings.submitter.as_deref().unwrap_or("submit"));
-        swap(conn, &Change::unleased(id, edge, &reason, &by, self.at, transition_id))?;
-        // The next tick cancels a task whose dependency has failed.
-        Ok(if matches!(awaited, Awaited::Failed(..)) { Some(0.0) } else { self.start_time() })
+    pub(super) fn held<'a>(&'a self, after: &'a [After]) -> Held<'a> {
+        let by = self.settings.submitter.as_deref().unwrap_or("submit");
+        Held {
+            id: &self.id,
+            transition_id: &self.transition_id,
+            after,
+            start: self.start_time(),
+            by,
+        }
+    }
+
+    /// Whether [`insert_retries`] can store it. The others have a key, an input, or rows in further tables.
+    pub(super) fn is_ordinary(&self) -> bool {
+        self.spec.idempotency_key.is_none()
+            && self.stdin.is_none()
+            && self.settings.reply_to().is_none()
+            && self.spec.action_kind != merge::KIND
     }
 
     /// Reserves the idempotency key for this task, or returns the task that has the key. Waits for any open
@@ -411,108 +414,6 @@ pub(super) fn reserve(
         return Ok(None);
     }
     dsl::leasehold_keys.find(key).select((dsl::payload_hash, dsl::task_id)).first(conn).map(Some)
-}
-
-/// Inserts tasks that wait for nothing: on PostgreSQL by one statement, on SQLite by two.
-pub(crate) fn insert_together(conn: &mut AnyConn, submits: &[&Submit]) -> QueryResult<()> {
-    let has_input = |submit: &&Submit| submit.stdin.is_some();
-    match (conn, submits) {
-        (_, []) => Ok(()),
-        (AnyConn::Sqlite(conn), submits) if submits.len() > 1 && !submits.iter().any(has_input) => {
-            insert_on_sqlite(conn, submits)
-        }
-        // SQLite keeps the statements for a single task prepared.
-        (conn @ AnyConn::Sqlite(_), submits) => {
-            submits.iter().try_for_each(|submit| submit.insert(conn, None, &[]))
-        }
-        #[cfg(feature = "postgres")]
-        (AnyConn::Postgres(conn), submits) => insert_on_postgres(conn, submits),
-    }
-}
-
-/// SQLite reads all rows from one text, which cannot hold the bytes of an input.
-fn insert_on_sqlite(conn: &mut SqliteConnection, submits: &[&Submit]) -> QueryResult<()> {
-    use diesel::sql_types::Text;
-    const TASKS: &str = "INSERT INTO schedule_runs (trigger_context, status, chain_depth, id, action_kind, action_args, fired_at,
-  created_at, queued_at, concurrency_key, required_capabilities, execution_target, library_ref, library_content_hash)
-SELECT '{}', 'queued', 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 3, value ->> 4, value ->> 5, value ->> 6,
-  value ->> 7, value ->> 8, value ->> 9 FROM jsonb_each(?)";
-    const SETTINGS: &str = "INSERT INTO leasehold_tasks (lease_expiries, failures, task_id, settings, variables, expires_at, name,
-  named_at, not_after, submitter)
-SELECT 0, 0, value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, value ->> 5, value ->> 3, value ->> 6 FROM jsonb_each(?)";
-    let tasks = submits.iter().map(|submit| {
-        let Submit { spec, id, at, .. } = submit;
-        let needs = &spec.required_capabilities;
-        let place = submit.queued_at();
-        let (args, needs) = (json::dumps(&spec.args), json::dumps(needs));
-        let library = (&spec.library_ref, &spec.library_content_hash);
-        let target = &spec.execution_target;
-        let key = &spec.concurrency_key;
-        (id, &spec.action_kind, args, at, place, key, needs, target, library.0, library.1)
-    });
-    sql_query(TASKS).bind::<Text, _>(json_array(tasks)?).execute(conn)?;
-    let more = submits.iter().filter(|submit| submit.has_settings()).map(|submit| {
-        let Submit { settings, id, at, .. } = submit;
-        let named_at = settings.name.as_ref().map(|_| at);
-        let TaskSettings { when, name, submitter, .. } = settings;
-        (id, submit.stored_settings(), submit.variables(), when.expires, name, named_at, submitter)
-    });
-    sql_query(SETTINGS).bind::<Text, _>(json_array(more)?).execute(conn).map(drop)
-}
-
-fn json_array(rows: impl Iterator<Item = impl serde::Serialize>) -> QueryResult<String> {
-    serde_json::to_string(&rows.collect::<Vec<_>>())
-        .map_err(|error| diesel::result::Error::SerializationError(error.into()))
-}
-
-/// PostgreSQL gets an array for each column.
-#[cfg(feature = "postgres")]
-fn insert_on_postgres(conn: &mut diesel::PgConnection, submits: &[&Submit]) -> QueryResult<()> {
-    use diesel::sql_types::{Array, Binary, Double, Nullable, Text};
-    const SQL: &str = "WITH new AS (
-  SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::float8[], $5::float8[], $6::text[], $7::text[], $8::text[],
-    $9::text[], $10::text[], $11::text[], $12::text[], $13::bytea[], $14::float8[], $15::text[], $16::text[]
-  ) AS n (id, kind, args, at, queued_at, key, needs, target, library_ref, library_hash, settings, variables, stdin, expires_at, name,
-    submitter)
-), runs AS (
-  INSERT INTO schedule_runs (id, trigger_context, action_kind, action_args, status, chain_depth, fired_at, created_at, queued_at,
-    concurrency_key, required_capabilities, execution_target, library_ref, library_content_hash)
-  SELECT id, '{}', kind, args::json, 'queued', 0, at, at, queued_at, key, needs::json, target, library_ref, library_hash FROM new
-)
-INSERT INTO leasehold_tasks (task_id, settings, variables, stdin, expires_at, not_after, name, named_at, submitter)
-SELECT id, settings::json, variables::json, stdin, expires_at, expires_at, name, CASE WHEN name IS NOT NULL THEN at END, submitter
-FROM new WHERE settings IS NOT NULL";
-    macro_rules! column {
-        ($value:expr) => {
-            submits.iter().map($value).collect::<Vec<_>>()
-        };
-    }
-    let needs = |submit: &&Submit| json::dumps(&submit.spec.required_capabilities);
-    let place = |submit: &&Submit| submit.queued_at();
-    let settings = |submit: &&Submit| submit.has_settings().then(|| submit.stored_settings());
-    let args = column!(|submit| json::dumps(&submit.spec.args));
-    let bytes = submits.iter().zip(&args).map(|(one, args)| one.input_bytes() + args.len()).sum();
-    let insert = sql_query(SQL)
-        .bind::<Array<Text>, _>(column!(|submit| submit.id.as_str()))
-        .bind::<Array<Text>, _>(column!(|submit| submit.spec.action_kind.as_str()))
-        .bind::<Array<Text>, _>(args)
-        .bind::<Array<Double>, _>(column!(|submit| submit.at))
-        .bind::<Array<Double>, _>(column!(place))
-        .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.spec.concurrency_key.as_deref()))
-        .bind::<Array<Text>, _>(column!(needs))
-        .bind::<Array<Text>, _>(column!(|submit| submit.spec.execution_target.as_str()))
-        .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.spec.library_ref.as_deref()))
-        .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit
-            .spec
-            .library_content_hash
-            .as_deref()))
-        .bind::<Array<Nullable<Text>>, _>(column!(settings))
-        .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.variables()))
-        .bind::<Array<Nullable<Binary>>, _>(column!(|submit| submit.stdin.as_deref()))
-        .bind::<Array<Nullable<Double>>, _>(column!(|submit| submit.settings.when.expires))
-        .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.settings.name.as_deref()))
-        .bind::<Array<Nullable<Text>>, _>(column!(|submit| submit.settings.submitter.as_deref()));
-    conn.upload(bytes, |conn| insert.execute(conn).map(drop))
 }
 
 impl SubmitTasks {

@@ -1,19 +1,24 @@
-//! Reading tasks and batches by their submitter.
+//! The submitters of tasks and batches.
+//!
+//! That of a task is in `leasehold_tasks`. Many tasks that are submitted at one moment without any settings share a row of
+//! `leasehold_submitters` instead.
 
 use std::collections::HashMap;
 
+use diesel::dsl::sql;
 use diesel::query_builder::{AstPass, QueryFragment};
-use diesel::sql_types::{Bool, Text};
+use diesel::sql_types::{Bool, Nullable, Text};
 
 use super::batches::{BatchName, batch_called};
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
-use crate::store::engine::{AnyConn, MultiBackend, Query, query};
-use crate::store::fragments::{
-    Before, Condition, IDS_PER_STATEMENT, LISTED, Position, SETTLED, expression,
-};
+use crate::store::engine::{AnyConn, MultiBackend, Query, on, query};
+use crate::store::fragments::{Before, Condition, Kept, LISTED, Position, SETTLED, expression};
 use crate::store::prelude::*;
-use crate::store::schema::{leasehold_batches, leasehold_tasks, schedule_runs};
+use crate::store::schema::{
+    leasehold_batches, leasehold_submitters, leasehold_tasks, schedule_runs,
+};
+use crate::store::sets::Ids;
 
 /// [`SubmitterFilter::matches`] as SQL.
 #[derive(Debug, Clone)]
@@ -52,21 +57,55 @@ impl QueryFragment<MultiBackend> for Matches {
 expression!(Bool: Matches);
 
 const OF_ROW: &str = "submitter AS who";
-const OF_RUN: &str = "submitter AS who FROM leasehold_tasks WHERE task_id = schedule_runs.id";
+const OF_RUN: &str = "coalesce((SELECT submitter FROM leasehold_tasks WHERE task_id = schedule_runs.id),
+  (SELECT submitter FROM leasehold_submitters WHERE submitted_at = schedule_runs.created_at)) AS who";
+
+/// Records the submitter of all tasks with this submit time. Returns false if another one has it.
+pub(super) fn share_submitter(conn: &mut AnyConn, at: f64, submitter: &str) -> QueryResult<bool> {
+    use leasehold_submitters::dsl;
+    let row = (dsl::submitted_at.eq(at), dsl::submitter.eq(submitter));
+    let insert = diesel::insert_into(dsl::leasehold_submitters).values(row);
+    Ok(on!(conn, c => insert.on_conflict_do_nothing().execute(c))? > 0)
+}
+
+/// Removes the shared submitters of these submit times, unless tasks are left.
+pub(super) fn forget_submitters(conn: &mut AnyConn, times: &[f64]) -> QueryResult<()> {
+    use leasehold_submitters::dsl;
+    let unused =
+        Condition("NOT EXISTS (SELECT 1 FROM schedule_runs WHERE created_at = submitted_at)");
+    let rows = dsl::leasehold_submitters.filter(dsl::submitted_at.eq_any(times)).filter(unused);
+    diesel::delete(rows).execute(conn).map(drop)
+}
 
 /// Reads the submitters of those tasks that have one.
 pub(crate) fn submitters_of(ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
     query("read the submitters of tasks", move |conn| {
         use leasehold_tasks::dsl;
-        let mut submitters = HashMap::new();
-        for ids in ids.chunks(IDS_PER_STATEMENT) {
-            let rows = dsl::leasehold_tasks.filter(dsl::task_id.eq_any(ids));
-            let rows: Vec<(String, Option<String>)> =
-                rows.select((dsl::task_id, dsl::submitter)).load(conn)?;
-            submitters.extend(rows.into_iter().filter_map(|(id, name)| Some((id, name?))));
-        }
-        Ok(submitters)
+        let all = Ids::new(conn, &ids);
+        let rows = dsl::leasehold_tasks.select((dsl::task_id, dsl::submitter));
+        let mut found = present(Kept(rows.filter(all.have("task_id"))).load(conn)?);
+        let others = ids.iter().filter(|id| !found.contains_key(*id));
+        found.extend(shared_submitters(conn, others.collect())?);
+        Ok(found)
     })
+}
+
+/// Reads the submitters that tasks share with others.
+pub(super) fn shared_submitters(
+    conn: &mut AnyConn,
+    ids: Vec<&String>,
+) -> QueryResult<HashMap<String, String>> {
+    const SHARED: &str = "(SELECT submitter FROM leasehold_submitters WHERE submitted_at = schedule_runs.created_at)";
+    if ids.is_empty() {
+        return Ok(HashMap::new());
+    }
+    let ids = Ids::new(conn, ids);
+    let rows = schedule_runs::table.select((schedule_runs::id, sql::<Nullable<Text>>(SHARED)));
+    Ok(present(Kept(rows.filter(ids.have("id"))).load(conn)?))
+}
+
+fn present(rows: Vec<(String, Option<String>)>) -> HashMap<String, String> {
+    rows.into_iter().filter_map(|(id, name)| Some((id, name?))).collect()
 }
 
 /// Lists the submit times and ids of the newest tasks of a submitter. No status means any.

@@ -10,13 +10,14 @@ use crate::domain::status::Status;
 use crate::domain::transition::{Entity, Principal, PrincipalType};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
-use crate::store::fragments::{After, IDS_PER_STATEMENT, Kept, START};
+use crate::store::fragments::{After, Kept, START};
 use crate::store::prelude::*;
 use crate::store::rows::{EndedAttempt, HistoryEntry, Run, StoredOutput, Worker};
 use crate::store::schema::{
     leasehold_attempts, leasehold_outputs, leasehold_tasks, schedule_runs, status_transitions,
     workers,
 };
+use crate::store::sets::Ids;
 use crate::store::words::known_status;
 use diesel::dsl::exists;
 use diesel::sqlite::Sqlite;
@@ -37,6 +38,18 @@ macro_rules! set_columns {
         })
     };
 }
+
+/// Reads rows of `schedule_runs`, and locks them until this transaction ends. The order prevents most deadlocks.
+macro_rules! load_locked {
+    ($conn:expr, $rows:expr) => {
+        match &mut *$conn {
+            #[cfg(feature = "postgres")]
+            AnyConn::Postgres(c) => Kept($rows.order(schedule_runs::id).for_update()).load(c),
+            AnyConn::Sqlite(c) => Kept($rows).load(c),
+        }
+    };
+}
+pub(super) use load_locked;
 
 /// Reads a task.
 pub fn find_task(task_id: String) -> impl Query<Output = Option<Run>> {
@@ -113,11 +126,22 @@ pub fn find_settings(task_id: String) -> impl Query<Output = Option<StoredSettin
     query("read the settings of a task", move |conn| {
         use leasehold_tasks::dsl;
         // Not `first`: SQLite compiles a statement with `LIMIT ?` again each time that it runs.
-        let row = dsl::leasehold_tasks
-            .find(&task_id)
-            .select(<SettingsRow as Selectable<Sqlite>>::construct_selection());
+        let row = dsl::leasehold_tasks.find(&task_id).select(SettingsRow::columns());
         let row: Option<SettingsRow> = on!(conn, c => row.get_result(c).optional())?;
         Ok(row.map(SettingsRow::read))
+    })
+}
+
+/// As [`find_settings`], for many tasks.
+pub(crate) fn settings_of(
+    task_ids: Vec<String>,
+) -> impl Query<Output = HashMap<String, StoredSettings>> {
+    query("read the settings of tasks", move |conn| {
+        let ids = Ids::new(conn, &task_ids);
+        let rows =
+            leasehold_tasks::table.select((leasehold_tasks::task_id, SettingsRow::columns()));
+        let rows: Vec<(String, SettingsRow)> = Kept(rows.filter(ids.have("task_id"))).load(conn)?;
+        Ok(rows.into_iter().map(|(id, row)| (id, row.read())).collect())
     })
 }
 
@@ -236,6 +260,17 @@ pub(crate) fn locked_status(conn: &mut AnyConn, task_id: &str) -> QueryResult<Op
         AnyConn::Sqlite(c) => row.first(c).optional()?,
     };
     word.map(|word| known_status(&word)).transpose()
+}
+
+/// As [`locked_status`], for many tasks. Those that do not exist are left out.
+pub(super) fn locked_statuses(
+    conn: &mut AnyConn,
+    task_ids: impl IntoIterator<Item: AsRef<str>>,
+) -> QueryResult<HashMap<String, Status>> {
+    let ids = Ids::new(conn, task_ids);
+    let rows = schedule_runs::table.select((schedule_runs::id, schedule_runs::status));
+    let rows: Vec<(String, String)> = load_locked!(conn, rows.filter(ids.have("id")))?;
+    rows.into_iter().map(|(id, word)| Ok((id, known_status(&word)?))).collect()
 }
 
 /// Whether this is the current attempt of a running task. The row stays locked until this transaction ends.
@@ -402,6 +437,10 @@ pub(super) struct SettingsRow {
 }
 
 impl SettingsRow {
+    pub fn columns() -> <SettingsRow as Selectable<Sqlite>>::SelectExpression {
+        <SettingsRow as Selectable<Sqlite>>::construct_selection()
+    }
+
     pub fn read(self) -> StoredSettings {
         let text = self.settings.map_or_else(|| "{}".into(), |text| text.0);
         let mut settings = TaskSettings::parse(&text).map_err(|_| text);
@@ -448,12 +487,8 @@ pub fn starts_of(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, f
 /// Reads tasks by id, skipping unknown ids.
 pub(crate) fn tasks_with_ids(ids: Vec<String>) -> impl Query<Output = Vec<Run>> {
     query("read tasks", move |conn| {
-        let mut tasks = Vec::new();
-        for ids in ids.chunks(IDS_PER_STATEMENT) {
-            let rows = schedule_runs::table.filter(schedule_runs::id.eq_any(ids));
-            tasks.extend(rows.select(Run::as_select()).load::<Run>(conn)?);
-        }
-        Ok(tasks)
+        let ids = Ids::new(conn, &ids);
+        Kept(schedule_runs::table.select(Run::as_select()).filter(ids.have("id"))).load(conn)
     })
 }
 

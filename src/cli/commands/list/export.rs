@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use indexmap::IndexSet;
 use leasehold::Queue;
 use leasehold::client::TaskSummary;
+use leasehold::domain::results::{ResultColumn, text_of};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 
@@ -36,8 +37,13 @@ const COLUMNS: &[Column] = &[
 const COMMAND: Column = ("command", |task, _| Some(command_of(task)));
 const SUBMITTER: Column = ("submitter", |_, summary| summary.submitter.clone());
 
-/// Prints the tasks with their parameters. The `batches` that were named have their columns even without tasks.
-pub(super) async fn print(queue: &Queue, tasks: &[Run], batches: &[Batch]) -> Result<(), Failure> {
+/// Prints the tasks with their parameters and these results. The `batches` that were named have their columns even without tasks.
+pub(super) async fn print(
+    queue: &Queue,
+    tasks: &[Run],
+    batches: &[Batch],
+    results: &[ResultColumn],
+) -> Result<(), Failure> {
     let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
     let mut task_names = queue.names(&ids).await?;
     let starts = queue.start_times(ids.clone()).await?;
@@ -55,7 +61,7 @@ pub(super) async fn print(queue: &Queue, tasks: &[Run], batches: &[Batch]) -> Re
     columns.extend(has_foreign.then_some(SUBMITTER));
 
     let mut sheet = Spreadsheet::new();
-    sheet.add_row(headings(&names, &columns).into_iter())?;
+    sheet.add_row(headings(&names, results, &columns).into_iter())?;
     for task in tasks {
         let mut summary = TaskSummary::default();
         summary.name = task_names.remove(&task.id);
@@ -68,13 +74,19 @@ pub(super) async fn print(queue: &Queue, tasks: &[Run], batches: &[Batch]) -> Re
                 .map(|(_, value)| value.clone())
         });
         let facts = columns.iter().map(|(_, value)| value(task, &summary));
-        sheet.add_row(values.chain(facts).map(Option::unwrap_or_default))?;
+        let reported =
+            results.iter().map(|it| places.get(&task.id)?.results.get(&it.name).map(text_of));
+        sheet.add_row(values.chain(reported).chain(facts).map(Option::unwrap_or_default))?;
     }
     sheet.print()
 }
 
-/// A parameter with the name of one of our columns gets a prefix. Spreadsheets ignore the case of headings.
-fn headings(names: &IndexSet<&String>, columns: &[Column]) -> Vec<String> {
+/// A parameter or a result with the name of one of our columns gets a prefix. Spreadsheets ignore the case of headings.
+fn headings(
+    names: &IndexSet<&String>,
+    results: &[ResultColumn],
+    columns: &[Column],
+) -> Vec<String> {
     let ours = || columns.iter().map(|(heading, _)| (*heading).to_owned());
     let mut taken: HashSet<String> =
         names.iter().map(|name| name.to_lowercase()).chain(ours()).collect();
@@ -87,5 +99,12 @@ fn headings(names: &IndexSet<&String>, columns: &[Column]) -> Vec<String> {
         }
         heading
     };
-    names.iter().map(heading).chain(ours()).collect()
+    let mut headings: Vec<String> = names.iter().map(heading).collect();
+    for mut heading in results.iter().map(|result| result.heading.clone()) {
+        while !taken.insert(heading.to_lowercase()) {
+            heading.insert_str(0, "result_");
+        }
+        headings.push(heading);
+    }
+    headings.into_iter().chain(ours()).collect()
 }

@@ -53,6 +53,8 @@ fn note(state: &BatchState, locks: Option<&LockDir>) -> Option<String> {
             .ended_at
             .map(|at| format!("{} ago", text::length((now() - at).max(0.0))));
     };
-    let why = reasons(locks.cloned(), [&waiting.first], vec![state.findings()]).pop()??;
+    // The progress says that it is paused.
+    let why = reasons(locks.cloned(), [&waiting.first], vec![state.findings()]).pop()?;
+    let why = why.filter(|_| !state.batch.is_paused)?;
     Some(harmless(&masked(&why)))
 }

@@ -53,9 +53,11 @@ impl Owner for CommandLine {
         Ok((plan.batch, plan.limited))
     }
 
-    fn patch(&self, draft: &mut Draft, mut patch: Patch) -> Answer<()> {
-        resolve(&mut patch)?;
-        draft.apply(&patch)?;
+    fn resolve(&self, patch: &mut Patch) -> Answer<()> {
+        resolve(patch)
+    }
+
+    fn check(&self, draft: &Draft) -> Answer<()> {
         editor::check_changes(draft).map_err(invalid("command"))
     }
 

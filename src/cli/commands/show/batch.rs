@@ -10,7 +10,8 @@ use serde::Serialize;
 use super::{block, chosen_limits, chosen_needs, lines, linked, notification};
 use crate::cli::commands::notifications::shown;
 use crate::cli::output::batch::{
-    BatchJson, Failed, argument, first_failures, first_task, remedies,
+    BatchJson, Failed, argument, first_attention, first_failures, first_task, remedies,
+    results_command,
 };
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{out, text};
@@ -23,6 +24,7 @@ struct Json<'a> {
     batch: BatchJson<'a>,
     why: Option<String>,
     failures: Vec<Failed>,
+    attention: Vec<Failed>,
 }
 
 pub(super) async fn show(
@@ -32,6 +34,7 @@ pub(super) async fn show(
     as_json: bool,
 ) -> Result<(), Failure> {
     let failures = first_failures(queue, batch).await?;
+    let attention = first_attention(queue, batch).await?;
     let waiting = queue.first_waiting(batch).await?;
     let found = queue.why_each(waiting.as_slice()).await?;
     let why = reasons(locks, &waiting, found).pop().flatten().map(|why| masked(&why));
@@ -40,9 +43,10 @@ pub(super) async fn show(
             batch: BatchJson::of(batch),
             why,
             failures,
+            attention,
         })?);
     }
-    // All tasks have the same needs and dependencies.
+    // One task stands for the needs and dependencies of all.
     let mut detail = None;
     if let Some(task) = waiting.or(first_task(queue, batch, &[]).await?) {
         detail = Some(queue.detail(&task.id).await?);
@@ -77,20 +81,28 @@ pub(super) async fn show(
         ("needs", detail.map(chosen_needs)),
         ("notification", notified.as_ref().map(notification)),
     ]);
-    let mut failed: Vec<String> = failures.iter().map(|task| harmless(&task.in_words())).collect();
-    let more = batch.counts.failed.saturating_sub(failures.len());
-    failed.extend((more > 0).then(|| format!("… and {more} more")));
+    let first = |tasks: &[Failed], count: usize| {
+        let mut lines: Vec<String> = tasks.iter().map(|task| harmless(&task.in_words())).collect();
+        let more = count.saturating_sub(tasks.len());
+        lines.extend((more > 0).then(|| format!("… and {more} more")));
+        lines.join("\n")
+    };
 
     let name = argument(queue, &batch.id, &batch.name).await;
     let mut next = vec![(format!("leasehold list {name}"), "lists its tasks; --csv exports them")];
     next.extend(
         (!batch.has_ended()).then(|| (format!("leasehold wait {name}"), "waits for its end")),
     );
+    next.extend(results_command(queue, batch).await);
     next.extend(remedies(queue, batch, &failures).await);
     let next: Vec<String> =
         next.iter().map(|(command, purpose)| harmless(&format!("`{command}` {purpose}"))).collect();
-    let paragraphs =
-        [facts, block("failures", Some(&failed.join("\n"))), block("next", Some(&next.join("\n")))];
+    let paragraphs = [
+        facts,
+        block("failures", Some(&first(&failures, batch.counts.failed))),
+        block("attention", Some(&first(&attention, batch.counts.attention))),
+        block("next", Some(&next.join("\n"))),
+    ];
     let paragraphs: Vec<String> = paragraphs.into_iter().filter(|text| !text.is_empty()).collect();
     out::print(&paragraphs.join("\n"))
 }

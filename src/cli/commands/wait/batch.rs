@@ -13,12 +13,13 @@ use super::{
     CANCELLED, MAX_REPORTED, NOT_FINISHED, TIMED_OUT, exit_code, merge_code, outcome_unknown,
     reporter, say_branches, say_end, say_merges,
 };
-use crate::cli::output::batch::{FAILED, argument, first_failures, first_task, remedies, summary};
+use crate::cli::output::batch::{
+    FAILED, argument, first_failures, first_task, remedies, results_command, summary,
+};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::progress::ProgressLine;
 use crate::cli::output::queued::say_why_it_waits;
 use crate::cli::watch::Watch;
-use crate::view::tasks::attention_of;
 
 /// Says why a batch has no running task. The wait itself reports a missing worker and pauses.
 pub(super) async fn say_why_it_is_idle(queue: &Queue, batch: &Batch) {
@@ -73,19 +74,19 @@ pub(super) async fn wait(queue: &Queue, id: &str, options: WaitOptions) -> Resul
 async fn say_details(queue: &Queue, batch: &Batch) -> Result<(), Error> {
     let failures = first_failures(queue, batch).await?;
     failures.iter().for_each(|task| failure::say(&task.in_words()));
+    let flagged = queue.batch_attention(batch).await?.into_iter().take(MAX_REPORTED);
+    queue.tasks_by_id(flagged.map(|task| task.task_id).collect()).await?.iter().for_each(say_end);
     let has_result = |task: Run| {
         task.action_kind != COMMAND || task.execution_target.as_deref() == Some(worktree::TARGET)
     };
     if first_task(queue, batch, &[]).await?.is_some_and(has_result) {
-        let tasks = queue.select(&Selection::of([&batch.id])).await?;
-        tasks
-            .iter()
-            .filter(|task| attention_of(task).is_some())
-            .take(MAX_REPORTED)
-            .for_each(say_end);
-        say_branches(queue, &tasks, true).await;
+        say_branches(queue, &queue.select(&Selection::of([&batch.id])).await?, true).await;
     }
-    for (command, purpose) in remedies(queue, batch, &failures).await {
+    for (command, purpose) in results_command(queue, batch)
+        .await
+        .into_iter()
+        .chain(remedies(queue, batch, &failures).await)
+    {
         failure::say(&format!("`{command}` {purpose}"));
     }
     Ok(())

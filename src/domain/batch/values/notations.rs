@@ -173,9 +173,12 @@ fn respelled(text: &str, bare: &[&str], count: usize) -> Option<String> {
         return Some(values);
     }
     // Slurm writes `0-9:2%4`, where 4 tasks run at once.
-    let dashed = Regex::new(r"^(\d{1,6})(?:-|–| - | to )(\d{1,6})(?::(\d+))?(?:%\d+)?$").ok()?;
+    let dashed =
+        Regex::new(r"^(\d{1,6})(?:-|–| - | to |\.\.)(\d{1,6})(?::(\d+))?(?:%\d+)?$").ok()?;
     let respell = |item: &str| {
-        if let Some(found) = dashed.captures(item) {
+        if let Some(found) =
+            dashed.captures(item).filter(|_| !item.contains("..") || item.contains(':'))
+        {
             let step = found.get(3).map(|step| format!("..{}", step.as_str())).unwrap_or_default();
             let (first, last): (u32, u32) = (found[1].parse().ok()?, found[2].parse().ok()?);
             let is_season = first > 1900 && last == first + 1;

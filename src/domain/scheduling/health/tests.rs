@@ -19,7 +19,7 @@ impl Machine {
     fn busy(resources: &str) -> Machine {
         let mut machine = Machine::default();
         for name in names(resources) {
-            machine.health.begin(&name, names(&name), 0.0);
+            machine.health.begin(&name, "sweep", names(&name), 0.0);
         }
         machine
     }
@@ -36,7 +36,7 @@ impl Machine {
     }
 
     fn run(&mut self, task: &str, resources: &str, seconds: f64, end: End<'_>) -> Excuse {
-        self.health.begin(task, names(resources), self.now);
+        self.health.begin(task, "sweep", names(resources), self.now);
         self.now += seconds;
         self.end(task, end)
     }
@@ -87,7 +87,7 @@ fn tasks_that_fail_everywhere_blame_nothing_and_are_not_excused() {
         let name = &names("abcd")[step % 4];
         machine.now += 5.0;
         assert_eq!(machine.end(name, TYPO), Excuse::default());
-        machine.health.begin(name, names(name), machine.now);
+        machine.health.begin(name, "sweep", names(name), machine.now);
         assert_eq!(machine.aside(), "");
     }
 }
@@ -125,7 +125,7 @@ fn probes_back_off_and_run_one_at_a_time_until_one_works() {
     machine.health.probe_soon(&names("c"), machine.now);
     assert!(machine.health.is_probe_due("c", machine.now));
 
-    machine.health.begin("probe", names("c"), machine.now);
+    machine.health.begin("probe", "sweep", names("c"), machine.now);
     machine.health.update(machine.now + LONG_RUN - 1.0, |_| true);
     assert!(!machine.health.is_probe_due("c", machine.now) && machine.aside() == "c");
     machine.health.update(machine.now + LONG_RUN, |_| true);
@@ -139,7 +139,7 @@ fn the_last_usable_resource_is_never_set_aside() {
     let aside = |usable| String::from_iter(machine.health.set_aside(&names(usable)).into_keys());
     assert_eq!(["acd", "cd", "c", ""].map(aside), ["cd", "c", "", ""]);
 
-    machine.health.begin("7", names("c"), machine.now);
+    machine.health.begin("7", "sweep", names("c"), machine.now);
     assert_eq!(machine.health.end("7", CUDA, &names("c"), machine.now), Excuse::default());
 }
 
@@ -181,4 +181,12 @@ fn a_retry_prefers_another_resource_and_waits_for_it_briefly() {
 
     machine.fail(&["2", "3"], "b");
     assert!(avoids(&machine, "1", MAX_BACKOFF) && !avoids(&machine, "4", 0.0));
+}
+
+#[test]
+fn a_task_of_another_family_does_not_show_that_the_failing_ones_could_work() {
+    let mut machine = Machine::default();
+    machine.health.begin("long", "other", names("a"), 0.0);
+    machine.fail(&["1", "2", "3", "4", "5"], "c");
+    assert_eq!(machine.aside(), "");
 }

@@ -54,7 +54,7 @@ impl Words {
     }
 
     /// A list as it is, and a string as a line for `sh`.
-    pub(super) fn shell_line(&self) -> Vec<String> {
+    pub(crate) fn shell_line(&self) -> Vec<String> {
         match self {
             Words::One(line) => vec!["sh".into(), "-c".into(), line.clone()],
             Words::Many(words) => words.clone(),

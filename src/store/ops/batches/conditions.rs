@@ -38,9 +38,9 @@ pub(super) const FAILURES: &str = failures!();
 /// Batches that have too many failures.
 pub(super) const MUST_HALT: Condition = Condition(must_halt!());
 
-/// Batches whose tasks have all ended, or whose waiting tasks must be cancelled.
+/// Batches whose tasks have all ended, whose waiting tasks must be cancelled, or whose cancel is still marked.
 pub(in crate::store::ops) const DUE: Condition = Condition(concat!(
-    "ended_at IS NULL AND CASE WHEN EXISTS (SELECT 1 ",
+    "ended_at IS NULL AND CASE WHEN id IN (SELECT batch_id FROM leasehold_batch_cancels) THEN TRUE WHEN EXISTS (SELECT 1 ",
     tasks_with!("'queued', 'waiting_dependency', 'retry_wait'"),
     ") THEN ",
     must_halt!(),

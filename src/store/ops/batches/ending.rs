@@ -2,11 +2,14 @@
 //!
 //! Workers detect a halt or an end from the task statuses, so it does not matter which program ended the tasks.
 
+use std::collections::HashSet;
+
 use diesel::dsl::exists;
 use diesel::sql_types::Text;
 
+use super::cancels::{begun_cancel, cancel_reason, finish_cancel};
 use super::conditions::{DUE, FAILURES, MUST_HALT};
-use super::reading::{BatchRow, batch_members, batch_row, described, slots_of};
+use super::reading::{BatchRow, batch_members, batch_row, described, has_status, slots_of};
 use crate::domain::batch::task_name;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::{MESSAGE, Notify, batch_ended};
@@ -16,18 +19,19 @@ use crate::domain::transition::Principal;
 use crate::domain::words::plural;
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
 use crate::store::ops::Operation;
-use crate::store::ops::change::{Change, WORKER, swap, swap_member};
+use crate::store::ops::change::{Changes, WORKER, swap_all, swap_members};
 use crate::store::ops::limits::{RemoveLimit, SetLimit};
 use crate::store::ops::lineage::lineage;
 use crate::store::ops::new_notification::NewNotification;
 use crate::store::ops::outbox::remove_notifications;
-use crate::store::ops::tasks::locked_status;
+use crate::store::ops::pause_token::set_paused;
+use crate::store::ops::tasks::locked_statuses;
 use crate::store::prelude::*;
 use crate::store::schema::{
-    dispatch_outbox, leasehold_batch_tasks as members, leasehold_batches as batches,
+    dispatch_outbox, leasehold_batch_cancels, leasehold_batch_tasks as members,
+    leasehold_batches as batches, leasehold_task_pauses,
 };
 
-const WAITING: [Status; 3] = [Status::Queued, Status::WaitingDependency, Status::RetryWait];
 const FAILED: [Status; 2] = [Status::Failed, Status::TimedOut];
 /// A notification names this many failed tasks.
 const NAMED_FAILURES: u32 = 10;
@@ -52,28 +56,14 @@ pub(crate) fn batch_notification(id: String) -> impl Query<Output = Option<Strin
 pub(crate) fn due_batches() -> impl Query<Output = Vec<(String, bool)>> {
     query("find the batches that are due", |conn| {
         let ids: Vec<String> = batches::table.select(batches::id).filter(DUE).load(conn)?;
-        ids.into_iter().map(|id| Ok((id.clone(), has_status(conn, &id, &WAITING)?))).collect()
+        ids.into_iter()
+            .map(|id| Ok((id.clone(), has_status(conn, &id, &Status::WAITING)?)))
+            .collect()
     })
 }
 
-/// Whether a task of the batch has one of these statuses.
-pub(in crate::store::ops) fn has_status(
-    conn: &mut AnyConn,
-    id: &str,
-    statuses: &[Status],
-) -> QueryResult<bool> {
-    for status in statuses {
-        let tasks = members::table.filter(members::batch_id.eq(id));
-        let tasks = tasks.filter(members::status.eq(status.as_str()));
-        if diesel::select(exists(tasks)).get_result(conn)? {
-            return Ok(true);
-        }
-    }
-    Ok(false)
-}
-
 /// Locks a batch against its end, a retry and new dependents, and reads it.
-fn locked(conn: &mut AnyConn, id: &str) -> QueryResult<Option<BatchRow>> {
+pub(in crate::store::ops) fn locked(conn: &mut AnyConn, id: &str) -> QueryResult<Option<BatchRow>> {
     match conn {
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(c) => {
@@ -91,7 +81,7 @@ pub(in crate::store::ops) fn end_of_batch(
     Ok(locked(conn, id)?.map(|row| row.ended_as))
 }
 
-/// Cancels waiting tasks of a batch that has too many failures: one for each transition id.
+/// Cancels waiting tasks of a batch that has too many failures, or whose cancel is unfinished: one for each transition id.
 #[derive(Debug, Clone)]
 pub(crate) struct HaltBatch {
     pub id: String,
@@ -114,26 +104,36 @@ impl Operation for HaltBatch {
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Vec<String>> {
         let Some(row) = locked(conn, &self.id)? else { return Ok(Vec::new()) };
         let halting = batches::table.find(&self.id).filter(MUST_HALT);
-        if diesel::update(halting).set(batches::is_halted.eq(1)).execute(conn)? == 0 {
-            return Ok(Vec::new());
-        }
-        let failures = plural(row.halt_after.unwrap_or(1), "failure");
-        let why = format!("batch {} halted after {failures}", row.name);
-        let (reason, by) = (Reason::new(ReasonCode::HALTED, why), Principal::system(WORKER));
-        let mut cancelled = Vec::new();
-        for status in WAITING {
-            let room = u32::try_from(self.transition_ids.len() - cancelled.len()).unwrap_or(0);
-            for task in batch_members(self.id.clone(), vec![status], 0, room).run(conn)? {
-                let (edge, id) =
-                    ((status, Status::Cancelled), &self.transition_ids[cancelled.len()]);
-                let change = Change::unleased(&task.task_id, edge, &reason, &by, self.at, id);
-                if swap(conn, &change)?.is_some() {
-                    cancelled.push(task.task_id);
-                } else if locked_status(conn, &task.task_id)?.is_none() {
-                    // Another program has deleted it. The batch would stay due for good.
-                    swap_member(conn, &task.task_id, (&task.task_id, Status::Cancelled))?;
-                }
+        let (halt, by) = match begun_cancel(conn, &self.id)? {
+            Some(by) => (None, by),
+            None if diesel::update(halting).set(batches::is_halted.eq(1)).execute(conn)? > 0 => {
+                let failures = plural(row.halt_after.unwrap_or(1), "failure");
+                let why = format!("batch {} halted after {failures}", row.name);
+                (Some(Reason::new(ReasonCode::HALTED, why)), Principal::system(WORKER))
             }
+            None => return Ok(Vec::new()),
+        };
+        let mut waiting = Vec::new();
+        for status in Status::WAITING {
+            let room = u32::try_from(self.transition_ids.len() - waiting.len()).unwrap_or(0);
+            let members = batch_members(self.id.clone(), vec![status], 0, room).run(conn)?;
+            waiting.extend(members.into_iter().map(|member| member.task_id));
+        }
+        // One statement locks them in the same order as the client whose cancel this may be.
+        let stored = locked_statuses(conn, &waiting)?;
+        let ids = || waiting.iter().map(String::as_str);
+        // Another program has deleted these. The batch would stay due for good.
+        let gone = ids().filter(|id| !stored.contains_key(*id)).map(|id| (id, id));
+        swap_members(conn, &gone.collect::<Vec<_>>(), Status::Cancelled)?;
+        let mut cancelled = Vec::new();
+        for from in Status::WAITING {
+            let unused = self.transition_ids[cancelled.len()..].iter().map(String::as_str);
+            let tasks: Vec<_> =
+                ids().filter(|id| stored.get(*id) == Some(&from)).zip(unused).collect();
+            let (to, reason) =
+                (Status::Cancelled, &halt.clone().unwrap_or_else(|| cancel_reason(from)));
+            swap_all(conn, &Changes { from, to, reason, principal: &by, at: self.at }, &tasks)?;
+            cancelled.extend(tasks.into_iter().map(|(id, _)| id.to_owned()));
         }
         Ok(cancelled)
     }
@@ -153,13 +153,14 @@ impl Operation for EndBatch {
     type Output = ();
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
-        let Some(row) = locked(conn, &self.id)?.filter(|row| row.ended_at.is_none()) else {
-            return Ok(());
-        };
+        let row = locked(conn, &self.id)?;
+        finish_cancel(conn, &self.id)?;
+        let Some(row) = row.filter(|row| row.ended_at.is_none()) else { return Ok(()) };
         let batch = described(conn, row.clone(), self.at)?;
         if !batch.has_ended() {
             return Ok(());
         }
+        diesel::delete(leasehold_task_pauses::table.find(&self.id)).execute(conn)?;
         let mut slots = None;
         if let Some(name) = row.limit_name {
             slots = slots_of(conn, &name)?;
@@ -207,30 +208,39 @@ WHERE task_id IN (SELECT d.task_id FROM leasehold_dependencies AS d WHERE d.afte
     Ok(())
 }
 
-/// Lets a retry stand for the task that it repeats. [`reopen`] must follow in the same transaction.
-pub(in crate::store::ops) fn replace_task(
+/// Lets each retry stand for the ended task that it repeats. [`reopen`] must follow in the same transaction.
+pub(in crate::store::ops) fn replace_tasks(
     conn: &mut AnyConn,
-    ended_id: &str,
-    retry_id: &str,
+    ended_and_retry: &[(&str, &str)],
 ) -> QueryResult<()> {
-    let retry = (retry_id, Status::Queued);
-    if !swap_member(conn, ended_id, retry)? {
-        // The task was retried before.
-        for other in lineage(conn, ended_id)? {
-            swap_member(conn, &other.id, retry)?;
-        }
+    let placed = swap_members(conn, ended_and_retry, Status::Queued)?;
+    let placed: HashSet<&str> = placed.iter().map(String::as_str).collect();
+    // These were retried before.
+    for (ended_id, retry_id) in ended_and_retry.iter().filter(|(_, id)| !placed.contains(id)) {
+        let others = lineage(conn, ended_id)?;
+        let pairs: Vec<_> = others.iter().map(|other| (other.id.as_str(), *retry_id)).collect();
+        swap_members(conn, &pairs, Status::Queued)?;
     }
     Ok(())
 }
 
-/// Opens a batch again, after some of its tasks were retried. `now` is in Unix seconds.
-pub(in crate::store::ops) fn reopen(conn: &mut AnyConn, id: &str, now: f64) -> QueryResult<()> {
+/// Opens a batch again, after some of its tasks were retried. If it is paused, so are the retries. `now` is in Unix seconds.
+pub(in crate::store::ops) fn reopen(
+    conn: &mut AnyConn,
+    id: &str,
+    retry_ids: &[&str],
+    now: f64,
+) -> QueryResult<()> {
     const EDGES: &str = "UPDATE leasehold_dependencies SET ended_as = NULL WHERE after_id = $1
   AND EXISTS (SELECT 1 FROM schedule_runs AS r WHERE r.id = task_id AND r.status = 'waiting_dependency')";
     // The failure of the batch has replaced their start times by 0.
     const TASKS: &str = "UPDATE leasehold_tasks SET wake_at = not_before WHERE wake_at = 0 AND not_before > $1
   AND task_id IN (SELECT d.task_id FROM leasehold_dependencies AS d WHERE d.after_id = $2 AND d.ended_as IS NULL)";
     let Some(row) = locked(conn, id)? else { return Ok(()) };
+    diesel::delete(leasehold_batch_cancels::table.find(id)).execute(conn)?;
+    if diesel::select(exists(leasehold_task_pauses::table.find(id))).get_result(conn)? {
+        set_paused(conn, retry_ids, true)?;
+    }
     let batch = batches::table.find(id);
     if row.halt_after.is_some() {
         let failed = diesel::dsl::sql::<diesel::sql_types::Integer>(FAILURES);

@@ -3,17 +3,22 @@
 //! A trigger copies the statuses. There are no counters, so workers do not compete for one row, and any program may end a task. A
 //! task that waits for a batch has one dependency, on the batch's id.
 
+mod cancels;
 mod conditions;
 mod ending;
 mod reading;
 mod storing;
 
+pub(super) use cancels::{begin_cancel, cancel_reason};
 pub(super) use conditions::{DUE, halted_limits};
 pub(crate) use ending::{EndBatch, HaltBatch, batch_notification, due_batches};
-pub(super) use ending::{end_of_batch, forget_emptied, has_status, reopen, replace_task};
+pub(super) use ending::{
+    end_of_batch, forget_emptied, locked as locked_batch, reopen, replace_tasks,
+};
 pub(crate) use reading::{
     BatchName, BatchRow, Member, batch_beginning_with, batch_called, batch_members, batch_names,
-    earlier_tries, members_among, read_batch, recent_batches,
+    count_stored_members, earlier_tries, find_batch_row, members_among, members_needing_attention,
+    read_batch, recent_batches, waiting_members,
 };
-pub(super) use reading::{batch_row, batch_statuses};
+pub(super) use reading::{batch_row, batch_statuses, has_status};
 pub(crate) use storing::{BatchedTask, Common, SubmitBatch};

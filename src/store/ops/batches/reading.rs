@@ -2,20 +2,24 @@
 
 use std::collections::HashMap;
 
-use diesel::dsl::count_star;
+use diesel::dsl::{count_star, exists};
 
 use crate::domain::batch::{Batch, BatchCounts, seconds_left};
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment, query};
-use crate::store::fragments::{IDS_PER_STATEMENT, LAST};
+use crate::store::fragments::{
+    Condition, IDS_PER_STATEMENT, Kept, LAST, NEEDS_ATTENTION, NOT_DISCARDED,
+};
 use crate::store::ops::tasks::{starts_of, tasks_with_ids};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{
     leasehold_batch_tasks as members, leasehold_batches as batches, leasehold_limits,
+    leasehold_task_pauses, schedule_runs,
 };
+use crate::store::sets::Ids;
 
 /// The time left is estimated from this many ended tasks, and this many running ones at most.
 const ENDED_SAMPLE: u32 = 20;
@@ -95,6 +99,28 @@ pub(in crate::store::ops) fn batch_row(
     batches::table.find(id).select(BatchRow::as_select()).first(conn).optional()
 }
 
+/// Reads the row of the batch with this id.
+pub(crate) fn find_batch_row(id: String) -> impl Query<Output = Option<BatchRow>> {
+    query("read a batch", move |conn| batch_row(conn, &id))
+}
+
+/// Whether a task of the batch has one of these statuses.
+pub(in crate::store::ops) fn has_status(
+    conn: &mut AnyConn,
+    id: &str,
+    statuses: &[Status],
+) -> QueryResult<bool> {
+    for status in statuses {
+        // With more columns than its index has, SQLite would read the whole batch.
+        let tasks = members::table.select(members::number).filter(members::batch_id.eq(id));
+        let tasks = tasks.filter(members::status.eq(status.as_str()));
+        if diesel::select(exists(tasks)).get_result(conn)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 fn counts(conn: &mut AnyConn, id: &str) -> QueryResult<BatchCounts> {
     let rows: Vec<(String, i64)> = members::table
         .filter(members::batch_id.eq(id))
@@ -110,7 +136,12 @@ fn counts(conn: &mut AnyConn, id: &str) -> QueryResult<BatchCounts> {
 
 /// Adds the counts to a row, and the time left at `now`.
 pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryResult<Batch> {
-    let counts = counts(conn, &row.id)?;
+    let mut counts = counts(conn, &row.id)?;
+    if counts.completed > 0 {
+        counts.attention = members_needing_attention(row.id.clone()).run(conn)?.len();
+    }
+    let pause = exists(leasehold_task_pauses::table.find(&row.id));
+    let is_paused = !counts.status().is_terminal() && diesel::select(pause).get_result(conn)?;
     let slots = match row.limit_name.as_ref().filter(|_| row.ended_at.is_none()) {
         Some(name) => slots_of(conn, name)?,
         None => row.max_parallel,
@@ -119,7 +150,8 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         batches::table.find(&row.id).select(batches::submitter).first(conn).optional()?;
     let positive = |number: Option<i32>| number.and_then(|number| u32::try_from(number).ok());
     Ok(Batch {
-        seconds_left: time_left(conn, &row.id, &counts, now)?,
+        seconds_left: if is_paused { None } else { time_left(conn, &row.id, &counts, now)? },
+        is_paused,
         description: masked(&row.description),
         columns: serde_json::from_str(&row.column_names.0).unwrap_or_default(),
         counts,
@@ -216,15 +248,55 @@ pub(crate) fn batch_members(
     })
 }
 
+/// Counts the tasks of a batch that were not removed. No status means any.
+pub(crate) fn count_stored_members(id: String, statuses: Vec<Status>) -> impl Query<Output = i64> {
+    const IS_STORED: Condition = Condition(
+        "EXISTS (SELECT 1 FROM schedule_runs AS r WHERE r.id = leasehold_batch_tasks.task_id)",
+    );
+    query("count the tasks of a batch", move |conn| {
+        let tasks = members::table.filter(members::batch_id.eq(&id)).filter(IS_STORED);
+        let words = statuses.iter().map(|status| status.as_str());
+        match statuses.is_empty() {
+            true => tasks.count().get_result(conn),
+            false => tasks.filter(members::status.eq_any(words)).count().get_result(conn),
+        }
+    })
+}
+
+/// Lists the ids of the waiting tasks of a batch.
+pub(crate) fn waiting_members(id: String) -> impl Query<Output = Vec<String>> {
+    query("list the waiting tasks of a batch", move |conn| {
+        let tasks = members::table.select(members::task_id).filter(members::batch_id.eq(&id));
+        tasks.filter(members::status.eq_any(Status::WAITING.map(Status::as_str))).load(conn)
+    })
+}
+
+/// Lists the completed tasks of a batch that need attention, in order. Few tasks do, so the search begins with them.
+pub(crate) fn members_needing_attention(id: String) -> impl Query<Output = Vec<Member>> {
+    query("find the tasks of a batch that need attention", move |conn| {
+        let Some(batch) = batch_row(conn, &id)? else { return Ok(Vec::new()) };
+        let flagged = schedule_runs::table.select(schedule_runs::id).filter(NEEDS_ATTENTION);
+        // The margin allows for the clocks of other hosts.
+        let flagged = flagged.filter(schedule_runs::updated_at.ge(batch.created_at - 3600.0));
+        let flagged: Vec<String> = flagged.filter(Condition(NOT_DISCARDED)).load(conn)?;
+        let ids = Ids::new(conn, flagged);
+        let mut found: Vec<Member> = Kept(members::table.filter(ids.have("task_id"))).load(conn)?;
+        found.retain(|member| member.batch_id == id);
+        found.sort_by_key(|member| member.number);
+        Ok(found)
+    })
+}
+
 /// Reads the rows of those tasks that are the latest of their number in a batch, each with its batch.
 pub(crate) fn members_among(
     task_ids: Vec<String>,
 ) -> impl Query<Output = (Vec<Member>, HashMap<String, BatchRow>)> {
     query("read the batches of tasks", move |conn| {
-        let (mut found, mut rows) = (Vec::<Member>::new(), HashMap::new());
-        for ids in task_ids.chunks(IDS_PER_STATEMENT) {
-            found.extend(members::table.filter(members::task_id.eq_any(ids)).load::<Member>(conn)?);
+        if task_ids.is_empty() {
+            return Ok(Default::default());
         }
+        let (ids, mut rows) = (Ids::new(conn, &task_ids), HashMap::new());
+        let found: Vec<Member> = Kept(members::table.filter(ids.have("task_id"))).load(conn)?;
         for Member { batch_id, .. } in &found {
             if !rows.contains_key(batch_id) {
                 rows.extend(batch_row(conn, batch_id)?.map(|row| (batch_id.clone(), row)));

@@ -1,5 +1,6 @@
 //! Stores a batch with all of its tasks.
 
+use std::iter::repeat;
 use std::sync::Arc;
 
 use diesel::sql_query;
@@ -10,10 +11,12 @@ use crate::domain::batch::task_name;
 use crate::store::engine::{AnyConn, Evidence, on, with_large_cache};
 use crate::store::fragments::Kept;
 use crate::store::ops::Operation;
+use crate::store::ops::dependencies::After;
+use crate::store::ops::holding::{Held, hold_back};
 use crate::store::ops::limits::SetLimit;
 use crate::store::ops::submits::{Submit, Submitted, reserve};
 use crate::store::prelude::*;
-use crate::store::schema::{leasehold_batches, leasehold_tasks};
+use crate::store::schema::leasehold_batches;
 
 /// The tasks of one statement.
 const MAX_ROWS: usize = 1000;
@@ -57,6 +60,8 @@ pub(crate) struct SubmitBatch {
     /// The first task, without its ids. The others have its kind, times, input and dependencies.
     pub first: Arc<Submit>,
     pub tasks: Arc<Vec<BatchedTask>>,
+    /// The dependencies of each task, if they differ. They replace those of `first`.
+    pub row_after: Arc<Vec<Vec<After>>>,
     /// One transition id for each task, if they must wait.
     pub transition_ids: Arc<Vec<String>>,
     /// The idempotency key, and the hash of the batch.
@@ -124,14 +129,15 @@ impl SubmitBatch {
             }
             offset += chunk.tasks.len();
         }
-        for (task, transition_id) in self.tasks.iter().zip(self.transition_ids.iter()) {
-            let wake_at = self.first.hold_back(conn, &task.id, &self.first.after, transition_id)?;
-            if wake_at.is_some() {
-                let row = leasehold_tasks::table.find(&task.id);
-                diesel::update(row).set(leasehold_tasks::wake_at.eq(wake_at)).execute(conn)?;
-            }
-        }
-        Ok(())
+        let of_row = self.row_after.iter().map(Vec::as_slice).chain(repeat(&self.first.after[..]));
+        let tasks = self.tasks.iter().zip(self.transition_ids.iter()).zip(of_row);
+        let held = tasks.map(|((task, transition_id), after)| Held {
+            id: &task.id,
+            transition_id,
+            ..self.first.held(after)
+        });
+        let held: Vec<_> = held.collect();
+        held.chunks(MAX_ROWS).try_for_each(|tasks| hold_back(conn, tasks, self.first.at))
     }
 
     /// Each statement reads its rows from one JSON array.

@@ -3,17 +3,19 @@
 use crate::domain::status::Status;
 use crate::store::engine::AnyConn;
 use crate::store::prelude::*;
-use crate::store::schema::leasehold_batch_tasks as members;
+use crate::store::sets::{Bulk, Shared};
 
-/// Gives the place of a task in its batch to the task `new_id` with this status. Returns false if it has no place.
-pub(crate) fn swap_member(
+/// Gives the place of each task in its batch to another task, which has this status. Returns those that got a place.
+pub(crate) fn swap_members(
     conn: &mut AnyConn,
-    task_id: &str,
-    (new_id, status): (&str, Status),
-) -> QueryResult<bool> {
-    let new = (members::task_id.eq(new_id), members::status.eq(status.as_str()));
-    Ok(diesel::update(members::table.filter(members::task_id.eq(task_id)))
-        .set(new)
-        .execute(conn)?
-        > 0)
+    old_and_new: &[(&str, &str)],
+    status: Status,
+) -> QueryResult<Vec<String>> {
+    let swap = Bulk {
+        sql: "UPDATE leasehold_batch_tasks SET task_id = new_id, status = $1 FROM {rows} WHERE task_id = old_id
+              RETURNING task_id AS id",
+        columns: [("old_id", "TEXT"), ("new_id", "TEXT")],
+        shared: &[Shared::Text(status.as_str())],
+    };
+    swap.run(conn, old_and_new.iter().map(|(old, new)| [Some(*old), Some(*new)]))
 }

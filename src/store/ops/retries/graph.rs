@@ -5,11 +5,14 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::engine::AnyConn;
+use crate::store::fragments::Kept;
 use crate::store::ops::batches::{batch_row, has_status};
-use crate::store::ops::dependencies::{After, dependents, unmet};
-use crate::store::ops::lineage::{Member, latest, lineage};
+use crate::store::ops::dependencies::{After, Edges, dependents, unmet};
+use crate::store::ops::lineage::{Member, latest, lineage, lineages};
+use crate::store::ops::tasks::load_locked;
 use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
+use crate::store::sets::Ids;
 
 /// Why a task cannot run again.
 #[derive(Debug, Clone, PartialEq)]
@@ -68,25 +71,26 @@ impl Graph {
     /// then stops at the first that this transaction holds.
     pub fn add_dependents(&mut self, conn: &mut AnyConn, lock: bool) -> QueryResult<()> {
         let (mut next, mut seen) = (0, HashSet::new());
-        while let Some(node) = self.nodes.get(next) {
-            next += 1;
-            let mut edges = Vec::new();
-            for member in &node.lineage {
-                edges.extend(dependents(conn, &member.id)?);
+        while next < self.nodes.len() {
+            let members = self.nodes[next..].iter().flat_map(|node| &node.lineage);
+            let mut edges = dependents(conn, members.map(|member| &member.id))?;
+            next = self.nodes.len();
+            edges.retain(|edge| {
+                edge.must_complete != 0
+                    && follows(&edge.status, edge.reason_code.as_deref()).is_some()
+                    && !self.index.contains_key(&edge.task_id)
+                    && seen.insert(edge.task_id.clone())
+            });
+            let ids: Vec<String> = edges.into_iter().map(|edge| edge.task_id).collect();
+            if ids.is_empty() {
+                break;
             }
-            for edge in edges {
-                let id = edge.task_id;
-                if edge.must_complete == 0
-                    || follows(&edge.status, edge.reason_code.as_deref()).is_none()
-                    || self.index.contains_key(&id)
-                    || !seen.insert(id.clone())
-                {
-                    continue;
-                }
-                let Some((status, reason)) = state_of(conn, &id, lock)? else { continue };
-                let Some(is_waiting) = follows(&status, reason.as_deref()) else { continue };
-                let lineage = lineage(conn, &id)?;
-                if is_waiting || latest(&lineage).is_some_and(|latest| latest.id == id) {
+            let followers = followers_among(conn, &ids, lock)?;
+            let lineages = lineages(conn, &ids)?;
+            for (id, lineage) in ids.into_iter().zip(lineages) {
+                let Some(&is_waiting) = followers.get(&id) else { continue };
+                let is_latest = latest(&lineage).is_some_and(|latest| latest.id == id);
+                if (is_waiting || is_latest) && !self.index.contains_key(&id) {
                     self.add(Node { id, is_waiting, lineage });
                 }
             }
@@ -101,8 +105,9 @@ impl Graph {
         new_id: impl Fn(&str) -> Option<&'a str>,
     ) -> QueryResult<Vec<(&Node, Step)>> {
         let mut edges = Vec::with_capacity(self.nodes.len());
+        let mut all_unmet = unmet(conn, self.nodes.iter().map(|node| &node.id))?;
         for (at, node) in self.nodes.iter().enumerate() {
-            let mut unmet = unmet(conn, &node.id)?;
+            let mut unmet = all_unmet.remove(&node.id).unwrap_or_default();
             unmet.retain(|(after, _)| self.index.get(&after.task_id) != Some(&at));
             edges.push(unmet);
         }
@@ -151,7 +156,7 @@ impl Graph {
     }
 
     /// Sorts the nodes topologically.
-    fn order(&self, edges: &[Vec<(After, Option<String>)>]) -> Vec<usize> {
+    fn order(&self, edges: &[Edges]) -> Vec<usize> {
         let count = self.nodes.len();
         // For each node, how many of its dependencies have no place yet: all, and those that must complete.
         let (mut open, mut required) = (vec![0usize; count], vec![0usize; count]);
@@ -238,17 +243,20 @@ fn follows(status: &str, reason_code: Option<&str>) -> Option<bool> {
     }
 }
 
-/// Reads the status of a task and the code of its reason.
-fn state_of(
+/// Returns what [`follows`] says of each task, unless a retry does not concern it.
+fn followers_among(
     conn: &mut AnyConn,
-    id: &str,
+    task_ids: &[String],
     lock: bool,
-) -> QueryResult<Option<(String, Option<String>)>> {
+) -> QueryResult<HashMap<String, bool>> {
     use schedule_runs::dsl;
-    let row = dsl::schedule_runs.find(id).select((dsl::status, dsl::status_reason_code));
-    match (conn, lock) {
-        #[cfg(feature = "postgres")]
-        (AnyConn::Postgres(c), true) => row.for_update().first(c).optional(),
-        (conn, _) => row.first(conn).optional(),
-    }
+    let ids = Ids::new(conn, task_ids);
+    let rows = dsl::schedule_runs.select((dsl::id, dsl::status, dsl::status_reason_code));
+    let rows = rows.filter(ids.have("id"));
+    let rows: Vec<(String, String, Option<String>)> =
+        if lock { load_locked!(conn, rows) } else { Kept(rows).load(conn) }?;
+    let follower = |(id, status, code): (_, String, Option<String>)| {
+        Some((id, follows(&status, code.as_deref())?))
+    };
+    Ok(rows.into_iter().filter_map(follower).collect())
 }
