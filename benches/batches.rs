@@ -1,4 +1,4 @@
-//! The cost of a large batch: its submit beside `submit --from`, and how submit, cancel and retry grow with its size.
+//! The cost of a large batch: its submit beside `submit --from`, and how the other commands compare with the submit and grow.
 //!
 //! Each figure is the whole process on a new store. The sizes take turns, and the medians are printed. PostgreSQL takes part if
 //! `TEST_DATABASE_URL` names a server; the database `leasehold_bench` is created anew there. `LEASEHOLD` names another
@@ -11,15 +11,39 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use leasehold::diesel::connection::SimpleConnection;
-use leasehold::diesel::{Connection, PgConnection};
+use leasehold::diesel::{Connection, PgConnection, SqliteConnection};
 
 type Measured<T> = Result<T, Box<dyn Error>>;
 
-const VERBS: [&str; 3] = ["add --each", "cancel", "retry"];
+/// The label of each step, its command line, and its goal.
+const STEPS: [(&str, &str, Goal); 9] = [
+    (
+        "add --each",
+        "add --name sweep --each runs.csv -- true --lr {lr} --seed {seed}",
+        Goal::Mib(150.0),
+    ),
+    ("cancel", "cancel sweep", Goal::Submits(1.5)),
+    ("retry", "retry sweep --status cancelled", Goal::Submits(3.0)),
+    ("edit --timeout", "edit sweep --timeout 4h", Goal::Submits(3.0)),
+    ("edit -- CMD", "edit sweep -- true --lr {lr} --seed {seed} --amp", Goal::Submits(3.0)),
+    ("pause", "pause sweep", Goal::Submits(3.0)),
+    ("resume", "resume sweep", Goal::Submits(3.0)),
+    ("list", "list sweep", Goal::Mib(30.0)),
+    ("list --sort", "list sweep --results --sort=-acc", Goal::Mib(30.0)),
+];
+/// Running the tasks would take minutes, so each gets its results directly.
+const RESULTS: &str = r#"INSERT INTO leasehold_task_results (task_id, fields)
+  SELECT task_id, ('{"acc": 0.' || (number * 7919 % 100003) || ', "loss": 0.25, "epochs": 30}')::json FROM leasehold_batch_tasks"#;
 /// The most that ten times as many tasks may cost, and the least share of the rate of `submit --from`.
 const GOAL_GROWTH: f64 = 12.0;
 const GOAL_RATE: f64 = 0.8;
-const GOAL_MIB: f64 = 150.0;
+
+#[derive(Clone, Copy)]
+enum Goal {
+    /// The time, as a multiple of that of `add --each`.
+    Submits(f64),
+    Mib(f64),
+}
 
 #[derive(Clone, Copy)]
 struct Cost {
@@ -30,7 +54,7 @@ struct Cost {
 /// The costs of one size in one round.
 struct Round {
     from_file: Cost,
-    verbs: [Cost; 3],
+    steps: Vec<Cost>,
 }
 
 fn main() -> Measured<()> {
@@ -47,19 +71,22 @@ fn main() -> Measured<()> {
             all[all.len() / 2]
         };
         println!("{}, {count} tasks", if server.is_some() { "PostgreSQL" } else { "SQLite" });
-        println!("  {:14}{:7.2} s", "submit --from", median(&|_, many| many.from_file.seconds));
-        for (at, verb) in VERBS.iter().enumerate() {
+        println!("  {:15}{:7.2} s", "submit --from", median(&|_, many| many.from_file.seconds));
+        for (at, (label, _, goal)) in STEPS.iter().enumerate() {
+            let goal = match goal {
+                Goal::Submits(times) => format!("{times} × the submit"),
+                Goal::Mib(mib) => format!("{mib} MiB"),
+            };
             println!(
-                "  {verb:14}{:7.2} s {:5.0} MiB  {:4.1} × the time for a tenth (goal: {GOAL_GROWTH})",
-                median(&|_, many| many.verbs[at].seconds),
-                median(&|_, many| many.verbs[at].peak_mib),
-                median(&|few, many| many.verbs[at].seconds / few.verbs[at].seconds),
+                "  {label:15}{:7.2} s {:5.0} MiB  {:4.2} × the submit  {:4.1} × a tenth (goals: {goal}, {GOAL_GROWTH} × a tenth)",
+                median(&|_, many| many.steps[at].seconds),
+                median(&|_, many| many.steps[at].peak_mib),
+                median(&|_, many| many.steps[at].seconds / many.steps[0].seconds),
+                median(&|few, many| many.steps[at].seconds / few.steps[at].seconds),
             );
         }
-        let rate = median(&|_, many| many.from_file.seconds / many.verbs[0].seconds);
-        println!(
-            "  add --each has {rate:.2} × the rate of submit --from (goal: {GOAL_RATE}, in {GOAL_MIB} MiB)"
-        );
+        let rate = median(&|_, many| many.from_file.seconds / many.steps[0].seconds);
+        println!("  add --each has {rate:.2} × the rate of submit --from (goal: {GOAL_RATE})");
     }
     Ok(())
 }
@@ -76,9 +103,13 @@ fn round(server: Option<&str>, count: usize) -> Measured<Round> {
     let plain = Store::new(files.path(), "plain", server)?;
     let from_file = plain.run("submit --from runs.jsonl")?;
     let store = Store::new(files.path(), "batch", server)?;
-    let add = store.run("add --name sweep --each runs.csv -- true --lr {lr} --seed {seed}")?;
-    let verbs = [add, store.run("cancel sweep")?, store.run("retry sweep --status cancelled")?];
-    Ok(Round { from_file, verbs })
+    let step = |(label, line, _): &(&str, &str, Goal)| {
+        if *label == "list" {
+            store.add_results()?;
+        }
+        store.run(line)
+    };
+    Ok(Round { from_file, steps: STEPS.iter().map(step).collect::<Measured<_>>()? })
 }
 
 struct Store<'a> {
@@ -101,6 +132,16 @@ impl<'a> Store<'a> {
         let store = Store { directory, url };
         store.run("submit command -- true")?;
         Ok(store)
+    }
+
+    fn add_results(&self) -> Measured<()> {
+        match self.url.strip_prefix("sqlite:") {
+            Some(file) => {
+                SqliteConnection::establish(file)?.batch_execute(&RESULTS.replace("::json", ""))?
+            }
+            None => PgConnection::establish(&self.url)?.batch_execute(RESULTS)?,
+        }
+        Ok(())
     }
 
     #[expect(unsafe_code, reason = "only wait4 reports the memory of one child")]
