@@ -173,8 +173,10 @@ impl JsonSchema for BatchForm {
     }
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
-        let kinds = ["string", "number", "boolean", "object", "array"];
-        let value = json!({ "anyOf": kinds.map(|kind| json!({ "type": kind })) });
+        let kinds = ["string", "number", "boolean", "object"].map(|kind| json!({ "type": kind }));
+        // Client generators and models refuse an array without `items`.
+        let array = json!({ "type": "array", "items": { "anyOf": kinds } });
+        let value = json!({ "anyOf": kinds.into_iter().chain([array]).collect::<Vec<_>>() });
         let list = |items| json!({ "type": "array", "items": items, "minItems": 1 });
         let object = |values| json!({ "type": "object", "additionalProperties": values, "minProperties": 1 });
         let each = json!({
