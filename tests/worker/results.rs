@@ -150,5 +150,11 @@ fn nothing_makes_the_wrong_task_win_unnoticed() {
         );
         done(bench, "lh clean");
         assert_eq!(bench.runs().len(), 0);
+
+        let wide: serde_json::Map<_, _> = (0..70).map(|n| (format!("f{n}"), json!(n))).collect();
+        fs::write(bench.file("1.json"), Value::Object(wide).to_string()).unwrap();
+        done(bench, "lh add --name wide --each n=1 -- cat {n}.json");
+        drain(bench);
+        assert_says(bench, "lh list wide --results", 0, "1 task reached the limit on results");
     });
 }

@@ -7,7 +7,7 @@ use crate::client::Queue;
 use crate::domain::batch::Batch;
 use crate::domain::json::Map;
 use crate::domain::notation::abridged;
-use crate::domain::results::{ResultColumn, ResultColumns, SortKey, SortOrder};
+use crate::domain::results::{MAX_RESULTS, ResultColumn, ResultColumns, SortKey, SortOrder};
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{members_needing_attention, results_of};
@@ -27,6 +27,8 @@ pub struct BatchResults {
     pub total: usize,
     /// How many of them have completed, but come last, since the first value to sort by is missing or not finite.
     pub unranked: usize,
+    /// How many of them have 64 results, the maximum. Any further fields were dropped.
+    pub at_limit: usize,
 }
 
 impl Queue {
@@ -58,12 +60,14 @@ impl Queue {
         let mut unknown: Vec<&str> = order.headings().collect();
         unknown.retain(|heading| !batch.columns.iter().any(|column| column == heading));
         let (mut tasks, mut total, mut unranked, mut after) = (HashMap::new(), 0, 0, Some(0));
+        let mut at_limit = 0;
         while let Some(number) = after {
             let page = self.batch_tasks(batch, statuses, number, PAGE).await?;
             after = page.last().filter(|_| page.len() == PAGE as usize).map(|task| task.number);
             total += page.len();
             for task in page {
                 columns.add(&task.parameters, &task.results);
+                at_limit += usize::from(task.results.len() >= MAX_RESULTS);
                 let is_completed = task.status == Some(Status::Completed);
                 let keys = order.keys(&task.parameters, &task.results, is_completed);
                 unranked +=
@@ -90,7 +94,7 @@ impl Queue {
             return Err(InvalidArgument { what: "this batch", given, rule }.into());
         }
         let tasks = best.into_iter().skip(offset).filter_map(|(_, number)| tasks.remove(&number));
-        Ok(BatchResults { columns, tasks: tasks.collect(), total, unranked })
+        Ok(BatchResults { columns, tasks: tasks.collect(), total, unranked, at_limit })
     }
 
     /// Lists the completed tasks of a batch that need attention, in order.

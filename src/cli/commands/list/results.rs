@@ -21,7 +21,7 @@ pub(super) async fn read(
     list: &List,
 ) -> Result<(Vec<Run>, usize, Vec<ResultColumn>), Failure> {
     let (sort, limit) = (list.sort.as_deref().unwrap_or_default(), list.limit() as usize);
-    let BatchResults { columns, tasks, total, unranked, .. } =
+    let BatchResults { columns, tasks, total, unranked, at_limit, .. } =
         queue.batch_results(batch, &list.statuses, sort, 0, limit).await?;
     if columns.is_empty() && list.statuses.is_empty() {
         failure::say(match batch.counts.completed {
@@ -36,6 +36,12 @@ pub(super) async fn read(
             sort.split(',').next().unwrap_or_default().trim_start_matches('-'),
         );
         failure::say(&format!("not ranked: {tasks} whose {name} is missing or NaN"));
+    }
+    if at_limit > 0 {
+        let tasks = plural(at_limit, "task");
+        failure::say(&format!(
+            "{tasks} reached the limit on results, so later fields may be missing: print fewer"
+        ));
     }
     let omitted = total - tasks.len();
     let tasks = queue.tasks_by_id(tasks.into_iter().map(|task| task.task_id).collect()).await?;
