@@ -135,5 +135,5 @@ pub(crate) fn bulk(setup: &Setup) -> Measured<()> {
             all.push((format!("{engine}{suffix}"), Box::new(measure)));
         }
     }
-    setup.compare(&format!("submit {count} tasks, per second"), 3, &all)
+    setup.compare(&format!("submit {count} tasks, per second"), 11, &all)
 }
