@@ -60,7 +60,7 @@ struct Round {
 fn main() -> Measured<()> {
     // `cargo bench` passes `--bench`. `cargo test` only checks that the benchmark runs.
     let measures = std::env::args().any(|word| word == "--bench");
-    let (count, rounds) = if measures { (100_000, 3) } else { (20, 1) };
+    let (count, rounds) = if measures { (100_000, 5) } else { (20, 1) };
     for server in [None].into_iter().chain(std::env::var("TEST_DATABASE_URL").ok().map(Some)) {
         let both =
             |_| Ok((round(server.as_deref(), count / 10)?, round(server.as_deref(), count)?));
