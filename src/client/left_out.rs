@@ -69,7 +69,7 @@ pub struct ChangeReport {
     pub left_out: Vec<LeftOut>,
     /// The other unfinished tasks that matched, such as those that have started.
     pub skipped: Vec<LeftOut>,
-    /// Likely mistakes in an edit, and what it does not reach.
+    /// Likely mistakes in an edit, and the settings that it leaves unchanged.
     pub warnings: Vec<String>,
 }
 

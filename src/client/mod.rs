@@ -213,7 +213,7 @@ impl Queue {
         Ok(Queue { reader: Reader::start(store).map_err(out_of_threads)?, ..self })
     }
 
-    /// This queue, whose reads go on beside a long write if that `is_worthwhile`.
+    /// Returns this queue, with a separate connection for reads if `is_worthwhile`. A long write then does not block them.
     fn apart_if(&self, is_worthwhile: bool) -> Queue {
         let apart = is_worthwhile.then(|| self.clone().reading_apart().ok());
         apart.flatten().unwrap_or_else(|| self.clone())

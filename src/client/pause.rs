@@ -75,7 +75,7 @@ impl Queue {
 
     /// Keeps the selected tasks from starting until [`Queue::resume_many`]. They keep their status and their place.
     ///
-    /// The running tasks of a batch go on, but its further attempts and retries wait too. Tasks that were paused already are not
+    /// The running tasks of a batch continue, but its further attempts and retries wait too. Tasks that were paused already are not
     /// reported.
     ///
     /// # Errors

@@ -188,7 +188,7 @@ impl Queue {
 struct Compared {
     name: String,
     with_results: Vec<String>,
-    /// Its tasks that are to be removed, and how many it has.
+    /// The tasks selected for removal, and the number of all its stored tasks.
     selected: Vec<String>,
     stored: usize,
 }
