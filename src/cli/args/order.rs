@@ -41,7 +41,7 @@ impl OrderOptions {
 
     /// As [`linked`](Self::linked), for a task that is submitted now. Makes the limits of the configuration file.
     pub(crate) async fn ordered(&self, task: NewTask, queue: &Queue) -> Result<NewTask, Failure> {
-        // A batch fills in placeholders, and the submit reports what is missing then.
+        // Names with placeholders are checked at submit, after the batch has filled them in.
         for word in self.after_task.iter().chain(&self.after_end).filter(|word| !word.contains('{'))
         {
             tasks::lookup(queue, word).await?;

@@ -174,7 +174,7 @@ impl Resume {
 }
 
 impl ScopeOptions {
-    /// Says what was `done` with the tasks, and returns the exit code.
+    /// Prints the report with the verb `done`, and returns the exit code.
     async fn print(
         &self,
         queue: &Queue,

@@ -140,7 +140,7 @@ pub(crate) async fn remedies(
     commands
 }
 
-/// The argument for the task or the batch because of which the first cancelled task was cancelled.
+/// Finds the dependency that caused the first cancellation, and returns it as a command-line argument.
 async fn failed_dependency(queue: &Queue, batch: &Batch) -> Option<String> {
     let first = first_task(queue, batch, &[Status::Cancelled]).await.ok()??;
     first.status_reason_code.filter(|code| code == ReasonCode::AFTER_FAILED.as_str())?;

@@ -21,7 +21,7 @@ pub(crate) struct Metric {
     pattern: Regex,
 }
 
-/// What was given, and what to give instead.
+/// The rejected input, and advice on how to correct it.
 type Problem = (String, &'static str);
 
 impl Metric {

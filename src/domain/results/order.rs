@@ -100,7 +100,7 @@ impl SortOrder {
         self.0.iter().map(|(heading, _)| heading.as_str())
     }
 
-    /// Numbers come first, then texts, and last what is missing or not finite. The result of a task that has not completed comes
+    /// Numbers sort first, then texts, then missing and non-finite values. The result of a task that has not completed comes
     /// after those of completed tasks, so that a run which crashed cannot win.
     pub fn keys(
         &self,
