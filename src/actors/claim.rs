@@ -2,6 +2,7 @@
 
 mod awaited;
 mod lending;
+mod obstacles;
 mod plan;
 
 use std::cell::{Cell, RefCell};
@@ -108,6 +109,7 @@ struct Pass {
     offer: Rc<Offer>,
     /// Workflows with a step that this worker cannot start. Only their arguments say so, and those are read once.
     elsewhere: Rc<RefCell<HashSet<String>>>,
+    skips: Rc<RefCell<obstacles::Skips>>,
 }
 
 /// Tasks that a pass has read and not claimed.
@@ -130,6 +132,7 @@ impl ClaimActor {
             loans: Rc::default(),
             offer: Rc::new(state.services.current_offer()),
             elsewhere: Rc::default(),
+            skips: Rc::default(),
             state,
         };
         ClaimActor { pass, span: tracing::info_span!("claim"), _watch: watch }
@@ -141,6 +144,10 @@ impl Actor for ClaimActor {
 
     fn started(&mut self, ctx: &mut Self::Context) {
         ctx.run_interval(MEMORY, |actor, _| actor.pass.elsewhere = Rc::default());
+        if self.pass.state.services.is_store_shared {
+            let reviewed = self.pass.clone().review_obstacles();
+            ctx.spawn(reviewed.instrument(self.span.clone()).into_actor(self));
+        }
         if let Some(locks) = self.pass.state.services.locks.clone() {
             let watched = watch_locks(self.pass.clone(), locks);
             ctx.spawn(watched.instrument(self.span.clone()).into_actor(self));
@@ -234,7 +241,7 @@ impl Handler<Refill> for ClaimActor {
             return Some(0);
         }
         let is_good = |ahead: &Ahead| ahead.count >= limit && ahead.read_at.elapsed() < GOOD_FOR;
-        let mut ahead = pass.ahead.take().filter(is_good)?;
+        let mut ahead = pass.ahead.take().filter(is_good).filter(|_| !pass.has_obstacles())?;
         ahead.pass.go_on(limit);
         let chosen = pass.choose(&mut ahead.pass, limit, &mut pass.state.services.gpus.round());
         let count = chosen.len();

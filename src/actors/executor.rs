@@ -1,6 +1,8 @@
 //! One actor per running task: it starts the task, enforces the kill deadline and stores the outcome.
 
 mod agent;
+mod clones;
+mod host;
 mod merges;
 pub(super) mod outcome;
 mod output;
@@ -31,6 +33,7 @@ use crate::domain::batch::is_batch_limit;
 use crate::domain::ending::EndedBy;
 use crate::domain::health::family_of;
 use crate::domain::limit;
+use crate::domain::obstacles::Traits;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, QueuedTask};
 use crate::domain::status::Status;
@@ -304,6 +307,12 @@ impl Task {
         let services = &self.state.services;
         let (args, mut settings, stdin) = parts_of(stored)?;
         let task = task.claimed(self.attempt.attempt, args);
+        let traits = || Traits::of(&task.id, &task.action_kind, &task.action_args, &settings);
+        let traits = services.is_store_shared.then(traits);
+        if let Some(traits) = traits {
+            host::admit(services, traits)?;
+            Box::pin(host::localize(services, &task.id, &mut settings)).await;
+        }
         if let Some(defaults) = services.config.defaults.get(&task.action_kind) {
             settings = settings.or(defaults);
         }
@@ -319,7 +328,7 @@ impl Task {
         self.is_of_batch.set(settings.batch.is_some());
         let needs = task.required_capabilities.as_deref().unwrap_or_default();
         self.may_halt.set(limit::used(needs).any(is_batch_limit));
-        self.belongings.set(Belongings::of(&settings));
+        self.belongings.set(Belongings::of(&settings, traits));
         if let Some(seconds) = settings.grace {
             self.controls.grace.set(Duration::from_secs_f64(seconds));
         }
@@ -330,7 +339,7 @@ impl Task {
             // The work would be lost.
             let program = check.program();
             let why = format!("this worker does not allow the check {program:?}");
-            return Err(LaunchFailure::NotHere(why));
+            return Err(LaunchFailure::Unprepared(why));
         }
         let worktree = worktrees::open(services, &task, &mut settings).await?;
         let briefing = match services.config.launch.adapters.is_agent(&task.action_kind) {
@@ -355,13 +364,18 @@ impl Task {
     /// Stores the outcome, however long that takes.
     async fn store(&self, result: Result<TaskEnd, LaunchFailure>) {
         let Task { state, attempt, .. } = self;
-        if let Err(LaunchFailure::NotHere(why)) = &result {
+        let mut outcome = outcome_of(&state.services, &result);
+        if let Err(failure @ (LaunchFailure::NotHere(why) | LaunchFailure::Unprepared(why))) =
+            &result
+        {
             warn!(why, "the task cannot start here now");
             // Before the task is back in the queue.
-            state.postpone(attempt.task_id.clone());
+            match Box::pin(host::put_off(&state.services, &attempt.task_id, failure)).await {
+                Some(requeued) => outcome = requeued,
+                None => state.postpone(attempt.task_id.clone()),
+            }
         }
         let end = result.as_ref().ok().map(AttemptEnd::from);
-        let outcome = outcome_of(&state.services, &result);
         let ended = finish(state, attempt, outcome, end, self.belongings.get()).await;
         if !state.remove_running(attempt) {
             return;

@@ -20,7 +20,8 @@ use crate::domain::json;
 use crate::domain::kinds::Kinds;
 use crate::process::BootTime;
 use crate::store::ops::{
-    ForgetWorkers, Heartbeat, LowerLeases, Renew, ReportGpus, WorkerReport, leased_attempts,
+    ForgetWorkers, Heartbeat, HostReport, LowerLeases, Renew, ReportGpus, ReportHost, WorkerReport,
+    leased_attempts,
 };
 use crate::store::{JsonText, Lane, StoreError};
 
@@ -30,6 +31,7 @@ const FORGET_EVERY: Duration = Duration::from_secs(3600);
 /// How often the clock of leases is read. A new worker gives others
 /// [`RENEWAL_WAIT`](crate::domain::clocks::RENEWAL_WAIT) to notice a jump.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
+const MAX_OBSTACLES: usize = 50;
 /// The pause after a failed renewal.
 const RENEW_AGAIN: Duration = Duration::from_millis(250);
 
@@ -40,7 +42,7 @@ pub(crate) struct Beat;
 
 /// The last heartbeat, and when it was written by this worker's clock.
 type LastBeat = RefCell<Option<(f64, Report)>>;
-type Report = (WorkerReport, Option<WorkerGpus>);
+type Report = (WorkerReport, Option<WorkerGpus>, HostReport);
 
 /// Keeps this worker and its leases alive.
 pub(crate) struct HeartbeatActor {
@@ -103,7 +105,10 @@ async fn beat(state: &State, last: &LastBeat) -> Result<(), StoreError> {
         paths.refresh().await;
     }
     services.gpus.start().await;
-    let report = (report(state), services.gpus.report());
+    let mut obstacles = services.obstacles().report(at);
+    obstacles.truncate(MAX_OBSTACLES);
+    let host = HostReport { repositories: services.repositories.urls(), obstacles };
+    let report = (report(state), services.gpus.report(), host);
     // A changed report is written at once.
     if !is_due && last.borrow().as_ref().is_some_and(|(_, reported)| *reported == report) {
         return Ok(());
@@ -123,9 +128,15 @@ async fn beat(state: &State, last: &LastBeat) -> Result<(), StoreError> {
     };
     let written = services.writer.write(heartbeat, Lane::First).await;
     written.inspect_err(|error| warn!(%error, "no heartbeat"))?;
-    if report.1.is_some() || last.borrow().as_ref().is_some_and(|(_, (_, gpus))| gpus.is_some()) {
+    if report.1.is_some() || last.borrow().as_ref().is_some_and(|(_, (_, gpus, _))| gpus.is_some())
+    {
         let gpus = ReportGpus { worker_id: services.worker_id.clone(), gpus: report.1.clone() };
         services.writer.write(gpus, Lane::First).await?;
+    }
+    let is_told = |(_, (.., host)): &(f64, Report)| *host != HostReport::default();
+    if report.2 != HostReport::default() || last.borrow().as_ref().is_some_and(is_told) {
+        let host = ReportHost { worker_id: services.worker_id.clone(), report: report.2.clone() };
+        services.writer.write(host, Lane::First).await?;
     }
     last.replace(Some((at, report)));
     Ok(())
@@ -250,7 +261,7 @@ async fn watch_clock(state: &State) {
     }
 }
 
-/// Removes workers that nobody has seen for long.
+/// Removes workers that nobody has seen for long, and git bundles that no task needs.
 async fn forget_workers(services: &Services) {
     loop {
         let unseen_since = services.clock.now() - FORGOTTEN_AFTER;
@@ -258,6 +269,9 @@ async fn forget_workers(services: &Services) {
             Ok(0) => {}
             Ok(count) => debug!(count, "forgot workers"),
             Err(error) => debug!(%error, "cannot forget workers"),
+        }
+        if let Err(error) = services.queue().prune_bundles().await {
+            debug!(%error, "cannot remove git bundles");
         }
         sleep(FORGET_EVERY).await;
     }

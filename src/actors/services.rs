@@ -22,12 +22,15 @@ use crate::domain::claim_plan::Offer;
 use crate::domain::clocks::{Look, Owner};
 use crate::domain::gpus;
 use crate::domain::kill_deadline::LeaseTimes;
+use crate::domain::obstacles::Obstacles;
+use crate::domain::remote::Repositories;
 use crate::domain::run::Attempt;
 use crate::execution::Launcher;
 use crate::gpus::Pool;
 use crate::guardian::{AttemptDir, Retention};
 use crate::ids::IdSource;
 use crate::notify::Sender;
+use crate::process::Probes;
 use crate::process::machine_lock::{LockDir, LockState};
 use crate::process::presence::Presence;
 use crate::process::slot::Slot;
@@ -118,6 +121,11 @@ pub(crate) struct Services {
     pub late_slots: Mutex<Vec<Slot>>,
     /// The git worktrees of tasks. Absent without guardians.
     pub trees: Option<Trees>,
+    /// The repositories that this worker may clone.
+    pub repositories: Repositories,
+    /// Why it leaves some tasks to other hosts.
+    pub obstacles: Mutex<Obstacles>,
+    pub probes: Arc<Probes>,
     /// How long ended attempts are kept.
     pub retention: Retention,
 }
@@ -164,6 +172,10 @@ impl Services {
 
     pub fn late_slots(&self) -> MutexGuard<'_, Vec<Slot>> {
         self.late_slots.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn obstacles(&self) -> MutexGuard<'_, Obstacles> {
+        self.obstacles.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The directories of all slots that this worker holds.

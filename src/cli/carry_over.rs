@@ -19,7 +19,7 @@ use super::output::failure::Failure;
 use super::output::usage;
 
 /// The settings of a worker that are variables.
-pub(crate) const VARIABLES: [&str; 10] = [
+pub(crate) const VARIABLES: [&str; 11] = [
     "LEASEHOLD_ALLOW_COMMANDS",
     "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST",
     "LEASEHOLD_ACCEPT_KINDS",
@@ -30,6 +30,7 @@ pub(crate) const VARIABLES: [&str; 10] = [
     "LEASEHOLD_GPUS",
     "LEASEHOLD_IGNORE_GPU_PROCESSES",
     "LEASEHOLD_PUBLIC_URL",
+    "LEASEHOLD_REPOSITORIES",
 ];
 
 /// The options on a worker's command line, by their long names. Each is spelled `--NAME=VALUE`, however it was typed.

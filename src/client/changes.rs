@@ -113,7 +113,10 @@ impl Queue {
                 let git_error = None;
                 return Ok(Ok(Changes { worktree, diff, bytes, includes_uncommitted, git_error }));
             }
-            Err(_) if worktree.host != host_name() => {
+            Err(_) if worktree.remote.is_some() && !self.is_here(&worktree) => {
+                "its branch is not imported here".into()
+            }
+            Err(_) if worktree.remote.is_none() && worktree.host != host_name() => {
                 format!("the repository is on {}", worktree.host)
             }
             Err(why) => why,

@@ -9,6 +9,7 @@ use super::{NewTask, Queue};
 use crate::domain::capability::{SNAPSHOTS, are_permitted};
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::limit::{Limit, used};
+use crate::domain::obstacles::CANNOT_START_ON;
 use crate::domain::programs::Programs;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret::masked;
@@ -16,7 +17,7 @@ use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::{
     Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain, full_workers, paused,
-    with_quotas,
+    unprepared_hosts, with_quotas,
 };
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
@@ -24,8 +25,8 @@ use crate::domain::{gpus, payload};
 use crate::error::Error;
 use crate::process::machine_lock::LockState;
 use crate::store::ops::{
-    Circumstances, SeeCircumstances, WorkerReport, count_ahead, find_key, find_task, list_steps,
-    members_among, snapshots_of, task_pauses,
+    Circumstances, SeeCircumstances, WorkerReport, count_ahead, find_key, find_task, host_reports,
+    list_steps, members_among, snapshots_of, task_pauses, traits_of,
 };
 use crate::store::{Run, Worker};
 
@@ -104,14 +105,30 @@ impl Queue {
             }
         }
         let mut pauses = self.pause_findings(tasks, around.now).await?;
+        let mut reports = self.read(host_reports()).await?;
+        reports.retain(|_, report| !report.obstacles.is_empty());
+        let traits = match reports.is_empty() {
+            true => HashMap::new(),
+            false => self.read(traits_of(queued().map(|task| task.id.clone()).collect())).await?,
+        };
         let interrupted = self.interrupted(tasks).await?;
         let findings = |task: &Run| {
             let lost = lost.remove(&task.id);
             let is_interrupted = interrupted.contains(&task.id);
             let view = View { is_interrupted, ..view(task, &circumstances) };
-            let slots_of = |id: &str| circumstances.reports.get(id)?.concurrency?.try_into().ok();
+            let obstacle_of =
+                |id: &str| traits.get(&task.id)?.blocked_by(&reports.get(id)?.obstacles);
+            let hosts = match traits.is_empty() {
+                true => Vec::new(),
+                false => unprepared_hosts(&view, &around, obstacle_of),
+            };
+            let slots_of = |id: &str| match obstacle_of(id) {
+                Some(_) => Some(0),
+                None => circumstances.reports.get(id)?.concurrency?.try_into().ok(),
+            };
             let full = with_slots.then(|| full_workers(&view, &around, slots_of)).flatten();
-            let others = [held_gpus(task), failed_start(task), full].into_iter().flatten();
+            let last_start = failed_start(task).filter(|_| hosts.is_empty());
+            let others = [held_gpus(task), last_start, full].into_iter().flatten().chain(hosts);
             let found = with_quotas(explain(&view, &around), &around, &quotas);
             pauses.remove(&task.id).into_iter().chain(lost).chain(found).chain(others).collect()
         };
@@ -248,7 +265,9 @@ fn failed_start(task: &Run) -> Option<Finding> {
         .filter(|_| has_failed && status(task) == Status::Queued)?;
     let what = format!("{why}. Workers retry with a backoff of up to 10 minutes");
     let short = format!("cannot start: {}", why.split([':', ';']).next().unwrap_or(why));
-    Some(Finding { check: "last start", blocks: true, what, short: short.into() })
+    // While that host's obstacle lasts, it has its own finding.
+    let blocks = !why.starts_with(CANNOT_START_ON);
+    Some(Finding { check: "last start", blocks, what, short: short.into() })
 }
 
 fn held_gpus(task: &Run) -> Option<Finding> {

@@ -130,6 +130,8 @@ pub enum LeftOutReason {
     Started,
     /// It has results, and other tasks of the batch with this name stay.
     HasResults(String),
+    /// It ran in a worker's own clone, and only the store has its branch.
+    NotImported,
 }
 
 impl From<Error> for LeftOutReason {
@@ -181,6 +183,9 @@ impl fmt::Display for LeftOutReason {
             Self::HasResults(name) => {
                 write!(f, "batch {name} still needs the results; remove the whole batch by name")
             }
+            Self::NotImported => f.write_str(
+                "its branch is not imported; import it with `leasehold wait TASK` in your repository, or discard it",
+            ),
             Self::Started => f.write_str("already running"),
             Self::Expired => {
                 f.write_str("its expiry has passed; retry it by itself to run it anyway")

@@ -118,6 +118,8 @@ impl Queue {
     /// Checking a snapshot reads all of its tasks, so each is checked once. After an error, a worker's next sweep does it.
     async fn released(&self, Removed { counts, snapshots }: Removed) -> Pruned {
         self.release_paths(snapshots.into_iter().collect()).await;
+        // The tasks are gone, and a worker tries this again.
+        let _ = self.prune_bundles().await;
         counts
     }
 

@@ -9,7 +9,9 @@ use futures_util::future::join;
 use super::validate::Validator;
 use super::worktrees::Origins;
 use super::{Found, NewTask, Queue, Shared, graph, sizes, sleep};
+use crate::config::host_name;
 use crate::domain::batch::is_batch_limit;
+use crate::domain::settings::{SUBMIT_HOST, TaskSettings};
 use crate::domain::status::Status;
 use crate::domain::{limit, payload};
 use crate::error::{Error, InvalidArgument};
@@ -262,8 +264,12 @@ impl Queue {
         Ok(())
     }
 
-    /// Records this identity as the submitter, unless the task has one.
+    /// Records this identity as the submitter, and this host as the origin of its shell's variables, unless the task has them.
     fn sign(&self, task: &mut NewTask) {
+        let TaskSettings { shell, permitted, .. } = &mut task.settings;
+        if !shell.is_empty() && !*permitted {
+            shell.entry(SUBMIT_HOST.into()).or_insert_with(host_name);
+        }
         let submitter = &mut task.settings.submitter;
         *submitter = submitter.take().or_else(|| self.identity().map(str::to_owned));
     }

@@ -14,11 +14,14 @@ use crate::domain::event::EventId;
 use crate::domain::pause::{Scope, TaskPause};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
+use crate::domain::why::{Finding, UNPREPARED};
 use crate::domain::worktree;
 use crate::error::Error;
 use crate::guardian::WaitFile;
 use crate::store::Run;
-use crate::store::ops::{list_tasks, members_among, merged_members, merges_among, task_page};
+use crate::store::ops::{
+    host_reports, list_tasks, members_among, merged_members, merges_among, task_page,
+};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// With a feed of events, polling only covers events that are delayed.
@@ -93,6 +96,8 @@ pub enum Stall {
     Paused(Scope),
     /// One of the tasks is paused, or their batch.
     TaskPaused(TaskPause),
+    /// No host can start one of the tasks. These are their reasons.
+    Unprepared(Vec<String>),
 }
 
 impl fmt::Display for Stall {
@@ -100,6 +105,7 @@ impl fmt::Display for Stall {
         match self {
             Stall::NoWorker => f.write_str("no worker is running"),
             Stall::WorkersBlocked(why) => write!(f, "no worker can start tasks: {why}"),
+            Stall::Unprepared(reasons) => write!(f, "a task is waiting: {}", reasons.join("; ")),
             Stall::Paused(Scope::Queue) => f.write_str("the queue is paused"),
             Stall::Paused(scope) => write!(f, "{scope} is paused"),
             Stall::TaskPaused(pause) => write!(f, "{pause} is paused"),
@@ -325,7 +331,29 @@ impl Queue {
             .into_iter()
             .chain(pauses)
             .chain(own.into_iter().next().map(Stall::TaskPaused))
+            .chain(self.unprepared(ids).await?)
             .collect())
+    }
+
+    /// Finds a task among the first of a wait, or the next of its batch, that no host can start.
+    async fn unprepared(&self, ids: &[String]) -> Result<Option<Stall>, Error> {
+        if self.read(host_reports()).await?.values().all(|host| host.obstacles.is_empty()) {
+            return Ok(None);
+        }
+        let mut tasks =
+            self.tasks_by_id(ids.iter().take(READS_PER_POLL).cloned().collect()).await?;
+        if let Some(id) = ids.last()
+            && let Ok(batch) = self.batch(id).await
+        {
+            tasks.extend(self.first_waiting(&batch).await?);
+        }
+        tasks.sort_by(|a, b| a.id.cmp(&b.id));
+        let reasons = |found: Vec<Finding>| {
+            let of_hosts = found.into_iter().filter(|it| it.check == UNPREPARED && it.blocks);
+            of_hosts.map(|it| it.short.words).collect::<Vec<_>>()
+        };
+        let mut all = self.why_each(&tasks).await?.into_iter().map(reasons);
+        Ok(all.find(|reasons| !reasons.is_empty()).map(Stall::Unprepared))
     }
 }
 

@@ -8,9 +8,12 @@ use super::Queue;
 use crate::domain::allow::AllowList;
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::gpus::WorkerGpus;
+use crate::domain::obstacles::HostObstacle;
 use crate::error::Error;
 use crate::store::Worker;
-use crate::store::ops::{WorkerReport, list_builds, list_reports, list_workers};
+use crate::store::ops::{
+    HostReport, WorkerReport, host_reports, list_builds, list_reports, list_workers,
+};
 
 /// A worker, with what it has reported about itself. Workers of lionagi report nothing.
 #[derive(Debug, Clone, Serialize)]
@@ -31,6 +34,10 @@ pub struct WorkerInfo {
     pub gpus: Option<WorkerGpus>,
     /// The names and paths of the commands that it allows, with the targets of their links.
     pub commands: Option<Vec<String>>,
+    /// The git repositories that it may clone.
+    pub repositories: Vec<String>,
+    /// Why it leaves some tasks to other hosts.
+    pub obstacles: Vec<HostObstacle>,
 }
 
 impl Queue {
@@ -42,6 +49,7 @@ impl Queue {
         let mut reports: HashMap<_, _> = self.read(list_reports()).await?.into_iter().collect();
         let mut builds = self.read(list_builds()).await?;
         let mut gpus = self.gpus().await?;
+        let mut hosts = self.read(host_reports()).await?;
         let info = |worker: Worker| {
             let version = builds.remove(&worker.worker_id).map(|build| build.version);
             let WorkerReport { trouble, left_at, host, commands, .. } =
@@ -51,7 +59,19 @@ impl Queue {
                 let list = AllowList::of(list.iter().map(String::as_str));
                 list.allowing().map(str::to_owned).collect()
             });
-            WorkerInfo { worker, trouble, left_at, host, version, gpus, commands }
+            let HostReport { repositories, obstacles } =
+                hosts.remove(&worker.worker_id).unwrap_or_default();
+            WorkerInfo {
+                worker,
+                trouble,
+                left_at,
+                host,
+                version,
+                gpus,
+                commands,
+                repositories,
+                obstacles,
+            }
         };
         Ok(self.read(list_workers()).await?.into_iter().map(info).collect())
     }

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use super::left_out::LeftOutReason;
 use super::merge::{Targets, check_target};
+use super::travel::Sources;
 use super::{NewTask, Queue, Removable, Selection};
 use crate::domain::capability::host_of_worker;
 use crate::domain::worktree::{Diff, Origin, TreeState, Worktree};
@@ -15,8 +16,8 @@ use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{
-    ForgetTree, StoreWorktree, directory_user, foundations, has_open_reply, needed_bases, store_id,
-    stored_diff, worktrees_of, worktrees_on_disk,
+    ForgetTree, StoreWorktree, directory_user, discarded, foundations, has_open_reply,
+    needed_bases, store_id, stored_diff, worktrees_of, worktrees_on_disk,
 };
 use crate::store::relocation::pending;
 use crate::worktree::{
@@ -31,6 +32,7 @@ const LOCK_PATIENCE: Duration = Duration::from_secs(5);
 pub(super) struct Origins {
     found: HashMap<(String, Option<String>), Result<Origin, Absent>>,
     pub targets: Targets,
+    sources: Sources,
 }
 
 /// Why a task that is accepted has no origin.
@@ -215,16 +217,20 @@ impl Queue {
                 |tree: &Tree| tree.record.store_id == store_id && tree.record.task_id == task_id;
             let Some(mut tree) = tree.filter(is_ours) else { return Ok(None) };
             let diff = tree.commit().inspect_err(|error| tree.keep_uncommitted(error)).ok();
+            let (bundle, unsent) = tree.bundle();
             if diff.is_some() {
                 tree.remove(true);
             }
-            Ok::<_, WorktreeError>(Some((tree, diff)))
+            Ok::<_, WorktreeError>(Some((tree, diff, bundle.map(Arc::new), unsent.is_none())))
         };
         match off_thread(remove).await.map_err(WorktreeError::from).flatten() {
-            Ok(Some((tree, diff))) => {
+            Ok(Some((mut tree, diff, bundle, is_whole))) => {
                 let worktree = tree.describe();
                 let why = worktree.kept_reason.clone();
-                self.write(StoreWorktree { worktree, diff, at: self.shared.clock.now() }).await?;
+                let (is_sent, at) = (is_whole && bundle.is_some(), self.shared.clock.now());
+                if self.write(StoreWorktree { worktree, diff, bundle, at }).await? && is_sent {
+                    tree.mark_sent();
+                }
                 tree.forget_if_removed();
                 Ok(why)
             }
@@ -259,13 +265,17 @@ impl Queue {
             .into_iter()
             .map(|id| (id, LeftOutReason::IsBase));
         let merged = self.held_by_merges(ids.clone()).await?;
-        let on_disk = self
-            .worktrees(ids)
-            .await?
-            .into_iter()
-            .filter(|(_, tree)| tree.state != TreeState::Removed);
+        let trees = self.worktrees(ids).await?;
+        let mut unimported: Vec<String> =
+            trees.values().filter(|it| it.awaits_import()).map(|it| it.task_id.clone()).collect();
+        if !unimported.is_empty() {
+            let discarded = self.read(discarded()).await?;
+            unimported.retain(|id| !discarded.contains(id));
+        }
+        let on_disk = trees.into_iter().filter(|(_, tree)| tree.state != TreeState::Removed);
         Ok(bases
             .chain(merged)
+            .chain(unimported.into_iter().map(|id| (id, LeftOutReason::NotImported)))
             .chain(on_disk.map(|(id, tree)| (id, LeftOutReason::HasWorktree(tree.path))))
             .collect())
     }
@@ -278,6 +288,7 @@ impl Queue {
         origins: &mut Origins,
     ) -> Result<NewTask, Error> {
         let mut task = with_origin(task, origins).await?;
+        Box::pin(self.send_source(&mut task.settings, &mut origins.sources)).await?;
         let is_new = task.settings.cwd.is_some() && task.settings.reply_to().is_none();
         if let Some(tree) = task.settings.worktree.as_mut().filter(|_| is_new)
             && let Some(base) = &mut tree.base_task

@@ -20,13 +20,13 @@ pub use leases::{adoption, clocks, kept_lease, kill_deadline, lease, restart};
 pub use notifications::{dispatch, notification};
 pub(crate) use scheduling::queue_time::QueueTime;
 pub use scheduling::{claim_plan, cron, gpus, limit, missed, pause, ready, retry, schedule};
-pub(crate) use scheduling::{health, quota};
+pub(crate) use scheduling::{health, obstacles, quota};
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,
     json_schema, kinds, paths, payload, programs, pruning, reason, redrive, run, settings, spec,
     status, submitter, task, transition, workflow, worktree,
 };
-pub(crate) use tasks::{agent_outcome, merge, moves, network, options};
+pub(crate) use tasks::{agent_outcome, merge, moves, network, options, remote};
 pub(crate) use text::quote::quoted;
 pub use text::{bashism, decode, habits, harmless, json, nearest, notation, secret, words};
 pub(crate) use text::{cause, excerpt, fnv, placeholders, stored_names, timestamp};

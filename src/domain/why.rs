@@ -1,10 +1,13 @@
 //! Explains why a task is waiting, running or ended.
 
 mod gpus;
+mod obstacles;
 mod paths;
 mod quotas;
 mod view;
 
+pub use obstacles::UNPREPARED;
+pub(crate) use obstacles::unprepared_hosts;
 pub(crate) use quotas::with_quotas;
 pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};
 

@@ -90,6 +90,8 @@ pub enum LaunchFailure {
     Unkillable(Vec<i32>),
     /// The code that runs it inside this process panicked. The task fails with this message.
     Exception(String),
+    /// This host lacks something that the task needs. As [`NotHere`](Self::NotHere), also for other tasks that need the same.
+    Unprepared(String),
 }
 
 impl From<ExecuteError> for LaunchFailure {

@@ -273,7 +273,11 @@ impl ReportedTask {
                 ResultState::Merged => !self.needs_reply(),
                 state => state == ResultState::Unknown,
             };
-            notes.extend((!is_evident).then(|| result.in_words()));
+            let name = quoted(self.label.rsplit(' ').next().unwrap_or_default());
+            notes.extend((!is_evident).then(|| match result.state {
+                ResultState::NotImported => format!("import it with `leasehold wait {name}`"),
+                _ => result.in_words(),
+            }));
         }
         [
             self.seconds.map(duration).unwrap_or_default(),

@@ -48,6 +48,7 @@ use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::kinds::Kinds;
 use crate::domain::notification::DefaultReceiver;
 use crate::domain::options;
+use crate::domain::remote::Repositories;
 use crate::error::{Error, InvalidArgument};
 pub use crate::execution::{
     KillDeadline, LaunchFailure, Launched, Launcher, Orders, Stop, StopOrder, TaskEnd, TaskStart,
@@ -87,6 +88,8 @@ pub struct RuntimeOptions {
     pub receiver: Option<DefaultReceiver>,
     /// The processes outside the queue that do not keep tasks from their GPU.
     pub ignored_gpu_processes: IgnoredProcesses,
+    /// The git repositories that the worker may clone, for tasks whose checkout it lacks.
+    pub repositories: Repositories,
 }
 
 /// How long a drop of [`Runtime`] waits. The actors give up earlier, unless they hang.
@@ -164,7 +167,7 @@ impl Runtime {
     fn assemble(
         mut config: RuntimeConfig,
         outside: Outside,
-        RuntimeOptions { receiver, ignored_gpu_processes }: RuntimeOptions,
+        RuntimeOptions { receiver, ignored_gpu_processes, repositories }: RuntimeOptions,
     ) -> Result<Runtime, Error> {
         config.check()?;
         config.launch.run_permitted &= config.store.check_private().is_ok();
@@ -257,6 +260,9 @@ impl Runtime {
             worker_id: supervised.worker_id,
             slots: supervised.slots,
             trees: supervised.trees,
+            repositories,
+            obstacles: Mutex::default(),
+            probes,
             retention: supervised.retention,
             launcher: outside.launcher.unwrap_or(supervised.launcher),
             offer,

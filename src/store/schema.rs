@@ -144,6 +144,8 @@ tables! {
         version -> Nullable<Text>,
         committed_at -> Nullable<BigInt>,
         gpus -> Nullable<Text>,
+        repositories -> Nullable<Text>,
+        obstacles -> Nullable<Text>,
     }
 
     leasehold_steps (task_id, step) {
@@ -349,6 +351,18 @@ tables! {
         kept_bytes -> Nullable<BigInt>,
         updated_at -> Double,
         diff -> Nullable<Json>,
+        remote -> Nullable<Text>,
+        imported_head -> Nullable<Text>,
+        imported_branch -> Nullable<Text>,
+        imported_host -> Nullable<Text>,
+        imported_to -> Nullable<Text>,
+    }
+
+    leasehold_bundles (commit_id) {
+        commit_id -> Text,
+        base -> Nullable<Text>,
+        stored_at -> Double,
+        data -> Binary,
     }
 
     leasehold_results (task_id) {

@@ -11,7 +11,7 @@ use serde::Serialize;
 const MERGED_PREFIX: &str = "leasehold-merged/";
 pub(crate) const REPAIR: &str = "repair";
 /// Options that the queue sets for itself.
-pub(crate) const INTERNAL_OPTIONS: [&str; 3] = [REPAIR, "merge_repository", "resumes"];
+pub(crate) const INTERNAL_OPTIONS: [&str; 4] = [REPAIR, "merge_repository", "resumes", "source"];
 
 /// What to do with a result.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -16,6 +16,7 @@ use serde::Serialize;
 use super::merges::merge_command;
 
 pub(crate) const NO_CHANGES: &str = "no changes";
+const NOT_IMPORTED: &str = "not imported";
 pub(crate) const NOT_COMMITTED: &str = "not committed";
 
 /// The git worktree of a task. Until the task starts, it has only what the submit has found.
@@ -23,7 +24,7 @@ pub(crate) const NOT_COMMITTED: &str = "not committed";
 pub(crate) struct TaskWorktree {
     /// not_created, active, kept or removed.
     pub state: &'static str,
-    /// The host that has the repository and the tree.
+    /// The host that has the tree.
     pub host: Option<String>,
     /// The root of the user's checkout.
     pub repository: Option<String>,
@@ -51,6 +52,10 @@ pub(crate) struct TaskWorktree {
     pub kept_reason: Option<String>,
     /// The disk space of a kept tree.
     pub kept_bytes: Option<u64>,
+    /// The URL of the repository, if the task ran in its worker's own clone.
+    pub remote: Option<String>,
+    /// Whether its branch is still only in the store. `leasehold wait TASK` in the submitter's repository imports it.
+    pub awaits_import: bool,
     /// A reply that has not started takes its base from the session's branch.
     #[serde(skip)]
     is_reply: bool,
@@ -87,6 +92,8 @@ impl TaskWorktree {
             stat: tree.map(|tree| tree.stat.into()).unwrap_or_default(),
             kept_reason: tree.and_then(|tree| tree.kept_reason.as_deref()).map(masked),
             kept_bytes: tree.and_then(|tree| tree.kept_bytes),
+            remote: tree.and_then(|tree| tree.remote.clone()),
+            awaits_import: tree.is_some_and(Worktree::awaits_import),
             base_task: options.base_task,
             setup: options.setup,
             is_reply,
@@ -124,6 +131,12 @@ impl TaskWorktree {
     pub(crate) fn kept_in_words(&self) -> Option<String> {
         let (reason, size) = (self.kept_reason.as_ref()?, self.kept_bytes.map(size_in_words));
         Some(size.map_or_else(|| reason.clone(), |size| format!("{size}; {reason}")))
+    }
+
+    /// The command that imports the branch, if that is the next step.
+    pub(crate) fn import_command(&self, detail: &TaskDetail) -> Option<String> {
+        let is_due = self.awaits_import && detail.task.has_ended();
+        is_due.then(|| format!("leasehold wait {}", detail.summary.short_id))
     }
 
     /// The command that merges the branch, once there is something on it.
@@ -186,7 +199,10 @@ pub(crate) async fn worktrees_of(
 pub(crate) fn left_by(task: &Run, tree: &Worktree) -> Option<String> {
     task.has_ended().then(|| match &tree.branch {
         _ if !tree.is_committed => NOT_COMMITTED.into(),
-        Some(branch) => format!("{branch} +{} −{}", tree.stat.insertions, tree.stat.deletions),
+        Some(branch) => {
+            let branch = if tree.awaits_import() { NOT_IMPORTED } else { branch };
+            format!("{branch} +{} −{}", tree.stat.insertions, tree.stat.deletions)
+        }
         None => NO_CHANGES.into(),
     })
 }
@@ -196,6 +212,16 @@ pub(crate) fn sentence(tree: &Worktree) -> String {
     let left = match &tree.branch {
         _ if !tree.is_committed => {
             return format!("the work is not committed; it is in {}", tree.path);
+        }
+        Some(_) if tree.awaits_import() => {
+            format!(
+                "committed on {} ({}), {NOT_IMPORTED}",
+                tree.host,
+                Stat::from(tree.stat).words()
+            )
+        }
+        Some(branch) if tree.remote.is_some() => {
+            format!("imported {branch} from {} ({})", tree.host, Stat::from(tree.stat).words())
         }
         Some(branch) => format!("committed to {branch} ({})", Stat::from(tree.stat).words()),
         None => NO_CHANGES.into(),

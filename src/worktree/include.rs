@@ -30,13 +30,8 @@ pub(super) fn patterns(checkout: &Path) -> Result<Vec<String>> {
     Ok(patterns.map(str::to_owned).collect())
 }
 
-/// Returns the copied paths. `git` runs in the user's `checkout`.
-pub(super) fn copy(
-    git: &Git,
-    checkout: &Path,
-    tree: &Path,
-    is_prepared: bool,
-) -> Result<Vec<OsString>> {
+/// Lists the ignored files that the patterns name. `git` runs in the user's `checkout`.
+pub(super) fn named(git: &Git, checkout: &Path, is_prepared: bool) -> Result<Vec<OsString>> {
     let patterns: Vec<String> =
         patterns(checkout)?.iter().map(|pattern| format!("--exclude={pattern}")).collect();
     if patterns.is_empty() {
@@ -46,7 +41,6 @@ pub(super) fn copy(
     let named = git.run(list.into_iter().chain(patterns.iter().map(String::as_str)))?;
     let ignored = git.run(list.into_iter().chain(["--exclude-standard"]))?;
     let ignored: HashSet<_> = fields(&ignored).collect();
-    let mut copied = Vec::new();
     // A plain copy of these would lead to the checkout, and take the place of the prepared ones.
     let is_dependency = |path: &Path| {
         let mut directories = path.ancestors().filter(|part| part.file_name().is_some());
@@ -55,9 +49,20 @@ pub(super) fn copy(
                 part.ends_with("node_modules") || checkout.join(part).join("pyvenv.cfg").exists()
             })
     };
-    for path in
-        fields(&named).filter(|path| ignored.contains(path) && !is_dependency(path.as_ref()))
-    {
+    let named =
+        fields(&named).filter(|path| ignored.contains(path) && !is_dependency(path.as_ref()));
+    Ok(named.map(Into::into).collect())
+}
+
+/// Returns the copied paths.
+pub(super) fn copy(
+    git: &Git,
+    checkout: &Path,
+    tree: &Path,
+    is_prepared: bool,
+) -> Result<Vec<OsString>> {
+    let mut copied = Vec::new();
+    for path in &named(git, checkout, is_prepared)? {
         let failed = |error| {
             WorktreeError::Failed(format!("cannot copy {} for {FILE}: {error}", path.display()))
         };

@@ -7,6 +7,8 @@
 //! 4. After each attempt the worker commits what is left (`commit.rs`).
 //! 5. At the task's final status it removes the tree, unless that would lose work (`remove.rs`).
 //!
+//! A worker without the repository does all this in its own clone (`travel/`).
+//!
 //! Any process may die during any step. So each step holds the tree's lock, notes its progress in a record beside the tree, and
 //! can be repeated. All functions here block.
 
@@ -31,6 +33,7 @@ mod scripts;
 mod shared;
 mod space;
 mod stage;
+mod travel;
 mod tree;
 mod untracked;
 
@@ -46,6 +49,9 @@ pub(crate) use project::{Needs, Project, Role, data_directory};
 pub(crate) use relocate::has_old_paths;
 pub(crate) use shared::remove_config_lock;
 pub(crate) use space::{EXIT_NO_SPACE, is_no_space};
+pub(crate) use travel::{
+    Objects, clone_of, identity_of, import_branch, left_behind, sources_of, unpushed,
+};
 pub(crate) use tree::{Record, Tree, Trees};
 
 /// Why a step failed, for the user.
@@ -53,7 +59,7 @@ pub(crate) use tree::{Record, Tree, Trees};
 pub(crate) enum WorktreeError {
     #[error("{0}")]
     Failed(String),
-    #[error("the repository {repository} has no commit {commit}; fetch it there")]
+    #[error("the repository {repository} has no commit {commit}; run `git fetch` there")]
     MissingCommit { repository: String, commit: String },
     #[error(
         "its worktree does not fit on the disk: it needs more than {mib} MiB in {directory}; free some space there"

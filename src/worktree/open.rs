@@ -8,6 +8,7 @@ use super::merge::Foundation;
 use super::tree::{RECORD, Record, Stage, Tree, Trees, take_lock};
 use super::{Result, WorktreeError};
 use crate::domain::merge::{Candidate, Work};
+use crate::domain::remote::Source;
 use crate::domain::run::Attempt;
 use crate::domain::worktree::{Origin, Worktree};
 use crate::process::disk::{self, found};
@@ -52,6 +53,8 @@ pub(crate) struct Start {
     pub earlier: Option<Worktree>,
     /// Whether the task may start over if that work is in another host's repository.
     pub may_start_over: bool,
+    /// The submitter's repository, if `origin` is in the worker's own clone.
+    pub sent_from: Option<Source>,
 }
 
 impl Trees {
@@ -113,13 +116,14 @@ impl Trees {
     }
 
     fn new_record(&self, request: &Request) -> Result<Record> {
-        let Start { origin, earlier, may_start_over } = &request.start;
+        let Start { origin, earlier, may_start_over, sent_from } = &request.start;
         let mut record = Record {
             store_id: self.store_id.clone(),
             tree_id: request.tree_id.clone(),
             host_id: request.host_id.clone(),
             host: request.host.clone(),
             repository: origin.repository.clone(),
+            sent_from: sent_from.clone(),
             subdirectory: origin.subdirectory.clone(),
             base: origin.commit.clone(),
             base_name: origin.name.clone(),

@@ -26,6 +26,7 @@ impl Tree {
         self.record.variables.extend(variables);
         let git = self.git()?;
         self.share_git_crypt()?;
+        self.create_checkout()?;
         git.run(["read-tree", "--reset", "-u", "HEAD"])?;
         self.clone_submodules(submodules(&git)?, self.record.repository.as_ref(), &self.path)?;
         let checkout = self.record.git_at(&self.record.repository);

@@ -68,7 +68,7 @@ impl Trial {
             stem: "init".into(),
             subject: String::new(),
             path: None,
-            start: Start { origin, earlier: None, may_start_over: true },
+            start: Start { origin, earlier: None, may_start_over: true, sent_from: None },
         };
         let create = || {
             crate::process::disk::make_directory(state_dir)?;

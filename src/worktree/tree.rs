@@ -16,6 +16,7 @@ use super::git::{Git, TIMEOUT};
 use super::{Result, WorktreeError};
 use crate::domain::fnv::fnv;
 use crate::domain::merge::{Candidate, Work};
+use crate::domain::remote::Source;
 use crate::domain::worktree::{DiffStat, TreeState, Worktree};
 use crate::process::disk::{self, DirectoryLock, found};
 
@@ -93,8 +94,13 @@ pub(crate) struct Record {
     pub(super) host_id: String,
     pub(super) host: String,
     pub(super) stage: Stage,
-    /// The root of the user's checkout.
+    /// The root of the user's checkout, or of the worker's own clone.
     pub repository: String,
+    /// For a clone, the submitter's repository.
+    pub(super) sent_from: Option<Source>,
+    /// The commit whose bundle this process has stored.
+    #[serde(skip)]
+    pub(super) sent: Option<String>,
     pub(super) subdirectory: String,
     /// The git directory that all worktrees of the repository share.
     pub(super) common_dir: PathBuf,
@@ -288,7 +294,9 @@ impl Tree {
             tree_id: record.tree_id,
             host_id: record.host_id,
             host: record.host,
-            repository: record.repository,
+            remote: record.sent_from.as_ref().map(|source| source.url.clone()),
+            repository: record.sent_from.map_or(record.repository, |source| source.checkout),
+            imported: None,
             path: self.path.to_string_lossy().into_owned(),
             base: record.base,
             base_name: record.base_name,
@@ -304,6 +312,7 @@ impl Tree {
     /// Deletes the record of a removed tree. Call it when the store knows of the removal.
     pub(crate) fn forget_if_removed(self) {
         if self.record.stage == Stage::Removing && self.record.kept.is_none() {
+            self.delete_sent_branch();
             for extension in [BASELINE, RECORD, OLD_RECORD, LOCK] {
                 // A record that stays is found again by the next sweep.
                 let _ = fs::remove_file(self.path.with_extension(extension));

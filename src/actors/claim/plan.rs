@@ -99,7 +99,8 @@ impl Pass {
         gpu_slots: usize,
     ) -> Result<Candidates, StoreError> {
         let is_crowded = self.crowded_at.get().is_some_and(|at| at.elapsed() < CROWDED_FOR);
-        if is_crowded && after.is_none() && slots > 0 {
+        let has_obstacles = self.has_obstacles();
+        if is_crowded && after.is_none() && slots > 0 && !has_obstacles {
             return self.plan_head(seen, pauses, slots).await;
         }
         let state = Rc::clone(&self.state);
@@ -133,6 +134,7 @@ impl Pass {
         for (place, class) in classes.iter().enumerate() {
             let head = class.head().filter(|head| {
                 place >= limit
+                    && !has_obstacles
                     && !class.is_cut()
                     && class.kind() != WORKFLOW
                     && !adopting.contains(&head.id)
@@ -192,6 +194,7 @@ impl Pass {
     ) -> Result<ClaimPass, StoreError> {
         let services = Arc::clone(&self.state.services);
         let mut queued = services.reader.read(awaited_tasks(ids)).await?.queued;
+        self.keep_unblocked(&mut queued).await?;
         in_queue_order(&mut queued);
         let names = queued.iter().flat_map(QueuedTask::limits).map(str::to_owned).collect();
         let (busy, limits) = services
@@ -257,9 +260,14 @@ impl Pass {
         // Checking a workflow means reading its arguments, so check no more workflows than needed.
         let most = if class.kind() == WORKFLOW { limit.min(PAGE_ROWS) } else { PAGE_ROWS };
         let most = tasks.len() + most;
-        let mut after = None;
+        let (mut after, mut is_blocked) = (self.skipped(class), true);
         loop {
-            let page = services.reader.read(ready_tasks(class.clone(), after)).await?;
+            let mut page = services.reader.read(ready_tasks(class.clone(), after)).await?;
+            self.keep_unblocked(&mut page.rows).await?;
+            is_blocked &= page.rows.is_empty();
+            if let Some(end) = page.next.as_ref().filter(|_| is_blocked) {
+                self.skip(class, end.clone());
+            }
             if class.is_cut() {
                 let needs = page.rows.iter().map(|task| (0.0, task.required_capabilities.clone()));
                 self.check_paths(needs).await;

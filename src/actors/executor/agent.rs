@@ -2,8 +2,10 @@
 
 use tracing::warn;
 
+use super::host;
 use crate::actors::services::Services;
 use crate::agents::{Agent, Briefing, Circumstances, Summary, Verdict, contains_home, probe_path};
+use crate::config::host_name;
 use crate::domain::agent_options::Access;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::capability::host_of_worker;
@@ -169,7 +171,10 @@ impl Ended<'_> {
                 ReasonCode::SESSION_LOST,
                 "the agent's session is lost; starting over",
             )),
-            Verdict::AccountProblem(why) => {
+            Verdict::AccountProblem(mut why) => {
+                if host::is_among_others(services, &attempt.task_id, settings).await {
+                    why = format!("on {}: {why}", host_name());
+                }
                 warn!(why, "closing the limit of the account");
                 report.closes = Some((limits, why.clone()));
                 Outcome::Requeued(Reason::new(ReasonCode::ACCOUNT, why))

@@ -12,10 +12,11 @@ use tracing::{debug, info, warn};
 
 use super::results::Sources;
 use super::retention::retain_logs;
-use super::{merges, output, results, sharing, worktrees};
+use super::{host, merges, output, results, sharing, worktrees};
 use crate::actors::services::Services;
 use crate::actors::state::{State, TaskEnded};
 use crate::domain::ending::{EndedBy, Ending, Execution};
+use crate::domain::obstacles::Traits;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, read_args};
 use crate::domain::settings::TaskSettings;
@@ -73,18 +74,26 @@ pub(crate) struct Belongings {
     pub snapshot: bool,
     pub gpus: bool,
     results: Sources,
+    /// Only on a shared store.
+    traits: Option<Traits>,
 }
 
 impl Belongings {
-    pub const UNKNOWN: Belongings =
-        Belongings { worktree: true, snapshot: true, gpus: true, results: Sources::Settings };
+    pub const UNKNOWN: Belongings = Belongings {
+        worktree: true,
+        snapshot: true,
+        gpus: true,
+        results: Sources::Settings,
+        traits: None,
+    };
 
-    pub fn of(settings: &TaskSettings) -> Belongings {
+    pub fn of(settings: &TaskSettings, traits: Option<Traits>) -> Belongings {
         Belongings {
             worktree: settings.worktree.is_some(),
             snapshot: settings.snapshot.is_some(),
             gpus: settings.gpus.is_some(),
             results: Sources::of(settings),
+            traits,
         }
     }
 }
@@ -160,9 +169,11 @@ async fn conclude(
         false => None,
     };
     let is_silent = output::is_silent(services, attempt);
-    let (mut outcome, report) = match found.as_ref().and_then(|found| found.failed_setup(&outcome))
-    {
-        // The output is that of the setup command, and not the agent's.
+    let setup = found.as_ref().and_then(|found| found.failed_setup(&outcome));
+    let refusal =
+        host::refusal(services, attempt, setup.as_ref().unwrap_or(&outcome), end.is_some());
+    let (mut outcome, report) = match refusal.await.or(setup) {
+        // The output is not the agent's.
         Some(failure) => (failure, None),
         None => output::look(services, attempt, is_silent, outcome, &mut end).await,
     };
@@ -171,6 +182,9 @@ async fn conclude(
         Box::pin(services.gpus.end(&attempt.task_id, ending)).await;
     }
     let (sources, is_agent) = (belongings.results, report.is_some());
+    if let Some(traits) = belongings.traits {
+        Box::pin(host::judge(services, &attempt.task_id, traits, is_agent, &mut outcome)).await;
+    }
     let results =
         results::collect(services, attempt, sources, is_silent, is_agent, &mut outcome).await;
     let committed = match found {
@@ -295,7 +309,11 @@ pub(crate) fn outcome_of(services: &Services, result: &Result<TaskEnd, LaunchFai
         Err(LaunchFailure::Stopped(ended_by)) => {
             outcome_of_end(&TaskEnd::new(Execution::OK, *ended_by), max)
         }
-        Err(LaunchFailure::NoResources(what) | LaunchFailure::NotHere(what)) => start_failed(what),
+        Err(
+            LaunchFailure::NoResources(what)
+            | LaunchFailure::NotHere(what)
+            | LaunchFailure::Unprepared(what),
+        ) => start_failed(what),
         Err(LaunchFailure::Final(why)) => failed(ReasonCode::NOT_RETRYABLE, why),
         Err(LaunchFailure::GuardianLost) => Outcome::Lost { loss: Loss::Guardian, max },
         Err(LaunchFailure::Unkillable(pids)) => unkillable(pids),

@@ -7,6 +7,7 @@ use jiff::tz::TimeZone;
 use tracing::{info, warn};
 
 use super::agent::Ended;
+use super::host;
 use super::usage::Meter;
 use crate::actors::services::Services;
 use crate::agents::{Agent, Cause, Summary, UsageLimit, end_of_limit, li};
@@ -136,8 +137,14 @@ pub(super) async fn look(
         behind_li: seen.li.as_ref().and_then(|li| Agent::named(li.agent.as_deref()?)),
     };
     let now = services.clock.now();
+    let mut is_for_others = false;
     if may_run_again && matches!(outcome, Outcome::Ended(_)) {
-        outcome = parked(services, &ended, &seen, now).await.unwrap_or(outcome);
+        let requeued = Box::pin(host::logged_out(services, &ended)).await;
+        is_for_others = requeued.is_some();
+        outcome = match requeued {
+            Some(requeued) => requeued,
+            None => parked(services, &ended, &seen, now).await.unwrap_or(outcome),
+        };
     }
     let mut report = match seen.is_of_agent() {
         true => Some(ended.report(services, &mut outcome, end.as_mut()).await),
@@ -165,7 +172,10 @@ pub(super) async fn look(
     {
         ending.reason.evidence_refs.extend(cause.evidence());
     }
-    if may_run_again && (can_resume || seen.li.is_some() || settings.worktree.is_some()) {
+    if may_run_again
+        && !is_for_others
+        && (can_resume || seen.li.is_some() || settings.worktree.is_some())
+    {
         let next = match &outcome {
             Outcome::Parked { until, .. } => *until,
             // Nobody knows when the account will work again.

@@ -3,11 +3,12 @@
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tracing::{info, warn};
 
-use super::merges;
+use super::{clones, merges};
 use crate::actors::services::Services;
 use crate::actors::services::patience::{PAUSES, wait};
 use crate::actors::state::{Activity, Busy, State};
@@ -16,6 +17,7 @@ use crate::domain::capability::host_of_worker;
 use crate::domain::ending::{Ending, Execution, storable};
 use crate::domain::merge::MergeRequest;
 use crate::domain::reason::{Reason, ReasonCode};
+use crate::domain::remote::Bundle;
 use crate::domain::run::{Attempt, ClaimedTask};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
@@ -31,12 +33,13 @@ use crate::store::ops::{
 };
 use crate::store::{Lane, StoreError};
 use crate::worktree::{
-    EXIT_NO_SPACE, OriginError, Record, Request, Start, Tree, WorktreeError, commit_subject,
-    find_origin, is_no_space,
+    EXIT_NO_SPACE, Objects, OriginError, Record, Request, Start, Tree, WorktreeError,
+    commit_subject, find_origin, is_no_space,
 };
 
 /// How often trees are checked for tasks that ended while they were waiting.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(3);
+const MAX_BUNDLE_TRIES: u32 = 5;
 
 /// Opens the worktree of a claimed task, if it has one, and moves its directory there.
 pub(crate) async fn open(
@@ -56,7 +59,7 @@ pub(crate) async fn open(
         && !is_permitted
         && !services.offer.allows(program, None)
     {
-        return Err(LaunchFailure::NotHere(format!(
+        return Err(LaunchFailure::Unprepared(format!(
             "this worker does not allow the setup command {program:?}"
         )));
     }
@@ -66,7 +69,18 @@ pub(crate) async fn open(
         .filter(|_| is_permitted)
         .cloned()
         .or_else(|| std::env::var("PATH").ok());
-    let Some(mut origin) = origin(&options, settings, path.clone()).await? else {
+    let tree_id = settings.reply_to().unwrap_or(&task.id).to_owned();
+    let earlier = services.read(|| latest_worktree(tree_id.clone())).await;
+    let host_id = host_of_worker(&services.worker_id).to_owned();
+    let clone = match &earlier {
+        Some(earlier) if earlier.host_id == host_id && earlier.remote.is_none() => None,
+        _ => Box::pin(clones::choose(services, &trees, &task.id, settings)).await?,
+    };
+    let origin = match &clone {
+        Some(clone) => Some(clone.origin(settings).await?),
+        None => origin(&options, settings, path.clone()).await?,
+    };
+    let Some(mut origin) = origin else {
         settings.worktree = None;
         return Ok(None);
     };
@@ -79,21 +93,35 @@ pub(crate) async fn open(
         origin.commit.clone_from(&plan.0.base);
         (candidate, checks) = (Some(plan.0), plan.1);
     }
-    let tree_id = settings.reply_to().unwrap_or(&task.id).to_owned();
-    let earlier = services.read(|| latest_worktree(tree_id.clone())).await;
     let mut source = earlier.as_ref().map(|earlier| earlier.host_id.clone());
     if let Some(earlier) = &earlier {
         (origin.commit, origin.name) = (earlier.base.clone(), earlier.base_name.clone());
     } else if let Some(base) = settings.base_task() {
         (origin.commit, origin.name, source) = base_of(services, task, base).await?;
     }
-    let host_id = host_of_worker(&services.worker_id).to_owned();
-    let is_elsewhere = services.shares_a_server() && source.is_some_and(|host| host != host_id);
+    let is_elsewhere = services.is_store_shared && source.is_some_and(|host| host != host_id);
+    let may_start_over = settings.reply_to().is_none();
+    // Earlier work may have been done in another host's clone.
+    let is_bundled = is_elsewhere && settings.options().source.is_some();
+    let objects = clone.as_ref().map(|clone| clone.objects.clone());
+    if let Some(objects) = objects.or(is_bundled.then(|| Objects::of_checkout(&origin.repository)))
+    {
+        clones::provide(services, &objects, &origin.commit).await?;
+        if let Some(earlier) = &earlier {
+            let provided = clones::provide(services, &objects, &earlier.head).await;
+            provided.or_else(|failure| if may_start_over { Ok(()) } else { Err(failure) })?;
+        }
+    }
     let request = Request {
         attempt: Attempt { task_id: task.id.clone(), attempt: task.lease_attempts },
         stem: branch_stem(settings.name.as_deref(), &tree_id),
         subject: commit_subject(&task.action_kind, &task.action_args),
-        start: Start { origin, earlier, may_start_over: settings.reply_to().is_none() },
+        start: Start {
+            origin,
+            earlier,
+            may_start_over,
+            sent_from: clone.map(|clone| clone.source),
+        },
         session,
         candidate,
         host: host_name(),
@@ -101,7 +129,7 @@ pub(crate) async fn open(
         tree_id,
         path,
     };
-    let tree = match blocking(move || trees.open(request)).await {
+    let mut tree = match blocking(move || trees.open(request)).await {
         Err(error @ WorktreeError::MissingCommit { .. }) if is_elsewhere => {
             return Err(LaunchFailure::NotHere(error.to_string()));
         }
@@ -113,7 +141,7 @@ pub(crate) async fn open(
         }
         opened => opened.map_err(|error| cannot_open(&error))?,
     };
-    store(services, &tree, None).await;
+    store(services, &mut tree, None).await;
     let submitted_in = settings.cwd.replace(tree.directory().to_string_lossy().into_owned());
     Ok(Some(TaskTree { is_reused: tree.is_ready(), path: tree.path, submitted_in, checks }))
 }
@@ -176,6 +204,14 @@ pub(crate) struct Found {
 pub(crate) struct Committed {
     pub tree: Tree,
     failure: Option<WorktreeError>,
+}
+
+/// What the store gets of a commit.
+struct Work {
+    diff: Diff,
+    bundle: Option<Arc<Bundle>>,
+    /// What the submitter of a tree in this worker's clone will not get.
+    unsent: Option<String>,
 }
 
 pub(crate) async fn find(services: &Services, attempt: &Attempt) -> Option<Found> {
@@ -255,7 +291,7 @@ impl Found {
             }
             wait(&mut pause, PAUSES.1).await;
         };
-        let (committed, diff) = match result {
+        let (mut committed, diff) = match result {
             Ok(committed) => committed?,
             Err(error) => {
                 fail_commit(outcome, &self.path, &error);
@@ -265,10 +301,11 @@ impl Found {
         if let Some(error) = &committed.failure {
             fail_commit(outcome, &self.path, error);
         }
+        let unsent = store(services, &mut committed.tree, diff).await;
         if let Outcome::Ended(ending) = outcome {
-            ending.add_attention(committed.tree.record.warnings.clone());
+            let warnings = committed.tree.record.warnings.iter().cloned();
+            ending.add_attention(unsent.into_iter().chain(warnings).collect());
         }
-        store(services, &committed.tree, diff).await;
         Some(committed)
     }
 }
@@ -293,9 +330,14 @@ impl Committed {
         mut tree: Tree,
         is_final: bool,
         user: Option<DirectoryUser>,
-    ) -> (Committed, Option<Diff>) {
-        let (diff, failure) =
-            tree.commit().map_or_else(|error| (None, Some(error)), |diff| (Some(diff), None));
+    ) -> (Committed, Option<Work>) {
+        let (diff, failure) = match tree.commit() {
+            Ok(diff) => {
+                let (bundle, unsent) = tree.bundle();
+                (Some(Work { diff, bundle: bundle.map(Arc::new), unsent }), None)
+            }
+            Err(error) => (None, Some(error)),
+        };
         let committed = Committed { tree, failure };
         (if is_final { committed.removed(user) } else { committed }, diff)
     }
@@ -321,11 +363,11 @@ impl Committed {
         }
         if self.tree.describe().state == TreeState::Active {
             let user = user_of(services, &self.tree.path, &self.tree.record.task_id).await;
-            let Ok(removed) = off_thread(move || self.removed(user)).await else { return };
-            store(services, &removed.tree, None).await;
+            let Ok(mut removed) = off_thread(move || self.removed(user)).await else { return };
+            store(services, &mut removed.tree, None).await;
             self = removed;
         }
-        self.tree.forget_if_removed();
+        let _ = off_thread(move || self.tree.forget_if_removed()).await;
     }
 }
 
@@ -387,27 +429,45 @@ async fn sweep_one(services: &Services, path: PathBuf, task_id: String) -> Optio
     {
         return user;
     }
-    let (committed, diff) = off_thread(move || Committed::new(tree, true, user)).await.ok()?;
-    store(services, &committed.tree, diff).await;
-    committed.tree.forget_if_removed();
+    let (mut committed, diff) = off_thread(move || Committed::new(tree, true, user)).await.ok()?;
+    store(services, &mut committed.tree, diff).await;
+    let _ = off_thread(move || committed.tree.forget_if_removed()).await;
     None
 }
 
-/// Stores the state of a tree. Its lock keeps these writes in order. The tree of a merge has nothing to show.
-async fn store(services: &Services, tree: &Tree, diff: Option<Diff>) {
+/// Stores the state of a tree, and returns what its submitter will not get. Its lock keeps these writes in order. The tree of a merge
+/// has nothing to show.
+async fn store(services: &Services, tree: &mut Tree, work: Option<Work>) -> Option<String> {
     if tree.record.candidate.is_some() {
-        return;
+        return None;
     }
-    let mut write = StoreWorktree { worktree: tree.describe(), diff, at: services.clock.now() };
-    let mut pause = PAUSES.0;
-    while let Err(error) = services.writer.write(write.clone(), Lane::First).await {
+    let (diff, bundle, mut unsent) =
+        work.map(|work| (Some(work.diff), work.bundle, work.unsent)).unwrap_or_default();
+    let mut write =
+        StoreWorktree { worktree: tree.describe(), diff, bundle, at: services.clock.now() };
+    let (mut pause, mut tries) = (PAUSES.0, 0);
+    let is_stored = loop {
+        let error = match services.writer.write(write.clone(), Lane::First).await {
+            Ok(is_stored) => break is_stored,
+            Err(error) => error,
+        };
         warn!(%error, "cannot store the worktree of a task yet");
         // The outcome must not wait for a row that the store rejects.
         if matches!(error, StoreError::Sql { .. }) && write.diff.take().is_none() {
-            return;
+            tries += 1;
+            if write.bundle.is_none() {
+                break false;
+            } else if tries >= MAX_BUNDLE_TRIES {
+                write.bundle = None;
+                unsent = Some(tree.left_here(&"the store rejected its bundle"));
+            }
         }
         wait(&mut pause, PAUSES.1).await;
+    };
+    if is_stored && write.bundle.is_some() && unsent.is_none() {
+        tree.mark_sent();
     }
+    unsent
 }
 
 async fn blocking<T: Send + 'static>(

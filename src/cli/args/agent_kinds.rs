@@ -88,5 +88,6 @@ fn sandbox_warning(task: &NewTask) -> Option<String> {
         Network::Off => "",
         _ => ", and --network limits no hosts and exposes the queue's API",
     };
-    Some(format!("{what}, so its commands may be denied or fail{network}; {advice}"))
+    let place = if settings.permitted { "" } else { "on this machine, " };
+    Some(format!("{place}{what}, so its commands may be denied or fail{network}; {advice}"))
 }

@@ -14,13 +14,14 @@ use leasehold::guardian::{DEFAULT_LOG_CAP, Retention};
 use leasehold::launch::{LaunchSettings, LiSearch};
 use leasehold::process::Inherit;
 use leasehold::runtime::keeps_leases;
+use leasehold::types::Repositories;
 use leasehold::{Config, LeaseLoss, RuntimeConfig, Supervision};
 
 use super::allow::{AdapterOption, AllowOption};
 use super::kinds;
 use super::locks::LockOption;
 use super::notify::OutboxOptions;
-use super::store::{StateOption, StoreOption, variable};
+use super::store::{StateOption, StoreOption, names_in, variable};
 use super::web::WebOptions;
 use crate::cli::config;
 use crate::cli::output::failure::Failure;
@@ -29,6 +30,7 @@ use crate::cli::output::{systemd, usage};
 
 const GPUS: &str = "LEASEHOLD_GPUS";
 const IGNORE_GPU_PROCESSES: &str = "LEASEHOLD_IGNORE_GPU_PROCESSES";
+const REPOSITORIES: &str = "LEASEHOLD_REPOSITORIES";
 
 const ABOUT_SIGNALS: &str = "\
 After the first SIGINT or SIGTERM the worker stops claiming tasks, and running tasks have the --drain period to finish. \
@@ -88,6 +90,12 @@ pub(crate) struct WorkerOptions {
     /// `all` ignores every process, and `none` no process. [env: LEASEHOLD_IGNORE_GPU_PROCESSES]
     #[arg(long, value_name = "SIZE")]
     ignore_gpu_processes: Option<IgnoredProcesses>,
+    /// Clone this git repository for tasks from other hosts
+    ///
+    /// A URL that ends with / allows all repositories below it. The worker fetches from this URL with its own credentials, also if
+    /// the submitter uses another protocol. Can be repeated. [env: LEASEHOLD_REPOSITORIES]
+    #[arg(long, value_name = "URL")]
+    allow_repository: Vec<String>,
     /// Advertise a capability. Can be repeated
     #[arg(long, value_name = "TOKEN")]
     advertise: Vec<String>,
@@ -201,6 +209,7 @@ impl WorkerOptions {
     pub(crate) fn check(&self, store: &StoreOption) -> Result<(), Failure> {
         let config = self.config(store)?;
         self.ignored_gpu_processes()?;
+        self.repositories()?;
         config.check()?;
         self.outbox.receiver()?;
         self.web.public()?;
@@ -277,6 +286,19 @@ impl WorkerOptions {
             (None, Some(setting)) => parsed(&setting, IGNORE_GPU_PROCESSES, "ignore_gpu_processes"),
             (given, _) => Ok(given.unwrap_or_default()),
         }
+    }
+
+    /// Those of the flag and of the setting.
+    pub(crate) fn repositories(&self) -> Result<Repositories, Failure> {
+        let setting = names_in(REPOSITORIES)?.unwrap_or_default();
+        Repositories::parse(setting.split(',')).map_err(|why| {
+            let name =
+                if config::is_in_environment(REPOSITORIES) { REPOSITORIES } else { "repositories" };
+            config::blamed(REPOSITORIES, Failure::Refused(format!("{name}: {why}")))
+        })?;
+        let lists = self.allow_repository.iter().chain([&setting]);
+        Repositories::parse(lists.flat_map(|list| list.split(',')))
+            .map_err(|why| Failure::Refused(format!("--allow-repository: {why}")))
     }
 
     /// Returns the directory for machine locks. Only a worker without guardians can do without locks.

@@ -1,12 +1,13 @@
 //! `leasehold diff`.
 
-use leasehold::client::{Changes, NoDiff};
+use leasehold::client::{Changes, Import, NoDiff};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::words::plural;
-use leasehold::domain::worktree::{Diff as Changed, FileChange};
+use leasehold::domain::worktree::{Diff as Changed, FileChange, Worktree};
 use leasehold::store::Run;
 use unicode_width::UnicodeWidthStr;
 
+use super::wait::import_branches;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;
 use crate::cli::output::failure::{self, Failure};
@@ -33,7 +34,7 @@ const MIN_GRAPH: usize = 10;
 ///
 /// The diff runs from the task's base to its last commit, and includes the uncommitted work of a running task. That of a reply
 /// covers the whole branch. A pipe or a file gets git's exact patch, with binary files; a terminal gets the first 2000 lines.
-/// If git cannot show the diff, for example on another host, the copy in the store is shown.
+/// The branch of your task that ran in a worker's own clone is imported first. If git cannot show the diff, the copy in the store is shown.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Diff {
@@ -57,6 +58,10 @@ impl Diff {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let queue = store.read()?;
         let task = tasks::find(&queue, &self.task).await?;
+        let import = import_branches(&queue, vec![task.id.clone()]).await.pop();
+        if let Some(Import { branch: Ok(branch), repository, .. }) = &import {
+            failure::say(&format!("imported {branch} into {repository}"));
+        }
         let limit = match self.stat || self.name_only {
             true => Some(0),
             false => (out::is_terminal() && !self.json).then_some(MAX_SHOWN_BYTES),
@@ -138,7 +143,11 @@ impl Diff {
 }
 
 fn where_to_get(changes: &Changes) -> String {
-    format!("the whole diff needs {} on {}", changes.worktree.repository, changes.worktree.host)
+    let Worktree { repository, host, remote, .. } = &changes.worktree;
+    match remote {
+        Some(url) => format!("its submitter gets the whole diff in a clone of {url}"),
+        None => format!("the whole diff needs {repository} on {host}"),
+    }
 }
 
 fn coloured(line: patch::Line<'_>) -> String {

@@ -2,14 +2,15 @@
 
 mod batch;
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::future::{Future, poll_fn};
 use std::io;
+use std::path::Path;
 use std::process::ExitCode;
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
-use leasehold::client::{Found, Selection, Stall, WaitEvent, WaitOptions, Waited};
+use leasehold::client::{Found, Import, Selection, Stall, WaitEvent, WaitOptions, Waited};
 use leasehold::domain::notation;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
@@ -52,6 +53,8 @@ Exit codes:
 ///
 /// With several tasks, the exit code is that of the first one that did not complete: in the order of the command line, or else
 /// the oldest. The reason, and the branch of a task with a worktree, go to standard error. The wait survives outages of the store.
+///
+/// If your task ran in a worker's own clone, its branch is imported into your repository. The wait fails if that does.
 ///
 /// The wait includes the merges and repairs of the tasks, and fails if one of them stays unmerged.
 ///
@@ -214,7 +217,7 @@ async fn conclude(
     only: Option<&str>,
 ) -> Result<u8, Failure> {
     let waited = wait.await.map_err(outcome_unknown)?;
-    say_branches(queue, &waited.ended, only.is_none()).await;
+    let import_code = say_branches(queue, &waited.ended, only.is_none()).await;
     say_merges(queue, &waited.merges).await;
     if only.is_none() && (waited.merges.is_empty() || !waited.ended.is_empty()) {
         failure::say(&summary(&waited));
@@ -222,7 +225,8 @@ async fn conclude(
     if !waited.unfinished.is_empty() {
         return Err(Failure::Unknown(format!("{TIMED_OUT}; {}", advice(only))));
     }
-    let mut codes = waited.ended.iter().map(exit_code).chain(waited.merges.iter().map(merge_code));
+    let codes = waited.ended.iter().map(exit_code).chain(waited.merges.iter().map(merge_code));
+    let mut codes = codes.chain([import_code]);
     match (codes.find(|code| *code != 0), waited.removed.first()) {
         (Some(code), _) => Ok(code),
         (None, Some(id)) => {
@@ -232,9 +236,33 @@ async fn conclude(
     }
 }
 
-/// Reports what the tasks with a worktree have left. The exit code does not depend on it, so errors are ignored.
-async fn say_branches(queue: &Queue, ended: &[Run], are_named: bool) {
-    let trees = worktrees_of(queue, ended).await.unwrap_or_default();
+/// Imports the branches of these tasks, and reports the failures.
+pub(super) async fn import_branches(queue: &Queue, ids: Vec<String>) -> Vec<Import> {
+    let imports = queue.import_branches(ids, Path::new(".")).await;
+    let imports = imports.unwrap_or_else(|error| {
+        failure::say(&format!("cannot import branches: {error}"));
+        Vec::new()
+    });
+    let failed = imports.iter().filter_map(|it| Some((it, it.branch.as_ref().err()?)));
+    for (Import { task_id, repository, .. }, why) in failed.take(MAX_REPORTED) {
+        failure::say(&format!(
+            "cannot import the branch of task {task_id:.8} into {repository}: {why}"
+        ));
+    }
+    imports
+}
+
+/// Imports and reports what the tasks with a worktree have left. Returns an exit code.
+async fn say_branches(queue: &Queue, ended: &[Run], are_named: bool) -> u8 {
+    let mut trees = worktrees_of(queue, ended).await.unwrap_or_default();
+    let cloned =
+        ended.iter().filter(|task| trees.get(&task.id).is_some_and(|it| it.remote.is_some()));
+    let cloned: Vec<String> = cloned.map(|task| task.id.clone()).collect();
+    let mut imports = Vec::new();
+    if !cloned.is_empty() {
+        imports = import_branches(queue, cloned).await;
+        trees = worktrees_of(queue, ended).await.unwrap_or(trees);
+    }
     let trees: Vec<_> = ended.iter().filter_map(|task| trees.get(&task.id)).collect();
     let (reported, others) = trees.split_at(trees.len().min(MAX_REPORTED));
     let mut names = HashMap::new();
@@ -250,6 +278,21 @@ async fn say_branches(queue: &Queue, ended: &[Run], are_named: bool) {
     if !others.is_empty() {
         failure::say(&format!("run `leasehold list` for the branches of {} more", others.len()));
     }
+    let places = imports.iter().filter(|it| it.branch.is_ok()).map(|it| &it.repository);
+    let here = std::env::current_dir().unwrap_or_default();
+    for repository in places.collect::<BTreeSet<_>>().into_iter().filter(|it| !here.starts_with(it))
+    {
+        failure::say(&format!("the imported work is in {repository}"));
+    }
+    if let Some(tree) =
+        trees.iter().find(|tree| tree.awaits_import()).filter(|_| imports.is_empty())
+    {
+        let (id, url) = (&tree.task_id, tree.remote.as_deref().unwrap_or_default());
+        failure::say(&format!(
+            "its submitter imports a branch with `leasehold wait {id:.8}` in a clone of {url}"
+        ));
+    }
+    imports.iter().any(|import| import.branch.is_err()).into()
 }
 
 /// Reports where the last merges and repairs have left their tasks, failures first.
@@ -289,6 +332,7 @@ fn reporter() -> impl FnMut(WaitEvent) {
                 "{stall}; resume it with `leasehold resume {}`",
                 leasehold::domain::describe::quoted(pause.label())
             ),
+            Stall::Unprepared(_) => format!("{stall}; `leasehold workers` shows what to repair"),
             Stall::Paused(_) => format!("{stall}; resume it with `leasehold resume`"),
             _ => stall.to_string(),
         }),

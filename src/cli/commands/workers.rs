@@ -54,13 +54,14 @@ fn trouble(listed: &WorkerInfo) -> String {
 /// List the workers, by name
 ///
 /// LAST SEEN is the time of the last heartbeat. TROUBLE shows why a worker cannot start tasks; it retries automatically.
-/// ALLOWS has its allowed commands. A second table shows who holds each GPU, and which are set aside.
+/// ALLOWS has its allowed commands. A second table shows who holds each GPU, and which are set aside. Below that are the reasons why a
+/// host leaves tasks to others.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Workers {
     /// Include workers that have stopped or died
     #[arg(long)]
     all: bool,
-    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at, host, gpus and commands
+    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at, host, gpus, commands, repositories and obstacles
     ///
     /// Times are in Unix seconds.
     #[arg(long)]
@@ -84,18 +85,25 @@ impl Workers {
         }
         text::print_rows(self.json, &workers, COLUMNS)?;
         let (mut devices, mut notes) = (Vec::new(), String::new());
-        for WorkerInfo { worker, gpus, host, .. } in
+        for WorkerInfo { worker, gpus, host, obstacles, .. } in
             workers.iter().filter(|it| it.left_at.is_none())
         {
             let all = gpus.iter().flat_map(|gpus| &gpus.devices);
             devices.extend(all.map(|gpu| [worker.worker_id.clone(), gpu.id.clone(), gpu.holder()]));
-            for advice in gpus.iter().flat_map(|gpus| gpus.advice(now())) {
+            let mut reasons: Vec<&String> = obstacles.iter().map(|it| &it.reason).collect();
+            reasons.sort();
+            reasons.dedup();
+            let waits = reasons.into_iter().map(|why| format!("some tasks do not start: {why}"));
+            for advice in gpus.iter().flat_map(|gpus| gpus.advice(now())).chain(waits) {
                 let host = host.as_ref().unwrap_or(&worker.worker_id);
                 notes += &format!("\n{}\n", harmless(&format!("On {host}, {advice}")));
             }
         }
-        if self.json || devices.is_empty() {
+        if self.json {
             return Ok(());
+        }
+        if devices.is_empty() {
+            return out::print(&notes);
         }
         out::print(&format!("\n{}{notes}", text::table(&devices, DEVICES)))
     }

@@ -34,7 +34,7 @@ enum Form {
     AllowList,
 }
 
-pub(crate) static VARIABLES: [Variable; 11] = [
+pub(crate) static VARIABLES: [Variable; 12] = [
     Variable {
         keys: &["store"],
         name: "LEASEHOLD_STORE",
@@ -90,6 +90,14 @@ pub(crate) static VARIABLES: [Variable; 11] = [
         default: "",
         description: "The commands that tasks may run: names, and absolute paths of programs or directories. On a private store, `leasehold add` needs none",
         form: Form::AllowList,
+    },
+    Variable {
+        keys: &["worker", "repositories"],
+        name: "LEASEHOLD_REPOSITORIES",
+        flag: Some("--allow-repository"),
+        default: "",
+        description: "The git repositories that the worker may clone for tasks from other hosts: URLs, and prefixes that end with /",
+        form: Form::List,
     },
     Variable {
         keys: &["worker", "gpus"],

@@ -59,8 +59,12 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
     if task.execution_target.as_deref() != Some(worktree::TARGET) {
         return;
     }
-    let Ok(NewTask { settings, .. }) = queue.stored_task(&task).await else { return };
-    for warning in preview::warnings(&settings) {
+    let Ok(task) = queue.stored_task(&task).await else { return };
+    let (notes, is_remote) = queue.travel_notes(&task).await.unwrap_or_default();
+    let NewTask { settings, .. } = task;
+    // A worker's clone gets nothing from this checkout or this shell.
+    let of_checkout = if is_remote { Vec::new() } else { preview::warnings(&settings) };
+    for warning in notes.into_iter().chain(of_checkout) {
         failure::say(&format!("warning: {warning}"));
     }
     say_merge(&settings);

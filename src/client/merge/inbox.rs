@@ -105,8 +105,11 @@ impl Queue {
     }
 
     /// Another host may have a clone at the same path, without the branch.
-    pub(super) fn is_here(&self, tree: &Worktree) -> bool {
-        matches!(self.url(), StoreUrl::Sqlite(_)) || tree.host == host_name()
+    pub(in crate::client) fn is_here(&self, tree: &Worktree) -> bool {
+        match tree.remote {
+            Some(_) => tree.imported_host() == Some(&host_name()),
+            None => matches!(self.url(), StoreUrl::Sqlite(_)) || tree.host == host_name(),
+        }
     }
 
     /// Deleted branches of tasks that ended before `since` cost no call of git.
@@ -116,6 +119,7 @@ impl Queue {
         since: f64,
     ) -> Result<Inbox, Error> {
         let asked = results.iter().filter(|it| it.work.branch.is_some() && !it.is_discarded);
+        let asked = asked.filter(|it| !it.tree.awaits_import());
         let asked: Vec<_> = asked.map(|it| (it.clone(), self.is_here(&it.tree))).collect();
         let (mut standings, branches) = match asked.is_empty() {
             true => Default::default(),
@@ -128,6 +132,7 @@ impl Queue {
             let state = match standing.state {
                 _ if last.is_some_and(|last| !last.has_ended()) => ResultState::Merging,
                 _ if stored.is_discarded => ResultState::Discarded,
+                _ if stored.tree.awaits_import() => ResultState::NotImported,
                 state => state,
             };
             let is_empty = stored.tree.stat.files == 0 && last.is_some_and(Run::is_merge);

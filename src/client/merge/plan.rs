@@ -125,6 +125,11 @@ impl Queue {
             );
         } else if stored.work.branch.is_none() {
             return refused("it has no changes", "there is nothing to do");
+        } else if stored.tree.remote.is_some() && result.state != ResultState::Taken {
+            return refused(
+                &format!("it ran in a clone on {}, which has no merge queue", stored.tree.host),
+                "import its branch with `leasehold wait TASK`, and merge it with git",
+            );
         } else if result.state == ResultState::Taken {
             return refused(&format!("it is {}", result.in_words()), "there is nothing to do");
         } else if !one.is_named
@@ -179,6 +184,7 @@ impl Queue {
         let is_here = self.is_here(&stored.tree);
         let is_gone = stored.work.branch.is_none()
             || stored.is_discarded
+            || stored.tree.remote.is_some() && !is_here
             || is_here && !std::path::Path::new(path).exists();
         // A worker also deletes a branch that only its host has.
         let is_elsewhere = !is_here && standing.state == ResultState::Unknown;

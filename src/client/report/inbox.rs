@@ -31,7 +31,7 @@ impl Queue {
         let mut questions: HashSet<String> = self.read(unanswered()).await?.into_iter().collect();
         let mut placement = Placement::default();
         for Entry { stored, result, standing } in &inbox.entries {
-            use ResultState::{Conflicting, Merged, Merging, Open, Taken};
+            use ResultState::{Conflicting, Merged, Merging, NotImported, Open, Taken};
             let (task, state) = (&stored.task, result.state);
             // Repairs are reported under their task.
             stored.repair_ids.iter().for_each(|id| _ = questions.remove(id));
@@ -46,9 +46,9 @@ impl Queue {
                 _ if result.problem.is_some() => Section::Attention,
                 Merged | Merging => Section::Done,
                 Taken if is_completed => Section::Done,
-                Open if is_cancelled => Section::Cancelled,
-                Open if is_completed && attention_of(task).is_none() => Section::Done,
-                Open | Conflicting => Section::Attention,
+                Open | NotImported if is_cancelled => Section::Cancelled,
+                Open | NotImported if is_completed && attention_of(task).is_none() => Section::Done,
+                Open | NotImported | Conflicting => Section::Attention,
                 _ => continue,
             };
             if task.updated_at >= Some(since) {

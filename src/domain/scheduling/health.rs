@@ -1,4 +1,4 @@
-//! Decides when a resource that tasks run on, such as a device or a host, is set aside.
+//! Decides when a resource that tasks run on, such as a device, is set aside. [`obstacles`](super::obstacles) does so for hosts.
 //!
 //! A broken resource fails tasks faster than the others finish them, so it would get most of the queue. Broken tasks look the
 //! same at first. So a resource is blamed only while a sibling of its tasks works on another one, and is probed from time to time.
@@ -15,9 +15,9 @@ use crate::domain::tasks::payload::canonical_hash;
 use crate::domain::text::json::Map;
 
 /// A resource is set aside after this many quick failures in a row.
-const MAX_STREAK: u32 = 3;
+pub(super) const MAX_STREAK: u32 = 3;
 /// An attempt that runs this long shows that its resources work. Loading a framework and its data can take a minute.
-const LONG_RUN: f64 = 120.0;
+pub(crate) const LONG_RUN: f64 = 120.0;
 /// The delay before the first probe, its growth and its cap. It grows fast, since each probe may cost a task.
 const INITIAL_BACKOFF: f64 = 60.0;
 const BACKOFF_FACTOR: f64 = 4.0;
@@ -109,6 +109,11 @@ pub(crate) fn family_of(batch: Option<&str>, kind: &str, args: &Map) -> String {
     let start = || describe(kind, args).split_whitespace().take(2).collect::<Vec<_>>().join(" ");
     // A command may hold secrets.
     batch.map_or_else(|| canonical_hash(&start()), str::to_owned)
+}
+
+/// The seconds until the next probe of a resource that is set aside.
+pub(super) fn probe_delay(failed_probes: i32) -> f64 {
+    (INITIAL_BACKOFF * BACKOFF_FACTOR.powi(failed_probes)).min(MAX_BACKOFF)
 }
 
 impl Health {
@@ -214,8 +219,7 @@ impl Health {
                 None => {}
             }
             if let Some(aside) = &mut record.aside {
-                let backoff = INITIAL_BACKOFF * BACKOFF_FACTOR.powi(aside.failed_probes);
-                aside.probe_at = now + backoff.min(MAX_BACKOFF);
+                aside.probe_at = now + probe_delay(aside.failed_probes);
                 (aside.failures, aside.error) = (record.streak, error.into());
                 aside.shared_with =
                     run.resources.iter().filter(|it| *it != name).cloned().collect();

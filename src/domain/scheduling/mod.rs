@@ -6,6 +6,7 @@ pub mod gpus;
 pub(crate) mod health;
 pub mod limit;
 pub mod missed;
+pub(crate) mod obstacles;
 pub mod pause;
 pub(crate) mod queue_time;
 pub(crate) mod quota;

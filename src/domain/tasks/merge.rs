@@ -189,6 +189,8 @@ pub enum ResultState {
     Discarded,
     /// git cannot tell, for example because the repository is on another host.
     Unknown,
+    /// It ran in a worker's own clone, and its submitter has not imported the branch.
+    NotImported,
 }
 
 /// The merge status of a task's branch. The tasks of a session share one result.
@@ -219,6 +221,7 @@ impl TaskResult {
             ResultState::Taken => format!("already in {}", self.base_branch),
             ResultState::Deleted => "branch deleted".into(),
             ResultState::Discarded => "discarded".into(),
+            ResultState::NotImported => "not imported".into(),
             ResultState::Unknown => "cannot read its repository here".into(),
         })
     }

@@ -21,6 +21,7 @@ pub mod programs;
 pub mod pruning;
 pub mod reason;
 pub mod redrive;
+pub(crate) mod remote;
 pub mod run;
 pub mod settings;
 pub mod spec;

@@ -14,6 +14,7 @@ use thiserror::Error;
 use super::capability::OPTION_PREFIX;
 use super::merge::MergeRequest;
 use super::network::Network;
+use super::remote::Source;
 use crate::domain::results::check_metrics;
 use crate::domain::text::notation::abridged;
 
@@ -39,6 +40,8 @@ pub struct TaskOptions {
     pub(crate) merge_repository: Option<u64>,
     /// The merge that this reply repairs.
     pub(crate) repair: Option<MergeRequest>,
+    /// Lets a worker without the checkout use its own clone.
+    pub(crate) source: Option<Source>,
     #[cfg(test)]
     pub(crate) sample: Option<Vec<String>>,
 }
@@ -72,6 +75,7 @@ impl TaskOptions {
             merge: _,
             merge_repository: _,
             repair: _,
+            source: _,
             #[cfg(test)]
             sample,
         } = self;
@@ -108,6 +112,7 @@ impl TaskOptions {
             merge: _,
             merge_repository: _,
             repair: _,
+            source: _,
             #[cfg(test)]
             sample,
         } = self;
@@ -133,6 +138,7 @@ impl TaskOptions {
             merge: self.merge,
             merge_repository: self.merge_repository,
             repair: self.repair,
+            source: self.source,
             #[cfg(test)]
             sample: self.sample,
         }

@@ -7,6 +7,7 @@ use serde_json::json;
 use sha2::{Digest, Sha256};
 
 use super::capability::{DEFAULT_TARGET, OURS, is_derived};
+use super::options::TaskOptions;
 use super::settings::TaskSettings;
 use super::task::TaskSpec;
 use super::worktree::WorktreeOptions;
@@ -55,13 +56,17 @@ fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Val
     // Releases without default worktrees have stored the hash of the same submit.
     let has_default_worktree = settings.worktree.as_ref().is_some_and(|options| options.is_default);
     let target = if has_default_worktree { DEFAULT_TARGET } else { &spec.execution_target };
+    let mut settings = settings.clone();
+    if settings.worktree.is_some() {
+        settings.set_options(&TaskOptions { source: None, ..settings.options() });
+    }
     let settings = &TaskSettings {
         worktree: settings.worktree.as_ref().and_then(WorktreeOptions::as_requested),
         shell: BTreeMap::new(),
         snapshot: None,
         cwd,
         traceparent: None,
-        ..settings.clone()
+        ..settings
     };
     // These follow from the rest.
     let needs: Vec<_> = spec

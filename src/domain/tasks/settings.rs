@@ -20,6 +20,9 @@ use crate::domain::scheduling::retry::RetryPolicy;
 use crate::domain::text::json;
 use crate::domain::text::notation::excerpt;
 
+/// The entry of [`TaskSettings::shell`] that names the submitter's host. Only tasks on a shared store have it.
+pub(crate) const SUBMIT_HOST: &str = "LEASEHOLD_SUBMIT_HOST";
+
 /// The highest resource limit. The kernel and the stores cannot represent larger numbers, or read them as "no limit".
 const MOST: u64 = i64::MAX.unsigned_abs();
 

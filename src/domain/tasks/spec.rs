@@ -215,6 +215,7 @@ impl Spec {
             && self.cwd.as_ref().is_some_and(|cwd| settings.cwd.as_ref() != Some(cwd))
         {
             worktree.origin = None;
+            settings.set_options(&TaskOptions { source: None, ..settings.options() });
         }
         set(&mut settings.cwd, &self.cwd);
         set(&mut settings.account, &self.account);
@@ -473,6 +474,7 @@ impl TaskOptions {
             resumes: self.resumes,
             merge_repository: self.merge_repository,
             repair: self.repair,
+            source: self.source,
             #[cfg(test)]
             sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
         }

@@ -99,9 +99,9 @@ stored_names! {
 pub struct Worktree {
     /// The task.
     pub task_id: String,
-    /// The host that has the repository and the tree.
+    /// The host that has the tree.
     pub host: String,
-    /// The root of the user's checkout.
+    /// The root of the user's checkout. With a `remote`, that is on another host.
     pub repository: String,
     /// The directory of the tree.
     pub path: String,
@@ -123,13 +123,38 @@ pub struct Worktree {
     pub kept_reason: Option<String>,
     /// The disk space of a kept tree.
     pub kept_bytes: Option<u64>,
+    /// The URL of the repository, if the task ran in its worker's own clone. The user then has the branch only after an
+    /// [import](crate::Queue::import_branches), which may give it another name.
+    pub remote: Option<String>,
+    pub(crate) imported: Option<Imported>,
     pub(crate) attempt: i32,
     /// The id of the first task that used the tree. Its replies share it.
     pub(crate) tree_id: String,
     pub(crate) host_id: String,
 }
 
+/// The latest import of a task's branch.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Imported {
+    pub head: String,
+    pub branch: String,
+    pub host: String,
+}
+
 impl Worktree {
+    /// Whether it has work in a worker's clone that its submitter has not imported.
+    pub fn awaits_import(&self) -> bool {
+        self.remote.is_some() && self.head != self.base && !self.is_imported()
+    }
+
+    pub(crate) fn is_imported(&self) -> bool {
+        self.imported.as_ref().is_some_and(|imported| imported.head == self.head)
+    }
+
+    pub(crate) fn imported_host(&self) -> Option<&String> {
+        Some(&self.imported.as_ref()?.host)
+    }
+
     /// Whether the latest attempt has ended and left nothing to review.
     pub fn has_no_changes(&self) -> bool {
         self.is_committed && self.branch.is_none()

@@ -3,6 +3,7 @@
 //! An empty or relative element of `PATH` starts at the working directory, which a client may choose. The variable itself is
 //! changed, since `#!/usr/bin/env python` and the lines of a script search it too.
 
+use std::collections::HashSet;
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
 
@@ -21,6 +22,18 @@ pub(crate) fn absolute_only(path: Option<&OsStr>) -> OsString {
 /// The absolute elements of this process's `PATH`.
 pub(crate) fn own() -> OsString {
     absolute_only(std::env::var_os("PATH").as_deref())
+}
+
+/// The `PATH` of a task from another host. The submitter's own directories come first, since the hosts may share them. The system's
+/// must not hide the worker's programs.
+pub(crate) fn across_hosts(submitters: &str, workers: &str) -> String {
+    let is_systems = |element: &&str| {
+        let element = element.trim_end_matches('/');
+        DEFAULT_PATH.split(':').any(|directory| directory == element)
+    };
+    let (system, own): (Vec<&str>, Vec<&str>) = submitters.split(':').partition(is_systems);
+    let (all, mut seen) = (own.into_iter().chain(workers.split(':')).chain(system), HashSet::new());
+    all.filter(|element| seen.insert(*element)).collect::<Vec<_>>().join(":")
 }
 
 fn retain(list: &OsStr, keep: impl Fn(&[u8]) -> bool) -> OsString {

@@ -76,6 +76,7 @@ pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, shown: &Shown) -> M
                 }
                 dt { "Base" } dd { (harmless(&tree.base_in_words(detail))) }
                 @if let Some(repository) = &tree.repository { dt { "Repository" } dd { code { (harmless(repository)) } } }
+                @if let Some(import) = tree.import_command(detail) { dt { "Import" } dd { code.copy { (import) } " in your repository" } }
                 @if let Some(merge) = tree.merge_command(whole.result.as_ref()) { dt { "Merge" } dd { code.copy { (harmless(&merge)) } } }
                 @if let Some(setup) = tree.setup_in_words() { dt { "Setup" } dd { code { (harmless(&setup)) } } }
                 @if let Some(path) = &tree.path { dt { "Worktree" } dd { code { (harmless(path)) } } }

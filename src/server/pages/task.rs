@@ -129,7 +129,7 @@ fn state(task: &Task) -> String {
 }
 
 fn actions(WholeTask { task, result, .. }: &WholeTask, waits: bool) -> Markup {
-    use ResultState::{Conflicting, Discarded, Merged, Merging, Open, Unknown};
+    use ResultState::{Conflicting, Discarded, Merged, Merging, NotImported, Open, Unknown};
     let state = result.as_ref().map(|result| &result.state);
     let has_question =
         task.agent_outcome.is_some() && task.state == Some(Status::Failed) && !task.retried;
@@ -143,7 +143,7 @@ fn actions(WholeTask { task, result, .. }: &WholeTask, waits: bool) -> Markup {
             @match state {
                 Some(Merging) => (button("Cancel the merge", &path("cancel"), Some("Really cancel?"))),
                 Some(Merged) => (button("Discard", &path("discard"), Some("Really revert and discard?"))),
-                Some(Open | Conflicting | Unknown) => (button("Discard", &path("discard"), Some("Really discard?"))),
+                Some(Open | Conflicting | Unknown | NotImported) => (button("Discard", &path("discard"), Some("Really discard?"))),
                 None if has_question => (button("Discard", &path("discard"), Some("Really discard?"))),
                 _ => {}
             }

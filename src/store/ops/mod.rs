@@ -4,6 +4,7 @@ mod agent_runs;
 mod announcements;
 mod awaited;
 mod batches;
+mod bundles;
 mod cancelling;
 mod change;
 mod checks;
@@ -27,6 +28,7 @@ mod missed_runs;
 mod needed;
 mod neighbours;
 mod new_notification;
+mod obstacles;
 mod outbox;
 mod outcomes;
 mod output_chunks;
@@ -77,6 +79,7 @@ pub(crate) use batches::{
     due_batches, earlier_tries, find_batch_row, members_among, members_needing_attention,
     read_batch, recent_batches, waiting_members,
 };
+pub(crate) use bundles::{RecordImport, StoreBundle, find_bundle, unused_bundles};
 pub use cancelling::{Cancel, Cancelled};
 pub(crate) use cancelling::{CancelOutcome, CancelTasks};
 #[cfg(feature = "postgres")]
@@ -116,6 +119,7 @@ pub(crate) use listing::{
 pub(crate) use missed_runs::missed_spans;
 pub(crate) use needed::{DirectoryUser, Needs, directory_user, needs};
 pub(crate) use neighbours::{Side, neighbours};
+pub(crate) use obstacles::{HostReport, ReportHost, host_reports, siblings, traits_of};
 pub use outbox::{
     DueNotification, NotificationToSend, Resent, RetryNotification, SettleNotification,
     TakeNotification, Taken, due_notifications, find_notification, list_notifications,
@@ -177,7 +181,7 @@ pub use workers::{
 };
 pub(crate) use worktrees::{
     ForgetTree, StoreWorktree, base_worktree, has_open_reply, latest_worktree, needed_bases,
-    stored_diff, trees_with_open_replies, worktrees_of, worktrees_on_disk,
+    session_worktrees, stored_diff, trees_with_open_replies, worktrees_of, worktrees_on_disk,
 };
 
 /// One page of a list.

@@ -1,12 +1,15 @@
 //! The git worktrees of tasks, and the changes on their branches.
 
 use std::collections::HashSet;
+use std::sync::Arc;
 
 use super::Operation;
+use super::bundles::store_bundle;
 use super::tasks::{find_task, is_stored, list_children, stored_settings, tasks_with_ids};
 use crate::domain::json;
+use crate::domain::remote::Bundle;
 use crate::domain::status::Status;
-use crate::domain::worktree::{Diff, DiffStat, TARGET, TreeState, Worktree};
+use crate::domain::worktree::{Diff, DiffStat, Imported, TARGET, TreeState, Worktree};
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
@@ -39,21 +42,33 @@ struct Row {
     kept_reason: Option<String>,
     kept_bytes: Option<i64>,
     updated_at: f64,
+    remote: Option<String>,
+    #[diesel(skip_insertion, skip_update)]
+    imported_head: Option<String>,
+    #[diesel(skip_insertion, skip_update)]
+    imported_branch: Option<String>,
+    #[diesel(skip_insertion, skip_update)]
+    imported_host: Option<String>,
+    #[diesel(skip_insertion, skip_update)]
+    imported_to: Option<String>,
 }
 
 impl From<Row> for Worktree {
     fn from(row: Row) -> Worktree {
+        let imported = row.imported_head.zip(row.imported_branch).zip(row.imported_host);
+        let imported = imported.filter(|_| row.remote.is_some());
+        let imported = imported.map(|((head, branch), host)| Imported { head, branch, host });
         Worktree {
             task_id: row.task_id,
             attempt: row.attempt,
             tree_id: row.tree_id,
             host_id: row.host_id,
             host: row.host,
-            repository: row.repository,
+            repository: row.imported_to.filter(|_| imported.is_some()).unwrap_or(row.repository),
             path: row.path,
             base: row.base,
             base_name: row.base_name,
-            branch: row.branch,
+            branch: row.branch.map(|own| imported.as_ref().map_or(own, |it| it.branch.clone())),
             head: row.head,
             is_committed: row.is_committed != 0,
             stat: DiffStat {
@@ -64,6 +79,8 @@ impl From<Row> for Worktree {
             state: TreeState::parse(&row.state).unwrap_or(TreeState::Kept),
             kept_reason: row.kept_reason,
             kept_bytes: row.kept_bytes.map(i64::cast_unsigned),
+            remote: row.remote,
+            imported,
         }
     }
 }
@@ -90,6 +107,11 @@ impl Row {
             kept_reason: tree.kept_reason,
             kept_bytes: tree.kept_bytes.map(u64::cast_signed),
             updated_at,
+            remote: tree.remote,
+            imported_head: None,
+            imported_branch: None,
+            imported_host: None,
+            imported_to: None,
         }
     }
 }
@@ -100,23 +122,26 @@ pub(crate) struct StoreWorktree {
     pub worktree: Worktree,
     /// Absent if the stored one is still the latest.
     pub diff: Option<Diff>,
+    /// The branch of a tree in a worker's clone.
+    pub bundle: Option<Arc<Bundle>>,
     pub at: f64,
 }
 
 impl Operation for StoreWorktree {
     const NAME: &'static str = "store the worktree of a task";
-    type Output = ();
+    /// Whether it was stored.
+    type Output = bool;
 
     fn subject(&self) -> Option<&str> {
         Some(&self.worktree.task_id)
     }
 
-    fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<bool> {
         let Worktree { task_id, attempt, tree_id, host_id, .. } = &self.worktree;
         let stored = dsl::leasehold_worktrees.find(task_id);
         let latest: Option<i32> = stored.select(dsl::attempt).first(conn).optional()?;
         if latest > Some(*attempt) || !is_stored(Evidence::Run(task_id)).run(conn)? {
-            return Ok(());
+            return Ok(false);
         }
         // Only the latest task of a tree answers for its directory.
         let earlier = dsl::leasehold_worktrees
@@ -135,7 +160,8 @@ impl Operation for StoreWorktree {
         if let Some(diff) = &self.diff {
             diesel::update(stored).set(dsl::diff.eq(JsonText(json::dumps(diff)))).execute(conn)?;
         }
-        Ok(())
+        self.bundle.iter().try_for_each(|bundle| store_bundle(conn, bundle, self.at))?;
+        Ok(true)
     }
 }
 
@@ -186,6 +212,13 @@ pub(super) fn worktrees_in(
     }
     rows.sort_by(|a, b| a.updated_at.total_cmp(&b.updated_at));
     Ok(rows.into_iter().map(Worktree::from).collect())
+}
+
+/// Reads the worktrees of a task and its replies, oldest first.
+pub(crate) fn session_worktrees(tree_id: String) -> impl Query<Output = Vec<Worktree>> {
+    query("read the worktrees of a session", move |conn| {
+        worktrees_in(conn, Some(std::slice::from_ref(&tree_id)))
+    })
 }
 
 /// Lists the worktrees that have not been removed, oldest first.

@@ -221,8 +221,8 @@ impl Project {
 impl Tree {
     /// Surveys the checkout for an attempt with this environment.
     pub(crate) fn project(&self, variables: Variables, needs: Needs) -> Result<Project> {
-        let record = &self.record;
-        let places = [record.repository.as_ref(), &*self.path, record.subdirectory.as_ref()];
+        let (record, checkout) = (&self.record, self.checkout());
+        let places = [&*checkout, &*self.path, record.subdirectory.as_ref()];
         let project = Project::survey(&|path| record.git_at(path), places, variables, needs)?;
         Ok(Project { provided: record.provided.iter().map(Into::into).collect(), ..project })
     }

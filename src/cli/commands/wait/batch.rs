@@ -60,18 +60,19 @@ pub(super) async fn wait(queue: &Queue, id: &str, options: WaitOptions) -> Resul
     };
     let (queue, code, merges) =
         Watch::new(queue.clone()).read(read).await.map_err(outcome_unknown)?;
-    // The exit code does not depend on the details.
-    let _ = say_details(&queue, &batch).await;
+    // Of the details, only a failed import changes the exit code.
+    let import_code = say_details(&queue, &batch).await.unwrap_or(0);
     say_merges(&queue, &merges).await;
     if !merges.iter().all(Run::has_ended) {
         return Err(Failure::Unknown(format!(
             "{TIMED_OUT}; run `leasehold report` for the merges"
         )));
     }
-    Ok([code].into_iter().chain(merges.iter().map(merge_code)).find(|code| *code != 0).unwrap_or(0))
+    let merges = merges.iter().map(merge_code);
+    Ok([code].into_iter().chain(merges).chain([import_code]).find(|code| *code != 0).unwrap_or(0))
 }
 
-async fn say_details(queue: &Queue, batch: &Batch) -> Result<(), Error> {
+async fn say_details(queue: &Queue, batch: &Batch) -> Result<u8, Error> {
     let failures = first_failures(queue, batch).await?;
     failures.iter().for_each(|task| failure::say(&task.in_words()));
     let flagged = queue.batch_attention(batch).await?.into_iter().take(MAX_REPORTED);
@@ -79,8 +80,9 @@ async fn say_details(queue: &Queue, batch: &Batch) -> Result<(), Error> {
     let has_result = |task: Run| {
         task.action_kind != COMMAND || task.execution_target.as_deref() == Some(worktree::TARGET)
     };
+    let mut code = 0;
     if first_task(queue, batch, &[]).await?.is_some_and(has_result) {
-        say_branches(queue, &queue.select(&Selection::of([&batch.id])).await?, true).await;
+        code = say_branches(queue, &queue.select(&Selection::of([&batch.id])).await?, true).await;
     }
     for (command, purpose) in results_command(queue, batch)
         .await
@@ -89,7 +91,7 @@ async fn say_details(queue: &Queue, batch: &Batch) -> Result<(), Error> {
     {
         failure::say(&format!("`{command}` {purpose}"));
     }
-    Ok(())
+    Ok(code)
 }
 
 /// That of the first task that did not complete, or of the first failure if a halt cancelled that task.

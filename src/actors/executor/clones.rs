@@ -1,0 +1,119 @@
+//! Decides whether a task's worktree belongs to its submitter's repository or to this worker's own clone.
+
+use std::process::{Command, Stdio};
+
+use super::host;
+use crate::actors::services::Services;
+use crate::client::travel::obtain;
+use crate::domain::describe::describe;
+use crate::domain::kinds::COMMAND;
+use crate::domain::obstacles::first_program;
+use crate::domain::remote::Source;
+use crate::domain::settings::TaskSettings;
+use crate::domain::worktree::Origin;
+use crate::execution::LaunchFailure;
+use crate::off_thread::off_thread;
+use crate::worktree::{Objects, Trees, WorktreeError, identity_of};
+
+/// The worker's clone for one task.
+pub(super) struct OwnClone {
+    pub objects: Objects,
+    pub source: Source,
+}
+
+/// Returns the clone if the task needs one, and gives the task this host's programs and its submitter's git identity.
+pub(super) async fn choose(
+    services: &Services,
+    trees: &Trees,
+    task_id: &str,
+    settings: &mut TaskSettings,
+) -> Result<Option<OwnClone>, LaunchFailure> {
+    let options = settings.options();
+    let Some(source) = options.source.filter(|_| !options.merge) else { return Ok(None) };
+    let checkout = source.checkout.clone();
+    let found = off_thread(move || identity_of(&checkout)).await.ok().flatten();
+    if found.as_ref() == Some(&source.identity) {
+        return Ok(None);
+    }
+    let is_foreign = host::is_foreign(services, task_id, settings).await;
+    let url = match services.repositories.fetch_url(&source.url) {
+        Some(url) if is_foreign || found.is_none() => url,
+        None if is_foreign && found.is_none() => {
+            return Err(LaunchFailure::Unprepared(format!(
+                "it has no {}, and may not clone {}; add that URL to `repositories` under [worker]",
+                source.checkout, source.url
+            )));
+        }
+        _ => return Ok(None),
+    };
+    // Another clone at the same path may have an environment that runs its own code.
+    settings.shell.retain(|name, _| name != "PATH" && !host::PREFIXES.contains(&name.as_str()));
+    for role in ["GIT_AUTHOR", "GIT_COMMITTER"] {
+        settings.shell.extend(source.author.iter().cloned().flat_map(|(name, email)| {
+            [(format!("{role}_NAME"), name), (format!("{role}_EMAIL"), email)]
+        }));
+    }
+    check_program(settings).await?;
+    let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
+    let (trees, commit) = (trees.clone(), origin.map(|it| it.commit.clone()).unwrap_or_default());
+    let objects = blocking(move || trees.clone_of(&url, &commit)).await?;
+    Ok(Some(OwnClone { objects, source }))
+}
+
+/// Keeps an agent from being paid for work that this host cannot check. A setup command may install the program.
+async fn check_program(settings: &TaskSettings) -> Result<(), LaunchFailure> {
+    let check = settings.contract.as_ref().and_then(|contract| contract.check.as_ref());
+    let check = check.filter(|_| settings.setup().is_none() && settings.agent.is_some());
+    let line = check.map(|check| describe(COMMAND, &check.as_command())).unwrap_or_default();
+    let program = first_program(&line).to_owned();
+    let is_name = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+    if program.is_empty() || !program.chars().all(is_name) {
+        return Ok(());
+    }
+    // Only the shell knows its keywords.
+    let mut search = Command::new("sh");
+    search.args(["-c", "command -v \"$0\"", &program]).stdin(Stdio::null());
+    search.envs(settings.env.get("PATH").map(|path| ("PATH", path)));
+    match off_thread(move || search.output()).await {
+        Ok(Ok(found)) if !found.status.success() => Err(LaunchFailure::Unprepared(format!(
+            "there is no program {program:?} for the check; install it, or give the task a setup command"
+        ))),
+        _ => Ok(()),
+    }
+}
+
+impl OwnClone {
+    /// The task's origin in the clone. A schedule's task starts from what the remote has now.
+    pub(super) async fn origin(&self, settings: &TaskSettings) -> Result<Origin, LaunchFailure> {
+        let repository = self.objects.path.to_string_lossy().into_owned();
+        if let Some(origin) = settings.worktree.as_ref().and_then(|tree| tree.origin.clone()) {
+            return Ok(Origin { repository, ..origin });
+        }
+        let Source { subdirectory, branch: name, .. } = self.source.clone();
+        let (objects, branch) = (self.objects.clone(), name.clone());
+        let commit = match settings.base_task().or(settings.reply_to()) {
+            Some(_) => String::new(),
+            None => blocking(move || objects.current(&branch)).await?,
+        };
+        Ok(Origin { repository, subdirectory, commit, name, has_uncommitted: false })
+    }
+}
+
+/// Gives the repository a commit that the task starts from.
+pub(super) async fn provide(
+    services: &Services,
+    objects: &Objects,
+    commit: &str,
+) -> Result<(), LaunchFailure> {
+    Box::pin(obtain(&services.reader, objects, commit)).await.map_err(unprepared)
+}
+
+async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, WorktreeError> + Send + 'static,
+) -> Result<T, LaunchFailure> {
+    off_thread(work).await.map_err(WorktreeError::from).flatten().map_err(unprepared)
+}
+
+fn unprepared(error: WorktreeError) -> LaunchFailure {
+    LaunchFailure::Unprepared(error.to_string())
+}

@@ -1,0 +1,160 @@
+//! Brings the branches of tasks that ran in a worker's clone into their submitter's repository.
+
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
+
+use super::obtain;
+use crate::client::Queue;
+use crate::config::host_name;
+use crate::domain::worktree::{Worktree, branch_stem};
+use crate::error::Error;
+use crate::off_thread::off_thread;
+use crate::store::ops::{
+    RecordImport, StoredResult, find_bundle, session_worktrees, stored_results,
+};
+use crate::store::{Mode, Store};
+use crate::worktree::{Objects, WorktreeError, clone_of, identity_of, import_branch};
+
+/// The import of one task's branch.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Import {
+    /// The id of the task.
+    pub task_id: String,
+    /// The root of the checkout.
+    pub repository: String,
+    /// The local branch, or why the import failed.
+    pub branch: Result<String, String>,
+}
+
+impl Queue {
+    /// Imports the branches of ended tasks that ran in a worker's clone. No other branch changes, and nothing is fetched.
+    ///
+    /// A branch goes to the repository of `directory` if that has the task's remote and the task is this identity's, or else to the
+    /// checkout that it was submitted from. Returns nothing for a task with neither, or whose branch is already there.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn import_branches(
+        &self,
+        ids: Vec<String>,
+        directory: &Path,
+    ) -> Result<Vec<Import>, Error> {
+        let mut trees = self.worktrees(ids.clone()).await?;
+        let trees = ids.iter().filter_map(|id| trees.remove(id));
+        let (mut imports, mut clones, mut writer) = (Vec::new(), HashMap::new(), None);
+        for tree in trees.filter(|tree| tree.remote.is_some() && tree.head != tree.base) {
+            let Some(repository) = self.destination(&tree, directory, &mut clones).await? else {
+                continue;
+            };
+            let branch = match self.import(&tree, &repository).await? {
+                Ok(None) => continue,
+                Ok(Some(record)) => self.record_import(record, &mut writer).await,
+                Err(why) => Err(why),
+            };
+            imports.push(Import { task_id: tree.task_id, repository, branch });
+        }
+        Ok(imports)
+    }
+
+    /// `clones` remembers the checkouts by remote and directory.
+    async fn destination(
+        &self,
+        tree: &Worktree,
+        directory: &Path,
+        clones: &mut HashMap<(String, PathBuf), Option<(String, u64)>>,
+    ) -> Result<Option<String>, Error> {
+        let settings = self.stored_task(&self.task(&tree.task_id).await?).await?.settings;
+        let Some(source) = settings.options().source else { return Ok(None) };
+        let submitter = self.submitters(vec![tree.task_id.clone()]).await?.remove(&tree.task_id);
+        let is_own = !self.is_foreign(submitter.as_deref());
+        for directory in [directory, source.checkout.as_ref()] {
+            let key = (source.url.clone(), directory.to_owned());
+            if !clones.contains_key(&key) {
+                let (url, directory) = key.clone();
+                let find = move || {
+                    let root = clone_of(&url, &directory)?;
+                    let inode = identity_of(&root)?.inode;
+                    Some((root, inode))
+                };
+                clones.insert(key.clone(), off_thread(find).await.ok().flatten());
+            }
+            // A laptop's name changes with its network, and the submitter's with it.
+            if let Some((root, inode)) = &clones[&key]
+                && (is_own || *root == source.checkout && *inode == source.identity.inode)
+            {
+                return Ok(Some(root.clone()));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Imports the latest work of the task's session. Returns what to record, if a branch has received something.
+    async fn import(
+        &self,
+        tree: &Worktree,
+        repository: &str,
+    ) -> Result<Result<Option<RecordImport>, String>, Error> {
+        let mut session = self.read(session_worktrees(tree.tree_id.clone())).await?;
+        let earlier = session.iter().rev().find_map(|it| it.imported.as_ref());
+        let earlier = earlier.map(|imported| imported.branch.clone());
+        let tasks = self.tasks_by_id(session.iter().map(|it| it.task_id.clone()).collect()).await?;
+        session.retain(|it| tasks.iter().any(|task| task.id == it.task_id && task.has_ended()));
+        let objects = Objects::of_checkout(repository);
+        // The diff of an unfinished task needs its commit too.
+        let latest = session.iter().rfind(|it| it.head != it.base).cloned();
+        for wanted in [tree].into_iter().chain(&latest) {
+            if let Err(error) = obtain(&self.reader, &objects, &wanted.head).await {
+                let is_stored = self.read(find_bundle(wanted.head.clone())).await?.is_some();
+                return Ok(match (&latest, error) {
+                    (None, _) => Ok(None),
+                    (_, WorktreeError::MissingCommit { .. }) if !is_stored => {
+                        Err(format!("its commits are only on {}", wanted.host))
+                    }
+                    (_, error) => Err(error.to_string()),
+                });
+            }
+        }
+        let result = self.read(stored_results(Some(vec![tree.tree_id.clone()]))).await?.pop();
+        let is_discarded = matches!(result, Some(StoredResult { is_discarded: true, .. }));
+        // Importing it again would bring back a branch that the user has deleted.
+        let is_here = |it: &Worktree| {
+            it.is_imported()
+                && it.repository == repository
+                && it.imported_host() == Some(&host_name())
+        };
+        let Some(latest) = latest.filter(|it| !is_here(it) && !is_discarded) else {
+            return Ok(Ok(None));
+        };
+        let name = self.names(std::slice::from_ref(&latest.task_id)).await?.remove(&latest.task_id);
+        let (stem, root) = (branch_stem(name.as_deref(), &latest.tree_id), repository.to_owned());
+        let branch = off_thread(move || import_branch(&root, &latest, stem, earlier)).await;
+        let record = |branch| RecordImport {
+            heads: session.into_iter().map(|it| (it.task_id, it.head)).collect(),
+            branch,
+            host: host_name(),
+            repository: repository.into(),
+        };
+        let branch = branch.map_err(WorktreeError::from).flatten();
+        Ok(branch.map(|name| name.map(record)).map_err(|error| error.to_string()))
+    }
+
+    /// Opens a connection of its own, since those of `wait` and `diff` only read.
+    async fn record_import(
+        &self,
+        record: RecordImport,
+        writer: &mut Option<Store>,
+    ) -> Result<String, String> {
+        let (url, branch, open) = (self.url().clone(), record.branch.clone(), writer.take());
+        let write = move || {
+            let mut store = open.map_or_else(|| Store::open(&url, Mode::Write), Ok)?;
+            store.write(&record).map(|()| store)
+        };
+        let written = off_thread(write).await.map_err(|error| error.to_string());
+        let written = written.and_then(|it| it.map_err(|error| error.to_string()));
+        let unrecorded =
+            |why| format!("it is on {branch}, but the store cannot record that: {why}");
+        *writer = Some(written.map_err(unrecorded)?);
+        Ok(branch)
+    }
+}

@@ -1,0 +1,176 @@
+//! Records the remote of a new task's repository, and stores its unpushed commits.
+
+use std::collections::{HashMap, HashSet};
+
+use crate::client::{NewTask, Queue};
+use crate::config::host_name;
+use crate::domain::options::TaskOptions;
+use crate::domain::remote::{Repositories, Source};
+use crate::domain::settings::TaskSettings;
+use crate::domain::worktree::Origin;
+use crate::error::{Error, InvalidArgument};
+use crate::off_thread::off_thread;
+use crate::process::file_system::network_name;
+use crate::store::ops::{StoreBundle, host_reports, latest_worktree};
+use crate::worktree::{WorktreeError, left_behind, sources_of, unpushed};
+
+/// What the tasks of one call share.
+#[derive(Default)]
+pub(in crate::client) struct Sources {
+    is_private: Option<bool>,
+    workers: Option<Workers>,
+    /// The name of the remote and the source, by repository and base.
+    found: HashMap<(String, String), Option<(String, Source)>>,
+    sent: HashSet<String>,
+}
+
+/// Who could run a task of this host.
+#[derive(Clone)]
+struct Workers {
+    /// What the workers may clone, including those that have stopped.
+    repositories: Repositories,
+    is_any_live: bool,
+    is_any_here: bool,
+}
+
+impl Workers {
+    /// Whether no worker can be expected to see a checkout of this host.
+    fn lack(&self, checkout: &str) -> bool {
+        !self.is_any_here && network_name(checkout.as_ref()).is_none()
+    }
+}
+
+impl Queue {
+    async fn workers_for_clones(&self) -> Result<Workers, Error> {
+        let (reports, live) = (self.read(host_reports()).await?, self.live_workers().await?);
+        let urls = reports.values().flat_map(|report| &report.repositories);
+        Ok(Workers {
+            repositories: Repositories::parse(urls.map(String::as_str)).unwrap_or_default(),
+            is_any_live: !live.is_empty(),
+            is_any_here: live.iter().any(|worker| worker.host == Some(host_name())),
+        })
+    }
+
+    /// Lets other hosts run a task with a worktree, if its repository has a remote.
+    pub(in crate::client) async fn send_source(
+        &self,
+        settings: &mut TaskSettings,
+        known: &mut Sources,
+    ) -> Result<(), Error> {
+        if let Some(first) = settings.reply_to() {
+            return self.check_merge_of_reply(first, settings).await;
+        }
+        let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.clone());
+        let Some(origin) = origin else { return Ok(()) };
+        if *known.is_private.get_or_insert_with(|| self.url().check_private().is_ok()) {
+            return Ok(());
+        }
+        let workers = match &known.workers {
+            Some(workers) => workers.clone(),
+            None => known.workers.insert(self.workers_for_clones().await?).clone(),
+        };
+        let key = (origin.repository.clone(), origin.name.clone());
+        if !known.found.contains_key(&key) {
+            let found = choose_source(origin.clone(), &workers.repositories).await;
+            known.found.insert(key.clone(), found);
+        }
+        let Some((remote, source)) = known.found[&key].clone() else { return Ok(()) };
+        let is_allowed = workers.repositories.allows(&source.url);
+        if settings.options().merge {
+            if is_allowed && workers.lack(&origin.repository) {
+                let given = format!(
+                    "queued with merge (--merge, or the project file), since the merge queue works in {} and no worker is running on {}",
+                    origin.repository,
+                    host_name()
+                );
+                let rule = "run `leasehold start` here, or use --no-merge and merge the task's branch with git";
+                return Err(InvalidArgument { what: "a task", given, rule }.into());
+            }
+        } else if settings.base_task().is_none() && known.sent.insert(origin.commit.clone()) {
+            let of = origin.clone();
+            match off_thread(move || unpushed(&of, &remote))
+                .await
+                .map_err(WorktreeError::from)
+                .flatten()
+            {
+                Ok(Some(bundle)) => {
+                    self.write(StoreBundle { bundle, at: self.shared.clock.now() }).await?;
+                }
+                Err(error) if is_allowed => {
+                    known.sent.remove(&origin.commit);
+                    let given = format!("sent to other hosts, since {error}");
+                    let rule = "push the branch first, or start from a pushed one with --base";
+                    return Err(InvalidArgument { what: "unpushed work", given, rule }.into());
+                }
+                // Only a worker that shares the checkout can run the task.
+                Ok(None) | Err(_) => {}
+            }
+        }
+        let source = Some(Source { subdirectory: origin.subdirectory, ..source });
+        settings.set_options(&TaskOptions { source, ..settings.options() });
+        Ok(())
+    }
+
+    async fn check_merge_of_reply(
+        &self,
+        first: &str,
+        settings: &TaskSettings,
+    ) -> Result<(), Error> {
+        if !settings.options().merge {
+            return Ok(());
+        }
+        match self.read(latest_worktree(first.into())).await?.filter(|it| it.remote.is_some()) {
+            None => Ok(()),
+            Some(tree) => {
+                let given = format!("merged, since its session is in a clone on {}", tree.host);
+                let rule = "leave --merge out, and merge the task's branch with git";
+                Err(InvalidArgument { what: "a reply", given, rule }.into())
+            }
+        }
+    }
+
+    /// Says what a task that was just submitted from this host may lack on another one. Also returns whether it must run there.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    #[doc(hidden)]
+    pub async fn travel_notes(&self, task: &NewTask) -> Result<(Vec<String>, bool), Error> {
+        let settings = task.settings.clone();
+        let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
+        let is_new = settings.reply_to().is_none() && self.url().check_private().is_err();
+        let Some(checkout) = origin.filter(|_| is_new).map(|it| it.repository.clone()) else {
+            return Ok(Default::default());
+        };
+        let (workers, options) = (self.workers_for_clones().await?, settings.options());
+        let is_remote = workers.lack(&checkout);
+        let advice = match options.source.map(|source| source.url) {
+            _ if options.merge => return Ok(Default::default()),
+            Some(url) if workers.repositories.allows(&url) => {
+                if network_name(checkout.as_ref()).is_some() {
+                    return Ok(Default::default());
+                }
+                let notes = off_thread(move || left_behind(&checkout, &settings)).await;
+                let notes = notes.ok().and_then(Result::ok).unwrap_or_default().into_iter();
+                let place = if is_remote { "it runs" } else { "it may run" };
+                let note = |lack| format!("{place} in a worker's own clone, and {lack}");
+                return Ok((notes.map(note).collect(), is_remote));
+            }
+            Some(url) => {
+                format!("no worker may clone {url}; add it to `repositories` under [worker] there")
+            }
+            None => {
+                "its repository has no remote for workers to clone; add one with `git remote add`"
+                    .into()
+            }
+        };
+        let note = format!("the task can run only on a host that has {checkout}, since {advice}");
+        Ok((Vec::from_iter((is_remote && workers.is_any_live).then_some(note)), false))
+    }
+}
+
+/// Prefers a remote that a worker may clone. In a fork, that is often not `origin`.
+async fn choose_source(origin: Origin, allowed: &Repositories) -> Option<(String, Source)> {
+    let sources = off_thread(move || sources_of(&origin)).await.ok()?.ok()?;
+    let index = sources.iter().position(|(_, source)| allowed.allows(&source.url));
+    sources.into_iter().nth(index.unwrap_or(0))
+}
