@@ -198,7 +198,10 @@ impl Task {
             never = watch_usage, if may_use_limits => match never {},
         };
         self.controls.has_ended.set(true);
-        if result.is_ok() && !self.may_halt.get() {
+        // A failure may set this host aside, so the next claim waits for its outcome too.
+        let is_shared = self.state.services.is_store_shared;
+        let is_harmless = |end: &TaskEnd| end.execution.exit_code == 0 || !is_shared;
+        if result.as_ref().is_ok_and(is_harmless) && !self.may_halt.get() {
             self.state.process_ended(&self.attempt);
         }
         self.store(result).await;

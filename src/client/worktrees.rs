@@ -16,7 +16,7 @@ use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{
-    ForgetTree, StoreWorktree, directory_user, discarded, foundations, has_open_reply,
+    ForgetTree, StoreWorktree, directory_user, foundations, has_open_reply,
     needed_bases, store_id, stored_diff, worktrees_of, worktrees_on_disk,
 };
 use crate::store::relocation::pending;
@@ -266,11 +266,10 @@ impl Queue {
             .map(|id| (id, LeftOutReason::IsBase));
         let merged = self.held_by_merges(ids.clone()).await?;
         let trees = self.worktrees(ids).await?;
-        let mut unimported: Vec<String> =
-            trees.values().filter(|it| it.awaits_import()).map(|it| it.task_id.clone()).collect();
-        if !unimported.is_empty() {
-            let discarded = self.read(discarded()).await?;
-            unimported.retain(|id| !discarded.contains(id));
+        let mut unimported = Vec::new();
+        if trees.values().any(Worktree::awaits_import) {
+            unimported = self.unimported().await?;
+            unimported.retain(|id| trees.contains_key(id));
         }
         let on_disk = trees.into_iter().filter(|(_, tree)| tree.state != TreeState::Removed);
         Ok(bases

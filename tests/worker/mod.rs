@@ -63,6 +63,7 @@ mod studio;
 mod supervising;
 mod support;
 mod trying;
+mod unprepared;
 mod waiting;
 mod waking;
 mod workflows;

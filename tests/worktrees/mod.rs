@@ -3,6 +3,7 @@
 mod agents;
 mod bases;
 mod branches;
+mod clones;
 mod crashes;
 mod honesty;
 mod inbox;

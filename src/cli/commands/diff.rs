@@ -1,13 +1,13 @@
 //! `leasehold diff`.
 
-use leasehold::client::{Changes, Import, NoDiff};
+use leasehold::client::{Changes, NoDiff};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::{Diff as Changed, FileChange, Worktree};
 use leasehold::store::Run;
 use unicode_width::UnicodeWidthStr;
 
-use super::wait::import_branches;
+use super::wait::branches::{import_branches, say_import};
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;
 use crate::cli::output::failure::{self, Failure};
@@ -58,10 +58,7 @@ impl Diff {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let queue = store.read()?;
         let task = tasks::find(&queue, &self.task).await?;
-        let import = import_branches(&queue, vec![task.id.clone()]).await.pop();
-        if let Some(Import { branch: Ok(branch), repository, .. }) = &import {
-            failure::say(&format!("imported {branch} into {repository}"));
-        }
+        import_branches(&queue, vec![task.id.clone()]).await.iter().for_each(say_import);
         let limit = match self.stat || self.name_only {
             true => Some(0),
             false => (out::is_terminal() && !self.json).then_some(MAX_SHOWN_BYTES),

@@ -1,16 +1,15 @@
 //! `leasehold wait`, and `--wait` of the verbs that submit.
 
 mod batch;
+pub(super) mod branches;
 
-use std::collections::{BTreeSet, HashMap};
 use std::future::{Future, poll_fn};
 use std::io;
-use std::path::Path;
 use std::process::ExitCode;
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
-use leasehold::client::{Found, Import, Selection, Stall, WaitEvent, WaitOptions, Waited};
+use leasehold::client::{Found, Selection, Stall, WaitEvent, WaitOptions, Waited};
 use leasehold::domain::notation;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
@@ -20,6 +19,7 @@ use leasehold::{Config, Error, Queue};
 use rustix::process::Signal;
 use tokio::signal::unix::{SignalKind, signal};
 
+use self::branches::{import_earlier, say_branches};
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{selection, tasks};
@@ -27,7 +27,6 @@ use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::say_why_it_waits;
 use crate::cli::watch::{Watch, report_outage};
 use crate::view::tasks::{attention_of, outcome_of};
-use crate::view::worktrees::{sentence, worktrees_of};
 
 const CANCELLED: u8 = 3;
 const NOT_FINISHED: u8 = 4;
@@ -67,7 +66,7 @@ pub(crate) struct Wait {
     tasks: Vec<String>,
     /// Wait until no task is running or waiting, including tasks added meanwhile
     ///
-    /// Tasks that had already ended do not affect the exit code.
+    /// Tasks that had already ended do not affect the exit code, but their branches are imported.
     #[arg(long, short, conflicts_with = "tasks")]
     all: bool,
     /// Stop waiting after this time; the tasks are not affected
@@ -87,6 +86,7 @@ impl Wait {
                 failure::say(NO_TASKS);
                 return Ok(ExitCode::SUCCESS);
             };
+            import_earlier(&queue).await;
             let options = WaitOptions::default().timeout(self.timeout);
             return interruptible(
                 conclude(&queue, queue.wait_all(options, reporter()), None),
@@ -234,65 +234,6 @@ async fn conclude(
         }
         (None, None) => Ok(0),
     }
-}
-
-/// Imports the branches of these tasks, and reports the failures.
-pub(super) async fn import_branches(queue: &Queue, ids: Vec<String>) -> Vec<Import> {
-    let imports = queue.import_branches(ids, Path::new(".")).await;
-    let imports = imports.unwrap_or_else(|error| {
-        failure::say(&format!("cannot import branches: {error}"));
-        Vec::new()
-    });
-    let failed = imports.iter().filter_map(|it| Some((it, it.branch.as_ref().err()?)));
-    for (Import { task_id, repository, .. }, why) in failed.take(MAX_REPORTED) {
-        failure::say(&format!(
-            "cannot import the branch of task {task_id:.8} into {repository}: {why}"
-        ));
-    }
-    imports
-}
-
-/// Imports and reports what the tasks with a worktree have left. Returns an exit code.
-async fn say_branches(queue: &Queue, ended: &[Run], are_named: bool) -> u8 {
-    let mut trees = worktrees_of(queue, ended).await.unwrap_or_default();
-    let cloned =
-        ended.iter().filter(|task| trees.get(&task.id).is_some_and(|it| it.remote.is_some()));
-    let cloned: Vec<String> = cloned.map(|task| task.id.clone()).collect();
-    let mut imports = Vec::new();
-    if !cloned.is_empty() {
-        imports = import_branches(queue, cloned).await;
-        trees = worktrees_of(queue, ended).await.unwrap_or(trees);
-    }
-    let trees: Vec<_> = ended.iter().filter_map(|task| trees.get(&task.id)).collect();
-    let (reported, others) = trees.split_at(trees.len().min(MAX_REPORTED));
-    let mut names = HashMap::new();
-    if are_named && !reported.is_empty() {
-        let ids: Vec<String> = reported.iter().map(|tree| tree.task_id.clone()).collect();
-        names = queue.names(&ids).await.unwrap_or_default();
-    }
-    for tree in reported {
-        let name = names.get(&tree.task_id).unwrap_or(&tree.task_id);
-        let name = if are_named { format!("{name}: ") } else { String::new() };
-        failure::say(&(name + &sentence(tree)));
-    }
-    if !others.is_empty() {
-        failure::say(&format!("run `leasehold list` for the branches of {} more", others.len()));
-    }
-    let places = imports.iter().filter(|it| it.branch.is_ok()).map(|it| &it.repository);
-    let here = std::env::current_dir().unwrap_or_default();
-    for repository in places.collect::<BTreeSet<_>>().into_iter().filter(|it| !here.starts_with(it))
-    {
-        failure::say(&format!("the imported work is in {repository}"));
-    }
-    if let Some(tree) =
-        trees.iter().find(|tree| tree.awaits_import()).filter(|_| imports.is_empty())
-    {
-        let (id, url) = (&tree.task_id, tree.remote.as_deref().unwrap_or_default());
-        failure::say(&format!(
-            "its submitter imports a branch with `leasehold wait {id:.8}` in a clone of {url}"
-        ));
-    }
-    imports.iter().any(|import| import.branch.is_err()).into()
 }
 
 /// Reports where the last merges and repairs have left their tasks, failures first.

@@ -10,7 +10,7 @@ use crate::domain::worktree::{Worktree, branch_stem};
 use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    RecordImport, StoredResult, find_bundle, session_worktrees, stored_results,
+    RecordImport, StoredResult, discarded, unimported, find_bundle, session_worktrees, stored_results,
 };
 use crate::store::{Mode, Store};
 use crate::worktree::{Objects, WorktreeError, clone_of, identity_of, import_branch};
@@ -55,6 +55,19 @@ impl Queue {
             imports.push(Import { task_id: tree.task_id, repository, branch });
         }
         Ok(imports)
+    }
+
+    /// Lists the ids of the tasks whose branches are only in the store, oldest first. Discarded ones are left out.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn unimported(&self) -> Result<Vec<String>, Error> {
+        let mut ids = self.read(unimported()).await?;
+        if !ids.is_empty() {
+            let discarded = self.read(discarded()).await?;
+            ids.retain(|id| !discarded.contains(id));
+        }
+        Ok(ids)
     }
 
     /// `clones` remembers the checkouts by remote and directory.

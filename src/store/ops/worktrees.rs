@@ -221,6 +221,16 @@ pub(crate) fn session_worktrees(tree_id: String) -> impl Query<Output = Vec<Work
     })
 }
 
+/// Lists the ids of the tasks whose worktrees [await an import](Worktree::awaits_import), oldest first.
+pub(crate) fn unimported() -> impl Query<Output = Vec<String>> {
+    query("list the results that are not imported", move |conn| {
+        let is_new = dsl::imported_head.is_null().or(dsl::imported_head.ne(dsl::head.nullable()));
+        let rows = dsl::leasehold_worktrees.filter(dsl::remote.is_not_null().and(is_new));
+        let rows = rows.filter(dsl::head.ne(dsl::base)).order(dsl::updated_at.asc());
+        rows.select(dsl::task_id).load(conn)
+    })
+}
+
 /// Lists the worktrees that have not been removed, oldest first.
 pub(crate) fn worktrees_on_disk() -> impl Query<Output = Vec<Worktree>> {
     query("list the worktrees", move |conn| {

@@ -4,6 +4,7 @@ pub mod bench;
 pub mod chats;
 pub mod dead_mount;
 pub mod gpus;
+pub mod hosts;
 pub mod limits_used;
 pub mod machine;
 mod manual;

@@ -1,0 +1,225 @@
+//! Tasks from a laptop, in the clones of servers that cannot see its checkout.
+
+use testkit::bench::Worker;
+use testkit::hosts::among_hosts;
+use testkit::polling::{check, until};
+
+use super::support::{COMMIT, Repo, assert_has, exits};
+
+/// Runs a test in a repository whose first commit is pushed to `~/git/shop.git`, and whose second one, with the file `local`, is not.
+fn on_laptop(test: impl Fn(&Repo<'_>) + Sync) {
+    among_hosts(|bench| {
+        let repo = Repo::new(bench);
+        repo.sh(&format!(
+            "git init -q --bare ~/git/shop.git; git remote add origin ~/git/shop.git; git push -q origin main
+             git config user.name Ada; git config user.email ada@example.com
+             echo unpushed >local; git add .; {COMMIT} -m local"
+        ));
+        test(&repo);
+    });
+}
+
+impl Repo<'_> {
+    fn server(&self, host: &str, options: &[&str]) -> Worker {
+        let stand_in = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/worktrees/bin/claude");
+        self.bench.install(host, "claude", &format!("exec {stand_in} \"$@\""));
+        let remotes = format!("{}/", self.bench.file("git").display());
+        let allow = ["--allow-repository", &remotes, "--allow-command", "claude"];
+        let worker = self.bench.worker_on(host, &["repo"], &[&allow, options].concat());
+        self.until_printed(&["workers", "--json"], &remotes);
+        worker
+    }
+
+    #[track_caller]
+    fn until_printed(&self, words: &[&str], part: &str) {
+        until(|| {
+            let shown = self.run(words);
+            check(shown.contains(part), shown)
+        });
+    }
+
+    /// The standard error of a command that exits with this code.
+    #[track_caller]
+    fn says(&self, code: i32, words: &[&str]) -> String {
+        exits(code, &mut self.program(words)).1
+    }
+
+    fn bundles(&self) -> usize {
+        self.bench.texts("SELECT commit_id AS value FROM leasehold_bundles").len()
+    }
+}
+
+#[test]
+fn unpushed_work_goes_out_and_the_branch_comes_back() {
+    on_laptop(|repo| {
+        let pushed = repo.sh("git ls-remote origin; echo secret >.env; git branch leasehold/fix");
+        let _server = repo.server("server", &[]);
+        let script = r"test ! -e .env; cat local ready.log >copy; printf '\0\377' >binary";
+        let add =
+            ["add", "-n", "fix", "--setup", "echo ready >ready.log", "--", "sh", "-ec", script];
+        assert_has(repo.says(0, &add), "ignored files stay here, so the task lacks .env");
+        repo.bench.until_all("completed");
+        assert_eq!(repo.state("fix"), "not_imported");
+        assert_has(repo.run(&["report"]), "`leasehold wait fix`");
+        assert_has(repo.says(0, &["clean"]), "its branch is not imported");
+
+        assert_has(repo.says(0, &["wait", "fix"]), "imported leasehold/fix-2 from server");
+        assert_eq!(repo.changes("leasehold/fix"), "", "the user's own branch stays");
+        assert_eq!(repo.state("fix"), "open");
+        assert_eq!(repo.sh("git log -1 --format='%an %cn' leasehold/fix-2"), "Ada Ada");
+        repo.sh("git merge -q leasehold/fix-2; git branch -qd leasehold/fix-2 leasehold/fix");
+        assert_eq!(repo.sh("cat copy; od -An -tx1 binary"), "unpushed\nready\n 00 ff");
+        assert_eq!(repo.state("fix"), "taken");
+        repo.run(&["wait", "fix"]);
+        assert_eq!(repo.branches(), "", "a deleted branch does not come back");
+        assert_eq!(repo.sh("git ls-remote origin"), pushed);
+
+        repo.until_no_trees();
+        repo.bench.texts("UPDATE leasehold_bundles SET stored_at = 0 RETURNING commit_id AS value");
+        assert_eq!(repo.bundles(), 2);
+        repo.run(&["clean"]);
+        assert_eq!((repo.bench.runs().len(), repo.bundles()), (0, 0));
+        repo.assert_tidy();
+    });
+}
+
+#[test]
+fn a_task_builds_on_one_that_ran_on_another_server() {
+    on_laptop(|repo| {
+        let _servers = ["one", "two"].map(|host| repo.server(host, &["--advertise", host]));
+        repo.add("first", &["--needs", "one"], "cp local first");
+        repo.add("second", &["--needs", "two", "--base-task", "first"], "cp first second");
+        repo.bench.until_all("completed");
+        // The laptop has dropped the commit that both start from.
+        repo.sh("git reset -q --hard origin/main; git reflog expire --expire=now --all; git gc -q --prune=now");
+        assert_eq!(repo.run(&["diff", "second", "--name-only"]), "second");
+        assert_eq!(repo.changes("leasehold/second"), "A first A local A second");
+        assert_eq!(repo.branches(), "leasehold/second");
+        assert_has(repo.says(0, &["wait", "--all"]), "imported leasehold/first");
+    });
+}
+
+#[test]
+fn a_reply_extends_the_imported_branch_but_not_the_users_commits() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &[]);
+        let allow = ["--allow-command", "claude", "--wait"];
+        repo.run(&[&["agent", "claude", "-n", "fix", "touch one"], &allow[..]].concat());
+        let reply = |script| repo.run(&[&["reply", "fix", script], &allow[..]].concat());
+        reply("touch two");
+        assert_eq!(repo.changes("leasehold/fix"), "A one A two");
+        repo.sh("git switch -q leasehold/fix; touch mine; git add .; git commit -qm mine; git switch -q main");
+        reply("touch three");
+        assert_eq!(repo.changes("leasehold/fix"), "A mine A one A two");
+        assert_eq!(repo.changes("leasehold/fix-2"), "A one A three A two");
+        assert_has(
+            repo.says(1, &["reply", "fix", "--merge", "true", allow[0], allow[1]]),
+            "clone on server",
+        );
+        repo.run(&["discard", "fix"]);
+        assert_eq!(repo.branches(), "leasehold/fix");
+    });
+}
+
+#[test]
+fn a_merge_needs_a_worker_at_the_repository() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &[]);
+        assert_has(repo.says(1, &["add", "--merge", "true"]), "no worker is running on");
+        repo.add("fix", &["--wait"], "touch new");
+        assert_has(repo.says(1, &["merge", "fix"]), "it ran in a clone on server");
+    });
+}
+
+#[test]
+fn a_worker_that_sees_the_checkout_uses_it() {
+    on_laptop(|repo| {
+        let remotes = format!("{}/", repo.bench.file("git").display());
+        let _server = repo.bench.worker_on("server", &[], &["--allow-repository", &remotes]);
+        let id = repo.add("fix", &[], "touch new");
+        repo.bench.until_all("completed");
+        assert_eq!(
+            (repo.changes("leasehold/fix"), repo.worktree(&id).remote),
+            ("A new".into(), None)
+        );
+    });
+}
+
+#[test]
+fn a_task_waits_for_a_worker_that_may_and_can_clone() {
+    on_laptop(|repo| {
+        let _strict = repo.bench.worker_on("strict", &["repo"], &[]);
+        repo.until_printed(&["workers"], "strict");
+        let add = ["add", "--worktree", "-n", "fix", "--", "sh", "-c", "touch new"];
+        assert_has(repo.says(0, &add), "no worker may clone");
+        repo.until_printed(&["why", "fix"], "add that URL to `repositories`");
+        let remotes = format!("{}/", repo.bench.file("git").display());
+        let _cut_off =
+            repo.bench.worker_on("cut", &["repo", "git"], &["--allow-repository", &remotes]);
+        repo.until_printed(&["why", "fix"], "on cut: cannot fetch");
+        let _server = repo.server("server", &[]);
+        repo.run(&["wait", "fix"]);
+        assert_eq!(repo.changes("leasehold/fix"), "A new");
+    });
+}
+
+#[test]
+fn commits_beyond_the_size_limit_are_not_lost() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &[]);
+        let large = "head -c 34000000 /dev/urandom >large";
+        repo.add("large", &[], large);
+        assert_has(repo.says(1, &["wait", "large"]), "its branch stays on server");
+        repo.until_no_trees();
+        repo.sh(
+            "git fetch -q ~/server/state/repositories/*/ leasehold/large:large; git merge -q large",
+        );
+        assert_has(repo.says(1, &["add", "--worktree", "true"]), "push the branch first");
+    });
+}
+
+#[test]
+fn an_import_checks_objects_and_belongs_to_the_submitter() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &[]);
+        let tree = r#"$(printf '100644 blob %s\t.GIT\n' $(git rev-parse HEAD:a) | git mktree)"#;
+        let hidden = format!("git commit-tree -p HEAD -m hidden {tree}");
+        repo.add("bad", &[], &format!("git update-ref HEAD $(git commit-tree -p $({hidden}) -m top HEAD^{{tree}}); touch new"));
+        assert_has(repo.says(1, &["wait", "bad"]), "cannot import the branch");
+
+        repo.add("good", &[], "touch new");
+        repo.until_printed(&["show", "good"], "status: completed");
+        repo.sh("git clone -q -b main ~/git/shop.git ~/bobs; mv ~/repo ~/away");
+        let mut bob = repo.program(&["wait", "good"]);
+        bob.current_dir(repo.bench.file("bobs")).env("LEASEHOLD_SUBMITTER", "bob");
+        assert_has(exits(0, &mut bob).1, "not imported");
+        let mut moved = repo.program(&["wait", "good"]);
+        assert_has(
+            exits(0, moved.current_dir(repo.bench.file("away"))).1,
+            "imported leasehold/good",
+        );
+    });
+}
+
+#[test]
+fn a_schedule_starts_from_what_the_remote_has_then() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &[]);
+        let add = [
+            "schedule",
+            "add",
+            "nightly",
+            "0 3 * * *",
+            "--worktree",
+            "--",
+            "sh",
+            "-c",
+            "cp later seen",
+        ];
+        repo.run(&add);
+        repo.sh("touch later; git add .; git commit -qm later; git push -q origin main");
+        let id = repo.run(&["schedule", "run", "nightly"]);
+        repo.run(&["wait", &id]);
+        assert_eq!(repo.changes(&repo.worktree(&id).branch.unwrap()), "A seen");
+    });
+}
