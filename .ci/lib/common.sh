@@ -100,20 +100,26 @@ use_wheel() {
 
 install_wheel() { "$venv/bin/pip" install --quiet --disable-pip-version-check --force-reinstall --no-deps --no-index "${built[0]}"; }
 
+# Installs the real coding agents, and sets `agent_path` to the directories that have them and Node.
+install_agents() {
+    local modules=$target/agents/node_modules
+    need npm &&
+        mkdir -p "$target/agents" &&
+        locked agents cp tests/agents/package.json "$target/agents" &&
+        locked agents npm install --prefix "$target/agents" --loglevel error --no-audit --no-fund --ignore-scripts &&
+        agent_path=$modules/@anthropic-ai/claude-code-linux-$(node -p process.arch):$modules/.bin:$(dirname "$(command -v node)")
+}
+
 # Installs the real coding agents, and runs a command in which they reach only the scripted model.
 with_agents() { # DIRECTORY_OF_LEASEHOLD COMMAND...
-    local modules=$target/agents/node_modules scratch claude
-    need npm
+    local scratch
     need ip iproute2
-    mkdir -p "$target/agents"
-    locked agents cp tests/agents/package.json "$target/agents"
-    locked agents npm install --prefix "$target/agents" --loglevel error --no-audit --no-fund --ignore-scripts
+    install_agents
 
     # Not in /tmp, where Codex's sandbox allows all writes.
     scratch=$("$as_user" mktemp -d /var/tmp/leasehold-agents.XXXXXX)
     at_exit rm -rf "$scratch"
-    claude=$modules/@anthropic-ai/claude-code-linux-$(node -p process.arch)
-    AGENT_PATH=$1:$claude:$modules/.bin:$(dirname "$(command -v node)") timeout 900 tests/agents/run.sh "$scratch/run" "${@:2}"
+    AGENT_PATH=$1:$agent_path timeout 900 tests/agents/run.sh "$scratch/run" "${@:2}"
 }
 
 # Runs `cargo test`, and reports the skips of tests/support/src/skips.rs and the time of each test.
