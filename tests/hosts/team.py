@@ -99,12 +99,12 @@ wait
 """
 
 
-def run(*command, code=0, **options):
+def run(*command, code=0, label=None, **options):
     """Runs a command to its end. With `code=None` it may fail."""
     options = {"stdin": subprocess.DEVNULL, "text": True, "timeout": TIMEOUT, **options}
     done = subprocess.run(command, capture_output=True, check=False, **options)
     if code not in (None, done.returncode):
-        line = shlex.join(map(str, command))
+        line = label or shlex.join(map(str, command))
         raise AssertionError(f"{line}\nexited with {done.returncode}:\n{done.stdout}{done.stderr}")
     return done
 
@@ -183,7 +183,7 @@ class Host:
         ]
 
     def run(self, *words, **options):
-        return run(*self.command(*words), **options)
+        return run(*self.command(*words), label=f"{self.name}$ {shlex.join(map(str, words))}", **options)
 
     def output(self, *words, **options):
         return self.run(*words, **options).stdout.strip()
@@ -204,9 +204,12 @@ class Host:
         self.boot()
         self.write(".pgpass", "db.example:*:leasehold:queue:secret-of-queue\n")
         if self in SERVERS:
-            self.write(".git-credentials", f"http://{self.name}:{self.password}@git.example\n")
-            self.write(".gitconfig", "[credential]\nhelper = store\n")
+            self.log_in()
             self.write(".codex/config.toml", (MODEL / "home/.codex/config.toml").read_text())
+
+    def log_in(self):
+        self.write(".git-credentials", f"http://{self.name}:{self.password}@git.example\n")
+        self.write(".gitconfig", "[credential]\nhelper = store\n")
 
     def boot(self):
         assert not self.is_up, f"{self.name} is already up"

@@ -16,8 +16,6 @@ import team
 from team import AGENTS, HOSTS, LAPTOP, SERVERS, UNPREPARED, WORKERS
 
 STATE = ".local/state/leasehold"
-# The host lacks both the agents and a password for the remote, and may report either.
-UNPREPARED_REASON = r"(?is)unprepared.*(claude|fetch|clone|credential|authenticat|username)"
 
 
 def leasehold(*arguments, **options):
@@ -62,6 +60,10 @@ def until(condition):
 def until_completed(*names):
     """Unlike `wait`, this imports nothing."""
     until(lambda: all(show(name)["status"] == "completed" for name in names))
+
+
+def until_unprepared_reports(name, reason):
+    until(lambda: re.search(f"{UNPREPARED.name}.*({reason})", leasehold("why", name).stdout))
 
 
 def agent(name, line, *options, program="claude"):
@@ -240,7 +242,7 @@ class TeamTest(unittest.TestCase):
         self.addCleanup(LAPTOP.run, "rm .env && git rm .worktreeinclude && git commit -m 'no includes'")
         LAPTOP.run("git add .worktreeinclude && git commit -m includes")
         submit = leasehold("add", "--worktree", "--name", "ignored", "ls -A >files.txt")
-        self.assertRegex(submit.stderr, r"(?i)ignored|\.worktreeinclude|\.env")
+        self.assertRegex(submit.stderr, r"ignored files.*\.env")
         until_completed("ignored")
         leasehold("wait", "ignored")
         self.assert_on_the_laptop("ignored")
@@ -250,13 +252,20 @@ class TeamTest(unittest.TestCase):
         before = len(tasks())
         submit = leasehold("agent", "claude", "--merge", "script: write merged.txt", code=None)
         self.assertNotEqual(submit.returncode, 0, submit)
-        self.assertRegex(submit.stderr, r"(?s)merge.*worker|worker.*merge")
+        self.assertRegex(submit.stderr, r"merge.*no worker is running on laptop")
         self.assertEqual(len(tasks()), before)
 
     def test_a_task_waits_while_only_the_unprepared_host_has_a_worker(self):
         self.stop_servers()
         agent("patient", "uname -n >patient.host")
-        self.until_why_names_the_unprepared_host("patient")
+        until_unprepared_reports("patient", "cannot fetch")
+
+        # With the code, the host gets as far as the missing agent.
+        self.addCleanup(UNPREPARED.run, f"rm -rf .git-credentials {STATE}/repositories")
+        UNPREPARED.log_in()
+        UNPREPARED.run("leasehold restart")
+        until_unprepared_reports("patient", "claude|Claude Code")
+
         start_worker(SERVERS[0])
         until_completed("patient")
         leasehold("wait", "patient")
@@ -265,7 +274,7 @@ class TeamTest(unittest.TestCase):
 
     def test_pinned_task_waits_for_the_unprepared_host(self):
         agent("stuck", "touch stuck.txt", "--host", UNPREPARED.name)
-        self.until_why_names_the_unprepared_host("stuck")
+        until_unprepared_reports("stuck", "cannot fetch|claude|Claude Code")
         self.assertNotIn(show("stuck")["status"], ("completed", "failed"))
         self.assert_never_failed("stuck")
 
@@ -282,9 +291,6 @@ class TeamTest(unittest.TestCase):
         git("merge-base", "--is-ancestor", "leasehold/one", "leasehold/two")
         git("merge", "--no-edit", "leasehold/two")
         self.assertTrue((LAPTOP.home / "app/two.bin").read_bytes() == self.data * 2)
-
-    def until_why_names_the_unprepared_host(self, name):
-        until(lambda: re.search(UNPREPARED_REASON, leasehold("why", name).stdout))
 
 
 if __name__ == "__main__":
