@@ -79,7 +79,7 @@ pub use search::Matches;
 pub use selection::Selection;
 pub use sizes::{SIZE_LIMITS, SizeLimit};
 pub use submit::{MOST_TOGETHER, Submitter};
-pub use travel::Import;
+pub use travel::{Import, TravelNotes};
 pub use wait::{Stall, WaitEvent, WaitOptions, Waited};
 pub use workers::WorkerInfo;
 pub use worktrees::RemovedWorktrees;

@@ -16,8 +16,8 @@ use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{
-    ForgetTree, StoreWorktree, directory_user, foundations, has_open_reply,
-    needed_bases, store_id, stored_diff, worktrees_of, worktrees_on_disk,
+    ForgetTree, StoreWorktree, directory_user, foundations, has_open_reply, needed_bases, store_id,
+    stored_diff, worktrees_of, worktrees_on_disk,
 };
 use crate::store::relocation::pending;
 use crate::worktree::{

@@ -52,7 +52,7 @@ pub(crate) struct TaskWorktree {
     pub kept_reason: Option<String>,
     /// The disk space of a kept tree.
     pub kept_bytes: Option<u64>,
-    /// The URL of the repository, if the task ran in its worker's own clone.
+    /// The URL of the repository, if the task ran in its worker's own clone, or may do so.
     pub remote: Option<String>,
     /// Whether its branch is still only in the store. `leasehold wait TASK` in the submitter's repository imports it.
     pub awaits_import: bool,
@@ -92,7 +92,10 @@ impl TaskWorktree {
             stat: tree.map(|tree| tree.stat.into()).unwrap_or_default(),
             kept_reason: tree.and_then(|tree| tree.kept_reason.as_deref()).map(masked),
             kept_bytes: tree.and_then(|tree| tree.kept_bytes),
-            remote: tree.and_then(|tree| tree.remote.clone()),
+            remote: match tree {
+                Some(tree) => tree.remote.clone(),
+                None => detail.settings.as_ref().and_then(|settings| settings.remote()),
+            },
             awaits_import: tree.is_some_and(Worktree::awaits_import),
             base_task: options.base_task,
             setup: options.setup,

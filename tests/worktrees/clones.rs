@@ -223,3 +223,19 @@ fn a_schedule_starts_from_what_the_remote_has_then() {
         assert_eq!(repo.changes(&repo.worktree(&id).branch.unwrap()), "A seen");
     });
 }
+
+#[test]
+fn a_command_gets_the_projects_setup_only_in_a_clone() {
+    on_laptop(|repo| {
+        repo.sh(
+            "printf 'setup = \"echo ready >ready.log\"\\ncheck = \"true\"\\n' >.leasehold.toml",
+        );
+        repo.run(&["init", "--yes"]);
+        let _server = repo.server("server", &["--advertise", "server"]);
+        let add = ["add", "--worktree", "--wait", "--needs", "server", "--", "cat", "ready.log"];
+        assert_has(repo.says(0, &add), "after `echo ready >ready.log`");
+        repo.add("here", &["--needs", "laptop"], "test ! -e ready.log");
+        repo.worker(&["--advertise", "laptop", "--until-empty"]).leaves_with(0);
+        repo.run(&["wait", "here"]);
+    });
+}

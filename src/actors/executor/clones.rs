@@ -53,6 +53,7 @@ pub(super) async fn choose(
             [(format!("{role}_NAME"), name), (format!("{role}_EMAIL"), email)]
         }));
     }
+    settings.use_clone();
     check_program(settings).await?;
     let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
     let (trees, commit) = (trees.clone(), origin.map(|it| it.commit.clone()).unwrap_or_default());

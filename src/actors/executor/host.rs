@@ -93,6 +93,7 @@ pub(super) fn admit(services: &Services, traits: Traits) -> Result<(), LaunchFai
 }
 
 fn reason(why: &str) -> String {
+    let why = why.rsplit_once(" (errno ").map_or(why, |(why, _)| why);
     shortened(&storable(&masked(why)).replace('\n', " "), MAX_REASON_CHARS)
 }
 

@@ -55,14 +55,6 @@ pub(crate) async fn open(
         ));
     };
     let is_permitted = settings.permitted && services.config.launch.run_permitted;
-    if let Some(program) = settings.setup().and_then(<[String]>::first)
-        && !is_permitted
-        && !services.offer.allows(program, None)
-    {
-        return Err(LaunchFailure::Unprepared(format!(
-            "this worker does not allow the setup command {program:?}"
-        )));
-    }
     let path = settings
         .shell
         .get("PATH")
@@ -76,6 +68,14 @@ pub(crate) async fn open(
         Some(earlier) if earlier.host_id == host_id && earlier.remote.is_none() => None,
         _ => Box::pin(clones::choose(services, &trees, &task.id, settings)).await?,
     };
+    if let Some(program) = settings.setup().and_then(<[String]>::first)
+        && !is_permitted
+        && !services.offer.allows(program, None)
+    {
+        return Err(LaunchFailure::Unprepared(format!(
+            "this worker does not allow the setup command {program:?}"
+        )));
+    }
     let origin = match &clone {
         Some(clone) => Some(clone.origin(settings).await?),
         None => origin(&options, settings, path.clone()).await?,

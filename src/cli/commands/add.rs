@@ -141,8 +141,11 @@ impl Add {
         }
         let from_stdin = self.from.as_deref().is_some_and(is_stdin);
         options.check_stdin(&[("--from", from_stdin), ("--stdin", settings.reads_stdin())])?;
-        let (_, task) = self.command.task(settings.template_spec()?, &self.queueing.state)?;
+        let (_, mut task) = self.command.task(settings.template_spec()?, &self.queueing.state)?;
         let admission = Admission::new(store, allow.list()?, options.dry_run)?;
+        if !admission.is_private() && !options.dry_run {
+            ProjectFile::set_up_clones(&mut task.settings, &self.queueing.state, &settings.shell);
+        }
         let template = self.queueing.prepared(self.command.admitted(task, &admission));
         let check = |program: &str, settings: &_| admission.check(program, settings);
         let plan = match &self.from {
@@ -256,10 +259,13 @@ impl CommandOptions {
     ) -> Result<(StoreUrl, Config, NewTask), Failure> {
         self.check_words::<V>(verb)?;
         store.address()?;
-        let (program, task) = self.task(self.settings.spec()?, state)?;
+        let (program, mut task) = self.task(self.settings.spec()?, state)?;
         let admission = Admission::new(store, self.allow.list()?, is_dry_run)?;
         admission.check(&program, &task.settings)?;
         admission.warn_if_missing(&program, &task.settings);
+        if !admission.is_private() && !is_dry_run {
+            ProjectFile::set_up_clones(&mut task.settings, state, &self.settings.shell);
+        }
         let task = self.admitted(task, &admission);
         Ok((admission.url, admission.config, task))
     }

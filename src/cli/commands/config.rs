@@ -11,6 +11,7 @@ use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Colour, paint};
 use crate::view::harmless::harmless;
+use leasehold::types::Repositories;
 
 /// Print every setting with its value and its origin
 ///
@@ -105,6 +106,11 @@ fn settings(store: &StoreOption, command: &Command) -> Result<Vec<Setting<'stati
             ("store", _) => store.address()?.0.to_string(),
             ("state_dir", _) => StateOption::default().directory()?.display().to_string(),
             ("worker.notify", Some(to)) => shown(&to.to_string_lossy()),
+            ("worker.repositories", Some(list)) => {
+                let list = list.to_string_lossy();
+                Repositories::parse(list.split(','))
+                    .map_or_else(|why| why, |it| it.urls().join(","))
+            }
             (_, Some(value)) => value.to_string_lossy().into_owned(),
             ("lock_dir", None) => String::new(),
             (_, None) => variable.default.into(),

@@ -11,13 +11,14 @@ use leasehold::domain::nearest::hint;
 use leasehold::domain::notation::excerpt;
 use leasehold::domain::spec::Words;
 use leasehold::preview::checkout_of;
-use leasehold::types::Network;
+use leasehold::types::{Network, TaskSettings};
 use regex_lite::Regex;
 use sha2::{Digest, Sha256};
 use toml::Value;
 
 use super::file::{File, words_of};
 use crate::cli::args::shell::ShellOption;
+use crate::cli::args::store::StateOption;
 use crate::cli::output::failure::{self, Failure};
 
 pub(crate) const NAME: &str = ".leasehold.toml";
@@ -83,6 +84,27 @@ impl ProjectFile {
             spec.merge = Some(true);
         }
         Ok(())
+    }
+
+    /// Gives a command with a worktree the setup of an approved file, in case its worker has no checkout to borrow from.
+    pub(crate) fn set_up_clones(
+        settings: &mut TaskSettings,
+        state: &StateOption,
+        shell: &ShellOption,
+    ) {
+        let find = |cwd: &String| {
+            let project = ProjectFile::find(cwd.as_ref()).ok()??;
+            project
+                .is_approved(&state.directory().ok()?)
+                .then(|| project.command("setup", shell).ok())??
+        };
+        let lacks_setup = settings.worktree.as_ref().is_some_and(|tree| tree.setup.is_none());
+        let is_prepared = !settings.options().no_prepare;
+        if let Some(setup) =
+            settings.cwd.as_ref().filter(|_| lacks_setup && is_prepared).and_then(find)
+        {
+            settings.set_up_clones_with(setup.to_vec());
+        }
     }
 
     pub(crate) fn merges(&self) -> Result<bool, Failure> {

@@ -60,11 +60,12 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
         return;
     }
     let Ok(task) = queue.stored_task(&task).await else { return };
-    let (notes, is_remote) = queue.travel_notes(&task).await.unwrap_or_default();
+    let travel = queue.travel_notes(&task).await.unwrap_or_default();
     let NewTask { settings, .. } = task;
     // A worker's clone gets nothing from this checkout or this shell.
-    let of_checkout = if is_remote { Vec::new() } else { preview::warnings(&settings) };
-    for warning in notes.into_iter().chain(of_checkout) {
+    let of_checkout = if travel.is_certain { Vec::new() } else { preview::warnings(&settings) };
+    travel.place.iter().for_each(|place| failure::say(place));
+    for warning in travel.warnings.into_iter().chain(of_checkout) {
         failure::say(&format!("warning: {warning}"));
     }
     say_merge(&settings);

@@ -10,7 +10,8 @@ use crate::domain::worktree::{Worktree, branch_stem};
 use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    RecordImport, StoredResult, discarded, unimported, find_bundle, session_worktrees, stored_results,
+    RecordImport, StoredResult, discarded, find_bundle, session_worktrees, stored_results,
+    unimported,
 };
 use crate::store::{Mode, Store};
 use crate::worktree::{Objects, WorktreeError, clone_of, identity_of, import_branch};

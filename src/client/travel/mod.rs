@@ -5,6 +5,7 @@ mod submit;
 
 pub use import::Import;
 pub(super) use submit::Sources;
+pub use submit::TravelNotes;
 
 use super::Queue;
 use crate::error::Error;

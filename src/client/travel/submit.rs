@@ -4,8 +4,9 @@ use std::collections::{HashMap, HashSet};
 
 use crate::client::{NewTask, Queue};
 use crate::config::host_name;
-use crate::domain::options::TaskOptions;
+use crate::domain::contract::command_line;
 use crate::domain::remote::{Repositories, Source};
+use crate::domain::secret::masked;
 use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
 use crate::error::{Error, InvalidArgument};
@@ -33,13 +34,6 @@ struct Workers {
     is_any_here: bool,
 }
 
-impl Workers {
-    /// Whether no worker can be expected to see a checkout of this host.
-    fn lack(&self, checkout: &str) -> bool {
-        !self.is_any_here && network_name(checkout.as_ref()).is_none()
-    }
-}
-
 impl Queue {
     async fn workers_for_clones(&self) -> Result<Workers, Error> {
         let (reports, live) = (self.read(host_reports()).await?, self.live_workers().await?);
@@ -60,6 +54,11 @@ impl Queue {
         if let Some(first) = settings.reply_to() {
             return self.check_merge_of_reply(first, settings).await;
         }
+        let mut options = settings.options();
+        let setup = options.source.take().map(|source| source.setup);
+        if setup.is_some() {
+            settings.set_options(&options);
+        }
         let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.clone());
         let Some(origin) = origin else { return Ok(()) };
         if *known.is_private.get_or_insert_with(|| self.url().check_private().is_ok()) {
@@ -77,7 +76,8 @@ impl Queue {
         let Some((remote, source)) = known.found[&key].clone() else { return Ok(()) };
         let is_allowed = workers.repositories.allows(&source.url);
         if settings.options().merge {
-            if is_allowed && workers.lack(&origin.repository) {
+            let is_seen = workers.is_any_here || network_name(origin.repository.as_ref()).is_some();
+            if is_allowed && !is_seen {
                 let given = format!(
                     "queued with merge (--merge, or the project file), since the merge queue works in {} and no worker is running on {}",
                     origin.repository,
@@ -106,8 +106,9 @@ impl Queue {
                 Ok(None) | Err(_) => {}
             }
         }
-        let source = Some(Source { subdirectory: origin.subdirectory, ..source });
-        settings.set_options(&TaskOptions { source, ..settings.options() });
+        let (subdirectory, setup) = (origin.subdirectory, setup.flatten());
+        options.source = Some(Source { subdirectory, setup, ..source });
+        settings.set_options(&options);
         Ok(())
     }
 
@@ -129,31 +130,42 @@ impl Queue {
         }
     }
 
-    /// Says what a task that was just submitted from this host may lack on another one. Also returns whether it must run there.
+    /// Says where a task that was just submitted from this host will run.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     #[doc(hidden)]
-    pub async fn travel_notes(&self, task: &NewTask) -> Result<(Vec<String>, bool), Error> {
-        let settings = task.settings.clone();
+    pub async fn travel_notes(&self, task: &NewTask) -> Result<TravelNotes, Error> {
+        let (mut settings, mut notes) = (task.settings.clone(), TravelNotes::default());
         let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
-        let is_new = settings.reply_to().is_none() && self.url().check_private().is_err();
-        let Some(checkout) = origin.filter(|_| is_new).map(|it| it.repository.clone()) else {
-            return Ok(Default::default());
+        let Some(checkout) = origin.map(|origin| origin.repository.clone()) else {
+            return Ok(notes);
         };
-        let (workers, options) = (self.workers_for_clones().await?, settings.options());
-        let is_remote = workers.lack(&checkout);
-        let advice = match options.source.map(|source| source.url) {
-            _ if options.merge => return Ok(Default::default()),
+        let is_bound = settings.reply_to().is_some() || settings.options().merge;
+        if is_bound
+            || self.url().check_private().is_ok()
+            || network_name(checkout.as_ref()).is_some()
+        {
+            return Ok(notes);
+        }
+        let workers = self.workers_for_clones().await?;
+        let advice = match settings.remote() {
             Some(url) if workers.repositories.allows(&url) => {
-                if network_name(checkout.as_ref()).is_some() {
-                    return Ok(Default::default());
-                }
-                let notes = off_thread(move || left_behind(&checkout, &settings)).await;
-                let notes = notes.ok().and_then(Result::ok).unwrap_or_default().into_iter();
-                let place = if is_remote { "it runs" } else { "it may run" };
-                let note = |lack| format!("{place} in a worker's own clone, and {lack}");
-                return Ok((notes.map(note).collect(), is_remote));
+                settings.use_clone();
+                let setup =
+                    settings.setup().map(|it| format!(", after `{}`", masked(&command_line(it))));
+                let verb = if workers.is_any_here { "may run" } else { "runs" };
+                let place = format!(
+                    "it {verb} in a worker's own clone of {url}{}",
+                    setup.unwrap_or_default()
+                );
+                let lacks = off_thread(move || left_behind(&checkout, &settings)).await;
+                let warnings = lacks.ok().and_then(Result::ok).unwrap_or_default();
+                return Ok(TravelNotes {
+                    place: Some(place),
+                    warnings,
+                    is_certain: !workers.is_any_here,
+                });
             }
             Some(url) => {
                 format!("no worker may clone {url}; add it to `repositories` under [worker] there")
@@ -163,9 +175,25 @@ impl Queue {
                     .into()
             }
         };
-        let note = format!("the task can run only on a host that has {checkout}, since {advice}");
-        Ok((Vec::from_iter((is_remote && workers.is_any_live).then_some(note)), false))
+        if workers.is_any_live && !workers.is_any_here {
+            notes.warnings.push(format!(
+                "the task can run only on a host that has {checkout}, since {advice}"
+            ));
+        }
+        Ok(notes)
     }
+}
+
+/// What a submitter should know about a task that may run on another host.
+#[doc(hidden)]
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct TravelNotes {
+    /// Says that it can run in a worker's own clone.
+    pub place: Option<String>,
+    /// Whether no worker has the checkout.
+    pub is_certain: bool,
+    pub warnings: Vec<String>,
 }
 
 /// Prefers a remote that a worker may clone. In a fork, that is often not `origin`.

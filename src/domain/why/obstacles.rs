@@ -5,7 +5,7 @@ use crate::domain::scheduling::obstacles::HostObstacle;
 use crate::domain::tasks::status::Status;
 
 /// The check for a host that cannot start a task.
-pub const UNPREPARED: &str = "unprepared";
+pub const UNPREPARED: &str = "obstacle";
 
 /// Gives the reason of each host that could otherwise run a queued task. They block it if no other host is left.
 pub(crate) fn unprepared_hosts<'a>(

@@ -91,7 +91,7 @@ pub(crate) fn connection_variables() -> impl Iterator<Item = (OsString, OsString
 /// Returns the whole environment of a task.
 ///
 /// These inherited variables are removed:
-/// * `LEASEHOLD_STORE`, `LEASEHOLD_NOTIFY`, and every `LEASEHOLD_*` with `TOKEN` or `SECRET` in its name
+/// * `LEASEHOLD_STORE`, `LEASEHOLD_NOTIFY`, `LEASEHOLD_REPOSITORIES`, and every `LEASEHOLD_*` with `TOKEN` or `SECRET` in its name
 /// * every `PG*`, which libpq reads
 /// * `LIONAGI_STATE_DB_URL`, in upper or lower case
 /// * `LIONAGI_INVOCATION_ID` and `NOTIFY_SOCKET`, which belong to this process
@@ -140,6 +140,7 @@ pub(crate) fn is_removed(variable: &OsStr) -> bool {
     let name = variable.to_string_lossy();
     name == "LEASEHOLD_STORE"
         || name == "LEASEHOLD_NOTIFY"
+        || name == "LEASEHOLD_REPOSITORIES"
         || name.starts_with("LEASEHOLD_") && (name.contains("TOKEN") || name.contains("SECRET"))
         || is_of_libpq(variable)
         || name == INVOCATION_ID

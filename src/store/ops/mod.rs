@@ -181,7 +181,8 @@ pub use workers::{
 };
 pub(crate) use worktrees::{
     ForgetTree, StoreWorktree, base_worktree, has_open_reply, latest_worktree, needed_bases,
-    session_worktrees, stored_diff, trees_with_open_replies, unimported, worktrees_of, worktrees_on_disk,
+    session_worktrees, stored_diff, trees_with_open_replies, unimported, worktrees_of,
+    worktrees_on_disk,
 };
 
 /// One page of a list.

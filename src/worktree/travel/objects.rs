@@ -146,11 +146,11 @@ impl Objects {
             .setting("http.lowSpeedTime", "300")
             // Otherwise ssh waits for a password on the worker's terminal.
             .variable("SSH_ASKPASS_REQUIRE", "force")
-            .variable("SSH_ASKPASS", "false");
+            .variable("SSH_ASKPASS", "");
         let fetch = ["fetch", "--quiet", "--prune", "--no-tags", "--no-recurse-submodules", REMOTE];
         git.run(fetch.iter().chain(specs)).map(drop).map_err(|error| {
             let shown = without_credentials(url).unwrap_or_default();
-            let why = error.to_string().replace(url, &shown);
+            let why = error.to_string().replace(url, &shown).replace("; ", ", ");
             let why = why.trim_start_matches("git fetch: ").trim_end_matches('.');
             WorktreeError::Failed(format!(
                 "cannot fetch {shown} ({why}); make `git ls-remote {shown}` work for the worker's user"

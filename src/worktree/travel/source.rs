@@ -50,6 +50,7 @@ pub(crate) fn sources_of(origin: &Origin) -> Result<Vec<(String, Source)>> {
     remotes.sort_by_key(|(name, _)| (Some(name) != upstream.as_ref(), name != "origin"));
     let source = Source {
         url: String::new(),
+        setup: None,
         checkout: origin.repository.clone(),
         subdirectory: origin.subdirectory.clone(),
         branch: origin.name.clone(),
@@ -84,7 +85,7 @@ pub(crate) fn left_behind(checkout: &str, settings: &TaskSettings) -> Result<Vec
     let is_borrowed = setup.is_none() && !settings.options().no_prepare;
     if let Some(names) = listed(installed.map(|path| path.display())).filter(|_| is_borrowed) {
         notes.push(format!(
-            "your dependencies in {names} stay here, and the task has no setup command to install them; give one with --setup, or in .leasehold.toml for agents"
+            "your dependencies in {names} stay here, and the task has no setup command to install them; give one with --setup, or in a .leasehold.toml that `leasehold init` has approved"
         ));
     }
     let included = include::named(&git, checkout.as_ref(), true)?;

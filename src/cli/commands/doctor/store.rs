@@ -47,6 +47,7 @@ pub(super) async fn check_store(url: &StoreUrl, findings: &mut Vec<Finding>) -> 
     }
     findings.push(finding("workers", live_workers(&queue).await));
     findings.extend(gpus(&queue).await.unwrap_or_default());
+    findings.extend(hosts(&queue).await.unwrap_or_default());
     findings.extend(super::paths::paths(&queue).await);
     if let Some(lost) = lost_environments(url).ok().filter(|lost| !lost.is_empty()) {
         let what = format!("the saved environment of {lost} is missing");
@@ -170,6 +171,19 @@ async fn gpus(queue: &Queue) -> Result<Vec<Finding>, Trouble> {
         }
     }
     Ok(checks.into_iter().map(|check| finding("gpus", check)).collect())
+}
+
+/// One warning for each reason why a live worker leaves tasks to other hosts.
+async fn hosts(queue: &Queue) -> Result<Vec<Finding>, Trouble> {
+    let (live, mut problems) = (queue.live_workers().await?, std::collections::BTreeSet::new());
+    for WorkerInfo { worker, host, obstacles, .. } in queue.workers().await? {
+        if live.iter().any(|seen| seen.id == worker.worker_id) {
+            let host = host.unwrap_or(worker.worker_id);
+            problems.extend(obstacles.iter().map(|it| format!("{host}: {}", it.reason)));
+        }
+    }
+    let advice = "then run `leasehold restart` there";
+    Ok(problems.into_iter().map(|what| finding("hosts", Err(warning(what, advice)))).collect())
 }
 
 async fn live_workers(queue: &Queue) -> Result<String, Trouble> {
