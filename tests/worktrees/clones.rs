@@ -227,10 +227,7 @@ fn a_schedule_starts_from_what_the_remote_has_then() {
 #[test]
 fn a_command_gets_the_projects_setup_only_in_a_clone() {
     on_laptop(|repo| {
-        repo.sh(
-            "printf 'setup = \"echo ready >ready.log\"\\ncheck = \"true\"\\n' >.leasehold.toml",
-        );
-        repo.run(&["init", "--yes"]);
+        repo.run(&["init", "--no-try", "--check", "true", "--setup", "echo ready >ready.log"]);
         let _server = repo.server("server", &["--advertise", "server"]);
         let add = ["add", "--worktree", "--wait", "--needs", "server", "--", "cat", "ready.log"];
         assert_has(repo.says(0, &add), "after `echo ready >ready.log`");

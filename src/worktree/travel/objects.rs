@@ -43,24 +43,21 @@ impl Trees {
                 let git = Git::at(&path);
                 git.run(["init", "--quiet", "--template=", &format!("--object-format={format}")])?;
                 git.run(["config", "remote.origin.fetch", "+refs/heads/*:refs/remotes/origin/*"])?;
-                set_origin(&git, url)?;
-                replace(&path.join(".git/config"), &config)?;
+                copy_config(&path, &path.join(".git/config"), &config)?;
             }
         }
         Ok(Objects { path, remote: Some(url.into()) })
     }
 }
 
-/// Git LFS and relative submodules need it.
-fn set_origin(git: &Git, url: &str) -> Result<()> {
-    let url = without_credentials(url).unwrap_or_default();
-    git.run(["config", "--", "remote.origin.url", &url]).map(drop)
-}
-
-fn replace(from: &Path, to: &Path) -> Result<()> {
-    let draft = to.with_extension("new");
-    disk::write(&draft, &fs::read(from)?)?.sync_all()?;
-    Ok(fs::rename(draft, to)?)
+/// Leaves an equal file alone, since replacing it would lift its protection in a running sandbox.
+fn copy_config(clone: &Path, from: &Path, to: &Path) -> Result<()> {
+    let (draft, contents) = (clone.with_extension("new"), fs::read(from)?);
+    if to.is_symlink() || fs::read(to).ok().as_ref() != Some(&contents) {
+        disk::write(&draft, &contents)?.sync_all()?;
+        fs::rename(draft, to)?;
+    }
+    Ok(())
 }
 
 impl Objects {
@@ -134,11 +131,23 @@ impl Objects {
 
     fn fetch(&self, url: &str, specs: &[&str]) -> Result<()> {
         let lock = take_lock(&self.path, TIMEOUT)?;
+        let (config, git_dir) = (self.path.with_extension(CONFIG), self.path.join(".git"));
+        let shown = without_credentials(url).unwrap_or_default();
+        // Git LFS and relative submodules need the URL.
+        let git = Git::at("/").holding(&lock);
+        git.run([
+            "config",
+            "--file",
+            &config.to_string_lossy(),
+            "--",
+            "remote.origin.url",
+            &shown,
+        ])?;
         // A task may have configured a program for git to run, such as a credential helper.
-        replace(&self.path.with_extension(CONFIG), &self.path.join(".git/config"))?;
-        let git = self.git().holding(&lock);
-        set_origin(&git, url)?;
+        copy_config(&self.path, &config, &git_dir.join("config"))?;
         let git = git
+            .variable("GIT_DIR", &git_dir)
+            .variable("GIT_COMMON_DIR", &git_dir)
             .setting(&format!("remote.{REMOTE}.url"), url)
             .setting("gc.autoDetach", "false")
             .setting("maintenance.autoDetach", "false")
@@ -149,7 +158,6 @@ impl Objects {
             .variable("SSH_ASKPASS", "");
         let fetch = ["fetch", "--quiet", "--prune", "--no-tags", "--no-recurse-submodules", REMOTE];
         git.run(fetch.iter().chain(specs)).map(drop).map_err(|error| {
-            let shown = without_credentials(url).unwrap_or_default();
             let why = error.to_string().replace(url, &shown).replace("; ", ", ");
             let why = why.trim_start_matches("git fetch: ").trim_end_matches('.');
             WorktreeError::Failed(format!(
