@@ -12,6 +12,7 @@ pub use crate::{
         contract::{Check, ExpectedFile, ExpectedJson, SeenFile},
         event::{CursorRefusal, EventId},
         gpus::{Gpu, GpuProcess, GpuState, Gpus, IgnoredProcesses, SetAside, WorkerGpus},
+        host_name::{HostName, InvalidHostName},
         idempotency_key::{IdempotencyKey, InvalidKey},
         json::{Map, Number, Value},
         limit::Limit,

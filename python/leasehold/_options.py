@@ -54,6 +54,7 @@ class _Changeable(ReplyFields, _AddressSpace, total=False):
     budget: float | Decimal | None
     flags: Command | None
     gpus: int | None
+    on_host: str | None
     no_prepare: bool | None
     timeout: Duration | None
     idle_timeout: Duration | None
@@ -126,4 +127,5 @@ class Filters(TypedDict, total=False):
     sort: str | None
     submitter: str | None
     mine: bool | None
+    host: str | None
     cursor: str | None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import builtins
 import json
+import logging
 import math
 import re
 import time
@@ -472,14 +473,17 @@ class Queue:
 
         Queued tasks come in queue order if ``status`` is ``"queued"``. ``filters`` takes other query parameters of the HTTP API.
         With ``batch``, the tasks of that batch come by their numbers, or by a result with ``sort="-acc"``.
-        ``submitter="ada"`` and ``mine=True`` filter by submitter.
+        ``submitter="ada"`` and ``mine=True`` filter by submitter, and ``host="gpu1"`` by host.
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must not be negative")
         size = max(1, min(PAGE_SIZE, PAGE_SIZE if limit is None else limit))
         query = _body({**filters, "status": status, "limit": size})
         # The first page is fetched here, so that an invalid filter raises at the call.
-        return islice(self._tasks(self._page(query), query), limit)
+        page = self._page(query)
+        for warning in page.get("warnings", []):
+            logging.getLogger("leasehold").warning("leasehold: %s", warning)
+        return islice(self._tasks(page, query), limit)
 
     def why(self, task: str | Task | Batch) -> builtins.list[Finding]:
         """Explains the status of a task or a batch, such as what keeps it from starting."""
@@ -510,14 +514,24 @@ class Queue:
         """Returns the whole patch of a task, with binary files, as ``git apply`` takes it."""
         return self._read("GET", f"{_path(task)}/diff/raw")
 
-    def report(self, since: str | float | timedelta | datetime | None = None) -> Report:
-        """Reports on the period since a time or a duration ago. The default is noon of the previous weekday."""
+    def report(
+        self,
+        since: str | float | timedelta | datetime | None = None,
+        *,
+        submitter: str | None = None,
+        mine: bool = False,
+    ) -> Report:
+        """Reports on the period since a time or a duration ago. The default is noon of the previous weekday.
+
+        ``submitter="ada"`` and ``mine=True`` leave out the tasks of others.
+        """
         if isinstance(since, (int, float)) and 0 <= since < 1e9:
             # As text, 10.25 could also be a time of day. Larger numbers are Unix timestamps.
             since = timedelta(seconds=since)
         if isinstance(since, timedelta):
-            return self.report(f"{since.total_seconds():f}s")
-        return cast(Report, self._ask("GET", f"/report?{urlencode(_body({'since': since}))}"))
+            since = f"{since.total_seconds():f}s"
+        query = _body({"since": since, "submitter": submitter, "mine": "true" if mine else None})
+        return cast(Report, self._ask("GET", f"/report?{urlencode(query)}"))
 
     def events(self, after: str = "newest") -> Iterator[Event]:
         """Yields each transition from now on, or after the event with this id. It never ends."""

@@ -1,6 +1,7 @@
 //! One claim pass at a time: reads the queue, takes machine locks, claims tasks and starts their executors.
 
 mod awaited;
+mod fair;
 mod lending;
 mod obstacles;
 mod plan;
@@ -105,6 +106,7 @@ struct Pass {
     crowded_at: Rc<Cell<Option<Instant>>>,
     awaited: Awaited,
     loans: Rc<RefCell<Loans>>,
+    fair: Rc<fair::Fair>,
     /// What this worker can run now.
     offer: Rc<Offer>,
     /// Workflows with a step that this worker cannot start. Only their arguments say so, and those are read once.
@@ -130,6 +132,7 @@ impl ClaimActor {
             crowded_at: Rc::default(),
             awaited: Awaited::default(),
             loans: Rc::default(),
+            fair: Rc::default(),
             offer: Rc::new(state.services.current_offer()),
             elsewhere: Rc::default(),
             skips: Rc::default(),
@@ -307,7 +310,7 @@ impl Pass {
         if self.paused.replace(pauses.clone()) != pauses {
             info!("paused: {pauses}");
         }
-        Ok(pauses)
+        Ok(pauses.for_worker(&self.offer.capabilities))
     }
 
     /// Sends all claims at once, so that they share a transaction. A task whose locks are unavailable keeps its place in the
@@ -336,6 +339,7 @@ impl Pass {
     ) -> Vec<(QueuedTask, Assignment)> {
         let (mut chosen, mut unavailable) = (Vec::new(), BTreeSet::new());
         let running = self.state.running();
+        self.count_running(pass);
         while let Some(task) = pass.next_candidate() {
             if running.iter().any(|old| old.task_id == task.id) {
                 // Either somebody requeued the task while it runs here, or a refill has claimed it since the queue was read.
@@ -371,6 +375,7 @@ impl Pass {
                 }
             }
         }
+        self.remember_turns(pass);
         chosen
     }
 

@@ -240,6 +240,13 @@ impl State {
         self.running.borrow().keys().cloned().collect()
     }
 
+    /// The ids of the tasks that are being claimed, or whose process has not ended.
+    pub fn active_tasks(&self) -> HashSet<String> {
+        let running = self.running.borrow();
+        let running = running.iter().filter(|(_, task)| !task.is_over.get());
+        running.map(|(it, _)| &it.task_id).chain(self.claiming.borrow().iter()).cloned().collect()
+    }
+
     pub fn add_running(&self, attempt: Attempt, running: Running) {
         if let Some(grace) = self.stop_grace.get() {
             running.controls.shut_down(grace);

@@ -113,7 +113,7 @@ impl Queue {
         Ok(None)
     }
 
-    async fn batch_states(&self, batches: Vec<Batch>) -> Result<Vec<BatchState>, Error> {
+    pub(super) async fn batch_states(&self, batches: Vec<Batch>) -> Result<Vec<BatchState>, Error> {
         let mut firsts = Vec::new();
         for batch in &batches {
             firsts.push(self.first_waiting(batch).await?);
@@ -181,6 +181,6 @@ impl Queue {
 }
 
 /// Also true of a task whose retry has taken its place.
-fn is_batched(task: &Run) -> bool {
+pub(super) fn is_batched(task: &Run) -> bool {
     task.required_capabilities.iter().any(|needs| needs.0.contains(&format!("\"{BATCHES}\"")))
 }

@@ -3,9 +3,11 @@
 use std::collections::HashMap;
 
 use super::{BatchTask, Queue};
+use crate::config::host_name;
 use crate::domain::capability::PAUSED;
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::json::{Map, Value};
+use crate::domain::known_hosts::KnownHosts;
 use crate::domain::notification::Destination;
 use crate::domain::secret::{self, HIDDEN};
 use crate::domain::settings::TaskSettings;
@@ -13,7 +15,7 @@ use crate::domain::status::Status;
 use crate::domain::worktree::Worktree;
 use crate::error::Error;
 use crate::store::ops::{
-    AgentResult, batch_names, dependencies_of, find_settings, list_children, list_reports,
+    AgentResult, batch_names, dependencies_of, find_settings, known_hosts, list_children,
     notification_of, retried_among, starts_of, tasks_with_ids,
 };
 use crate::store::{EndedAttempt, JsonText, Notification, Run};
@@ -34,6 +36,8 @@ pub struct TaskSummary {
     pub started_at: Option<f64>,
     /// The host of the worker that has the task, or had it last.
     pub host: Option<String>,
+    /// Whether that host is another machine than this one.
+    pub is_remote: bool,
     /// Whether the status is `running` although no process is left.
     pub is_interrupted: bool,
     /// Whether the task has ended and another task is its retry.
@@ -176,17 +180,19 @@ impl Queue {
         let names = self.names(&ids).await?;
         let submitters = self.submitters(ids.clone()).await?;
         let starts = self.read(starts_of(ids)).await?;
-        let mut reports = HashMap::new();
+        let (mut hosts, here) = (KnownHosts::default(), host_name());
         if tasks.iter().any(|task| task.leased_by.is_some()) {
-            reports.extend(self.read(list_reports()).await?);
+            hosts = self.read(known_hosts()).await?;
         }
+        let host = |task: &Run| hosts.of_worker(task.leased_by.as_ref()?);
         let summary = |task: &Run| TaskSummary {
             short_id: task.id.chars().take(length).collect(),
             name: names.get(&task.id).cloned(),
             submitter: submitters.get(&task.id).cloned(),
             is_foreign: self.is_foreign(submitters.get(&task.id).map(String::as_str)),
             started_at: starts.get(&task.id).copied(),
-            host: task.leased_by.as_ref().and_then(|owner| reports.get(owner)?.host.clone()),
+            host: host(task).map(str::to_owned),
+            is_remote: host(task).is_some_and(|host| host != here),
             is_interrupted: interrupted.contains(&task.id),
             is_retried: retried.contains(&task.id),
         };

@@ -1,16 +1,18 @@
 //! Lists of tasks and their counts. Both come from one filter, so that they agree.
 
+use std::collections::HashSet;
 use std::fmt;
 
 use super::Queue;
 use super::find::MIN_PREFIX;
+use crate::domain::host_name::HostName;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
     Group, Page, Position, Search, Settled, count_matches, count_tasks, needing_attention,
-    newest_tasks, search_page, settled_page, submitted_by, task_page, tasks_with_ids,
+    newest_of, newest_tasks, search_page, settled_page, task_page, tasks_with_ids,
 };
 
 /// The counts of an [`Overview`](super::Overview) stop here.
@@ -99,6 +101,9 @@ pub enum TaskFilter {
     /// The tasks of the other filter that have this submitter, newest first. Of a search, and of a group other than
     /// [`TaskGroup::Waiting`], only the first 10,000 tasks are considered.
     Submitter(SubmitterFilter, Box<TaskFilter>),
+    /// The tasks of the other filter that run or last ran on this host, or wait for it with `on_host`. The order and the
+    /// bounds are those of [`TaskFilter::Submitter`].
+    Host(HostName, Box<TaskFilter>),
 }
 
 impl TaskFilter {
@@ -108,6 +113,29 @@ impl TaskFilter {
         match submitter {
             Some(submitter) => TaskFilter::Submitter(submitter, Box::new(self)),
             None => self,
+        }
+    }
+
+    /// Narrows this filter to a host, if there is one.
+    #[must_use]
+    pub fn on_host(self, host: Option<HostName>) -> TaskFilter {
+        match host {
+            Some(host) => TaskFilter::Host(host, Box::new(self)),
+            None => self,
+        }
+    }
+
+    /// Takes off one submitter and one host, in either order.
+    fn split(&self) -> (Option<&SubmitterFilter>, Option<&HostName>, &TaskFilter) {
+        let (mut submitter, mut host, mut rest) = (None, None, self);
+        loop {
+            match rest {
+                TaskFilter::Submitter(it, inner) if submitter.is_none() => {
+                    (submitter, rest) = (Some(it), inner)
+                }
+                TaskFilter::Host(it, inner) if host.is_none() => (host, rest) = (Some(it), inner),
+                _ => return (submitter, host, rest),
+            }
         }
     }
 }
@@ -189,8 +217,8 @@ impl Queue {
             TaskFilter::Text(text) => {
                 return self.page_of_matches(&self.matches(text).await?, cursor, limit).await;
             }
-            TaskFilter::Submitter(submitter, filter) => {
-                let found = self.positions_of(submitter, filter, before, limit).await?;
+            TaskFilter::Submitter(..) | TaskFilter::Host(..) => {
+                let found = self.positions_of(filter, before, limit).await?;
                 let next = found.last().filter(|_| found.len() == limit as usize).cloned();
                 let ids = found.into_iter().map(|(_, id)| id).collect();
                 Page { rows: self.tasks_by_id(ids).await?, next }
@@ -240,8 +268,8 @@ impl Queue {
                 None => 0,
             },
             TaskFilter::Text(text) => self.matches(text).await?.ids().len(),
-            TaskFilter::Submitter(submitter, filter) => {
-                self.positions_of(submitter, filter, None, max).await?.len()
+            TaskFilter::Submitter(..) | TaskFilter::Host(..) => {
+                self.positions_of(filter, None, max).await?.len()
             }
             TaskFilter::Group(TaskGroup::Running) => self.running_and_interrupted().await?.0.len(),
             TaskFilter::Group(TaskGroup::Interrupted) => {
@@ -259,29 +287,31 @@ impl Queue {
         Ok(count.min(max as usize))
     }
 
-    /// The submit times and ids of the newest tasks of a filter that have this submitter.
+    /// The submit times and ids of the newest tasks of a filter that has a submitter or a host.
     async fn positions_of(
         &self,
-        submitter: &SubmitterFilter,
         filter: &TaskFilter,
         before: Option<Position>,
         limit: u32,
     ) -> Result<Vec<Position>, Error> {
+        let (submitter, host, filter) = filter.split();
         let statuses = match filter {
             TaskFilter::All => Vec::new(),
             TaskFilter::Status(status) => vec![*status],
             TaskFilter::Group(TaskGroup::Waiting) => [&DELAYED[..], &[Status::Queued]].concat(),
             _ => {
                 let mut tasks = Box::pin(self.list(filter, None, MOST_COUNTED)).await?.tasks;
-                let ids = tasks.iter().map(|task| task.id.clone()).collect();
-                let submitters = self.submitters(ids).await?;
-                tasks
-                    .retain(|task| submitter.matches(submitters.get(&task.id).map(String::as_str)));
+                if let Some(submitter) = submitter {
+                    self.keep_submitted(&mut tasks, submitter, &HashSet::new()).await?;
+                }
+                if let Some(host) = host {
+                    self.keep_on_host(&mut tasks, host).await?;
+                }
                 let tasks = page_of(tasks, |task| task.created_at, before, limit).rows;
                 return Ok(tasks.into_iter().map(|task| (task.created_at, task.id)).collect());
             }
         };
-        self.read(submitted_by(submitter.clone(), statuses, before, limit)).await
+        self.read(newest_of(submitter.cloned(), host.cloned(), statuses, before, limit)).await
     }
 
     /// Splits the tasks with the status `running`. Both parts are oldest first.

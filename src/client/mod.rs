@@ -19,6 +19,7 @@ mod find;
 mod gpus;
 mod graph;
 mod health;
+mod host_names;
 mod interrupted;
 mod keys;
 mod left_out;

@@ -65,7 +65,7 @@ impl Queue {
         Ok(self.write(Resume { scope: scope.clone() }).await?)
     }
 
-    /// Lists the pauses: first that of the whole queue, then kinds and targets by name.
+    /// Lists the pauses: first that of the whole queue, then kinds, targets and hosts by name.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.

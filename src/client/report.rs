@@ -1,6 +1,7 @@
 //! Reads the report on a period.
 
 mod inbox;
+mod submitter;
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -14,8 +15,9 @@ use crate::config::host_name;
 use crate::domain::harmless::cut;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
+use crate::domain::submitter::SubmitterFilter;
 use crate::domain::timestamp;
-use crate::domain::why::{Finding, Short};
+use crate::domain::why::{Finding, HOST, Short};
 use crate::error::Error;
 use crate::report::phrases::command_of;
 use crate::report::{
@@ -24,8 +26,8 @@ use crate::report::{
 };
 use crate::store::Run;
 use crate::store::ops::{
-    Ended, Section, count_waiting, ended_since, newest_tasks, spent_since, stored_results,
-    task_facts, tasks_with_ids,
+    Ended, Section, ended_since, newest_tasks, spent_since, stored_results, task_facts,
+    tasks_with_ids,
 };
 
 /// The most tasks that are listed as done, and as needing attention.
@@ -36,7 +38,8 @@ const MAX_OTHERS: usize = 10;
 const MAX_BATCH_FAILURES: usize = 3;
 const MAX_COMMAND: usize = 500;
 /// The checks that waiting alone does not pass. Closed limits are reported apart.
-const OBSTACLES: [&str; 9] = [
+const OBSTACLES: [&str; 10] = [
+    HOST,
     "worker",
     "adapter",
     "command",
@@ -75,16 +78,30 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn report(&self, since: f64) -> Result<Report, Error> {
+        self.report_for(since, None).await
+    }
+
+    /// As [`Queue::report`], on the tasks and batches of one submitter if one is given. Limits, quotas, GPUs and schedules
+    /// are still those of the whole queue. The cost of one submitter leaves out removed tasks.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn report_for(
+        &self,
+        since: f64,
+        submitter: Option<&SubmitterFilter>,
+    ) -> Result<Report, Error> {
         let now = self.shared.clock.now();
         let mut report = Report::empty(Some(since), now);
         // A task that ends between these reads must not be missing from both.
-        let BatchOverview { tasks: mut seen, mut batches, running_count, .. } =
-            self.overview_with_batches(0).await?;
+        let (BatchOverview { tasks: mut seen, mut batches, running_count, .. }, waiting) =
+            self.unfinished_of(submitter).await?;
         batches.retain(|state| !state.batch.has_ended());
         let running_in_batches = running_count.saturating_sub(seen.running.len());
-        let waiting = usize::try_from(self.read(count_waiting()).await?).unwrap_or(0);
-        let inbox = self.inbox(self.read(stored_results(None)).await?, since).await?;
-        let ended = self.ended_tasks(&mut report, &batches, &inbox).await?;
+        let results = self.read(stored_results(None)).await?;
+        let results = self.only_of(submitter, results, |it| &it.task.id).await?;
+        let inbox = self.inbox(results, since).await?;
+        let ended = self.ended_tasks(&mut report, &batches, &inbox, submitter).await?;
         let has_ended = |task: &Run| ended.iter().any(|(_, ended)| ended.id == task.id);
         seen.running.retain(|task| !has_ended(task));
         seen.waiting.retain(|waiting| waiting.count > 1 || !has_ended(&waiting.first));
@@ -92,7 +109,8 @@ impl Queue {
         report.counts.waiting = waiting + seen.interrupted.len();
         seen.running.truncate(MAX_OTHERS);
 
-        let mut kept = self.kept_worktrees().await?;
+        let kept = self.kept_worktrees().await?;
+        let mut kept = self.only_of(submitter, kept, |it| &it.task_id).await?;
         report.counts.kept_worktrees = kept.len();
         kept.drain(..kept.len().saturating_sub(MAX_RESULTS));
         let owners = self
@@ -126,7 +144,7 @@ impl Queue {
         report.set_aside_gpus = self.gpus_set_aside(since).await?;
         report.quotas = self.quotas().await?;
         report.missed_runs = self.missed_runs(since).await?;
-        report.cost = ReportCost::from(&self.read(spent_since(since)).await?);
+        report.cost = ReportCost::from(&self.read(spent_since(since, submitter.cloned())).await?);
         Ok(report.with_headline())
     }
 
@@ -158,14 +176,23 @@ impl Queue {
         report: &mut Report,
         unfinished: &[BatchState],
         inbox: &Inbox,
+        submitter: Option<&SubmitterFilter>,
     ) -> Result<Vec<(List, Run)>, Error> {
         let inbox::Placement { moved, merged, attention, open } =
             self.placement(inbox, report.since).await?;
+        let attention = self.only_of(submitter, attention, |task| &task.id).await?;
         let counts = &mut report.counts;
         (counts.merged, counts.attention, counts.still_open) =
             (merged, attention.len(), open.len());
-        let rows =
-            self.read(ended_since(report.since, MAX_RESULTS, MAX_BATCH_FAILURES, moved)).await?;
+        let rows = self
+            .read(ended_since(
+                report.since,
+                MAX_RESULTS,
+                MAX_BATCH_FAILURES,
+                moved,
+                submitter.cloned(),
+            ))
+            .await?;
         let mut of_batches: BTreeMap<&String, ReportCounts> = BTreeMap::new();
         for ended in rows.iter().filter(|ended| ended.place == 1) {
             let of_batch = ended.batch.as_ref().map(|id| of_batches.entry(id).or_default());
@@ -270,6 +297,8 @@ impl Queue {
             let task = ReportedTask {
                 name: labels.0.get(&id).and_then(|summary| summary.name.clone()),
                 label: labels.of(&id),
+                host: labels.0.get(&id).and_then(|summary| summary.host.clone()),
+                is_remote: labels.0.get(&id).is_some_and(|summary| summary.is_remote),
                 worktree: entry
                     .map(|it| &it.stored.tree)
                     .or(worktrees.get(&id))
@@ -324,6 +353,8 @@ fn add_unfinished(report: &mut Report, seen: &Overview, labels: &Labels) {
             id: task.id.clone(),
             label: labels.of(&task.id),
             command: cut(&command_of(task), MAX_COMMAND),
+            host: labels.0.get(&task.id).and_then(|summary| summary.host.clone()),
+            is_remote: labels.0.get(&task.id).is_some_and(|summary| summary.is_remote),
             seconds: labels
                 .0
                 .get(&task.id)

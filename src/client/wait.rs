@@ -323,10 +323,15 @@ impl Queue {
             own.retain(|pause| ids.contains(&pause.id));
         }
         let workers = self.live_workers().await?;
+        let mut pauses = self.pauses().await?;
+        // While another host works, a paused one stalls nothing.
+        if workers.iter().any(|worker| !worker.is_paused(&pauses)) {
+            pauses.retain(|pause| !matches!(pause.scope, Scope::Host(_)));
+        }
         let troubles: Option<Vec<_>> = workers.into_iter().map(|worker| worker.trouble).collect();
         let of_workers =
             troubles.map(|mut all| all.pop().map_or(Stall::NoWorker, Stall::WorkersBlocked));
-        let pauses = self.pauses().await?.into_iter().map(|pause| Stall::Paused(pause.scope));
+        let pauses = pauses.into_iter().map(|pause| Stall::Paused(pause.scope));
         Ok(of_workers
             .into_iter()
             .chain(pauses)

@@ -28,6 +28,9 @@ pub struct WorkerInfo {
     pub left_at: Option<f64>,
     /// The name of its host.
     pub host: Option<String>,
+    /// Whether its host is paused, so that it starts no tasks.
+    #[serde(rename = "paused")]
+    pub is_paused: bool,
     /// Its version of leasehold.
     pub version: Option<String>,
     /// Its GPUs, and who holds them.
@@ -50,7 +53,11 @@ impl Queue {
         let mut builds = self.read(list_builds()).await?;
         let mut gpus = self.gpus().await?;
         let mut hosts = self.read(host_reports()).await?;
+        let pauses = self.pauses().await?;
         let info = |worker: Worker| {
+            let tokens = required_tokens(Some(&worker.advertised_capabilities.0));
+            let tokens = tokens.into_iter().flatten().collect();
+            let is_paused = pauses.iter().any(|pause| pause.scope.stops(&tokens));
             let version = builds.remove(&worker.worker_id).map(|build| build.version);
             let WorkerReport { trouble, left_at, host, commands, .. } =
                 reports.remove(&worker.worker_id).unwrap_or_default();
@@ -66,6 +73,7 @@ impl Queue {
                 trouble,
                 left_at,
                 host,
+                is_paused,
                 version,
                 gpus,
                 commands,

@@ -20,7 +20,9 @@ pub use leases::{adoption, clocks, kept_lease, kill_deadline, lease, restart};
 pub use notifications::{dispatch, notification};
 pub(crate) use scheduling::queue_time::QueueTime;
 pub use scheduling::{claim_plan, cron, gpus, limit, missed, pause, ready, retry, schedule};
-pub(crate) use scheduling::{health, obstacles, quota};
+pub(crate) use scheduling::{
+    health, host_name, known_hosts, obstacles, quota, submitter_index, turns,
+};
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,
     json_schema, kinds, paths, payload, programs, pruning, reason, redrive, run, settings, spec,

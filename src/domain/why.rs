@@ -1,11 +1,14 @@
 //! Explains why a task is waiting, running or ended.
 
 mod gpus;
+mod hosts;
 mod obstacles;
 mod paths;
 mod quotas;
+mod turns;
 mod view;
 
+pub(crate) use hosts::missing_host;
 pub use obstacles::UNPREPARED;
 pub(crate) use obstacles::unprepared_hosts;
 pub(crate) use quotas::with_quotas;
@@ -17,6 +20,7 @@ use serde::Serialize;
 
 use crate::domain::describe::quoted;
 use crate::domain::scheduling::gpus::of_token as gpus_of;
+use crate::domain::scheduling::host_name::HostName;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
 use crate::domain::scheduling::pause::{Pause, TaskPause};
 use crate::domain::scheduling::quota;
@@ -77,6 +81,8 @@ pub const OWNER: &str = "owner";
 pub const STATUS: &str = "status";
 /// The check for another task that must end first.
 pub const TASK: &str = "task";
+/// The check for a worker on the host that a task names.
+pub const HOST: &str = "named host";
 /// The check for a free slot on a worker.
 pub const SLOTS: &str = "slots";
 /// The check for a task's place in the queue.
@@ -160,6 +166,7 @@ impl Findings {
     fn queued(&mut self, view: &View, around: &Surroundings) {
         self.others(view);
         self.pauses(view, around);
+        self.host(view, around);
         if view.is_scheduled {
             let what = "it belongs to a schedule, so no worker starts it";
             self.block("schedule", what.into(), "its schedule starts it");
@@ -179,7 +186,7 @@ impl Findings {
             self.gpus(needed, view.ahead, &able, around);
         }
         // Workers do not start the tasks of schedules, so these have no place in the queue.
-        if !view.is_scheduled {
+        if !view.is_scheduled && !self.turns(&able) {
             self.place(view.ahead);
         }
         if let Some(at) = view.expires_at {
@@ -284,7 +291,7 @@ impl Findings {
             }
             if is_derived(token) {
                 match gpus_of(token) {
-                    _ if count > 0 => {}
+                    _ if count > 0 || HostName::of_token(token).is_some() => {}
                     Some(needed) => self.too_few_gpus(needed, &live, around),
                     None => self.lacking(token, around),
                 }
@@ -323,6 +330,7 @@ impl Findings {
             what += &format!(" and {} more", able.len() - MAX_NAMED_WORKERS);
         }
         self.block_if(able.is_empty(), "worker", what, "no worker meets all requirements");
+        let able = self.paused_hosts(able, around);
         let can_any_start = able.iter().any(|worker| worker.trouble.is_none());
         let troubles =
             able.iter().filter_map(|worker| Some((&worker.id, worker.trouble.as_ref()?)));
@@ -510,6 +518,7 @@ impl Findings {
             None => self.block("not before", "it has no start time".into(), short),
         }
         self.pauses(view, around);
+        self.host(view, around);
     }
 
     fn running(&mut self, view: &View, around: &Surroundings) {

@@ -203,6 +203,10 @@ pub struct RunningTask {
     pub command: String,
     /// How long the current attempt has run.
     pub seconds: Option<f64>,
+    /// The host on which it is running.
+    pub host: Option<String>,
+    #[serde(skip)]
+    pub(crate) is_remote: bool,
 }
 
 /// Tasks that wait for the same reason.

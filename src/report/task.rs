@@ -48,6 +48,10 @@ pub struct ReportedTask {
     pub ended_at: f64,
     /// How long all of its attempts ran.
     pub seconds: Option<f64>,
+    /// The host of its latest attempt.
+    pub host: Option<String>,
+    #[serde(skip)]
+    pub(crate) is_remote: bool,
     /// How often it was started.
     pub attempts: u32,
     /// Why it did not simply complete.

@@ -266,6 +266,7 @@ impl ReportedTask {
             .filter(|(applies, _)| *applies)
             .map(|(_, note)| note.into())
             .collect();
+        notes.extend(self.host.iter().filter(|_| self.is_remote).map(|host| format!("on {host}")));
         if let Some(result) = self.result.as_ref().filter(|result| result.problem.is_none()) {
             notes.extend((result.repairs > 0).then(|| plural(result.repairs, "repair")));
             let is_evident = match result.state {
@@ -307,8 +308,10 @@ impl ReportedTask {
 impl RunningTask {
     /// Such as `running for 12 min`.
     pub fn in_words(&self) -> String {
-        self.seconds
-            .map_or("running".into(), |seconds| format!("running for {}", duration(seconds)))
+        let mut words = "running".to_owned();
+        words.extend(self.seconds.map(|seconds| format!(" for {}", duration(seconds))));
+        words.extend(self.host.iter().filter(|_| self.is_remote).map(|host| format!(" on {host}")));
+        words
     }
 }
 

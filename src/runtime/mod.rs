@@ -37,13 +37,14 @@ pub use crate::actors::state::{TaskEnded, Ticked};
 use crate::actors::supervisor::SupervisorActor;
 use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
-use crate::config::RuntimeConfig;
+use crate::config::{RuntimeConfig, host_name};
 use crate::domain::capability::{
-    AGENTS, BATCHES, FORMATS, OURS, PATHS, PERMITTED, QUOTAS, SNAPSHOTS, WORKTREES, host_of_worker,
-    host_token, studio_token,
+    AGENTS, BATCHES, FAIR, FORMATS, OURS, PATHS, PERMITTED, QUOTAS, SNAPSHOTS, WORKTREES,
+    host_of_worker, host_token, studio_token,
 };
 use crate::domain::claim_plan::Offer;
 use crate::domain::gpus::IgnoredProcesses;
+use crate::domain::host_name::HostName;
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::kinds::Kinds;
 use crate::domain::notification::DefaultReceiver;
@@ -90,6 +91,8 @@ pub struct RuntimeOptions {
     pub ignored_gpu_processes: IgnoredProcesses,
     /// The git repositories that the worker may clone, for tasks whose checkout it lacks.
     pub repositories: Repositories,
+    /// Whether a free slot goes to the submitter with the fewest running tasks, instead of to the oldest task.
+    pub fair: bool,
 }
 
 /// How long a drop of [`Runtime`] waits. The actors give up earlier, unless they hang.
@@ -167,7 +170,7 @@ impl Runtime {
     fn assemble(
         mut config: RuntimeConfig,
         outside: Outside,
-        RuntimeOptions { receiver, ignored_gpu_processes, repositories }: RuntimeOptions,
+        RuntimeOptions { receiver, ignored_gpu_processes, repositories, fair }: RuntimeOptions,
     ) -> Result<Runtime, Error> {
         config.check()?;
         config.launch.run_permitted &= config.store.check_private().is_ok();
@@ -202,6 +205,8 @@ impl Runtime {
         let adapters = &config.launch.adapters;
         config.advertise.extend([OURS.into(), FORMATS.into(), BATCHES.into()]);
         config.advertise.extend(options::known_tokens(!supervised.slots.is_empty()));
+        config.advertise.extend(HostName::all_of(&host_name()).map(|name| name.token()));
+        config.advertise.extend(fair.then(|| FAIR.into()));
         if config.launch.run_permitted {
             config.advertise.push(PERMITTED.into());
         }

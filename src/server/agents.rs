@@ -14,14 +14,18 @@ use crate::view::merges::has_check;
 pub(super) type ReplyChanges = (Option<Words>, Option<Words>, Option<Network>, Option<bool>);
 
 impl Web {
-    /// Warns of what would limit the agent or its check on this machine.
+    /// Warns of a host without a worker, and of what would limit the agent or its check on this machine.
     pub(super) async fn warnings(&self, task: &NewTask) -> Vec<String> {
+        let mut warnings = self.queue.host_warnings([&task.settings]).await.unwrap_or_default();
         let has_own_tree = self.owner.is_some() && task.settings.worktree.is_some();
         if task.settings.agent.is_none() && !has_own_tree {
-            return Vec::new();
+            return warnings;
         }
         let (task, warning) = (task.clone(), self.agents.warnings);
-        tokio::task::spawn_blocking(move || warning(&task)).await.into_iter().flatten().collect()
+        warnings.extend(
+            tokio::task::spawn_blocking(move || warning(&task)).await.into_iter().flatten(),
+        );
+        warnings
     }
 
     /// As [`Web::authorize`], for the copy of a task that a reply, a merge or a discard runs.

@@ -8,6 +8,7 @@ use leasehold::domain::event::EventId;
 use leasehold::domain::gpus::WorkerGpus;
 use leasehold::domain::json::{Map, Value};
 use leasehold::domain::limit::Limit as StoredLimit;
+use leasehold::domain::pause::Pause;
 use leasehold::domain::secret;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding as Found, SeenWorker};
@@ -88,6 +89,9 @@ pub(crate) struct Task {
     pub worker: Option<String>,
     /// The host that is running it, or ran it last.
     pub host: Option<String>,
+    /// Whether `host` is another machine than the server's.
+    #[serde(skip)]
+    pub is_remote: bool,
     /// How many attempts have started.
     pub attempts: i32,
     /// -N after signal N.
@@ -136,6 +140,11 @@ impl Task {
         self.submitter.as_deref().filter(|_| self.is_foreign)
     }
 
+    /// The host, unless it is this machine.
+    pub(crate) fn remote_host(&self) -> Option<&str> {
+        self.host.as_deref().filter(|_| self.is_remote)
+    }
+
     pub(crate) fn is_running(&self) -> bool {
         self.state == Some(Status::Running)
     }
@@ -158,6 +167,7 @@ impl Task {
                 .or_else(|| outcome_of(task)),
             worker: task.leased_by.clone().filter(|_| is_running),
             host: summary.host,
+            is_remote: summary.is_remote,
             attempts: task.lease_attempts,
             exit_code: task.exit_code.filter(|_| !is_running),
             submitted_at: Time::of(task.created_at),
@@ -221,6 +231,9 @@ pub(crate) struct Tasks {
     pub tasks: Vec<Task>,
     /// Pass this as `cursor` to get the next page. It is null on the last page.
     pub next: Option<String>,
+    /// Warnings about the filter, such as an unknown host.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// The ids of submitted tasks, in their order.
@@ -323,6 +336,8 @@ pub(crate) struct Worker {
     /// How many tasks it is running.
     pub running: usize,
     pub capabilities: Vec<String>,
+    /// Whether its host is paused, so that it starts no tasks.
+    pub paused: bool,
     /// Why it cannot start tasks at the moment.
     pub trouble: Option<String>,
     /// Its GPUs, and who holds them. null if it has none.
@@ -330,7 +345,8 @@ pub(crate) struct Worker {
 }
 
 impl Worker {
-    pub(crate) fn of(worker: SeenWorker, gpus: Option<WorkerGpus>) -> Worker {
+    pub(crate) fn of(worker: SeenWorker, gpus: Option<WorkerGpus>, pauses: &[Pause]) -> Worker {
+        let paused = worker.is_paused(pauses);
         let mut capabilities: Vec<String> = worker.capabilities.into_iter().collect();
         capabilities.sort_unstable();
         let seen_at = Time::of(worker.seen_at);
@@ -340,6 +356,7 @@ impl Worker {
             seen_at,
             running: worker.running,
             capabilities,
+            paused,
             trouble: worker.trouble,
             gpus,
         }

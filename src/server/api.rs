@@ -293,10 +293,10 @@ async fn version(_: Input<Nothing, Nothing>) -> Answer<Version> {
 
 async fn workers(input: Input<Nothing, Nothing>) -> Answer<Vec<Worker>> {
     let (queue, mut workers) = (&input.web.queue, Vec::new());
-    let mut gpus = queue.gpus().await?;
+    let (mut gpus, pauses) = (queue.gpus().await?, queue.pauses().await?);
     for worker in queue.live_workers().await? {
         let gpus = gpus.remove(&worker.id);
-        workers.push(Worker::of(worker, gpus));
+        workers.push(Worker::of(worker, gpus, &pauses));
     }
     Ok(workers)
 }

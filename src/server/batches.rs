@@ -146,7 +146,11 @@ impl Web {
         let (members, next) = self.members(batch, statuses, sort, after, limit.max(1)).await?;
         let next = next.map(|after| after.to_string());
         let ids = members.into_iter().map(|member| member.task_id).collect();
-        Ok(Tasks { tasks: self.shown(&self.queue.tasks_by_id(ids).await?).await?, next })
+        Ok(Tasks {
+            tasks: self.shown(&self.queue.tasks_by_id(ids).await?).await?,
+            next,
+            warnings: Vec::new(),
+        })
     }
 
     /// Also returns the `after` of the next page: the number of a task, or with `sort` a rank.

@@ -164,6 +164,8 @@ struct List {
     /// Only your own tasks.
     #[serde(default)]
     mine: bool,
+    /// Only the tasks that run, ran or wait to run on this host.
+    host: Option<String>,
     /// The maximum number of tasks. The default is 20.
     limit: Option<u32>,
 }
@@ -470,7 +472,7 @@ impl Mcp {
             .tasks(
                 (wanted.batch.as_deref(), wanted.sort.as_deref()),
                 status,
-                submitter,
+                (submitter, wanted.host.as_deref()),
                 None,
                 limit,
             )
@@ -487,11 +489,12 @@ impl Mcp {
             let shown = lines.len();
             lines.push(format!("[only the first {shown} tasks: raise limit, or filter by status]"));
         }
+        lines.extend(page.warnings.iter().map(|warning| format!("warning: {warning}")));
         Ok(if lines.is_empty() { "no tasks".into() } else { lines.join("\n") })
     }
 
     async fn report(&self, period: Period) -> Told {
-        let report = self.web.report(period.since.as_deref()).await?;
+        let report = self.web.report(&period).await?;
         let mut text = report.to_text(&TextStyle::default().width(REPORT_WIDTH));
         // What needs attention comes first, so the end is cut.
         if let Some((end, _)) = text.match_indices('\n').find(|(at, _)| *at > MAX_REPORT) {
@@ -574,6 +577,7 @@ fn line(task: &Shown) -> String {
     let took = task.seconds.map_or(String::new(), |seconds| {
         format!(", {}", crate::view::times::length(seconds.round()))
     });
+    let host = task.remote_host().map_or(String::new(), |host| format!(" on {}", harmless(host)));
     let reason = task.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
     let left = task.left.as_deref().map_or(String::new(), |left| format!(" ({left})"));
     let mut command: String = task.command.chars().take(200).collect();
@@ -587,7 +591,10 @@ fn line(task: &Shown) -> String {
     }
     let warnings: String =
         task.warnings.iter().map(|warning| format!("\nwarning: {warning}")).collect();
-    format!("{}{name} {}{took}{reason}{left} | {command}{warnings}", task.short_id, task.status)
+    format!(
+        "{}{name} {}{host}{took}{reason}{left} | {command}{warnings}",
+        task.short_id, task.status
+    )
 }
 
 fn read<T: DeserializeOwned>(arguments: Value) -> Result<T, Problem> {

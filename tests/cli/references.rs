@@ -41,6 +41,7 @@ fn spelling(field: &str) -> Option<&'static str> {
         "contract" => "`--expect-…`",
         "execution_target" => "`--target`",
         "required_capabilities" => "`--needs`",
+        "on_host" => "`--host`",
         "idempotency_key" => "`--key`",
         "library_content_hash" => "`--library-hash`",
         _ => return None,

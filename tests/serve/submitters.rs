@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 use testkit::bench::{Bench, on_engines};
+use testkit::polling::{check, until};
 
 use crate::serve::client::{Answer, Server};
 
@@ -104,5 +105,69 @@ fn lists_and_bulk_actions_keep_their_submitter_on_every_page() {
         let form = "verb=cancel&confirmed=1&all=1&group=waiting&submitter=ci";
         assert_eq!(server.ask_with("POST", "/bulk", &headers, form).status, 200);
         assert_eq!(names(&ci.listed("status=queued")), ["other-a", "other-b", "other-c"]);
+    });
+}
+
+#[test]
+fn a_report_can_be_about_one_submitter() {
+    on_engines(|bench| {
+        let server = Server::start(bench, &["--no-worker"]);
+        let (ci, bot) = (Caller::new(bench, &server, "ci"), Caller::new(bench, &server, "bot"));
+        ci.submit("ci-done");
+        bot.submit("bot-done");
+        bench.work(&["--until-empty"]);
+        bench
+            .place
+            .raw()
+            .run("UPDATE leasehold_attempts SET input_tokens = 1, output_tokens = 1, cost_usd = 2");
+        let batch =
+            json!({ "name": "sweep", "command": ["sh", "-c", "true"], "each": { "n": [1, 2] } });
+        bot.ask("POST", "/api/v1/batches", &batch.to_string()).with(201);
+        (0..9).for_each(|_| drop(bot.submit("bot-waits")));
+        ci.submit("ci-waits");
+
+        let report = |query: &str| ci.ask("GET", &format!("/api/v1/report?{query}"), "").with(200);
+        let figures = |it: &Value| {
+            json!([
+                it["counts"]["done"],
+                it["counts"]["waiting"],
+                it["cost"]["usd"],
+                it["batches"].as_array().unwrap().len()
+            ])
+        };
+        let own = report("mine=true");
+        assert_eq!(figures(&own), json!([1, 1, 2.0, 0]));
+        assert_eq!([&own["done"][0]["name"], &own["waiting"][0]["label"]], ["ci-done", "ci-waits"]);
+        assert_eq!(figures(&report("submitter=bot")), json!([1, 11, 2.0, 1]));
+        assert_eq!(figures(&report("")), json!([2, 12, 4.0, 1]));
+        assert!(!ci.tool("report", json!({ "mine": true })).contains("bot-"));
+        let mut typed = bench.program(["report", "--mine", "--json"]);
+        let typed = typed.env("LEASEHOLD_SUBMITTER", "ci").output().unwrap();
+        assert_eq!(figures(&serde_json::from_slice(&typed.stdout).unwrap()), figures(&own));
+    });
+}
+
+#[test]
+fn clients_name_hosts_and_see_their_pauses() {
+    on_engines(|bench| {
+        let server = Server::start(bench, &[]);
+        let ci = Caller::new(bench, &server, "ci");
+        ci.submit("anywhere");
+        let task = json!({ "command": ["sh", "-c", "true"], "name": "there", "on_host": "gpu9" });
+        let task = ci.ask("POST", "/api/v1/tasks", &task.to_string()).with(201);
+        assert!(task["warnings"][0].as_str().unwrap().contains("no known worker is on host gpu9"));
+        assert_eq!(names(&ci.listed("host=GPU9")), ["there"]);
+        let listed = ci.tool("list", json!({ "host": "gpu9" }));
+        assert!(
+            listed.contains("warning: no known worker") && !listed.contains("anywhere"),
+            "{listed}"
+        );
+        assert_eq!(ci.ask("GET", "/api/v1/tasks?host=a,b", "").status, 400);
+
+        let paused = bench.program(["pause", "--host", &leasehold::host_name()]).output().unwrap();
+        assert!(paused.status.success(), "{paused:?}");
+        until(|| check(server.get("/workers")[0]["paused"] == true, "no worker is paused"));
+        assert!(ci.ask("GET", "/workers", "").body.contains("Its host is paused"));
+        assert!(ci.ask("GET", "/", "").body.contains("Paused: the host"));
     });
 }

@@ -12,7 +12,7 @@ use leasehold::domain::run::ClaimedTask;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::TaskApplication;
 use leasehold::domain::transition::Principal;
-use leasehold::store::ops::{ClaimOutcome, Paused, Resume, list_tasks};
+use leasehold::store::ops::{ClaimOutcome, Heartbeat, Paused, Resume, list_tasks};
 use leasehold::store::{Operation, Store};
 use testkit::places::{Db, Engine, NOW, Place, engines};
 use testkit::polling::until;
@@ -223,5 +223,27 @@ fn a_pause_waits_for_claims_in_progress() {
             let (began, answered) = pausing.join().unwrap();
             assert!(answered > before || answered - began > WAIT, "the pause has not waited");
         });
+    }
+}
+
+/// A worker may have read the queue just before the pause.
+#[test]
+fn the_claim_itself_fails_on_a_paused_host() {
+    for engine in engines() {
+        let place = Place::new(engine);
+        let (queue, _clock) = place.manual_queue(Config::adr0071());
+        let mut store = store(&place);
+        for host in ["gpu1", "gpu10"] {
+            let capabilities = vec![format!("leasehold:on:{host}")];
+            let (worker_id, targets) = (host.into(), Vec::new());
+            store
+                .write(&Heartbeat { worker_id, capabilities, targets, report: None, at: NOW })
+                .unwrap();
+        }
+        store.write(&submit("t")).unwrap();
+        queue.pause(Scope::Host("gpu1".parse().unwrap()), ada(), None).unwrap();
+        assert_eq!(store.write(&claim("t", None, "gpu1", "c1")).unwrap(), ClaimOutcome::Lost);
+        let won = store.write(&claim("t", None, "gpu10", "c2")).unwrap();
+        assert_eq!(won, ClaimOutcome::Won { attempt: 1 });
     }
 }

@@ -100,7 +100,7 @@ impl Pass {
     ) -> Result<Candidates, StoreError> {
         let is_crowded = self.crowded_at.get().is_some_and(|at| at.elapsed() < CROWDED_FOR);
         let has_obstacles = self.has_obstacles();
-        if is_crowded && after.is_none() && slots > 0 && !has_obstacles {
+        if is_crowded && after.is_none() && slots > 0 && !has_obstacles && !self.is_fair() {
             return self.plan_head(seen, pauses, slots).await;
         }
         let state = Rc::clone(&self.state);
@@ -146,6 +146,7 @@ impl Pass {
             }
         }
         tasks.retain(|task| !adopting.contains(&task.id));
+        let order = self.add_turns(&classes, pauses, &mut tasks).await?;
         in_queue_order(&mut tasks);
         let mut plan = ClaimPlan::new(&self.offer, limit, busy).within(room);
         let mut tasks = tasks.into_iter();
@@ -153,8 +154,13 @@ impl Pass {
             plan.take_page(tasks.by_ref().take(PAGE_ROWS).collect());
         }
         // Of each class at least this many were read, if there are so many.
-        let known = if classes.len() <= limit && next.is_none() { PAGE_ROWS } else { limit };
-        Ok(Candidates { pass: plan.into_pass(), known, next, has_gpu_tasks })
+        let has_pages = classes.len() <= limit || order.is_some();
+        let known = if has_pages && next.is_none() { PAGE_ROWS } else { limit };
+        let mut pass = plan.into_pass();
+        if let Some((turns, submitters)) = order {
+            pass.in_turns(turns, &submitters);
+        }
+        Ok(Candidates { pass, known, next, has_gpu_tasks })
     }
 
     /// As [`plan`](Self::plan), from the first tasks of the queue. If most tasks have a class of their own, as with a limit for
@@ -214,7 +220,11 @@ impl Pass {
         Ok(plan.into_pass())
     }
 
-    async fn is_claimable(&self, task: &QueuedTask, pauses: &Pauses) -> Result<bool, StoreError> {
+    pub(super) async fn is_claimable(
+        &self,
+        task: &QueuedTask,
+        pauses: &Pauses,
+    ) -> Result<bool, StoreError> {
         let is_postponed = self.state.postponed.borrow().has(&task.id, Instant::now());
         Ok(may_claim(task, &self.offer, pauses) && !is_postponed && self.can_start(task).await?)
     }
@@ -230,14 +240,14 @@ impl Pass {
     }
 
     /// The tasks that this worker is claiming, or adopting: their old processes may be alive.
-    fn in_flight(&self) -> HashSet<String> {
+    pub(super) fn in_flight(&self) -> HashSet<String> {
         let adopting = self.state.adopting.borrow();
         let adopting = adopting.keys().map(|attempt| &attempt.task_id);
         adopting.chain(self.state.claiming.borrow().iter()).cloned().collect()
     }
 
     /// Resolves the paths in these stored capabilities, each with its queue time, and updates the offer.
-    async fn check_paths(&mut self, needs: impl Iterator<Item = (f64, Option<String>)>) {
+    pub(super) async fn check_paths(&mut self, needs: impl Iterator<Item = (f64, Option<String>)>) {
         let Some(known) = self.state.services.paths.clone() else { return };
         let mut needs: Vec<_> = needs.collect();
         needs.sort_by(|a, b| a.0.total_cmp(&b.0));

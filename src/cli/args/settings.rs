@@ -11,7 +11,7 @@ use leasehold::domain::agent_options::Access;
 use leasehold::domain::notation::{self, excerpt, seconds};
 use leasehold::domain::settings::{TaskSettings, When};
 use leasehold::domain::spec::{Exit, Input, Time, Words};
-use leasehold::types::Network;
+use leasehold::types::{HostName, Network};
 use serde::Serialize;
 
 use super::agent_kinds;
@@ -37,6 +37,12 @@ pub(crate) struct SettingsOptions {
     /// The worker sets CUDA_VISIBLE_DEVICES to their indexes, and no other task gets them while this one is running.
     #[arg(long, alias = "gpu", value_name = "N", value_parser = gpu_count)]
     gpus: Option<u32>,
+    /// Run the task only on this host
+    ///
+    /// `leasehold workers` lists the hosts. Letter case does not matter, and gpu1 also matches gpu1.example.org. In an edit, '*'
+    /// allows any host again.
+    #[arg(long = "host", alias = "on-host", value_name = "NAME", value_parser = host)]
+    on_host: Option<String>,
     /// Stop the task after this long, such as 90s or 2h
     ///
     /// Its status is then timed_out.
@@ -284,6 +290,17 @@ fn gpu_count(text: &str) -> Result<u32, &'static str> {
     text.trim()
         .parse()
         .map_err(|_| "give the number of GPUs, such as 1; the worker chooses the devices")
+}
+
+fn host(text: &str) -> Result<String, &'static str> {
+    match text {
+        "*" => Ok(text.into()),
+        _ => host_name(text).map(|name| name.to_string()),
+    }
+}
+
+pub(crate) fn host_name(text: &str) -> Result<HostName, &'static str> {
+    text.parse::<HostName>().map_err(|invalid| invalid.rule)
 }
 
 fn dollars(text: &str) -> Result<f64, &'static str> {

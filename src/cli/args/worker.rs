@@ -78,6 +78,12 @@ pub(crate) struct WorkerOptions {
     /// By default there is one slot per CPU, and tasks with GPUs need none. A given number counts all tasks.
     #[arg(long, short = 'j', value_name = "N")]
     concurrency: Option<usize>,
+    /// Let submitters take turns, instead of starting the oldest task first
+    ///
+    /// A free slot goes to the submitter with the fewest running tasks on all workers, and then to the one who has waited longest
+    /// for a turn. The tasks of one submitter keep their order.
+    #[arg(long, value_name = "BOOL", action = clap::ArgAction::Set, num_args = 0..=1, default_value = "false", default_missing_value = "true", hide_possible_values = true)]
+    pub(crate) fair: bool,
     /// The GPUs for tasks: 0,1, UUIDs, all or none
     ///
     /// Indexes are those of nvidia-smi. [env: LEASEHOLD_GPUS] [default: CUDA_VISIBLE_DEVICES if it is set, else all that

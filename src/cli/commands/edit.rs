@@ -17,6 +17,7 @@ use crate::cli::args::submitter::shell;
 use crate::cli::args::{environment, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
+use crate::cli::output::queued::warn_of_hosts;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -134,7 +135,9 @@ impl Edit {
         };
         let result = async {
             saved.apply(&mut draft, &self.changes.settings.shell)?;
+            let settings = draft.task.settings.clone();
             queue.save(&task.id, draft).await?;
+            warn_of_hosts(queue, [&settings]).await;
             out::print("changed\n")
         }
         .await;

@@ -15,10 +15,11 @@ use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
 use leasehold::store::Run;
-use leasehold::types::Batch;
+use leasehold::types::{Batch, HostName};
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::selection::{self, SubmitterOption};
+use crate::cli::args::settings::host_name;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::{self, Failure};
@@ -42,7 +43,7 @@ Examples:
 /// List the running tasks and the newest others
 ///
 /// NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
-/// SUBMITTER appears if a listed task is not your own.
+/// SUBMITTER appears if a listed task is not your own, and HOST if one ran on another machine.
 ///
 /// The tasks of a batch are listed in their order, with their parameters.
 #[derive(Debug, clap::Args)]
@@ -79,12 +80,17 @@ pub(crate) struct List {
     sort: Option<String>,
     #[command(flatten)]
     submitter: SubmitterOption,
+    /// Only tasks of this host
+    ///
+    /// These are the tasks that run or last ran there, and those that wait for it with --host.
+    #[arg(long, value_name = "NAME", value_parser = host_name, conflicts_with_all = ["results", "sort", "batches", "cost"])]
+    host: Option<HostName>,
     /// List at most COUNT tasks [default: 100, or all with --csv]
     #[arg(long, short = 'n', value_name = "COUNT", allow_negative_numbers = true)]
     limit: Option<u32>,
     /// Print a JSON array of rows
     ///
-    /// Each has the columns of the table schedule_runs, name, submitter, why, branch, results and cost_usd. Times are in Unix seconds. Only `show --json` has the columns trigger_context, action_args, error_detail and
+    /// Each has the columns of the table schedule_runs, name, submitter, host, why, branch, results and cost_usd. Times are in Unix seconds. Only `show --json` has the columns trigger_context, action_args, error_detail and
     /// status_reason_summary, since they may hold secrets.
     #[arg(long)]
     json: bool,
@@ -124,6 +130,7 @@ const COLUMNS: &[Column<Row>] = &[
     }),
     ("NAME", |row| text::or_none(row.summary.name.as_ref())),
     (SUBMITTER, |row| text::or_none(row.summary.submitter.as_ref())),
+    (HOST, |row| text::or_none(row.summary.host.as_ref())),
     ("COMMAND", |row| command_of(&row.task)),
     ("ADDED", |row| text::short_time(row.task.created_at)),
     ("TOOK", |row| text::or_none(duration_of(&row.task, &row.summary).map(text::length))),
@@ -136,6 +143,7 @@ const COLUMNS: &[Column<Row>] = &[
 ];
 
 const SUBMITTER: &str = "SUBMITTER";
+const HOST: &str = "HOST";
 const DEFAULT_LIMIT: u32 = 100;
 /// A narrower terminal has no room for the time of the submit.
 const NARROW: usize = 80;
@@ -165,6 +173,9 @@ impl List {
         if self.batches {
             return batches::print(&queue, self.submitter.filter(&queue), self.limit(), self.json)
                 .await;
+        }
+        if let Some(host) = &self.host {
+            queue.unknown_host(host).await?.inspect(|warning| failure::warn(warning));
         }
         let batches = self.submitter.batches(&queue, &self.tasks).await?;
         let (tasks, omitted, results) = match (self.has_results(), self.only(&batches)) {
@@ -213,6 +224,7 @@ impl List {
         }
         if rows.is_empty() && omitted == 0 {
             return out::print(match (self.group, self.statuses.is_empty()) {
+                _ if self.host.is_some() => "no task of this host matches\n",
                 _ if self.submitter.is_given() => "no task of this submitter matches\n",
                 (Some(_), _) => "no task is in this group\n",
                 (None, true) => "no tasks; queue one with `leasehold add -- CMD`\n",
@@ -259,12 +271,17 @@ impl List {
     /// The tasks to list, oldest first, and how many others match. JSON has no place for that number, so it is not counted.
     async fn read(&self, queue: &Queue, batches: &[Batch]) -> Result<(Vec<Run>, usize), Failure> {
         match (self.only(batches), self.group) {
-            (Some(batch), None) => {
+            (Some(batch), None) if self.host.is_none() => {
                 return Ok(queue.first_tasks(batch, &self.statuses, self.limit()).await?);
             }
             (Some(batch), Some(TaskGroup::Attention)) => {
                 let mut ids: Vec<_> =
                     queue.batch_attention(batch).await?.into_iter().map(|it| it.task_id).collect();
+                if let Some(host) = &self.host {
+                    let mut tasks = queue.tasks_by_id(ids).await?;
+                    queue.keep_on_host(&mut tasks, host).await?;
+                    ids = tasks.into_iter().map(|task| task.id).collect();
+                }
                 let omitted = ids.split_off(ids.len().min(self.limit() as usize)).len();
                 return Ok((queue.tasks_by_id(ids).await?, omitted));
             }
@@ -277,14 +294,18 @@ impl List {
             _ => {}
         }
         let submitter = self.submitter.filter(queue);
-        let narrowed = |filter: TaskFilter| filter.submitted_by(submitter.clone());
+        let narrowed =
+            |filter: TaskFilter| filter.submitted_by(submitter.clone()).on_host(self.host.clone());
         let filters: Vec<TaskFilter> = self.filters().into_iter().map(narrowed).collect();
         let mut tasks = Vec::new();
         if !self.tasks.is_empty() {
             let selection =
                 self.submitter.narrow(selection::of(&self.tasks, &self.statuses), queue);
             tasks = selection::explained(queue, queue.select(&selection).await).await?;
-        } else if self.group.is_none() && submitter.is_none() {
+            if let Some(host) = &self.host {
+                queue.keep_on_host(&mut tasks, host).await?;
+            }
+        } else if self.group.is_none() && submitter.is_none() && self.host.is_none() {
             tasks = queue.newest(&self.statuses, self.limit()).await?;
         } else {
             let is_all = self.group.is_none() && self.statuses.is_empty();
@@ -345,10 +366,15 @@ impl List {
     }
 }
 
-/// The submitter would only take up room in a list of one's own tasks.
+/// The submitter would only take up room in a list of one's own tasks, and the host in one of this machine's.
 fn columns(rows: &[Row]) -> impl Iterator<Item = &'static Column<Row>> {
     let has_foreign = rows.iter().any(|row| row.summary.is_foreign);
-    COLUMNS.iter().filter(move |(heading, _)| has_foreign || *heading != SUBMITTER)
+    let has_remote = rows.iter().any(|row| row.summary.is_remote);
+    COLUMNS.iter().filter(move |(heading, _)| match *heading {
+        SUBMITTER => has_foreign,
+        HOST => has_remote,
+        _ => true,
+    })
 }
 
 /// A table with a column for each parameter. Only tasks outside a batch need their command.
@@ -382,6 +408,7 @@ fn as_json(row: &Row, reported: &Reported, results: Option<Map>) -> Result<Value
         let text = |text: &Option<String>| text.clone().map_or(Value::Null, Value::String);
         columns.insert("name".into(), text(&row.summary.name));
         columns.insert("submitter".into(), text(&row.summary.submitter));
+        columns.insert("host".into(), text(&row.summary.host));
         columns.insert(INTERRUPTED.into(), Value::Bool(row.summary.is_interrupted));
         columns.insert("why".into(), text(&row.why));
         columns.insert("needs_attention".into(), Value::Bool(attention_of(&row.task).is_some()));

@@ -10,6 +10,7 @@ use leasehold::client::{BatchOverview, Overview as Seen, TaskGroup};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::build::Build;
 use leasehold::domain::missed::{MissedCause, MissedRuns};
+use leasehold::domain::pause::{Pause, Scope};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
@@ -111,6 +112,7 @@ impl Overview {
         {
             text += "\nNo worker is running: start one with `leasehold start`\n";
         }
+        text += &paused_hosts(&queue).await?;
         text += &older_workers(&queue, seen).await?;
         let quotas = queue.quotas().await?;
         for (limit, _) in queue.limits().await? {
@@ -362,6 +364,20 @@ fn padded(text: &str, width: usize) -> String {
     let cut = text::cut(text, width);
     let missing = width.saturating_sub(cut.width());
     cut + &" ".repeat(missing)
+}
+
+/// Nothing else shows such a pause while other hosts take the tasks, so it would be forgotten.
+async fn paused_hosts(queue: &Queue) -> Result<String, Failure> {
+    let note = |Pause { scope, by, reason, .. }| {
+        let Scope::Host(name) = scope else { return None };
+        let reason = reason.map_or(String::new(), |reason| format!(" ({reason})"));
+        let line = format!(
+            "Host {name} is paused by {}{reason}: run `leasehold resume --host {name}`",
+            by.id
+        );
+        Some(format!("\n{}\n", harmless(&line)))
+    };
+    Ok(queue.pauses().await?.into_iter().filter_map(note).collect())
 }
 
 /// A note about the live workers that are older than this program, if there are any.

@@ -5,12 +5,14 @@ use std::process::ExitCode;
 use leasehold::client::{ChangeReport, Paused, Selection};
 use leasehold::domain::pause::{Pause as Stored, Scope, TaskPause};
 use leasehold::domain::words::plural;
+use leasehold::types::HostName;
 use leasehold::{Config, Queue};
 use serde::Serialize;
 
 use crate::cli::args::allow::KindOption;
 use crate::cli::args::operator::operator;
 use crate::cli::args::selection::{self, SubmitterOption};
+use crate::cli::args::settings::host_name;
 use crate::cli::args::store::StoreOption;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -22,13 +24,14 @@ Examples:
   leasehold pause --reason 'the model is being replaced'
   leasehold pause sweep
   leasehold pause --kind play
+  leasehold pause --host gpu1
   leasehold pause --list
   leasehold resume --kind play";
 
 /// Further paused tasks are only in the list.
 const MAX_NAMED: usize = 5;
 
-/// Stop starting new tasks: in the whole queue, or of a batch, kind or target
+/// Stop starting new tasks: in the whole queue, or of a batch, kind, target or host
 ///
 /// Applies to every worker of the store until `resume`. Running tasks continue, and new tasks are accepted. Paused tasks keep
 /// their place in the queue.
@@ -41,7 +44,7 @@ pub(crate) struct Pause {
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
     /// List the pauses
-    #[arg(long, conflicts_with_all = ["all", "kind", "target", "reason", "tasks"])]
+    #[arg(long, conflicts_with_all = ["all", "kind", "target", "host", "reason", "tasks"])]
     list: bool,
     /// Print the list as a JSON array
     ///
@@ -50,7 +53,7 @@ pub(crate) struct Pause {
     json: bool,
 }
 
-/// Resume the queue, a task, a batch, a kind or a target
+/// Resume the queue, a task, a batch, a kind, a target or a host
 ///
 /// What was paused separately stays paused when the whole queue resumes. A task of a paused batch can be resumed alone.
 #[derive(Debug, clap::Args)]
@@ -84,6 +87,9 @@ struct WhichOptions {
     /// Tasks for this execution target
     #[arg(long, value_name = "TARGET")]
     target: Option<String>,
+    /// The workers of this host. Other hosts keep starting tasks
+    #[arg(long, value_name = "NAME", value_parser = host_name)]
+    host: Option<HostName>,
 }
 
 impl ScopeOptions {
@@ -101,7 +107,7 @@ impl ScopeOptions {
             (Some(kind), _) if self.kinds.read()?.contains(kind) => Scope::Kind(kind.clone()),
             (Some(kind), _) => Scope::kind(kind)?,
             (None, Some(target)) => Scope::target(target)?,
-            (None, None) => Scope::Queue,
+            (None, None) => self.which.host.clone().map_or(Scope::Queue, Scope::Host),
         })
     }
 }
@@ -126,7 +132,15 @@ impl Pause {
             _ => format!("paused: {scope}"),
         };
         out::print(&(harmless(&answer) + "\n"))?;
-        if out::is_terminal() {
+        if let Scope::Host(name) = &scope {
+            match queue.host_pause_warning(name).await? {
+                Some(warning) => failure::warn(&warning),
+                None if out::is_terminal() => failure::say(&format!(
+                    "running tasks continue: see `leasehold list --host {name} --status running`"
+                )),
+                None => {}
+            }
+        } else if out::is_terminal() {
             failure::say("running tasks continue; others wait for `leasehold resume`");
         }
         Ok(ExitCode::SUCCESS)

@@ -5,6 +5,7 @@ use leasehold::client::{Report as Reported, TextStyle, Tone};
 use leasehold::domain::notation;
 
 use crate::cli::args::locks::LockOption;
+use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -15,6 +16,7 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold report
   leasehold report --since 12h
+  leasehold report --mine
   leasehold report --since 'fri 18:00' --markdown";
 
 /// Show what needs attention, and the results of last night
@@ -29,6 +31,8 @@ pub(crate) struct Report {
     /// If no task has ended since that noon, the default is the noon before the latest one did.
     #[arg(long, value_name = "TIME", value_parser = since)]
     since: Option<Since>,
+    #[command(flatten)]
+    submitter: SubmitterOption,
     /// Print Markdown, with longer answers
     #[arg(long, conflicts_with = "json")]
     markdown: bool,
@@ -60,8 +64,13 @@ impl Report {
         }
         let queue = store.read_if_there(Default::default(), self.locks.if_usable(&self.state))?;
         let report = match (queue, self.since.as_ref().map(|since| since.at)) {
-            (Some(queue), Some(since)) => queue.report(since).await?,
-            (Some(queue), None) => queue.report(queue.report_start().await?).await?,
+            (Some(queue), since) => {
+                let since = match since {
+                    Some(since) => since,
+                    None => queue.report_start().await?,
+                };
+                queue.report_for(since, self.submitter.filter(&queue).as_ref()).await?
+            }
             (None, since) => {
                 // A mistyped store must not pass for a quiet night.
                 failure::say(&format!("no tasks yet in {}", store.address()?.0));

@@ -20,6 +20,7 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{editor, selection, tasks};
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::queued::warn_of_hosts;
 use crate::cli::output::{batch, out};
 
 const EXAMPLES: &str = "\
@@ -158,6 +159,7 @@ impl Retry {
         };
         let result = async {
             saved.apply(&mut draft, &self.shell)?;
+            warn_of_hosts(queue, [&draft.task.settings]).await;
             options.replacement = Some(draft);
             Ok(queue.retry_many(&selection, &options).await?)
         }

@@ -22,7 +22,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::queued::{NO_WORKER, print_id, say_merge};
+use crate::cli::output::queued::{NO_WORKER, print_id, say_merge, warn_of_hosts};
 use crate::cli::output::text::{self, Column};
 use crate::view::tasks::command_of_schedule;
 use crate::view::times::time_of_schedule;
@@ -236,6 +236,7 @@ impl Add {
         queue.release(snapshot).await;
         added?;
         say_merge(&settings);
+        warn_of_hosts(&queue, [&settings]).await;
         warning.iter().for_each(|warning| failure::say(warning));
         report(&queue, &self.schedule, "first").await
     }
@@ -303,7 +304,9 @@ impl Edit {
 
 async fn save(queue: &Queue, schedule: NewSchedule, task: Draft) -> Result<(), Failure> {
     let name = schedule.name.clone();
+    let settings = task.task.settings.clone();
     queue.edit_schedule(schedule, task).await?;
+    warn_of_hosts(queue, [&settings]).await;
     report(queue, &name, "next").await
 }
 

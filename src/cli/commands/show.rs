@@ -46,7 +46,7 @@ pub(crate) struct Show {
     /// Print a JSON object with the columns of the table schedule_runs, the name and the result
     ///
     /// The columns are as stored, so action_args and error_detail may hold secrets. Times are in Unix seconds. The other
-    /// fields are those of the HTTP API: name, submitter, command, settings, needs, answer, cost_usd, branch, worktree and so on.
+    /// fields are those of the HTTP API: name, submitter, host, command, settings, needs, answer, cost_usd, branch, worktree and so on.
     /// For the history, run `leasehold history TASK --json`.
     #[arg(long)]
     json: bool,
@@ -70,6 +70,7 @@ struct Json<'a> {
     agent_outcome: Option<AgentOutcome>,
     name: Option<&'a str>,
     submitter: Option<&'a str>,
+    host: Option<&'a str>,
     command: String,
     retried: bool,
     branch: Option<&'a str>,
@@ -103,6 +104,7 @@ impl Show {
                 agent_outcome: stored.agent_outcome(),
                 name: detail.summary.name.as_deref(),
                 submitter: detail.summary.submitter.as_deref(),
+                host: detail.summary.host.as_deref(),
                 command: command_of(task),
                 retried: detail.summary.is_retried,
                 branch: detail.worktree.as_ref().and_then(|tree| tree.branch.as_deref()),

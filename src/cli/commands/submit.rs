@@ -152,6 +152,7 @@ impl Submit {
             None => None,
         };
         let has_worktree = task.settings.worktree.is_some();
+        let has_host = task.settings.options().on_host.is_some();
         let id = queue.submit(task).await;
         queue.release(snapshot).await;
         let id = id?;
@@ -163,7 +164,7 @@ impl Submit {
         if has_worktree {
             say_base(&queue, &id).await;
         }
-        if std::io::stderr().is_terminal() {
+        if has_host || std::io::stderr().is_terminal() {
             say_why_it_waits(&queue, &id).await;
         }
         // A key outlives its task.

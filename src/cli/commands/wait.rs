@@ -2,6 +2,7 @@
 
 mod batch;
 pub(super) mod branches;
+mod hosts;
 
 use std::future::{Future, poll_fn};
 use std::io;
@@ -11,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use leasehold::client::{Found, Selection, Stall, WaitEvent, WaitOptions, Waited};
 use leasehold::domain::notation;
+use leasehold::domain::pause::Scope;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::process::signals::is_ignored;
@@ -222,6 +224,7 @@ async fn conclude(
     if only.is_none() && (waited.merges.is_empty() || !waited.ended.is_empty()) {
         failure::say(&summary(&waited));
     }
+    hosts::say(queue, &waited.ended).await;
     if !waited.unfinished.is_empty() {
         return Err(Failure::Unknown(format!("{TIMED_OUT}; {}", advice(only))));
     }
@@ -274,6 +277,9 @@ fn reporter() -> impl FnMut(WaitEvent) {
                 leasehold::domain::describe::quoted(pause.label())
             ),
             Stall::Unprepared(_) => format!("{stall}; `leasehold workers` shows what to repair"),
+            Stall::Paused(Scope::Host(ref name)) => {
+                format!("{stall}; resume it with `leasehold resume --host {name}`")
+            }
             Stall::Paused(_) => format!("{stall}; resume it with `leasehold resume`"),
             _ => stall.to_string(),
         }),

@@ -123,6 +123,7 @@ async fn work_on(
     more.receiver = options.outbox.receiver()?;
     more.ignored_gpu_processes = options.ignored_gpu_processes()?;
     more.repositories = options.repositories()?;
+    more.fair = options.fair;
     let Some(runtime) = start(config, more, parallel, &mut signals).await else {
         info!("stopped before the store was open");
         return Ok(ExitCode::SUCCESS);

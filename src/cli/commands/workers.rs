@@ -14,7 +14,9 @@ use crate::view::times::now;
 
 const COLUMNS: &[Column<WorkerInfo>] = &[
     ("WORKER", |listed| listed.worker.worker_id.clone()),
-    ("HOST", |listed| text::or_none(listed.host.as_ref())),
+    ("HOST", |listed| {
+        text::or_none(listed.host.as_ref()) + if listed.is_paused { " (paused)" } else { "" }
+    }),
     ("VERSION", |listed| text::or_none(listed.version.as_ref())),
     ("LAST SEEN", |listed| text::time(listed.worker.last_heartbeat_at)),
     ("STOPPED", |listed| text::or_none(listed.left_at.map(text::time))),
@@ -61,7 +63,7 @@ pub(crate) struct Workers {
     /// Include workers that have stopped or died
     #[arg(long)]
     all: bool,
-    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at, host, gpus, commands, repositories and obstacles
+    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at, host, paused, gpus, commands, repositories and obstacles
     ///
     /// Times are in Unix seconds.
     #[arg(long)]

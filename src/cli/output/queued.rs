@@ -5,7 +5,7 @@ use std::fmt::Display;
 use leasehold::domain::batch::task_name;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
-use leasehold::domain::why::{OWNER, SLOTS, STATUS, TASK};
+use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
 use leasehold::{NewTask, Queue, preview};
 
@@ -94,9 +94,20 @@ pub(crate) fn say_merge(settings: &TaskSettings) {
     }
 }
 
+/// Warns of each host of these tasks on which no worker would claim them.
+pub(crate) async fn warn_of_hosts(
+    queue: &Queue,
+    settings: impl IntoIterator<Item = &TaskSettings>,
+) {
+    queue.host_warnings(settings).await.iter().flatten().for_each(|warning| failure::warn(warning));
+}
+
 /// Tells people what keeps their task from starting, if something does.
 pub(crate) async fn say_why_it_waits(queue: &Queue, id: &str) {
     let found = queue.why(id).await.unwrap_or_default();
+    if let Some(finding) = found.iter().find(|finding| finding.check == HOST) {
+        return failure::warn(&finding.what);
+    }
     let Some(finding) = found.iter().find(|finding| finding.blocks && finding.check != SLOTS)
     else {
         return;

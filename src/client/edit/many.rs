@@ -134,6 +134,8 @@ impl Queue {
         let bypassed =
             named(&|one, edit| patches.is_bypassed(&edit.settings, one.task.lease_attempts > 0));
         report.warnings.extend(bypassed.map(|names| format!("{names}: {BYPASSED}")));
+        let host = patch.on_host.iter().filter_map(|name| name.parse().ok());
+        report.warnings.extend(self.missing_hosts(host.collect()).await?);
         let is_next = patch.next == Some(true) && patch.after.is_none();
         let delayed = named(&|one, _| is_next && one.task.state() != Some(Status::Queued));
         report.warnings.extend(delayed.map(|names| {

@@ -7,6 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+use super::turns::Turns;
 use super::{gpus, limit};
 use crate::domain::tasks::allow::{AllowList, is_program_name};
 use crate::domain::tasks::capability::{CapabilityClasses, PATHS, are_permitted, serves_target};
@@ -214,6 +215,7 @@ impl<'a> ClaimPlan<'a> {
             claims_left: self.limit,
             claimed_keys: HashSet::new(),
             room: self.room,
+            turns: None,
         }
     }
 }
@@ -227,9 +229,27 @@ pub struct ClaimPass {
     claimed_keys: HashSet<String>,
     /// How many more tasks may use each limit.
     room: HashMap<String, usize>,
+    /// Has the candidates instead, if the worker is fair.
+    turns: Option<Turns>,
 }
 
 impl ClaimPass {
+    /// Lets the submitters take turns. `submitters` has that of each candidate, if it was recorded.
+    pub(crate) fn in_turns(&mut self, mut turns: Turns, submitters: &HashMap<String, String>) {
+        for (position, task) in self.candidates.by_ref().enumerate() {
+            turns.add_candidate(
+                submitters.get(&task.id).map_or("", String::as_str),
+                position,
+                task,
+            );
+        }
+        self.turns = Some(turns);
+    }
+
+    pub(crate) fn turns(&mut self) -> Option<&mut Turns> {
+        self.turns.as_mut()
+    }
+
     /// Returns the next task to claim, until the limit is reached.
     pub fn next_candidate(&mut self) -> Option<QueuedTask> {
         if self.claims_left == 0 {
@@ -239,7 +259,10 @@ impl ClaimPass {
             !task.concurrency_key.as_ref().is_some_and(|key| self.claimed_keys.contains(key))
                 && task.limits().all(|name| self.room.get(name) != Some(&0))
         };
-        let next = self.candidates.find(is_free)?;
+        let next = match &mut self.turns {
+            Some(turns) => std::iter::from_fn(|| turns.next()).find(is_free)?,
+            None => self.candidates.find(is_free)?,
+        };
         self.claims_left -= 1;
         Some(next)
     }
@@ -257,6 +280,9 @@ impl ClaimPass {
 
     /// Reports that the pass claims this task, which blocks its concurrency key for the rest of the pass.
     pub fn claimed(&mut self, task: &QueuedTask) {
+        if let Some(turns) = &mut self.turns {
+            turns.claimed(task);
+        }
         self.claimed_keys.extend(task.concurrency_key.clone());
         for name in task.limits() {
             if let Some(room) = self.room.get_mut(name) {

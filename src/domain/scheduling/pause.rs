@@ -1,12 +1,13 @@
-//! Pauses of the whole queue, of a kind, of an execution target, or of single tasks and batches.
+//! Pauses of the whole queue, of a kind, of an execution target, of a host, or of single tasks and batches.
 //!
 //! No worker on the store claims a paused task. Running tasks go on, and new tasks can still be submitted.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::fmt;
 
 use thiserror::Error;
 
+use super::host_name::HostName;
 use crate::domain::tasks::kinds::{ACTION_KINDS, COMMAND, without_alias};
 use crate::domain::tasks::task::EXECUTION_TARGETS;
 use crate::domain::tasks::transition::Principal;
@@ -28,6 +29,8 @@ pub enum Scope {
     Kind(String),
     /// The tasks with one execution target.
     Target(String),
+    /// The workers of one host. Other hosts may still run any task.
+    Host(HostName),
 }
 
 /// Why a pause is refused. Nothing was written.
@@ -67,30 +70,33 @@ impl Scope {
         one_of("target", name, EXECUTION_TARGETS.to_vec()).map(Scope::Target)
     }
 
-    /// Reads a stored scope.
+    /// The scope with this [word](Scope::word) and [value](Scope::value).
     pub fn parse(word: &str, value: &str) -> Option<Scope> {
         match word {
             "queue" => Some(Scope::Queue),
             "kind" => Some(Scope::Kind(value.into())),
             "target" => Some(Scope::Target(value.into())),
+            "host" => value.parse().ok().map(Scope::Host),
             _ => None,
         }
     }
 
-    /// The stored name of this type of scope.
+    /// The name of this type of scope.
     pub const fn word(&self) -> &'static str {
         match self {
             Scope::Queue => "queue",
             Scope::Kind(_) => "kind",
             Scope::Target(_) => "target",
+            Scope::Host(_) => "host",
         }
     }
 
-    /// The stored kind or target. Empty for the whole queue.
+    /// The kind, the target or the host. Empty for the whole queue.
     pub fn value(&self) -> &str {
         match self {
             Scope::Queue => "",
             Scope::Kind(value) | Scope::Target(value) => value,
+            Scope::Host(name) => name.as_str(),
         }
     }
 
@@ -100,7 +106,13 @@ impl Scope {
             Scope::Queue => true,
             Scope::Kind(paused) => paused == kind,
             Scope::Target(paused) => paused == target,
+            Scope::Host(_) => false,
         }
+    }
+
+    /// Whether this is the host of a worker with these capabilities.
+    pub(crate) fn stops(&self, capabilities: &HashSet<String>) -> bool {
+        matches!(self, Scope::Host(name) if capabilities.contains(&name.token()))
     }
 }
 
@@ -122,6 +134,7 @@ impl fmt::Display for Scope {
             Scope::Queue => f.write_str("the whole queue"),
             Scope::Kind(kind) => write!(f, "the kind {kind:?}"),
             Scope::Target(target) => write!(f, "the target {target:?}"),
+            Scope::Host(name) => write!(f, "the host {name}"),
         }
     }
 }
@@ -217,6 +230,13 @@ impl Pauses {
         self.0.contains(&Scope::Queue)
     }
 
+    /// The pauses as they affect a worker with these capabilities. To it, a pause of its host is one of the whole queue.
+    pub(crate) fn for_worker(&self, capabilities: &HashSet<String>) -> Pauses {
+        let own =
+            |scope: &Scope| if scope.stops(capabilities) { Scope::Queue } else { scope.clone() };
+        self.0.iter().map(own).collect()
+    }
+
     /// Whether tasks of this kind and target are paused.
     pub fn hold(&self, kind: &str, target: &str) -> bool {
         self.0.iter().any(|scope| scope.has(kind, target))
@@ -258,10 +278,11 @@ mod tests {
 
     #[test]
     fn stored_scopes_read_back_the_same() {
-        for scope in [Scope::Queue, kind("flow"), Scope::target("host").unwrap()] {
+        let host = Scope::Host("vm".parse().unwrap());
+        for scope in [Scope::Queue, kind("flow"), Scope::target("host").unwrap(), host] {
             assert_eq!(Scope::parse(scope.word(), scope.value()), Some(scope));
         }
-        assert_eq!(Scope::parse("host", "vm"), None);
+        assert_eq!(Scope::parse("rack", "vm"), None);
     }
 
     #[test]

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use super::{paths, worktree};
+use crate::domain::scheduling::host_name::HostName;
 use crate::domain::scheduling::{gpus, limit};
 
 pub(super) const OPTION_PREFIX: &str = "leasehold:option:";
@@ -62,6 +63,9 @@ pub const PATHS: &str = "leasehold:paths";
 /// The token of workers that obey and measure the quotas of limits. Older workers lack it, and so do those without guardians.
 pub(crate) const QUOTAS: &str = "leasehold:quotas";
 
+/// The token of workers that take turns between submitters. No task requires it.
+pub(crate) const FAIR: &str = "leasehold:fair";
+
 /// The token of replies whose session is on this host.
 pub(crate) fn host_token(host: &str) -> String {
     format!("leasehold:host:{host}")
@@ -83,6 +87,7 @@ pub(crate) fn is_derived(token: &str) -> bool {
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
         || gpus::of_token(token).is_some()
+        || HostName::of_token(token).is_some()
         || option_of(token).is_some()
         || paths::of_token(token).is_some()
 }

@@ -16,6 +16,7 @@ use super::merge::MergeRequest;
 use super::network::Network;
 use super::remote::Source;
 use crate::domain::results::check_metrics;
+use crate::domain::scheduling::host_name::{HostName, InvalidHostName};
 use crate::domain::text::notation::abridged;
 
 /// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`](super::spec::Spec) with the
@@ -32,6 +33,8 @@ pub struct TaskOptions {
     pub merge: bool,
     /// Patterns that find results in the output, each as `NAME=REGEX`.
     pub metric: Vec<String>,
+    /// The name of the only host whose workers may run the task.
+    pub on_host: Option<String>,
     /// The file to which the complete output is appended.
     pub output_file: Option<String>,
     /// The earlier task whose work this retry continues.
@@ -69,6 +72,7 @@ impl TaskOptions {
         let TaskOptions {
             network,
             metric,
+            on_host,
             output_file,
             resumes: _,
             no_prepare: _,
@@ -88,6 +92,11 @@ impl TaskOptions {
             given,
             rule,
         })?;
+        if let Some(Err(InvalidHostName { given, rule })) =
+            on_host.as_deref().map(str::parse::<HostName>)
+        {
+            return Err(SettingsRefusal { setting: "on_host", given: format!("{given:?}"), rule });
+        }
         let is_no_file =
             |path: &&String| path.is_empty() || path.ends_with('/') || path.contains('\0');
         if let Some(path) = output_file.as_ref().filter(is_no_file) {
@@ -106,6 +115,7 @@ impl TaskOptions {
         let TaskOptions {
             network: _,
             metric: _,
+            on_host: _,
             output_file,
             resumes: _,
             no_prepare: _,
@@ -132,6 +142,7 @@ impl TaskOptions {
         TaskOptions {
             network: self.network,
             metric: Vec::new(),
+            on_host: None,
             output_file: self.output_file,
             resumes: self.resumes,
             no_prepare: self.no_prepare,
@@ -142,6 +153,10 @@ impl TaskOptions {
             #[cfg(test)]
             sample: self.sample,
         }
+    }
+
+    pub(crate) fn host(&self) -> Option<HostName> {
+        self.on_host.as_ref()?.parse().ok()
     }
 
     /// The options that are set, by name.
@@ -164,7 +179,7 @@ impl TaskOptions {
 
     /// The capabilities that a task with these options requires.
     pub(crate) fn tokens(&self) -> impl Iterator<Item = String> + use<> {
-        tokens_of(self.given())
+        tokens_of(self.given()).chain(self.host().map(|host| host.token()))
     }
 }
 

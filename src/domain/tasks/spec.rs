@@ -76,6 +76,8 @@ pub struct Spec {
     pub needs: Option<Words>,
     /// The same as needs.
     pub required_capabilities: Option<Vec<String>>,
+    /// Run only on the host with this name, such as gpu1. In an edit, * allows any host again.
+    pub on_host: Option<String>,
     /// The limits that the task uses.
     pub uses: Option<Words>,
     /// How many whole GPUs the task needs. It gets their indexes in CUDA_VISIBLE_DEVICES.
@@ -470,6 +472,7 @@ impl TaskOptions {
             no_prepare: spec.no_prepare.unwrap_or(self.no_prepare),
             merge: spec.merge.unwrap_or(self.merge),
             metric: with_metrics(self.metric, spec.metric.iter().flat_map(Words::to_vec).collect()),
+            on_host: spec.on_host.clone().or(self.on_host).filter(|name| name != "*"),
             output_file: spec.output_file.clone().or(self.output_file),
             resumes: self.resumes,
             merge_repository: self.merge_repository,

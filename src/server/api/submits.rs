@@ -101,8 +101,9 @@ pub(super) async fn submit_many(input: Input<Nothing, ManyForm>) -> Answer<Submi
     let (mut warnings, mut checked, mut with_trees) = (Vec::new(), HashSet::new(), Vec::new());
     for (index, task) in tasks.iter().enumerate() {
         let has_tree = task.settings.worktree.is_some();
+        let host = task.settings.options().on_host;
         // Each check may run git.
-        if checked.insert((&task.app.action_kind, &task.settings.cwd, has_tree)) {
+        if checked.insert((&task.app.action_kind, &task.settings.cwd, has_tree, host)) {
             warnings.extend(input.web.warnings(task).await);
             with_trees.extend((has_tree || task.settings.agent.is_some()).then_some(index));
         }

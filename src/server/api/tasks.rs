@@ -6,7 +6,7 @@ use leasehold::client::{Found, Queued, TaskCursor, TaskDetail, TaskFilter};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::Finding as Checked;
 use leasehold::store::Run;
-use leasehold::types::SubmitterFilter;
+use leasehold::types::{HostName, SubmitterFilter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer};
 
@@ -84,6 +84,9 @@ pub(crate) struct TasksQuery {
     submitter: Option<String>,
     /// Only the tasks of the caller, newest first.
     mine: Option<bool>,
+    /// Only the tasks that run or last ran on this host, or wait for it, newest first.
+    #[schemars(extend("examples" = ["gpu1"]))]
+    host: Option<String>,
     /// The maximum number of tasks. The default is 100.
     limit: Option<Within<1, 1000>>,
     /// The `next` of the previous page.
@@ -97,10 +100,17 @@ pub(super) fn parsed<'de, D: Deserializer<'de>>(
 }
 
 pub(super) async fn tasks(input: Input<TasksQuery, Nothing>) -> Answer<Tasks> {
-    let TasksQuery { status, batch, sort, submitter, mine, limit, cursor } = input.query;
+    let TasksQuery { status, batch, sort, submitter, mine, host, limit, cursor } = input.query;
     let (web, cursor, limit) = (input.web, cursor.as_deref(), limit.map_or(100, Within::count));
     let submitter = web.submitter(submitter.as_deref(), mine == Some(true))?;
-    web.tasks((batch.as_deref(), sort.as_deref()), status, submitter, cursor, limit).await
+    web.tasks(
+        (batch.as_deref(), sort.as_deref()),
+        status,
+        (submitter, host.as_deref()),
+        cursor,
+        limit,
+    )
+    .await
 }
 
 impl Web {
@@ -122,14 +132,24 @@ impl Web {
         &self,
         (batch, sort): (Option<&str>, Option<&str>),
         status: Option<Status>,
-        submitter: Option<SubmitterFilter>,
+        (submitter, host): (Option<SubmitterFilter>, Option<&str>),
         cursor: Option<&str>,
         limit: u32,
     ) -> Answer<Tasks> {
         let filter = status.map_or(TaskFilter::All, TaskFilter::Status);
+        let host = host.map(str::parse::<HostName>).transpose();
+        let host = host.map_err(|invalid| Problem::invalid(invalid.to_string()))?;
         match (batch, submitter) {
             (None, _) if sort.is_some() => Err(Problem::invalid("sort needs a batch")),
-            (None, submitter) => self.list(&filter.submitted_by(submitter), cursor, limit).await,
+            (None, submitter) => {
+                let mut warnings = Vec::new();
+                if let Some(host) = &host {
+                    warnings.extend(self.queue.unknown_host(host).await?);
+                }
+                let filter = filter.submitted_by(submitter).on_host(host);
+                Ok(Tasks { warnings, ..self.list(&filter, cursor, limit).await? })
+            }
+            (Some(_), _) if host.is_some() => Err(Problem::invalid("give either batch or host")),
             (Some(_), Some(_)) => {
                 Err(Problem::invalid("a batch has one submitter: leave out submitter and mine"))
             }
@@ -151,7 +171,7 @@ impl Web {
             .transpose()?;
         let page = self.queue.list(filter, cursor.as_ref(), limit.clamp(1, MOST)).await?;
         let next = page.next.map(|next| next.to_string());
-        Ok(Tasks { tasks: self.shown(&page.tasks).await?, next })
+        Ok(Tasks { tasks: self.shown(&page.tasks).await?, next, warnings: Vec::new() })
     }
 
     /// Describes a task with its arguments, settings and result.

@@ -30,8 +30,11 @@ fn names(part: &str) -> impl Iterator<Item = String> {
 
 impl Mcp {
     pub(super) async fn resources(&self) -> Result<Vec<Resource>, ErrorData> {
-        let page =
-            self.web.tasks((None, None), None, None, None, LISTED).await.map_err(internal)?;
+        let page = self
+            .web
+            .tasks((None, None), None, (None, None), None, LISTED)
+            .await
+            .map_err(internal)?;
         let resource = |task: &Task| {
             let uri = format!("{PREFIX}{}", utf8_percent_encode(&task.id, ENCODED));
             let name = task.name.clone().unwrap_or_else(|| task.short_id.clone());

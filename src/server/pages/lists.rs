@@ -273,6 +273,7 @@ pub(super) fn url(filter: &TaskFilter, cursor: Option<&str>) -> String {
 pub(super) async fn workers(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     answer(&web, &request, async |_| {
         let workers = web.queue.live_workers().await?;
+        let pauses = web.queue.pauses().await?;
         let (gpus, lacking) = (web.queue.gpus().await?, web.queue.tasks_lacking_gpus().await?);
         let main = html! {
             h1 { "Workers" }
@@ -282,8 +283,13 @@ pub(super) async fn workers(web: Data<Web>, request: HttpRequest) -> HttpRespons
                 } @else { (super::gpus::unfit(&lacking)) }
                 @for worker in &workers {
                     div.line {
-                        i.mark.{ (if worker.trouble.is_some() { "bad" } else { "good" }) } role="img"
-                            aria-label=(if worker.trouble.is_some() { "cannot start tasks" } else { "healthy" }) {}
+                        @let is_paused = worker.is_paused(&pauses);
+                        @let (mark, label) = match worker.trouble {
+                            Some(_) => ("bad", "cannot start tasks"),
+                            None if is_paused => ("wait", "paused"),
+                            None => ("good", "healthy"),
+                        };
+                        i.mark.(mark) role="img" aria-label=(label) {}
                         div {
                             b { (harmless(worker.host.as_deref().unwrap_or("a worker"))) } " " code.soft { (harmless(&worker.id)) }
                             small {
@@ -292,6 +298,7 @@ pub(super) async fn workers(web: Data<Web>, request: HttpRequest) -> HttpRespons
                                     None => { "Last seen " (length((now() - worker.seen_at).max(0.0).round())) " ago" },
                                 }
                             }
+                            @if is_paused { small { "Its host is paused. Resume it on the " a href="/" { "Now page" } "." } }
                             @if let Some(gpus) = gpus.get(&worker.id) { (super::gpus::devices(gpus)) }
                         }
                         span.num { "running " (counted(worker.running, "task")) }

@@ -357,6 +357,7 @@ fn row_with_change(
             span.soft.where {
                 @if let Some(host) = task.host.as_ref().filter(|_| !is_over) { (harmless(host)) }
                 @else if let Some(at) = changed { (if is_over { "ended " } else { "since " }) (moment(task.changed_at, at)) }
+                @if let Some(host) = task.remote_host().filter(|_| is_over) { " on " (harmless(host)) }
             }
             span.num { @if let Some(seconds) = task.seconds { (length(seconds)) } }
             @if !reader.may_operate() { span {} }

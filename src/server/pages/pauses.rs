@@ -60,7 +60,10 @@ pub(super) fn list(pauses: &[Pause], reader: &Reader) -> Markup {
                             "Since " (moment(Time::of(pause.since), pause.since)) ", by " (harmless(&pause.by.id))
                             @if let Some(reason) = &pause.reason { ": " (harmless(reason)) }
                         }
-                        small { "Running tasks continue, and waiting tasks do not start." }
+                        small {
+                            @if let Paused::Host(_) = pause.scope { "Running tasks continue, and no others start there." }
+                            @else { "Running tasks continue, and waiting tasks do not start." }
+                        }
                     }
                     @if reader.may_operate() {
                         input type="hidden" name="scope" value=(pause.scope.word());

@@ -8,6 +8,7 @@ use serde::Deserialize;
 
 use super::{Page, answer, group_url, mark, with_code};
 use crate::server::Web;
+use crate::server::api::Period;
 use crate::view::harmless::{Terminal, cut, harmless};
 
 pub(super) const PATH: &str = "/report";
@@ -32,7 +33,8 @@ pub(super) async fn page(
 ) -> HttpResponse {
     let since = wanted.since.as_deref().filter(|since| !since.is_empty());
     answer(&web, &request, async |_| {
-        Ok(Page { title: "Report".into(), main: main(&web.report(since).await?, since) })
+        let period = Period { since: since.map(str::to_owned), ..Period::default() };
+        Ok(Page { title: "Report".into(), main: main(&web.report(&period).await?, since) })
     })
     .await
 }

@@ -26,6 +26,7 @@ use crate::domain::limit::{Limit, UNTIL_OPENED};
 use crate::domain::notification::{
     DEFAULT_ATTEMPTS, DEFAULT_RECEIVER, DefaultReceiver, MESSAGE, NotifyOn, limit_closed, moment,
 };
+use crate::domain::pause::Pauses;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment, on, query};
 use crate::store::prelude::*;
@@ -215,7 +216,7 @@ fn is_busy(conn: &mut AnyConn, own: &Offer, now: f64) -> QueryResult<bool> {
     if exists(conn, running)? || exists(conn, &waking)? || !due_batches().run(conn)?.is_empty() {
         return Ok(true);
     }
-    let pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
+    let pauses: Pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
     // A reserve can hold tasks for days, and the night's results must not wait for them.
     let quotas = super::list_quotas(now).run(conn)?.into_iter();
     let held =
@@ -234,6 +235,7 @@ fn is_busy(conn: &mut AnyConn, own: &Offer, now: f64) -> QueryResult<bool> {
     }
     for offer in offers {
         let offer = Offer { full_limits: full_limits.clone(), ..offer };
+        let pauses = pauses.for_worker(&offer.capabilities);
         if (Outstanding { offer }).any_queued(conn, &pauses)? {
             return Ok(true);
         }

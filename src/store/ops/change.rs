@@ -18,7 +18,7 @@ pub use plain::{Made, PlainChange, PlainKind};
 use statement::update_task;
 
 use super::new_notification::leave_notification;
-use super::pauses::PAUSED;
+use super::pauses::{HOST_PAUSED, PAUSED};
 use super::studio::end_invocation;
 use crate::domain::json;
 use crate::domain::reason::Reason;
@@ -54,12 +54,16 @@ pub(crate) struct Change<'a> {
     pub machine: &'a str,
 }
 
-/// What a claim requires of a queued task: it is not paused, has not expired, and no other machine has reserved it.
+/// What a claim requires of a queued task: neither it nor the worker's host is paused, it has not expired, and no other machine has reserved it.
 ///
 /// The subquery finds the task by its id. With a join, the planner may search all expired tasks instead.
-const CLAIMABLE: [Part; 9] = [
+const CLAIMABLE: [Part; 13] = [
     Part::Sql(" AND NOT "),
     Part::Sql(PAUSED.0),
+    Part::Sql(" AND NOT "),
+    Part::Sql(HOST_PAUSED[0]),
+    Part::Worker,
+    Part::Sql(HOST_PAUSED[1]),
     Part::Sql(" AND coalesce((SELECT coalesce(expires_at > "),
     Part::Time,
     Part::Sql(", TRUE) AND coalesce(home_until <= "),
@@ -74,6 +78,7 @@ enum Part {
     Sql(&'static str),
     Time,
     Machine,
+    Worker,
 }
 
 static NO_PRECONDITION: Precondition =

@@ -576,7 +576,9 @@ impl Query for Outstanding {
             {
                 return Ok(true);
             }
-            let pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
+            let pauses: Pauses =
+                list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
+            let pauses = pauses.for_worker(&self.offer.capabilities);
             let closed = limits::closed_for_good(conn)?;
             let offer = Offer { full_limits: Some(closed), ..self.offer.clone() };
             let open = Outstanding { offer };

@@ -29,6 +29,7 @@ mod needed;
 mod neighbours;
 mod new_notification;
 mod obstacles;
+mod on_host;
 mod outbox;
 mod outcomes;
 mod output_chunks;
@@ -52,6 +53,7 @@ mod task_pauses;
 mod task_results;
 mod tasks;
 mod transitions;
+mod turns;
 mod unbatched;
 mod waking;
 mod workers;
@@ -120,6 +122,7 @@ pub(crate) use missed_runs::missed_spans;
 pub(crate) use needed::{DirectoryUser, Needs, directory_user, needs};
 pub(crate) use neighbours::{Side, neighbours};
 pub(crate) use obstacles::{HostReport, ReportHost, host_reports, siblings, traits_of};
+pub(crate) use on_host::{known_hosts, on_host_among};
 pub use outbox::{
     DueNotification, NotificationToSend, Resent, RetryNotification, SettleNotification,
     TakeNotification, Taken, due_notifications, find_notification, list_notifications,
@@ -162,7 +165,7 @@ pub use studio::{BeginInvocation, has_invocations};
 pub(crate) use submits::insert_together;
 pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
 pub(crate) use submitters::{
-    Called, Preference, called, preferred_batch, submitted_by, submitters_of,
+    Called, Preference, called, newest_of, preferred_batch, submitters_of,
 };
 pub(crate) use task_pauses::{PauseTasks, task_pauses};
 pub(crate) use task_results::{having_results, members_with_results, results_of};
@@ -173,6 +176,7 @@ pub use tasks::{
 };
 pub(crate) use tasks::{settings_of, tasks_with_ids};
 pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};
+pub(crate) use turns::{Grouped, grouped_tasks, running_elsewhere, still_queued};
 pub(crate) use unbatched::{Unbatched, unbatched_ids};
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
 pub use workers::{

@@ -3,8 +3,12 @@
 //! A claim checks the stored pauses in the statement that changes the task's row. So once a pause is stored, no claim
 //! in its scope succeeds. On PostgreSQL there is one exception: a claim may still win if its statement began before
 //! the pause was stored. [`writes_under_way`] lists the transactions of such claims.
+//!
+//! The table's CHECK allows no new scope. A paused host is therefore stored as a target whose value is the capability of that
+//! host. No task has such a target, so earlier releases are not affected.
 
 use super::Operation;
+use crate::domain::host_name::HostName;
 use crate::domain::pause::{Pause, Scope};
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, PrincipalType};
@@ -22,6 +26,14 @@ pub(crate) const PAUSED: Condition = Condition(
         WHERE batch_id = (SELECT batch_id FROM leasehold_batch_tasks WHERE task_id = schedule_runs.id))
       ELSE FALSE END)"#,
 );
+
+/// The SQL before and after a worker's id. Together they match if the host of that worker is paused.
+pub(super) const HOST_PAUSED: [&str; 2] = [
+    r#"EXISTS (SELECT 1 FROM leasehold_pauses WHERE value LIKE 'leasehold:on:%' AND (
+      SELECT CAST(advertised_capabilities AS TEXT) <> replace(CAST(advertised_capabilities AS TEXT), '"' || value || '"', '')
+      FROM workers WHERE worker_id = "#,
+    "))",
+];
 
 /// Stores a pause.
 #[derive(Debug, Clone, PartialEq)]
@@ -44,9 +56,10 @@ impl Operation for StorePause {
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Paused> {
         use leasehold_pauses::dsl;
         let Pause { scope, since, by, reason } = &self.0;
+        let (word, value) = key(scope);
         let row = (
-            dsl::scope.eq(scope.word()),
-            dsl::value.eq(scope.value()),
+            dsl::scope.eq(word),
+            dsl::value.eq(&value),
             dsl::since.eq(since),
             dsl::source.eq(by.kind.as_str()),
             dsl::actor.eq(&by.id),
@@ -85,13 +98,12 @@ impl Operation for Resume {
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
         let lifted = find(conn, &self.scope)?;
-        let key = (self.scope.word(), self.scope.value());
-        let count = diesel::delete(leasehold_pauses::table.find(key)).execute(conn)?;
+        let count = diesel::delete(leasehold_pauses::table.find(key(&self.scope))).execute(conn)?;
         Ok(lifted.filter(|_| count > 0))
     }
 }
 
-/// Lists all pauses: first that of the whole queue, then kinds and targets by name.
+/// Lists all pauses: first that of the whole queue, then kinds, targets and hosts by name.
 pub fn list_pauses() -> impl Query<Output = Vec<Pause>> {
     query("read the pauses", move |conn| {
         let rows: Vec<PauseRow> = leasehold_pauses::table.load(conn)?;
@@ -133,15 +145,22 @@ pub(crate) fn is_paused(conn: &mut AnyConn, task_id: &str) -> QueryResult<bool> 
 
 type PauseRow = (String, String, f64, String, String, Option<String>);
 
+fn key(scope: &Scope) -> (&'static str, String) {
+    match scope {
+        Scope::Host(name) => ("target", name.token()),
+        _ => (scope.word(), scope.value().to_owned()),
+    }
+}
+
 fn find(conn: &mut AnyConn, scope: &Scope) -> QueryResult<Option<Pause>> {
-    let row: Option<PauseRow> =
-        leasehold_pauses::table.find((scope.word(), scope.value())).first(conn).optional()?;
+    let row: Option<PauseRow> = leasehold_pauses::table.find(key(scope)).first(conn).optional()?;
     Ok(row.and_then(parse))
 }
 
 /// Returns nothing for an unknown scope. A CHECK of the table refuses such rows.
 fn parse((word, value, since, source, id, reason): PauseRow) -> Option<Pause> {
-    let scope = Scope::parse(&word, &value)?;
+    let host = HostName::of_token(&value).filter(|_| word == "target");
+    let scope = host.map(Scope::Host).or_else(|| Scope::parse(&word, &value))?;
     let kind = PrincipalType::parse(&source).unwrap_or(PrincipalType::Operator);
     Some(Pause { scope, since, by: Principal { kind, id }, reason })
 }

@@ -6,10 +6,12 @@ use diesel::dsl::sql;
 use diesel::sql_types::{BigInt, Double, Integer, Nullable, Text};
 
 use super::lineage::NOT_RETRIED;
+use super::submitters::has_submitter;
 use crate::domain::ending::{ATTENTION, rounded_usd};
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
+use crate::domain::submitter::SubmitterFilter;
 use crate::domain::transition::Entity;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on, query};
@@ -24,6 +26,14 @@ const REPLIED_TO: &str = "EXISTS (
   SELECT 1 FROM leasehold_replies JOIN schedule_runs AS reply ON reply.id = leasehold_replies.task_id
   WHERE conversation = coalesce((SELECT conversation FROM leasehold_replies WHERE task_id = schedule_runs.id), schedule_runs.id)
     AND reply.id <> schedule_runs.id AND reply.created_at >= schedule_runs.updated_at AND reply.status <> 'cancelled')";
+
+/// A statement with the start of the period as `$1`, and then these values.
+macro_rules! bound {
+    ($statement:expr, $since:expr, $values:expr) => {{
+        let statement = diesel::sql_query($statement).into_boxed().bind::<Double, _>($since);
+        $values.iter().fold(statement, |statement, value| statement.bind::<Text, _>(value))
+    }};
+}
 
 /// Where a report puts an ended task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -71,6 +81,7 @@ pub(crate) fn ended_since(
     limit: usize,
     batch_limit: usize,
     moved: Vec<(String, Section)>,
+    submitter: Option<SubmitterFilter>,
 ) -> impl Query<Output = Vec<Ended>> {
     query("read the tasks of a report", move |conn| {
         let (prefix, dependency_failed) = (ATTENTION.len(), ReasonCode::AFTER_FAILED.as_str());
@@ -81,6 +92,8 @@ pub(crate) fn ended_since(
             let ids = moved.iter().filter(|(id, to)| *to == section && is_plain(id));
             ids.map(|(id, _)| id.as_str()).collect::<Vec<_>>().join("', '")
         });
+        let (is_wanted, values) =
+            submitter.as_ref().map_or(("TRUE".into(), Vec::new()), has_submitter);
         let statement = format!(
             "SELECT id, batch, section, total, place FROM (
                SELECT id, batch, section, count(*) OVER whole AS total, row_number() OVER whole AS place FROM (
@@ -99,13 +112,13 @@ pub(crate) fn ended_since(
                  FROM schedule_runs
                  WHERE status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')
                    AND status NOT IN ('queued', 'running') AND updated_at >= $1 AND {LISTED}
-                   AND {NOT_DISCARDED} AND {NO_MERGE}) AS ended
+                   AND {NOT_DISCARDED} AND {NO_MERGE} AND {is_wanted}) AS ended
                 LEFT JOIN (SELECT task_id AS member, batch_id, number FROM leasehold_batch_tasks) AS members ON member = id) AS grouped
                WINDOW whole AS (PARTITION BY section, batch ORDER BY preference, rank_in_batch, updated_at DESC, id
                                 ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)) AS placed
              WHERE place <= CASE WHEN batch IS NULL THEN {limit} ELSE {batch_limit} END"
         );
-        on!(conn, c => diesel::sql_query(&statement).bind::<Double, _>(since).load(c))
+        on!(conn, c => bound!(&statement, since, values).load(c))
     })
 }
 
@@ -154,15 +167,30 @@ impl Spent {
     }
 }
 
-/// Sums up the attempts that ended at or after `since`, also those of removed tasks.
-pub(crate) fn spent_since(since: f64) -> impl Query<Output = Spent> {
+/// Sums up the attempts that ended at or after `since`, also those of removed tasks, which have no submitter.
+pub(crate) fn spent_since(
+    since: f64,
+    submitter: Option<SubmitterFilter>,
+) -> impl Query<Output = Spent> {
     query("sum up the costs", move |conn| {
         let costs = "SELECT input_tokens, output_tokens, cost_usd FROM";
+        let (is_wanted, values) = submitter.as_ref().map(has_submitter).unzip();
+        let of = |table| {
+            let exists = |it| {
+                format!(
+                    "AND EXISTS (SELECT 1 FROM schedule_runs WHERE id = {table}.task_id AND {it})"
+                )
+            };
+            is_wanted.as_ref().map(exists).unwrap_or_default()
+        };
+        let [attempts, removed, runs] =
+            ["leasehold_attempts", "leasehold_removed_costs", "leasehold_agent_runs"].map(of);
+        let values = values.unwrap_or_default();
         let rows = format!(
-            "{costs} leasehold_attempts WHERE output_tokens IS NOT NULL AND ended_at >= $1
-             UNION ALL {costs} leasehold_removed_costs WHERE ended_at >= $1
+            "{costs} leasehold_attempts WHERE output_tokens IS NOT NULL AND ended_at >= $1 {attempts}
+             UNION ALL {costs} leasehold_removed_costs WHERE ended_at >= $1 {removed}
              UNION ALL SELECT NULL, NULL, NULL FROM leasehold_agent_runs LEFT JOIN leasehold_tasks USING (task_id)
-             WHERE ended_at >= $1 AND (is_cut_short <> 0 OR lease_expiries > 0)"
+             WHERE ended_at >= $1 AND (is_cut_short <> 0 OR lease_expiries > 0) {runs}"
         );
         // A task can print any number of tokens, and a sum of integers fails when it overflows.
         let sum = |column| {
@@ -175,7 +203,7 @@ pub(crate) fn spent_since(since: f64) -> impl Query<Output = Spent> {
             sum("input_tokens"),
             sum("output_tokens"),
         );
-        on!(conn, c => diesel::sql_query(&statement).bind::<Double, _>(since).get_result(c))
+        on!(conn, c => bound!(&statement, since, values).get_result(c))
     })
 }
 

@@ -10,6 +10,8 @@ use diesel::query_builder::{AstPass, QueryFragment};
 use diesel::sql_types::{Bool, Nullable, Text};
 
 use super::batches::{BatchName, batch_called};
+use super::on_host::OnHost;
+use crate::domain::host_name::HostName;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::store::engine::{AnyConn, MultiBackend, Query, on, query};
@@ -35,30 +37,50 @@ impl Matches {
         let hosts = (format!("{}@", filter.name), format!("{}A", filter.name));
         Matches { filter: filter.clone(), hosts, column }
     }
+
+    /// The values of the condition, each with the SQL before it.
+    fn parameters(&self) -> [(&'static str, &str); 4] {
+        [
+            ("coalesce((SELECT who IN (", &self.filter.name),
+            (", ", &self.filter.alias),
+            (") OR who >= ", &self.hosts.0),
+            (" AND who < ", &self.hosts.1),
+        ]
+    }
+
+    fn end(&self) -> String {
+        let unknown = if self.filter.with_unknown { "TRUE" } else { "FALSE" };
+        format!(" FROM (SELECT {} AS who) AS s), {unknown})", self.column)
+    }
 }
 
 impl QueryFragment<MultiBackend> for Matches {
     fn walk_ast<'b>(&'b self, mut out: AstPass<'_, 'b, MultiBackend>) -> QueryResult<()> {
-        out.push_sql("coalesce((SELECT who IN (");
-        out.push_bind_param::<Text, str>(&self.filter.name)?;
-        out.push_sql(", ");
-        out.push_bind_param::<Text, str>(&self.filter.alias)?;
-        out.push_sql(") OR who >= ");
-        out.push_bind_param::<Text, str>(&self.hosts.0)?;
-        out.push_sql(" AND who < ");
-        out.push_bind_param::<Text, str>(&self.hosts.1)?;
-        out.push_sql(" FROM (SELECT ");
-        out.push_sql(self.column);
-        out.push_sql(if self.filter.with_unknown { ") AS s), TRUE)" } else { ") AS s), FALSE)" });
+        for (sql, value) in self.parameters() {
+            out.push_sql(sql);
+            out.push_bind_param::<Text, str>(value)?;
+        }
+        out.push_sql(&self.end());
         Ok(())
     }
 }
 
 expression!(Bool: Matches);
 
-const OF_ROW: &str = "submitter AS who";
-const OF_RUN: &str = "coalesce((SELECT submitter FROM leasehold_tasks WHERE task_id = schedule_runs.id),
-  (SELECT submitter FROM leasehold_submitters WHERE submitted_at = schedule_runs.created_at)) AS who";
+const OF_ROW: &str = "submitter";
+pub(super) const OF_RUN: &str =
+    "coalesce((SELECT submitter FROM leasehold_tasks WHERE task_id = schedule_runs.id),
+  (SELECT submitter FROM leasehold_submitters WHERE submitted_at = schedule_runs.created_at))";
+
+/// The condition that a row of `schedule_runs` has this submitter, and the values of its parameters from `$2` on.
+pub(super) fn has_submitter(filter: &SubmitterFilter) -> (String, Vec<String>) {
+    let matches = Matches::new(filter, OF_RUN);
+    let numbered = matches.parameters().into_iter().zip(2..);
+    let (sql, values): (String, _) = numbered
+        .map(|((sql, value), number)| (format!("{sql}${number}"), value.to_owned()))
+        .unzip();
+    (sql + &matches.end(), values)
+}
 
 /// Records the submitter of all tasks with this submit time. Returns false if another one has it.
 pub(super) fn share_submitter(conn: &mut AnyConn, at: f64, submitter: &str) -> QueryResult<bool> {
@@ -108,23 +130,28 @@ fn present(rows: Vec<(String, Option<String>)>) -> HashMap<String, String> {
     rows.into_iter().filter_map(|(id, name)| Some((id, name?))).collect()
 }
 
-/// Lists the submit times and ids of the newest tasks of a submitter. No status means any.
-pub(crate) fn submitted_by(
-    filter: SubmitterFilter,
+/// Lists the submit times and ids of the newest tasks of a submitter and a host. No status means any.
+pub(crate) fn newest_of(
+    filter: Option<SubmitterFilter>,
+    host: Option<HostName>,
     statuses: Vec<Status>,
     before: Option<Position>,
     limit: u32,
 ) -> impl Query<Output = Vec<Position>> {
-    query("list the tasks of a submitter", move |conn| {
+    query("list the tasks of a submitter or a host", move |conn| {
         use schedule_runs::dsl;
         let before = before.clone().unwrap_or((f64::INFINITY, String::new()));
+        let host = host.as_ref().map(|name| OnHost::read(conn, name)).transpose()?;
         let tasks = || {
-            dsl::schedule_runs
-                .select((dsl::created_at, dsl::id))
-                .filter(Condition(LISTED))
-                .filter(Matches::new(&filter, OF_RUN))
-                .limit(limit.into())
-                .into_boxed()
+            let mut tasks = dsl::schedule_runs.select((dsl::created_at, dsl::id)).into_boxed();
+            if let Some(host) = &host {
+                tasks = host.narrow(tasks);
+            }
+            tasks = tasks.filter(Condition(LISTED));
+            if let Some(filter) = &filter {
+                tasks = tasks.filter(Matches::new(filter, OF_RUN));
+            }
+            tasks.limit(limit.into())
         };
         let by_time = || {
             let tasks = tasks().filter(Before("(created_at, id)", before.clone()));

@@ -36,6 +36,7 @@ const COLUMNS: &[Column] = &[
 ];
 const COMMAND: Column = ("command", |task, _| Some(command_of(task)));
 const SUBMITTER: Column = ("submitter", |_, summary| summary.submitter.clone());
+const HOST: Column = ("host", |_, summary| summary.host.clone());
 
 /// Prints the tasks with their parameters and these results. The `batches` that were named have their columns even without tasks.
 pub(super) async fn print(
@@ -59,6 +60,9 @@ pub(super) async fn print(
     // As in the table, and so that the exports of a single user keep their columns.
     let has_foreign = submitters.values().any(|submitter| queue.is_foreign(Some(submitter)));
     columns.extend(has_foreign.then_some(SUBMITTER));
+    let hosts = queue.hosts_if_remote(tasks).await?;
+    columns.extend(hosts.is_some().then_some(HOST));
+    let mut hosts = hosts.into_iter().flatten();
 
     let mut sheet = Spreadsheet::new();
     sheet.add_row(headings(&names, results, &columns).into_iter())?;
@@ -66,6 +70,7 @@ pub(super) async fn print(
         let mut summary = TaskSummary::default();
         summary.name = task_names.remove(&task.id);
         summary.submitter = submitters.remove(&task.id);
+        summary.host = hosts.next().flatten();
         summary.started_at = starts.get(&task.id).copied();
         let values = names.iter().map(|name| {
             parameters_of(task)

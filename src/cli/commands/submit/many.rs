@@ -31,7 +31,7 @@ use crate::cli::args::submitter::{this_directory, with_shell};
 use crate::cli::args::{agent_kinds, environment};
 use crate::cli::config::project::ProjectFile;
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::say_merge;
+use crate::cli::output::queued::{say_merge, warn_of_hosts};
 
 /// At most this many tasks are read before they are stored,
 const MAX_TASKS: usize = 4000;
@@ -82,7 +82,7 @@ impl FromOptions {
         let atomic = self.atomic
             || lines.is_document().map_err(|error| unreadable(source, &error))?
             || is_file && names_others(source)?;
-        let many = Many { source, report, store, config, queue: None };
+        let many = Many { source, report, store, config, queue: None, hosts: HashSet::new() };
         match atomic {
             true => many.store_together(lines, &rules).await,
             false => many.store_each(lines, rules).await,
@@ -143,6 +143,8 @@ struct Many<'a> {
     config: Config,
     /// Opened, and perhaps made, when there is something to store.
     queue: Option<Queue>,
+    /// The hosts that were checked for a worker.
+    hosts: HashSet<String>,
 }
 
 /// Tasks from the input that are stored together.
@@ -200,6 +202,10 @@ impl Many<'_> {
             none => none.insert(self.store.write(self.config.clone())?),
         };
         limits::make_missing(queue, tasks).await?;
+        let is_new = |settings: &&TaskSettings| {
+            settings.options().on_host.is_some_and(|host| self.hosts.insert(host))
+        };
+        warn_of_hosts(queue, tasks.iter().map(|task| &task.settings).filter(is_new)).await;
         Ok((queue, place_agents(queue, tasks)?))
     }
 

@@ -1,6 +1,7 @@
 //! Waiting for a batch.
 
 use leasehold::client::{Selection, WaitEvent, WaitOptions};
+use leasehold::domain::pause::{Pause, Scope};
 use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::COMMAND;
@@ -23,9 +24,10 @@ use crate::cli::watch::Watch;
 
 /// Says why a batch has no running task. The wait itself reports a missing worker and pauses.
 pub(super) async fn say_why_it_is_idle(queue: &Queue, batch: &Batch) {
+    let is_of_host = |pause: &Pause| matches!(pause.scope, Scope::Host(_));
     if batch.counts.running == 0
         && queue.live_workers().await.is_ok_and(|workers| !workers.is_empty())
-        && queue.pauses().await.is_ok_and(|pauses| pauses.is_empty())
+        && queue.pauses().await.is_ok_and(|pauses| pauses.iter().all(is_of_host))
         && let Ok(Some(task)) = queue.first_waiting(batch).await
     {
         say_why_it_waits(queue, &task.id).await;

@@ -76,6 +76,7 @@ static SQL: LazyLock<String> = LazyLock::new(|| {
         Part::Sql(sql) => sql,
         Part::Time => "a.moment",
         Part::Machine => "a.machine",
+        Part::Worker => "a.owner",
     });
     let (claimable, started) = (claimable.concat(), ReasonCode::STARTED.as_str());
     format!(

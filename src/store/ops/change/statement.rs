@@ -101,6 +101,9 @@ where
                 Part::Sql(sql) => out.push_sql(sql),
                 Part::Time => out.push_bind_param::<Double, _>(at)?,
                 Part::Machine => out.push_bind_param::<Text, _>(self.change.machine)?,
+                Part::Worker => {
+                    out.push_bind_param::<Text, _>(self.change.principal.id.as_str())?
+                }
             }
         }
         out.push_sql(" RETURNING lease_attempts, invocation_id");
