@@ -1,6 +1,6 @@
 //! Compares leasehold with `xargs`, each installed peer and an earlier release. Runs them in turn and prints the medians.
 //!
-//! `cargo bench --bench peers -- run start bulk growth idle` chooses parts. These variables add contestants:
+//! `cargo bench --bench peers -- run start bulk growth turns idle` chooses parts. These variables add contestants:
 //!
 //! | variable | contestant |
 //! |---|---|
@@ -14,6 +14,7 @@ mod growth;
 mod home;
 mod latency;
 mod throughput;
+mod turns;
 
 use std::error::Error;
 use std::path::PathBuf;
@@ -82,11 +83,12 @@ fn main() -> Measured<()> {
         measures: std::env::args().any(|word| word == "--bench"),
     };
     type Part = fn(&Setup) -> Measured<()>;
-    let parts: [(&str, Part); 5] = [
+    let parts: [(&str, Part); 6] = [
         ("run", throughput::run),
         ("start", latency::start),
         ("bulk", throughput::bulk),
         ("growth", growth::all),
+        ("turns", turns::all),
         ("idle", latency::idle),
     ];
     let wanted: Vec<String> =
