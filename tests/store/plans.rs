@@ -177,9 +177,10 @@ pub fn check(place: &Place, tag: &str, state: &str, large: bool) {
                         plan.join("\n")
                     ));
                 }
-                // Each check for a pause also looks up the task's batch.
+                // Each check for a pause also looks up the task's batch, and the worker if a host is paused.
                 let is_of_pause = |index: &&str| {
                     *index == "leasehold_batch_members" && statement.contains("leasehold_pauses")
+                        || *index == WORKERS_KEY && statement.contains("leasehold:on:")
                 };
                 used.extend(index_in(line).filter(|index| !is_of_pause(index)).map(str::to_owned));
             }

@@ -3,6 +3,7 @@
 use std::fs;
 
 use testkit::bench::{Bench, on_engines, on_sqlite};
+use testkit::gpus;
 use testkit::polling::{check, until};
 
 use crate::worker::support::done;
@@ -96,4 +97,18 @@ fn a_newcomer_passes_a_long_backlog_unless_its_task_has_changed() {
         worker.end_at_once();
         assert_eq!(bench.lines("ran")[..4], ["a", "b", "a", "a"]);
     });
+}
+
+#[test]
+fn a_gpu_and_the_room_of_a_limit_also_go_by_turns() {
+    for needs in ["--gpus 1", "--uses one"] {
+        on_sqlite(|bench| {
+            done(bench, "lh limit set one 1");
+            queue(bench, "a", 3, needs);
+            queue(bench, "b", 2, needs);
+            let options = ["--fair", "--gpus", "0", "-j", "4", "--until-empty"];
+            gpus::worker(bench, &options).leaves_with(0);
+            assert_eq!(bench.lines("ran").join(" "), "a1 b1 a2 b2 a3", "{needs}");
+        });
+    }
 }

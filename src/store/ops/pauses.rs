@@ -29,7 +29,7 @@ pub(crate) const PAUSED: Condition = Condition(
 
 /// The SQL before and after a worker's id. Together they match if the host of that worker is paused.
 pub(super) const HOST_PAUSED: [&str; 2] = [
-    r#"EXISTS (SELECT 1 FROM leasehold_pauses WHERE value LIKE 'leasehold:on:%' AND (
+    r#"EXISTS (SELECT 1 FROM leasehold_pauses WHERE scope = 'target' AND value LIKE 'leasehold:on:%' AND (
       SELECT CAST(advertised_capabilities AS TEXT) <> replace(CAST(advertised_capabilities AS TEXT), '"' || value || '"', '')
       FROM workers WHERE worker_id = "#,
     "))",
