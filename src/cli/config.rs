@@ -29,8 +29,9 @@ pub(crate) use variables::VARIABLES;
 use variables::{Resolved, from_environment, setting_path};
 
 pub(crate) const VARIABLE: &str = "LEASEHOLD_CONFIG";
-/// Options of `worker` that say what one start does, and so are not settings.
-const NOT_SETTINGS: [&str; 4] = ["once", "until_empty", "background", "allow_command"];
+/// Options of `worker` that say what one start does, or whose setting has another name.
+const NOT_SETTINGS: [&str; 5] =
+    ["once", "until_empty", "background", "allow_command", "allow_repository"];
 const SECTIONS: [&str; 3] = ["worker", "limit", "kind"];
 
 static SETTINGS: OnceLock<Settings> = OnceLock::new();

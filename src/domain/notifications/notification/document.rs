@@ -342,6 +342,8 @@ mod tests {
                 state: TreeState::Removed,
                 kept_reason: None,
                 kept_bytes: None,
+                remote: None,
+                imported: None,
                 attempt: 1,
                 tree_id: String::new(),
                 host_id: String::new(),
