@@ -102,14 +102,22 @@ pub(super) fn forget_submitters(conn: &mut AnyConn, times: &[f64]) -> QueryResul
 /// Reads the submitters of those tasks that have one.
 pub(crate) fn submitters_of(ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
     query("read the submitters of tasks", move |conn| {
-        use leasehold_tasks::dsl;
-        let all = Ids::new(conn, &ids);
-        let rows = dsl::leasehold_tasks.select((dsl::task_id, dsl::submitter));
-        let mut found = present(Kept(rows.filter(all.have("task_id"))).load(conn)?);
+        let mut found = own_submitters(conn, ids.iter())?;
         let others = ids.iter().filter(|id| !found.contains_key(*id));
         found.extend(shared_submitters(conn, others.collect())?);
         Ok(found)
     })
+}
+
+/// Reads the submitters that tasks have in their own rows.
+pub(super) fn own_submitters<'a>(
+    conn: &mut AnyConn,
+    ids: impl Iterator<Item = &'a String>,
+) -> QueryResult<HashMap<String, String>> {
+    use leasehold_tasks::dsl;
+    let ids = Ids::new(conn, ids);
+    let rows = dsl::leasehold_tasks.select((dsl::task_id, dsl::submitter));
+    Ok(present(Kept(rows.filter(ids.have("task_id"))).load(conn)?))
 }
 
 /// Reads the submitters that tasks share with others.
