@@ -76,6 +76,7 @@ impl Queue {
         mut task: NewTask,
         caller: Option<&Variables>,
     ) -> Result<Queued, Error> {
+        self.send_continuation(&mut task.settings).await?;
         let mut renewed = Renewed::default();
         self.renew(&mut task.settings, caller, &mut renewed)?;
         self.queued(self.submit(task).await, renewed).await
@@ -98,6 +99,7 @@ impl Queue {
         else {
             return self.submit_reply(task, caller).await;
         };
+        self.send_continuation(&mut task.settings).await?;
         let mut draft = Draft::of(self.stored_task(&asking).await?);
         task.settings.batch.clone_from(&draft.task.settings.batch);
         task.app.required_capabilities.clone_from(&draft.task.app.required_capabilities);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::left_out::LeftOutReason;
-use super::merge::{Targets, check_target};
+use super::merge::{Targets, check_target, in_repository};
 use super::travel::Sources;
 use super::{NewTask, Queue, Removable, Selection};
 use crate::domain::capability::host_of_worker;
@@ -16,8 +16,8 @@ use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{
-    ForgetTree, StoreWorktree, directory_user, foundations, has_open_reply, needed_bases, store_id,
-    stored_diff, worktrees_of, worktrees_on_disk,
+    ForgetTree, StoreWorktree, StoredResult, directory_user, foundations, has_open_reply,
+    needed_bases, store_id, stored_diff, worktrees_of, worktrees_on_disk,
 };
 use crate::store::relocation::pending;
 use crate::worktree::{
@@ -303,6 +303,23 @@ impl Queue {
         let identity = check_target(&task, &mut origins.targets).await?;
         self.bind_to_repository(&mut task, identity);
         Ok(task)
+    }
+
+    /// Warns if the branch of a base task has commits of the user, which a task that builds on it does not get.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    #[doc(hidden)]
+    pub async fn base_task_warning(&self, base: &str) -> Result<Option<String>, Error> {
+        let result = self.results_of(vec![base.into()]).await?.pop();
+        let Some(StoredResult { tree, work, .. }) = result else { return Ok(None) };
+        if !tree.is_committed || tree.awaits_import() || !self.is_here(&tree) {
+            return Ok(None);
+        }
+        let now = in_repository(&tree.repository, move |it| it.extended(&work)).await.ok();
+        Ok(now.filter(|now| now.head != tree.head).and_then(|now| now.branch).map(|branch| {
+            format!("the task starts without your commits on {branch}; use --base {branch} to include them")
+        }))
     }
 
     /// The id of a task that another one can build on.

@@ -1,10 +1,12 @@
 //! Prepares the git worktree of a task before its first step, and inspects it after the last.
 
+use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use super::process::{Limits, StepEnd};
 use super::script::{ScriptTree, line_of};
 use super::{FAILED, Runner, STOPPED, StepsOutcome, say};
+use crate::domain::obstacles::first_program;
 use crate::environment::redirects;
 use crate::process::{End, TaskCommand};
 use crate::worktree::{EXIT_NO_SPACE, Role, Tree, WorktreeError};
@@ -97,7 +99,31 @@ impl Runner {
                 .map_err(unprepared)?;
             tree.mark_ready(&setup).map_err(failed)?;
         }
+        if wanted.is_agent && tree.record.sent_from.is_some() {
+            self.find_check()?;
+        }
         if wanted.is_editing { tree.begin_editing().map_err(failed) } else { Ok(()) }
+    }
+
+    /// Keeps an agent from being paid for work that this host cannot check.
+    fn find_check(&self) -> Result<(), Unready> {
+        let Some(check) = &self.script.check else { return Ok(()) };
+        let line = line_of(check);
+        let program = first_program(&line);
+        let is_name = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+        if program.is_empty() || !program.chars().all(is_name) {
+            return Ok(());
+        }
+        // Only the shell knows its keywords.
+        let mut search = Command::new("sh");
+        search.args(["-c", "command -v \"$0\"", program]).stdin(Stdio::null());
+        let path = self.command(Role::Check, 0, check, None).variable("PATH");
+        match search.envs(path.map(|path| ("PATH", path))).output() {
+            Ok(found) if !found.status.success() => Err(Unready::Failed(format!(
+                "there is no program {program:?} for the check; install it there, or in the setup command"
+            ))),
+            _ => Ok(()),
+        }
     }
 
     fn provide(&mut self, tree: &mut Tree, setup: Option<&str>) -> Result<(), WorktreeError> {

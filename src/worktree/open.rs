@@ -76,6 +76,7 @@ impl Trees {
                 .inspect_err(|_| drop(fs::remove_file(path.with_extension("lock"))))?,
         };
         let mut tree = Tree { path, record, lock };
+        let continuation = request.start.sent_from.and_then(|source| source.continuation);
         let Request { attempt: Attempt { task_id, attempt }, subject, candidate, session, .. } =
             request;
         if tree.record.task_id == task_id && tree.record.attempt > attempt {
@@ -96,7 +97,10 @@ impl Trees {
             && work.task_id != tree.record.task_id
             && (is_detached || !tree.is_ready())
         {
-            tree.restart_if_taken(base_branch, work)?;
+            match continuation {
+                Some(continuation) => tree.continue_from(work, continuation)?,
+                None => tree.restart_if_taken(base_branch, work)?,
+            }
         }
         let has_uncommitted = tree.is_ready() && !is_detached;
         match tree.is_ready() && tree.record.candidate.is_none() {

@@ -97,7 +97,7 @@ pub(crate) struct Record {
     /// The root of the user's checkout, or of the worker's own clone.
     pub repository: String,
     /// For a clone, the submitter's repository.
-    pub(super) sent_from: Option<Source>,
+    pub sent_from: Option<Source>,
     /// The commit whose bundle this process has stored.
     #[serde(skip)]
     pub(super) sent: Option<String>,

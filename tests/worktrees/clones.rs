@@ -96,11 +96,14 @@ fn a_task_builds_on_one_that_ran_on_another_server() {
         assert_eq!(repo.changes("leasehold/second"), "A first A local A second");
         assert_eq!(repo.branches(), "leasehold/second");
         assert_has(repo.says(0, &["wait", "--all"]), "imported leasehold/first");
+        repo.sh("git switch -q leasehold/first; git commit -q --allow-empty -m mine");
+        let third = repo.says(0, &["add", "--base-task", "first", "true"]);
+        assert_has(third, "without your commits on leasehold/first");
     });
 }
 
 #[test]
-fn a_reply_extends_the_imported_branch_but_not_the_users_commits() {
+fn a_reply_starts_from_what_the_user_has_made_of_the_imported_branch() {
     on_laptop(|repo| {
         let _server = repo.server("server", &[]);
         let allow = ["--allow-command", "claude", "--wait"];
@@ -109,15 +112,43 @@ fn a_reply_extends_the_imported_branch_but_not_the_users_commits() {
         reply("touch two");
         assert_eq!(repo.changes("leasehold/fix"), "A one A two");
         repo.sh("git switch -q leasehold/fix; touch mine; git add .; git commit -qm mine; git switch -q main");
-        reply("touch three");
-        assert_eq!(repo.changes("leasehold/fix"), "A mine A one A two");
-        assert_eq!(repo.changes("leasehold/fix-2"), "A one A three A two");
+        reply("cp mine three");
+        assert_eq!(repo.changes("leasehold/fix"), "A mine A one A three A two");
+        repo.sh(
+            "git merge -q --squash leasehold/fix; touch later; git add .; git commit -qm later",
+        );
+        reply("cp later four");
+        assert_eq!(repo.changes("leasehold/fix-2"), "A four");
+        assert_eq!(repo.sh("git rev-parse leasehold/fix-2~"), repo.sh("git rev-parse main"));
         assert_has(
             repo.says(1, &["reply", "fix", "--merge", "true", allow[0], allow[1]]),
             "clone on server",
         );
         repo.run(&["discard", "fix"]);
         assert_eq!(repo.branches(), "leasehold/fix");
+    });
+}
+
+#[test]
+fn a_look_in_another_clone_or_a_discard_loses_nothing() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &[]);
+        repo.add("seen", &[], "touch seen");
+        repo.add("dropped", &[], "touch dropped");
+        repo.bench.until_all("completed");
+        repo.sh("git clone -q -b main ~/git/shop.git ~/scratch");
+        exits(0, repo.program(&["diff", "seen"]).current_dir(repo.bench.file("scratch")));
+        assert_eq!(
+            repo.sh("git -C ~/scratch branch --list 'leasehold/*'").trim(),
+            "leasehold/seen"
+        );
+        assert_eq!(repo.changes("leasehold/seen"), "A seen");
+
+        repo.run(&["discard", "dropped"]);
+        let said = repo.says(0, &["wait", "dropped"]);
+        assert_eq!(repo.branches(), "leasehold/seen");
+        repo.sh(said.split('`').nth(1).unwrap());
+        assert_eq!(repo.changes("leasehold/dropped"), "A dropped");
     });
 }
 
@@ -164,6 +195,21 @@ fn a_task_waits_for_a_worker_that_may_and_can_clone() {
 }
 
 #[test]
+fn an_agent_does_not_start_where_its_check_cannot_run() {
+    on_laptop(|repo| {
+        let _bare = repo.server("bare", &[]);
+        let agent =
+            ["agent", "claude", "--allow-command", "claude", "-n", "fix", "hostname >>~/ran"];
+        repo.run(&[&agent[..], &["--setup", "true", "--check", "tool run"]].concat());
+        repo.until_printed(&["why", "fix"], r#"on bare: there is no program "tool" for the check"#);
+        repo.bench.install("server", "tool", "true");
+        let _server = repo.server("server", &[]);
+        repo.run(&["wait", "fix"]);
+        assert_eq!(repo.sh("cat ~/ran"), "server");
+    });
+}
+
+#[test]
 fn commits_beyond_the_size_limit_are_not_lost() {
     on_laptop(|repo| {
         let _server = repo.server("server", &[]);
@@ -179,7 +225,7 @@ fn commits_beyond_the_size_limit_are_not_lost() {
 }
 
 #[test]
-fn an_import_checks_objects_and_belongs_to_the_submitter() {
+fn an_import_checks_objects_and_counts_only_for_the_submitter() {
     on_laptop(|repo| {
         let _server = repo.server("server", &[]);
         let tree = r#"$(printf '100644 blob %s\t.GIT\n' $(git rev-parse HEAD:a) | git mktree)"#;
@@ -192,7 +238,9 @@ fn an_import_checks_objects_and_belongs_to_the_submitter() {
         repo.sh("git clone -q -b main ~/git/shop.git ~/bobs; mv ~/repo ~/away");
         let mut bob = repo.program(&["wait", "good"]);
         bob.current_dir(repo.bench.file("bobs")).env("LEASEHOLD_SUBMITTER", "bob");
-        assert_has(exits(0, &mut bob).1, "not imported");
+        assert_has(exits(0, &mut bob).1, "imported leasehold/good");
+        let mut elsewhere = repo.program(&["wait", "--all"]);
+        assert_has(exits(0, elsewhere.current_dir("/")).1, "2 results not imported");
         let mut moved = repo.program(&["wait", "good"]);
         assert_has(
             exits(0, moved.current_dir(repo.bench.file("away"))).1,
@@ -216,7 +264,7 @@ fn a_schedule_starts_from_what_the_remote_has_then() {
             "-c",
             "cp later seen",
         ];
-        repo.run(&add);
+        assert_has(repo.says(0, &add), "from the branch main there, without your unpushed commits");
         repo.sh("touch later; git add .; git commit -qm later; git push -q origin main");
         let id = repo.run(&["schedule", "run", "nightly"]);
         repo.run(&["wait", &id]);
@@ -234,5 +282,11 @@ fn a_command_gets_the_projects_setup_only_in_a_clone() {
         repo.add("here", &["--needs", "laptop"], "test ! -e ready.log");
         repo.worker(&["--advertise", "laptop", "--until-empty"]).leaves_with(0);
         repo.run(&["wait", "here"]);
+        repo.sh("echo \"setup = 'false'\" >.leasehold.toml");
+        assert_has(repo.says(0, &["add", "--worktree", "true"]), "does not get the setup command");
+        assert_has(
+            repo.says(0, &["add", "true"]),
+            "with --worktree it runs in a worker's own clone",
+        );
     });
 }

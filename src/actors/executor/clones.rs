@@ -1,13 +1,8 @@
 //! Decides whether a task's worktree belongs to its submitter's repository or to this worker's own clone.
 
-use std::process::{Command, Stdio};
-
 use super::host;
 use crate::actors::services::Services;
 use crate::client::travel::obtain;
-use crate::domain::describe::describe;
-use crate::domain::kinds::COMMAND;
-use crate::domain::obstacles::first_program;
 use crate::domain::remote::Source;
 use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
@@ -54,33 +49,10 @@ pub(super) async fn choose(
         }));
     }
     settings.use_clone();
-    check_program(settings).await?;
     let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
     let (trees, commit) = (trees.clone(), origin.map(|it| it.commit.clone()).unwrap_or_default());
     let objects = blocking(move || trees.clone_of(&url, &commit)).await?;
     Ok(Some(OwnClone { objects, source }))
-}
-
-/// Keeps an agent from being paid for work that this host cannot check. A setup command may install the program.
-async fn check_program(settings: &TaskSettings) -> Result<(), LaunchFailure> {
-    let check = settings.contract.as_ref().and_then(|contract| contract.check.as_ref());
-    let check = check.filter(|_| settings.setup().is_none() && settings.agent.is_some());
-    let line = check.map(|check| describe(COMMAND, &check.as_command())).unwrap_or_default();
-    let program = first_program(&line).to_owned();
-    let is_name = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
-    if program.is_empty() || !program.chars().all(is_name) {
-        return Ok(());
-    }
-    // Only the shell knows its keywords.
-    let mut search = Command::new("sh");
-    search.args(["-c", "command -v \"$0\"", &program]).stdin(Stdio::null());
-    search.envs(settings.env.get("PATH").map(|path| ("PATH", path)));
-    match off_thread(move || search.output()).await {
-        Ok(Ok(found)) if !found.status.success() => Err(LaunchFailure::Unprepared(format!(
-            "there is no program {program:?} for the check; install it, or give the task a setup command"
-        ))),
-        _ => Ok(()),
-    }
 }
 
 impl OwnClone {

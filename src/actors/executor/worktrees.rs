@@ -107,6 +107,9 @@ pub(crate) async fn open(
     if let Some(objects) = objects.or(is_bundled.then(|| Objects::of_checkout(&origin.repository)))
     {
         clones::provide(services, &objects, &origin.commit).await?;
+        if let Some(from) = clone.as_ref().and_then(|it| it.source.continuation.as_ref()) {
+            clones::provide(services, &objects, &from.head).await?;
+        }
         if let Some(earlier) = &earlier {
             let provided = clones::provide(services, &objects, &earlier.head).await;
             provided.or_else(|failure| if may_start_over { Ok(()) } else { Err(failure) })?;

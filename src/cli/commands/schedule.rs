@@ -22,7 +22,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::queued::{NO_WORKER, print_id, say_merge, warn_of_hosts};
+use crate::cli::output::queued::{NO_WORKER, print_id, say_merge, say_travel, warn_of_hosts};
 use crate::cli::output::text::{self, Column};
 use crate::view::tasks::command_of_schedule;
 use crate::view::times::time_of_schedule;
@@ -235,6 +235,9 @@ impl Add {
         let added = queue.add_schedule(schedule, task).await;
         queue.release(snapshot).await;
         added?;
+        if settings.worktree.is_some() {
+            say_travel(&queue, &queue.draft_schedule(&self.schedule).await?.1.task).await;
+        }
         say_merge(&settings);
         warn_of_hosts(&queue, [&settings]).await;
         warning.iter().for_each(|warning| failure::say(warning));

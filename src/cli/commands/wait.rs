@@ -21,7 +21,7 @@ use leasehold::{Config, Error, Queue};
 use rustix::process::Signal;
 use tokio::signal::unix::{SignalKind, signal};
 
-use self::branches::{import_earlier, say_branches};
+use self::branches::{Chosen, import_others, say_branches};
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{selection, tasks};
@@ -55,7 +55,7 @@ Exit codes:
 /// With several tasks, the exit code is that of the first one that did not complete: in the order of the command line, or else
 /// the oldest. The reason, and the branch of a task with a worktree, go to standard error. The wait survives outages of the store.
 ///
-/// If your task ran in a worker's own clone, its branch is imported into your repository. The wait fails if that does.
+/// If a task ran in a worker's own clone, its branch is imported into your repository. The wait fails if that does.
 ///
 /// The wait includes the merges and repairs of the tasks, and fails if one of them stays unmerged.
 ///
@@ -68,7 +68,7 @@ pub(crate) struct Wait {
     tasks: Vec<String>,
     /// Wait until no task is running or waiting, including tasks added meanwhile
     ///
-    /// Tasks that had already ended do not affect the exit code, but their branches are imported.
+    /// Tasks that had already ended do not affect the exit code. The branches of all your tasks are imported.
     #[arg(long, short, conflicts_with = "tasks")]
     all: bool,
     /// Stop waiting after this time; the tasks are not affected
@@ -88,13 +88,14 @@ impl Wait {
                 failure::say(NO_TASKS);
                 return Ok(ExitCode::SUCCESS);
             };
-            import_earlier(&queue).await;
             let options = WaitOptions::default().timeout(self.timeout);
-            return interruptible(
-                conclude(&queue, queue.wait_all(options, reporter()), None),
-                &advice(None),
-            )
-            .await;
+            let wait = async {
+                let code =
+                    conclude(&queue, queue.wait_all(options, reporter()), None, Chosen::All).await;
+                import_others(&queue).await;
+                code
+            };
+            return interruptible(wait, &advice(None)).await;
         }
         if self.tasks.is_empty() {
             return Err(Failure::WrongWord(
@@ -151,6 +152,7 @@ pub(crate) async fn for_end(queue: Queue, id: &str) -> Result<ExitCode, Failure>
                     &queue,
                     queue.wait_ids(vec![id.into()], WaitOptions::default(), reporter()),
                     Some(id),
+                    Chosen::One,
                 )
                 .await
             }
@@ -178,7 +180,9 @@ async fn wait_for(
             results.push(match part {
                 Part::Batch(id) => batch::wait(queue, id, options).await,
                 Part::Tasks(ids) => {
-                    conclude(queue, queue.wait_ids(ids.clone(), options, reporter()), only).await
+                    let chosen = only.map_or(Chosen::Several, |_| Chosen::One);
+                    conclude(queue, queue.wait_ids(ids.clone(), options, reporter()), only, chosen)
+                        .await
                 }
             });
         }
@@ -217,9 +221,10 @@ async fn conclude(
     queue: &Queue,
     wait: impl Future<Output = Result<Waited, Error>>,
     only: Option<&str>,
+    chosen: Chosen,
 ) -> Result<u8, Failure> {
     let waited = wait.await.map_err(outcome_unknown)?;
-    let import_code = say_branches(queue, &waited.ended, only.is_none()).await;
+    let import_code = say_branches(queue, &waited.ended, chosen).await;
     say_merges(queue, &waited.merges).await;
     if only.is_none() && (waited.merges.is_empty() || !waited.ended.is_empty()) {
         failure::say(&summary(&waited));

@@ -107,6 +107,11 @@ impl ProjectFile {
         }
     }
 
+    /// The file of a directory, if it has a setup command.
+    pub(crate) fn with_setup(directory: &Path) -> Option<ProjectFile> {
+        ProjectFile::find(directory).ok()?.filter(|it| it.file.settings.contains_key("setup"))
+    }
+
     pub(crate) fn merges(&self) -> Result<bool, Failure> {
         match self.file.words(&["merge"])?.join(",").to_lowercase().as_str() {
             "true" | "yes" | "on" | "1" => Ok(true),

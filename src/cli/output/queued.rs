@@ -11,6 +11,7 @@ use leasehold::{NewTask, Queue, preview};
 
 use super::failure::{self, Failure};
 use super::out;
+use crate::cli::config::project::ProjectFile;
 use crate::view::merges::{destination, has_check};
 
 pub(crate) const NO_WORKER: &str = "no worker is running: start one with `leasehold start`";
@@ -57,19 +58,22 @@ pub(crate) async fn print_batch(
 pub(crate) async fn say_base(queue: &Queue, id: &str) {
     let Ok(task) = queue.task(id).await else { return };
     if task.execution_target.as_deref() != Some(worktree::TARGET) {
-        return;
+        let warning = queue.checkout_warning(&task).await;
+        return warning.iter().flatten().for_each(|warning| failure::warn(warning));
     }
     let Ok(task) = queue.stored_task(&task).await else { return };
-    let travel = queue.travel_notes(&task).await.unwrap_or_default();
-    let NewTask { settings, .. } = task;
     // A worker's clone gets nothing from this checkout or this shell.
-    let of_checkout = if travel.is_certain { Vec::new() } else { preview::warnings(&settings) };
-    travel.place.iter().for_each(|place| failure::say(place));
-    for warning in travel.warnings.into_iter().chain(of_checkout) {
-        failure::say(&format!("warning: {warning}"));
+    if !say_travel(queue, &task).await {
+        preview::warnings(&task.settings).iter().for_each(|warning| failure::warn(warning));
     }
+    let NewTask { settings, .. } = task;
     say_merge(&settings);
     let is_new = settings.reply_to().is_none();
+    if let Some(base) =
+        settings.worktree.as_ref().and_then(|it| it.base_task.as_ref()).filter(|_| is_new)
+    {
+        queue.base_task_warning(base).await.iter().flatten().for_each(|it| failure::warn(it));
+    }
     let options = settings.worktree.filter(|options| is_new && options.base_task.is_none());
     let Some(origin) = options.and_then(|options| options.origin) else { return };
     let base = format!("{} ({:.7})", origin.name, origin.commit);
@@ -80,6 +84,21 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
     } else if out::is_terminal() {
         failure::say(&format!("it runs in a worktree that starts from {base}"));
     }
+}
+
+/// Says what a task will get in a worker's own clone. Returns whether it can only run in one.
+pub(crate) async fn say_travel(queue: &Queue, task: &NewTask) -> bool {
+    let travel = queue.travel_notes(task).await.unwrap_or_default();
+    travel.place.iter().for_each(|place| failure::say(place));
+    let directory = task.settings.cwd.as_ref().filter(|_| travel.lacks_setup);
+    if let Some(file) = directory.and_then(|it| ProjectFile::with_setup(it.as_ref())) {
+        failure::warn(&format!(
+            "the task does not get the setup command of {}; approve the file with `leasehold init`, or use --setup",
+            file.path().display()
+        ));
+    }
+    travel.warnings.iter().for_each(|warning| failure::warn(warning));
+    travel.is_certain
 }
 
 /// Names the branch that a task will be merged into.

@@ -121,7 +121,11 @@ impl Logs {
             return Ok(vec![LogEntry::Note(LogNote::Missing)]);
         };
         let agent = if self.options.as_transcript { self.agent_of_result().await? } else { None };
-        let mut entries = vec![LogEntry::Note(LogNote::StoredTail { host })];
+        // Of an attempt that was lost with its host, the store may lack the last output.
+        let has_exited = self.attempt == self.task.lease_attempts && self.task.exit_code.is_some();
+        let is_whole = has_exited && stdout.len().max(stderr.len()) < StoredOutput::BYTES;
+        let mut entries =
+            Vec::from_iter((!is_whole).then_some(LogEntry::Note(LogNote::StoredTail { host })));
         for (stream, mut bytes) in [(LogStream::Stdout, stdout), (LogStream::Stderr, stderr)] {
             if bytes.is_empty() || self.options.stream.is_some_and(|only| only != stream) {
                 continue;

@@ -95,7 +95,10 @@ impl Queue {
         self.last_merges(self.read(merged_members(id.into())).await?).await
     }
 
-    async fn results_of(&self, task_ids: Vec<String>) -> Result<Vec<StoredResult>, Error> {
+    pub(in crate::client) async fn results_of(
+        &self,
+        task_ids: Vec<String>,
+    ) -> Result<Vec<StoredResult>, Error> {
         let trees = self.read(worktrees_of(task_ids)).await?;
         self.read(stored_results(Some(trees.into_iter().map(|tree| tree.tree_id).collect()))).await
     }

@@ -128,7 +128,7 @@ impl Queue {
         } else if stored.tree.remote.is_some() && result.state != ResultState::Taken {
             return refused(
                 &format!("it ran in a clone on {}, which has no merge queue", stored.tree.host),
-                "import its branch with `leasehold wait TASK`, and merge it with git",
+                "merge its branch with git; `leasehold wait TASK` imports it and prints its name",
             );
         } else if result.state == ResultState::Taken {
             return refused(&format!("it is {}", result.in_words()), "there is nothing to do");

@@ -26,13 +26,27 @@ pub struct Import {
     pub repository: String,
     /// The local branch, or why the import failed.
     pub branch: Result<String, String>,
+    /// Whether the task came from another repository. The store does not record such an import.
+    pub is_copy: bool,
+}
+
+/// The root of a checkout, and the inode of its repository.
+type Checkout = (String, u64);
+
+/// Where a task's branch goes.
+struct Destinations {
+    /// The checkout whose import is recorded. After that the store need not keep the branch.
+    home: Option<String>,
+    /// Another clone, which may be deleted soon.
+    copy: Option<String>,
 }
 
 impl Queue {
-    /// Imports the branches of ended tasks that ran in a worker's clone. No other branch changes, and nothing is fetched.
+    /// Imports the branches of this identity's ended tasks that ran in a worker's clone. No other branch changes, and nothing is
+    /// fetched.
     ///
-    /// A branch goes to the repository of `directory` if that has the task's remote and the task is this identity's, or else to the
-    /// checkout that it was submitted from. Returns nothing for a task with neither, or whose branch is already there.
+    /// A branch goes to the checkout that the task was submitted from, and to the repository of `directory` if that has the task's
+    /// remote. Returns nothing for a task with neither, or whose branch was imported there before.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
@@ -41,19 +55,44 @@ impl Queue {
         ids: Vec<String>,
         directory: &Path,
     ) -> Result<Vec<Import>, Error> {
+        self.import_all(ids, directory, false).await
+    }
+
+    /// As [`Queue::import_branches`], but the repository of `directory` also gets the branches of other submitters. These still await
+    /// their import afterwards.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn import_any_branches(
+        &self,
+        ids: Vec<String>,
+        directory: &Path,
+    ) -> Result<Vec<Import>, Error> {
+        self.import_all(ids, directory, true).await
+    }
+
+    async fn import_all(
+        &self,
+        ids: Vec<String>,
+        directory: &Path,
+        takes_foreign: bool,
+    ) -> Result<Vec<Import>, Error> {
         let mut trees = self.worktrees(ids.clone()).await?;
         let trees = ids.iter().filter_map(|id| trees.remove(id));
         let (mut imports, mut clones, mut writer) = (Vec::new(), HashMap::new(), None);
         for tree in trees.filter(|tree| tree.remote.is_some() && tree.head != tree.base) {
-            let Some(repository) = self.destination(&tree, directory, &mut clones).await? else {
-                continue;
-            };
-            let branch = match self.import(&tree, &repository).await? {
-                Ok(None) => continue,
-                Ok(Some(record)) => self.record_import(record, &mut writer).await,
-                Err(why) => Err(why),
-            };
-            imports.push(Import { task_id: tree.task_id, repository, branch });
+            let Destinations { home, copy } =
+                self.destinations(&tree, directory, takes_foreign, &mut clones).await?;
+            for (repository, is_copy) in [(home, false), (copy, true)] {
+                let Some(repository) = repository else { continue };
+                let branch = match self.import(&tree, &repository).await? {
+                    Ok(None) => continue,
+                    Ok(Some(record)) if is_copy => Ok(record.branch),
+                    Ok(Some(record)) => self.record_import(record, &mut writer).await,
+                    Err(why) => Err(why),
+                };
+                imports.push(Import { task_id: tree.task_id.clone(), repository, branch, is_copy });
+            }
         }
         Ok(imports)
     }
@@ -72,19 +111,20 @@ impl Queue {
     }
 
     /// `clones` remembers the checkouts by remote and directory.
-    async fn destination(
+    async fn destinations(
         &self,
         tree: &Worktree,
         directory: &Path,
-        clones: &mut HashMap<(String, PathBuf), Option<(String, u64)>>,
-    ) -> Result<Option<String>, Error> {
+        takes_foreign: bool,
+        clones: &mut HashMap<(String, PathBuf), Option<Checkout>>,
+    ) -> Result<Destinations, Error> {
         let settings = self.stored_task(&self.task(&tree.task_id).await?).await?.settings;
-        let Some(source) = settings.options().source else { return Ok(None) };
+        let source = settings.options().source.unwrap_or_default();
         let submitter = self.submitters(vec![tree.task_id.clone()]).await?.remove(&tree.task_id);
-        let is_own = !self.is_foreign(submitter.as_deref());
-        for directory in [directory, source.checkout.as_ref()] {
-            let key = (source.url.clone(), directory.to_owned());
-            if !clones.contains_key(&key) {
+        let keys =
+            [directory, source.checkout.as_ref()].map(|it| (source.url.clone(), it.to_owned()));
+        for key in &keys {
+            if !clones.contains_key(key) {
                 let (url, directory) = key.clone();
                 let find = move || {
                     let root = clone_of(&url, &directory)?;
@@ -93,14 +133,16 @@ impl Queue {
                 };
                 clones.insert(key.clone(), off_thread(find).await.ok().flatten());
             }
-            // A laptop's name changes with its network, and the submitter's with it.
-            if let Some((root, inode)) = &clones[&key]
-                && (is_own || *root == source.checkout && *inode == source.identity.inode)
-            {
-                return Ok(Some(root.clone()));
-            }
         }
-        Ok(None)
+        let [here, origin] = keys.map(|key| clones[&key].clone());
+        // A laptop's name changes with its network, and the submitter's with it.
+        let is_own = !self.is_foreign(submitter.as_deref())
+            || origin == Some((source.checkout, source.identity.inode));
+        let is_same = |a: &Checkout, b: &Option<Checkout>| b.as_ref().is_some_and(|b| a.1 == b.1);
+        let home = here.clone().filter(|it| is_same(it, &origin)).or(origin).or(here.clone());
+        let home = home.filter(|_| is_own);
+        let copy = here.filter(|it| !is_same(it, &home) && (is_own || takes_foreign));
+        Ok(Destinations { home: home.map(|it| it.0), copy: copy.map(|it| it.0) })
     }
 
     /// Imports the latest work of the task's session. Returns what to record, if a branch has received something.

@@ -1,6 +1,7 @@
 //! Records the remote of a new task's repository, and stores its unpushed commits.
 
 use std::collections::{HashMap, HashSet};
+use std::path::PathBuf;
 
 use crate::client::{NewTask, Queue};
 use crate::config::host_name;
@@ -12,8 +13,11 @@ use crate::domain::worktree::Origin;
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::process::file_system::network_name;
-use crate::store::ops::{StoreBundle, host_reports, latest_worktree};
-use crate::worktree::{WorktreeError, left_behind, sources_of, unpushed};
+use crate::store::Run;
+use crate::store::ops::{StoreBundle, StoredResult, host_reports, latest_worktree, stored_results};
+use crate::worktree::{
+    Repository, WorktreeError, find_origin, left_behind, remote_named, sources_of, unpushed,
+};
 
 /// What the tasks of one call share.
 #[derive(Default)]
@@ -87,27 +91,64 @@ impl Queue {
                 return Err(InvalidArgument { what: "a task", given, rule }.into());
             }
         } else if settings.base_task().is_none() && known.sent.insert(origin.commit.clone()) {
-            let of = origin.clone();
-            match off_thread(move || unpushed(&of, &remote))
-                .await
-                .map_err(WorktreeError::from)
-                .flatten()
-            {
-                Ok(Some(bundle)) => {
-                    self.write(StoreBundle { bundle, at: self.shared.clock.now() }).await?;
-                }
-                Err(error) if is_allowed => {
-                    known.sent.remove(&origin.commit);
-                    let given = format!("sent to other hosts, since {error}");
-                    let rule = "push the branch first, or start from a pushed one with --base";
-                    return Err(InvalidArgument { what: "unpushed work", given, rule }.into());
-                }
+            let rule = "push the branch first, or start from a pushed one with --base";
+            match self.send(origin.repository, origin.commit.clone(), remote, rule).await {
                 // Only a worker that shares the checkout can run the task.
-                Ok(None) | Err(_) => {}
+                Err(Error::Argument(_)) if !is_allowed => {}
+                sent => sent.inspect_err(|_| drop(known.sent.take(&origin.commit)))?,
             }
         }
         let (subdirectory, setup) = (origin.subdirectory, setup.flatten());
         options.source = Some(Source { subdirectory, setup, ..source });
+        settings.set_options(&options);
+        Ok(())
+    }
+
+    /// Stores the part of a commit's history that the remote lacks. `rule` is the advice if it cannot be bundled.
+    async fn send(
+        &self,
+        checkout: String,
+        commit: String,
+        remote: String,
+        rule: &'static str,
+    ) -> Result<(), Error> {
+        let bundled = off_thread(move || unpushed(&checkout, &commit, &remote)).await;
+        match bundled.map_err(WorktreeError::from).flatten() {
+            Ok(Some(bundle)) => {
+                Ok(self.write(StoreBundle { bundle, at: self.shared.clock.now() }).await?)
+            }
+            Ok(None) => Ok(()),
+            Err(error) => {
+                let given = format!("sent to other hosts, since {error}");
+                Err(InvalidArgument { what: "unpushed work", given, rule }.into())
+            }
+        }
+    }
+
+    /// Gives a reply in a worker's clone the commits that the user has added to the imported branch, or the base that has taken it.
+    pub(in crate::client) async fn send_continuation(
+        &self,
+        settings: &mut TaskSettings,
+    ) -> Result<(), Error> {
+        let mut options = settings.options();
+        let (Some(source), Some(first)) = (&mut options.source, settings.reply_to()) else {
+            return Ok(());
+        };
+        source.continuation = None;
+        let result = self.read(stored_results(Some(vec![first.into()]))).await?.pop();
+        let result = result.filter(|it| it.tree.is_imported() && self.is_here(&it.tree));
+        if let Some(StoredResult { tree, work, base_branch, is_discarded: false, .. }) = result {
+            let (checkout, url) = (tree.repository.clone(), source.url.clone());
+            let find = move || {
+                let found = Repository::read(&checkout).ok()?.continuation(&base_branch, &work);
+                found.ok()?.zip(remote_named(&checkout, &url))
+            };
+            if let Ok(Some((continuation, remote))) = off_thread(find).await {
+                let head = continuation.head.clone();
+                self.send(tree.repository, head, remote, "push your commits first").await?;
+                source.continuation = Some(continuation);
+            }
+        }
         settings.set_options(&options);
         Ok(())
     }
@@ -130,6 +171,34 @@ impl Queue {
         }
     }
 
+    /// Warns of a task without a worktree whose directory is in a checkout that workers could only clone.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    #[doc(hidden)]
+    pub async fn checkout_warning(&self, task: &Run) -> Result<Option<String>, Error> {
+        if self.url().check_private().is_ok() {
+            return Ok(None);
+        }
+        let Workers { repositories, is_any_here, .. } = self.workers_for_clones().await?;
+        if is_any_here || repositories.urls().is_empty() {
+            return Ok(None);
+        }
+        let settings = self.stored_task(task).await?.settings;
+        let is_new = settings.reply_to().is_none();
+        let cwd = settings.cwd.filter(|cwd| is_new && network_name(cwd.as_ref()).is_none());
+        let Some(cwd) = cwd else { return Ok(None) };
+        let directory = PathBuf::from(&cwd);
+        let origin = off_thread(move || find_origin(&directory, None, None)).await;
+        let Ok(Ok(origin)) = origin else { return Ok(None) };
+        let source = choose_source(origin, &repositories).await;
+        Ok(source.filter(|(_, source)| repositories.allows(&source.url)).map(|_| {
+            format!(
+                "no worker is running here, so the task needs a host that has {cwd}; with --worktree it runs in a worker's own clone"
+            )
+        }))
+    }
+
     /// Says where a task that was just submitted from this host will run.
     ///
     /// # Errors
@@ -138,9 +207,13 @@ impl Queue {
     pub async fn travel_notes(&self, task: &NewTask) -> Result<TravelNotes, Error> {
         let (mut settings, mut notes) = (task.settings.clone(), TravelNotes::default());
         let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
-        let Some(checkout) = origin.map(|origin| origin.repository.clone()) else {
-            return Ok(notes);
-        };
+        let source = settings.options().source;
+        // Only a schedule's task has a source without an origin.
+        let start = source.as_ref().filter(|_| origin.is_none()).map(|it| {
+            format!(", from the branch {} there, without your unpushed commits", it.branch)
+        });
+        let checkout = origin.map(|it| it.repository.clone()).or(source.map(|it| it.checkout));
+        let Some(checkout) = checkout else { return Ok(notes) };
         let is_bound = settings.reply_to().is_some() || settings.options().merge;
         if is_bound
             || self.url().check_private().is_ok()
@@ -156,14 +229,17 @@ impl Queue {
                     settings.setup().map(|it| format!(", after `{}`", masked(&command_line(it))));
                 let verb = if workers.is_any_here { "may run" } else { "runs" };
                 let place = format!(
-                    "it {verb} in a worker's own clone of {url}{}",
+                    "it {verb} in a worker's own clone of {url}{}{}",
+                    start.unwrap_or_default(),
                     setup.unwrap_or_default()
                 );
+                let lacks_setup = settings.setup().is_none() && !settings.options().no_prepare;
                 let lacks = off_thread(move || left_behind(&checkout, &settings)).await;
                 let warnings = lacks.ok().and_then(Result::ok).unwrap_or_default();
                 return Ok(TravelNotes {
                     place: Some(place),
                     warnings,
+                    lacks_setup,
                     is_certain: !workers.is_any_here,
                 });
             }
@@ -193,6 +269,8 @@ pub struct TravelNotes {
     pub place: Option<String>,
     /// Whether no worker has the checkout.
     pub is_certain: bool,
+    /// Whether it would run in a clone without a setup command.
+    pub lacks_setup: bool,
     pub warnings: Vec<String>,
 }
 

@@ -59,7 +59,9 @@ impl Traits {
         let TaskSettings { cwd, env, shell, worktree, account, batch, .. } = settings;
         let line = if kind == COMMAND { describe(kind, args) } else { String::new() };
         let programs = (kind, first_program(&line), env.get("PATH").or(shell.get("PATH")));
-        let tree = (worktree, settings.check_line(), settings.reply_to(), settings.options().merge);
+        let options = settings.options();
+        let remote = options.source.map(|source| source.url);
+        let tree = (worktree, remote, settings.check_line(), settings.reply_to(), options.merge);
         // The prompts of an agent have nothing in common.
         let family = match batch {
             None if kind != COMMAND => kind.to_owned(),

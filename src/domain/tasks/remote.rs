@@ -25,6 +25,18 @@ pub(crate) struct Source {
     pub author: Option<(String, String)>,
     /// The project's setup command, for a task that borrows its dependencies wherever it has the checkout.
     pub setup: Option<Vec<String>>,
+    /// For a reply, what the submitter has done to the imported branch.
+    pub continuation: Option<Continuation>,
+}
+
+/// Where a session continues after its submitter has added to its branch or merged it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Continuation {
+    /// The last commit of the session that the submitter had.
+    pub after: String,
+    pub base: String,
+    pub head: String,
 }
 
 /// Tells a repository from other clones at its path. It is the same on all hosts that mount the repository.

@@ -81,8 +81,12 @@ fn commits_of_tasks(conn: &mut AnyConn) -> QueryResult<Vec<String>> {
     let tasks = schedule_runs::table.filter(schedule_runs::execution_target.eq(TARGET));
     let ids: Vec<String> = tasks.select(schedule_runs::id).load(conn)?;
     for ids in ids.chunks(IDS_PER_STATEMENT) {
-        let stored = settings_of(ids.to_vec()).run(conn)?.into_values();
-        commits.extend(stored.filter_map(|it| Some(it.settings.ok()?.worktree?.origin?.commit)));
+        for settings in
+            settings_of(ids.to_vec()).run(conn)?.into_values().flat_map(|it| it.settings)
+        {
+            commits.extend(settings.options().source.and_then(|it| Some(it.continuation?.head)));
+            commits.extend(settings.worktree.and_then(|it| Some(it.origin?.commit)));
+        }
     }
     Ok(commits)
 }

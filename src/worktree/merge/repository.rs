@@ -178,7 +178,7 @@ impl Repository {
     }
 
     /// The work with the commits that the user has added to its branch.
-    pub(super) fn extended(&self, work: &Work) -> Result<Work> {
+    pub(crate) fn extended(&self, work: &Work) -> Result<Work> {
         Ok(match self.branch_of(work)?.filter(|(_, branch)| branch.tip != work.head) {
             Some((_, branch)) => {
                 Work { head: branch.tip.clone(), merged_tip: None, ..work.clone() }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use super::ledger::Target;
 use super::repository::Repository;
 use crate::domain::merge::{ResultState, Work};
+use crate::domain::remote::Continuation;
 use crate::worktree::branch::marker;
 use crate::worktree::tree::Tree;
 use crate::worktree::{Result, listed};
@@ -47,6 +48,27 @@ impl Repository {
         };
         let rank = target.entries.iter().rposition(|entry| entry.work.tree_id == work.tree_id);
         Ok(Standing { state, rank, has_branch, conflict })
+    }
+
+    /// The tip of the base branch, if that has the work. Without a base that git can compare, a reply continues its branch.
+    fn tip_with(&self, base_branch: &str, work: &Work) -> Option<String> {
+        let is_taken = |target: &Target| self.is_taken(target, work, false).unwrap_or(false);
+        Some(self.target(base_branch).ok().filter(is_taken)?.base)
+    }
+
+    /// Where a reply to imported work would start in this repository, if that is not the end of the work.
+    pub(crate) fn continuation(
+        &self,
+        base_branch: &str,
+        imported: &Work,
+    ) -> Result<Option<Continuation>> {
+        let work = self.extended(imported)?;
+        let (base, head) = match self.tip_with(base_branch, &work) {
+            Some(tip) => (tip.clone(), tip),
+            None if work.head == imported.head => return Ok(None),
+            None => (work.base, work.head),
+        };
+        Ok(Some(Continuation { after: imported.head.clone(), base, head }))
     }
 
     /// Whether the base branch has the work. After a discard, its history may have the commits without their content.
@@ -132,12 +154,39 @@ impl Tree {
         let _repository = self.lock_repository();
         let repository = Repository::of(self)?;
         let work = repository.extended(earlier)?;
-        // Without a base that git can compare, the reply continues its branch.
-        let is_taken = |target: &Target| repository.is_taken(target, &work, false).unwrap_or(false);
-        let Some(Target { base, .. }) = repository.target(base_branch).ok().filter(is_taken) else {
-            return Ok(());
-        };
-        match repository.branch_of(&work)? {
+        let Some(base) = repository.tip_with(base_branch, &work) else { return Ok(()) };
+        self.record.base_name = base_branch.into();
+        self.move_to(&repository, &work, base.clone(), base)
+    }
+
+    /// Moves the tree of a reply in a worker's clone to where its submitter has left the session.
+    pub(in crate::worktree) fn continue_from(
+        &mut self,
+        earlier: &Work,
+        Continuation { after, base, head }: Continuation,
+    ) -> Result<()> {
+        let _repository = self.lock_repository();
+        let repository = Repository::of(self)?;
+        if after == self.record.head {
+            let work = Work { branch: self.record.branch.clone(), ..earlier.clone() };
+            return self.move_to(&repository, &work, base, head);
+        }
+        if !repository.git.is_ancestor(&head, &self.record.head)? {
+            self.record.warnings.push(format!(
+                "it ran without your commit {head:.12}, since another reply had changed the branch"
+            ));
+        }
+        Ok(())
+    }
+
+    fn move_to(
+        &mut self,
+        repository: &Repository,
+        work: &Work,
+        base: String,
+        head: String,
+    ) -> Result<()> {
+        match repository.branch_of(work)? {
             Some((name, branch)) if branch.checkout.is_none() => {
                 let (reference, marker) = (format!("refs/heads/{name}"), marker(&work.tree_id));
                 repository.git.run([
@@ -145,14 +194,13 @@ impl Tree {
                     "-m",
                     &marker,
                     &reference,
-                    &base,
+                    &head,
                     &branch.tip,
                 ])?;
             }
             _ => self.record.branch = None,
         }
-        let record = &mut self.record;
-        (record.base, record.head, record.base_name) = (base.clone(), base, base_branch.into());
+        (self.record.base, self.record.head) = (base, head);
         self.drop_draft()
     }
 }

@@ -14,4 +14,4 @@ mod source;
 
 pub(crate) use objects::Objects;
 pub(crate) use result::import_branch;
-pub(crate) use source::{clone_of, identity_of, left_behind, sources_of, unpushed};
+pub(crate) use source::{clone_of, identity_of, left_behind, remote_named, sources_of, unpushed};

@@ -51,6 +51,7 @@ pub(crate) fn sources_of(origin: &Origin) -> Result<Vec<(String, Source)>> {
     let source = Source {
         url: String::new(),
         setup: None,
+        continuation: None,
         checkout: origin.repository.clone(),
         subdirectory: origin.subdirectory.clone(),
         branch: origin.name.clone(),
@@ -61,17 +62,21 @@ pub(crate) fn sources_of(origin: &Origin) -> Result<Vec<(String, Source)>> {
 }
 
 /// Bundles the commits that the remote with this name is not known to have.
-pub(crate) fn unpushed(origin: &Origin, remote: &str) -> Result<Option<Bundle>> {
-    let excluded = format!("--remotes={remote}");
-    let data = bundle::create(&git_at(&origin.repository), &origin.commit, &excluded)?;
-    Ok(data.map(|data| Bundle { commit: origin.commit.clone(), base: None, data }))
+pub(crate) fn unpushed(checkout: &str, commit: &str, remote: &str) -> Result<Option<Bundle>> {
+    let data = bundle::create(&git_at(checkout), commit, &format!("--remotes={remote}"))?;
+    Ok(data.map(|data| Bundle { commit: commit.into(), base: None, data }))
+}
+
+/// The name of the checkout's remote with this URL.
+pub(crate) fn remote_named(checkout: &str, url: &str) -> Option<String> {
+    let is_same = |(_, other): &(String, String)| repository_key(other) == repository_key(url);
+    Some(remotes(checkout).ok()?.into_iter().find(is_same)?.0)
 }
 
 /// The root of the checkout that `directory` is in, if that has a remote with this URL.
 pub(crate) fn clone_of(url: &str, directory: &Path) -> Option<String> {
     let root = checkout_of(directory)?.0.to_str()?.to_owned();
-    let is_same = |(_, other): &(String, String)| repository_key(other) == repository_key(url);
-    remotes(&root).ok()?.iter().any(is_same).then_some(root)
+    remote_named(&root, url).map(|_| root)
 }
 
 /// Says what a tree in a worker's clone will lack of the checkout.

@@ -11,8 +11,8 @@ use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 
 use super::{
-    CANCELLED, MAX_REPORTED, NOT_FINISHED, TIMED_OUT, exit_code, merge_code, outcome_unknown,
-    reporter, say_branches, say_end, say_merges,
+    CANCELLED, Chosen, MAX_REPORTED, NOT_FINISHED, TIMED_OUT, exit_code, merge_code,
+    outcome_unknown, reporter, say_branches, say_end, say_merges,
 };
 use crate::cli::output::batch::{
     FAILED, argument, first_failures, first_task, remedies, results_command, summary,
@@ -84,7 +84,9 @@ async fn say_details(queue: &Queue, batch: &Batch) -> Result<u8, Error> {
     };
     let mut code = 0;
     if first_task(queue, batch, &[]).await?.is_some_and(has_result) {
-        code = say_branches(queue, &queue.select(&Selection::of([&batch.id])).await?, true).await;
+        code =
+            say_branches(queue, &queue.select(&Selection::of([&batch.id])).await?, Chosen::Several)
+                .await;
     }
     for (command, purpose) in results_command(queue, batch)
         .await

@@ -3,17 +3,32 @@
 use std::collections::{BTreeSet, HashMap};
 use std::path::Path;
 
-use leasehold::Queue;
-use leasehold::client::Import;
+use leasehold::client::{Import, ResultState};
+use leasehold::domain::describe::quoted;
+use leasehold::domain::words::plural;
+use leasehold::domain::worktree::Worktree;
 use leasehold::store::Run;
+use leasehold::{Error, Queue};
 
 use super::MAX_REPORTED;
 use crate::cli::output::failure;
 use crate::view::worktrees::{sentence, worktrees_of};
 
-/// Imports the branches of these tasks, and reports the failures.
+/// How a wait has selected its tasks.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Chosen {
+    One,
+    Several,
+    /// With `--all`, which takes no branches of other submitters.
+    All,
+}
+
+/// Imports the branches of those tasks that are this user's, and reports the failures.
 pub(crate) async fn import_branches(queue: &Queue, ids: Vec<String>) -> Vec<Import> {
-    let imports = queue.import_branches(ids, Path::new(".")).await;
+    reported(queue.import_branches(ids, Path::new(".")).await)
+}
+
+fn reported(imports: Result<Vec<Import>, Error>) -> Vec<Import> {
     let imports = imports.unwrap_or_else(|error| {
         failure::say(&format!("cannot import branches: {error}"));
         Vec::new()
@@ -28,52 +43,98 @@ pub(crate) async fn import_branches(queue: &Queue, ids: Vec<String>) -> Vec<Impo
 }
 
 /// Imports and reports what the tasks with a worktree have left. Returns an exit code.
-pub(super) async fn say_branches(queue: &Queue, ended: &[Run], are_named: bool) -> u8 {
+pub(super) async fn say_branches(queue: &Queue, ended: &[Run], chosen: Chosen) -> u8 {
     let mut trees = worktrees_of(queue, ended).await.unwrap_or_default();
     let cloned =
         ended.iter().filter(|task| trees.get(&task.id).is_some_and(|it| it.remote.is_some()));
     let cloned: Vec<String> = cloned.map(|task| task.id.clone()).collect();
     let mut imports = Vec::new();
     if !cloned.is_empty() {
-        imports = import_branches(queue, cloned).await;
+        imports = match chosen {
+            Chosen::All => import_branches(queue, cloned).await,
+            _ => reported(queue.import_any_branches(cloned, Path::new(".")).await),
+        };
         trees = worktrees_of(queue, ended).await.unwrap_or(trees);
     }
     let trees: Vec<_> = ended.iter().filter_map(|task| trees.get(&task.id)).collect();
     let (reported, others) = trees.split_at(trees.len().min(MAX_REPORTED));
     let mut names = HashMap::new();
-    if are_named && !reported.is_empty() {
+    if chosen != Chosen::One && !reported.is_empty() {
         let ids: Vec<String> = reported.iter().map(|tree| tree.task_id.clone()).collect();
         names = queue.names(&ids).await.unwrap_or_default();
     }
+    let mut unimported = None;
     for tree in reported {
         let name = names.get(&tree.task_id).unwrap_or(&tree.task_id);
-        let name = if are_named { format!("{name}: ") } else { String::new() };
-        failure::say(&(name + &sentence(tree)));
+        let name = if chosen == Chosen::One { String::new() } else { format!("{name}: ") };
+        let copy = imports.iter().find(|it| it.is_copy && it.task_id == tree.task_id);
+        let words = match copy.and_then(|copy| copy.branch.clone().ok()) {
+            Some(branch) => format!("imported {branch} from {}", tree.host),
+            None => match gone(queue, tree).await {
+                Some(words) => words,
+                None => {
+                    unimported = unimported.or(Some(tree).filter(|tree| tree.awaits_import()));
+                    sentence(tree)
+                }
+            },
+        };
+        failure::say(&(name + &words));
     }
     if !others.is_empty() {
         failure::say(&format!("run `leasehold list` for the branches of {} more", others.len()));
     }
     let places = imports.iter().filter(|it| it.branch.is_ok()).map(|it| &it.repository);
     let here = std::env::current_dir().unwrap_or_default();
+    let verb = if imports.iter().any(|it| it.is_copy) { "is also" } else { "is" };
     for repository in places.collect::<BTreeSet<_>>().into_iter().filter(|it| !here.starts_with(it))
     {
-        failure::say(&format!("the imported work is in {repository}"));
+        failure::say(&format!("the imported work {verb} in {repository}"));
     }
-    if let Some(tree) =
-        trees.iter().find(|tree| tree.awaits_import()).filter(|_| imports.is_empty())
-    {
+    if let Some(tree) = unimported.filter(|_| imports.is_empty() && chosen != Chosen::All) {
         let (id, url) = (&tree.task_id, tree.remote.as_deref().unwrap_or_default());
         failure::say(&format!(
-            "its submitter imports a branch with `leasehold wait {id:.8}` in a clone of {url}"
+            "to import a branch, run `leasehold wait {id:.8}` in a clone of {url}"
         ));
     }
     imports.iter().any(|import| import.branch.is_err()).into()
 }
 
-/// Imports the branches of this user's tasks that ended before the wait.
-pub(super) async fn import_earlier(queue: &Queue) {
-    let imports = import_branches(queue, queue.unimported().await.unwrap_or_default()).await;
+/// Says how to get back a branch from a clone that the user has discarded or deleted. The import has unpacked its commits.
+async fn gone(queue: &Queue, tree: &Worktree) -> Option<String> {
+    let branch = tree.branch.as_ref().filter(|_| tree.remote.is_some())?;
+    let how = match queue.task_result(&tree.task_id).await.ok()??.state {
+        ResultState::Discarded => "discarded",
+        ResultState::Deleted => "deleted",
+        _ => return None,
+    };
+    Some(format!(
+        "its branch was {how}; `git branch {} {:.12}` restores it",
+        quoted(branch),
+        tree.head
+    ))
+}
+
+/// Imports the branches of this user's tasks that the wait has not seen end, and names those without a repository here.
+pub(super) async fn import_others(queue: &Queue) {
+    let mut ids = queue.unimported().await.unwrap_or_default();
+    let imports = import_branches(queue, ids.clone()).await;
     imports.iter().for_each(say_import);
+    if ids.is_empty() {
+        return;
+    }
+    let submitters = queue.submitters(ids.clone()).await.unwrap_or_default();
+    ids.retain(|id| {
+        !queue.is_foreign(submitters.get(id).map(String::as_str))
+            && imports.iter().all(|import| import.task_id != *id)
+    });
+    let trees = queue.worktrees(ids).await.unwrap_or_default();
+    let urls: Vec<&String> = trees.values().filter_map(|tree| tree.remote.as_ref()).collect();
+    for url in BTreeSet::from_iter(&urls) {
+        let count = plural(urls.iter().filter(|it| *it == url).count(), "result");
+        failure::say(&format!(
+            "{count} not imported: run `leasehold wait --all` in a clone of {url}"
+        ));
+    }
 }
 
 pub(crate) fn say_import(Import { branch, repository, .. }: &Import) {
