@@ -33,6 +33,8 @@ const RECENT_TASKS: u32 = 100;
 #[derive(Default)]
 pub(super) struct Fair {
     scan: RefCell<Scan>,
+    /// The submitters of the last pass's candidates and running tasks. The next pass has mostly the same.
+    submitters: RefCell<HashMap<String, String>>,
     /// The time of each submitter's last turn. Absent before the first pass.
     last_turns: RefCell<Option<HashMap<String, f64>>>,
 }
@@ -79,8 +81,8 @@ impl Pass {
 
         tasks.retain(|task| !submitters.contains_key(&task.id));
         let active = self.state.active_tasks();
-        let others = tasks.iter().map(|task| &task.id).chain(&active).cloned().collect();
-        submitters.extend(services.reader.read(submitters_of(others)).await?);
+        self.add_submitters(tasks.iter().map(|task| &task.id).chain(&active), &mut submitters)
+            .await?;
         tasks.extend(firsts);
 
         let mut turns = Turns::new(services.clock.now(), &self.last_turns().await?, page_ends);
@@ -93,6 +95,25 @@ impl Pass {
             turns.add_running_here(submitters.get(&id).map_or("", String::as_str), id);
         }
         Ok(Some((turns, submitters)))
+    }
+
+    /// Adds the submitters of these tasks, and reads only those that the last pass did not know.
+    async fn add_submitters(
+        &self,
+        ids: impl Iterator<Item = &String>,
+        submitters: &mut HashMap<String, String>,
+    ) -> Result<(), StoreError> {
+        let (mut known, mut unknown) = (self.fair.submitters.take(), Vec::new());
+        for id in ids {
+            let submitter = known.remove(id);
+            unknown.extend(submitter.is_none().then(|| id.clone()));
+            submitters.entry(id.clone()).or_insert(submitter.unwrap_or_default());
+        }
+        if !unknown.is_empty() {
+            submitters.extend(self.state.services.reader.read(submitters_of(unknown)).await?);
+        }
+        self.fair.submitters.replace(submitters.clone());
+        Ok(())
     }
 
     /// Finds about a page of tasks in all, and some for each class and submitter. Corrects the entries that it checks.
@@ -112,10 +133,11 @@ impl Pass {
             })
         };
         let mut searches: Vec<Search<'_>> = classes.iter().flat_map(of_class).collect();
-        let wanted = PAGE_ROWS / searches.len().max(1) + 2;
+        // With only one task each, every claim would end the pass.
+        let wanted = (PAGE_ROWS / searches.len().max(1) + 1).max(2);
         searches.iter_mut().for_each(|search| search.missing = wanted);
         // The index still has the tasks that were claimed since the last pass.
-        let (mut count, mut found) = (2 * wanted, Found::default());
+        let (mut count, mut found) = (wanted + 1, Found::default());
         while !searches.is_empty() {
             let page = |it: &Search<'_>| {
                 index.page(it.class.name(), &it.submitter, it.after.as_ref(), count)
