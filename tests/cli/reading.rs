@@ -162,8 +162,18 @@ fn json_has_the_columns_of_the_table_and_their_types() {
         assert_eq!(cli.json(&["workers", "--json"]), json!([]));
         register(&mut cli.place.queue());
         let workers = cli.json(&["workers", "--json"]);
-        let reported = ["trouble", "left_at", "gpus", "host", "paused", "version", "commands"]
-            .map(str::to_owned);
+        let reported = [
+            "trouble",
+            "left_at",
+            "gpus",
+            "host",
+            "paused",
+            "version",
+            "commands",
+            "repositories",
+            "obstacles",
+        ]
+        .map(str::to_owned);
         let mut expected = cli.columns_of("workers");
         expected.extend(reported);
         assert_eq!(keys(&workers[0]), expected);

@@ -14,7 +14,7 @@ use crate::store::Reader;
 use crate::store::ops::{find_bundle, unused_bundles};
 use crate::worktree::{Objects, WorktreeError};
 
-/// Gives a repository a commit, from the bundles in the store and from what they build on.
+/// Unpacks the chain of bundles that leads to a commit, unless the repository has it.
 pub(crate) async fn obtain(
     reader: &Reader,
     objects: &Objects,

@@ -131,7 +131,7 @@ pub(crate) fn start_problem(ending: &Ending, line: &str, has_run: bool) -> Optio
 #[serde(default)]
 #[non_exhaustive]
 pub struct HostObstacle {
-    /// What is wrong on the host, and how to repair it.
+    /// The fault, with advice for its repair.
     pub reason: String,
     /// When the worker tries such a task again, in Unix seconds.
     pub retry_at: i64,

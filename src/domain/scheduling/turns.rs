@@ -21,7 +21,7 @@ pub(crate) struct Turns {
     current: usize,
     /// The time of the latest turn, in Unix seconds.
     latest: f64,
-    /// The candidates behind which their submitter may have tasks that were not read.
+    /// The last candidate of each submitter who may have further tasks in the queue.
     page_ends: HashSet<String>,
     /// Whether one of those was claimed, so that the next turn may belong to an unknown task.
     needs_read: bool,
