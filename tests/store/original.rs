@@ -191,6 +191,7 @@ fn migrating_a_lionagi_store_only_adds_to_it() {
             "table leasehold_batch_cancels",
             "table leasehold_batch_tasks",
             "table leasehold_batches",
+            "table leasehold_bundles",
             "table leasehold_conversations",
             "table leasehold_dependencies",
             "table leasehold_dispatch_keys",
