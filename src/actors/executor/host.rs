@@ -4,9 +4,8 @@ use std::path::Path;
 
 use tracing::{info, warn};
 
-use super::agent::Ended;
 use crate::actors::services::Services;
-use crate::agents::Cause;
+use crate::agents::{Agent, Cause, Summary};
 use crate::config::host_name;
 use crate::domain::cause::cause;
 use crate::domain::describe::describe;
@@ -171,11 +170,17 @@ pub(super) async fn refusal(
 }
 
 /// Requeues an agent that is not logged in on this host, if other hosts have their own logins.
-pub(super) async fn logged_out(services: &Services, ended: &Ended<'_>) -> Option<Outcome> {
-    let (agent, task_id) = (ended.agent?, ended.task.id.as_str());
-    let failure = ended.summary.failure().filter(|failure| failure.cause == Cause::Login)?;
-    let has_own_key = agent.provider.keys.iter().any(|key| ended.settings.env.contains_key(*key));
-    if has_own_key || !is_among_others(services, task_id, ended.settings).await {
+pub(super) async fn logged_out(
+    services: &Services,
+    task_id: &str,
+    settings: &TaskSettings,
+    agent: Option<&Agent>,
+    summary: &Summary,
+) -> Option<Outcome> {
+    let agent = agent?;
+    let failure = summary.failure().filter(|failure| failure.cause == Cause::Login)?;
+    let has_own_key = agent.provider.keys.iter().any(|key| settings.env.contains_key(*key));
+    if has_own_key || !is_among_others(services, task_id, settings).await {
         return None;
     }
     let why = reason(&format!("{}; {}", shortened(&failure.message, 200), agent.login));

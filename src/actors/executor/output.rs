@@ -139,7 +139,9 @@ pub(super) async fn look(
     let now = services.clock.now();
     let mut is_for_others = false;
     if may_run_again && matches!(outcome, Outcome::Ended(_)) {
-        let requeued = Box::pin(host::logged_out(services, &ended)).await;
+        let Ended { task, settings, agent, summary, .. } = ended;
+        let requeued =
+            Box::pin(host::logged_out(services, &task.id, settings, agent, summary)).await;
         is_for_others = requeued.is_some();
         outcome = match requeued {
             Some(requeued) => requeued,

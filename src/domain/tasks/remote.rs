@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::options::TaskOptions;
-use super::settings::TaskSettings;
 use crate::domain::text::secret::masked;
 
 /// The largest bundle. A worker's other queries wait while it transfers one.
@@ -46,27 +44,6 @@ pub(crate) struct Identity {
     pub inode: u64,
     /// When its configuration was last written. Two disks often have the same inode numbers.
     pub configured_at: String,
-}
-
-impl TaskSettings {
-    /// The URL of the remote that a worker may clone for the task.
-    #[doc(hidden)]
-    pub fn remote(&self) -> Option<String> {
-        Some(self.options().source?.url)
-    }
-
-    /// Gives a new task a setup command that runs only in a worker's own clone.
-    #[doc(hidden)]
-    pub fn set_up_clones_with(&mut self, argv: Vec<String>) {
-        let source = Some(Source { setup: Some(argv), ..Source::default() });
-        self.set_options(&TaskOptions { source, ..self.options() });
-    }
-
-    /// Makes that the task's setup command, unless it has one.
-    pub(crate) fn use_clone(&mut self) {
-        let setup = self.options().source.and_then(|source| source.setup);
-        self.worktree.iter_mut().for_each(|tree| tree.setup = tree.setup.take().or(setup.clone()));
-    }
 }
 
 /// A git bundle that provides one commit.

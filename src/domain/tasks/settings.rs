@@ -11,6 +11,7 @@ use super::contract::{Check, Contract};
 use super::network::Network;
 pub use super::options::SettingsRefusal;
 use super::options::{Resumed, TaskOptions, carrier};
+use super::remote::Source;
 use super::task::SubmitRefusal;
 use super::worktree::WorktreeOptions;
 use crate::domain::notifications::notification::Notify;
@@ -233,6 +234,25 @@ impl TaskSettings {
 
     pub(crate) fn set_options(&mut self, options: &TaskOptions) {
         carrier::set(&mut self.parameter_env, options);
+    }
+
+    /// The URL of the remote that a worker may clone for the task.
+    #[doc(hidden)]
+    pub fn remote(&self) -> Option<String> {
+        Some(self.options().source?.url)
+    }
+
+    /// Gives a new task a setup command that runs only in a worker's own clone.
+    #[doc(hidden)]
+    pub fn set_up_clones_with(&mut self, argv: Vec<String>) {
+        let source = Some(Source { setup: Some(argv), ..Source::default() });
+        self.set_options(&TaskOptions { source, ..self.options() });
+    }
+
+    /// Makes that the task's setup command, unless it has one.
+    pub(crate) fn use_clone(&mut self) {
+        let setup = self.options().source.and_then(|source| source.setup);
+        self.worktree.iter_mut().for_each(|tree| tree.setup = tree.setup.take().or(setup.clone()));
     }
 
     /// The same settings with `***` for the value of each variable.

@@ -1,7 +1,9 @@
 //! A repository that receives commits: a user's checkout, or a worker's own clone, which also fetches.
 
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use rustix::fs::fsync;
 
 use super::bundle;
 use crate::domain::fnv::fnv;
@@ -54,7 +56,7 @@ impl Trees {
 fn copy_config(clone: &Path, from: &Path, to: &Path) -> Result<()> {
     let (draft, contents) = (clone.with_extension("new"), fs::read(from)?);
     if to.is_symlink() || fs::read(to).ok().as_ref() != Some(&contents) {
-        disk::write(&draft, &contents)?.sync_all()?;
+        fsync(disk::write(&draft, &contents)?).map_err(io::Error::from)?;
         fs::rename(draft, to)?;
     }
     Ok(())
