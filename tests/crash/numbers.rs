@@ -123,8 +123,11 @@ fn as_root_worker_and_guardian_never_signal_a_reused_pid() {
                  while :; do (true &); sleep 0.01; done"
             );
             let mut strangers = Strangers::default();
-            let rounds = count(4, 40);
-            for round in 1..=rounds {
+            let (rounds, mut round) = (count(4, 40), 0);
+            // A busy machine uses fewer pids in a round.
+            while round < rounds || strangers.reused <= 2 * rounds {
+                round += 1;
+                assert!(round <= 10 * rounds, "only {} pids were reused", strangers.reused);
                 let mut first = start(bench);
                 let ids = bench.submit_all(&vec![sh(&script); 4]);
                 until(|| {
@@ -160,8 +163,7 @@ fn as_root_worker_and_guardian_never_signal_a_reused_pid() {
                 strangers.assert_untouched();
                 strangers.end(30);
             }
-            println!("{rounds} rounds, {} strangers with a reused pid", strangers.reused);
-            assert!(strangers.reused > 2 * rounds);
+            println!("{round} rounds, {} strangers with a reused pid", strangers.reused);
         });
     });
 }

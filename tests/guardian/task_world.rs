@@ -244,7 +244,8 @@ fn a_task_that_never_reads_its_stdin_ends_normally() {
         for script in ["exit 3", "exec <&-; exit 3", "read x; exit 3"] {
             let place = place();
             let mut spec = sh(&place, script);
-            spec.command.stdin = Some(vec![b'x'; 5_000_000]);
+            // `read` takes a line byte by byte.
+            spec.command.stdin = Some(b"x\n".repeat(2_500_000));
             let begin = Instant::now();
             let mut guardian = start(&place, &spec).await;
             assert_eq!(record(guardian.exited().await).end, End::Exited(3));
