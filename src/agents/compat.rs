@@ -6,6 +6,8 @@ use super::event::Event;
 use super::lines::events;
 use super::{Summary, UsageLimit};
 use crate::domain::ending::Cost;
+use crate::domain::harmless::uncoloured;
+use crate::domain::markdown::prose;
 
 /// Finds the last answer that a usage limit is reached, in the output of an attempt that has failed. Plain words count only if
 /// `is_agent`, since other programs may print such words, too. `now` is in Unix seconds.
@@ -70,8 +72,9 @@ pub fn is_session_lost(output: &str) -> bool {
 /// ```
 pub fn said(line: &str) -> Option<String> {
     let text = match events(None, line)?.pop()? {
-        Event::Text(text) | Event::Notice(text) | Event::Finished(Some(text)) => text,
-        Event::Error(failure) | Event::Failed(failure) => failure.message,
+        Event::Text(text) | Event::Finished(Some(text)) => prose(&text),
+        Event::Notice(text) => uncoloured(&text),
+        Event::Error(failure) | Event::Failed(failure) => uncoloured(&failure.message),
         _ => return None,
     };
     text.lines().last().map(str::to_owned)

@@ -6,6 +6,7 @@ use super::sandbox::REPAIR;
 use super::{Agent, Summary};
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::ending::{Ending, Execution, storable};
+use crate::domain::markdown::prose;
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
 use crate::domain::words::shortened_to_bytes;
@@ -53,6 +54,7 @@ impl Circumstances<'_> {
         let declared = Declared { outcome, is_contract_met: ending.exit_code == 0 };
         let mut verdict = match outcome.failure() {
             Some((code, verb)) => {
+                let answer = prose(&answer);
                 let last = answer
                     .rsplit("\n\n")
                     .next()

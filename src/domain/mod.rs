@@ -30,7 +30,9 @@ pub use tasks::{
 };
 pub(crate) use tasks::{agent_outcome, merge, moves, network, options, remote};
 pub(crate) use text::quote::quoted;
-pub use text::{bashism, decode, habits, harmless, json, nearest, notation, secret, words};
+pub use text::{
+    bashism, decode, habits, harmless, json, markdown, nearest, notation, secret, words,
+};
 pub(crate) use text::{cause, excerpt, fnv, placeholders, stored_names, timestamp};
 
 pub use compat::modules::*;

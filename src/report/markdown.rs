@@ -2,7 +2,8 @@
 
 use super::batch::BatchSection;
 use super::{Report, ReportedTask};
-use crate::domain::harmless::{Terminal, harmless};
+use crate::domain::harmless::harmless;
+use crate::domain::markdown::prose;
 
 impl Report {
     /// Renders the report as Markdown. Answers are quoted as text.
@@ -78,8 +79,7 @@ fn task_item(task: &ReportedTask) -> String {
         lines.extend(output.iter().map(|line| harmless(&line.replace('\t', "  "))));
         lines.push(fence);
     }
-    let answer =
-        Terminal::default().plain(task.answer.as_deref().unwrap_or_default().trim().as_bytes());
+    let answer = prose(task.answer.as_deref().unwrap_or_default());
     let answer: Vec<&str> = answer.lines().map(str::trim).collect();
     for (index, line) in answer.iter().enumerate() {
         // Without a hard break, the lines of a list would run together.

@@ -4,7 +4,7 @@ use crate::agents::compat::said;
 use crate::domain::cause::{EarlierCause, cause};
 use crate::domain::describe::{describe, quoted};
 use crate::domain::ending::{ATTENTION, UNMET, start_failure};
-use crate::domain::harmless::cut;
+use crate::domain::harmless::{cut, uncoloured};
 use crate::domain::json::Value;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret;
@@ -53,7 +53,7 @@ pub fn attention_of(task: &Run) -> Option<&str> {
 
 /// Why a task ended as it did, in a few words and without secrets.
 pub fn outcome_of(task: &Run) -> Option<String> {
-    unmasked_outcome(task).map(|outcome| secret::masked(&outcome))
+    unmasked_outcome(task).map(|outcome| secret::masked(&uncoloured(&outcome)))
 }
 
 fn unmasked_outcome(task: &Run) -> Option<String> {

@@ -10,7 +10,7 @@ use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::cause::cause;
 use crate::domain::contract::UNSTARTED_CHECK;
 use crate::domain::ending::UNMET;
-use crate::domain::harmless::{Terminal, cut, last_redraw};
+use crate::domain::harmless::{Terminal, cut, last_redraw, uncoloured};
 use crate::domain::merge::TaskResult;
 use crate::domain::status::Status;
 use crate::domain::timestamp;
@@ -141,7 +141,8 @@ impl ReportedTask {
             ended_at: task.updated_at.unwrap_or(task.created_at),
             seconds: facts.seconds,
             attempts,
-            reason: reason_of(task, unmet, of_check.as_ref()).map(|reason| cut(&reason, MAX_LINE)),
+            reason: reason_of(task, unmet, of_check.as_ref())
+                .map(|reason| cut(&uncoloured(&reason), MAX_LINE)),
             check: match (unmet, task.declared().filter(|_| task.needs_reply())) {
                 (Some(_), _) => Some(CheckResult::Failed),
                 (_, Some(asked)) if !asked.is_contract_met => {

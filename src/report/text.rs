@@ -5,7 +5,8 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 use super::batch::BatchSection;
 use super::{NoticeSubject, Report, ReportedBatch, ReportedTask};
 use crate::domain::describe::quoted;
-use crate::domain::harmless::{Terminal, cut, harmless};
+use crate::domain::harmless::{cut, harmless, one_line};
+use crate::domain::markdown::prose;
 
 const GAP: &str = "  ";
 /// A longer label gets a line of its own.
@@ -148,13 +149,13 @@ impl Row {
         row.details
             .extend(output.iter().map(|line| Detail::Output(harmless(&line.replace('\t', GAP)))));
         let name = quoted(task.label.rsplit(' ').next().unwrap_or_default());
+        let answer = task.answer.as_deref().map(prose);
         if task.needs_reply() {
-            let lines = task.answer.iter().flat_map(|answer| answer.lines());
+            let lines = answer.iter().flat_map(|answer| answer.lines());
             row.details.splice(..0, lines.map(|line| Detail::Whole(one_line(line))));
             row.details.push(Detail::Command(harmless(&format!("leasehold reply {name} TEXT"))));
         } else {
-            row.details
-                .extend(task.answer.as_deref().map(|answer| Detail::Answer(one_line(answer))));
+            row.details.extend(answer.as_deref().map(|answer| Detail::Answer(one_line(answer))));
             if let Some(result) = task.result.as_ref().filter(|result| result.problem.is_some()) {
                 let log = result.merge_task.iter().map(|id| format!("leasehold log {id:.8}"));
                 let verb = if task.is_merged() { "discard" } else { "merge" };
@@ -320,11 +321,6 @@ impl Layout<'_> {
             Detail::Whole(line) => wrapped(line, room),
         }
     }
-}
-
-fn one_line(text: &str) -> String {
-    let plain = Terminal::default().plain(text.as_bytes());
-    harmless(&plain.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
 fn padded(text: &str, width: usize) -> String {

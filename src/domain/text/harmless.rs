@@ -7,6 +7,11 @@ pub fn harmless(text: &str) -> String {
     escaped(text, is_harmful, |c| c.escape_default().collect())
 }
 
+/// Joins the lines of a message or of output, without its escape sequences.
+pub fn one_line(text: &str) -> String {
+    harmless(&uncoloured(text).split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
 fn escaped(text: &str, is_harmful: fn(char) -> bool, escape: fn(char) -> String) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
@@ -18,6 +23,7 @@ fn escaped(text: &str, is_harmful: fn(char) -> bool, escape: fn(char) -> String)
     out
 }
 
+const ESCAPE: u8 = 0x1b;
 /// The longest sequence for a colour that is passed on.
 const LONGEST: usize = 24;
 
@@ -56,9 +62,10 @@ impl Terminal {
         !self.begun.is_empty() || !self.sequence.is_empty()
     }
 
-    /// As [`Terminal::harmless`], without colours.
+    /// As [`Terminal::harmless`], without colours and other escape sequences.
     pub fn plain(&mut self, bytes: &[u8]) -> String {
-        uncoloured(&self.harmless(bytes)).replace("\r\n", "\n")
+        // The second pass removes a colour that began in the previous bytes.
+        uncoloured(&self.harmless(&without_sequences(bytes))).replace("\r\n", "\n")
     }
 
     /// Lets a sequence pass that sets a colour (`ESC [ … m`) or empties the rest of the line (`ESC [ K`).
@@ -96,8 +103,8 @@ impl Terminal {
 
 /// Returns what a terminal would show of the last line: without colours, and with the newest state of a progress bar.
 pub fn last_line(text: &str) -> Option<String> {
-    let last = text.split(['\n', '\r']).map(str::trim).rfind(|line| !line.is_empty())?;
-    Some(uncoloured(last))
+    let mut lines = text.split(['\n', '\r']).map(|line| uncoloured(line).trim().to_owned());
+    lines.rfind(|line| !line.is_empty())
 }
 
 /// Returns what a terminal would show of one line, in which a progress bar overwrites itself.
@@ -105,13 +112,34 @@ pub fn last_redraw(line: &str) -> &str {
     line.trim_end_matches(['\n', '\r']).rsplit('\r').next().unwrap_or_default()
 }
 
-pub(super) fn uncoloured(text: &str) -> String {
-    let mut parts = text.split("\u{1b}[");
-    let mut plain = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        plain += part.split_once(|c: char| c.is_ascii_alphabetic()).map_or("", |(_, rest)| rest);
+/// Removes colours, cursor movements, titles and the other escape sequences of terminals.
+pub fn uncoloured(text: &str) -> String {
+    String::from_utf8_lossy(&without_sequences(text.as_bytes())).into_owned()
+}
+
+fn without_sequences(mut bytes: &[u8]) -> Vec<u8> {
+    let mut plain = Vec::with_capacity(bytes.len());
+    while let Some(at) = bytes.iter().position(|byte| *byte == ESCAPE) {
+        let rest = after_sequence(&bytes[at + 1..]);
+        plain.extend(&bytes[..at + usize::from(rest.is_none())]);
+        bytes = rest.unwrap_or(&bytes[at + 1..]);
     }
+    plain.extend(bytes);
     plain
+}
+
+/// Skips what follows an escape character, if that is a complete sequence of ECMA-48.
+fn after_sequence(bytes: &[u8]) -> Option<&[u8]> {
+    let (rest, last_parameter) = match bytes {
+        [b']', text @ ..] => {
+            let end = &text[text.iter().position(u8::is_ascii_control)?..];
+            return end.strip_prefix(b"\x07").or(end.strip_prefix(b"\x1b\\"));
+        }
+        [b'[', rest @ ..] => (rest, b'?'),
+        rest => (rest, b'/'),
+    };
+    let end = rest.iter().position(|byte| !(b' '..=last_parameter).contains(byte))?;
+    rest[end].is_ascii_graphic().then(|| &rest[end + 1..])
 }
 
 /// Cuts a text to so many columns of a terminal.
@@ -170,6 +198,8 @@ mod tests {
             ("one\ntwo\n\n", Some("two")),
             (" 10%\r 50%\r100%\n", Some("100%")),
             ("\u{1b}[1;31merror\u{1b}[0m: bad\u{1b}[K", Some("error: bad")),
+            ("\u{1b}[2J\u{1b}]0;title\u{7}FAILED\u{1b}(B\u{1b}[m\n\u{1b}[?25h", Some("FAILED")),
+            ("\u{1b}]8;;file:///a\u{1b}\\a.rs\u{1b}]8;;\u{1b}\\: bad", Some("a.rs: bad")),
             ("\n \n", None),
         ] {
             assert_eq!(last_line(text).as_deref(), line, "{text:?}");

@@ -9,6 +9,7 @@ pub(crate) mod fnv;
 pub mod habits;
 pub mod harmless;
 pub mod json;
+pub mod markdown;
 pub mod nearest;
 pub mod notation;
 pub(crate) mod placeholders;

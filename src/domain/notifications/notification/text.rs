@@ -1,5 +1,6 @@
 //! Makes text safe for chats, and cuts it to their limits.
 
+use crate::domain::text::harmless::uncoloured;
 use crate::domain::text::words;
 
 /// A zero-width space. It breaks a mention or a link without changing how the text looks.
@@ -27,6 +28,7 @@ fn is_invisible(c: char) -> bool {
 
 /// Returns one line of at most `max` characters.
 pub(super) fn shortened(text: &str, max: usize) -> String {
+    let text = uncoloured(text);
     let words = text.split(|c: char| c.is_whitespace() || c.is_control());
     let line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
     words::at_most(&line, max)
