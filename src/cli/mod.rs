@@ -70,6 +70,7 @@ verbs! {
     Agent(Box<agent::Agent>),
     Reply(Box<agent::Reply>),
     Report(report::Report),
+    Open(commands::open::Open),
     Merge(commands::merge::Merge),
     Discard(commands::merge::Discard),
     #[command(visible_alias = "ls")]
@@ -265,6 +266,7 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         Verb::Retry(verb) => return verb.run(store).await,
         Verb::Overview(verb) => verb.run(store).await,
         Verb::Init(verb) => verb.run().await,
+        Verb::Open(verb) => verb.run(store, &configured()?).await,
         Verb::Report(verb) => verb.run(store).await,
         Verb::Edit(verb) => return verb.run(store).await,
         Verb::Parallel(verb) => verb.run(store).await,

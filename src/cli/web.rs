@@ -1,15 +1,14 @@
-//! Sets up and starts the web server for `serve`, `worker --listen` and `mcp`.
+//! Sets up and starts the web server for `serve`, `open`, `worker --listen` and `mcp`.
 
 use std::fs;
 use std::net::{SocketAddr, TcpListener, TcpStream};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use leasehold::domain::notation::excerpt;
 use leasehold::process::machine_lock::LockDir;
 use leasehold::store::StoreUrl;
 use leasehold::{Config, host_name};
-use metrics_exporter_prometheus::PrometheusHandle;
 use serde_json::json;
 
 use crate::cli::args::agent_kinds;
@@ -79,7 +78,10 @@ pub(crate) fn open(
             "other machines can reach {address}, and tokens and output travel unencrypted: put a TLS proxy in front"
         ));
     }
-    let settings = settings(store, state, locks, allow, &options.agents, site(options)?, record())?;
+    let (site, state_dir) = (site(options)?, state.directory()?);
+    let access = tokens(&state_dir)?;
+    let settings = settings(store, state_dir, locks, allow, &options.agents, access)?;
+    let settings = Settings { site, metrics: record(), ..settings };
     let has_random_port = options.listen.is_some_and(|address| address.port() == 0);
     Ok(Some(Opened { listener, has_random_port, settings, lingers: false }))
 }
@@ -101,12 +103,11 @@ fn site(options: &WebOptions) -> Result<Site, Failure> {
 
 pub(crate) fn settings(
     store: &StoreUrl,
-    state: &StateOption,
+    state_dir: PathBuf,
     locks: Option<LockDir>,
     allow: &AllowOption,
     agents: &ClientOptions,
-    site: Site,
-    metrics: Option<PrometheusHandle>,
+    access: Access,
 ) -> Result<Settings, Failure> {
     let allow_commands = allow.list()?;
     // Kinds that come with the program run programs that the operator has not named.
@@ -115,8 +116,6 @@ pub(crate) fn settings(
         !kind.is_shipped || agents.allows(&kind.name) || allow_commands.allows(&kind.command[0])
     });
     let own_kinds = kinds.map(|kind| kind.name.clone()).collect();
-    let state_dir = state.directory()?;
-    let access = tokens(&state_dir)?;
     Ok(Settings {
         store: store.clone(),
         identity: identity(),
@@ -124,17 +123,18 @@ pub(crate) fn settings(
         state_dir,
         locks,
         access,
-        site,
+        site: Site::default(),
         variables: agents.client_env.clone(),
         agents: rules(agents),
         prepare: Box::new(limits::of_kind),
         limits: limits::known(),
-        metrics,
+        metrics: None,
         owner: None,
+        reviewer: None,
     })
 }
 
-pub(crate) fn rules(agents: &ClientOptions) -> AgentRules {
+fn rules(agents: &ClientOptions) -> AgentRules {
     AgentRules {
         kinds: agent_kinds::all().map(|(kind, _)| kind.name.clone()).collect(),
         access: agents.client_access.iter().copied().max(),
@@ -146,7 +146,7 @@ pub(crate) fn rules(agents: &ClientOptions) -> AgentRules {
 }
 
 /// Reads the tokens, or makes them.
-fn tokens(state_dir: &Path) -> Result<Access, Failure> {
+pub(crate) fn tokens(state_dir: &Path) -> Result<Access, Failure> {
     Access::load(state_dir).map_err(|error| {
         let file = Access::file(state_dir);
         let advice =
@@ -226,7 +226,7 @@ pub(crate) fn link(
     let address = options.listen.or_else(known).unwrap_or(ADDRESS);
     TcpStream::connect_timeout(&address, PATIENCE).map_err(|error| {
             Failure::Refused(format!(
-                "no server is listening at {address} ({error}): start one with `leasehold serve`, or with `leasehold restart --listen {ADDRESS}` in the background"
+                "no server is listening at {address} ({error}): use `leasehold open`, or start one with `leasehold serve`, or with `leasehold restart --listen {ADDRESS}` in the background"
             ))
         })?;
     let access = tokens(state_dir)?;

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, HashMap};
 use jiff::tz::TimeZone;
 
 use super::detail::Mask;
-use super::listing::ENDED;
+use super::listing::{ENDED, MOST_COUNTED};
 use super::merge::inbox::{Entry, Inbox};
 use super::{BatchOverview, BatchState, Overview, Queue, TaskSummary};
 use crate::config::host_name;
@@ -26,8 +26,8 @@ use crate::report::{
 };
 use crate::store::Run;
 use crate::store::ops::{
-    Ended, Section, ended_since, newest_tasks, spent_since, stored_results, task_facts,
-    tasks_with_ids,
+    Ended, Group, Section, count_tasks, ended_since, newest_tasks, spent_since, stored_results,
+    task_facts, tasks_with_ids,
 };
 
 /// The most tasks that are listed as done, and as needing attention.
@@ -106,7 +106,8 @@ impl Queue {
         seen.running.retain(|task| !has_ended(task));
         seen.waiting.retain(|waiting| waiting.count > 1 || !has_ended(&waiting.first));
         report.counts.running = seen.running.len() + running_in_batches;
-        report.counts.waiting = waiting + seen.interrupted.len();
+        report.interrupted = seen.interrupted.len();
+        report.counts.waiting = waiting + report.interrupted;
         seen.running.truncate(MAX_OTHERS);
 
         let kept = self.kept_worktrees().await?;
@@ -168,6 +169,20 @@ impl Queue {
             ends.into_iter().reduce(f64::max),
             &TimeZone::system(),
         ))
+    }
+
+    /// Returns the [`Report::attention_count`] of the default period, unless that takes reading [`MOST_COUNTED`] tasks or more.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn attention_count(&self) -> Result<Option<usize>, Error> {
+        let since = self.report_start().await?;
+        for group in [Group::Queued, Group::Waiting, Group::EndedSince(since)] {
+            if self.read(count_tasks(group, MOST_COUNTED)).await? >= MOST_COUNTED as usize {
+                return Ok(None);
+            }
+        }
+        Ok(Some(self.report(since).await?.attention_count()))
     }
 
     /// Counts the ended tasks, adds the batches, and returns the tasks to list, oldest first.

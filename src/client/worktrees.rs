@@ -17,7 +17,7 @@ use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{
     ForgetTree, StoreWorktree, StoredResult, directory_user, foundations, has_open_reply,
-    needed_bases, store_id, stored_diff, worktrees_of, worktrees_on_disk,
+    needed_bases, recent_settings, store_id, stored_diff, worktrees_of, worktrees_on_disk,
 };
 use crate::store::relocation::pending;
 use crate::worktree::{
@@ -54,6 +54,21 @@ pub struct RemovedWorktrees {
 }
 
 impl Queue {
+    /// Lists where the owner of a private store has queued agents and worktrees in the last 30 days, newest first. A client of
+    /// the server cannot add a directory.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    #[doc(hidden)]
+    pub async fn recent_directories(&self) -> Result<Vec<String>, Error> {
+        const MAX_AGE: f64 = 30.0 * 86_400.0;
+        const MAX_TASKS: u32 = 5000;
+        let recent =
+            self.read(recent_settings(self.shared.clock.now() - MAX_AGE, MAX_TASKS)).await?;
+        let own = recent.into_iter().filter(|it| it.permitted).filter_map(|it| it.cwd);
+        Ok(own.collect::<indexmap::IndexSet<_>>().into_iter().collect())
+    }
+
     /// Returns the worktree and the branch of a task. Nothing if it has none, or has not started.
     ///
     /// # Errors

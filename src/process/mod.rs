@@ -15,6 +15,7 @@ pub mod cgroup;
 pub(crate) mod children;
 mod files;
 mod locks;
+pub mod peer;
 pub(crate) mod shutdown;
 pub mod signals;
 mod spawning;

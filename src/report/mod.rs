@@ -76,6 +76,9 @@ pub struct Report {
     pub waiting: Vec<WaitingTasks>,
     /// The batches, oldest first. Each stands for its tasks, except for ended ones with an answer or a branch.
     pub batches: Vec<ReportedBatch>,
+    /// The part of `counts.waiting` that the overview counts apart.
+    #[serde(skip)]
+    pub(crate) interrupted: usize,
     #[serde(skip)]
     pub(crate) zone: TimeZone,
 }
@@ -247,6 +250,7 @@ impl Report {
             running: Vec::new(),
             waiting: Vec::new(),
             batches: Vec::new(),
+            interrupted: 0,
             zone,
         };
         report.with_headline()

@@ -58,7 +58,8 @@ impl Report {
             (counts.still_open, "still open"),
             (counts.cancelled, "cancelled"),
             (counts.running, "running"),
-            (counts.waiting, "waiting"),
+            (self.interrupted, "interrupted"),
+            (counts.waiting.saturating_sub(self.interrupted), "waiting"),
         ];
         parts.extend(
             others

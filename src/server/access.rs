@@ -1,18 +1,20 @@
 //! Who sent a request, and what they may do.
 
+mod browser;
 mod sessions;
 mod tokens;
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use actix_web::HttpRequest;
 use actix_web::http::header;
+use actix_web::{HttpMessage, HttpRequest};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use rustix::rand::{GetRandomFlags, getrandom};
 use subtle::ConstantTimeEq;
 
+pub(crate) use browser::{Browser, HasPassword};
 use sessions::Sessions;
 pub(crate) use sessions::{COOKIE_AGE, cookie_name, cookies};
 use tokens::Tokens;
@@ -58,17 +60,31 @@ pub(crate) struct Caller {
 pub(crate) struct Access {
     tokens: Tokens,
     sessions: Sessions,
+    pub(super) browser: Option<Browser>,
 }
 
 impl Access {
     /// Reads the tokens from the state directory, or creates them.
     pub(crate) fn load(state_dir: &Path) -> io::Result<Access> {
-        Ok(Access { tokens: Tokens::load(state_dir)?, sessions: Sessions::new(state_dir) })
+        Ok(Access {
+            tokens: Tokens::load(state_dir)?,
+            sessions: Sessions::new(state_dir),
+            browser: None,
+        })
     }
 
     /// Accepts one new token, which is never written to a file.
     pub(crate) fn ephemeral(state_dir: &Path) -> io::Result<Access> {
-        Ok(Access { tokens: Tokens::ephemeral()?, sessions: Sessions::new(state_dir) })
+        Ok(Access {
+            tokens: Tokens::ephemeral()?,
+            sessions: Sessions::new(state_dir),
+            browser: None,
+        })
+    }
+
+    /// Accepts only the browsers that `leasehold open` signs in.
+    pub(crate) fn for_browser(state_dir: &Path, first_page: String) -> io::Result<Access> {
+        Ok(Access { browser: Some(Browser::new(first_page)?), ..Access::ephemeral(state_dir)? })
     }
 
     pub(crate) fn file(state_dir: &Path) -> PathBuf {
@@ -116,7 +132,10 @@ impl Access {
             }
             None => self.sessions.signer(&tokens, request)?,
         };
-        Some(Caller { scope: token.scope, name: token.name.clone() })
+        let lacks_password =
+            self.browser.is_some() && !request.extensions().contains::<HasPassword>();
+        let scope = if lacks_password { Scope::Read } else { token.scope };
+        Some(Caller { scope, name: token.name.clone() })
     }
 
     /// The secret of the unnamed token with the widest scope.

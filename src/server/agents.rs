@@ -46,27 +46,53 @@ impl Web {
         new: &NewTry,
         changes: ReplyChanges,
     ) -> Result<Task, Problem> {
+        let (web, draft) = self.draft_reply(to, text, new, changes).await?;
+        let warnings =
+            if draft.changes_what_runs() { web.warnings(&draft.task).await } else { Vec::new() };
+        let caller = web.caller_variables();
+        let mut queued = web.queue.submit_reply_to(to, draft.task, new, caller.as_ref()).await?;
+        queued.warnings.extend(warnings);
+        self.shown_queued(queued).await
+    }
+
+    /// Checks whether the reply box of this task can work. Nothing is stored.
+    pub(super) async fn check_reply(&self, id: &str) -> Result<(), Problem> {
+        // The box has a field for each of these.
+        let env = self.variables.iter().map(|name| (name.clone(), String::new())).collect();
+        let (to, new) = (self.queue.task(id).await?, NewTry { env, ..NewTry::default() });
+        let (web, Draft { task, .. }) =
+            self.draft_reply(&to, "?", &new, Default::default()).await?;
+        if task.settings.permitted { Ok(()) } else { Ok(web.queue.check_allow_list(&task)?) }
+    }
+
+    /// Builds and authorizes a reply. Also returns the server whose rules apply to it.
+    async fn draft_reply(
+        &self,
+        to: &Run,
+        text: &str,
+        new: &NewTry,
+        changes: ReplyChanges,
+    ) -> Result<(&Web, Draft), Problem> {
         if !self.agents.kinds.contains(&to.action_kind) {
             let detail = format!("a task of the kind {} takes no replies", to.action_kind);
             return Err(Problem::new(409, "not_an_agent", detail));
         }
-        self.allow_variables(new.env.keys())?;
-        let caller = self.caller_variables();
-        let mut draft = Draft::of(self.queue.draft_reply(to, text, new, caller.as_ref()).await?);
+        let is_plain = new.env.is_empty() && matches!(changes, (None, None, None, _));
+        let web = self.for_follow_up(!is_plain, "reply")?;
+        web.allow_variables(new.env.keys())?;
+        let caller = web.caller_variables();
+        let mut draft = Draft::of(web.queue.draft_reply(to, text, new, caller.as_ref()).await?);
+        self.require_sandbox(&draft.task, "reply")?;
         let mut patch = Patch::default();
         (patch.check, patch.setup, patch.network, patch.merge) = changes;
-        self.apply(&mut draft, &patch)?;
-        self.normalize(&mut draft.task);
-        self.authorize_follow_up(&draft.task, "reply")?;
+        web.apply(&mut draft, &patch)?;
+        web.normalize(&mut draft.task);
+        web.authorize_follow_up(&draft.task, "reply")?;
         let settings = &mut draft.task.settings;
         // Its merge runs the checks of other tasks on this client's code, and the allow-list has seen none of them.
-        if self.owner.is_none() && settings.options().merge && !has_check(settings) {
+        if web.owner.is_none() && settings.options().merge && !has_check(settings) {
             (settings.permitted, settings.snapshot) = (false, None);
         }
-        let warnings =
-            if draft.changes_what_runs() { self.warnings(&draft.task).await } else { Vec::new() };
-        let mut queued = self.queue.submit_reply_to(to, draft.task, new, caller.as_ref()).await?;
-        queued.warnings.extend(warnings);
-        self.shown_queued(queued).await
+        Ok((web, draft))
     }
 }

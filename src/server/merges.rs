@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use leasehold::client::{Found, MergeOptions, Selection, TaskResult};
+use leasehold::client::{Found, MergeOptions, MergePlan, Selection, TaskResult};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::worktree::TARGET;
@@ -12,7 +12,7 @@ use leasehold::types::Batch;
 
 use super::Web;
 use super::answers::{ShownBatch, WholeTask};
-use super::problem::Answer;
+use super::problem::{Answer, Problem};
 use crate::view::merges::{Decision, Merges, REPAIR};
 use crate::view::tasks::outcome_of;
 
@@ -29,6 +29,23 @@ impl Web {
         word: &str,
         env: BTreeMap<String, String>,
     ) -> Answer<Merges> {
+        let web = self.for_follow_up(!env.is_empty(), decision.verb())?;
+        let plan = web.plan(decision, word, env).await?;
+        Ok(Merges::of(&web.queue.apply_plan(plan).await?, decision))
+    }
+
+    /// Why the button for a decision would be refused. Nothing if git does not answer in time.
+    pub(super) async fn decision_refusal(&self, decision: Decision, id: &str) -> Option<Problem> {
+        let plan = self.reviewer.as_deref().unwrap_or(self).plan(decision, id, BTreeMap::new());
+        tokio::time::timeout(GIT_TIMEOUT, plan).await.ok()?.err()
+    }
+
+    async fn plan(
+        &self,
+        decision: Decision,
+        word: &str,
+        env: BTreeMap<String, String>,
+    ) -> Answer<MergePlan> {
         self.allow_variables(env.keys())?;
         let selection = Selection::of([match self.queue.lookup(word).await? {
             Found::Task(task) => task.id,
@@ -40,9 +57,8 @@ impl Web {
             Decision::Merge => self.queue.plan_merge(&selection, &options).await?,
             Decision::Discard => self.queue.plan_discard(&selection, &options).await?,
         };
-        let verb = if decision == Decision::Merge { "merge" } else { "discard" };
-        plan.tasks().try_for_each(|task| self.authorize_follow_up(task, verb))?;
-        Ok(Merges::of(&self.queue.apply_plan(plan).await?, decision))
+        plan.tasks().try_for_each(|task| self.authorize_follow_up(task, decision.verb()))?;
+        Ok(plan)
     }
 
     /// The merge status of a task. Nothing if git does not answer in time.
@@ -94,6 +110,13 @@ impl Web {
         }
         shown.warnings = merges.iter().take(MAX_NAMED).map(in_words).collect();
         Ok(shown)
+    }
+
+    /// As [`Web::decision_refusal`]. The tasks of a batch share their settings, so the first one stands for all, without git.
+    pub(super) async fn batch_merge_refusal(&self, batch: &Batch) -> Option<Problem> {
+        let first = self.first_of(batch, &[Status::Completed]).await.ok()??;
+        let task = self.queue.stored_task(&first).await.ok()?;
+        self.reviewer.as_deref().unwrap_or(self).authorize_follow_up(&task, "merge").err()
     }
 
     pub(super) async fn has_worktrees(&self, batch: &Batch) -> Answer<bool> {

@@ -6,6 +6,7 @@ mod access;
 mod agents;
 mod answers;
 mod api;
+mod attention;
 mod batch_form;
 mod batches;
 mod day;
@@ -22,6 +23,7 @@ mod permissions;
 mod prefix;
 mod problem;
 mod recheck;
+mod reviewer;
 mod site;
 mod socket;
 
@@ -40,7 +42,7 @@ use actix_web::http::header;
 use actix_web::middleware::{DefaultHeaders, Next, from_fn};
 use actix_web::rt::System;
 use actix_web::web::{self, Data, Payload, ServiceConfig};
-use actix_web::{App, HttpRequest, HttpResponse, HttpServer};
+use actix_web::{App, HttpMessage, HttpRequest, HttpResponse, HttpServer};
 use leasehold::client::WaitOptions;
 use leasehold::domain::allow::AllowList;
 use leasehold::domain::event::EventId;
@@ -51,8 +53,8 @@ use leasehold::{Config, Error, NewTask, Queue};
 use metrics_exporter_prometheus::PrometheusHandle;
 use tokio::sync::{Semaphore, oneshot, watch};
 
-use access::Caller;
 pub(crate) use access::{Access, Scope, Token, TokenFile};
+use access::{Browser, Caller, HasPassword};
 use endpoint::{Endpoint, ROOT, leave_unread};
 pub(crate) use mcp::on_stdio;
 pub(crate) use metrics::record;
@@ -95,6 +97,8 @@ pub(crate) struct Settings {
     pub limits: Vec<(String, Option<u32>)>,
     pub metrics: Option<PrometheusHandle>,
     pub owner: Option<Box<dyn Owner>>,
+    /// The same store with an `owner`, for the requests that [`reviewer`] names.
+    pub reviewer: Option<Web>,
 }
 
 /// The server as one caller uses it.
@@ -126,11 +130,13 @@ pub(crate) struct Common {
     limits: Vec<(String, Option<u32>)>,
     metrics: Option<PrometheusHandle>,
     owner: Option<Box<dyn Owner>>,
+    reviewer: Option<Arc<Web>>,
     /// The newest event. It is kept up to date while somebody listens.
     newest: watch::Sender<Option<EventId>>,
     listeners: Arc<Semaphore>,
     waits: Semaphore,
     day: day::Day,
+    attention: attention::Attention,
 }
 
 /// The threads for requests.
@@ -153,6 +159,7 @@ impl Web {
             limits,
             metrics,
             owner,
+            reviewer,
         } = settings;
         let allow = queue.allow_commands.clone();
         let queue = Queue::connect(&store, Mode::Write, queue, locks.clone())?.reading_apart()?;
@@ -170,10 +177,12 @@ impl Web {
             limits,
             metrics,
             owner,
+            reviewer: reviewer.map(Arc::new),
             newest: watch::channel(None).0,
             listeners: Arc::new(Semaphore::new(live::MOST_LISTENERS)),
             waits: Semaphore::new(MOST_WAITS),
             day: day::Day::default(),
+            attention: attention::Attention::default(),
         };
         Ok(Web { queue: queue.acting_as(&identity)?, common: Arc::new(common) })
     }
@@ -221,6 +230,10 @@ impl Server {
     /// The last part of a link that signs a browser in, once.
     pub(crate) fn link(&self) -> io::Result<String> {
         self.web.access.link()
+    }
+
+    pub(crate) fn browser(&self) -> Option<&Browser> {
+        self.web.access.browser.as_ref()
     }
 
     /// A token that allows everything.
@@ -312,12 +325,15 @@ async fn guard<B: MessageBody + 'static>(
     mut request: ServiceRequest,
     next: Next<B>,
 ) -> Result<ServiceResponse<EitherBody<B>>, actix_web::Error> {
-    // A password is meant for a proxy, and would hide the cookie.
+    let web = request.app_data::<Data<Web>>().cloned();
+    // A password is that of `leasehold open` or of a proxy, and must not hide the cookie.
     let given = request.headers().get(header::AUTHORIZATION);
-    if given.is_some_and(|given| given.as_bytes().starts_with(b"Basic ")) {
+    if let Some(given) = given.filter(|given| given.as_bytes().starts_with(b"Basic ")) {
+        if web.iter().flat_map(|web| &web.access.browser).any(|browser| browser.accepts(given)) {
+            request.extensions_mut().insert(HasPassword);
+        }
         request.headers_mut().remove(header::AUTHORIZATION);
     }
-    let web = request.app_data::<Data<Web>>().cloned();
     if let Some(web) = web
         && let Err(problem) = web.site.check_origin(request.request())
     {
@@ -360,7 +376,15 @@ pub(crate) fn allowed(web: &Web, request: &HttpRequest, needed: Scope) -> Result
         }
         false => "send a token of this server as `Authorization: Bearer TOKEN`",
     };
-    match web.access.caller(request) {
+    let caller = web.access.caller(request);
+    if web.access.browser.is_some() && caller.as_ref().is_none_or(|it| it.scope < needed) {
+        let (status, code) = if caller.is_some() { (403, "scope") } else { (401, "not_signed_in") };
+        let problem = Problem::new(status, code, "this browser must sign in again");
+        return Err(
+            problem.with_advice("press Enter in the terminal of `leasehold open` for a link")
+        );
+    }
+    match caller {
         None => Err(Problem::new(401, "not_signed_in", advice)),
         Some(Caller { scope, .. }) if scope < needed => {
             let detail = format!(

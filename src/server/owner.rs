@@ -1,4 +1,4 @@
-//! Request handling for `leasehold.local()`, where the client runs as the same user as the server.
+//! Request handling for `leasehold.local()` and `leasehold open`, where the client runs as the same user as the server.
 
 use leasehold::client::NewBatch;
 use leasehold::environment::{Snapshot, Variables};
@@ -11,6 +11,12 @@ use super::problem::Answer;
 pub(crate) trait Owner: Send + Sync {
     /// Builds and checks a task.
     fn task(&self, spec: Spec) -> Answer<NewTask>;
+
+    /// Whether the project file of a directory has a check. Refuses a file that is not approved.
+    fn has_check(&self, directory: &str) -> Answer<bool>;
+
+    /// Whether the program of an agent can be found.
+    fn is_installed(&self, agent: &str) -> bool;
 
     /// Fills in the defaults of a batch. Takes out its directory if that has a placeholder.
     fn template(&self, spec: &mut Spec) -> Answer<Option<String>>;
@@ -66,6 +72,6 @@ impl Web {
     }
 
     pub(super) fn caller_variables(&self) -> Option<Variables> {
-        self.owner.as_ref().map(|owner| owner.variables())
+        self.reviewer.as_deref().unwrap_or(self).owner.as_ref().map(|owner| owner.variables())
     }
 }

@@ -70,6 +70,11 @@ impl Problem {
         Problem { detail: format!("{part}: {}", self.detail), ..self }
     }
 
+    /// Adds advice for a client that also has the command line.
+    pub(crate) fn with_advice(self, advice: &str) -> Problem {
+        Problem { detail: format!("{}; {advice}", self.detail), ..self }
+    }
+
     pub(crate) fn is_not_found(&self) -> bool {
         self.status == 404
     }

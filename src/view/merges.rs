@@ -20,6 +20,12 @@ pub(crate) enum Decision {
     Discard,
 }
 
+impl Decision {
+    pub(crate) fn verb(self) -> &'static str {
+        if self == Decision::Merge { "merge" } else { "discard" }
+    }
+}
+
 /// The outcome of a merge or discard request.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(rename = "MergeReport")]

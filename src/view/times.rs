@@ -51,7 +51,12 @@ pub(crate) fn time_of_schedule(schedule: &Schedule, at: f64) -> String {
 
 /// Formats Unix seconds as `14:05:07`.
 pub(crate) fn exact_clock(seconds: f64) -> String {
-    local(seconds).map_or_else(|| seconds.to_string(), |at| at.strftime("%H:%M:%S").to_string())
+    formatted(seconds, "%H:%M:%S")
+}
+
+/// Formats Unix seconds as local time, with the directives of `strftime`.
+pub(crate) fn formatted(seconds: f64, format: &str) -> String {
+    local(seconds).map_or_else(|| seconds.to_string(), |at| at.strftime(format).to_string())
 }
 
 /// The day in local time, as programs sort it: `2026-12-17`.

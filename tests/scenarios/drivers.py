@@ -421,7 +421,9 @@ class Pages(Driver):
         return json.loads(accepted(self.server.request(method, path, body, self.headers)))
 
     def click(self, task: str, label: str) -> Any:
-        for button in self.page(f"/tasks/{task}").one("[data-part=head]").all("[data-post]"):
+        for button in self.page(f"/tasks/{task}").all("[data-post]"):
+            if button.text == label and "disabled" in button.attributes:
+                raise Rejected(button.attributes["title"])
             if button.text == label:
                 return self.send("POST", button.attributes["data-post"], {})
         raise Rejected(f"the page has no button {label}")

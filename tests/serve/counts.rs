@@ -79,8 +79,8 @@ fn each_count_is_the_length_of_its_list() {
             ("interrupted", 2, "2 interrupted"),
             ("waiting", 103, "103 waiting"),
             ("ended", 15, "15 ended in 24 h"),
-            ("failed", 8, "8 tasks failed"),
-            ("attention", 1, "<strong>1 completed task needs"),
+            ("failed", 8, "8 failed"),
+            ("attention", 1, "1 with a warning"),
         ] {
             let path = format!("/tasks?group={group}");
             assert!(now.contains(&format!("href=\"{path}\">{link}")), "{group}: {now}");

@@ -145,7 +145,7 @@ impl StoreOption {
     }
 }
 
-#[derive(Debug, Default, clap::Args)]
+#[derive(Debug, Clone, Default, clap::Args)]
 pub(crate) struct StateOption {
     /// The directory for this machine's running tasks and their output; on a local file system
     ///

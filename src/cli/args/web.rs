@@ -82,6 +82,13 @@ pub(crate) struct ClientOptions {
 }
 
 impl ClientOptions {
+    /// Those of the configuration file, which `command` has as the defaults of `mcp`.
+    pub(crate) fn configured(command: &clap::Command) -> ClientOptions {
+        let mcp = command.find_subcommand("mcp").cloned();
+        let matches = mcp.and_then(|mcp| mcp.try_get_matches_from(["mcp"]).ok());
+        matches.and_then(|it| clap::FromArgMatches::from_arg_matches(&it).ok()).unwrap_or_default()
+    }
+
     pub(crate) fn allows(&self, agent: &str) -> bool {
         self.client_agents.iter().any(|allowed| allowed == agent)
     }

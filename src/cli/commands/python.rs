@@ -1,27 +1,20 @@
 //! `leasehold python-bridge`: the calls of the Python module. Paths are printed as bytes, since they need not be UTF-8.
 
-mod owner;
-
 use std::collections::BTreeMap;
 
 use clap::Subcommand;
-use leasehold::Config;
-use leasehold::domain::agent_options::Access as AgentAccess;
 use leasehold::process::machine_lock::LockDir;
 use serde_json::json;
 
 use crate::cli::args::allow::{AllowOption, KindOption};
-use crate::cli::args::limits;
 use crate::cli::args::locks::LockOption;
-use crate::cli::args::operator::identity;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::Admission;
-use crate::cli::args::web::ClientOptions;
+use crate::cli::config;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::signals::{Signals, end_with_parent};
-use crate::cli::{config, web};
-use crate::server::{Access, AgentRules, Server, Settings, Site, Socket, Web};
+use crate::server::{Server, Socket, Web};
 
 /// Called by the Python module. Prints JSON
 #[derive(Debug, clap::Args)]
@@ -60,33 +53,16 @@ async fn serve(store: &StoreOption, kinds: &KindOption) -> Result<(), Failure> {
     // With these variables, a process in any directory finds the same queue.
     let place = [
         ("LEASEHOLD_STORE", store.full_address()?),
-        ("LEASEHOLD_STATE_DIR", state_dir.clone().into()),
+        ("LEASEHOLD_STATE_DIR", state_dir.into()),
         ("LEASEHOLD_LOCK_DIR", named_locks.unwrap_or_default().into()),
         (config::VARIABLE, "".into()),
     ];
     let place = place.into_iter().chain(store.environment()?);
     let place: BTreeMap<_, _> =
         place.map(|(name, value)| (name, value.into_encoded_bytes())).collect();
-    let settings = Settings {
-        store: admission.url.clone(),
-        identity: identity(),
-        queue: Config { own_kinds: kinds.read()?, ..admission.config.clone() },
-        access: Access::ephemeral(&state_dir)?,
-        state_dir,
-        // Created now, so that the death of a worker that starts later is noticed at once.
-        locks: LockDir::open(&lock_dir).ok(),
-        site: Site::default(),
-        variables: Vec::new(),
-        agents: AgentRules {
-            access: Some(AgentAccess::Full),
-            warnings: owner::warnings,
-            ..web::rules(&ClientOptions::default())
-        },
-        prepare: Box::new(limits::of_kind),
-        limits: limits::known(),
-        metrics: None,
-        owner: Some(Box::new(owner::CommandLine(admission))),
-    };
+    // Created now, so that the death of a worker that starts later is noticed at once.
+    let locks = LockDir::open(&lock_dir).ok();
+    let settings = super::owner::settings(admission, state, locks, kinds.read()?)?;
     let (socket, name) = Socket::private()?;
     let server = Server::start(socket, Web::open(settings).await?).await?;
     let mut signals = Signals::new(None, false)?;

@@ -1,6 +1,9 @@
 //! `leasehold serve` and `leasehold mcp`.
 
 use std::process::ExitCode;
+use std::time::Duration;
+
+use leasehold::host_name;
 
 use super::worker;
 use crate::cli::args::allow::AllowOption;
@@ -9,11 +12,11 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::this_directory;
 use crate::cli::args::web::{ADDRESS, ClientOptions, WebOptions};
 use crate::cli::args::worker::WorkerOptions;
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{out, systemd};
 use crate::cli::signals::{Signals, end_with_parent};
 use crate::cli::web;
-use crate::server::{Site, Web, on_stdio};
+use crate::server::{Web, on_stdio};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -24,7 +27,8 @@ Examples:
 
 /// Run a worker with a dashboard and an HTTP API
 ///
-/// It prints a sign-in link for your browser. Programs and teammates use tokens: see `leasehold token`. Only this
+/// To review your own tasks, use `leasehold open` instead. This prints a sign-in link for your browser.
+/// Programs and teammates use tokens: see `leasehold token`. Only this
 /// machine can connect unless --listen names another address.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
@@ -51,10 +55,25 @@ impl Serve {
             return Ok(ExitCode::SUCCESS);
         }
         let web = self.worker.web.at(listen.unwrap_or(ADDRESS));
-        match self.no_worker {
-            true => self.without_worker(store, &web).await,
-            false => worker::run(&self.worker, store, &web).await,
+        if self.no_worker {
+            return self.without_worker(store, &web).await;
         }
+        if !self.worker.child && self.finds_worker(store).await {
+            failure::say(
+                "warning: a worker is already running on this machine, and this adds a second one, so more tasks can run at once; \
+                 for the dashboard alone, use `leasehold open` or --no-worker",
+            );
+        }
+        worker::run(&self.worker, store, &web).await
+    }
+
+    /// The worker's own start reports a store that cannot be read.
+    async fn finds_worker(&self, store: &StoreOption) -> bool {
+        let Ok(queue) = store.read_with(self.worker.locks.if_usable(&self.worker.state)) else {
+            return false;
+        };
+        let workers = tokio::time::timeout(Duration::from_secs(5), queue.live_workers()).await;
+        workers.into_iter().flatten().flatten().any(|worker| worker.host == Some(host_name()))
     }
 
     async fn without_worker(
@@ -103,15 +122,9 @@ pub(crate) struct Mcp {
 impl Mcp {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let locks = self.locks.if_usable(&self.state);
-        let settings = web::settings(
-            &store.url_for_writing()?,
-            &self.state,
-            locks,
-            &self.allow,
-            &self.agents,
-            Site::default(),
-            None,
-        )?;
+        let (url, state_dir) = (store.url_for_writing()?, self.state.directory()?);
+        let access = web::tokens(&state_dir)?;
+        let settings = web::settings(&url, state_dir, locks, &self.allow, &self.agents, access)?;
         on_stdio(Web::open(settings).await?, this_directory()?).await.map_err(Failure::Refused)
     }
 }

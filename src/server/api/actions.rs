@@ -71,6 +71,18 @@ impl Web {
         Ok(OrBatch::Task(self.shown_queued(report.into_queued(word)?).await?))
     }
 
+    /// Why the Retry button of each of these tasks would be refused, by its id.
+    pub(crate) async fn retry_refusals(&self, tasks: &[Run]) -> BTreeMap<String, Problem> {
+        let (mut options, mut refusals) = (RetryOptions::default(), BTreeMap::new());
+        options.caller = self.caller_variables();
+        for task in tasks.iter().filter(|task| task.has_ended()) {
+            if let Err(error) = self.queue.draft_retry(task, &options).await {
+                refusals.insert(task.id.clone(), error.into());
+            }
+        }
+        refusals
+    }
+
     pub(crate) fn retry_options(&self, form: RetryForm) -> RetryOptions {
         let mut options = RetryOptions::default();
         (options.env, options.caller) = (form.env, self.caller_variables());

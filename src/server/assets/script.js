@@ -6,8 +6,14 @@ const root = new URL('..', document.currentScript.src).pathname.slice(0, -1);
 const api = `${root}/api/v1`;
 const notice = document.getElementById('notice');
 
+// Messages have their commands between backticks.
+function write(element, words) {
+  const code = textContent => Object.assign(document.createElement('code'), { textContent });
+  element.replaceChildren(...words.split('`').map((part, index) => index % 2 ? code(part) : part));
+}
+
 function say(words, isBad) {
-  notice.textContent = words;
+  write(notice, words);
   notice.className = isBad ? 'bad' : 'good';
   clearTimeout(say.timer);
   say.timer = setTimeout(() => { notice.textContent = ''; notice.className = ''; }, 8000);
@@ -26,7 +32,7 @@ async function send(method, path, body) {
 
 const isTyping = part => part.contains(document.activeElement) && document.activeElement.matches('input:not([type=checkbox]), select, textarea');
 // A list with a selection stands still, so that the buttons act on the rows that the reader saw.
-const hasInput = part => [...part.querySelectorAll('input')].some(input => input.checked || input.value !== input.defaultValue);
+const hasInput = part => [...part.querySelectorAll('input, textarea')].some(input => input.checked || input.value !== input.defaultValue);
 const isInUse = part => isTyping(part) || hasInput(part)
   || part.querySelector('.armed') || !getSelection().isCollapsed && part.contains(getSelection().anchorNode);
 
@@ -59,9 +65,9 @@ function replace(fresh) {
       before = old;
     } else if (old) {
       const focused = focusedIn(old, part);
-      const scrolled = scrollers(old).map(({ scrollLeft }) => scrollLeft);
+      const scrolled = scrollers(old).map(({ scrollLeft, scrollTop }) => [scrollLeft, scrollTop]);
       old.replaceWith(part);
-      scrollers(part).forEach((scroller, index) => { scroller.scrollLeft = scrolled[index] ?? 0; });
+      scrollers(part).forEach((scroller, index) => scroller.scrollTo(...scrolled[index] ?? [0, 0]));
       focused?.focus({ preventScroll: true });
       before = part;
     } else if (before && before.parentElement.id === 'main') {
@@ -79,7 +85,7 @@ async function refresh() {
   if (isBusy) { isAsked = true; return; }
   isBusy = true;
   try {
-    const answer = await fetch(location.href, { cache: 'no-store' });
+    const answer = await fetch(location.href, { cache: 'no-store', headers: { 'x-refresh': '1' } });
     if (new URL(answer.url).pathname === `${root}/sign-in`) return location.reload();
     // A proxy responds in place of a server that is down.
     if ([502, 504].includes(answer.status)) throw new Error(answer.statusText);
@@ -270,11 +276,30 @@ function outcome(verb, result) {
 // Opens the page of a new task, and shows its warnings there.
 function visit(task) {
   if (task.warnings?.length) sessionStorage.setItem('warning', task.warnings.join('; '));
-  location.assign(`${root}/tasks/${task.id}`);
+  // The rest of the query says how far a review has come.
+  const url = new URL(`${root}/tasks/${task.id}${location.search}`, location);
+  url.searchParams.delete('attempt');
+  location.assign(url);
 }
 
 if (sessionStorage.getItem('warning')) say(sessionStorage.getItem('warning'), true);
 sessionStorage.removeItem('warning');
+
+// Lets a button ask before it acts.
+function arm(button, question) {
+  disarm();
+  [button.dataset.name, button.textContent, armedAt] = [button.textContent, question, Date.now()];
+  button.classList.add('armed');
+  disarm.timer = setTimeout(() => { disarm(); refresh(); }, 4000);
+}
+
+function disarm() {
+  clearTimeout(disarm.timer);
+  for (const button of document.querySelectorAll('.armed')) {
+    button.classList.remove('armed');
+    button.textContent = button.dataset.name;
+  }
+}
 
 document.addEventListener('click', async event => {
   const button = event.target.closest('button');
@@ -283,17 +308,10 @@ document.addEventListener('click', async event => {
   if (open) return document.getElementById(open).showModal();
   if ('close' in button.dataset) return button.closest('dialog').close();
   if (!post) return;
-  if (ask && !button.classList.contains('armed')) {
-    const name = button.textContent;
-    button.classList.add('armed');
-    // A double click must not confirm.
-    armedAt = Date.now();
-    button.textContent = ask;
-    setTimeout(() => { button.classList.remove('armed'); button.textContent = name; }, 4000);
-    return;
-  }
-  if (ask && Date.now() - armedAt < 600) return;
-  button.classList.remove('armed');
+  if (ask && !button.matches('.armed')) return arm(button, ask);
+  // A double click must not confirm.
+  if (ask && event.detail && Date.now() - armedAt < 600) return;
+  disarm();
   button.disabled = true;
   const isOfThisPage = button.closest('[data-part=head]');
   try {
@@ -323,6 +341,7 @@ const forms = {
     // A double click must not pay for two replies.
     button.disabled = true;
     const task = await send('POST', form.dataset.reply, { text, env }).finally(() => { button.disabled = false; });
+    sessionStorage.removeItem(form.elements.text.dataset.draft);
     form.reset();
     visit(task);
   },
@@ -354,10 +373,47 @@ document.addEventListener('submit', async event => {
   } catch (error) {
     // A dialog covers the notice.
     const inside = form.querySelector('.problem');
-    if (inside) inside.textContent = error.message;
+    if (inside) write(inside, error.message);
     else say(error.message, true);
   }
 });
+
+/* --- Reviewing --------------------------------------------------------------------------------------------------- */
+
+// An unsent reply survives Next and a reload.
+for (const box of document.querySelectorAll('[data-draft]')) box.value = sessionStorage.getItem(box.dataset.draft) ?? '';
+document.addEventListener('input', ({ target }) => {
+  if (target.dataset.draft) sessionStorage.setItem(target.dataset.draft, target.value);
+});
+
+document.addEventListener('click', ({ target }) => {
+  const link = target.closest('.files a');
+  if (link) document.querySelector(link.hash).open = true;
+});
+
+let typedAt = -Infinity;
+document.addEventListener('keydown', event => {
+  const { key, target, timeStamp } = event;
+  if (event.repeat || event.isComposing) return;
+  if (target.matches('[data-draft]')) {
+    if (key === 'Enter' && (event.ctrlKey || event.metaKey)) target.form.querySelector('button').click();
+    if (key === 'Escape') target.blur();
+  }
+  if (event.ctrlKey || event.metaKey || event.altKey || target.closest('input, select, textarea, dialog')) return;
+  const control = document.querySelector(`[aria-keyshortcuts="${CSS.escape(key)}"]`);
+  if (!(control ?? target).matches('.armed') || key === 'Escape') disarm();
+  // Somebody who types a reply outside its box must not merge or discard.
+  const isProse = !control || timeStamp - typedAt < 1000;
+  if (isProse && /^\S$/.test(key)) typedAt = timeStamp;
+  if (isProse) return;
+  event.preventDefault();
+  if (control.disabled) say(control.title, true);
+  else if (control.matches('textarea')) control.focus();
+  else if (control.matches('button:not(.armed)')) arm(control, control.dataset.ask ?? `${control.textContent}? Press again`);
+  else control.click();
+});
+
+/* --- Opening a page ---------------------------------------------------------------------------------------------- */
 
 for (const current of document.querySelectorAll('.tabs [aria-current], .graph .own')) {
   const { x, width } = current.getBoundingClientRect();
@@ -366,5 +422,12 @@ for (const current of document.querySelectorAll('.tabs [aria-current], .graph .o
 // The request tells the server whether the cookie of a sign-in link must be Secure.
 document.querySelectorAll('[data-go]').forEach(async link => {
   await send('PUT', `${root}/sign-in`).catch(() => {});
+  // The browser then keeps the password of `leasehold open` in memory, and sends it only to this origin. `fetch` cannot give it one.
+  const { user, password } = link.dataset;
+  if (password) await new Promise(onloadend => {
+    const request = Object.assign(new XMLHttpRequest(), { onloadend });
+    request.open('GET', `${root}/password`, true, user, password);
+    request.send();
+  });
   location.replace(link.href);
 });

@@ -18,8 +18,8 @@ use results::{Results, View};
 use super::post::Fields;
 use super::selecting::{self, Action};
 use super::{
-    Page, Reader, answer, button, graph, length, mark, moment, see_other, shown_status, task_mark,
-    words,
+    Page, Reader, answer, button, button_unless, graph, length, mark, moment, refusal, see_other,
+    shown_status, task_mark, words,
 };
 use crate::server::access::Scope;
 use crate::server::answers::{Task, Time};
@@ -157,8 +157,10 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
         let (places, next) = web.members(&batch, tab.statuses, view.sort, after, PAGE).await?;
         let results = Results::read(&web, &batch, &places).await?;
         let has_branches = batch.counts.completed > 0 && web.has_worktrees(&batch).await?;
+        let has_merge = has_branches && reader.may_operate();
+        let no_merge = if has_merge { web.batch_merge_refusal(&batch).await } else { None };
         let main = html! {
-            (head(&batch, has_branches, reader))
+            (head(&batch, has_branches, no_merge.as_ref(), reader))
             (attention(&web, &batch, reader).await?)
             (results.plot(&batch, &view))
             nav.tabs aria-label="Status" data-part="tabs" data-scroll {
@@ -185,13 +187,14 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
     .await
 }
 
-fn head(batch: &Batch, has_branches: bool, reader: &Reader) -> Markup {
+fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &Reader) -> Markup {
     let (counts, status) = (&batch.counts, batch.status().as_str());
     html! {
         div.head data-part="head" {
             div {
                 h1 { (harmless(&batch.name)) span.pill.{ "is-" (status) } { (mark(status)) (words(status)) } }
                 details #command { summary { code { (harmless(&batch.description)) } } }
+                (refusal("Merge", no_merge))
             }
             @if reader.may_operate() {
                 form.buttons method="post" action=(selecting::PATH) {
@@ -199,7 +202,7 @@ fn head(batch: &Batch, has_branches: bool, reader: &Reader) -> Markup {
                     input type="hidden" name="all" value="1";
                     @if batch.is_paused { (button("Resume", &format!("/batches/{}/resume", batch.id), None)) }
                     @else if counts.waiting > 0 { (button("Pause", &format!("/batches/{}/pause", batch.id), None)) }
-                    @if has_branches { (button("Merge", &format!("/batches/{}/merge", batch.id), None)) }
+                    @if has_branches { (button_unless("Merge", &format!("/batches/{}/merge", batch.id), no_merge)) }
                     @if counts.failed > 0 || batch.is_halted { (Action::Retry.button("Retry failures")) }
                     @if batch.has_ended() { (Action::Remove.button("Remove the batch")) }
                     @else { (Action::Cancel.button("Cancel the rest")) }
@@ -224,10 +227,11 @@ fn head(batch: &Batch, has_branches: bool, reader: &Reader) -> Markup {
 async fn attention(web: &Web, batch: &Batch, reader: &Reader) -> Answer<Markup> {
     let places = web.queue.batch_attention(batch).await?;
     let ids = places.iter().take(MAX_FLAGGED).map(|place| place.task_id.clone()).collect();
-    let tasks = web.shown(&web.queue.tasks_by_id(ids).await?).await?;
+    let runs = web.queue.tasks_by_id(ids).await?;
+    let (tasks, no_retry) = (web.shown(&runs).await?, web.retry_refusals(&runs).await);
     Ok(html! {
         section.card data-part="attention" aria-label="Needs attention" hidden[tasks.is_empty()] {
-            @for task in &tasks { (super::row(task, None, reader)) }
+            @for task in &tasks { (super::row(task, None, None, no_retry.get(&task.id), reader)) }
             @if places.len() > MAX_FLAGGED { p.note.soft { "and " (places.len() - MAX_FLAGGED) " more that need attention" } }
         }
     })

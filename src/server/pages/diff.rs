@@ -66,6 +66,7 @@ pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, shown: &Shown) -> M
                 }
                 @if stat.files > 0 { (size(stat)) a href="#output" { "Output ↓" } }
             }
+            @if let Some(diff) = shown.diff.as_ref().filter(|diff| diff.stat.files > 0) { (file_list(diff)) }
             dl {
                 @if let Some(result) = &whole.result {
                     dt { "State" }
@@ -85,6 +86,33 @@ pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, shown: &Shown) -> M
                     dd { (harmless(&kept)) div.soft { "Remove it and the task with " code.copy { "leasehold clean --worktrees " (detail.summary.short_id) } } }
                 }
             }
+        }
+    }
+}
+
+fn file_list(diff: &Diff) -> Markup {
+    html! {
+        nav.files aria-label="Changed files" data-scroll {
+            @for file in patch::files(diff).iter().take(MAX_FILES) {
+                a href={ "#" (id_of(file)) } { code { bdi { (harmless(&file.change.path)) } } (about(file)) }
+            }
+        }
+    }
+}
+
+/// It stays the same after a refresh, also when other files have come before this one.
+fn id_of(file: &File<'_>) -> String {
+    let mut id = DefaultHasher::new();
+    file.change.path.hash(&mut id);
+    format!("file-{:x}", id.finish())
+}
+
+fn about(file: &File<'_>) -> Markup {
+    let lines = file.change.insertions.zip(file.change.deletions).filter(|lines| *lines != (0, 0));
+    html! {
+        span.about {
+            @for label in file.labels() { span.soft { (harmless(&label)) } " " }
+            @if let Some((insertions, deletions)) = lines { (counts(insertions, deletions)) }
         }
     }
 }
@@ -120,7 +148,7 @@ pub(super) fn diff(detail: &TaskDetail, shown: &Shown) -> Markup {
             @if is_cut {
                 p.cut {
                     "This diff is too large to show in full. " a href=(download) { "Download the patch" } ", or run "
-                    code.copy { "leasehold diff " (detail.summary.short_id) " | less" } "."
+                    code.copy { "leasehold diff " (detail.summary.short_id) } "."
                 }
             }
             @for file in &files { (file) }
@@ -133,22 +161,15 @@ pub(super) fn diff(detail: &TaskDetail, shown: &Shown) -> Markup {
 /// One file, with its first `count` lines.
 fn file(file: &File<'_>, count: usize) -> Markup {
     let change = file.change;
-    // The script finds a file by its id after a refresh, also when others have come before it.
-    let mut id = DefaultHasher::new();
-    change.path.hash(&mut id);
     let is_open = count > 0 && file.hunks.len() <= MAX_OPEN_LINES && !file.is_deleted();
-    let lines = change.insertions.zip(change.deletions).filter(|lines| *lines != (0, 0));
     html! {
-        details.card.file id=(format!("file-{:x}", id.finish())) open[is_open] {
+        details.card.file id=(id_of(file)) open[is_open] {
             summary {
                 code.path {
                     @if let Some(old) = &change.old_path { bdi.soft { (harmless(old)) } " → " }
                     bdi { (harmless(&change.path)) }
                 }
-                span.about {
-                    @for label in file.labels() { span.soft { (harmless(&label)) } " " }
-                    @if let Some((insertions, deletions)) = lines { (counts(insertions, deletions)) }
-                }
+                (about(file))
             }
             @if count > 0 { div.code.mono { @for shown in &file.hunks[..count] { (line(shown)) } } }
             @if file.is_cut || count < file.hunks.len() {

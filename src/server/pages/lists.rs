@@ -172,6 +172,8 @@ async fn task_list(
     let running: Vec<Run> = page.tasks.iter().filter(|task| task.is_running()).map(run).collect();
     let lines = last_lines(&web.queue, &slots, &running).await;
     let last = |task: &Task| lines.get(&task.id).or(task.left.as_ref()).cloned();
+    let ended = page.tasks.iter().filter(|task| task.is_over()).map(|task| task.id.clone());
+    let no_retry = web.retry_refusals(&web.queue.tasks_by_id(ended.collect()).await?).await;
     let is_queue = matches!(
         filter,
         TaskFilter::Status(Status::Queued) | TaskFilter::Group(TaskGroup::Waiting)
@@ -181,7 +183,7 @@ async fn task_list(
             @for task in &page.tasks {
                 div.pick {
                     @if reader.may_operate() { (selecting::checkbox(task)) }
-                    (row(task, last(task).as_deref(), reader))
+                    (row(task, last(task).as_deref(), None, no_retry.get(&task.id), reader))
                 }
             }
         }

@@ -2,6 +2,7 @@
 
 mod batches;
 mod bulk;
+mod conversation;
 mod diff;
 mod gpus;
 mod graph;
@@ -13,10 +14,11 @@ mod pauses;
 mod plot;
 mod post;
 mod report;
-mod result;
+mod review;
 mod selecting;
 mod sign_in;
 mod task;
+mod timeline;
 
 use actix_web::http::{Method, header};
 use actix_web::web::{self, Data, ServiceConfig};
@@ -92,9 +94,12 @@ pub(super) fn routes(config: &mut ServiceConfig) {
             web::resource("/sign-in").get(sign_in::page).post(sign_in::post).put(sign_in::confirm),
         )
         .route("/sign-in/{link}", web::get().to(sign_in::redeem))
+        .route("/open/{ticket}", web::get().to(sign_in::redeem_ticket))
+        .route("/password", web::get().to(sign_in::challenge))
         .route("/sign-out", web::post().to(sign_in::sign_out))
         .route("/", web::get().to(now::page))
         .route(report::PATH, web::get().to(report::page))
+        .route(review::PATH, web::get().to(review::next))
         .route("/tasks", web::get().to(lists::tasks))
         .route("/tasks/{task}", web::get().to(task::page))
         .route("/batches", web::get().to(batches::list))
@@ -165,7 +170,8 @@ async fn respond(
     // A report is read at leisure, and counts all tasks. The response to a form cannot be fetched again.
     let is_live = path != report::PATH && request.method() == Method::GET;
     let session = sign_in::session_of(web, request);
-    let place = Place { path, workers, newest, is_live, may_submit: reader.may_submit(), session };
+    let (may_submit, is_opened) = (reader.may_submit(), web.access.browser.is_some());
+    let place = Place { path, workers, newest, is_live, may_submit, is_opened, session };
     let text = whole(page, Some(place)).into_string();
     HttpResponse::build(status).content_type("text/html; charset=utf-8").body(text)
 }
@@ -198,6 +204,8 @@ struct Place<'a> {
     /// Whether the script reloads the page after each event.
     is_live: bool,
     may_submit: bool,
+    /// Whether this is the server of `leasehold open`.
+    is_opened: bool,
     session: Option<Caller>,
 }
 
@@ -240,8 +248,13 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
                         }
                     }
                 }
-                main #main { (page.main) }
-                @if let Some(Place { session: Some(caller), .. }) = &place { (sign_in::footer(caller)) }
+                main #main {
+                    @if let Some(Place { is_opened: true, may_submit: false, .. }) = place {
+                        p.cut { "This browser can only read. " (with_code(sign_in::NEW_LINK)) }
+                    }
+                    (page.main)
+                }
+                @if let Some(Place { session: Some(caller), is_opened, .. }) = &place { (sign_in::footer(caller, *is_opened)) }
                 div #notice role="status" aria-live="polite" {}
             }
         }
@@ -321,16 +334,12 @@ fn seconds_of(time: Option<Time>) -> Option<f64> {
     time.map(Time::seconds)
 }
 
-/// One task of a list.
-fn row(task: &Task, last: Option<&str>, reader: &Reader) -> Markup {
-    row_with_change(task, last, None, reader)
-}
-
-/// As [`row`], with the branch that the task has left.
-fn row_with_change(
+/// One task of a list, with its last line, the branch that it has left, and the reason why it cannot be retried.
+fn row(
     task: &Task,
     last: Option<&str>,
     change: Option<String>,
+    no_retry: Option<&Problem>,
     reader: &Reader,
 ) -> Markup {
     let is_over = task.is_over();
@@ -361,7 +370,7 @@ fn row_with_change(
             }
             span.num { @if let Some(seconds) = task.seconds { (length(seconds)) } }
             @if !reader.may_operate() { span {} }
-            @else if is_over { (button("Retry", &format!("/tasks/{}/retry", task.id), None)) }
+            @else if is_over { (button_unless("Retry", &format!("/tasks/{}/retry", task.id), no_retry)) }
             @else { (button("Cancel", &format!("/tasks/{}/cancel", task.id), Some("Really cancel?"))) }
         }
     }
@@ -372,9 +381,35 @@ fn button(name: &str, path: &str, ask: Option<&str>) -> Markup {
     html! { button type="button" data-post={ (ROOT) (path) } data-ask=[ask] { (name) } }
 }
 
+/// As [`button`], but disabled if the server would refuse it.
+fn button_unless(name: &str, path: &str, refusal: Option<&Problem>) -> Markup {
+    let reason = refusal.map(|problem| harmless(&problem.detail));
+    html! { button type="button" data-post={ (ROOT) (path) } disabled[reason.is_some()] title=[reason] { (name) } }
+}
+
+/// Says why the control with this name is disabled, if it is.
+fn refusal(name: &str, problem: Option<&Problem>) -> Markup {
+    html! {
+        @if let Some(Problem { detail, code, .. }) = problem {
+            p.refusal {
+                b { (name) " is unavailable: " } (with_code(detail)) "."
+                @if !detail.contains("`leasehold") && (code.ends_with("_not_allowed") || code.starts_with("variables")) {
+                    " Use " code { "leasehold " (name.to_lowercase()) } " in a terminal"
+                    @if code == "agent_not_allowed" { ", or " code { "leasehold open" } " on a private store" } "."
+                }
+            }
+        }
+    }
+}
+
 /// `1 task`, or how many.
 fn counted(count: usize, one: &str) -> String {
     plural(number(count), one)
+}
+
+/// Makes the count of a section add up to that of the headline.
+fn in_batches(count: usize) -> Markup {
+    html! { @if count > 0 { ", and " (number(count)) " in batches" } }
 }
 
 /// The page that lists the tasks of a group.

@@ -2,16 +2,17 @@
 
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
+use leasehold::Spec;
 use leasehold::domain::agent_options::Access;
-use leasehold::{NewTask, Spec};
 use maud::{Markup, html};
 use serde_json::{Map, Value, json};
 
 use super::post::{Fields, Reply, receive, status_of};
-use super::{Page, answer};
+use super::{Page, answer, with_code};
 use crate::server::Web;
 use crate::server::access::{Scope, random};
 use crate::server::problem::{Answer, Problem};
+use crate::server::reviewer::Repository;
 use crate::view::harmless::harmless;
 
 pub(super) const PATH: &str = "/new";
@@ -47,7 +48,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest) -> HttpResponse {
         // Only the kind comes from the URL, so that no link can put a command into the form.
         let is_agent = Fields::parse(request.query_string())?.text("kind") == "agent";
         let is_agent = is_agent || request.query_string().is_empty() && web.allow.is_empty() && !agents(&web).is_empty();
-        Ok(form(&web, is_agent, &Fields::default(), &new_key()?, None))
+        form(&web, is_agent, &Fields::default(), &new_key()?, None).await
     })
     .await
 }
@@ -55,14 +56,20 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest) -> HttpResponse {
 pub(super) async fn post(web: Data<Web>, request: HttpRequest, body: Payload) -> HttpResponse {
     receive(&web, &request, body, Scope::Submit, async |fields| {
         let is_agent = fields.text("kind") == "agent";
-        let problem = match async { web.submit(task(&fields, is_agent)?).await }.await {
+        let submit = async {
+            match spec(&fields, is_agent)? {
+                spec if is_agent && web.reviewer.is_some() => web.submit_own_agent(spec).await,
+                spec => web.submit(spec.try_into()?).await,
+            }
+        };
+        let problem = match submit.await {
             Ok(task) if task.warnings.is_empty() => {
                 return Ok(Reply::Redirect(format!("/tasks/{}", task.id)));
             }
             Ok(task) => {
                 let main = html! {
                     h1 { "Queued with warnings" }
-                    ul.card.found { @for warning in &task.warnings { li.blocks { (harmless(warning)) } } }
+                    ul.card.found { @for warning in &task.warnings { li.blocks { (with_code(warning)) } } }
                     p { a.button href={ "/tasks/" (task.id) } { "Open the task" } }
                 };
                 return Ok(Reply::Page(200, Page { title: "Queued".into(), main }));
@@ -74,7 +81,7 @@ pub(super) async fn post(web: Data<Web>, request: HttpRequest, body: Payload) ->
             true => (new_key()?, "This form has already queued a task. Submit it again to queue another."),
             false => (fields.text("key").to_owned(), problem.detail.split(ABOUT_JSON).next().unwrap_or_default()),
         };
-        Ok(Reply::Page(status_of(&problem), form(&web, is_agent, &fields, &key, Some(error))))
+        Ok(Reply::Page(status_of(&problem), form(&web, is_agent, &fields, &key, Some(error)).await?))
     })
     .await
 }
@@ -83,7 +90,7 @@ fn new_key() -> Answer<String> {
     Ok(format!("form:{}", random().map_err(|error| Problem::new(503, "interrupted", error))?))
 }
 
-fn task(fields: &Fields, is_agent: bool) -> Answer<NewTask> {
+fn spec(fields: &Fields, is_agent: bool) -> Answer<Spec> {
     let mut spec = Map::new();
     // Browsers send each line break as CRLF.
     let lines = |name| fields.text(name).replace("\r\n", "\n");
@@ -110,7 +117,7 @@ fn task(fields: &Fields, is_agent: bool) -> Answer<NewTask> {
     }
     spec.insert("env".into(), variables(&lines("env"))?);
     spec.insert("key".into(), json!(fields.get("key")));
-    Ok(Spec::from_json(&Value::Object(spec).to_string())?.try_into()?)
+    Ok(Spec::from_json(&Value::Object(spec).to_string())?)
 }
 
 /// A list of words if the line needs no shell, so that the allow-list sees the program instead of `sh`.
@@ -150,12 +157,24 @@ fn variables(text: &str) -> Answer<Value> {
 
 /// The agents that clients may run.
 fn agents(web: &Web) -> Vec<&String> {
+    if let Some(owner) = web.reviewer.as_ref().and_then(|web| web.owner.as_ref()) {
+        return web.agents.kinds.iter().filter(|kind| owner.is_installed(kind)).collect();
+    }
     let is_allowed = |kind: &&String| web.queue.config().own_kinds.contains(*kind);
     web.agents.kinds.iter().filter(is_allowed).filter(|_| web.agents.access.is_some()).collect()
 }
 
-fn form(web: &Web, is_agent: bool, fields: &Fields, key: &str, error: Option<&str>) -> Page {
+async fn form(
+    web: &Web,
+    is_agent: bool,
+    fields: &Fields,
+    key: &str,
+    error: Option<&str>,
+) -> Answer<Page> {
+    let is_own = is_agent && web.reviewer.is_some();
+    let known = if is_own { web.repositories().await? } else { Vec::new() };
     let is_allowed = if is_agent { !agents(web).is_empty() } else { !web.allow.is_empty() };
+    let is_allowed = is_allowed && (!is_own || known.iter().any(|it| it.has_check.is_ok()));
     let may_edit = is_agent && web.agents.access >= Some(Access::Edit);
     let main = html! {
         h1 { "New task" }
@@ -163,10 +182,16 @@ fn form(web: &Web, is_agent: bool, fields: &Fields, key: &str, error: Option<&st
             a href={ (PATH) "?kind=command" } aria-current=[(!is_agent).then_some("page")] { "Command" }
             a href={ (PATH) "?kind=agent" } aria-current=[is_agent.then_some("page")] { "Agent" }
         }
-        @if !is_allowed { (not_allowed(is_agent)) }
+        @if is_own && !is_allowed {
+            section.card.first {
+                @if agents(web).is_empty() { p { (with_code("No coding agent is in the PATH of `leasehold open`. Install one, and start that again.")) } }
+                @if known.is_empty() { p { (with_code("No repository was used recently. Run `leasehold open` or `leasehold agent` in one.")) } }
+                (unusable(&known))
+            }
+        } @else if !is_allowed { (not_allowed(is_agent)) }
         @if is_allowed || error.is_some() {
             form.card.new method="post" action=(PATH) autocomplete="off" {
-                @if let Some(error) = error { p.problem.wide role="alert" { (harmless(error)) } }
+                @if let Some(error) = error { p.problem.wide role="alert" { (with_code(error)) } }
                 input type="hidden" name="key" value=(key);
                 @if is_agent { (prompt(web, fields)) } @else {
                     (area("command", "Command", fields, true))
@@ -175,7 +200,8 @@ fn form(web: &Web, is_agent: bool, fields: &Fields, key: &str, error: Option<&st
                         ". A line with pipes, variables or wildcards runs in sh."
                     }
                 }
-                @for (name, form, label, example) in OPTIONS {
+                @if is_own { (repository(&known, fields)) }
+                @for (name, form, label, example) in OPTIONS.iter().filter(|(name, ..)| !is_own || *name != "cwd") {
                     label { (label) input name=(name) type=(if *form == Form::Number { "number" } else { "text" })
                         value=(fields.text(name)) placeholder=(example) required[may_edit && *name == "cwd"] autocapitalize="off"; }
                 }
@@ -183,14 +209,33 @@ fn form(web: &Web, is_agent: bool, fields: &Fields, key: &str, error: Option<&st
                     (area("env", "Variables, one NAME=VALUE per line", fields, false))
                 }
                 p.hint.wide {
-                    @if web.variables.is_empty() { "To set variables here, the operator must list them in " code { "worker.client_env" } "." }
+                    @if is_own { (with_code("It gets the environment of `leasehold open`, and the check, setup and network of the approved `.leasehold.toml`.")) }
+                    @else if web.reviewer.is_some() { (with_code("To set variables, use `leasehold add`.")) }
+                    @else if web.variables.is_empty() { "To set variables here, the operator must list them in " code { "worker.client_env" } "." }
                     @else { "Allowed variables: " (harmless(&web.variables.join(", "))) "." }
                 }
                 div.wide { button.main { "Queue the task" } }
             }
         }
     };
-    Page { title: "New task".into(), main }
+    Ok(Page { title: "New task".into(), main })
+}
+
+fn repository(known: &[Repository], fields: &Fields) -> Markup {
+    html! {
+        label.wide { "Repository" select name="cwd" required {
+            @for Repository { path, has_check } in known {
+                option value=(path) selected[path == fields.text("cwd")] disabled[has_check.is_err()] {
+                    (harmless(path)) @if let Ok(false) = has_check { " (no check)" }
+                }
+            }
+        } }
+        (unusable(known))
+    }
+}
+
+fn unusable(known: &[Repository]) -> Markup {
+    html! { @for problem in known.iter().filter_map(|it| it.has_check.as_ref().err()) { p.refusal.wide { (with_code(&problem.detail)) } } }
 }
 
 fn area(name: &str, label: &str, fields: &Fields, is_required: bool) -> Markup {
@@ -203,8 +248,9 @@ fn area(name: &str, label: &str, fields: &Fields, is_required: bool) -> Markup {
 
 fn prompt(web: &Web, fields: &Fields) -> Markup {
     let levels = [Access::Read, Access::Edit, Access::Full];
-    let levels = levels.into_iter().filter(|level| Some(*level) <= web.agents.access);
-    let default = web.agents.access.min(Some(Access::Edit)).map(|level| level.to_string());
+    let highest = if web.reviewer.is_some() { Some(Access::Edit) } else { web.agents.access };
+    let levels = levels.into_iter().filter(|level| Some(*level) <= highest);
+    let default = highest.min(Some(Access::Edit)).map(|level| level.to_string());
     let access = fields.get("access").or(default.as_deref());
     html! {
         input type="hidden" name="kind" value="agent";

@@ -16,8 +16,8 @@ use leasehold::store::Run;
 use maud::{Markup, html};
 
 use super::{
-    Page, Reader, answer, batches, button, counted, group_url, length, pauses, plot,
-    row_with_change,
+    Page, Reader, answer, batches, button, counted, group_url, in_batches, length, pauses, plot,
+    report, row,
 };
 use crate::server::Web;
 use crate::server::answers::{Limit, Task};
@@ -38,7 +38,8 @@ const LONGEST: usize = 60;
 
 pub(super) async fn page(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     answer(&web, &request, async |reader| {
-        Ok(Page { title: "Now".into(), main: main(&web, reader).await? })
+        let is_refresh = request.headers().contains_key("x-refresh");
+        Ok(Page { title: "Now".into(), main: main(&web, reader, is_refresh).await? })
     })
     .await
 }
@@ -54,7 +55,7 @@ struct Reason {
     some: Vec<(String, String)>,
 }
 
-async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
+async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Problem> {
     let all = web.queue.overview_with_batches(MOST_ENDED).await?;
     let seen = &all.tasks;
     let limits = web.limits().await?;
@@ -74,18 +75,21 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
     let worktrees = worktrees_of(&web.queue, &seen.ended).await?;
     let missed = web.queue.missed_runs(now() - TaskGroup::WINDOW).await?;
     let lines = last_lines(&web.queue, &slots, running).await;
+    let no_retry = web.retry_refusals(&seen.ended).await;
     let shown = |task: &Run| {
         let last = lines.get(&task.id).cloned().or_else(|| last_line(&slots, task));
         let change = worktrees.get(&task.id).and_then(|tree| left_by(task, tree));
-        row_with_change(
+        row(
             &Task::of(task, labels.summary(task), None),
             last.as_deref(),
             change,
+            no_retry.get(&task.id),
             reader,
         )
     };
     let groups = groups(web, seen, &limits, &labels);
-    let attention = web.queue.count(&TaskFilter::Group(TaskGroup::Attention), MOST_COUNTED).await?;
+    let attention = web.attention.count(&web.queue, is_refresh).await?;
+    let warned = web.queue.count(&TaskFilter::Group(TaskGroup::Attention), MOST_COUNTED).await?;
     let [(_, omitted_ended), _] = omitted_ended(seen, &labels);
     let plots = web.day.plots(&web.queue).await?;
     let last = |values: &[f64]| values.last().copied().unwrap_or(0.0);
@@ -97,9 +101,9 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
         && seen.ended.is_empty();
     Ok(html! {
         div.head {
-            div data-part="head" {
+            div data-part="head" data-settling[attention.is_reused] {
                 h1 { (headline(&all)) }
-                p.soft { (needs(&all, attention, &limits, &groups, &missed, &paused)) }
+                p.soft { (needs(&all, attention.value, &limits, &groups, &missed, &paused)) }
             }
             (pauses::form(&paused, reader))
         }
@@ -129,7 +133,7 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
             }
             @if !running.is_empty() {
                 section data-part="running" {
-                    h2 { "Running " span { (counted(seen.running.len(), "task")) " on " (counted(seen.workers.len(), "worker")) } }
+                    h2 { "Running " span { (counted(seen.running.len(), "task")) " on " (counted(seen.workers.len(), "worker")) (in_batches(all.running_count.saturating_sub(seen.running.len()))) } }
                     div.card { @for task in running { (shown(task)) } }
                     (more(TaskGroup::Running, omitted(seen.running.len(), running.len())))
                 }
@@ -143,14 +147,19 @@ async fn main(web: &Web, reader: &Reader) -> Result<Markup, Problem> {
             }
             @if !groups.is_empty() {
                 section data-part="waiting" {
-                    h2 { "Waiting " span { (counted(seen.waiting_count, "task")) ", grouped by reason" } }
+                    h2 { "Waiting " span { (counted(seen.waiting_count, "task")) ", grouped by reason" (in_batches(all.waiting_count.saturating_sub(seen.waiting_count))) } }
                     div.card { @for group in &groups { (waiting(group, reader)) } }
                     (more(TaskGroup::Waiting, omitted_waiting(seen)))
                 }
             }
             @if !seen.ended.is_empty() {
                 section data-part="ended" {
-                    h2 { "Ended " span { "newest first" } }
+                    h2 { "Ended " span {
+                        "newest first"
+                        @for (group, count, words) in [(TaskGroup::Failed, all.failed_count, "failed"), (TaskGroup::Attention, warned, "with a warning")] {
+                            @if count > 0 { " · " a href=(group_url(group)) { (number(count)) " " (words) } }
+                        }
+                    } }
                     div.card { @for task in &seen.ended { (shown(task)) } }
                     @if omitted_ended.is_some() { (more(TaskGroup::Ended, omitted_ended)) }
                     @else { p.more { a href="/tasks" { "All tasks" } } }
@@ -204,7 +213,7 @@ fn headline(all: &BatchOverview) -> Markup {
 /// The answer to the only question at two in the morning.
 fn needs(
     all: &BatchOverview,
-    attention: usize,
+    attention: Option<usize>,
     limits: &[Limit],
     groups: &[Reason],
     missed: &[MissedRuns],
@@ -235,13 +244,10 @@ fn needs(
     };
     let later = groups.iter().find_map(|group| opening(&group));
     html! {
-        @if all.failed_count > 0 {
-            a.bad href=(group_url(TaskGroup::Failed)) { (counted(all.failed_count, "task")) " failed in the last 24 hours" } ". "
-        }
-        @if attention > 0 {
-            a href=(group_url(TaskGroup::Attention)) {
-                strong { (counted(attention, "completed task")) (if attention == 1 { " needs" } else { " need" }) " attention" }
-            } ". "
+        @match attention {
+            Some(0) => {}
+            Some(count) => { a.bad href=(report::PATH) { (count) (if count == 1 { " needs" } else { " need" }) " attention" } ". " }
+            None => { a href=(report::PATH) { "The report" } " lists what needs attention. " }
         }
         @for runs in missed.iter().take(MOST_NAMED) {
             strong {
@@ -250,7 +256,7 @@ fn needs(
         }
         @if missed.len() > MOST_NAMED { a href="/report?since=24h" { "More schedules missed runs" } ". " }
         @if !needs.is_empty() { strong { (harmless(&needs.join(" "))) } }
-        @else if all.failed_count + attention + missed.len() == 0 { "Nothing needs your attention." }
+        @else if attention == Some(0) && missed.is_empty() { "Nothing needs your attention." }
         @if let Some(later) = later { " " (harmless(&later)) }
     }
 }

@@ -2,14 +2,19 @@
 
 use actix_web::web::{Data, Query};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::client::{Notice, NoticeSubject, Report, ReportedTask, TaskGroup};
+use leasehold::client::{
+    Notice, NoticeSubject, Report, ReportCounts, ReportedTask, TaskGroup, Timeline,
+};
+use leasehold::domain::markdown::prose;
 use maud::{Markup, html};
 use serde::Deserialize;
 
-use super::{Page, answer, group_url, mark, with_code};
+use super::review::{self, Round};
+use super::timeline::timeline;
+use super::{Page, answer, counted, group_url, in_batches, mark, with_code};
 use crate::server::Web;
 use crate::server::api::Period;
-use crate::view::harmless::{Terminal, cut, harmless};
+use crate::view::harmless::{cut, harmless, one_line};
 
 pub(super) const PATH: &str = "/report";
 const PERIODS: [(Option<&str>, &str); 4] = [
@@ -19,7 +24,7 @@ const PERIODS: [(Option<&str>, &str); 4] = [
     (Some("7d"), "7 days"),
 ];
 /// The page of the task has the whole answer.
-const MAX_ANSWER: usize = 600;
+const MAX_ANSWER: usize = 280;
 
 #[derive(Debug, Deserialize)]
 pub(super) struct Wanted {
@@ -34,38 +39,52 @@ pub(super) async fn page(
     let since = wanted.since.as_deref().filter(|since| !since.is_empty());
     answer(&web, &request, async |_| {
         let period = Period { since: since.map(str::to_owned), ..Period::default() };
-        Ok(Page { title: "Report".into(), main: main(&web.report(&period).await?, since) })
+        let report = web.report(&period).await?;
+        let main = main(&report, &web.queue.timeline(&report).await?, since);
+        Ok(Page { title: "Report".into(), main })
     })
     .await
 }
 
-fn main(report: &Report, since: Option<&str>) -> Markup {
+fn main(report: &Report, night: &Timeline, since: Option<&str>) -> Markup {
     let (counts, notices) = (report.counts, report.notices());
     let more = |count: usize, url: &str| {
         html! {
             @if count > 0 { p.more { a href=(url) { "and " (count) " more" } } }
         }
     };
-    let results = |title: &str, tasks: &[ReportedTask], omitted: usize, url: &str| {
-        let tasks = report.unmerged(tasks);
-        html! {
-            @if !tasks.is_empty() {
-                section {
-                    h2 { (title) " " span { (tasks.len() + omitted) } }
-                    div.card { @for task in tasks { (result(task)) } }
-                    (more(omitted, url))
+    let results =
+        |title: &str, tasks: &[ReportedTask], omitted: usize, batched: usize, url: &str| {
+            let tasks = report.unmerged(tasks);
+            html! {
+                @if !tasks.is_empty() {
+                    section {
+                        h2 { (title) " " span { (tasks.len() + omitted) (in_batches(batched)) } }
+                        div.card { @for task in tasks { (result(task)) } }
+                        (more(omitted, url))
+                    }
                 }
             }
-        }
-    };
+        };
     // The others are among the notices.
     let batches: Vec<_> = report.batches.iter().filter(|it| it.counts.attention == 0).collect();
-    let batched = report.batches.iter().map(|batch| batch.counts.running + batch.counts.waiting);
-    let unfinished = (counts.running + counts.waiting).saturating_sub(batched.sum());
+    let batched = |count: fn(&ReportCounts) -> usize| -> usize {
+        report.batches.iter().map(|batch| count(&batch.counts)).sum()
+    };
+    let unfinished_batched = batched(|counts| counts.running + counts.waiting);
+    let unfinished = (counts.running + counts.waiting).saturating_sub(unfinished_batched);
+    let (headline, usage) = report.headline.split_once(" · ").unwrap_or((&report.headline, ""));
     html! {
-        div {
-            h1 { (report.headline) }
-            @if report.attention_count() == 0 { p.soft { "Nothing needs your attention." } }
+        div.head {
+            div {
+                h1 { (headline) }
+                @if !usage.is_empty() { p.soft { (harmless(usage)) } }
+                @if report.attention_count() == 0 { p.soft { "Nothing needs your attention." } }
+                p #reviewed { "You have seen every result that is listed here." }
+            }
+            @if let count @ 1.. = review::results(report).count() {
+                a.button.main href=(Round::since(since).url(review::PATH)) aria-keyshortcuts="n" { "Review " (counted(count, "result")) }
+            }
         }
         nav.tabs aria-label="Period" {
             @for (period, name) in PERIODS {
@@ -82,13 +101,14 @@ fn main(report: &Report, since: Option<&str>) -> Markup {
                 @if let Some(words) = report.omitted_attention() { p.more { a href="/tasks" { (words) } } }
             }
         }
+        (timeline(report, night))
         @for branch in &report.merged_branches {
             section {
                 h2 { "Ready " span { (branch.task_ids.len()) } }
                 div.card {
                     div.entry {
                         (mark(if branch.is_sound() { "completed" } else { "attention" }))
-                        div { code { (harmless(&branch.command())) } p.soft { (harmless(&branch.in_words())) } }
+                        div { code.copy { (harmless(&branch.command())) } p.soft { (harmless(&branch.in_words())) } }
                     }
                     @for task in report.tasks_of(branch) { (result(task)) }
                 }
@@ -104,12 +124,12 @@ fn main(report: &Report, since: Option<&str>) -> Markup {
                 }
             }
         }
-        (results("Done", &report.done, report.omitted_done(), "/tasks?status=completed"))
-        (results("Still open", &report.still_open, report.omitted_open(), "/tasks?status=completed"))
-        (results("Cancelled", &report.cancelled, report.omitted_cancelled(), "/tasks?status=cancelled"))
+        (results("Done", &report.done, report.omitted_done(), batched(|counts| counts.done), "/tasks?status=completed"))
+        (results("Still open", &report.still_open, report.omitted_open(), 0, "/tasks?status=completed"))
+        (results("Cancelled", &report.cancelled, report.omitted_cancelled(), batched(|counts| counts.cancelled), "/tasks?status=cancelled"))
         @if unfinished > 0 {
             section {
-                h2 { "Not finished " span { (unfinished) } }
+                h2 { "Not finished " span { (unfinished) (in_batches(unfinished_batched)) } }
                 div.card {
                     @for task in &report.running {
                         (entry("running", &task_url(&task.id), &task.label, html! { p.soft { (task.in_words()) } }))
@@ -121,7 +141,7 @@ fn main(report: &Report, since: Option<&str>) -> Markup {
                 (more(report.omitted_unfinished(), &group_url(TaskGroup::Waiting)))
             }
         }
-        @for note in report.footnotes() { p.soft { (note.replace('`', "")) } }
+        @for note in report.footnotes() { p.soft { (with_code(&note)) } }
     }
 }
 
@@ -133,24 +153,41 @@ fn entry(status: &str, url: &str, label: &str, body: Markup) -> Markup {
     html! { div.entry { (mark(status)) div { a href=(url) { b { (harmless(label)) } } (body) } } }
 }
 
-fn result(task: &ReportedTask) -> Markup {
-    let status = if task.needs_reply() {
+pub(super) fn status_of(task: &ReportedTask) -> &str {
+    if task.needs_reply() {
         "question"
     } else if task.status == "completed" && task.problem().is_some() {
         "attention"
     } else {
         &task.status
-    };
+    }
+}
+
+/// The start of an answer. Of a question it is the last paragraphs, where the agent was told to put it.
+fn excerpt(answer: &str, is_question: bool) -> String {
+    let text = prose(answer);
+    if !is_question {
+        return cut(&one_line(&text), MAX_ANSWER);
+    }
+    let mut rest = text.as_str();
+    while let Some((_, later)) = rest.split_once("\n\n")
+        && rest.len() > MAX_ANSWER
+        && later.contains('?') == rest.contains('?')
+    {
+        rest = later;
+    }
+    [if rest.len() < text.len() { "… " } else { "" }, &rest.replace("\n\n", "\n")].concat()
+}
+
+fn result(task: &ReportedTask) -> Markup {
     let facts: Vec<String> = task.facts().into_iter().filter(|fact| !fact.is_empty()).collect();
     let output = task.further_output();
     let body = html! {
         " " span.soft.num { (facts.join(" · ")) }
         @if let Some(command) = task.unnamed_command() { p.soft { code { (harmless(command)) } } }
-        @if let Some(problem) = task.problem() { p { (harmless(&problem)) } }
+        @if let Some(problem) = task.problem() { p.lead[task.needs_reply()] { (with_code(&problem)) } }
         @if !output.is_empty() { pre { (output.join("\n")) } }
-        @if let Some(answer) = &task.answer {
-            p.answer { (cut(&Terminal::default().plain(answer.trim().as_bytes()), if task.needs_reply() { usize::MAX } else { MAX_ANSWER })) }
-        }
+        @if let Some(answer) = &task.answer { p.answer { (excerpt(answer, task.needs_reply())) } }
         @if let Some(tree) = &task.worktree {
             p.soft {
                 @if let Some(branch) = &tree.branch { code { (harmless(branch)) } " " }
@@ -158,7 +195,7 @@ fn result(task: &ReportedTask) -> Markup {
             }
         }
     };
-    entry(status, &task_url(&task.id), &task.label, body)
+    entry(status_of(task), &task_url(&task.id), &task.label, body)
 }
 
 fn notice(notice: &Notice) -> Markup {

@@ -5,19 +5,24 @@ use std::io;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{self, HeaderName, HeaderValue};
 use actix_web::web::{self, Data, Path, Payload};
-use actix_web::{HttpRequest, HttpResponse};
+use actix_web::{HttpMessage, HttpRequest, HttpResponse};
+use leasehold::process::peer::is_users_own;
 use maud::{Markup, html};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Page, post, see_other, whole};
-use crate::server::access::{COOKIE_AGE, Caller, Scope, cookie_name, cookies};
+use super::{Page, post, see_other, whole, with_code};
+use crate::server::access::{COOKIE_AGE, Caller, HasPassword, Scope, cookie_name, cookies};
 use crate::server::endpoint::{leave_unread, read_body};
 use crate::server::problem::{Answer, Problem};
 use crate::server::{Web, allowed};
 use crate::view::harmless::harmless;
 
 const ADVICE: &str = "Run this command on the server and open the link that it prints, or paste one of the server's tokens.";
+pub(super) const NEW_LINK: &str =
+    "For a new sign-in link, press Enter in the terminal of `leasehold open`, or start it again.";
+/// In seconds. Each `leasehold open` has another port, and their cookies would pile up.
+const OPENED_AGE: i64 = 3 * 86_400;
 /// The longest request to sign in, in bytes.
 const LONGEST_TOKEN: usize = 4096;
 
@@ -28,6 +33,10 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest) -> HttpResponse {
 fn sign_in_with(web: &Web, request: &HttpRequest, words: &str) -> HttpResponse {
     match allowed(web, request, Scope::Read) {
         Ok(_) => see_other("/"),
+        Err(_) if web.access.browser.is_some() => {
+            let main = html! { div.sign-in { h1 { "Not signed in" } p.soft { "Each link works once. " (with_code(NEW_LINK)) } } };
+            respond(StatusCode::OK, "Sign in", main)
+        }
         Err(_) => form(words, None),
     }
 }
@@ -60,7 +69,8 @@ fn with_cookie(
     mut response: HttpResponse,
 ) -> HttpResponse {
     let (name, scope) = (cookie_name(request), web.site.cookie_scope(request));
-    let age = if value.is_empty() { 0 } else { COOKIE_AGE };
+    let age = if web.access.browser.is_some() { OPENED_AGE } else { COOKIE_AGE };
+    let age = if value.is_empty() { 0 } else { age };
     let cookie = format!("{name}={value}; {scope}; Max-Age={age}; HttpOnly; SameSite=Strict");
     if let Ok(cookie) = HeaderValue::try_from(cookie) {
         response.headers_mut().insert(header::SET_COOKIE, cookie);
@@ -127,8 +137,42 @@ pub(super) async fn redeem(
             "This link has expired or was already used. Run this command on the server for a new one.",
         );
     };
-    let main = html! { div { h1 { "You are signed in" } p { a href="/" data-go { "Continue" } } } };
+    let browser = web.access.browser.as_ref();
+    let main = html! {
+        div {
+            h1 { "You are signed in" }
+            p { a href=(browser.map_or("/", |it| &it.first_page)) data-go data-user=[browser.map(|it| &it.user)]
+                data-password=[browser.map(|it| &it.password)] { "Continue" } }
+        }
+    };
     with_cookie(&web, &request, &session, respond(StatusCode::OK, "Signed in", main))
+}
+
+/// Gives a link to the browser that `leasehold open` has started.
+pub(super) async fn redeem_ticket(
+    web: Data<Web>,
+    request: HttpRequest,
+    ticket: Path<String>,
+) -> HttpResponse {
+    let server = request.app_config().local_addr();
+    if let Some((browser, client)) = web.access.browser.as_ref().zip(request.peer_addr())
+        && browser.has_ticket()
+        && web::block(move || is_users_own(client, server)).await.unwrap_or(false)
+        && browser.take_ticket(&ticket)
+        && let Ok(link) = web.access.link()
+    {
+        return see_other(&format!("/sign-in/{link}"));
+    }
+    see_other("/sign-in")
+}
+
+/// A browser remembers the password that the script gives it only after a challenge.
+pub(super) async fn challenge(web: Data<Web>, request: HttpRequest) -> HttpResponse {
+    if web.access.browser.is_none() || request.extensions().contains::<HasPassword>() {
+        return HttpResponse::NoContent().finish();
+    }
+    let challenge = (header::WWW_AUTHENTICATE, "Basic realm=\"leasehold\"");
+    HttpResponse::Unauthorized().insert_header(challenge).finish()
 }
 
 /// Sets the cookie of a link again. A link is opened without an `Origin`, so behind some proxies only this request reveals HTTPS.
@@ -167,13 +211,13 @@ pub(super) fn session_of(web: &Web, request: &HttpRequest) -> Option<Caller> {
     web.access.caller(request).filter(|_| !request.headers().contains_key(header::AUTHORIZATION))
 }
 
-pub(super) fn footer(caller: &Caller) -> Markup {
+pub(super) fn footer(caller: &Caller, is_opened: bool) -> Markup {
     html! {
         footer {
             span.soft {
                 "Signed in "
                 @if let Some(name) = &caller.name { "as " b { (harmless(name)) } " " }
-                "with the scope " (caller.scope.as_str())
+                @if is_opened { "while " code { "leasehold open" } " is running" } @else { "with the scope " (caller.scope.as_str()) }
             }
             form method="post" action="/sign-out" { button { "Sign out" } }
         }

@@ -2,7 +2,7 @@
 
 use actix_web::web::{Data, Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::client::{LinkedTask, ResultState, TaskDetail};
+use leasehold::client::{LinkedTask, TaskDetail, Turn};
 use leasehold::domain::limit;
 use leasehold::domain::results::text_of;
 use leasehold::domain::status::Status;
@@ -11,15 +11,17 @@ use leasehold::store::HistoryEntry;
 use maud::{Markup, html};
 use serde::Deserialize;
 
+use super::conversation::conversation;
+use super::review::{self, Round};
 use super::{
-    DAY, Page, Reader, answer, button, diff, graph, length, life, mark_of, result, shown_status,
-    task_mark, words,
+    DAY, Page, Reader, answer, button, button_unless, diff, graph, length, life, mark_of, refusal,
+    shown_status, task_mark, words,
 };
 use crate::server::Web;
 use crate::server::answers::{Task, WholeTask};
 use crate::server::logs::{LogPart, USUAL, Wanted};
 use crate::server::problem::{Problem, without_advice};
-use crate::view::harmless::{harmless, last_redraw};
+use crate::view::harmless::{harmless, last_redraw, one_line};
 use crate::view::merges::INTERNAL_OPTIONS;
 use crate::view::tasks::label_of;
 use crate::view::times::{exact_clock, now, short_time, time};
@@ -49,14 +51,15 @@ pub(super) async fn page(
     }
     answer(&web, &request, async |reader| {
         let detail = web.queue.detail(&web.find(&word).await?.id).await?;
-        let result = web.task_result(&detail.task).await?;
-        let whole = WholeTask { result, ..web.described(&detail).await? };
+        let whole = web.described(&detail).await?;
         let title = whole
             .task
             .name
             .clone()
             .unwrap_or_else(|| whole.task.command.chars().take(60).collect());
-        Ok(Page { main: main(&web, &detail, &whole, &title, attempt, reader).await?, title })
+        let main =
+            main(&web, &detail, &whole, &title, attempt, &Round::of(&request), reader).await?;
+        Ok(Page { main, title })
     })
     .await
 }
@@ -67,6 +70,7 @@ async fn main(
     whole: &WholeTask,
     title: &str,
     attempt: Option<i32>,
+    round: &Round,
     reader: &Reader,
 ) -> Result<Markup, Problem> {
     let (task, run) = (&whole.task, &detail.task);
@@ -78,28 +82,27 @@ async fn main(
     let attempt = attempt.filter(|attempt| (1..run.lease_attempts).contains(attempt));
     let log = web.log(run, Wanted { attempt, ..Wanted::last(USUAL) }).await.unwrap_or_default();
     let waits = !task.is_over() && !task.is_running();
-    let changes_shown = diff::read(web, detail).await?;
+    let turns = web.queue.conversation(&run.id).await?;
+    let has_prompt = turns.iter().any(|turn| turn.prompt.is_some());
+    let no_retry = web.retry_refusals(std::slice::from_ref(run)).await.remove(&run.id);
     Ok(html! {
         div.head data-part="head" {
             div {
-                h1 { (harmless(title)) span.pill.{ "is-" (shown_status(task)) } { (task_mark(task)) (state(task)) } }
-                @if let Some(reason) = task.reason.as_ref().filter(|_| !task.is_running()) {
+                h1 { (harmless(title)) span.pill.{ "is-" (shown_status(task)) }.asks[asks(task)] { (task_mark(task)) (state(task)) } }
+                @if let Some(reason) = task.reason.as_ref().filter(|_| !task.is_running() && !asks(task)) {
                     p.{ (if mark_of(&task.status) == "bad" { "problem" } else { "soft" }) } { (harmless(reason)) }
                 }
+                @if let Some(last) = turns.last().filter(|last| last.task.id != run.id) {
+                    p.soft { "This status is that of an earlier turn. " a href=(round.url(&format!("/tasks/{}", last.task.id))) { "Open the latest" } }
+                }
                 @if task.command.len() > LONG {
-                    details #command { summary { code { (harmless(&task.command)) } } }
-                } @else { p { code { (harmless(&task.command)) } } }
+                    details #command hidden[has_prompt] { summary { code { (harmless(&task.command)) } } }
+                } @else { p hidden[has_prompt] { code { (harmless(&task.command)) } } }
+                @if reader.may_operate() { (refusal("Retry", no_retry.as_ref())) }
             }
-            @if reader.may_operate() { (actions(whole, waits)) }
+            @if reader.may_operate() { (actions(task, waits, no_retry.as_ref())) }
         }
-        div.review {
-            div.outcome {
-                (result::result(whole))
-                (diff::branch(detail, whole, &changes_shown))
-            }
-            @if whole.definition.worktree.is_some() { (diff::diff(detail, &changes_shown)) }
-            @if reader.may_operate() { (result::reply(web, whole)) }
-        }
+        (result(web, detail, task, &turns, round, reader).await?)
         section.card.life data-part="life" tabindex="0" aria-label="Timeline" { (life::line(run, &history)) }
         @if (waits || task.interrupted) && !found.is_empty() { (why(&found)) }
         div.two {
@@ -114,9 +117,42 @@ async fn main(
     })
 }
 
+/// The conversation with its latest work, which is what Merge and Discard act on.
+async fn result(
+    web: &Web,
+    own: &TaskDetail,
+    task: &Task,
+    turns: &[Turn],
+    round: &Round,
+    reader: &Reader,
+) -> Result<Markup, Problem> {
+    let trees =
+        web.queue.worktrees(turns.iter().map(|turn| turn.task.id.clone()).collect()).await?;
+    let detail = match turns.iter().map(|turn| &turn.task.id).rfind(|id| trees.contains_key(*id)) {
+        Some(id) if *id != task.id => &web.queue.detail(id).await?,
+        _ => own,
+    };
+    let result = web.task_result(&detail.task).await?;
+    let whole = WholeTask { result, ..WholeTask::of(detail, None) };
+    let changes = diff::read(web, detail).await?;
+    Ok(html! {
+        div.review {
+            div.outcome { (conversation(task, turns)) (diff::branch(detail, &whole, &changes)) }
+            @if whole.definition.worktree.is_some() { (diff::diff(detail, &changes)) }
+            (review::bar(web, &whole, turns, round, reader).await?)
+        }
+    })
+}
+
+/// Its status is failed, but only because its agent has a question or is blocked.
+fn asks(task: &Task) -> bool {
+    task.agent_outcome.is_some_and(|outcome| outcome.needs_reply())
+}
+
 fn state(task: &Task) -> String {
     match (task.status.as_str(), task.seconds) {
         _ if task.interrupted => "interrupted".into(),
+        _ if asks(task) && !task.retried => words("question").into(),
         ("running", Some(seconds)) => format!("running for {}", length(seconds)),
         (status, _) if task.is_over() && task.attempts > 1 => {
             format!("{} after {} attempts", words(status), task.attempts)
@@ -128,26 +164,14 @@ fn state(task: &Task) -> String {
     }
 }
 
-fn actions(WholeTask { task, result, .. }: &WholeTask, waits: bool) -> Markup {
-    use ResultState::{Conflicting, Discarded, Merged, Merging, NotImported, Open, Unknown};
-    let state = result.as_ref().map(|result| &result.state);
-    let has_question =
-        task.agent_outcome.is_some() && task.state == Some(Status::Failed) && !task.retried;
+fn actions(task: &Task, waits: bool, no_retry: Option<&Problem>) -> Markup {
     let path = |verb: &str| format!("/tasks/{}/{verb}", task.id);
     html! {
         div.buttons {
             @if waits { button type="button" data-open="edit" { "Edit" } }
             @if task.paused { (button("Resume", &format!("/tasks/{}/resume", task.id), None)) }
             @else if waits { (button("Pause", &format!("/tasks/{}/pause", task.id), None)) }
-            @if let Some(Open | Conflicting | Discarded | Unknown) = state { (button("Merge", &path("merge"), None)) }
-            @match state {
-                Some(Merging) => (button("Cancel the merge", &path("cancel"), Some("Really cancel?"))),
-                Some(Merged) => (button("Discard", &path("discard"), Some("Really revert and discard?"))),
-                Some(Open | Conflicting | Unknown | NotImported) => (button("Discard", &path("discard"), Some("Really discard?"))),
-                None if has_question => (button("Discard", &path("discard"), Some("Really discard?"))),
-                _ => {}
-            }
-            @if task.is_over() { (button("Retry", &path("retry"), None)) }
+            @if task.is_over() { (button_unless("Retry", &path("retry"), no_retry)) }
             @else { (button("Cancel", &path("cancel"), Some("Really cancel?"))) }
         }
     }
@@ -249,9 +273,8 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
                 dt { (name) } dd { code { (harmless(&value.to_string())) } }
             }
             @if let Some(memory) = memory { dt { "Memory" } dd.num { (memory) } }
-            @if let Some(cost) = whole.reported.cost().filter(|_| whole.reported.session_id.is_none()) {
-                dt { "Cost" } dd { (cost) }
-            }
+            @if let Some(cost) = whole.reported.cost() { dt { "Cost" } dd { (cost) } }
+            @if let Some(session) = &whole.reported.session_id { dt { "Session" } dd { code { (harmless(session)) } } }
             @if let Some(notification) = &detail.notification {
                 dt { "Notification" } dd { (harmless(&format!("{}, to {}", notification.status.replace('_', " "), notification.deliver_to))) }
             }
@@ -272,7 +295,7 @@ fn changes(task: &Task, history: &[HistoryEntry]) -> Markup {
                     (words(&change.status))
                     // The host is shown above already.
                     @if let Some(reason) = change.reason_summary.as_ref().filter(|_| change.status != "running") {
-                        div.soft { (harmless(reason.trim_end())) }
+                        div.soft { (one_line(reason)) }
                     }
                 }
             }

@@ -65,6 +65,16 @@ pub(crate) fn find_conversation(id: String) -> impl Query<Output = Option<Conver
     })
 }
 
+/// Lists the ids of the tasks that share a conversation with this one, including its own.
+pub(crate) fn conversation_of(task_id: String) -> impl Query<Output = Vec<String>> {
+    query("read the tasks of a conversation", move |conn| {
+        let joined =
+            leasehold_replies::table.find(&task_id).select(leasehold_replies::conversation);
+        let id: Option<String> = joined.first(conn).optional()?;
+        Ok(tasks(conn, id.as_ref().unwrap_or(&task_id))?.into_iter().map(|(id, _)| id).collect())
+    })
+}
+
 /// Adds a new task to a conversation. Returns its dependencies: `after`, plus the conversation's unfinished tasks.
 pub(super) fn join(
     conn: &mut AnyConn,

@@ -52,6 +52,7 @@ mod submitters;
 mod task_pauses;
 mod task_results;
 mod tasks;
+pub(crate) mod timeline;
 mod transitions;
 mod turns;
 mod unbatched;
@@ -97,7 +98,7 @@ pub use claims::{
 };
 pub(crate) use claims::{busy_among, queue_head};
 pub use consistency::{Verified, Verify};
-pub(crate) use conversations::{Conversation, find_conversation};
+pub(crate) use conversations::{Conversation, conversation_of, find_conversation};
 pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_of};
 pub(crate) use dependencies::{FindOwnLinks, waiting_dependents};
 pub(crate) use edits::{BatchEdit, EditTasks};
@@ -147,8 +148,8 @@ pub(crate) use report::{
     Ended, Section, Spent, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
 };
 pub(crate) use results::{
-    Discard, Sequel, StoredResult, SubmitMerge, discarded, foundations, last_merges,
-    merged_members, merges_among, stored_results,
+    Discard, Sequel, StoredResult, SubmitMerge, discarded, discarded_among, foundations,
+    last_merges, merged_members, merges_among, stored_results,
 };
 pub(crate) use retries::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,
@@ -169,6 +170,7 @@ pub(crate) use submitters::{
 };
 pub(crate) use task_pauses::{PauseTasks, task_pauses};
 pub(crate) use task_results::{having_results, members_with_results, results_of};
+pub(crate) use tasks::recent_settings;
 pub use tasks::{
     AttemptCost, AttemptEnd, KeepHome, StoredSettings, StoredTask, find_settings, find_task,
     is_stored, leased_attempts, list_attempts, list_children, list_costs, list_tasks, list_workers,

@@ -35,6 +35,8 @@ macro_rules! bound {
     }};
 }
 
+pub(super) use bound;
+
 /// Where a report puts an ended task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Section {

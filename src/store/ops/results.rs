@@ -111,6 +111,14 @@ pub(crate) fn discarded() -> impl Query<Output = HashSet<String>> {
     })
 }
 
+/// Finds those of the tasks that are discarded.
+pub(crate) fn discarded_among(ids: Vec<String>) -> impl Query<Output = HashSet<String>> {
+    query("check whether tasks are discarded", move |conn| {
+        let links = Links::read(conn, ids.clone())?.0.into_values();
+        Ok(links.filter(|link| link.discarded_at.is_some()).map(|link| link.task_id).collect())
+    })
+}
+
 fn by_id(conn: &mut AnyConn, ids: Vec<String>) -> QueryResult<HashMap<String, Run>> {
     Ok(tasks_with_ids(ids).run(conn)?.into_iter().map(|task| (task.id.clone(), task)).collect())
 }

@@ -10,7 +10,7 @@ use crate::domain::status::Status;
 use crate::domain::transition::{Entity, Principal, PrincipalType};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
-use crate::store::fragments::{After, Kept, START};
+use crate::store::fragments::{After, Condition, Kept, START};
 use crate::store::prelude::*;
 use crate::store::rows::{EndedAttempt, HistoryEntry, Run, StoredOutput, Worker};
 use crate::store::schema::{
@@ -119,6 +119,21 @@ pub struct StoredSettings {
     pub failures: i32,
     /// Whether somebody asked to cancel the task.
     pub is_cancel_requested: bool,
+}
+
+/// Reads the settings of the tasks since a time that may have worked in a repository, newest first.
+pub(crate) fn recent_settings(since: f64, limit: u32) -> impl Query<Output = Vec<TaskSettings>> {
+    query("read the settings of recent tasks", move |conn| {
+        let stored: Vec<Option<JsonText>> = schedule_runs::table
+            .inner_join(leasehold_tasks::table.on(leasehold_tasks::task_id.eq(schedule_runs::id)))
+            .filter(schedule_runs::created_at.ge(since))
+            .filter(Condition("(action_kind <> 'command' OR execution_target = 'local_worktree')"))
+            .order(schedule_runs::created_at.desc())
+            .limit(limit.into())
+            .select(leasehold_tasks::settings)
+            .load(conn)?;
+        Ok(stored.iter().flatten().filter_map(|text| TaskSettings::parse(&text.0).ok()).collect())
+    })
 }
 
 /// Reads the settings of a task. Returns nothing for a task that has no row in `leasehold_tasks`.

@@ -1,11 +1,14 @@
 //! Applies the rules of `add`, `agent` and `edit` to requests. The directory and the environment are those of this process.
 
+use std::collections::BTreeSet;
+
 use leasehold::client::NewBatch;
 use leasehold::domain::agent_options::Access;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
 use leasehold::environment::{Environment, Snapshot, Variables};
-use leasehold::{Draft, NewTask, Patch, Queue, Spec, preview};
+use leasehold::process::machine_lock::LockDir;
+use leasehold::{Config, Draft, NewTask, Patch, Queue, Spec, preview};
 
 use crate::cli::args::each::plan::{Plan, program_of};
 use crate::cli::args::settings::absolute;
@@ -16,14 +19,33 @@ use crate::cli::args::{agent_kinds, editor, environment, limits};
 use crate::cli::commands::agent;
 use crate::cli::config::project::ProjectFile;
 use crate::cli::output::failure::Failure;
-use crate::server::{Answer, Owner, Problem};
+use crate::cli::web;
+use crate::server::{self, AgentRules, Answer, Owner, Problem, Settings};
 
-pub(super) struct CommandLine(pub Admission);
+/// The settings of a server whose only client is the user who runs it.
+pub(super) fn settings(
+    admission: Admission,
+    state: StateOption,
+    locks: Option<LockDir>,
+    own_kinds: BTreeSet<String>,
+) -> Result<Settings, Failure> {
+    let (state_dir, allow, clients) = (state.directory()?, Default::default(), Default::default());
+    let access = server::Access::ephemeral(&state_dir)?;
+    let usual = web::settings(&admission.url, state_dir, locks, &allow, &clients, access)?;
+    Ok(Settings {
+        queue: Config { own_kinds, ..admission.config.clone() },
+        agents: AgentRules { access: Some(Access::Full), warnings, ..usual.agents },
+        owner: Some(Box::new(CommandLine(admission, state))),
+        ..usual
+    })
+}
+
+struct CommandLine(Admission, StateOption);
 
 impl Owner for CommandLine {
     fn task(&self, mut spec: Spec) -> Answer<NewTask> {
         complete(&mut spec)?;
-        add_project_defaults(&mut spec, false)?;
+        add_project_defaults(&mut spec, &self.1, false)?;
         let task = self.marked(spec.try_into()?);
         let (program, settings) = (program_of(&task), &task.settings);
         self.check(&task.app.action_kind, program, settings).map_err(invalid("command"))?;
@@ -31,11 +53,24 @@ impl Owner for CommandLine {
         Ok(task)
     }
 
+    fn has_check(&self, directory: &str) -> Answer<bool> {
+        let defaults = ProjectFile::defaults(
+            directory.as_ref(),
+            || self.1.directory(),
+            &ShellOption::default(),
+        );
+        Ok(defaults.map_err(invalid("agent"))?.check.is_some())
+    }
+
+    fn is_installed(&self, agent: &str) -> bool {
+        self.check(agent, "", &TaskSettings { shell: shell(), ..TaskSettings::default() }).is_ok()
+    }
+
     fn template(&self, spec: &mut Spec) -> Answer<Option<String>> {
         let directory = spec.cwd.take_if(|cwd| cwd.contains('{'));
         complete(spec)?;
         if directory.is_none() {
-            add_project_defaults(spec, true)?;
+            add_project_defaults(spec, &self.1, true)?;
         }
         Ok(directory)
     }
@@ -70,8 +105,7 @@ impl Owner for CommandLine {
             let same = saved.iter().find(|(known, _)| *known == captured);
             settings.snapshot = same.map(|(_, snapshot)| snapshot.path());
             if settings.snapshot.is_none() {
-                let snapshot =
-                    environment::attach(queue, &StateOption::default(), captured.clone(), settings);
+                let snapshot = environment::attach(queue, &self.1, captured.clone(), settings);
                 saved.push((captured, snapshot.map_err(invalid("env"))?));
             }
         }
@@ -96,7 +130,7 @@ impl CommandLine {
     }
 }
 
-pub(super) fn warnings(task: &NewTask) -> Vec<String> {
+fn warnings(task: &NewTask) -> Vec<String> {
     agent::warnings(task).into_iter().chain(preview::warnings(&task.settings)).collect()
 }
 
@@ -128,14 +162,12 @@ fn complete(spec: &mut Spec) -> Answer<()> {
     Ok(())
 }
 
-fn add_project_defaults(spec: &mut Spec, is_batch: bool) -> Answer<()> {
+fn add_project_defaults(spec: &mut Spec, state: &StateOption, is_batch: bool) -> Answer<()> {
     if spec.agent.is_none() {
-        return ProjectFile::add_merge(spec, || StateOption::default().directory())
-            .map_err(invalid("merge"));
+        return ProjectFile::add_merge(spec, || state.directory()).map_err(invalid("merge"));
     }
     spec.access.get_or_insert(Access::Edit);
-    agent::add_defaults(spec, &StateOption::default(), &ShellOption::default(), is_batch)
-        .map_err(invalid("agent"))
+    agent::add_defaults(spec, state, &ShellOption::default(), is_batch).map_err(invalid("agent"))
 }
 
 /// Keeps advice such as `leasehold init`, which this client can follow.

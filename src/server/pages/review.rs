@@ -1,0 +1,193 @@
+//! Reviewing one result after another: the bar with Reply, Merge, Discard and Next.
+
+use actix_web::web::{Data, Query};
+use actix_web::{HttpRequest, HttpResponse};
+use leasehold::client::{Report, ReportedTask, ResultState, Turn};
+use leasehold::domain::words::short_id;
+use maud::{Markup, html};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use serde::Deserialize;
+
+use super::{Reader, answer, refusal, report, see_other};
+use crate::server::access::Scope;
+use crate::server::answers::WholeTask;
+use crate::server::api::Period;
+use crate::server::problem::{Answer, Problem};
+use crate::server::{ROOT, Web, allowed};
+use crate::view::harmless::harmless;
+use crate::view::merges::Decision;
+
+pub(super) const PATH: &str = "/review";
+
+/// How far a review has come. Each decision reorders the report, so this names what was seen, not a position.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Round {
+    pub since: String,
+    /// Short ids, separated by dots.
+    seen: String,
+    /// How many results follow this one.
+    left: Option<usize>,
+}
+
+impl Round {
+    pub(super) fn since(since: Option<&str>) -> Round {
+        Round { since: since.unwrap_or_default().into(), ..Round::default() }
+    }
+
+    pub(super) fn of(request: &HttpRequest) -> Round {
+        Query::from_query(request.query_string()).map(Query::into_inner).unwrap_or_default()
+    }
+
+    pub(super) fn url(&self, path: &str) -> String {
+        let left = self.left.map(|left| left.to_string()).unwrap_or_default();
+        let fields = [("since", &self.since), ("seen", &self.seen), ("left", &left)];
+        fields.iter().filter(|(_, value)| !value.is_empty()).fold(
+            path.into(),
+            |url, (name, value)| {
+                let value =
+                    utf8_percent_encode(value, NON_ALPHANUMERIC).to_string().replace("%2E", ".");
+                format!("{url}{}{name}={value}", if url.contains('?') { '&' } else { '?' })
+            },
+        )
+    }
+
+    fn has_seen(&self, task: &ReportedTask) -> bool {
+        self.seen.split('.').any(|id| id == short_id(&task.id))
+    }
+
+    /// An unfinished turn does not count, so that its result comes up later.
+    fn after(&self, turns: &[Turn]) -> Round {
+        let new = turns.iter().filter(|turn| turn.has_ended && !self.has_seen(&turn.task));
+        let seen = new.fold(self.seen.clone(), |seen, turn| seen + &short_id(&turn.task.id) + ".");
+        Round { seen, left: None, ..self.clone() }
+    }
+}
+
+/// What needs attention, and then the answers and the branches that the user has not taken.
+pub(super) fn results(report: &Report) -> impl Iterator<Item = &ReportedTask> {
+    let is_open = |task: &&ReportedTask| match &task.result {
+        Some(result) => !matches!(result.state, ResultState::Taken | ResultState::Deleted),
+        None => task.answer.is_some(),
+    };
+    report.attention.iter().chain(report.done.iter().chain(&report.still_open).filter(is_open))
+}
+
+/// Redirects to the first result that was not seen, and after the last one to the report.
+pub(super) async fn next(web: Data<Web>, request: HttpRequest) -> HttpResponse {
+    let round = Round::of(&request);
+    let url = async {
+        allowed(&web, &request, Scope::Read)?;
+        let since = Some(round.since.clone()).filter(|since| !since.is_empty());
+        let report = web.report(&Period { since, ..Period::default() }).await?;
+        let mut open = results(&report).filter(|task| !round.has_seen(task));
+        Ok(match open.next() {
+            Some(task) => Round { left: Some(open.count()), ..round.clone() }
+                .url(&format!("/tasks/{}", task.id)),
+            None => Round::since(Some(&round.since)).url(report::PATH) + "#reviewed",
+        })
+    };
+    match url.await {
+        Ok(url) => see_other(&url),
+        Err(problem) => answer(&web, &request, async |_| Err(problem)).await,
+    }
+}
+
+/// A button for the result.
+struct Choice {
+    name: &'static str,
+    verb: &'static str,
+    /// The question that the first click asks.
+    ask: Option<&'static str>,
+    refusal: Option<Problem>,
+}
+
+async fn choices(web: &Web, whole: &WholeTask, last: &Turn) -> Vec<Choice> {
+    use ResultState::{Conflicting, Discarded, Merged, Merging, NotImported, Open, Unknown};
+    let state = whole.result.as_ref().map(|result| result.state);
+    if state == Some(Merging) {
+        let (name, ask) = ("Cancel the merge", Some("Really cancel?"));
+        return vec![Choice { name, verb: "cancel", ask, refusal: None }];
+    } else if !last.has_ended {
+        return Vec::new();
+    }
+    let (mut choices, id, has_problem) = (Vec::new(), &last.task.id, last.task.problem().is_some());
+    if let Some(Open | Conflicting | Discarded | Unknown) = state {
+        let ask = (has_problem || state == Some(Discarded)).then_some("Merge anyway?");
+        let refusal = web.decision_refusal(Decision::Merge, id).await;
+        choices.push(Choice { name: "Merge", verb: "merge", ask, refusal });
+    }
+    let ask = match state {
+        Some(Merged) => "Really revert and discard?",
+        Some(Open | Conflicting | Unknown | NotImported) => "Really discard?",
+        None if !last.is_discarded && !whole.task.retried => "Really discard?",
+        _ => return choices,
+    };
+    let refusal = web.decision_refusal(Decision::Discard, id).await;
+    choices.push(Choice { name: "Discard", verb: "discard", ask: Some(ask), refusal });
+    choices
+}
+
+/// The bar that stays at the bottom of the window. It acts on the last turn.
+pub(super) async fn bar(
+    web: &Web,
+    whole: &WholeTask,
+    turns: &[Turn],
+    round: &Round,
+    reader: &Reader,
+) -> Answer<Markup> {
+    let is_agent = web.agents.kinds.contains(&whole.task.kind);
+    let is_result = is_agent || whole.definition.worktree.is_some() || round.left.is_some();
+    let Some(last) = turns.last().filter(|_| is_result) else { return Ok(html! {}) };
+    let choices = if reader.may_operate() { choices(web, whole, last).await } else { Vec::new() };
+    let has_reply = is_agent && reader.may_operate();
+    let no_reply = if has_reply { web.check_reply(&last.task.id).await.err() } else { None };
+    let is_merging = choices.iter().any(|choice| choice.verb == "cancel");
+    let is_stuck = (is_merging || !last.has_ended) && web.queue.live_workers().await?.is_empty();
+    let path = format!("{ROOT}/tasks/{}", last.task.id);
+    Ok(html! {
+        div.refusals data-part="refusals" {
+            (refusal("Reply", no_reply.as_ref()))
+            @for choice in &choices { (refusal(choice.name, choice.refusal.as_ref())) }
+        }
+        section.card.reply aria-label="Review" {
+            @if has_reply { (reply(web, &path, &turns[0], no_reply.as_ref())) }
+            div.buttons data-part="decide" {
+                @if is_stuck { span.soft { "No worker is running: run " code { "leasehold start" } } }
+                @if last.is_discarded && !is_merging { span.soft { "Discarded" } }
+                @for Choice { name, verb, ask, refusal } in &choices {
+                    button type="button" data-post={ (path) "/" (verb) } data-ask=[ask] disabled[refusal.is_some()]
+                        title=[refusal.as_ref().map(|problem| harmless(&problem.detail))]
+                        aria-keyshortcuts=[(*verb != "cancel").then(|| &verb[..1])] { (name) }
+                }
+                a.button href=(round.after(turns).url(PATH)) aria-keyshortcuts="n" {
+                    "Next" @if let Some(left @ 1..) = round.left { span.soft.num { " (" (left) " left)" } }
+                }
+            }
+        }
+    })
+}
+
+/// The script keeps the draft under the id of the conversation's `first` turn.
+fn reply(web: &Web, path: &str, first: &Turn, refusal: Option<&Problem>) -> Markup {
+    let is_refused = refusal.is_some();
+    html! {
+        form data-reply={ (path) "/reply" } data-part="reply" {
+            label {
+                textarea name="text" rows="1" required disabled[is_refused] data-draft=(first.task.id) aria-keyshortcuts="r"
+                    title=[refusal.map(|problem| harmless(&problem.detail))]
+                    aria-label="Reply in the same session" placeholder=(if is_refused { "Reply is unavailable" } else { "Reply in the same session" }) {}
+            }
+            button.main disabled[is_refused] { "Reply" }
+            @if !web.variables.is_empty() {
+                details #variables {
+                    summary { "Variables" }
+                    @for name in &web.variables {
+                        label { (harmless(name)) input type="password" data-variable=(name) autocomplete="off"; }
+                    }
+                }
+            }
+            p.problem role="alert" {}
+        }
+    }
+}
