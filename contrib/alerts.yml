@@ -1,4 +1,4 @@
-# Alert rules for Prometheus 2 and 3. docs/reference/metrics.md explains them, and the metrics.
+# Alert rules for Prometheus 2 and 3. docs/reference/http-api.md explains how to install them.
 # The servers of one store share a `job`.
 groups:
   - name: leasehold

@@ -1,4 +1,4 @@
-//! The library's names of release c796925, as aliases and thin wrappers. `docs/reference/compatibility.md` lists those that could not be kept.
+//! The library's names of release c796925, as aliases and thin wrappers. `docs/guides/upgrading.md` lists those that could not be kept.
 
 #![expect(deprecated, reason = "this module defines the deprecated names")]
 #![expect(missing_docs, reason = "each deprecation note names the documented replacement")]
