@@ -65,7 +65,7 @@ fn an_expected_file_must_be_regular_new_and_not_empty() {
                     &["--expect-file", &old],
                     "true".into(),
                     unmet(&format!(
-                        "the file \"{old}\" is older than the task's attempt; --old-files accepts that"
+                        "the file \"{old}\" is older than the task's attempt; --expect-old accepts that"
                     )),
                 ),
                 (&["--expect-file", &old, "--expect-old"], "true".into(), MET.into()),

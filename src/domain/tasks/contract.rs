@@ -181,7 +181,7 @@ impl Contract {
         match seen {
             Err(problem) => is(&problem),
             Ok(seen) if !self.old_files && seen.changed_at < started_at - FILE_TIME_LAG => {
-                is("is older than the task's attempt; --old-files accepts that")
+                is("is older than the task's attempt; --expect-old accepts that")
             }
             Ok(SeenFile { bytes: 0, .. }) if file.not_empty => is("is empty"),
             Ok(_) => Ok(()),
@@ -366,7 +366,7 @@ mod tests {
         let old = judge(&plain, regular(5, 99.0)).unwrap_err();
         assert_eq!(
             old,
-            "the file \"a\" is older than the task's attempt; --old-files accepts that"
+            "the file \"a\" is older than the task's attempt; --expect-old accepts that"
         );
         let lenient = Contract { old_files: true, ..plain.clone() };
         assert_eq!(judge(&lenient, regular(5, 1.0)), Ok(()));
