@@ -51,7 +51,11 @@ PATTERNS = [
     ("A panic costs an actor", r"src/.*\.rs", r"clippy::(unwrap_used|expect_used|panic)\b"),
     ("Use rustix's fsync, since main.rs replaces that of libc", r"src/.*\.rs", r"\bsync_all\b"),
     ("Nothing is left to be done", r"src/.*\.rs", r"\b(todo|unimplemented|dbg)!"),
-    ("A page shows text, never HTML from users", r"src/.*\.(rs|js)", r"PreEscaped|innerHTML"),
+    (
+        "A page shows text, never HTML from users",
+        r"src/(?!server/pages/markdown\.rs).*\.(rs|js)",
+        r"PreEscaped|innerHTML",
+    ),
     ("Tests report a skip through skips.rs", r"(src|tests)/(?!support/src/skips\.rs).*\.rs", r'"SKIPPED'),
 ]
 

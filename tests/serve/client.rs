@@ -70,6 +70,11 @@ impl Server {
         Server { process, address, link, tokens }
     }
 
+    /// A running `leasehold open`, which has no tokens.
+    pub(crate) fn opened(process: Worker, address: SocketAddr) -> Server {
+        Server { process, address, link: String::new(), tokens: String::new() }
+    }
+
     pub(crate) fn token(&self, scope: &str) -> &str {
         let line = self.tokens.lines().find(|line| line.starts_with(scope)).unwrap();
         line.split_once(' ').unwrap().1

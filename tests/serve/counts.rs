@@ -94,6 +94,14 @@ fn each_count_is_the_length_of_its_list() {
         }
         assert!(now.contains("href=\"/tasks?group=waiting\">and 29 more"), "{now}");
 
+        // Whether the old failures count depends on the time of day.
+        let link = now.split("class=\"bad\" href=\"/report\">").nth(1).unwrap();
+        let attention = link.split('<').next().unwrap();
+        assert!(["10 need attention", "13 need attention"].contains(&attention), "{attention}");
+        let report = page(&server, "/report");
+        let counts = format!("{attention}, 1 running, 2 interrupted, 103 waiting");
+        assert!(report.contains(&counts), "{report}");
+
         let overview = printed(bench, &[]);
         for line in [
             "1 running · 2 interrupted · 103 waiting · 15 ended in 24 h, 8 failed · 0 workers",

@@ -14,7 +14,7 @@ def parse(text):
     return datetime.strptime(text, "%d.%m.%Y").date()
 `;
 
-// By a part of the prompt: what the agent runs, its answer, and the cost of its session so far.
+// By a part of the prompt: what the agent runs, its answer, and its cost.
 const TURNS = {
   'ISO dates': [
     'sed -i s/%d.%m.%Y/%Y-%m-%d/ dates.py',

@@ -14,5 +14,5 @@ mod merging;
 mod moving;
 mod preparing;
 mod projects;
-mod support;
+pub(crate) mod support;
 mod tampering;

@@ -2,10 +2,9 @@
 
 use leasehold::client::{CheckResult, Turn};
 use leasehold::domain::describe::quoted;
-use leasehold::domain::markdown;
-use maud::{Markup, PreEscaped, html};
+use maud::{Markup, html};
 
-use super::{mark, report, with_code, words};
+use super::{mark, markdown, report, with_code, words};
 use crate::server::answers::Task;
 use crate::view::harmless::{Terminal, harmless};
 use crate::view::times::short_time;
@@ -60,7 +59,7 @@ fn answer(page: &Task, Turn { task, has_ended, .. }: &Turn) -> Markup {
     let is_explained = task.needs_reply() || task.check == Some(CheckResult::Failed);
     html! {
         p.who { (mark(status)) b { (harmless(&page.kind)) } " " span.num { (facts.join(" · ")) } }
-        @if let Some(answer) = &task.answer { div.markdown { (PreEscaped(markdown::html(answer))) } }
+        @if let Some(answer) = &task.answer { (markdown::rendered(answer)) }
         @if let Some(problem) = task.problem().filter(|_| *has_ended && !is_explained) { p.cut { (with_code(&problem)) } }
         @else if !task.denied_tools.is_empty() { p.cut { "denied: " (harmless(&task.denied_tools.join(", "))) } }
     }
@@ -83,9 +82,7 @@ fn check(Turn { task, check, has_ended, .. }: &Turn) -> Markup {
         @if *has_ended || command.is_some() {
             p.check { b class=(class) { (verdict) } @if let Some(command) = command { " " code { (harmless(&command)) } } }
         }
-        @if has_failed {
-            @if let Some(reason) = task.reason.as_ref().filter(|_| !task.needs_reply()) { p.soft { (harmless(reason)) } }
-            @if let output @ [_, ..] = task.further_output() { pre { (output.join("\n")) } }
-        }
+        @if has_failed && !task.output.is_empty() { pre { (task.output.join("\n")) } }
+        @else if let Some(reason) = task.reason.as_ref().filter(|_| has_failed && !task.needs_reply()) { p.soft { (harmless(reason)) } }
     }
 }

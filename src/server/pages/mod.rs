@@ -8,6 +8,7 @@ mod gpus;
 mod graph;
 mod life;
 mod lists;
+mod markdown;
 mod new_task;
 mod now;
 mod pauses;
@@ -15,6 +16,7 @@ mod plot;
 mod post;
 mod report;
 mod review;
+mod round;
 mod selecting;
 mod sign_in;
 mod task;
@@ -99,7 +101,7 @@ pub(super) fn routes(config: &mut ServiceConfig) {
         .route("/sign-out", web::post().to(sign_in::sign_out))
         .route("/", web::get().to(now::page))
         .route(report::PATH, web::get().to(report::page))
-        .route(review::PATH, web::get().to(review::next))
+        .route(round::PATH, web::get().to(review::next))
         .route("/tasks", web::get().to(lists::tasks))
         .route("/tasks/{task}", web::get().to(task::page))
         .route("/batches", web::get().to(batches::list))

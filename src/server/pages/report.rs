@@ -9,7 +9,7 @@ use leasehold::domain::markdown::prose;
 use maud::{Markup, html};
 use serde::Deserialize;
 
-use super::review::{self, Round};
+use super::round::{self, Round};
 use super::timeline::timeline;
 use super::{Page, answer, counted, group_url, in_batches, mark, with_code};
 use crate::server::Web;
@@ -80,10 +80,13 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>) -> Markup {
                 h1 { (headline) }
                 @if !usage.is_empty() { p.soft { (harmless(usage)) } }
                 @if report.attention_count() == 0 { p.soft { "Nothing needs your attention." } }
-                p #reviewed { "You have seen every result that is listed here." }
+                p #reviewed {
+                    "You have seen every result that is listed here. "
+                    @if !report.merged_branches.is_empty() { a href="#ready" { "Take the merged work" } }
+                }
             }
-            @if let count @ 1.. = review::results(report).count() {
-                a.button.main href=(Round::since(since).url(review::PATH)) aria-keyshortcuts="n" { "Review " (counted(count, "result")) }
+            @if let count @ 1.. = round::results(report).count() {
+                a.button.main href=(Round::since(since).url(round::PATH)) aria-keyshortcuts="n" { "Review " (counted(count, "result")) }
             }
         }
         nav.tabs aria-label="Period" {
@@ -102,8 +105,8 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>) -> Markup {
             }
         }
         (timeline(report, night))
-        @for branch in &report.merged_branches {
-            section {
+        @for (index, branch) in report.merged_branches.iter().enumerate() {
+            section id=[(index == 0).then_some("ready")] {
                 h2 { "Ready " span { (branch.task_ids.len()) } }
                 div.card {
                     div.entry {
@@ -181,11 +184,13 @@ fn excerpt(answer: &str, is_question: bool) -> String {
 
 fn result(task: &ReportedTask) -> Markup {
     let facts: Vec<String> = task.facts().into_iter().filter(|fact| !fact.is_empty()).collect();
-    let output = task.further_output();
+    let (output, mut problem) = (task.further_output(), task.problem());
+    let is_only_asking = task.needs_reply() && task.result.iter().all(|it| it.problem.is_none());
     let body = html! {
+        @if let Some(verb) = problem.take_if(|_| is_only_asking) { " " span.asks { (verb) } }
         " " span.soft.num { (facts.join(" · ")) }
         @if let Some(command) = task.unnamed_command() { p.soft { code { (harmless(command)) } } }
-        @if let Some(problem) = task.problem() { p.lead[task.needs_reply()] { (with_code(&problem)) } }
+        @if let Some(problem) = problem { p { (with_code(&problem)) } }
         @if !output.is_empty() { pre { (output.join("\n")) } }
         @if let Some(answer) = &task.answer { p.answer { (excerpt(answer, task.needs_reply())) } }
         @if let Some(tree) = &task.worktree {

@@ -1,13 +1,11 @@
 //! Reviewing one result after another: the bar with Reply, Merge, Discard and Next.
 
-use actix_web::web::{Data, Query};
+use actix_web::web::Data;
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::client::{Report, ReportedTask, ResultState, Turn};
-use leasehold::domain::words::short_id;
+use leasehold::client::{ResultState, Turn};
 use maud::{Markup, html};
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use serde::Deserialize;
 
+use super::round::{PATH, Round, results};
 use super::{Reader, answer, refusal, report, see_other};
 use crate::server::access::Scope;
 use crate::server::answers::WholeTask;
@@ -16,62 +14,6 @@ use crate::server::problem::{Answer, Problem};
 use crate::server::{ROOT, Web, allowed};
 use crate::view::harmless::harmless;
 use crate::view::merges::Decision;
-
-pub(super) const PATH: &str = "/review";
-
-/// How far a review has come. Each decision reorders the report, so this names what was seen, not a position.
-#[derive(Debug, Clone, Default, Deserialize)]
-#[serde(default)]
-pub(super) struct Round {
-    pub since: String,
-    /// Short ids, separated by dots.
-    seen: String,
-    /// How many results follow this one.
-    left: Option<usize>,
-}
-
-impl Round {
-    pub(super) fn since(since: Option<&str>) -> Round {
-        Round { since: since.unwrap_or_default().into(), ..Round::default() }
-    }
-
-    pub(super) fn of(request: &HttpRequest) -> Round {
-        Query::from_query(request.query_string()).map(Query::into_inner).unwrap_or_default()
-    }
-
-    pub(super) fn url(&self, path: &str) -> String {
-        let left = self.left.map(|left| left.to_string()).unwrap_or_default();
-        let fields = [("since", &self.since), ("seen", &self.seen), ("left", &left)];
-        fields.iter().filter(|(_, value)| !value.is_empty()).fold(
-            path.into(),
-            |url, (name, value)| {
-                let value =
-                    utf8_percent_encode(value, NON_ALPHANUMERIC).to_string().replace("%2E", ".");
-                format!("{url}{}{name}={value}", if url.contains('?') { '&' } else { '?' })
-            },
-        )
-    }
-
-    fn has_seen(&self, task: &ReportedTask) -> bool {
-        self.seen.split('.').any(|id| id == short_id(&task.id))
-    }
-
-    /// An unfinished turn does not count, so that its result comes up later.
-    fn after(&self, turns: &[Turn]) -> Round {
-        let new = turns.iter().filter(|turn| turn.has_ended && !self.has_seen(&turn.task));
-        let seen = new.fold(self.seen.clone(), |seen, turn| seen + &short_id(&turn.task.id) + ".");
-        Round { seen, left: None, ..self.clone() }
-    }
-}
-
-/// What needs attention, and then the answers and the branches that the user has not taken.
-pub(super) fn results(report: &Report) -> impl Iterator<Item = &ReportedTask> {
-    let is_open = |task: &&ReportedTask| match &task.result {
-        Some(result) => !matches!(result.state, ResultState::Taken | ResultState::Deleted),
-        None => task.answer.is_some(),
-    };
-    report.attention.iter().chain(report.done.iter().chain(&report.still_open).filter(is_open))
-}
 
 /// Redirects to the first result that was not seen, and after the last one to the report.
 pub(super) async fn next(web: Data<Web>, request: HttpRequest) -> HttpResponse {

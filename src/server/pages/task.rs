@@ -12,10 +12,11 @@ use maud::{Markup, html};
 use serde::Deserialize;
 
 use super::conversation::conversation;
-use super::review::{self, Round};
+use super::review;
+use super::round::Round;
 use super::{
     DAY, Page, Reader, answer, button, button_unless, diff, graph, length, life, mark_of, refusal,
-    shown_status, task_mark, words,
+    shown_status, task_mark, with_code, words,
 };
 use crate::server::Web;
 use crate::server::answers::{Task, WholeTask};
@@ -137,6 +138,9 @@ async fn result(
     let changes = diff::read(web, detail).await?;
     Ok(html! {
         div.review {
+            p.cut data-part="unmerged" {
+                @if let Some(problem) = whole.result.as_ref().and_then(|result| result.problem.as_ref()) { strong { (with_code(problem)) } }
+            }
             div.outcome { (conversation(task, turns)) (diff::branch(detail, &whole, &changes)) }
             @if whole.definition.worktree.is_some() { (diff::diff(detail, &changes)) }
             (review::bar(web, &whole, turns, round, reader).await?)

@@ -41,7 +41,7 @@ pub(crate) struct Lane {
     /// The id of a batch or of a session's first task, or the kind of merges.
     #[diesel(sql_type = Text)]
     pub lane: String,
-    /// One of its tasks.
+    /// The first task of a session if that is recent, or else any of the lane.
     #[diesel(sql_type = Text)]
     pub task_id: String,
     #[diesel(sql_type = Double)]
@@ -59,7 +59,7 @@ pub(crate) fn lanes(since: f64, limit: usize) -> impl Query<Output = Vec<Lane>> 
     query("read the rows of a timeline", move |conn| {
         let last = "max(coalesce(updated_at, created_at))";
         let statement = format!(
-            "SELECT lane, min(id) AS task_id, min(created_at) AS first_at, count(*) OVER () AS total,
+            "SELECT lane, coalesce(min(CASE WHEN id = lane THEN id END), min(id)) AS task_id, min(created_at) AS first_at, count(*) OVER () AS total,
                     CASE WHEN count(CASE WHEN status IN ({OPEN}) THEN 1 END) = 0 THEN {last} END AS last_at
              FROM ({}) AS tasks GROUP BY lane
              ORDER BY max(preference) DESC, max(CASE WHEN status = 'running' THEN 1 ELSE 0 END) DESC,
