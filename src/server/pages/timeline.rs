@@ -15,8 +15,8 @@ const PHASES: [(Phase, &str); 3] =
 const STEPS: [i32; 14] =
     [1, 5, 15, 30, 60, 120, 300, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200];
 const DAY: f64 = 86_400.0;
-/// More labels would overlap on a phone.
-const MAX_TICKS: f64 = 4.5;
+/// A phone has room for every second one.
+const MAX_TICKS: f64 = 9.0;
 /// A short run stays visible, in percent of the width.
 const MIN_WIDTH: f64 = 0.4;
 const MAX_LABEL: usize = 60;
