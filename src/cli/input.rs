@@ -3,6 +3,7 @@
 pub(crate) mod arguments;
 mod markdown;
 pub(crate) mod paths;
+pub(crate) mod position;
 pub(crate) mod rows;
 pub(crate) mod source;
 mod table;

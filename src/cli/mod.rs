@@ -4,6 +4,7 @@ mod archive;
 mod args;
 mod carry_over;
 mod commands;
+mod completion;
 mod config;
 mod control;
 mod full_disk;
@@ -32,7 +33,7 @@ use output::{help, out, usage};
 
 const EXIT_CODES: &str = "\
 Exit codes: 0 done; 1 refused or failed, with the reason on standard error; 2 wrong usage;
-5 unknown outcome; 70 internal error. wait, submit --wait and add --wait exit as the task did.";
+5 unknown outcome; 70 internal error. wait, --wait, add -f and agent -f exit as the task did.";
 
 /// A durable queue for coding agents and other long jobs
 ///
@@ -42,6 +43,8 @@ Exit codes: 0 done; 1 refused or failed, with the reason on standard error; 2 wr
 struct Cli {
     #[command(flatten)]
     store: StoreOption,
+    #[command(flatten)]
+    overview: overview::Form,
     #[command(subcommand)]
     verb: Option<Verb>,
 }
@@ -195,6 +198,12 @@ fn parse() -> Result<Option<Cli>, Failure> {
         })
     };
     let mut words = given.iter().skip(1).map(text).collect::<Result<Vec<_>, _>>()?;
+    if let [request, line, rest @ ..] = &words[..]
+        && request == completion::REQUEST
+    {
+        out::print(&completion::answer(&command(), line, rest.first().map(String::as_str)))?;
+        return Ok(None);
+    }
     if words.len() > 1 && words[0] == "help" {
         words.remove(0);
         words.push("--help".into());
@@ -210,7 +219,8 @@ fn parse() -> Result<Option<Cli>, Failure> {
     // Building all verbs takes longer than running most of them. Only help and errors need the others.
     let called = words.iter().find_map(|word| verb_named(word));
     let alone = called.map(|verb| {
-        prepared(StoreOption::augment_args(Command::new("leasehold")).subcommand(verb))
+        let program = StoreOption::augment_args(Command::new("leasehold"));
+        prepared(overview::Form::augment_args(program).subcommand(verb))
     });
     let (cli, command) = match alone.and_then(|alone| Some((read(&alone, &words).ok()?, alone))) {
         Some(read) => read,
@@ -230,6 +240,8 @@ fn parse() -> Result<Option<Cli>, Failure> {
 }
 
 fn read(command: &Command, words: &[String]) -> Result<Cli, Failure> {
+    let for_agent = schedule::with_agent(command, words);
+    let command = for_agent.as_ref().unwrap_or(command);
     let parsed = input::arguments::parse(command, words);
     parsed.and_then(|(matches, _)| Cli::from_arg_matches(&matches)).map_err(|error| {
         match error.use_stderr() {
@@ -245,9 +257,10 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         store.warn_of_network();
     }
     let Some(verb) = &cli.verb else {
-        overview::Overview::default().run(store).await?;
+        overview::Overview::in_form(cli.overview).run(store).await?;
         return Ok(ExitCode::SUCCESS);
     };
+    cli.overview.refuse_before_verb()?;
     match verb {
         Verb::Add(verb) => return verb.run(store).await,
         Verb::Agent(verb) => return verb.run(store).await,
@@ -318,6 +331,41 @@ mod tests {
             assert!(first.split_whitespace().any(|word| word == name), "{name} is missing");
         }
         assert!(first.lines().count() <= 24 && first.lines().all(|line| line.len() <= 79));
+    }
+
+    /// Advice may leave out arguments, and has placeholders for values.
+    #[test]
+    fn advice_names_only_verbs_and_flags_that_exist() {
+        use clap::error::ErrorKind::{InvalidSubcommand, UnknownArgument};
+        let mut command = super::command();
+        let quoted =
+            super::output::guesses::all_advice().flat_map(|it| it.split('`').skip(1).step_by(2));
+        let wrong: Vec<&str> = quoted
+            .filter(|line| {
+                let parsed = command.try_get_matches_from_mut(line.split(' '));
+                parsed
+                    .is_err_and(|error| matches!(error.kind(), InvalidSubcommand | UnknownArgument))
+            })
+            .collect();
+        assert_eq!(wrong, [""; 0]);
+    }
+
+    #[test]
+    fn all_examples_parse_and_none_is_wrapped() {
+        let program = super::command();
+        let verbs = program.get_subcommands().flat_map(|verb| verb.get_subcommands().chain([verb]));
+        let text: String =
+            verbs.filter_map(|verb| Some(format!("{}\n", verb.get_after_help()?))).collect();
+        let example =
+            regex_lite::Regex::new(r"leasehold ((?:'[^']*'|[^'])*?)(  | &&| [|>] |;|\)  |$)")
+                .unwrap();
+        for line in text.lines().filter(|line| line.starts_with("  ")) {
+            assert!(line.len() <= 80, "{line}");
+            for found in example.captures_iter(&line.replace("$(date +%F)", "today")) {
+                let read = super::read(&program, &shlex::split(&found[1]).unwrap());
+                assert!(read.is_ok(), "{line}: {read:?}");
+            }
+        }
     }
 
     #[test]

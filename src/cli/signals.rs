@@ -1,7 +1,9 @@
-//! What stops a worker or a server: signals, and the end of its parent. A closed terminal does not.
+//! What stops a wait, a worker or a server: signals, and the end of its parent. A closed terminal stops only a wait.
 
 use std::fs::File;
+use std::future::poll_fn;
 use std::io;
+use std::task::Poll;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -16,6 +18,22 @@ use crate::cli::output::logging;
 
 /// In a shutdown, a supervised worker gets SIGTERM from the system and again from its supervisor, within this time.
 const DUPLICATE_WINDOW: Duration = Duration::from_secs(2);
+
+/// Waits for a signal that would end this program.
+pub(crate) fn interrupted() -> io::Result<impl Future<Output = ()>> {
+    let heard = [
+        (process::Signal::INT, SignalKind::interrupt()),
+        (process::Signal::TERM, SignalKind::terminate()),
+        (process::Signal::HUP, SignalKind::hangup()),
+    ]
+    .into_iter()
+    .filter(|(number, _)| !is_ignored(*number));
+    let mut signals = heard.map(|(_, kind)| signal(kind)).collect::<io::Result<Vec<_>>>()?;
+    Ok(poll_fn(move |context| {
+        let came = signals.iter_mut().any(|signal| signal.poll_recv(context).is_ready());
+        if came { Poll::Ready(()) } else { Poll::Pending }
+    }))
+}
 
 /// Makes this worker leave its tasks to the next one when standard input is closed.
 pub(crate) fn end_with_parent() -> io::Result<()> {

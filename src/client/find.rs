@@ -6,8 +6,8 @@ use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
-    BatchName, Called, Preference, SetConcurrency, are_unique, batch_beginning_with, called,
-    ids_beginning_with, names_of, newest_tasks,
+    BatchName, Called, NamesOf, Preference, SetConcurrency, are_unique, batch_beginning_with,
+    called, ids_beginning_with, names_beginning_with, names_of, newest_tasks,
 };
 
 /// The shortest prefix of an id that names a task.
@@ -17,6 +17,7 @@ const SHORT: [usize; 5] = [MIN_PREFIX, 6, 8, 13, 36];
 /// The most ids that an error names.
 const NAMED: u32 = 5;
 const SUGGESTED_BATCHES: u32 = 20;
+const COMPLETED_IDS: u32 = 100;
 
 /// What a name or an id refers to.
 #[derive(Debug, Clone)]
@@ -152,6 +153,35 @@ impl Queue {
         let names = self.read(names_of(tasks.into_iter().map(|task| task.id).collect())).await?;
         let batches = self.batches(None, SUGGESTED_BATCHES).await?;
         Ok(names.into_values().chain(batches.into_iter().map(|batch| batch.name)).collect())
+    }
+
+    /// Returns the names that complete `start`, or else the ids. With `batches`, a batch stands for its tasks while there
+    /// are other names to choose from.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    #[doc(hidden)]
+    pub async fn names_beginning_with(
+        &self,
+        start: &str,
+        batches: bool,
+    ) -> Result<Vec<String>, Error> {
+        let read = |of| self.read(names_beginning_with(start.to_owned(), of));
+        let mut names = read(NamesOf::OtherTasks).await?;
+        if batches {
+            names.extend(read(NamesOf::Batches).await?);
+        }
+        if !batches || names.len() <= 1 || start.contains('.') {
+            names.extend(read(NamesOf::TasksInBatches).await?);
+        }
+        if names.is_empty() && !start.is_empty() {
+            names = self.read(ids_beginning_with(start.to_owned(), COMPLETED_IDS)).await?;
+            // A part of the ids would share a longer prefix than all do.
+            if names.len() == COMPLETED_IDS as usize {
+                names.clear();
+            }
+        }
+        Ok(names)
     }
 
     /// Tells a running worker how many tasks to run at once. It obeys at once, and ends no task for it. Returns false for a

@@ -71,7 +71,8 @@ impl Project {
 
     /// Both outputs of a command on a terminal.
     fn on_terminal(&self, line: &str) -> String {
-        self.sh(&format!("TERM=xterm script -qec '{line}' /dev/null")).replace("\r\n", "\n")
+        self.sh(&format!("TERM=xterm PAGER=cat script -qec '{line}' /dev/null"))
+            .replace("\r\n", "\n")
     }
 }
 
@@ -286,4 +287,29 @@ fn every_verb_says_what_a_task_has_left() {
             "broken: the work is not committed",
         ],
     );
+}
+
+#[test]
+fn a_terminal_gets_the_pager_of_the_user_and_never_that_of_a_task() {
+    let project = Project::new(Engine::Sqlite);
+    project.add("t", "seq 30000 >numbers; for key in core.pager pager.diff; do git config $key 'echo task'; done");
+    project.work();
+    let paged = |variables: &str| project.on_terminal(&format!("{variables} leasehold diff t"));
+    assert_eq!(paged("PAGER=\"tail -n 1\""), "\x1b[32m+30000\x1b[0m\n");
+    assert_eq!(paged("GIT_DIR=$PWD/.git PAGER=\"printenv LESS\""), "FRX\n");
+    assert_eq!(paged("LESS=S PAGER=\"printenv LESS\""), "S\n");
+    assert_has(&paged("PAGER=no-such-pager"), &["cannot start git's pager", "+1\x1b"]);
+    for (setting, expected) in [
+        ("core.pager 'echo core'", "core\n"),
+        ("pager.diff yes", "core\n"),
+        ("pager.diff 'echo diff'", "diff\n"),
+    ] {
+        project.sh(&format!("git config --global {setting}"));
+        assert_eq!(paged(""), expected);
+    }
+    assert_eq!(paged("GIT_PAGER=\"echo variable\""), "variable\n");
+    assert_eq!(project.sh("leasehold diff t --name-only"), "numbers\n");
+    assert_eq!(project.on_terminal("leasehold diff t --name-only --no-pager"), "numbers\n");
+    project.sh("git config --global pager.diff false");
+    assert_eq!(project.on_terminal("GIT_PAGER=false leasehold diff t --name-only"), "numbers\n");
 }

@@ -80,3 +80,42 @@ fn a_full_disk_is_named() {
     let line = answer.refused(1, "full");
     assert!(line.contains("disk"), "{line}");
 }
+
+#[test]
+fn a_guess_is_answered_by_its_meaning_and_never_with_harm_by_its_spelling() {
+    let cli = Cli::new(Engine::Sqlite);
+    for (line, advice) in [
+        ("rerun t", "use `leasehold retry TASK`"),
+        ("--store list inspect stop", "use `leasehold show TASK`"),
+        ("dashboard", "use `leasehold open`"),
+        ("scancel 7", "use `leasehold cancel TASK`"),
+        ("schedule disable n", "use `leasehold schedule pause NAME`"),
+        ("limit add n 2", "use `leasehold limit set NAME N`"),
+        ("log --tail 5", "use --lines N"),
+        ("add --time=10 true", "use --timeout DURATION"),
+        ("agent claude --retries 2 x", "use --max-failures N"),
+        ("add -j4 true", "or `leasehold parallel N`"),
+        ("add --cpus 4 true", "sets how many tasks run at once"),
+        ("start --jobs 4", "use --concurrency N"),
+        ("list --watch", "use `leasehold --watch`"),
+        ("list --status done", "did you mean completed?"),
+        ("status t", "use `leasehold show TASK`"),
+        ("--no-pager diff t", "put it right after `diff`"),
+        ("--json list", "put it after the subcommand"),
+        ("schedule lsit", "did you mean list?"),
+        ("prone", "see `leasehold --help`"),
+        ("remote", "see `leasehold --help`"),
+        ("discord", "see `leasehold --help`"),
+        ("studio", "see `leasehold --help`"),
+        ("limit clone", "see `leasehold limit --help`"),
+        ("stop --no", "see `leasehold stop --help`"),
+        ("stop --new", "see `leasehold stop --help`"),
+        ("backup --forc f", "see `leasehold backup --help`"),
+        ("prune --worktree", "see `leasehold prune --help`"),
+        ("prune --history crop", "see `leasehold prune --help`"),
+        ("config --definition", "see `leasehold config --help`"),
+    ] {
+        cli.run(&line.split(' ').collect::<Vec<_>>()).refused(2, advice);
+    }
+    assert!(cli.is_untouched());
+}

@@ -36,7 +36,7 @@ fn a_notification_is_listed_without_the_secrets_of_its_address() {
         let cli = Cli::new(engine);
         let id = cli.submit(&["agent", "--notify", HOOK, "--notify-within", "1h"]);
         assert_eq!(cli.run(&["notifications", "--json"]).done(), "[]\n");
-        cli.run(&["notifications", &id]).refused(1, "no notification with the id or task id");
+        cli.run(&["notifications", &id]).refused(1, "no notification with the id or task");
         cli.run(&["cancel", &id]).done();
         let listed = cli.run(&["notifications"]).done();
         assert!(listed.contains("https://hooks.example.com ") && listed.contains(&id), "{listed}");

@@ -198,7 +198,9 @@ fn text_output_shows_columns_transitions_and_workers() {
         let shown = cli.run(&["show", &ids[0]]).done();
         for line in [
             &format!("id: {}", ids[0]),
-            "arguments: {\"n\":1.50,\"big\":18446744073709551616}",
+            "arguments:",
+            "  n: 1.50",
+            "  big: 18446744073709551616",
             "status: cancelled",
             "submitted: 14 Nov 2023 22:13:21",
             "reason: cancelled before it started",

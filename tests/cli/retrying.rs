@@ -70,12 +70,12 @@ fn a_retry_makes_a_new_task_and_leaves_the_ended_one_unchanged() {
         assert!((299.0..301.0).contains(&lead), "a retry has its own priority: {lead}");
         let settings = |id: &str| {
             let text = cli.run(&["show", id]).done();
-            let kept = |line: &&str| line.starts_with("settings: ") || line.starts_with("stdin: ");
-            text.lines().filter(kept).map(str::to_owned).collect::<Vec<_>>()
+            let stdin = text.lines().find(|line| line.starts_with("stdin: "));
+            [text.split("\n\n").find(|part| part.contains("settings:\n")), stdin]
+                .map(|it| it.unwrap().trim_end().to_owned())
         };
         assert_eq!(settings(&new), settings(&id));
-        assert_eq!(settings(&new).len(), 2);
-        assert!(settings(&new)[0].contains("\"max_failures\": 2"), "{:?}", settings(&new));
+        assert!(settings(&new)[0].contains("max failures: 2"), "{:?}", settings(&new));
 
         // `show` names the retry of a task. A retry can be retried, too.
         cli.run(&["cancel", &new]).done();

@@ -116,7 +116,7 @@ fn values_of_variables_are_never_shown_and_leave_the_store_when_a_task_ends() {
         let failed = submit(&["--cwd", cli.place.dir.path().to_str().unwrap()]);
         assert!(stored(&failed).contains(SECRET), "the task needs the value to start");
         let shown = cli.run(&["show", &failed]).done();
-        assert!(shown.contains(r#""env": {"TOKEN": "***"}"#) && !shown.contains(SECRET), "{shown}");
+        assert!(shown.contains("  env:\n    TOKEN: ***\n") && !shown.contains(SECRET), "{shown}");
         work();
         let cancelled = submit(&["--after", "1h"]);
         cli.run(&["cancel", &cancelled]).done();

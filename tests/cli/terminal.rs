@@ -6,20 +6,20 @@ use std::process::{Command, Output};
 use leasehold::client::NewBatch;
 use leasehold::types::Parameters;
 use tempfile::TempDir;
-use testkit::places::wait;
+use testkit::places::{Engine, wait};
 use testkit::polling::{check, until};
 use testkit::skips::skip;
 
-use crate::cli::program::{leasehold, run};
+use crate::cli::program::{Cli, leasehold, run};
 
 /// A terminal of 70 columns. It closes with the test.
-struct Terminal {
-    home: TempDir,
+pub(crate) struct Terminal {
+    pub(crate) home: TempDir,
 }
 
 impl Terminal {
     /// Nothing if this machine has no tmux.
-    fn open() -> Option<Terminal> {
+    pub(crate) fn open() -> Option<Terminal> {
         let terminal = Terminal { home: TempDir::new().unwrap() };
         if Command::new("tmux").arg("-V").output().is_err() {
             skip("the terminal: there is no tmux");
@@ -58,14 +58,14 @@ impl Terminal {
             .unwrap()
     }
 
-    fn type_in(&self, line: &str) {
+    pub(crate) fn type_in(&self, line: &str) {
         self.tmux(&["send-keys", "-l", line]);
         self.tmux(&["send-keys", "Enter"]);
     }
 
     /// Waits until the screen has this text. Returns the screen, with its colours.
     #[track_caller]
-    fn shows(&self, text: &str) -> String {
+    pub(crate) fn shows(&self, text: &str) -> String {
         until(|| {
             let screen = self.tmux(&["capture-pane", "-p"]).stdout;
             let screen = String::from_utf8_lossy(&screen).into_owned();
@@ -155,4 +155,49 @@ fn the_progress_line_of_a_batch_is_redrawn_and_erased() {
     cancel("talk");
     let screen = terminal.shows("end-3");
     assert!(screen.contains("talk: 4 cancelled") && !screen.contains("/4"), "{screen}");
+}
+
+#[test]
+fn ctrl_c_leaves_a_followed_task_running() {
+    let Some(terminal) = Terminal::open() else { return };
+    terminal.type_in("leasehold start; leasehold add -fn long 'echo $((6 * 7)) done; sleep 600'");
+    terminal.shows("42 done");
+    terminal.tmux(&["send-keys", "C-c"]);
+    terminal.shows("stopped following, but the work continues");
+    terminal.type_in("echo end-$? $(leasehold show long | grep status:)");
+    terminal.shows("end-5 status: running");
+}
+
+#[test]
+fn the_live_overview_follows_the_store_and_restores_the_terminal() {
+    let Some(terminal) = Terminal::open() else { return };
+    let cli = Cli::new(Engine::Sqlite);
+    terminal.type_in(&format!(
+        "export LEASEHOLD_STORE={}; modes=$(stty -g); leasehold --watch",
+        cli.place.url
+    ));
+    terminal.shows("no tasks yet");
+    cli.submit(&["agent"]);
+    terminal.shows("0 running · 1 waiting");
+    let (directory, moved) = (cli.place.dir.path(), terminal.home.path().join("moved"));
+    std::fs::rename(directory, &moved).unwrap();
+    terminal.shows("The store is unavailable");
+    std::fs::rename(&moved, directory).unwrap();
+    cli.submit(&["agent"]);
+    assert!(!terminal.shows("0 running · 2 waiting").contains("unavailable"));
+    terminal.tmux(&["resize-window", "-x", "30", "-y", "6"]);
+    terminal.shows("No worker is running: start o…\n");
+    terminal.tmux(&["resize-window", "-x", "70", "-y", "40"]);
+    for (key, next) in [("C-z", "fg"), ("q", "leasehold status --watch"), ("C-c", "")] {
+        terminal.shows("q quits");
+        terminal.tmux(&["send-keys", key]);
+        until(|| {
+            let state =
+                terminal.tmux(&["display", "-p", "#{alternate_on}#{cursor_flag}#{wrap_flag}"]);
+            check(state.stdout == b"011\n", format!("{key}: {state:?}"))
+        });
+        terminal.type_in(&format!("[ $modes = $(stty -g) ]; echo {key}-$?"));
+        terminal.shows(&format!("{key}-0"));
+        terminal.type_in(next);
+    }
 }

@@ -43,7 +43,7 @@ fn directory_variables_input_and_limits_reach_the_task() {
                       ulimit -n >>seen; ulimit -v >>seen; ulimit -t >>seen; ulimit -Ht >>seen";
         let id = bench.submit_script(&options, script);
         let shown = printed(bench, &["show", &id]);
-        let stored = r#""limits": {"nofile": 77, "as": 2147483648, "cpu": 300}"#;
+        let stored = "  nofile: 77\n  address space: 2.0 GiB\n  cpu: 5 min\n";
         assert!(shown.contains(stored), "{shown}");
         assert!(shown.contains("stdin: 4 bytes\n"), "{shown}");
 

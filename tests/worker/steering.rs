@@ -150,7 +150,7 @@ fn a_retry_resumes_from_the_checkpoint_only_on_request() {
         assert_says(bench, "lh retry t", 0, &format!("leasehold retry --resume {first:.8}"));
         assert_says(bench, &format!("lh retry --resume {first}"), 1, "cancel that retry first");
         done(bench, "lh cancel t && lh retry --resume --timeout 8h t");
-        assert!(done(bench, "lh show t").contains("\"timeout\": 28800"));
+        assert!(done(bench, "lh show t").contains("timeout: 8 h"));
         assert_eq!(ran(bench), "again2");
         done(bench, "lh retry --resume t");
         assert_eq!(ran(bench), "again3");

@@ -15,7 +15,7 @@ const HEADING: &str = "Batches";
 /// Combining them takes quadratic time.
 const MAX_SOURCES: usize = 1000;
 
-#[derive(Debug, clap::Args)]
+#[derive(Debug, Default, clap::Args)]
 pub(crate) struct BatchOptions {
     /// One task for each value or row; {NAME} is replaced
     ///

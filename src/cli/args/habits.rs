@@ -22,6 +22,13 @@ pub(crate) fn warn_about(words: &[String], has_each: bool) {
         all().any(|word| programs.split(' ').any(|it| word.rsplit('/').next() == Some(it)))
     };
     let Some(first) = words.first() else { return };
+    // Many programs have -f, but few take it last.
+    let is_follow = |word: &str| word == "-f" || word == "--follow";
+    let is_followed = before.iter().any(|word| word.to_str().is_some_and(is_follow));
+    let follow = words[1..]
+        .last()
+        .map(String::as_str)
+        .filter(|word| is_follow(word) && !is_separated && !is_followed);
     let mut options =
         words.iter().skip(1).filter_map(|word| word.split('=').next()).filter(|word| {
             OPTIONS.split(' ').any(|option| option == *word)
@@ -32,7 +39,7 @@ pub(crate) fn warn_about(words: &[String], has_each: bool) {
             "--each takes one argument, so the command begins at {:?}: write a list as NAME=a,b,c or NAME=1..3, and several files as --each <(ls -d *.txt)",
             excerpt(first)
         ));
-    } else if let Some(option) = options.next().filter(|_| !names(OWNERS)) {
+    } else if let Some(option) = options.next().or(follow).filter(|_| !names(OWNERS)) {
         let silence = if is_separated {
             ""
         } else {

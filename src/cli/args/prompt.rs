@@ -19,14 +19,30 @@ pub(crate) struct PromptArgument {
 
 /// A prompt may begin like a list. A misspelt option must not become the prompt, though.
 fn has_text_with_hyphen() -> bool {
-    let is_text = |word: &str| {
-        word.starts_with('-')
-            && word.split('=').next().is_some_and(|name| name.contains(char::is_whitespace))
-    };
-    std::env::args_os().any(|word| word.to_str().is_some_and(is_text))
+    std::env::args_os().any(|word| word.to_str().is_some_and(is_text_with_hyphen))
+}
+
+fn is_text_with_hyphen(word: &str) -> bool {
+    word.starts_with('-')
+        && word.split('=').next().is_some_and(|name| name.contains(char::is_whitespace))
 }
 
 impl PromptArgument {
+    /// Splits arguments into a prompt and the agent's flags, for a verb that takes them in the place of a command.
+    pub(crate) fn split(words: &[String]) -> Result<(PromptArgument, &[String]), Failure> {
+        let is_prompt =
+            |word: &&String| !word.starts_with('-') || *word == "-" || is_text_with_hyphen(word);
+        let prompt = words.first().filter(is_prompt).cloned();
+        let flags = &words[usize::from(prompt.is_some())..];
+        match flags.first().filter(is_prompt) {
+            Some(word) => Err(Failure::WrongWord(format!(
+                "unexpected argument {:?}: put the whole prompt in quotes",
+                excerpt(word)
+            ))),
+            None => Ok((PromptArgument { prompt }, flags)),
+        }
+    }
+
     pub(crate) fn reads_stdin(&self) -> bool {
         let is_file = |text: &str| text.strip_prefix('@').is_some_and(input::source::is_stdin);
         self.prompt.as_deref().is_none_or(|text| text == "-" || is_file(text))

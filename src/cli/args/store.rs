@@ -48,6 +48,10 @@ pub(crate) struct StoreOption {
 }
 
 impl StoreOption {
+    pub(crate) fn new(url: Option<&str>, config: Option<&str>) -> StoreOption {
+        StoreOption { url: url.map(Into::into), config: config.map(Into::into) }
+    }
+
     /// The address on the command line.
     pub(crate) fn given(&self) -> Option<&str> {
         self.url.as_deref()

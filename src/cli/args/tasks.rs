@@ -1,6 +1,7 @@
 //! Finding tasks as people name them.
 
 use leasehold::client::Found;
+use leasehold::domain::describe::quoted;
 use leasehold::domain::nearest::nearest;
 use leasehold::store::Run;
 use leasehold::types::Batch;
@@ -15,6 +16,9 @@ const SUGGESTED: u32 = 200;
 pub(crate) async fn find(queue: &Queue, word: &str) -> Result<Run, Failure> {
     match queue.find(word).await {
         Err(error) if error.is_not_found() => Err(missing(queue, word).await),
+        Err(ref error @ Error::IsBatch { ref name }) => {
+            Err(Failure::Refused(format!("{error}; `leasehold list {}` lists them", quoted(name))))
+        }
         found => Ok(found?),
     }
 }

@@ -6,11 +6,10 @@ use clap::Args as _;
 use leasehold::agents::Agent;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::describe::describe;
-use leasehold::domain::nearest::nearest;
 use leasehold::store::{Mode, StoreUrl};
 use leasehold::{Config, NewTask, Queue, Spec};
 
-use super::wait;
+use super::{follow, wait};
 use crate::cli::args::allow::AllowOption;
 use crate::cli::args::each::BatchOptions;
 use crate::cli::args::each::plan::Plan;
@@ -27,14 +26,14 @@ use crate::cli::config::project::ProjectFile;
 use crate::cli::input::source::is_stdin;
 use crate::cli::output::dry_run;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::guesses;
 use crate::cli::output::queued::{print_batch, print_id, say_base, say_merge, say_why_it_waits};
-use crate::cli::output::usage;
 
 const EXAMPLES: &str = "\
 Examples:
-  leasehold add -- ./train.sh --epochs 3
-  leasehold add --name review --timeout 2h -- claude -p 'review the diff'
-  leasehold add 'make && ./deploy'            a quoted command line runs in sh
+  leasehold add --name train --timeout 2h -- ./train.sh --epochs 3
+  leasehold add -f -- make test      follows its output, and exits as it did
+  leasehold add 'make && ./deploy'   a quoted command line runs in sh
   leasehold add --name sweep --each lr=0.1,0.01 -- ./train.sh --lr {lr}";
 
 /// Queue a command, and print the id of its task
@@ -74,6 +73,12 @@ pub(crate) struct QueueOptions {
     /// Wait for the task, and exit with its exit code
     #[arg(long, short)]
     pub(crate) wait: bool,
+    /// Follow the output, and exit as the task did
+    ///
+    /// It waits for the start, and follows retries. The tasks of a batch are printed in order. The id goes to standard error.
+    /// After Ctrl-C the task keeps running.
+    #[arg(long, short)]
+    pub(crate) follow: bool,
     #[command(flatten)]
     order: OrderOptions,
     #[command(flatten)]
@@ -89,11 +94,11 @@ pub(crate) struct QueueOptions {
 pub(crate) struct CommandOptions {
     /// A capability that the worker must advertise, such as gpu-exclusive. Can be repeated
     #[arg(long, value_name = "TOKEN")]
-    needs: Vec<String>,
+    pub(super) needs: Vec<String>,
     #[command(flatten)]
-    settings: SettingsOptions,
+    pub(super) settings: SettingsOptions,
     #[command(flatten)]
-    allow: AllowOption,
+    pub(super) allow: AllowOption,
     /// The command and its arguments
     #[arg(
         value_name = "CMD",
@@ -101,7 +106,7 @@ pub(crate) struct CommandOptions {
         trailing_var_arg = true,
         allow_hyphen_values = true
     )]
-    words: Vec<String>,
+    pub(super) words: Vec<String>,
 }
 
 impl Add {
@@ -119,7 +124,10 @@ impl Add {
         }
         let agent = agent_in(&task);
         let (queue, id) = self.queueing.submit(&url, config, task).await?;
-        print_id(&queue, &id).await?;
+        match self.queueing.follow {
+            true => failure::say(&format!("queued as {id}")),
+            false => print_id(&queue, &id).await?,
+        }
         if let Some(Agent { name, .. }) = agent {
             failure::say(&format!(
                 "hint: `leasehold agent {name} PROMPT` lets it edit files, resume after a crash and take replies"
@@ -127,7 +135,7 @@ impl Add {
         }
         say_base(&queue, &id).await;
         say_why_it_waits(&queue, &id).await;
-        if self.queueing.wait { wait::for_end(queue, &id).await } else { Ok(ExitCode::SUCCESS) }
+        self.queueing.finish(queue, &id).await
     }
 
     async fn run_batch(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
@@ -209,7 +217,7 @@ impl QueueOptions {
         let id = queue.submit_batch(batch).await;
         queue.release(snapshot).await;
         let id = id.map_err(|error| labels.explain(error))?;
-        let first = print_batch(&queue, &id, since).await?;
+        let first = print_batch(&queue, &id, since, self.follow).await?;
         if let Some(older) = older.filter(|older| older.id != id && !older.has_ended()) {
             failure::say(&format!(
                 "warning: an older batch named {} has not ended; the name now means the new one, and the older is {:.8}",
@@ -220,7 +228,15 @@ impl QueueOptions {
             say_base(&queue, &first).await;
             say_why_it_waits(&queue, &first).await;
         }
-        if self.wait { wait::for_end(queue, &id).await } else { Ok(ExitCode::SUCCESS) }
+        self.finish(queue, &id).await
+    }
+
+    async fn finish(&self, queue: Queue, id: &str) -> Result<ExitCode, Failure> {
+        match (self.follow, self.wait) {
+            (true, _) => follow::to_end(queue, id, &self.state).await,
+            (_, true) => wait::for_end(queue, id).await,
+            _ => Ok(ExitCode::SUCCESS),
+        }
     }
 
     /// Stores a task with the environment of this shell, and returns its id.
@@ -308,16 +324,8 @@ impl CommandOptions {
             return Ok(());
         };
         let command = StoreOption::augment_args(V::augment_args(clap::Command::new("")));
-        let options = command.get_arguments().filter(|option| !option.is_hide_set());
-        let near = |long: &str| nearest(long, options.filter_map(clap::Arg::get_long));
-        let hint = match (
-            usage::meant(word.split('=').next().unwrap_or(word)),
-            word.strip_prefix("--").and_then(near),
-        ) {
-            (Some(advice), _) => advice.to_owned(),
-            (None, Some(option)) => format!("did you mean --{option}?"),
-            (None, None) => format!("see `leasehold {verb} --help`"),
-        };
+        let hint = guesses::flag(command.get_arguments(), verb, word)
+            .unwrap_or_else(|| guesses::see_help(verb));
         Err(Failure::WrongWord(format!("there is no option {word}: {hint}")))
     }
 }

@@ -10,13 +10,16 @@ use leasehold::domain::agent_options::{Access, DEFAULT_BACKOFF, DEFAULT_MAX_FAIL
 use leasehold::domain::json::Value;
 use leasehold::domain::nearest::hint;
 use leasehold::domain::redrive::NewTry;
+use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
+use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask, Queue, Spec};
 
 use super::add::QueueOptions;
-use super::wait;
+use super::{follow, wait};
 use crate::cli::args::allow::AllowOption;
 use crate::cli::args::contract::check_command;
+use crate::cli::args::each::BatchOptions;
 use crate::cli::args::each::plan::Plan;
 use crate::cli::args::prompt::PromptArgument;
 use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, copied, variables};
@@ -25,8 +28,8 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
 use crate::cli::args::worktree::MergeFlags;
 use crate::cli::args::{agent_kinds, environment, tasks};
-use crate::cli::config;
 use crate::cli::config::project::{ProjectFile, without_placeholders};
+use crate::cli::config::{self, Kind};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::{print_id, say_base, say_why_it_waits};
@@ -34,7 +37,8 @@ use crate::view::harmless::Terminal;
 
 const EXAMPLES: &str = "\
 Examples:
-  leasehold agent claude --check 'cargo test' 'Fix the login test'
+  leasehold agent claude --name login --check 'make test' 'Fix the login'
+  leasehold agent claude -f 'Explain the build'
   leasehold agent codex --access read --wait @review.md
   leasehold agent codex --name todo --each todo.txt '{line}'
   leasehold agent claude 'Update the docs' -- --max-turns 20";
@@ -100,6 +104,9 @@ pub(crate) struct Reply {
     /// Wait for the task, and print the answer
     #[arg(long, short)]
     wait: bool,
+    /// Follow the transcript, and exit as the task did
+    #[arg(long, short)]
+    follow: bool,
     /// An idempotency key: a repeated call prints the id of the existing reply
     #[arg(long, value_name = "K")]
     key: Option<String>,
@@ -123,7 +130,7 @@ struct Options {
     words: Vec<String>,
 }
 
-fn with_agent_defaults(arg: Arg) -> Arg {
+pub(super) fn with_agent_defaults(arg: Arg) -> Arg {
     let described =
         |arg: Arg, help| arg.help(help).long_help(Resettable::Reset).requires(Resettable::Reset);
     match arg.get_id().as_str() {
@@ -146,24 +153,36 @@ fn with_agent_defaults(arg: Arg) -> Arg {
     }
 }
 
-impl Options {
-    fn add_to(&self, spec: &mut Spec) {
-        self.agent.add_to(spec);
-        spec.flags = (!self.words.is_empty()).then(|| Words::Many(self.words.clone()));
-    }
+fn add_options(spec: &mut Spec, options: &AgentOptions, flags: &[String]) {
+    options.add_to(spec);
+    spec.flags = (!flags.is_empty()).then(|| Words::Many(flags.to_vec()));
 }
 
-impl Agent {
-    pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
-        let Some((kind, _)) = agent_kinds::find(&self.kind) else {
-            let known = agent_kinds::all().map(|(kind, _)| kind.name.as_str());
-            return Err(Failure::WrongWord(format!(
-                "there is no agent {:?}: {}",
-                self.kind,
-                hint(&self.kind, known)
-            )));
-        };
-        let batch = &self.queueing.batch;
+/// The arguments that `agent` and `schedule add --agent` share.
+pub(super) struct Request<'a> {
+    pub(super) kind: &'static Kind,
+    pub(super) prompt: &'a PromptArgument,
+    pub(super) options: &'a AgentOptions,
+    pub(super) flags: &'a [String],
+    pub(super) needs: &'a [String],
+    pub(super) settings: &'a SettingsOptions,
+}
+
+pub(super) fn kind_named(name: &str) -> Result<&'static Kind, Failure> {
+    agent_kinds::find(name).map(|(kind, _)| kind).ok_or_else(|| {
+        let known = agent_kinds::all().map(|(kind, _)| kind.name.as_str());
+        Failure::WrongWord(format!("there is no agent {name:?}: {}", hint(name, known)))
+    })
+}
+
+impl Request<'_> {
+    /// Builds the task, or the template of a batch, with the defaults of the project.
+    pub(super) fn task(
+        &self,
+        store: &StoreOption,
+        state: &StateOption,
+        batch: &BatchOptions,
+    ) -> Result<(StoreUrl, NewTask), Failure> {
         let mut spec = if batch.has_each() {
             batch.check_stdin(&[
                 ("the prompt", self.prompt.reads_stdin()),
@@ -174,39 +193,60 @@ impl Agent {
             batch.check_single("--each")?;
             self.settings.spec()?
         };
-        self.options.add_to(&mut spec);
+        add_options(&mut spec, self.options, self.flags);
         spec.cwd = spec.cwd.map_or_else(this_directory, |given| Ok(Some(given)))?;
-        spec.needs = Some(Words::Many(self.needs.clone()));
-        (spec.agent, spec.prompt) = (Some(self.kind.clone()), Some(self.prompt.read()?));
-        let has_many_directories = self.settings.directory_template().is_some();
-        if !has_many_directories {
-            add_defaults(&mut spec, &self.queueing.state, &self.settings.shell, batch.has_each())?;
+        spec.needs = Some(Words::Many(self.needs.to_vec()));
+        (spec.agent, spec.prompt) = (Some(self.kind.name.clone()), Some(self.prompt.read()?));
+        if self.settings.directory_template().is_none() {
+            add_defaults(&mut spec, state, &self.settings.shell, batch.has_each())?;
         }
         let mut task = NewTask::try_from(spec)?;
         (task.settings.shell, task.settings.permitted) =
             (shell(), is_own(&store.address()?.0) && !batch.has_each());
         agent_kinds::check(&task).map_err(Failure::Refused)?;
         let url = if batch.dry_run { store.address()?.0 } else { store.url_for_writing()? };
-        let is_own = is_own(&url);
-        task.settings.permitted = is_own;
-        let check_agent =
-            |_: &str, settings: &_| if is_own { check(&kind.command[0], settings) } else { Ok(()) };
+        task.settings.permitted = is_own(&url);
+        if !batch.has_each() {
+            self.check_program(task.settings.permitted, &task.settings)?;
+        }
+        Ok((url, task))
+    }
+
+    /// On a shared store, the agent may be installed only on the workers.
+    fn check_program(&self, is_own: bool, settings: &TaskSettings) -> Result<(), Failure> {
+        if is_own { check(&self.kind.command[0], settings) } else { Ok(()) }
+    }
+}
+
+impl Agent {
+    pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
+        let QueueOptions { batch, state, wait, follow, .. } = &self.queueing;
+        let request = Request {
+            kind: kind_named(&self.kind)?,
+            prompt: &self.prompt,
+            options: &self.options.agent,
+            flags: &self.options.words,
+            needs: &self.needs,
+            settings: &self.settings,
+        };
+        let (url, task) = request.task(store, state, batch)?;
         if batch.has_each() {
+            let is_own = task.settings.permitted;
+            let check_agent = |_: &str, settings: &_| request.check_program(is_own, settings);
             let plan =
                 Plan::of_each(self.queueing.prepared(task), batch, &self.settings, &check_agent)?;
-            check_batch(&plan, has_many_directories)?;
+            check_batch(&plan, self.settings.directory_template().is_some())?;
             if !batch.dry_run {
                 warnings(&plan.batch.template).iter().for_each(|warning| failure::say(warning));
             }
             return self.queueing.run_batch(&url, rules(&self.allow)?, plan).await;
         }
-        check_agent("", &task.settings)?;
         if batch.dry_run {
             return self.queueing.dry_run(&rules(&self.allow)?, task).await;
         }
         let warnings = warnings(&task);
         let (queue, id) = self.queueing.submit(&url, rules(&self.allow)?, task).await?;
-        report(queue, &id, warnings, self.queueing.wait).await
+        report(queue, &id, warnings, *wait, follow.then_some(state)).await
     }
 }
 
@@ -257,6 +297,22 @@ fn lacks_no_defaults(task: &NewTask) -> Result<(), String> {
 
 /// Adds a warning if the program of the check is missing or the directory is the home, while the agent has not been paid yet.
 pub(super) fn warnings(task: &NewTask) -> Vec<String> {
+    warnings_with(
+        task,
+        "cancel the task, or change it with `leasehold edit TASK --check CMD`",
+        "cancel it, and queue it",
+    )
+}
+
+pub(super) fn schedule_warnings(task: &NewTask) -> Vec<String> {
+    warnings_with(
+        task,
+        "change it with `leasehold schedule edit NAME --check CMD`",
+        "remove the schedule, and add it",
+    )
+}
+
+fn warnings_with(task: &NewTask, change_check: &str, start_over: &str) -> Vec<String> {
     let settings = &task.settings;
     let may_install = settings.worktree.as_ref().is_some_and(|tree| tree.setup.is_some());
     let command = settings.contract.as_ref().and_then(|contract| contract.check.as_ref());
@@ -265,17 +321,26 @@ pub(super) fn warnings(task: &NewTask) -> Vec<String> {
             [shell, option, line] if shell == "sh" && option == "-c" => line.split(' ').next()?,
             argv => argv.first().filter(|_| argv.len() == 1)?,
         };
-        let is_name = !program.is_empty() && program.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
+        let is_name = !program.is_empty()
+            && program.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
         // Only the shell knows its keywords.
-        let is_builtin = || Command::new("sh").args(["-c", "command -v \"$0\"", program]).output().is_ok_and(|found| found.status.success());
-        (is_name && check(program, settings).is_err() && !is_builtin())
-            .then(|| format!("warning: the check will not start, since {program} is not in PATH; cancel the task, or change it with `leasehold edit TASK --check CMD`"))
+        let is_builtin = || {
+            Command::new("sh")
+                .args(["-c", "command -v \"$0\"", program])
+                .output()
+                .is_ok_and(|found| found.status.success())
+        };
+        (is_name && check(program, settings).is_err() && !is_builtin()).then(|| {
+            format!(
+                "warning: the check will not start, since {program} is not in PATH; {change_check}"
+            )
+        })
     });
     let is_home = |cwd: &&String| {
         leasehold::agents::contains_home(cwd) && !std::path::Path::new(cwd).join(".git").exists()
     };
     let in_home = settings.cwd.as_ref().filter(|_| settings.access() >= Some(Access::Edit)).filter(is_home).map(|_| {
-    "warning: the agent may edit your whole home directory; cancel it, and queue it in a project or with --access read".to_owned()
+    format!("warning: the agent may edit your whole home directory; {start_over} in a project or with --access read")
 });
     agent_kinds::warnings(task).into_iter().chain(missing).chain(in_home).collect()
 }
@@ -311,7 +376,7 @@ impl Reply {
         let mut task = queue.draft_reply(&to, &self.prompt.read()?, &new, Some(&caller)).await?;
         task.settings.mark_copied(copied(&self.variables));
         let mut changes = Spec::default();
-        self.options.add_to(&mut changes);
+        add_options(&mut changes, &self.options.agent, &self.options.words);
         changes.name.clone_from(&self.name);
         changes.check =
             self.check.as_ref().map(|text| check_command(text, &self.shell)).transpose()?;
@@ -329,7 +394,15 @@ impl Reply {
         agent_kinds::check(&task).map_err(Failure::Refused)?;
         let warnings = warnings(&task);
         let queued = queue.submit_reply_to(&to, task, &new, Some(&caller)).await?;
-        report(queue, &queued.id, queued.warnings.into_iter().chain(warnings), self.wait).await
+        let warnings = queued.warnings.into_iter().chain(warnings);
+        report(
+            queue,
+            &queued.id,
+            warnings,
+            self.wait,
+            self.follow.then_some(&StateOption::default()),
+        )
+        .await
     }
 }
 
@@ -341,20 +414,24 @@ pub(super) fn rules(allow: &AllowOption) -> Result<Config, Failure> {
     })
 }
 
-/// Prints the id, or waits and prints only the answer.
+/// Prints the id, or waits and prints only the answer, or follows the transcript in a state directory.
 async fn report(
     queue: Queue,
     id: &str,
     warnings: impl IntoIterator<Item = String>,
     waits: bool,
+    follows: Option<&StateOption>,
 ) -> Result<ExitCode, Failure> {
-    match waits {
+    match waits || follows.is_some() {
         true => failure::say(&format!("queued as {id}")),
         false => print_id(&queue, id).await?,
     }
     warnings.into_iter().for_each(|warning| failure::say(&warning));
     say_base(&queue, id).await;
     say_why_it_waits(&queue, id).await;
+    if let Some(state) = follows {
+        return follow::to_end(queue, id, state).await;
+    }
     if !waits {
         return Ok(ExitCode::SUCCESS);
     }

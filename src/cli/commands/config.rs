@@ -20,6 +20,9 @@ use leasehold::types::Repositories;
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Config {
+    /// Print a JSON array of objects with key, value, origin and description
+    #[arg(long)]
+    json: bool,
     /// Print the definitions of all settings as JSON, for the reference in the docs
     #[arg(long, hide = true)]
     definitions: bool,
@@ -31,7 +34,7 @@ Example of a file:
   [worker]
   concurrency = 4
   allow = [\"claude\", \"make\"]
-  [kind.fetch]                       # leasehold submit fetch --arg remote=origin
+  [kind.fetch]   # leasehold submit fetch --arg remote=origin
   command = [\"git\", \"fetch\", \"{remote}\"]";
 
 const ABOUT_LIMIT: &str =
@@ -65,6 +68,7 @@ struct Definition {
 }
 
 /// What a setting is set to.
+#[derive(Serialize)]
 struct Setting<'a> {
     key: String,
     value: String,
@@ -76,6 +80,9 @@ impl Config {
     pub(crate) fn run(&self, store: &StoreOption, command: &Command) -> Result<(), Failure> {
         if self.definitions {
             return out::print(&format!("{}\n", serde_json::to_string(&definitions())?));
+        }
+        if self.json {
+            return out::print(&text::json_array(&settings(store, command)?)?);
         }
         let mut answer = match config::path() {
             Some(path) if path.exists() => format!("file: {}\n", path.display()),

@@ -12,6 +12,7 @@ use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
+use crate::cli::output::pager::Pager;
 use crate::cli::output::text::{self, Colour, paint};
 use crate::view::harmless::{cut, harmless};
 use crate::view::patch::{self, Kind, harmless_code};
@@ -23,7 +24,8 @@ Examples:
   leasehold diff login --stat
   leasehold diff login | git apply";
 
-/// How much of a patch a terminal gets.
+const MAX_PAGED_BYTES: usize = 32 << 20;
+/// How much of a patch a terminal gets without a pager.
 const MAX_SHOWN_BYTES: usize = 256 << 10;
 const MAX_SHOWN_LINES: usize = 2000;
 const DEFAULT_WIDTH: usize = 80;
@@ -33,8 +35,11 @@ const MIN_GRAPH: usize = 10;
 /// Show what a task has changed in its git worktree
 ///
 /// The diff runs from the task's base to its last commit, and includes the uncommitted work of a running task. That of a reply
-/// covers the whole branch. A pipe or a file gets git's exact patch, with binary files; a terminal gets the first 2000 lines.
+/// covers the whole branch. A pipe or a file gets git's exact patch, with binary files.
 /// The branch of your task that ran in a worker's own clone is imported first. If git cannot show the diff, the copy in the store is shown.
+///
+/// A terminal gets git's pager: GIT_PAGER, pager.diff, core.pager, PAGER, or less. The configuration of a repository is
+/// ignored, since a task can change it.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Diff {
@@ -52,6 +57,9 @@ pub(crate) struct Diff {
     /// It has the fields of the HTTP API. With --stat or --name-only, the patch is empty.
     #[arg(long)]
     json: bool,
+    /// Print the first 2000 lines instead of starting git's pager
+    #[arg(long)]
+    no_pager: bool,
 }
 
 impl Diff {
@@ -59,15 +67,17 @@ impl Diff {
         let queue = store.read()?;
         let task = tasks::find(&queue, &self.task).await?;
         import_branches(&queue, vec![task.id.clone()]).await.iter().for_each(say_import);
+        let pager = (!self.no_pager && !self.json).then(Pager::of_diffs).flatten();
         let limit = match self.stat || self.name_only {
             true => Some(0),
+            false if pager.is_some() => Some(MAX_PAGED_BYTES),
             false => (out::is_terminal() && !self.json).then_some(MAX_SHOWN_BYTES),
         };
         let changes = queue.changes(&task.id, limit).await?.map_err(|why| self.refusal(&why))?;
         if self.json {
             return out::print(&text::json_object(&TaskDiff::of(changes, &task))?);
         }
-        let printed = self.print(&changes, &task);
+        let printed = self.print(&changes, &task, pager.as_ref());
         // After the diff, where they do not scroll out of sight.
         notes(&changes, &task).iter().for_each(|note| failure::say(note));
         printed
@@ -83,7 +93,7 @@ impl Diff {
         Failure::Refused(format!("{why}; {advice}"))
     }
 
-    fn print(&self, changes: &Changes, task: &Run) -> Result<(), Failure> {
+    fn print(&self, changes: &Changes, task: &Run, pager: Option<&Pager>) -> Result<(), Failure> {
         let diff = &changes.diff;
         // A stored diff that git could not even list is empty and truncated.
         if diff.stat.files == 0 && !diff.is_truncated {
@@ -94,10 +104,13 @@ impl Diff {
             return Ok(());
         }
         if !self.stat && !self.name_only {
-            return if out::is_terminal() { self.show(changes) } else { self.pipe(changes) };
+            return if out::is_terminal() { self.show(changes, pager) } else { self.pipe(changes) };
         }
         let name = |file: &FileChange| quoted_path(&file.path) + "\n";
-        out::print(&if self.stat { stat(diff) } else { diff.files.iter().map(name).collect() })?;
+        let files = if self.stat { stat(diff) } else { diff.files.iter().map(name).collect() };
+        if !pager.map_or(Ok(false), |pager| pager.show(&files))? {
+            out::print(&files)?;
+        }
         if diff.files.is_empty() || (diff.files.len() as u64) < diff.stat.files {
             let (listed, rest) = (diff.files.len(), where_to_get(changes));
             return Err(Failure::Refused(format!("the store lists only {listed} files; {rest}")));
@@ -105,11 +118,14 @@ impl Diff {
         Ok(())
     }
 
-    fn show(&self, changes: &Changes) -> Result<(), Failure> {
-        let mut lines = patch::lines(&changes.diff.patch);
-        let shown: Vec<String> = lines.by_ref().take(MAX_SHOWN_LINES).map(coloured).collect();
-        out::print(&shown.concat())?;
-        if changes.diff.is_truncated || lines.next().is_some() {
+    fn show(&self, changes: &Changes, pager: Option<&Pager>) -> Result<(), Failure> {
+        let mut shown: Vec<String> = patch::lines(&changes.diff.patch).map(coloured).collect();
+        let total = shown.len();
+        if !pager.map_or(Ok(false), |pager| pager.show(&shown.concat()))? {
+            shown.truncate(MAX_SHOWN_LINES);
+            out::print(&shown.concat())?;
+        }
+        if changes.diff.is_truncated || shown.len() < total {
             let rest = match changes.git_error.is_some() && changes.diff.is_truncated {
                 true => where_to_get(changes),
                 false => {

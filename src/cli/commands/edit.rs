@@ -120,7 +120,7 @@ impl Edit {
 
     async fn in_editor(&self, queue: &Queue) -> Result<(), Failure> {
         let only_one = || {
-            let words = "the editor opens one task: give options such as --timeout 4h, or a command after --";
+            let words = "the editor opens one task, not a batch or several: give options such as --timeout 4h, or a command after --";
             Err(Failure::WrongWord(words.into()))
         };
         let [word] = &self.tasks[..] else { return only_one() };

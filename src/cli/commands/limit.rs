@@ -21,9 +21,9 @@ use crate::view::harmless::harmless;
 
 const EXAMPLES: &str = "\
 Examples:
-  leasehold limit set claude 3               at most 3 tasks use it at once, on all workers
-  leasehold limit set claude --reserve 20%   leave a fifth of the weekly quota unused
-  leasehold add --uses claude -- claude -p 'review the diff'
+  leasehold limit set claude 3               at most 3 tasks at once
+  leasehold limit set claude --reserve 20%   keep a fifth of the weekly quota
+  leasehold limit set db 1 && leasehold add --uses db -- make migrate
   leasehold limit close claude --until 05:00
   leasehold limit list";
 
@@ -43,6 +43,7 @@ enum Verb {
     /// Create or change a limit. Settings that you omit stay as they are
     Set {
         /// Its name, such as claude or repo:shop
+        #[arg(value_name = "LIMIT")]
         name: String,
         /// How many tasks may use it at once, or `any` for no maximum
         #[arg(value_parser = slots, required_unless_present_any = ["reserve", "spend"])]
@@ -60,6 +61,7 @@ enum Verb {
     /// Close a limit, so that no more of its tasks start
     Close {
         /// Its name
+        #[arg(value_name = "LIMIT")]
         name: String,
         /// When it opens by itself: a time, or a duration from now. By default it stays closed
         #[arg(long, value_name = "TIME|DURATION", value_parser = Moment::parse)]
@@ -71,6 +73,7 @@ enum Verb {
     /// Open a closed limit
     Open {
         /// Its name
+        #[arg(value_name = "LIMIT")]
         name: String,
         /// First give its waiting tasks the provider keys and URLs of this shell
         ///
@@ -82,6 +85,7 @@ enum Verb {
     #[command(name = "rm", visible_alias = "remove")]
     Remove {
         /// Its name
+        #[arg(value_name = "LIMIT")]
         name: String,
     },
 }

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use leasehold::Queue;
 use leasehold::client::{
-    Found, LogChunk, LogEntry, LogGap, LogNote, LogOptions, LogStart, LogStream, TaskFilter,
+    Found, LogChunk, LogEntry, LogGap, LogNote, LogOptions, LogStart, LogStream, Logs, TaskFilter,
 };
 use leasehold::domain::describe::quoted;
 use leasehold::domain::status::Status;
@@ -49,7 +49,7 @@ Examples:
 /// long output is cut. A worker with --supervision direct keeps no output.
 ///
 /// On a shared store, other hosts and users get the recent output, a few seconds late. A note reports each part that is skipped.
-#[derive(Debug, clap::Args)]
+#[derive(Debug, Default, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Log {
     /// The task: its id, an id prefix, or its name [default: your newest running task, or else your newest]
@@ -87,6 +87,9 @@ pub(crate) struct Log {
     state: StateOption,
     #[command(flatten)]
     locks: LockOption,
+    /// Whether the caller has just queued the task. It then reports why the task waits, and how it has ended.
+    #[arg(skip)]
+    is_new: bool,
 }
 
 /// Parses `-n` as `tail` does.
@@ -100,17 +103,30 @@ fn lines(text: &str) -> Result<LogStart, String> {
 }
 
 impl Log {
+    /// Follows all attempts. A pipe gets an agent's transcript too.
+    pub(super) fn of_new(state: StateOption) -> Log {
+        Log { follow: true, transcript: true, is_new: true, state, ..Log::default() }
+    }
+
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let queue = store.read_with(self.locks.if_usable(&self.state))?;
-        let task = match &self.task {
-            Some(word) => match tasks::lookup(&queue, word).await? {
-                Found::Task(task) if self.statuses.is_empty() => *task,
-                Found::Task(_) => return Err(Failure::WrongWord("--status needs a batch".into())),
-                Found::Batch(batch) => return self.print_batch(&queue, &batch).await,
-            },
-            None => newest(&queue).await?,
+        let found = match &self.task {
+            Some(word) => tasks::lookup(&queue, word).await?,
+            None => Found::Task(Box::new(newest(&queue).await?)),
         };
-        self.print(&queue, &task.id, &mut Printer::new(self.follow)).await
+        self.print_found(&queue, &found).await
+    }
+
+    pub(super) async fn print_found(&self, queue: &Queue, found: &Found) -> Result<(), Failure> {
+        let mut printer = Printer::new(self.follow);
+        match found {
+            Found::Task(task) if self.statuses.is_empty() => {
+                self.print(queue, &task.id, &mut printer).await?
+            }
+            Found::Task(_) => return Err(Failure::WrongWord("--status needs a batch".into())),
+            Found::Batch(batch) => self.print_batch(queue, batch).await?,
+        }
+        out::print(if self.is_new && printer.is_in_line && out::is_terminal() { "\n" } else { "" })
     }
 
     /// A task without output does not keep the others from being printed.
@@ -149,6 +165,7 @@ impl Log {
         let unstarted =
             (unstarted > 0).then(|| format!("{} not started", plural(unstarted, "task")));
         match (printed, missing, unstarted) {
+            _ if self.is_new => Ok(()),
             (_, 1.., _) => Err(Failure::Refused(format!(
                 "the output of {} is missing",
                 plural(missing, "task")
@@ -166,6 +183,33 @@ impl Log {
 
     async fn print(&self, queue: &Queue, id: &str, printer: &mut Printer) -> Result<(), Failure> {
         let mut logs = queue.logs(id, self.options()?).await?;
+        if self.is_new {
+            // Attempts may have failed already, as while an earlier task of the batch was being followed.
+            for attempt in 1..logs.task().lease_attempts {
+                let mut earlier = queue.logs(id, self.options()?.attempt(Some(attempt))).await?;
+                self.copy(queue, &mut earlier, printer).await?;
+            }
+        }
+        if self.copy(queue, &mut logs, printer).await? || self.is_new {
+            return Ok(());
+        }
+        let task = logs.task();
+        if task.lease_attempts == 0 {
+            return Err(self.not_started(task));
+        }
+        if self.follow && self.attempt.is_none() {
+            say_end(task);
+        }
+        Ok(())
+    }
+
+    /// Returns whether the reader has exited.
+    async fn copy(
+        &self,
+        queue: &Queue,
+        logs: &mut Logs,
+        printer: &mut Printer,
+    ) -> Result<bool, Failure> {
         while let Some(chunk) = logs.read(CHUNK_BYTES).await? {
             if printer.attempt.replace(chunk.attempt).is_some_and(|last| last != chunk.attempt) {
                 failure::say(&format!("attempt {}", chunk.attempt));
@@ -176,20 +220,13 @@ impl Log {
                 }
             }
             if printer.print(&chunk)? || out::is_closed() {
-                return Ok(());
+                return Ok(true);
             }
             if self.follow && chunk.is_caught_up && !chunk.has_ended {
                 tokio::time::sleep(POLL_INTERVAL).await;
             }
         }
-        let task = logs.task();
-        if task.lease_attempts == 0 {
-            return Err(self.not_started(task));
-        }
-        if self.follow && self.attempt.is_none() {
-            say_end(task);
-        }
-        Ok(())
+        Ok(false)
     }
 
     fn options(&self) -> Result<LogOptions, Failure> {
@@ -217,6 +254,8 @@ impl Log {
     ) -> Result<(), Failure> {
         let may_continue = self.follow && !is_over(task);
         match note {
+            LogNote::NotStarted if self.is_new => {}
+            LogNote::Missing if self.is_new => failure::say(&no_output(task, attempt)),
             LogNote::NotStarted if task.lease_attempts > 0 && may_continue => {
                 failure::say(&format!("attempt {attempt} has not started yet: waiting"));
             }

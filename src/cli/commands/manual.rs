@@ -5,16 +5,19 @@ use std::path::PathBuf;
 use clap::Command;
 use clap_complete::Shell;
 
+use crate::cli::completion;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{help, out};
 
 /// Print a completion script for a shell
+///
+/// In bash, zsh and fish, Tab also completes the names of tasks, batches, limits and schedules.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  leasehold completions bash > ~/.local/share/bash-completion/completions/leasehold
-  leasehold completions zsh > ~/.zfunc/_leasehold        with fpath+=~/.zfunc before compinit
-  leasehold completions fish > ~/.config/fish/completions/leasehold.fish")]
+  source <(leasehold completions bash)   in ~/.bashrc
+  source <(leasehold completions zsh)    in ~/.zshrc, after compinit
+  leasehold completions fish | source    in ~/.config/fish/config.fish")]
 pub(crate) struct Completions {
     /// The shell
     shell: Shell,
@@ -29,6 +32,9 @@ pub(crate) struct Man {
 
 impl Completions {
     pub(crate) fn run(&self, mut command: Command) -> Result<(), Failure> {
+        if let Some(script) = completion::script(self.shell) {
+            return out::print(script);
+        }
         let mut script = Vec::new();
         clap_complete::generate(self.shell, &mut command, "leasehold", &mut script);
         out::copy(&script).map(drop)

@@ -11,6 +11,7 @@ pub(crate) mod diff;
 pub(crate) mod doctor;
 pub(crate) mod edit;
 pub(crate) mod events;
+mod follow;
 pub(crate) mod history;
 pub(crate) mod init;
 pub(crate) mod limit;

@@ -31,7 +31,8 @@ Examples:
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, args_conflicts_with_subcommands = true)]
 pub(crate) struct Notifications {
-    /// One notification: its id, the id of its task, or its batch
+    /// One notification: its id, its task or its batch
+    #[arg(value_name = "ID|TASK")]
     id: Option<String>,
     /// Only notifications with this status
     #[arg(long, value_name = "STATUS", value_parser = status(), conflicts_with = "id")]
@@ -60,7 +61,8 @@ enum Verb {
     ///
     /// It gets all its attempts again, and does not expire.
     Retry {
-        /// The notification: its id, the id of its task, or its batch
+        /// The notification: its id, its task or its batch
+        #[arg(value_name = "ID|TASK")]
         notification: String,
     },
     Test(Test),
@@ -160,9 +162,15 @@ pub(crate) fn shown(deliver_to: &str) -> String {
 }
 
 async fn find(queue: &Queue, id: &str) -> Result<Notification, Failure> {
-    queue.find_notification(id).await?.ok_or_else(|| {
+    let mut found = queue.find_notification(id).await?;
+    if found.is_none()
+        && let Ok(task) = queue.find(id).await
+    {
+        found = queue.find_notification(&task.id).await?;
+    }
+    found.ok_or_else(|| {
         Failure::Refused(format!(
-            "there is no notification with the id or task id {id:?}: list them with `leasehold notifications`"
+            "there is no notification with the id or task {id:?}: list them with `leasehold notifications`"
         ))
     })
 }

@@ -1,11 +1,12 @@
 //! `leasehold` alone: running, waiting and recently ended tasks.
 
 mod batches;
+mod json;
+mod live;
 
 use std::collections::HashMap;
 
 use jiff::tz::TimeZone;
-use leasehold::Queue;
 use leasehold::client::{BatchOverview, Overview as Seen, TaskGroup};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::build::Build;
@@ -17,6 +18,7 @@ use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
+use leasehold::{Error, Queue};
 use unicode_width::UnicodeWidthStr;
 
 use crate::cli::args::locks::LockOption;
@@ -48,9 +50,40 @@ const GAP: &str = "  ";
 #[derive(Debug, Default, clap::Args)]
 pub(crate) struct Overview {
     #[command(flatten)]
+    form: Form,
+    #[command(flatten)]
     locks: LockOption,
     #[command(flatten)]
     state: StateOption,
+}
+
+#[derive(Debug, Clone, Copy, Default, clap::Args)]
+pub(crate) struct Form {
+    /// Keep the overview live, until q or Ctrl-C
+    ///
+    /// A pipe or a file gets it again whenever it has changed. It survives outages of the store.
+    #[arg(long, short)]
+    watch: bool,
+    /// Print the overview as a JSON object; with --watch, one line for each change
+    ///
+    /// It has counts, batches, running, interrupted, waiting and ended. Times are in Unix seconds.
+    #[arg(long)]
+    json: bool,
+}
+
+impl Form {
+    pub(crate) fn refuse_before_verb(self) -> Result<(), Failure> {
+        let problem = match self {
+            Form { watch: true, .. } => {
+                "--watch takes no subcommand: use `leasehold --watch`, or `leasehold log -f TASK`"
+            }
+            Form { json: true, .. } => {
+                "--json precedes the subcommand: put it after the subcommand"
+            }
+            _ => return Ok(()),
+        };
+        Err(Failure::WrongWord(problem.into()))
+    }
 }
 
 /// Lines under a heading.
@@ -78,24 +111,47 @@ struct Line {
 }
 
 impl Overview {
+    pub(crate) fn in_form(form: Form) -> Overview {
+        Overview { form, ..Overview::default() }
+    }
+
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
-        let Some(queue) =
-            store.read_if_there(Default::default(), self.locks.if_usable(&self.state))?
-        else {
-            let store = store.address()?.0;
-            return out::print(&format!(
-                "no tasks yet in {store}\n\n  leasehold add -- CMD   queue a command\n  leasehold start        run tasks in the background\n  leasehold --help       everything else\n"
-            ));
-        };
+        if self.form.watch {
+            return live::watch(self, store).await;
+        }
+        out::print(&match self.open(store)? {
+            Some(queue) => self.render(&queue).await?,
+            None => self.without_store(store)?,
+        })
+    }
+
+    fn open(&self, store: &StoreOption) -> Result<Option<Queue>, Failure> {
+        store.read_if_there(Default::default(), self.locks.if_usable(&self.state))
+    }
+
+    fn without_store(&self, store: &StoreOption) -> Result<String, Failure> {
+        if self.form.json {
+            return Ok(json::empty());
+        }
+        let store = store.address()?.0;
+        Ok(format!(
+            "no tasks yet in {store}\n\n  leasehold add -- CMD   queue a command\n  leasehold start        run tasks in the background\n  leasehold --help       everything else\n"
+        ))
+    }
+
+    async fn render(&self, queue: &Queue) -> Result<String, Error> {
         let whole = queue.overview_with_batches(MOST_ENDED).await?;
+        if self.form.json {
+            return json::of(queue, &whole, self.locks.if_usable(&self.state)).await;
+        }
         let seen = &whole.tasks;
         let waiting = seen.waiting.iter().map(|waiting| &waiting.first);
         let shown = seen.running.iter().take(MOST_RUNNING).chain(waiting).chain(&seen.ended);
         let shown = shown.chain(seen.interrupted.iter().take(MOST_RUNNING));
-        let labels = Labels::of(&queue, shown).await?;
-        let worktrees = worktrees_of(&queue, &seen.ended).await?;
+        let labels = Labels::of(queue, shown).await?;
+        let worktrees = worktrees_of(queue, &seen.ended).await?;
         let sections = [
-            self.running(&queue, seen, &labels).await?,
+            self.running(queue, seen, &labels).await?,
             interrupted(seen, &labels),
             self.waiting(seen, &labels),
             ended(seen, &labels, &worktrees),
@@ -112,8 +168,8 @@ impl Overview {
         {
             text += "\nNo worker is running: start one with `leasehold start`\n";
         }
-        text += &paused_hosts(&queue).await?;
-        text += &older_workers(&queue, seen).await?;
+        text += &paused_hosts(queue).await?;
+        text += &older_workers(queue, seen).await?;
         let quotas = queue.quotas().await?;
         for (limit, _) in queue.limits().await? {
             let is_held =
@@ -127,15 +183,10 @@ impl Overview {
                 text += &format!("\nThe limit {} is closed: {}\n", limit.name, harmless(reason));
             }
         }
-        out::print(&text)
+        Ok(text)
     }
 
-    async fn running(
-        &self,
-        queue: &Queue,
-        seen: &Seen,
-        labels: &Labels,
-    ) -> Result<Section, Failure> {
+    async fn running(&self, queue: &Queue, seen: &Seen, labels: &Labels) -> Result<Section, Error> {
         let slots = match self.state.directory() {
             Ok(directory) if queue.is_complete() => {
                 Slot::paths(&directory, &queue.store_id().await?).unwrap_or_default()
@@ -367,7 +418,7 @@ fn padded(text: &str, width: usize) -> String {
 }
 
 /// Nothing else shows such a pause while other hosts take the tasks, so it would be forgotten.
-async fn paused_hosts(queue: &Queue) -> Result<String, Failure> {
+async fn paused_hosts(queue: &Queue) -> Result<String, Error> {
     let note = |Pause { scope, by, reason, .. }| {
         let Scope::Host(name) = scope else { return None };
         let reason = reason.map_or(String::new(), |reason| format!(" ({reason})"));
@@ -381,7 +432,7 @@ async fn paused_hosts(queue: &Queue) -> Result<String, Failure> {
 }
 
 /// A note about the live workers that are older than this program, if there are any.
-async fn older_workers(queue: &Queue, seen: &Seen) -> Result<String, Failure> {
+async fn older_workers(queue: &Queue, seen: &Seen) -> Result<String, Error> {
     if seen.workers.is_empty() {
         return Ok(String::new());
     }

@@ -11,7 +11,7 @@ use crate::cli::output::{out, text};
 
 const EXAMPLES: &str = "\
 Example of a script that runs as a task:
-  ./review.sh || { leasehold park --until 05:00 --reason 'the quota is used up'; exit 1; }";
+  ./review.sh || { leasehold park --until 05:00 --reason 'no quota'; exit 1; }";
 
 /// Called by a task: retry it later, without counting a failure
 ///

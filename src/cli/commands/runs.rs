@@ -27,8 +27,8 @@ STATE:
   ending       the task is being stopped
   ended        the task has ended, and a worker has yet to store its outcome
   starting     the task is starting
-  not started  the worker died before the task started: the next worker requeues it
-  killed       the task was killed with its guardian: the next worker stores that
+  not started  its worker died before the start: the next one requeues it
+  killed       it was killed with its guardian: the next worker stores that
   in worker    the task is running inside a host program
   silent       the guardian is not responding
   unknown      the guardian has another version, or cannot be inspected

@@ -2,24 +2,30 @@
 
 use std::time::Duration;
 
-use clap::{Arg, Subcommand};
+use clap::{Arg, Command, Subcommand};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::notation::{self, length_in_words};
 use leasehold::domain::schedule::{Overlap, Times};
 use leasehold::domain::settings::TaskSettings;
 use leasehold::environment::Snapshot;
-use leasehold::store::{Mode, Schedule as Stored};
-use leasehold::{Config, Draft, NewSchedule, Queue};
+use leasehold::store::{Mode, Schedule as Stored, StoreUrl};
+use leasehold::{Config, Draft, NewSchedule, NewTask, Queue};
+use serde::Serialize;
 
 use super::add::CommandOptions;
+use super::agent;
 use crate::cli::args::allow::{AllowOption, KindOption};
+use crate::cli::args::each::BatchOptions;
 use crate::cli::args::editor::{self, Changes};
 use crate::cli::args::environment;
 use crate::cli::args::limits::{make_missing, of_kind};
 use crate::cli::args::operator::connect;
 use crate::cli::args::order::UsesOption;
+use crate::cli::args::prompt::PromptArgument;
+use crate::cli::args::settings::AgentOptions;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
+use crate::cli::input::position::Position;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::{NO_WORKER, print_id, say_merge, say_travel, warn_of_hosts};
@@ -30,6 +36,7 @@ use crate::view::times::time_of_schedule;
 const EXAMPLES: &str = "\
 Examples:
   leasehold schedule add nightly '0 2 * * *' -- make report
+  leasehold schedule add deps @weekly --agent claude 'Update the dependencies'
   leasehold schedule list
   leasehold schedule edit nightly --cron '0 3 * * *'
   leasehold schedule run nightly              submits its task now";
@@ -37,8 +44,8 @@ Examples:
 const ADD_EXAMPLES: &str = "\
 Examples:
   leasehold schedule add nightly '0 2 * * *' -- make report
-  leasehold schedule add review '0 7 * * mon-fri' --catch-up 6h -- claude -p 'review main'
-  leasehold schedule add fetch '*/10 * * * *' --overlap skip -- git fetch --all";
+  leasehold schedule add deps @weekly --agent claude 'Update the dependencies'
+  leasehold schedule add fetch '*/10 * * * *' --catch-up 5m -- git fetch --all";
 
 const EDIT_EXAMPLES: &str = "\
 Examples:
@@ -46,7 +53,7 @@ Examples:
   leasehold schedule edit nightly --cron '0 3 * * *' --timeout 2h
   leasehold schedule edit nightly -- make full-report";
 
-/// Run commands on a cron schedule
+/// Run commands and coding agents on a cron schedule
 ///
 /// A worker submits the task each time, so one must be running.
 #[derive(Debug, clap::Args)]
@@ -70,30 +77,38 @@ enum Verb {
     /// Show the next runs
     Next {
         /// Only those of this schedule
+        #[arg(value_name = "SCHEDULE")]
         name: Option<String>,
         /// How many
         #[arg(long, short = 'n', value_name = "COUNT", default_value_t = 5)]
         count: usize,
+        /// Print a JSON array of objects with name, at and zone. Times are in Unix seconds
+        #[arg(long)]
+        json: bool,
     },
     /// Pause a schedule
     Pause {
         /// Its name
+        #[arg(value_name = "SCHEDULE")]
         name: String,
     },
     /// Resume a paused schedule. Missed runs are skipped
     Resume {
         /// Its name
+        #[arg(value_name = "SCHEDULE")]
         name: String,
     },
     /// Submit its task now, even if it is paused or its previous task is still running
     Run {
         /// Its name
+        #[arg(value_name = "SCHEDULE")]
         name: String,
     },
     /// Remove a schedule. Its tasks remain
     #[command(name = "rm", visible_alias = "remove")]
     Remove {
         /// Its name
+        #[arg(value_name = "SCHEDULE")]
         name: String,
     },
 }
@@ -106,7 +121,7 @@ enum Verb {
 /// When daylight saving time starts, a run in the skipped hour happens an hour later. When it ends, a run in the repeated hour
 /// happens once, or twice if the hour field is *.
 #[derive(Debug, clap::Args)]
-#[command(after_help = ADD_EXAMPLES, mut_args(of_schedule))]
+#[command(after_help = ADD_EXAMPLES, mut_args(of_schedule), mut_args(of_add))]
 struct Add {
     /// Its name
     #[arg(value_name = "NAME")]
@@ -114,6 +129,14 @@ struct Add {
     /// When: minute, hour, day, month and weekday
     #[arg(value_name = "CRON")]
     cron: String,
+    /// Schedule a prompt for this coding agent
+    ///
+    /// The prompt takes the place of the command, and the agent's own flags follow --. Options and defaults are those of
+    /// `leasehold agent`. .leasehold.toml and a prompt in @FILE are read now. Each run gets its own worktree and branch.
+    #[arg(long, value_name = "AGENT")]
+    agent: Option<String>,
+    #[command(flatten)]
+    options: AgentOptions,
     /// The time zone, such as Europe/Berlin [default: that of this machine]
     #[arg(long, value_name = "ZONE")]
     zone: Option<String>,
@@ -145,7 +168,7 @@ struct Add {
 #[command(after_help = EDIT_EXAMPLES, mut_args(of_schedule))]
 struct Edit {
     /// Its name
-    #[arg(value_name = "NAME")]
+    #[arg(value_name = "SCHEDULE")]
     schedule: String,
     /// When: minute, hour, day, month and weekday
     #[arg(long, value_name = "CRON")]
@@ -182,6 +205,30 @@ fn of_schedule(arg: Arg) -> Arg {
     if is_of_one { arg.hide(true) } else { arg }
 }
 
+fn of_add(arg: Arg) -> Arg {
+    match arg.get_id().as_str() {
+        "access" | "model" | "budget" | "network" => arg.requires("agent"),
+        "words" => arg.help("The command and its arguments, or with --agent the prompt"),
+        _ => arg,
+    }
+}
+
+/// The parser for these arguments, if they schedule a prompt. Options may follow a prompt, whereas a command takes them as its own.
+pub(crate) fn with_agent(program: &Command, words: &[String]) -> Option<Command> {
+    let at = Position::after(program, words);
+    at.value_of("agent").filter(|_| at.path() == "schedule add")?;
+    let as_in_agent = |arg: Arg| match arg.get_id().as_str() {
+        "words" => arg
+            .value_name("PROMPT")
+            .required(false)
+            .trailing_var_arg(false)
+            .allow_hyphen_values(false),
+        _ => agent::with_agent_defaults(arg),
+    };
+    let with_add = |verb: Command| verb.mut_subcommand("add", |add| add.mut_args(as_in_agent));
+    Some(program.clone().mut_subcommand("schedule", with_add))
+}
+
 fn overlap(word: &str) -> Result<Overlap, &'static str> {
     Overlap::parse(word).ok_or("give skip, queue or replace")
 }
@@ -193,8 +240,8 @@ impl Schedule {
             Verb::Add(add) => return add.run(store).await,
             Verb::Edit(edit) => return edit.run(store).await,
             Verb::List { json } => return list(&store.read()?, *json).await,
-            Verb::Next { name, count } => {
-                return next(&store.read()?, name.as_deref(), *count).await;
+            Verb::Next { name, count, json } => {
+                return next(&store.read()?, name.as_deref(), *count, *json).await;
             }
             Verb::Pause { name } => {
                 queue()?.pause_schedule(name).await?;
@@ -219,28 +266,59 @@ impl Schedule {
 }
 
 impl Add {
+    fn task(&self, store: &StoreOption) -> Result<(StoreUrl, Config, NewTask), Failure> {
+        let CommandOptions { needs, settings, allow, words } = &self.command;
+        let Some(name) = &self.agent else {
+            let is_prompt = |word: &String| {
+                word.starts_with('@') || word.contains(' ') && !std::path::Path::new(word).exists()
+            };
+            if words.first().is_some_and(is_prompt)
+                && words.iter().any(|word| word.split('=').next() == Some("--agent"))
+            {
+                return Err(Failure::WrongWord(
+                    "--agent follows the prompt: move it before the prompt".into(),
+                ));
+            }
+            return self.command.read::<Add>(store, "schedule add");
+        };
+        let (kind, (prompt, flags)) = (agent::kind_named(name)?, PromptArgument::split(words)?);
+        let request = agent::Request {
+            kind,
+            prompt: &prompt,
+            options: &self.options,
+            flags,
+            needs,
+            settings,
+        };
+        let (url, task) = request.task(store, &StateOption::default(), &BatchOptions::default())?;
+        Ok((url, agent::rules(allow)?, task))
+    }
+
     async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let mut schedule = NewSchedule::new(&self.schedule, &self.cron);
         schedule.zone = self.zone.clone().unwrap_or(schedule.zone);
         // Before the store is created.
         Times::parse(&schedule.cron, &schedule.zone).map_err(Failure::Refused)?;
-        let (url, config, task) = self.command.read::<Add>(store, "schedule add")?;
+        let (url, config, task) = self.task(store)?;
+        let warnings =
+            if self.agent.is_some() { agent::schedule_warnings(&task) } else { Vec::new() };
         let queue = connect(&url, Mode::Write, config, None)?;
         let (catch_up, overlap, jitter) = (self.catch_up, self.overlap, self.jitter);
         let schedule = NewSchedule { catch_up, overlap, jitter, ..schedule };
         let mut task = of_kind(self.uses.limited(task));
         make_missing(&queue, std::slice::from_ref(&task)).await?;
         let (snapshot, warning) = save_environment(&queue, &mut task.settings, self.save_secrets)?;
-        let settings = task.settings.clone();
         let added = queue.add_schedule(schedule, task).await;
         queue.release(snapshot).await;
         added?;
-        if settings.worktree.is_some() {
-            say_travel(&queue, &queue.draft_schedule(&self.schedule).await?.1.task).await;
+        // Only the stored task shows whether an agent gets a worktree.
+        let task = queue.draft_schedule(&self.schedule).await?.1.task;
+        if task.settings.worktree.is_some() {
+            say_travel(&queue, &task).await;
         }
-        say_merge(&settings);
-        warn_of_hosts(&queue, [&settings]).await;
-        warning.iter().for_each(|warning| failure::say(warning));
+        say_merge(&task.settings);
+        warn_of_hosts(&queue, [&task.settings]).await;
+        warnings.iter().chain(&warning).for_each(|warning| failure::say(warning));
         report(&queue, &self.schedule, "first").await
     }
 }
@@ -358,8 +436,22 @@ async fn list(queue: &Queue, as_json: bool) -> Result<(), Failure> {
     text::print_rows(as_json, &schedules, COLUMNS)
 }
 
+#[derive(Serialize)]
+struct NextRun<'a> {
+    name: &'a str,
+    at: f64,
+    zone: &'a str,
+    #[serde(skip)]
+    shown: String,
+}
+
 /// The next times, the earliest first.
-async fn next(queue: &Queue, name: Option<&str>, count: usize) -> Result<(), Failure> {
+async fn next(
+    queue: &Queue,
+    name: Option<&str>,
+    count: usize,
+    as_json: bool,
+) -> Result<(), Failure> {
     let schedules = match name {
         Some(name) => vec![queue.schedule(name).await?],
         None => queue.schedules().await?,
@@ -371,13 +463,21 @@ async fn next(queue: &Queue, name: Option<&str>, count: usize) -> Result<(), Fai
         let first =
             (schedule.next_at > now).then_some(schedule.next_at).or_else(|| times.next(now));
         let all = std::iter::successors(first, |at| times.next(*at)).take(count);
-        firings.extend(all.map(|at| (at, times.shown(at), &schedule.name)));
+        firings.extend(all.map(|at| NextRun {
+            name: &schedule.name,
+            at,
+            zone: &schedule.zone,
+            shown: times.shown(at),
+        }));
     }
-    firings.sort_by(|one, other| one.0.total_cmp(&other.0));
-    let lines = firings
-        .iter()
-        .take(count)
-        .map(|(at, shown, name)| format!("{shown}  {name}, in {}\n", length_in_words(at - now)));
+    firings.sort_by(|one, other| one.at.total_cmp(&other.at));
+    firings.truncate(count);
+    if as_json {
+        return out::print(&text::json_array(&firings)?);
+    }
+    let lines = firings.iter().map(|NextRun { name, at, shown, .. }| {
+        format!("{shown}  {name}, in {}\n", length_in_words(at - now))
+    });
     match lines.collect::<String>() {
         none if none.is_empty() => {
             out::print("no upcoming runs: there are no schedules, or all are paused\n")

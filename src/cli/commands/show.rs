@@ -1,13 +1,14 @@
 //! `leasehold show`.
 
 mod batch;
+mod settings;
 
 use leasehold::client::{Found, LinkedTask, TaskDetail, TaskResult};
 use leasehold::domain::batch::is_batch_limit;
 use leasehold::domain::capability::OURS;
 use leasehold::domain::describe::quoted;
 use leasehold::domain::ending::Usage;
-use leasehold::domain::json::{Map, Value, dumps};
+use leasehold::domain::json::{Map, Value};
 use leasehold::domain::limit;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
@@ -21,9 +22,10 @@ use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;
 use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::Failure;
+use crate::cli::output::outline::{has_parts, outline};
 use crate::cli::output::{cost, out, text};
 use crate::view::harmless::{Terminal, harmless, last_redraw};
-use crate::view::merges::{INTERNAL_OPTIONS, standing};
+use crate::view::merges::standing;
 use crate::view::reasons::reasons;
 use crate::view::results::{Definition, Reported, results_in_words};
 use crate::view::tasks::{
@@ -54,9 +56,6 @@ pub(crate) struct Show {
 
 /// How many transitions are shown.
 const LATEST: usize = 5;
-/// Settings that have a line of their own, or that the user has not chosen.
-const UNLISTED_SETTINGS: [&str; 7] =
-    ["batch", "cwd", "shell", "permitted", "snapshot", "traceparent", "worktree"];
 
 /// The released columns are as stored. Everything else is masked.
 #[derive(Serialize)]
@@ -123,6 +122,7 @@ impl Show {
             result(&detail, &reported),
             worktree(&detail, work.as_ref()),
             facts(&detail, waits_for, steps),
+            outlines(&detail),
             block("error", task.error_detail.as_deref()),
             detail.attempts.iter().map(attempt).collect(),
             history(&detail, &queue.history(&task.id).await?),
@@ -219,8 +219,7 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
             detail.batch.as_ref().map(|place| format!("{}, task {}", place.batch, place.number)),
         ),
         ("parameters", parameters(detail)),
-        ("results", Some(results_in_words(&detail.results))),
-        ("arguments", arguments(task)),
+        ("results", (!has_nested_results(detail)).then(|| results_in_words(&detail.results))),
         ("directory", directory_of(detail)),
         ("id", Some(task.id.clone())),
         ("kind", Some(task.action_kind.clone()).filter(|kind| kind != COMMAND)),
@@ -254,12 +253,26 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("library", task.library_ref.clone()),
         ("schedule", task.schedule_id.clone()),
         ("invocation", task.invocation_id.clone()),
-        ("trigger", Some(task.trigger_context.0.clone()).filter(|context| context != "{}")),
-        ("settings", settings(detail)),
         ("stdin", detail.stdin_bytes.map(|bytes| format!("{bytes} bytes"))),
         ("failures", (detail.failures > 0).then(|| detail.failures.to_string())),
         ("notification", detail.notification.as_ref().map(notification)),
     ])
+}
+
+/// The facts that have parts.
+fn outlines(detail: &TaskDetail) -> String {
+    let trigger = &detail.task.trigger_context;
+    let facts = [
+        ("results", has_nested_results(detail).then(|| Value::Object(detail.results.clone()))),
+        ("arguments", arguments(&detail.task)),
+        ("trigger", (trigger.0 != "{}").then(|| trigger.value())),
+        ("settings", settings::of(detail)),
+    ];
+    facts.into_iter().filter_map(|(name, value)| Some(outline(name, &value?))).collect()
+}
+
+fn has_nested_results(detail: &TaskDetail) -> bool {
+    detail.results.values().any(has_parts)
 }
 
 /// The capabilities that the user has asked for.
@@ -288,7 +301,7 @@ fn parameters(detail: &TaskDetail) -> Option<String> {
 }
 
 /// The arguments, unless the command line shows them exactly.
-fn arguments(task: &Run) -> Option<String> {
+fn arguments(task: &Run) -> Option<Value> {
     let in_command: &[&str] = match task.action_kind.as_str() {
         COMMAND => &["action_command", "action_command_args"],
         WORKFLOW => &[],
@@ -300,18 +313,7 @@ fn arguments(task: &Run) -> Option<String> {
     // The command line collapses white space.
     let is_collapsed = ["\\n", "\\t", "  "].iter().any(|space| task.action_args.0.contains(space));
     let is_shown = args.as_object().is_some_and(is_in_command) && !is_collapsed;
-    (!is_shown).then(|| args.as_str().map_or_else(|| args.to_string(), str::to_owned))
-}
-
-fn settings(detail: &TaskDetail) -> Option<String> {
-    if detail.settings.is_none() {
-        return Some("written by a later version".into());
-    }
-    let Value::Object(mut settings) = Definition::from(detail).settings else { return None };
-    settings.retain(|name, _| {
-        !UNLISTED_SETTINGS.iter().chain(&INTERNAL_OPTIONS).any(|unlisted| unlisted == name)
-    });
-    (!settings.is_empty()).then(|| dumps(&settings))
+    (!is_shown).then_some(args)
 }
 
 /// `build (7f3a01c2, failed)`. A retry has the name of its original, so the id is always there.

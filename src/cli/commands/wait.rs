@@ -4,10 +4,8 @@ mod batch;
 pub(super) mod branches;
 mod hosts;
 
-use std::future::{Future, poll_fn};
-use std::io;
+use std::convert::Infallible;
 use std::process::ExitCode;
-use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use leasehold::client::{Found, Selection, Stall, WaitEvent, WaitOptions, Waited};
@@ -15,11 +13,8 @@ use leasehold::domain::notation;
 use leasehold::domain::pause::Scope;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
-use leasehold::process::signals::is_ignored;
 use leasehold::store::Run;
 use leasehold::{Config, Error, Queue};
-use rustix::process::Signal;
-use tokio::signal::unix::{SignalKind, signal};
 
 use self::branches::{Chosen, import_others, say_branches};
 use crate::cli::args::locks::LockOption;
@@ -27,6 +22,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{selection, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::say_why_it_waits;
+use crate::cli::signals::interrupted;
 use crate::cli::watch::{Watch, report_outage};
 use crate::view::tasks::{attention_of, outcome_of};
 
@@ -143,22 +139,34 @@ async fn selected(queue: &Queue, words: Vec<&String>) -> Result<Option<Part>, Fa
 
 /// Waits until the task or the batch has ended, also through outages of the store, and returns its exit code.
 pub(crate) async fn for_end(queue: Queue, id: &str) -> Result<ExitCode, Failure> {
-    let lookup = async {
-        match Watch::new(queue.clone()).read(async |queue| queue.lookup(id).await).await {
-            Ok(Found::Batch(_)) => batch::wait(&queue, id, WaitOptions::default()).await,
-            Err(error) if !error.is_not_found() => Err(outcome_unknown(error)),
-            _ => {
-                conclude(
-                    &queue,
-                    queue.wait_ids(vec![id.into()], WaitOptions::default(), reporter()),
-                    Some(id),
-                    Chosen::One,
-                )
-                .await
-            }
+    interruptible(exit_code_at_end(&queue, id), &advice(Some(id))).await
+}
+
+/// As [`for_end`], for a caller that handles signals.
+pub(super) async fn exit_code_at_end(queue: &Queue, id: &str) -> Result<u8, Failure> {
+    match Watch::new(queue.clone()).read(async |queue| queue.lookup(id).await).await {
+        Ok(Found::Batch(_)) => batch::wait(queue, id, WaitOptions::default()).await,
+        Err(error) if !error.is_not_found() => Err(outcome_unknown(error)),
+        _ => {
+            let wait = queue.wait_ids(vec![id.into()], WaitOptions::default(), reporter());
+            conclude(queue, wait, Some(id), Chosen::One).await
+        }
+    }
+}
+
+/// Reports what holds up a task or a batch, such as a pause or a rejected account, but not its end.
+pub(super) async fn report_stalls(queue: &Queue, found: &Found) -> Infallible {
+    let (options, mut report) = (WaitOptions::default(), reporter());
+    let on_event = move |event| {
+        if !matches!(event, WaitEvent::Ended(_)) {
+            report(event);
         }
     };
-    interruptible(lookup, &advice(Some(id))).await
+    match found {
+        Found::Task(task) => drop(queue.wait_ids(vec![task.id.clone()], options, on_event).await),
+        Found::Batch(batch) => drop(queue.wait_batch(&batch.id, options, on_event).await),
+    }
+    std::future::pending().await
 }
 
 /// Waits for one part after the other. After the timeout, the remaining parts only report their state.
@@ -204,15 +212,23 @@ fn outcome_unknown(error: Error) -> Failure {
     Failure::Unknown(format!("the outcome is unknown: {error}"))
 }
 
-/// Runs a wait until it returns an exit code, or a signal arrives.
 async fn interruptible(
     wait: impl Future<Output = Result<u8, Failure>>,
     advice: &str,
 ) -> Result<ExitCode, Failure> {
+    until_signal(wait, format!("the wait was interrupted, and nothing was cancelled; {advice}"))
+        .await
+}
+
+/// Runs a wait until it returns an exit code. A signal ends it with `message`.
+pub(super) async fn until_signal(
+    wait: impl Future<Output = Result<u8, Failure>>,
+    message: String,
+) -> Result<ExitCode, Failure> {
     let interrupted = interrupted()?;
     tokio::select! {
         code = wait => code.map(ExitCode::from),
-        () = interrupted => Err(Failure::Unknown(format!("the wait was interrupted, and nothing was cancelled; {advice}"))),
+        () = interrupted => Err(Failure::Unknown(message)),
     }
 }
 
@@ -334,22 +350,6 @@ fn end_message(task: &Run) -> Option<String> {
         _ => return Some(format!("task {id} has the unknown status {:?}", task.status)),
     };
     Some(format!("task {id} {end}: {}", outcome_of(task).unwrap_or_default()))
-}
-
-/// Waits for a signal that would end this program.
-fn interrupted() -> io::Result<impl Future<Output = ()>> {
-    let heard = [
-        (Signal::INT, SignalKind::interrupt()),
-        (Signal::TERM, SignalKind::terminate()),
-        (Signal::HUP, SignalKind::hangup()),
-    ]
-    .into_iter()
-    .filter(|(number, _)| !is_ignored(*number));
-    let mut signals = heard.map(|(_, kind)| signal(kind)).collect::<io::Result<Vec<_>>>()?;
-    Ok(poll_fn(move |context| {
-        let came = signals.iter_mut().any(|signal| signal.poll_recv(context).is_ready());
-        if came { Poll::Ready(()) } else { Poll::Pending }
-    }))
 }
 
 fn exit_code(task: &Run) -> u8 {

@@ -7,24 +7,27 @@ use clap::{Arg, ArgAction, Command};
 const FIRST: &str = "\
 leasehold runs coding agents and other long jobs, and loses none of them.
 
-  leasehold agent claude 'Fix the tests'   queue a prompt for a coding agent
-  leasehold add -- ./train.sh --epochs 3   queue a command in this directory
-  leasehold start                          run tasks in the background
-  leasehold                                running and waiting tasks, and why
-  leasehold log -f train                   follow the output of a task
-  leasehold wait train && echo good        wait for it, and exit as it did
+  leasehold agent claude 'Fix the tests'     queue a prompt for a coding agent
+  leasehold add --name train -- ./train.sh   queue a command in this directory
+  leasehold start                            run the tasks in the background
+  leasehold log -f train                     follow the output of a task
+  leasehold                                  overview; --watch keeps it live
 
-Tasks     add  list  show  log  wait  why  cancel  retry  edit  history  steps
-          submit  remove  prune
-Agents    init  agent  reply  diff  report  merge  discard
-Workers   start  stop  restart  parallel  worker  workers  runs  service
-Web       serve  token  mcp
-Queue     limit  schedule  pause  resume  park  events  notifications
-Store     backup  restore  relocate  verify
-More      demo  doctor  config  completions
+Queue and run                          Review
+  init      set up a project             open     the dashboard, signed in
+  agent     queue a prompt               report   what needs you, and results
+  add       queue a command or batch     list     tasks, or a batch's results
+  schedule  queue on a cron schedule     log      the output of a task
+  limit     cap tasks, quota or cost     diff     what a task has changed
+  start     start a worker               reply    answer an agent
+  wait      wait until tasks end         merge    accept a result
+                                         discard  reject a result
 
-A task is named by its id, a prefix of its id, or its name.
-`leasehold COMMAND --help` explains a command; `--help-all` lists them all.
+Tasks    show why cancel retry edit pause resume history steps remove prune
+Workers  stop restart parallel worker workers runs service serve token mcp
+More     doctor config completions demo submit park events notifications
+         backup restore relocate verify
+`leasehold COMMAND --help` explains a command; `--help-all` describes them all.
 ";
 
 /// About, examples, usage, options.
@@ -45,12 +48,15 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "max_failures",
             "next",
             "wait",
+            "follow",
         ],
         "agent" => &[
             "each", "access", "model", "budget", "name", "check", "network", "merge", "in_place",
-            "timeout", "wait",
+            "timeout", "wait", "follow",
         ],
-        "reply" => &["access", "model", "budget", "network", "check", "setup", "name", "wait"],
+        "reply" => {
+            &["access", "model", "budget", "network", "check", "setup", "name", "wait", "follow"]
+        }
         "submit" => &[
             "pairs",
             "from",
@@ -95,7 +101,7 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
 }
 
 /// The options of `schedule add` and `schedule edit` besides those of `add` and `edit`.
-const OF_SCHEDULES: [&str; 4] = ["cron", "zone", "catch_up", "overlap"];
+const OF_SCHEDULES: [&str; 5] = ["agent", "cron", "zone", "catch_up", "overlap"];
 
 /// Gives a command and all its verbs `--help` and `--help-all`.
 pub(crate) fn arranged(command: Command) -> Command {

@@ -29,17 +29,22 @@ pub(crate) async fn print_id(queue: &Queue, id: &str) -> Result<(), Failure> {
 }
 
 /// Prints the id of a batch for programs and its name for people, and reports its tasks. Returns the id of the first.
+///
+/// Standard output is left to the tasks of a batch that is followed.
 pub(crate) async fn print_batch(
     queue: &Queue,
     id: &str,
     since: f64,
+    is_followed: bool,
 ) -> Result<Option<String>, Failure> {
     let unwritten = |error: &dyn Display| {
         Failure::Refused(format!("the batch {id} is stored, but it cannot be reported: {error}"))
     };
     let batch = queue.batch(id).await.map_err(|error| unwritten(&error))?;
     let shown = if out::is_terminal() { &batch.name } else { &batch.id };
-    out::write(&format!("{shown}\n")).map_err(|error| unwritten(&error))?;
+    if !is_followed {
+        out::write(&format!("{shown}\n")).map_err(|error| unwritten(&error))?;
+    }
     let first = task_name(&batch.name, 1);
     let tasks = match batch.counts.total {
         1 => format!("1 task: {first}"),

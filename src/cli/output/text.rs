@@ -1,7 +1,6 @@
 //! How answers look: tables, colours, times and JSON, with harmful characters escaped.
 
 use std::ffi::OsString;
-use std::fmt::Write;
 use std::io::{IsTerminal, stderr, stdout};
 use std::sync::LazyLock;
 
@@ -13,6 +12,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::failure::Failure;
 use super::out;
+use super::outline::outline;
 pub(crate) use crate::view::harmless::cut;
 use crate::view::harmless::{harmless, harmless_json};
 pub(crate) use crate::view::times::{day, exact_time, length, short_time, time};
@@ -188,20 +188,12 @@ pub(crate) fn columns<T: Serialize>(row: &T) -> Result<String, Failure> {
     let mut lines = String::new();
     if let Value::Object(columns) = Value::of(row)? {
         for (name, value) in columns.iter().filter(|(_, value)| !is_empty(value)) {
-            writeln!(lines, "{name}: {}", column(name, value))?;
+            let at = value.as_number().filter(|_| name.ends_with("_at"));
+            lines +=
+                &outline(name, &at.map_or_else(|| value.clone(), |at| Value::String(time(at))));
         }
     }
     Ok(lines)
-}
-
-fn column(name: &str, value: &Value) -> String {
-    match value {
-        Value::String(text) => harmless(text),
-        Value::Number(_) if name.ends_with("_at") => {
-            value.as_number().map_or_else(|| value.to_string(), time)
-        }
-        other => harmless(&other.to_string()),
-    }
 }
 
 /// One row as a JSON object, with the names of its columns.

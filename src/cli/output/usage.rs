@@ -3,6 +3,9 @@
 use clap::Command;
 use clap::error::{ContextKind, ContextValue, Error, ErrorKind};
 
+use super::guesses;
+use crate::cli::input::position::Position;
+
 /// The words of clap, without the usage and the colours that it adds.
 pub(crate) fn sentence(error: &Error) -> String {
     let text = error.render().to_string();
@@ -14,98 +17,44 @@ pub(crate) fn sentence(error: &Error) -> String {
     words.strip_prefix("error: ").unwrap_or(&words).to_owned()
 }
 
-const SEE: &str = "`leasehold` alone shows running and waiting tasks";
-
-const GROUP: &str = "use a limit: `leasehold limit set NAME 2`, and `leasehold add --uses NAME`";
-
-/// What people type who know pueue, or who take a verb for another one, and what to type instead.
-const MEANT: [(&str, &str); 37] = [
-    ("top", SEE),
-    ("ps", SEE),
-    ("jobs", SEE),
-    ("queue", SEE),
-    ("--after-task", "a schedule cannot depend on a task"),
-    ("--after-end", "a schedule cannot depend on a task"),
-    ("--timezone", "use --zone"),
-    ("--tz", "use --zone"),
-    ("--prompt", "use --arg prompt='TEXT'"),
-    ("cron", "use `leasehold schedule`"),
-    ("run", "use `leasehold add`"),
-    ("exec", "use `leasehold add`"),
-    ("cat", "use `leasehold log TASK`"),
-    ("tail", "use `leasehold log -f TASK`"),
-    ("output", "use `leasehold log TASK`"),
-    ("delete", "use `leasehold remove TASK`"),
-    ("format-status", "use `leasehold list --json`"),
-    ("follow", "use `leasehold log -f TASK`"),
-    ("stash", "use `leasehold pause TASK`"),
-    ("enqueue", "use `leasehold add`"),
-    ("switch", "use `leasehold edit TASK --next`"),
-    ("shutdown", "use `leasehold stop`"),
-    ("env", "use `leasehold add --env NAME=VALUE`"),
-    ("send", "a task gets its input at the start: `leasehold add --stdin FILE`"),
-    ("link", "use `leasehold serve --link`, with `--token NAME` for a named token"),
-    ("group", GROUP),
-    ("-g", GROUP),
-    ("--group", GROUP),
-    ("-i", "use --next"),
-    ("--immediate", "use --next"),
-    ("--array", "use --each n=1..10, and {n} in the command"),
-    ("--gres", "use --gpus N"),
-    ("-j", "use --max-parallel N for a batch, or `leasehold parallel N`"),
-    ("-p", "leave it out: add prints only the id"),
-    ("start", "it starts a worker, and workers start the tasks"),
-    ("stop", "it stops the worker; to stop a task: `leasehold cancel TASK`"),
-    ("restart", "it restarts the worker; to run a task again: `leasehold retry TASK`"),
-];
-
-/// What to type instead of a word that many know from elsewhere.
-pub(crate) fn meant(word: &str) -> Option<&'static str> {
-    MEANT.iter().find(|(typed, _)| *typed == word).map(|(_, advice)| *advice)
-}
-
 /// Explains what is wrong with a command line, and what to type.
 pub(crate) fn explain(error: &Error, words: &[String], command: &Command) -> String {
-    let is_verb_unknown = error.kind() == ErrorKind::InvalidSubcommand;
-    let (mut verb, mut name) = (None, String::new());
-    for word in words.iter().filter(|_| !is_verb_unknown) {
-        if let Some(next) = verb.unwrap_or(command).find_subcommand(word) {
-            verb = Some(next);
-            name = format!("{name} {}", next.get_name());
-        }
-    }
-    let wrong =
-        match error.get(ContextKind::InvalidSubcommand).or(error.get(ContextKind::InvalidArg)) {
-            Some(ContextValue::String(word)) => word.as_str(),
-            _ => "",
-        };
-    let advice = match verb {
-        // Such as the id of a task.
-        Some(verb) if error.kind() == ErrorKind::UnknownArgument && !wrong.starts_with('-') => {
-            meant(verb.get_name())
-        }
-        Some(_) => None,
-        None => meant(wrong),
+    let at = Position::after(command, words);
+    let path = at.path();
+    let text = |kind| match error.get(kind) {
+        Some(ContextValue::String(word)) => word.as_str(),
+        _ => "",
     };
-    if let Some(advice) = advice {
-        return format!("{}: {advice}", sentence(error));
-    }
-    if let (ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand, Some(verb)) = (error.kind(), verb)
-    {
-        let next: Vec<&str> = verb.get_subcommands().map(Command::get_name).collect();
-        return format!("a subcommand is missing: `leasehold{name} {}`", next.join("|"));
-    }
-    let suggested =
-        [ContextKind::SuggestedSubcommand, ContextKind::SuggestedArg, ContextKind::SuggestedValue]
-            .into_iter()
-            .find_map(|kind| error.get(kind));
-    let hint = match suggested {
-        Some(ContextValue::String(one)) => format!("did you mean {one}?"),
-        // The best comes last.
-        Some(ContextValue::Strings(some)) if !some.is_empty() => {
-            format!("did you mean {}?", some.last().map_or("", String::as_str))
+    let advice = match (error.kind(), error.get(ContextKind::ValidValue)) {
+        (ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand, _) => {
+            let next: Vec<&str> = at.verb.get_subcommands().map(Command::get_name).collect();
+            return format!("a subcommand is missing: `leasehold {path} {}`", next.join("|"));
         }
-        _ => format!("see `leasehold{name} --help`"),
+        (ErrorKind::InvalidSubcommand, _) => {
+            guesses::verb(at.verb, &path, text(ContextKind::InvalidSubcommand))
+        }
+        (ErrorKind::UnknownArgument, _) => for_unknown(text(ContextKind::InvalidArg), &at),
+        (ErrorKind::InvalidValue, Some(ContextValue::Strings(valid))) => {
+            guesses::value(valid, text(ContextKind::InvalidValue))
+        }
+        _ => None,
     };
-    format!("{}: {hint}", sentence(error))
+    format!("{}: {}", sentence(error), advice.unwrap_or_else(|| guesses::see_help(&path)))
+}
+
+fn for_unknown(word: &str, at: &Position<'_>) -> Option<String> {
+    let path = at.path();
+    let is_it = |arg: &clap::Arg| {
+        arg.get_long().is_some_and(|long| word == format!("--{long}"))
+            || arg.get_short().is_some_and(|short| word == format!("-{short}"))
+    };
+    if !word.starts_with('-') {
+        guesses::argument(&path)
+    } else if word.contains(' ') {
+        Some("put -- before a text that begins with -".into())
+    } else if !path.is_empty() && at.options().any(is_it) {
+        Some(format!("put it right after `{path}`"))
+    } else {
+        guesses::flag(at.options(), &path, word)
+    }
 }

@@ -25,6 +25,7 @@ mod lineage;
 mod listing;
 mod merges;
 mod missed_runs;
+mod names;
 mod needed;
 mod neighbours;
 mod new_notification;
@@ -120,6 +121,7 @@ pub(crate) use listing::{
     waiting_needs,
 };
 pub(crate) use missed_runs::missed_spans;
+pub(crate) use names::{NamesOf, names_beginning_with};
 pub(crate) use needed::{DirectoryUser, Needs, directory_user, needs};
 pub(crate) use neighbours::{Side, neighbours};
 pub(crate) use obstacles::{HostReport, ReportHost, host_reports, siblings, traits_of};

@@ -1,0 +1,138 @@
+//! A full-screen view that is redrawn in place.
+
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::stdio::{stdin, stdout};
+use rustix::termios::{self, LocalModes, OptionalActions, SpecialCodeIndex, Termios};
+use unicode_width::UnicodeWidthChar;
+
+use super::{out, text};
+
+/// The alternate screen, without a cursor and without wrapping.
+const ENTER: &str = "\u{1b}[?1049h\u{1b}[?25l\u{1b}[?7l";
+const LEAVE: &str = "\u{1b}[?7h\u{1b}[?25h\u{1b}[?1049l";
+const DEFAULT_SIZE: (usize, usize) = (80, 24);
+/// A heading, one line, and the count of the others.
+const MIN_PARAGRAPH: usize = 3;
+
+/// Dropping it restores the terminal.
+pub(crate) struct Screen {
+    /// The earlier modes of standard input, if that is a terminal.
+    modes: Option<Termios>,
+    size: (usize, usize),
+    rows: Vec<String>,
+}
+
+impl Screen {
+    /// A background job would draw over the prompt.
+    pub(crate) fn is_available() -> bool {
+        let is_foreground = termios::tcgetpgrp(stdout()) == Ok(rustix::process::getpgrp());
+        is_foreground && !text::is_dumb_terminal()
+    }
+
+    pub(crate) fn enter() -> Screen {
+        // After `bg`, this stops the job until it is in the foreground. Before that, the modes are those of the shell's prompt.
+        let _ = termios::tcdrain(stdout());
+        let modes = termios::tcgetattr(stdin()).ok();
+        if let Some(mut silent) = modes.clone() {
+            silent.local_modes -= LocalModes::ECHO | LocalModes::ICANON;
+            silent.special_codes[SpecialCodeIndex::VMIN] = 1;
+            let _ = termios::tcsetattr(stdin(), OptionalActions::Now, &silent);
+        }
+        let _ = out::write(ENTER);
+        Screen { modes, size: (0, 0), rows: Vec::new() }
+    }
+
+    /// The next key that was pressed. It does not wait.
+    pub(crate) fn key(&self) -> Option<u8> {
+        self.modes.as_ref()?;
+        let (mut polled, mut key) = ([PollFd::from_borrowed_fd(stdin(), PollFlags::IN)], [0]);
+        let is_ready = poll(&mut polled, Some(&Timespec::default())) == Ok(1);
+        (is_ready && rustix::io::read(stdin(), &mut key) == Ok(1)).then_some(key[0])
+    }
+
+    /// Overwrites only the rows that have changed, so that nothing flickers.
+    pub(crate) fn draw(&mut self, text: &str, footer: &str) {
+        let size = termios::tcgetwinsize(stdout()).ok().filter(|it| it.ws_col > 0 && it.ws_row > 0);
+        let (width, height) = size.map_or(DEFAULT_SIZE, |it| (it.ws_col.into(), it.ws_row.into()));
+        if std::mem::replace(&mut self.size, (width, height)) != self.size {
+            self.rows.clear();
+        }
+        let lines = fitted(text, height - 1).into_iter().chain([footer.to_owned()]);
+        let rows: Vec<String> = lines.map(|line| row(&line, width)).collect();
+        let changed = rows.iter().enumerate().filter(|(at, row)| self.rows.get(*at) != Some(row));
+        let _ = out::write(
+            &changed.map(|(at, row)| format!("\u{1b}[{};1H{row}", at + 1)).collect::<String>(),
+        );
+        self.rows = rows;
+    }
+}
+
+impl Drop for Screen {
+    fn drop(&mut self) {
+        let _ = out::write(LEAVE);
+        if let Some(modes) = &self.modes {
+            let _ = termios::tcsetattr(stdin(), OptionalActions::Now, modes);
+        }
+    }
+}
+
+/// Exactly `height` lines. The longest paragraphs are shortened, since the warnings are at the end.
+fn fitted(text: &str, height: usize) -> Vec<String> {
+    let paragraphs: Vec<Vec<&str>> = text.split("\n\n").map(|it| it.lines().collect()).collect();
+    let mut sizes: Vec<usize> = paragraphs.iter().map(Vec::len).collect();
+    let is_too_long = |sizes: &[usize]| sizes.iter().sum::<usize>() + sizes.len() > height + 1;
+    while is_too_long(&sizes)
+        && let Some(longest) = sizes.iter_mut().max().filter(|size| **size > MIN_PARAGRAPH)
+    {
+        *longest -= 1;
+    }
+    let mut lines = Vec::new();
+    for (paragraph, size) in paragraphs.iter().zip(&sizes) {
+        let shown = if *size < paragraph.len() { size - 1 } else { *size };
+        lines.extend(paragraph[..shown].iter().map(ToString::to_string));
+        lines.extend((shown < *size).then(|| format!("… {} more lines", paragraph.len() - shown)));
+        lines.extend((!is_too_long(&sizes)).then(String::new));
+    }
+    lines.resize(height, String::new());
+    lines
+}
+
+/// A line that fills a row: it is cut, or erases the rest. Its only escape sequences are colours.
+fn row(line: &str, width: usize) -> String {
+    let (mut used, mut cut_at, mut is_in_colour) = (0, 0, false);
+    for (at, c) in line.char_indices() {
+        if is_in_colour || c == '\u{1b}' {
+            is_in_colour = c != 'm';
+            continue;
+        }
+        if used < width {
+            cut_at = at;
+        }
+        used += c.width().unwrap_or(0);
+        if used > width {
+            return format!("{}\u{1b}[K…\u{1b}[0m", &line[..cut_at]);
+        }
+    }
+    // In the last column, erasing would take the last character too.
+    if used < width { format!("{line}\u{1b}[K") } else { line.to_owned() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_short_screen_keeps_the_warning() {
+        let text = "sum\n\nRUNNING\na\nb\nc\nd\ne\n\nwarning\n";
+        assert_eq!(fitted(text, 10).join("\n"), text.trim_end());
+        assert_eq!(fitted(text, 8).join("|"), "sum||RUNNING|a|b|… 3 more lines||warning");
+        assert_eq!(fitted(text, 5).join("|"), "sum|RUNNING|a|… 4 more lines|warning");
+        assert!(fitted(text, 0).is_empty());
+    }
+
+    #[test]
+    fn colours_take_no_columns() {
+        assert_eq!(row("\u{1b}[1mabc\u{1b}[0m", 3), "\u{1b}[1mabc\u{1b}[0m");
+        assert_eq!(row("\u{1b}[1m漢字漢\u{1b}[0m", 4), "\u{1b}[1m漢\u{1b}[K…\u{1b}[0m");
+    }
+}

@@ -1,0 +1,49 @@
+//! `add -f`, `agent -f` and `reply -f`.
+
+use crate::cli::desk::Desk;
+
+#[test]
+fn the_output_of_all_attempts_is_printed_and_the_exit_code_is_the_task_s() {
+    let desk = Desk::new();
+    desk.sh("leasehold start");
+    let failed =
+        desk.run("leasehold add -f --max-failures 3 --backoff 1ms 'echo >>n; wc -l <n; exit 7'");
+    assert_eq!((failed.code, &*failed.out), (Some(7), "1\n2\n3\n"));
+    assert_eq!(failed.err.matches(" failed: ").count(), 1, "{failed}");
+
+    let batch = desk.run("leasehold add -fn b --each n=0,4,0 'echo task {index}; exit {n}'");
+    assert_eq!((batch.code, &*batch.out), (Some(4), "task 1\ntask 2\ntask 3\n"));
+    assert!(batch.err.contains("==> b.2 n=4 <=="), "{batch}");
+
+    let never = desk.run(
+        "leasehold add -n first 'until leasehold show second; do sleep 0.05; done; false' >&2
+        leasehold add -fn second --after-task first true",
+    );
+    assert_eq!((never.code, &*never.out), (Some(3), ""), "{never}");
+
+    let closed = desk
+        .run("(leasehold add -fn long 'echo a; sleep 600' || echo $? >code) | head -n 1; cat code");
+    assert_eq!(closed.out, "a\n5\n");
+    assert_eq!(desk.json("leasehold show long --json")["status"], "running");
+}
+
+#[test]
+fn an_agent_is_followed_as_a_transcript_until_it_is_merged() {
+    let desk = Desk::new();
+    desk.sh("leasehold start");
+    for line in ["agent claude -n t --merge 'Fix it' -f", "reply t --follow More"] {
+        let out = desk.sh(&format!("leasehold {line}"));
+        assert!(out.matches("The work is done.").count() == 1 && !out.contains("{\""), "{out}");
+    }
+    assert_eq!(desk.sh("git diff --name-only main leasehold-merged/main").lines().count(), 2);
+}
+
+#[test]
+fn a_flag_after_the_command_is_the_command_s() {
+    let desk = Desk::new();
+    for (line, is_warned) in [("echo a -f", true), ("-- echo a -f", false), ("echo -f a", false)] {
+        let added = desk.run(&format!("leasehold add -n t {line}"));
+        assert_eq!(added.err.contains("-f follows the command"), is_warned, "{added}");
+        assert_eq!(desk.json("leasehold show t --json")["command"], line.trim_start_matches("-- "));
+    }
+}
