@@ -7,6 +7,7 @@ use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::text::{self, Column};
+use crate::view::harmless::one_line;
 
 pub(crate) const COLUMNS: &[Column<HistoryEntry>] = &[
     ("TIME", |change| text::time(change.created_at)),
@@ -15,7 +16,7 @@ pub(crate) const COLUMNS: &[Column<HistoryEntry>] = &[
     ("REASON", |change| change.reason_code.clone()),
     ("SOURCE", |change| change.source.clone()),
     ("ACTOR", |change| text::or_none(change.actor.as_ref())),
-    ("SUMMARY", |change| text::or_none(change.reason_summary.as_ref())),
+    ("SUMMARY", |change| text::or_none(change.reason_summary.as_deref().map(one_line))),
 ];
 
 /// List the transitions of one task, oldest first
