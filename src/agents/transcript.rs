@@ -2,7 +2,9 @@
 
 use super::Agent;
 use super::event::Event;
+use super::instruction::declared;
 use super::lines::{Lines, events};
+use crate::domain::markdown::prose;
 use crate::domain::words::shortened_to_bytes;
 
 /// How much of a tool's input or error is shown.
@@ -30,14 +32,21 @@ struct Renderer {
     /// Agents repeat their last message or error in their result.
     has_shown_message: bool,
     last_error: String,
+    is_prose: bool,
 }
 
 impl Transcript {
     /// A transcript of this agent's output.
     pub fn new(agent: &'static Agent) -> Transcript {
         let (text, last_error) = Default::default();
-        let renderer =
-            Renderer { agent, text, last_error, is_line_open: false, has_shown_message: false };
+        let renderer = Renderer {
+            agent,
+            text,
+            last_error,
+            is_line_open: false,
+            has_shown_message: false,
+            is_prose: false,
+        };
         Transcript { lines: Default::default(), renderer }
     }
 
@@ -45,6 +54,12 @@ impl Transcript {
     #[must_use]
     pub fn continued(mut self) -> Transcript {
         self.renderer.has_shown_message = true;
+        self
+    }
+
+    /// The same for an excerpt, whose messages have no Markdown marks and no line for the outcome.
+    pub(crate) fn in_prose(mut self) -> Transcript {
+        self.renderer.is_prose = true;
         self
     }
 
@@ -90,7 +105,7 @@ impl Renderer {
     fn event(&mut self, event: Event) {
         self.has_shown_message |= matches!(event, Event::Text(_) | Event::TextDelta(_));
         match event {
-            Event::Text(text) => self.print(&text),
+            Event::Text(text) => self.message(text),
             Event::TextDelta(text) if !text.is_empty() => {
                 self.is_line_open = !text.ends_with('\n');
                 self.text += &text;
@@ -108,11 +123,18 @@ impl Renderer {
                 self.last_error = failure.message;
             }
             Event::Finished(Some(answer)) if !self.has_shown_message && !answer.is_empty() => {
-                self.print(&answer)
+                self.message(answer)
             }
             Event::Finished(_) => self.end_line(),
             _ => {}
         }
+    }
+
+    fn message(&mut self, mut text: String) {
+        if self.is_prose {
+            text = prose(&declared(&text).map_or(text, |(_, rest)| rest));
+        }
+        self.print(&text);
     }
 
     fn print(&mut self, line: &str) {
@@ -130,4 +152,17 @@ impl Renderer {
 
 fn one_line(text: &str) -> String {
     shortened_to_bytes(text.trim(), MAX_DETAIL).replace('\n', " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_excerpt_has_no_marks_in_its_messages() {
+        let mut transcript = Transcript::new(Agent::named("claude").unwrap()).in_prose();
+        let event =
+            br#"{"type":"result","is_error":false,"result":"**Fixed** `a`.\n\nOUTCOME: done"}"#;
+        assert_eq!(transcript.push(false, event) + &transcript.finish(), "Fixed a.\n");
+    }
 }

@@ -182,6 +182,17 @@ impl Queue {
         Ok(Queued { id: id?, warnings })
     }
 
+    /// Names a key of this task's agent that a reply, a retry or a repair would not get from `caller` as the task had it.
+    #[doc(hidden)]
+    pub async fn changed_key(&self, id: &str, caller: &Variables) -> Option<String> {
+        let task = self.stored_task(&self.task(id).await.ok()?).await.ok()?;
+        let environment = Environment::load(&task.settings.snapshot?).ok()?;
+        match Agent::of_task(&task.app.action_kind, &task.app.args) {
+            Some(agent) => environment.changed_key(&agent.provider, caller),
+            None => providers().find_map(|provider| environment.changed_key(provider, caller)),
+        }
+    }
+
     /// Gives the waiting tasks of a limit the provider keys and URLs of `caller`. Returns how many tasks were changed.
     ///
     /// # Errors

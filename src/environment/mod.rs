@@ -10,6 +10,8 @@ mod snapshot;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 
+use sha2::{Digest, Sha256};
+
 pub use names::is_well_known;
 #[doc(hidden)]
 pub use redirects::undo_redirects;
@@ -39,7 +41,8 @@ pub struct Environment {
     erased: BTreeSet<OsString>,
     /// Variables that contain a secret of the task itself.
     copies: BTreeSet<OsString>,
-    /// A hash of the server and the path of each URL with a password. It outlives the value.
+    /// A hash of the server and the path of each URL with a password, and under [`key_entry`] that of each agent's key. It outlives
+    /// the value.
     servers: Variables,
 }
 
@@ -92,7 +95,19 @@ impl Environment {
         self.servers.extend(
             secrets.iter().filter_map(|(name, value)| Some((name.clone(), server_hash(value)?))),
         );
+        let keys = providers().flat_map(|provider| chosen(&secrets, provider.keys));
+        self.servers.extend(keys.map(|(name, value)| key_entry(&name, &value)));
         secrets
+    }
+
+    /// An erased key of this provider that `caller` lacks, or is known to have another value for.
+    pub(crate) fn changed_key(&self, provider: &Provider, caller: &Variables) -> Option<String> {
+        let mut keys = self.erased.iter().filter(|name| matches(provider.keys, name));
+        let changed = keys.find(|name| {
+            let entry = caller.get(*name).map(|value| key_entry(name, value));
+            entry.is_none_or(|(name, hash)| self.servers.get(&name).is_some_and(|old| *old != hash))
+        });
+        changed.map(|name| name.to_string_lossy().into_owned())
     }
 
     /// The names of the variables whose values were erased.
@@ -238,6 +253,12 @@ pub(crate) fn beside(explicit: &BTreeMap<String, String>, worker: &Inherit) -> O
     let variables = explicit.iter().map(|(name, value)| (name.into(), value.into())).collect();
     Environment { variables, ..Environment::default() }.displace(&mut worker);
     Some(worker)
+}
+
+/// The hash is short, since it only has to catch an accident.
+fn key_entry(name: &OsStr, value: &OsStr) -> (OsString, OsString) {
+    let hash = Sha256::digest(value.as_encoded_bytes());
+    (format!("{}_HASH", name.display()).into(), format!("{:02x}{:02x}", hash[0], hash[1]).into())
 }
 
 fn server_hash(url: &OsStr) -> Option<OsString> {

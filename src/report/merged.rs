@@ -19,7 +19,7 @@ pub struct MergedBranch {
     pub base_branch: String,
     /// `check passed` or `not checked`. Anything more is a reason to doubt its last commit.
     pub check: String,
-    /// A warning if the base branch has changed since that check.
+    /// A warning if the base branch has changed since that check, or a discard has not taken effect.
     pub warning: Option<String>,
     /// The number of changed files.
     pub files: u64,

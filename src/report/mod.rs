@@ -97,7 +97,7 @@ pub struct ReportCounts {
     pub attention: usize,
     /// Tasks that somebody cancelled.
     pub cancelled: usize,
-    /// Tasks that did not end well, but were retried or replied to. They are not listed.
+    /// Tasks that did not end well but were retried or replied to, and those whose branch a reply has continued. They are not listed.
     pub superseded: usize,
     /// Running tasks.
     pub running: usize,

@@ -87,7 +87,7 @@ class Merges(Scenario):
     def test_a_merge_needs_the_permissions_of_a_reply(self) -> None:
         task = self.done(command="touch new", check='["ls"]')
         for via in self.offering("decide", "client rules"):
-            self.assertIn("`leasehold merge` needs no", self.rejected(via.decide, "merge", task).message)
+            self.assertRegex(self.rejected(via.decide, "merge", task).message, "leasehold merge. needs no")
         for via in self.offering("decide", "scopes"):
             self.rejected(type(via)(self.server, "submit").decide, "discard", task)
         error = self.rejected(self.http.call, "POST", f"/tasks/{task}/merge", {"env": {"PATH": "/"}})

@@ -9,7 +9,7 @@ use testkit::bench::{Worker, on_postgres};
 use testkit::polling::until;
 
 use crate::serve::client::{Answer, Server};
-use crate::worktrees::support::{Repo, assert_has, in_repo};
+use crate::worktrees::support::{Repo, assert_has, exits, in_repo};
 
 fn between<'a>(text: &'a str, start: &str, end: char) -> Option<&'a str> {
     Some(text.split_once(start)?.1.split_once(end)?.0)
@@ -207,5 +207,21 @@ fn the_page_of_an_earlier_turn_shows_the_work_that_merge_would_take() {
         {
             assert_has(&page, part);
         }
+    });
+}
+
+#[test]
+fn the_page_warns_before_a_reply_would_use_another_key() {
+    in_repo(|repo| {
+        let mut queue = repo.program(&["agent", "claude", "true"]);
+        let (id, _) = exits(0, queue.env("ANTHROPIC_API_KEY", "work"));
+        repo.work();
+        let warns = |variable| {
+            Browser::of(open(repo, &[variable]))
+                .page(&format!("/tasks/{id}"))
+                .contains("another account")
+        };
+        let shells = [("ANTHROPIC_API_KEY", "work"), ("ANTHROPIC_API_KEY", "home"), ("OTHER", "1")];
+        assert_eq!(shells.map(warns), [false, true, true]);
     });
 }

@@ -139,3 +139,13 @@ fn a_squash_of_earlier_work_becomes_the_base_of_the_rest() {
         assert_eq!(["t", "next"].map(|name| repo.state(name)), ["taken"; 2]);
     });
 }
+
+#[test]
+fn a_branch_that_a_reply_has_broken_loses_its_check_mark() {
+    in_repo_on_engines(|repo| {
+        repo.agent("t", &["--check", "test ! -e bad", "--max-failures", "1"], "touch good");
+        repo.run(&["reply", "t", "touch bad"]);
+        repo.work();
+        assert_has(repo.run(&["report"]), "0 done, 1 needs attention");
+    });
+}

@@ -97,6 +97,7 @@ fn markers_reach_no_branch_and_a_reply_continues_the_last_repair() {
             "not merged: still conflicts with first in a after 2 repairs"
         );
         assert_eq!(repo.sh(&format!("git show {MERGED}:a leasehold/t:a | xargs")), "1 2");
+        repo.complete("meanwhile", &["--merge"], "echo 1 >meanwhile");
         repo.run(&["clean"]);
         repo.run(&["reply", "t", "sed -i /==/d a"]);
         repo.work();
@@ -270,7 +271,9 @@ fn a_merge_follows_attributes_but_runs_no_configured_driver() {
         assert_eq!(repo.sh(&format!("git show {MERGED}:a | xargs")), "a x y");
         assert_eq!(repo.problem("z"), "not merged: conflicts with x in sub/b");
         repo.run(&["discard", "x"]);
+        assert_has(repo.run(&["show", "x"]), "being discarded");
         repo.work();
+        assert_has(repo.run(&["report", "--json"]), "it still has x, which you asked to discard");
         assert_has(repo.problem("x"), "not discarded: its revert conflicts with y in a");
         assert!(!repo.bench.file("ran").exists());
     });

@@ -166,6 +166,7 @@ impl Queue {
                 merge_task: last.map(|last| last.id.clone()),
                 repairs: u32::try_from(stored.repair_ids.len()).unwrap_or(u32::MAX),
                 problem: problem.as_deref().map(masked),
+                has_revert: is_unwanted(&stored),
             };
             entries.push(Entry { stored, standing, result });
         }
@@ -237,6 +238,14 @@ impl Queue {
     }
 }
 
+/// Whether the user has asked for a revert that is unfinished or has failed.
+fn is_unwanted(result: &StoredResult) -> bool {
+    result.last_merge.as_ref().is_some_and(|last| {
+        last.merge_request().is_some_and(|request| request.is_revert)
+            && !matches!(last.state(), Some(Status::Completed | Status::Cancelled))
+    })
+}
+
 /// Returns the standings by the id of the tree. Those that git cannot tell are missing. This blocks.
 fn ask_git(
     results: &[(StoredResult, bool)],
@@ -257,7 +266,8 @@ fn ask_git(
             continue;
         };
         let Ok(target) = repository.target(base_branch) else { continue };
-        let (mut task_ids, mut earlier_versions) = (Vec::new(), Vec::new());
+        let (mut task_ids, mut earlier_versions, mut unwanted) =
+            (Vec::new(), Vec::new(), Vec::new());
         for (result, is_here) in results {
             let is_recent = result.task.updated_at >= Some(since);
             let standing = repository.standing(&target, &result.work, is_recent).ok();
@@ -265,6 +275,12 @@ fn ask_git(
                 standing.filter(|it| *is_here || it.state != ResultState::Deleted)
             {
                 task_ids.extend(standing.rank.map(|_| result.task.id.clone()));
+                if standing.rank.is_some() && is_unwanted(result) {
+                    unwanted.push(format!(
+                        "it still has {}, which you asked to discard",
+                        result.work.name
+                    ));
+                }
                 let is_newer =
                     matches!(standing.state, ResultState::Open | ResultState::Conflicting);
                 earlier_versions
@@ -280,7 +296,7 @@ fn ask_git(
                 branch: merged_branch(base_branch),
                 base_branch: base_branch.clone(),
                 check: masked(&check),
-                warning,
+                warning: warning.into_iter().chain(unwanted).reduce(|a, b| format!("{a}; {b}")),
                 files: stat.files,
                 insertions: stat.insertions,
                 deletions: stat.deletions,

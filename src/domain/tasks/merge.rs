@@ -209,13 +209,21 @@ pub struct TaskResult {
     pub repairs: u32,
     /// Why it was not merged or discarded.
     pub problem: Option<String>,
+    #[serde(skip)]
+    pub(crate) has_revert: bool,
 }
 
 impl TaskResult {
+    /// Whether a revert is waiting or running.
+    pub fn is_being_discarded(&self) -> bool {
+        self.state == ResultState::Merging && self.has_revert
+    }
+
     /// Such as `in leasehold-merged/main`, `already in main`, or its problem.
     pub fn in_words(&self) -> String {
         self.problem.clone().unwrap_or_else(|| match self.state {
             ResultState::Open | ResultState::Conflicting => "not merged".into(),
+            ResultState::Merging if self.has_revert => "being discarded".into(),
             ResultState::Merging => "in the merge queue".into(),
             ResultState::Merged => format!("in {}", self.merged_branch),
             ResultState::Taken => format!("already in {}", self.base_branch),

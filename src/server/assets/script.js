@@ -22,7 +22,7 @@ function say(words, isBad) {
 async function send(method, path, body) {
   const answer = await fetch(path, {
     method, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body || {}),
-  }).catch(() => { throw new Error('The server is not responding.'); });
+  }).catch(() => { throw new Error('The server is not responding. Is `leasehold open` or `leasehold serve` still running?'); });
   const told = await answer.json().catch(() => ({}));
   if (!answer.ok) throw new Error(told.detail || `The server responded with ${answer.status}`);
   return told;
@@ -86,7 +86,11 @@ async function refresh() {
   isBusy = true;
   try {
     const answer = await fetch(location.href, { cache: 'no-store', headers: { 'x-refresh': '1' } });
-    if (new URL(answer.url).pathname === `${root}/sign-in`) return location.reload();
+    if (new URL(answer.url).pathname === `${root}/sign-in`) {
+      if (!document.querySelector('[data-draft]')?.value) return location.reload();
+      say('You are signed out. Sign in from another tab to send your reply.', true);
+      throw new Error('signed out');
+    }
     // A proxy responds in place of a server that is down.
     if ([502, 504].includes(answer.status)) throw new Error(answer.statusText);
     if (answer.ok) {

@@ -72,7 +72,7 @@ pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, shown: &Shown) -> M
                     dt { "State" }
                     dd {
                         (harmless(&masked(&result.in_words())))
-                        @if let Some(id) = result.merge_task.as_ref().filter(|id| **id != detail.task.id) { " · " a href={ "/tasks/" (id) } { "merge task" } }
+                        @if let Some(id) = result.merge_task.as_ref().filter(|id| **id != detail.task.id) { " · " a href={ "/tasks/" (id) } { "details" } }
                     }
                 }
                 dt { "Base" } dd { (harmless(&tree.base_in_words(detail))) }

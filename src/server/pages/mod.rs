@@ -385,8 +385,12 @@ fn button(name: &str, path: &str, ask: Option<&str>) -> Markup {
 
 /// As [`button`], but disabled if the server would refuse it.
 fn button_unless(name: &str, path: &str, refusal: Option<&Problem>) -> Markup {
-    let reason = refusal.map(|problem| harmless(&problem.detail));
+    let reason = refusal.map(tooltip);
     html! { button type="button" data-post={ (ROOT) (path) } disabled[reason.is_some()] title=[reason] { (name) } }
+}
+
+fn tooltip(problem: &Problem) -> String {
+    harmless(&problem.detail.replace('`', "\""))
 }
 
 /// Says why the control with this name is disabled, if it is.

@@ -42,7 +42,7 @@ const OPTIONS: &[(&str, Form, &str, &str)] = &[
 pub(super) async fn page(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     answer(&web, &request, async |reader| {
         if !reader.may_submit() {
-            let main = html! { div { h1 { "New task" } p.soft.after { "Your token can only read. Sign in with the scope submit or operate to queue tasks." } } };
+            let main = html! { div { h1 { "New task" } @if web.access.browser.is_none() { p.soft.after { "Your token can only read. Sign in with the scope submit or operate to queue tasks." } } } };
             return Ok(Page { title: "New task".into(), main });
         }
         // Only the kind comes from the URL, so that no link can put a command into the form.

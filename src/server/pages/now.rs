@@ -74,7 +74,12 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
     let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
     let worktrees = worktrees_of(&web.queue, &seen.ended).await?;
     let missed = web.queue.missed_runs(now() - TaskGroup::WINDOW).await?;
-    let lines = last_lines(&web.queue, &slots, running).await;
+    let mut lines = last_lines(&web.queue, &slots, running).await;
+    for task in &seen.ended {
+        if let Some(answer) = web.queue.agent_result(&task.id).await?.answer {
+            lines.insert(task.id.clone(), masked(&report::excerpt(&answer, false)));
+        }
+    }
     let no_retry = web.retry_refusals(&seen.ended).await;
     let shown = |task: &Run| {
         let last = lines.get(&task.id).cloned().or_else(|| last_line(&slots, task));
@@ -156,7 +161,7 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
                 section data-part="ended" {
                     h2 { "Ended " span {
                         "newest first"
-                        @for (group, count, words) in [(TaskGroup::Failed, all.failed_count, "failed"), (TaskGroup::Attention, warned, "with a warning")] {
+                        @for (group, count, words) in [(TaskGroup::Failed, all.failed_count, "failed without a retry or reply"), (TaskGroup::Attention, warned, "with a warning")] {
                             @if count > 0 { " · " a href=(group_url(group)) { (number(count)) " " (words) } }
                         }
                     } }

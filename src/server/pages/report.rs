@@ -167,7 +167,7 @@ pub(super) fn status_of(task: &ReportedTask) -> &str {
 }
 
 /// The start of an answer. Of a question it is the last paragraphs, where the agent was told to put it.
-fn excerpt(answer: &str, is_question: bool) -> String {
+pub(super) fn excerpt(answer: &str, is_question: bool) -> String {
     let text = prose(answer);
     if !is_question {
         return cut(&one_line(&text), MAX_ANSWER);

@@ -6,7 +6,7 @@ use leasehold::client::{ResultState, Turn};
 use maud::{Markup, html};
 
 use super::round::{PATH, Round, results};
-use super::{Reader, answer, refusal, report, see_other};
+use super::{Reader, answer, refusal, report, see_other, tooltip};
 use crate::server::access::Scope;
 use crate::server::answers::WholeTask;
 use crate::server::api::Period;
@@ -48,7 +48,9 @@ async fn choices(web: &Web, whole: &WholeTask, last: &Turn) -> Vec<Choice> {
     use ResultState::{Conflicting, Discarded, Merged, Merging, NotImported, Open, Unknown};
     let state = whole.result.as_ref().map(|result| result.state);
     if state == Some(Merging) {
-        let (name, ask) = ("Cancel the merge", Some("Really cancel?"));
+        let is_revert = whole.result.iter().any(|result| result.is_being_discarded());
+        let name = if is_revert { "Cancel the discard" } else { "Cancel the merge" };
+        let ask = Some("Really cancel?");
         return vec![Choice { name, verb: "cancel", ask, refusal: None }];
     } else if !last.has_ended {
         return Vec::new();
@@ -86,6 +88,10 @@ pub(super) async fn bar(
     let no_reply = if has_reply { web.check_reply(&last.task.id).await.err() } else { None };
     let is_merging = choices.iter().any(|choice| choice.verb == "cancel");
     let is_stuck = (is_merging || !last.has_ended) && web.queue.live_workers().await?.is_empty();
+    let changed_key = match web.caller_variables().filter(|_| has_reply) {
+        Some(caller) => web.queue.changed_key(&last.task.id, &caller).await,
+        None => None,
+    };
     let path = format!("{ROOT}/tasks/{}", last.task.id);
     Ok(html! {
         div.refusals data-part="refusals" {
@@ -93,13 +99,19 @@ pub(super) async fn bar(
             @for choice in &choices { (refusal(choice.name, choice.refusal.as_ref())) }
         }
         section.card.reply aria-label="Review" {
+            p.cut data-part="account" {
+                @if let Some(name) = changed_key {
+                    code { "leasehold open" } " lacks this task's value of " (harmless(&name)) ", so a reply, repair or retry may use "
+                    strong { "another account" } ". To avoid that, start it in the shell that queued the task."
+                }
+            }
             @if has_reply { (reply(web, &path, &turns[0], no_reply.as_ref())) }
             div.buttons data-part="decide" {
                 @if is_stuck { span.soft { "No worker is running: run " code { "leasehold start" } } }
                 @if last.is_discarded && !is_merging { span.soft { "Discarded" } }
                 @for Choice { name, verb, ask, refusal } in &choices {
                     button type="button" data-post={ (path) "/" (verb) } data-ask=[ask] disabled[refusal.is_some()]
-                        title=[refusal.as_ref().map(|problem| harmless(&problem.detail))]
+                        title=[refusal.as_ref().map(tooltip)]
                         aria-keyshortcuts=[(*verb != "cancel").then(|| &verb[..1])] { (name) }
                 }
                 a.button href=(round.after(turns).url(PATH)) aria-keyshortcuts="n" {
@@ -117,7 +129,7 @@ fn reply(web: &Web, path: &str, first: &Turn, refusal: Option<&Problem>) -> Mark
         form data-reply={ (path) "/reply" } data-part="reply" {
             label {
                 textarea name="text" rows="1" required disabled[is_refused] data-draft=(first.task.id) aria-keyshortcuts="r"
-                    title=[refusal.map(|problem| harmless(&problem.detail))]
+                    title=[refusal.map(tooltip)]
                     aria-label="Reply in the same session" placeholder=(if is_refused { "Reply is unavailable" } else { "Reply in the same session" }) {}
             }
             button.main disabled[is_refused] { "Reply" }

@@ -1,5 +1,7 @@
 //! The order in which results are reviewed, and how far a review has come.
 
+use std::collections::HashSet;
+
 use actix_web::HttpRequest;
 use actix_web::web::Query;
 use leasehold::client::{Report, ReportedTask, ResultState, Turn};
@@ -54,11 +56,14 @@ impl Round {
     }
 }
 
-/// What needs attention, and then the answers and the branches that the user has not taken.
+/// What needs attention, and then the answers and the branches that the user has not taken. Each conversation counts once.
 pub(super) fn results(report: &Report) -> impl Iterator<Item = &ReportedTask> {
     let is_open = |task: &&ReportedTask| match &task.result {
         Some(result) => !matches!(result.state, ResultState::Taken | ResultState::Deleted),
         None => task.answer.is_some(),
     };
-    report.attention.iter().chain(report.done.iter().chain(&report.still_open).filter(is_open))
+    let mut conversations = HashSet::new();
+    let all =
+        report.attention.iter().chain(report.done.iter().chain(&report.still_open).filter(is_open));
+    all.filter(move |task| conversations.insert(task.reply_to.as_ref().unwrap_or(&task.id)))
 }

@@ -4,10 +4,11 @@ use actix_web::web::{Data, Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{LinkedTask, TaskDetail, Turn};
 use leasehold::domain::limit;
+use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::results::text_of;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, STATUS};
-use leasehold::store::HistoryEntry;
+use leasehold::store::{HistoryEntry, Run};
 use maud::{Markup, html};
 use serde::Deserialize;
 
@@ -89,7 +90,7 @@ async fn main(
     Ok(html! {
         div.head data-part="head" {
             div {
-                h1 { (harmless(title)) span.pill.{ "is-" (shown_status(task)) }.asks[asks(task)] { (task_mark(task)) (state(task)) } }
+                h1 { (harmless(title)) span.pill.{ "is-" (shown_status(task)) }.asks[asks(task)] { (task_mark(task)) (state(task, run)) } }
                 @if let Some(reason) = task.reason.as_ref().filter(|_| !task.is_running() && !asks(task)) {
                     p.{ (if mark_of(&task.status) == "bad" { "problem" } else { "soft" }) } { (harmless(reason)) }
                 }
@@ -153,10 +154,12 @@ fn asks(task: &Task) -> bool {
     task.agent_outcome.is_some_and(|outcome| outcome.needs_reply())
 }
 
-fn state(task: &Task) -> String {
+fn state(task: &Task, run: &Run) -> String {
+    let is_parked = run.status_reason_code.as_deref() == Some(ReasonCode::PARKED.as_str());
     match (task.status.as_str(), task.seconds) {
         _ if task.interrupted => "interrupted".into(),
         _ if asks(task) && !task.retried => words("question").into(),
+        ("retry_wait", _) if is_parked => "parked".into(),
         ("running", Some(seconds)) => format!("running for {}", length(seconds)),
         (status, _) if task.is_over() && task.attempts > 1 => {
             format!("{} after {} attempts", words(status), task.attempts)

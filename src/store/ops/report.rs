@@ -27,6 +27,13 @@ const REPLIED_TO: &str = "EXISTS (
   WHERE conversation = coalesce((SELECT conversation FROM leasehold_replies WHERE task_id = schedule_runs.id), schedule_runs.id)
     AND reply.id <> schedule_runs.id AND reply.created_at >= schedule_runs.updated_at AND reply.status <> 'cancelled')";
 
+/// A task whose branch a reply has taken over, so that its own check no longer vouches for it. Repairs are reported under their task.
+const CONTINUED: &str = "execution_target = 'local_worktree' AND EXISTS (
+  SELECT 1 FROM leasehold_worktrees AS own JOIN leasehold_worktrees AS later USING (tree_id)
+  JOIN schedule_runs AS reply ON reply.id = later.task_id
+  WHERE own.task_id = schedule_runs.id AND reply.created_at > schedule_runs.created_at
+    AND NOT EXISTS (SELECT 1 FROM leasehold_results WHERE task_id = reply.id AND merge_limit IS NOT NULL))";
+
 /// A statement with the start of the period as `$1`, and then these values.
 macro_rules! bound {
     ($statement:expr, $since:expr, $values:expr) => {{
@@ -43,7 +50,7 @@ pub(crate) enum Section {
     Done,
     Attention,
     Cancelled,
-    /// It did not end well, but a retry or a reply stands for it.
+    /// A retry or a reply stands for it.
     Superseded,
 }
 
@@ -103,7 +110,8 @@ pub(crate) fn ended_since(
                        CASE WHEN preference > 0 THEN number END AS rank_in_batch FROM (
                  SELECT id, updated_at,
                    CASE WHEN id IN ('{done}') THEN 0 WHEN id IN ('{attention}') THEN 1
-                        WHEN status = 'completed' AND coalesce(substr(status_reason_summary, 1, {prefix}), '') <> '{ATTENTION}' THEN 0
+                        WHEN status = 'completed' AND coalesce(substr(status_reason_summary, 1, {prefix}), '') <> '{ATTENTION}'
+                          THEN CASE WHEN {CONTINUED} THEN 3 ELSE 0 END
                         WHEN NOT ({NOT_RETRIED}) OR {REPLIED_TO} THEN 3
                         WHEN status = 'cancelled' AND coalesce(status_reason_code, '') <> '{dependency_failed}' THEN 2
                         ELSE 1 END AS section,

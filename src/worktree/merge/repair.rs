@@ -60,6 +60,8 @@ impl Tree {
         let works = target
             .works()
             .filter(|it| it.tree_id != work.tree_id)
+            // A draft lacks what was merged after it.
+            .filter(|it| drafted.is_none() || !repository.lacks(&onto, it))
             .chain([&work])
             .cloned()
             .collect();
