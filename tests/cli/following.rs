@@ -47,3 +47,33 @@ fn a_flag_after_the_command_is_the_command_s() {
         assert_eq!(desk.json("leasehold show t --json")["command"], line.trim_start_matches("-- "));
     }
 }
+
+#[test]
+fn redirected_output_with_a_gap_is_no_success() {
+    let desk = Desk::new();
+    // The follower is blocked on its pipe until the log has lost its middle.
+    let cut = desk.run(
+        "leasehold start
+        (leasehold add -fn big head -c 60000000 /dev/zero || echo $? >code) | { head -c 1; leasehold wait big; cat; } >/dev/null",
+    );
+    assert!(cut.err.contains("a part of its output is missing"), "{cut}");
+    assert_eq!(desk.sh("cat code"), "1\n");
+}
+
+#[test]
+fn likely_misunderstandings_are_explained() {
+    let desk = Desk::new();
+    desk.sh("leasehold start");
+    for (line, words) in [
+        ("echo a | leasehold add -f cat", "--stdin -"),
+        ("leasehold add --cpu 4 true", "not a number of cores"),
+        ("leasehold schedule add s @yearly claude Hello", "use --agent claude"),
+        (
+            "leasehold add -fn late --after 1h true 2>&1 | { timeout 60 grep -m 1 'is waiting' >&2; leasehold cancel late; }",
+            "the task is waiting: ",
+        ),
+    ] {
+        let told = desk.run(line);
+        assert!(told.err.contains(words), "{told}");
+    }
+}

@@ -218,8 +218,8 @@ fn text_output_shows_columns_transitions_and_workers() {
         assert!(!cli.run(&["workers"]).done().contains("w:1"), "it has not been seen for years");
         assert_eq!(
             cli.run(&["workers", "--all"]).done(),
-            "WORKER  LAST SEEN             TARGETS   CAPABILITIES\n\
-             w:1     14 Nov 2023 22:13:20  [\"host\"]  [\"repo_write\"]\n"
+            "WORKER  LAST SEEN             TARGETS  CAPABILITIES\n\
+             w:1     14 Nov 2023 22:13:20  host     repo_write\n"
         );
     }
 }

@@ -1,6 +1,6 @@
 //! Warns about a command after `leasehold add` that has picked up words meant for leasehold, or for another tool.
 
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{FileTypeExt, PermissionsExt};
 
 use leasehold::domain::habits::{pasted_character, pasted_in_word};
 use leasehold::domain::notation::excerpt;
@@ -72,6 +72,12 @@ pub(crate) fn warn_about(words: &[String], has_each: bool) {
             "the command sets CUDA_VISIBLE_DEVICES, and so ignores the GPUs that it is given: remove that",
         );
     }
+    let is_count = |word: &str| word.parse::<u8>().is_ok();
+    if before.windows(2).any(|pair| pair[0] == "--cpu" && pair[1].to_str().is_some_and(is_count)) {
+        failure::warn(
+            "--cpu is a limit in seconds of CPU time, not a number of cores: remove it, or add a unit",
+        );
+    }
     if all().next() == Some("$") {
         failure::warn(PROMPT);
     }
@@ -81,6 +87,13 @@ pub(crate) fn warn_about(words: &[String], has_each: bool) {
     };
     if let Some(advice) = pasted {
         failure::warn(&format!("the command has a character that is passed as text: {advice}"));
+    }
+}
+
+/// A followed command looks like a filter, but it gets no input.
+pub(crate) fn warn_of_input() {
+    if std::fs::metadata("/dev/stdin").is_ok_and(|it| it.is_file() || it.file_type().is_fifo()) {
+        failure::warn("the task does not read this standard input: pass it with --stdin -");
     }
 }
 

@@ -76,7 +76,7 @@ pub(crate) struct QueueOptions {
     /// Follow the output, and exit as the task did
     ///
     /// It waits for the start, and follows retries. The tasks of a batch are printed in order. The id goes to standard error.
-    /// After Ctrl-C the task keeps running.
+    /// After Ctrl-C the task keeps running. If a file or a pipe has not got all of a command's output, the exit code is 1.
     #[arg(long, short)]
     pub(crate) follow: bool,
     #[command(flatten)]
@@ -121,6 +121,9 @@ impl Add {
             self.command.read_for::<Add>(store, "add", &self.queueing.state, options.dry_run)?;
         if options.dry_run {
             return self.queueing.dry_run(&config, task).await;
+        }
+        if self.queueing.follow && task.stdin.is_none() {
+            habits::warn_of_input();
         }
         let agent = agent_in(&task);
         let (queue, id) = self.queueing.submit(&url, config, task).await?;
@@ -167,7 +170,7 @@ impl Add {
 }
 
 /// The coding agent that a command or a shell line begins with.
-fn agent_in(task: &NewTask) -> Option<&'static Agent> {
+pub(super) fn agent_in(task: &NewTask) -> Option<&'static Agent> {
     let line = describe(&task.app.action_kind, &task.app.args);
     Agent::named(line.split_whitespace().next()?.rsplit('/').next()?)
 }

@@ -38,7 +38,7 @@ use crate::view::harmless::Terminal;
 const EXAMPLES: &str = "\
 Examples:
   leasehold agent claude --name login --check 'make test' 'Fix the login'
-  leasehold agent claude -f 'Explain the build'
+  leasehold agent claude -f 'Document the build'
   leasehold agent codex --access read --wait @review.md
   leasehold agent codex --name todo --each todo.txt '{line}'
   leasehold agent claude 'Update the docs' -- --max-turns 20";

@@ -1,9 +1,13 @@
 //! `--follow` of the verbs that queue a task.
 
+use std::convert::Infallible;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use leasehold::Queue;
 use leasehold::client::Found;
+use leasehold::domain::secret::masked;
+use leasehold::domain::status::Status;
 
 use super::log::Log;
 use super::wait;
@@ -17,28 +21,55 @@ pub(super) async fn to_end(
     id: &str,
     state: &StateOption,
 ) -> Result<ExitCode, Failure> {
-    let again = format!("`leasehold log -f {id:.8}` follows it again");
+    let again = format!(
+        "`leasehold log -f {id:.8}` follows it again, `leasehold wait {id:.8}` gives its outcome"
+    );
     let left = format!(
         "stopped following, but the work continues: {again}, `leasehold cancel {id:.8}` stops it"
     );
     let follow = async {
-        if let Err(failure) = print(&queue, id, state).await {
+        let log = Log::of_new(state.clone());
+        if let Err(failure) = print(&queue, id, &log).await {
+            log.has_gap.set(true);
             failure::say(&format!("{}; waiting for the end without the output", failure.words()));
         }
         // After `| head`, the shell would sit there for hours without a sign.
         if out::is_closed() && !has_ended(&queue, id).await {
             return Err(Failure::Unknown(left.clone()));
         }
-        wait::exit_code_at_end(&queue, id).await
+        let code = wait::exit_code_at_end(&queue, id).await?;
+        // A script would take the redirected output for the whole result.
+        if code == 0 && log.has_gap.get() && !out::is_terminal() && !out::is_closed() {
+            return Err(Failure::Refused(
+                "the task completed, but a part of its output is missing here: use --output-file, or redirect inside the command".into(),
+            ));
+        }
+        Ok(code)
     };
     wait::until_signal(follow, left.clone()).await
 }
 
-async fn print(queue: &Queue, id: &str, state: &StateOption) -> Result<(), Failure> {
-    let (found, log) = (queue.lookup(id).await?, Log::of_new(state.clone()));
+async fn print(queue: &Queue, id: &str, log: &Log) -> Result<(), Failure> {
+    let found = queue.lookup(id).await?;
     tokio::select! {
         printed = log.print_found(queue, &found) => printed,
         never = wait::report_stalls(queue, &found) => match never {},
+        never = report_delays(queue, id), if matches!(found, Found::Task(_)) => match never {},
+    }
+}
+
+/// Explains the silence before a start time, a dependency or a retry.
+async fn report_delays(queue: &Queue, id: &str) -> Infallible {
+    let mut reported = None;
+    loop {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        if let Ok(task) = queue.task(id).await
+            && matches!(task.state(), Some(Status::WaitingDependency | Status::RetryWait))
+            && reported.replace(task.lease_attempts) != Some(task.lease_attempts)
+            && let Some(finding) = queue.why(id).await.iter().flatten().find(|it| it.blocks)
+        {
+            failure::say(&masked(&format!("the task is waiting: {}", finding.what)));
+        }
     }
 }
 

@@ -1,5 +1,6 @@
 //! `leasehold log`.
 
+use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 use leasehold::Queue;
@@ -8,6 +9,7 @@ use leasehold::client::{
 };
 use leasehold::domain::describe::quoted;
 use leasehold::domain::status::Status;
+use leasehold::domain::task::COMMAND;
 use leasehold::domain::words::{plural, shortened};
 use leasehold::store::Run;
 use leasehold::types::Batch;
@@ -90,6 +92,9 @@ pub(crate) struct Log {
     /// Whether the caller has just queued the task. It then reports why the task waits, and how it has ended.
     #[arg(skip)]
     is_new: bool,
+    /// Whether a part of the output of a command's last attempt was not printed.
+    #[arg(skip)]
+    pub(super) has_gap: Cell<bool>,
 }
 
 /// Parses `-n` as `tail` does.
@@ -191,6 +196,7 @@ impl Log {
             }
         }
         if self.copy(queue, &mut logs, printer).await? || self.is_new {
+            self.has_gap.update(|had| had || printer.has_gap && logs.task().action_kind == COMMAND);
             return Ok(());
         }
         let task = logs.task();
@@ -212,6 +218,7 @@ impl Log {
     ) -> Result<bool, Failure> {
         while let Some(chunk) = logs.read(CHUNK_BYTES).await? {
             if printer.attempt.replace(chunk.attempt).is_some_and(|last| last != chunk.attempt) {
+                printer.has_gap = false;
                 failure::say(&format!("attempt {}", chunk.attempt));
             }
             for entry in &chunk.entries {
@@ -306,6 +313,7 @@ struct Printer {
     reported_at: Option<Instant>,
     /// Whether the last line lacks its end.
     is_in_line: bool,
+    has_gap: bool,
 }
 
 impl Printer {
@@ -318,12 +326,20 @@ impl Printer {
             unreported: Vec::new(),
             reported_at: None,
             is_in_line: false,
+            has_gap: false,
         }
     }
 
     /// Returns whether the reader has exited.
     fn print(&mut self, chunk: &LogChunk) -> Result<bool, Failure> {
         for entry in &chunk.entries {
+            self.has_gap |= matches!(
+                entry,
+                LogEntry::Lost(_)
+                    | LogEntry::Cut(..)
+                    | LogEntry::Skipped(..)
+                    | LogEntry::Note(LogNote::StoredTail { .. })
+            );
             match entry {
                 LogEntry::Lost(gap) => self.add_gap(*gap),
                 LogEntry::Cut(_, bytes) => {

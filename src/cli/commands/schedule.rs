@@ -300,8 +300,14 @@ impl Add {
         // Before the store is created.
         Times::parse(&schedule.cron, &schedule.zone).map_err(Failure::Refused)?;
         let (url, config, task) = self.task(store)?;
-        let warnings =
-            if self.agent.is_some() { agent::schedule_warnings(&task) } else { Vec::new() };
+        let warnings = match (&self.agent, super::add::agent_in(&task)) {
+            (Some(_), _) => agent::schedule_warnings(&task),
+            (None, Some(program)) => vec![format!(
+                "warning: {0} is scheduled as a plain command, without an agent's sandbox, worktree and check: use --agent {0} PROMPT",
+                program.name
+            )],
+            (None, None) => Vec::new(),
+        };
         let queue = connect(&url, Mode::Write, config, None)?;
         let (catch_up, overlap, jitter) = (self.catch_up, self.overlap, self.jitter);
         let schedule = NewSchedule { catch_up, overlap, jitter, ..schedule };

@@ -1,6 +1,7 @@
 //! `leasehold workers`.
 
 use leasehold::client::WorkerInfo;
+use leasehold::domain::capability::OURS;
 use leasehold::domain::gpus;
 use leasehold::domain::json::Value;
 
@@ -20,8 +21,8 @@ const COLUMNS: &[Column<WorkerInfo>] = &[
     ("VERSION", |listed| text::or_none(listed.version.as_ref())),
     ("LAST SEEN", |listed| text::time(listed.worker.last_heartbeat_at)),
     ("STOPPED", |listed| text::or_none(listed.left_at.map(text::time))),
-    ("TARGETS", |listed| listed.worker.execution_targets.value().to_string()),
-    ("CAPABILITIES", capabilities),
+    ("TARGETS", |listed| tokens(&listed.worker.execution_targets.value())),
+    ("CAPABILITIES", |listed| tokens(&listed.worker.advertised_capabilities.value())),
     ("ALLOWS", allows),
     ("GPUS", |listed| text::or_none(listed.gpus.as_ref().map(|gpus| gpus.devices.len()))),
     ("TASK", |listed| text::or_none(listed.worker.leased_run_id.as_ref())),
@@ -35,13 +36,14 @@ const DEVICES: &[Column<[String; 3]>] = &[
     ("HELD BY", |row| row[2].clone()),
 ];
 
-/// Without the tokens that the column GPUS stands for.
-fn capabilities(listed: &WorkerInfo) -> String {
-    let mut tokens = listed.worker.advertised_capabilities.value();
-    if let Value::Array(tokens) = &mut tokens {
-        tokens.retain(|token| token.as_str().and_then(gpus::of_token).is_none());
-    }
-    tokens.to_string()
+/// Without the tokens that the columns GPUS and VERSION stand for.
+fn tokens(stored: &Value) -> String {
+    let Value::Array(all) = stored else { return stored.to_string() };
+    let words =
+        all.iter().map(|token| token.as_str().map_or_else(|| token.to_string(), Into::into));
+    let own =
+        words.filter(|word| gpus::of_token(word).is_none() && word.split(':').next() != Some(OURS));
+    text::or_none(own.reduce(|a, b| format!("{a},{b}")))
 }
 
 fn allows(listed: &WorkerInfo) -> String {

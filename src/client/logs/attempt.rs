@@ -234,8 +234,7 @@ pub(super) fn named_agent(task: &Run) -> Option<&'static Agent> {
     Agent::of_task(&task.action_kind, task.action_args.value().as_object()?)
 }
 
-pub(super) fn transcript_of_tail(agent: &'static Agent, tail: &[u8], is_cut: bool) -> String {
-    let mut transcript = Transcript::new(agent);
+pub(super) fn transcript_of_tail(mut transcript: Transcript, tail: &[u8], is_cut: bool) -> String {
     if is_cut {
         transcript.gap(false);
     }
@@ -257,7 +256,8 @@ pub(crate) fn last_output_in(dir: &AttemptDir, agent: Option<&'static Agent>) ->
         let tail = dir.end_of(stream, LAST_LINE_WINDOW as u64).ok()?;
         // An event that is still being written cannot be parsed.
         let events = &tail.as_bytes()[..tail.rfind('\n').map_or(0, |at| at + 1)];
-        let text = transcript_of_tail(agent, events, tail.len() >= LAST_LINE_WINDOW);
+        let transcript = Transcript::new(agent).in_prose();
+        let text = transcript_of_tail(transcript, events, tail.len() >= LAST_LINE_WINDOW);
         (!text.trim().is_empty()).then_some(text)
     })
 }

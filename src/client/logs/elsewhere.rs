@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use super::attempt::{named_agent, transcript_of_tail};
 use super::shared::SharedLog;
 use super::{LogChunk, LogCursor, LogEntry, LogNote, LogStart, Logs, State, tail};
-use crate::agents::Agent;
+use crate::agents::{Agent, Transcript};
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::error::Error;
@@ -131,8 +131,12 @@ impl Logs {
                 continue;
             }
             if let Some(agent) = agent {
-                bytes =
-                    transcript_of_tail(agent, &bytes, bytes.len() >= StoredOutput::BYTES).into();
+                bytes = transcript_of_tail(
+                    Transcript::new(agent),
+                    &bytes,
+                    bytes.len() >= StoredOutput::BYTES,
+                )
+                .into();
             }
             let mut output = vec![LogEntry::Output(stream, bytes)];
             // The store does not have their order, so neither stream may push the other one out.

@@ -27,7 +27,8 @@ pub(super) const VERBS: &[(&str, &str, &str)] = &[
     ("", "link", "use `leasehold open`, or `leasehold serve --link` for a running server"),
     ("", "summary morning digest sreport", "use `leasehold report`"),
     ("", "run exec srun", "use `leasehold add`, with -f to follow the output"),
-    ("", "enqueue sbatch qsub bsub new create push spawn launch", "use `leasehold add`"),
+    ("", "enqueue", "use `leasehold add`, or `leasehold resume TASK` for a paused task"),
+    ("", "sbatch qsub bsub new create push spawn launch", "use `leasehold add`"),
     (
         "",
         "batch sweep array map each",
@@ -212,8 +213,14 @@ pub(super) const FLAG_ADVICE: &[(&str, &str, &str)] = &[
         "--max-turns --allowedTools --append-system-prompt --effort",
         "put the agent's own flags after --",
     ),
-    ("add", "-p --print-task-id --parsable", "leave it out: add prints only the id"),
-    ("add", "--wrap -c --command", "leave it out, and quote the command line"),
+    (
+        "add",
+        "-p",
+        "add prints only the id anyway; for a partition, use --uses LIMIT or --host NAME",
+    ),
+    ("add", "-c", "for a command line, leave it out and quote the line; CPUs are not reserved"),
+    ("add", "--print-task-id --parsable", "leave it out: add prints only the id"),
+    ("add", "--wrap --command", "leave it out, and quote the command line"),
     (
         "add agent reply",
         "--json",
@@ -232,7 +239,7 @@ pub(super) const FLAG_ADVICE: &[(&str, &str, &str)] = &[
     (
         QUEUEING,
         "--stashed --hold --paused",
-        "queue it with --after 1h, and then use `leasehold pause TASK`",
+        "queue it with --after 365d, and release it with `leasehold edit TASK --after 0s`",
     ),
     // --cpu is a time limit, and --as breaks CUDA.
     (
@@ -261,7 +268,8 @@ pub(super) const FLAG_ADVICE: &[(&str, &str, &str)] = &[
     ),
     ("wait", "--json", "afterwards, use `leasehold show TASK --json`"),
     ("log", "--json", "use --raw for the events of an agent"),
-    ("show wait retry submit", "-f --follow", "use `leasehold log -f TASK`"),
+    ("retry submit", "-f --follow", "leave it out, and then use `leasehold log -f TASK`"),
+    ("show wait", "-f --follow", "use `leasehold log -f TASK`"),
     ("list workers runs report", "-f --follow -w", WATCH),
     ("*", "--watch --live", WATCH),
 ];
@@ -282,7 +290,10 @@ pub(super) const VALUES: &[(&str, &str)] = &[
 
 /// Verbs that are mistaken for others, and the advice for an argument too many.
 pub(super) const ARGUMENTS: &[(&str, &str)] = &[
-    ("start", "it starts a worker, and workers start the tasks"),
+    (
+        "start",
+        "it starts a worker, and workers start the tasks; see `leasehold resume TASK` and `leasehold edit TASK --next`",
+    ),
     ("stop", "it stops the worker; to stop a task: `leasehold cancel TASK`"),
     ("restart", "it restarts the worker; to run a task again: `leasehold retry TASK`"),
     ("status report runs", "for one task or batch, use `leasehold show TASK`"),
