@@ -6,7 +6,7 @@ use std::net::{IpAddr, SocketAddr};
 use rustix::process::geteuid;
 
 use super::children::{processes, stat_of};
-use super::tag::VARIABLES;
+use super::tag::{Tag, VARIABLES};
 
 /// Whether the client is a program of this user that no task has started. False if `/proc` cannot prove it. This blocks.
 pub fn is_users_own(client: SocketAddr, server: SocketAddr) -> bool {
@@ -38,14 +38,14 @@ fn own_socket(client: SocketAddr, server: SocketAddr) -> Option<String> {
     })
 }
 
-/// A sandboxed command can drop the task's variables, but the agent above it still has them.
+/// A sandboxed command can drop the task's variables and its tag, but the agent above it still has them.
 fn is_outside_tasks(mut pid: i32) -> bool {
     let mark = format!("{}=", VARIABLES[0]);
     while pid > 1 {
         let variables = fs::read(format!("/proc/{pid}/environ")).unwrap_or_default();
         let is_task = variables.split(|byte| *byte == 0).any(|it| it.starts_with(mark.as_bytes()));
         match stat_of(pid) {
-            Some(stat) if !is_task => pid = stat.parent,
+            Some(stat) if !is_task && Tag::of_process(pid).is_none() => pid = stat.parent,
             _ => return false,
         }
     }

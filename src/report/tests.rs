@@ -87,7 +87,8 @@ fn text_fits_every_width_and_has_no_controls() {
 
 #[test]
 fn text_of_tasks_is_no_markup() {
-    let answer = "# Title\n1. ![x](http://h/i) <b> &amp;\n\n    ```\nuse `a*b` or *c*\\";
+    // The marks in a code block survive as prose.
+    let answer = "~~~\n# Title\n1. ![x](http://h/i) <b> &amp;\n\n    ```\nuse `a*b` or *c*\\";
     let task = ReportedTask { output: vec!["```".into(), "<b>".into()], ..task("a_b*", answer) };
     let expected = r"# Since Tue 22:10: 1 done
 

@@ -87,7 +87,8 @@ class Lists(Scenario):
                 self.assertEqual(len(rows) + omitted(sections[group]), len(self.groups[group]))
 
     def test_the_counts_of_the_dashboard_equal_the_lists_they_link_to(self) -> None:
-        links = self.pages.page("/").one("[data-part=head]").all("a")
+        page = self.pages.page("/")
+        links = page.one("[data-part=head]").all("a") + page.one("[data-part=ended]").one("h2").all("a")
         for group, tasks in self.groups.items():
             with self.subTest(group):
                 [link] = [link for link in links if group in link.text]

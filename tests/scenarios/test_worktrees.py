@@ -90,7 +90,7 @@ class Worktrees(Scenario):
         told = self.drivers["mcp"].tool("diff", task=task)
         self.assertIn("numbers +100000 −0\n[the patch is cut", told)
         self.assertLess(len(told), 25_000)
-        self.assertIn("too large", self.pages.page(f"/tasks/{task}").one(".cut").text)
+        self.assertIn("too large", self.pages.page(f"/tasks/{task}").one(".diff").one(".cut").text)
         self.assertLess(len(self.pages.html(f"/tasks/{task}")), 100_000)
 
     def test_a_partial_patch_is_no_download(self) -> None:

@@ -136,7 +136,9 @@ fn after_sequence(bytes: &[u8]) -> Option<&[u8]> {
             return end.strip_prefix(b"\x07").or(end.strip_prefix(b"\x1b\\"));
         }
         [b'[', rest @ ..] => (rest, b'?'),
-        rest => (rest, b'/'),
+        [b'(' | b')' | b'7' | b'8' | b'=' | b'>' | b'M', ..] => (bytes, b'/'),
+        // A stray escape character must not take a letter with it.
+        _ => return None,
     };
     let end = rest.iter().position(|byte| !(b' '..=last_parameter).contains(byte))?;
     rest[end].is_ascii_graphic().then(|| &rest[end + 1..])
