@@ -1,4 +1,4 @@
-//! When the tasks of a report ran, waited and were parked, and what they had cost by then.
+//! The timeline of a report: running, waiting and parked periods, and the cumulative cost.
 
 use std::collections::HashMap;
 

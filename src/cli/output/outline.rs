@@ -9,7 +9,7 @@ use crate::view::harmless::harmless;
 const PROGRAM: &str = "action_command";
 const ARGUMENTS: &str = "action_command_args";
 
-/// `name: value`. What has parts or several lines is indented below its name, so that no line passes for another fact.
+/// `name: value`. Nested and multi-line values are indented, so that their lines cannot be mistaken for other fields.
 pub(crate) fn outline(name: &str, value: &Value) -> String {
     let name = harmless(name);
     let below: String = match value {

@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 pub(super) const PATH: &str = "/review";
 
-/// Each decision reorders the report, so this names what was seen, not a position.
+/// Each decision reorders the report, so this tracks the visited tasks instead of a position.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default)]
 pub(super) struct Round {

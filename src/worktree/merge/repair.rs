@@ -60,7 +60,7 @@ impl Tree {
         let works = target
             .works()
             .filter(|it| it.tree_id != work.tree_id)
-            // A draft lacks what was merged after it.
+            // Work that was merged after the draft was saved must not count as removed.
             .filter(|it| drafted.is_none() || !repository.lacks(&onto, it))
             .chain([&work])
             .cloned()

@@ -26,7 +26,7 @@ const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 /// How often the keys and the reader of a pipe are checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// What was last read. The display runs beside the reads, so that a store that hangs does not block the keys.
+/// The latest overview. Drawing and reading run concurrently, so a hung store does not block the keyboard.
 #[derive(Default)]
 struct Latest {
     text: String,
