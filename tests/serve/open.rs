@@ -178,6 +178,24 @@ fn a_shared_store_gives_only_the_rights_of_the_configuration() {
 }
 
 #[test]
+fn a_worker_that_was_just_killed_does_not_count_as_running() {
+    in_repo(|repo| {
+        let worker = repo.worker(&[]);
+        repo.run(&["add", "--wait", "true"]);
+        worker.kill();
+        assert_has(open(repo, &[]).process.log(), "no worker is running");
+    });
+}
+
+#[test]
+fn a_mistyped_name_gets_a_suggestion() {
+    in_repo(|repo| {
+        repo.run(&["add", "--name", "login", "true"]);
+        assert_has(exits(1, &mut repo.program(&["open", "logn"])).1, "did you mean login?");
+    });
+}
+
+#[test]
 fn serve_names_a_running_worker_and_the_controls_that_it_would_refuse() {
     in_repo(|repo| {
         let agent = repo.run(&["agent", "claude", "touch new"]);

@@ -15,6 +15,7 @@ use crate::cli::args::allow::AllowOption;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::Admission;
+use crate::cli::args::tasks;
 use crate::cli::args::web::ClientOptions;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -60,7 +61,7 @@ impl Open {
     ) -> Result<(), Failure> {
         let page = match &self.task {
             None => "/report".into(),
-            Some(word) => match store.read()?.lookup(word).await? {
+            Some(word) => match tasks::lookup(&store.read()?, word).await? {
                 Found::Task(task) => format!("/tasks/{}", task.id),
                 Found::Batch(batch) => format!("/batches/{}", batch.id),
             },
@@ -71,7 +72,7 @@ impl Open {
         })?;
         let port = listener.local_addr()?.port();
         let web = self.web(store, command, page).await?;
-        if store.read()?.live_workers().await?.is_empty() {
+        if store.read_with(self.locks.if_usable(&self.state))?.live_workers().await?.is_empty() {
             failure::say(
                 "no worker is running, so replies and merges will wait: run `leasehold start`",
             );
