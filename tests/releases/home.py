@@ -84,6 +84,20 @@ class Home(contextlib.ExitStack):
         steps = [{"kind": "command", "args": args} for args in arguments]
         return self.run("submit", "workflow", "--args", json.dumps({"steps": steps}))
 
+    def branch(self, script: str, *options: str) -> str:
+        """Queues a script in a worktree of a sample repository."""
+        if not (self.path / "shop").exists():
+            create = """git init -qb main shop; cd shop; echo teh >README; git add .
+                git config user.name t; git config user.email t@example.com; git commit -qm First"""
+            self.execute("sh", "-ec", create).check_returncode()
+        return self.run("add", "--worktree", "--cwd", "shop", *options, "--", "sh", "-c", script)
+
+    def sweep(self, name: str, *options: str) -> dict[str, str]:
+        """Queues a batch whose tasks report a result, and returns their ids by name."""
+        batch = ["--name", name, "--each", "n=1,2", "--metric", r"acc=acc (\S+)", *options]
+        self.run("add", *batch, "--", "sh", "-c", "echo acc 0.{n}")
+        return {task: self.json("show", task)["id"] for task in (f"{name}.1", f"{name}.2")}
+
     def spawn(self, *command: str | Path) -> subprocess.Popen[str]:
         """Starts a process that ends with this home. Its standard error goes to the file `log`."""
         with (self.path / "log").open("a") as log:

@@ -50,15 +50,19 @@ def documents(home: Home) -> dict[str, Any]:
     failed = home.submit("env >variables; exit 7", "--notify", "command:tell")
     workflow, waiting = home.workflow("true"), home.submit("true", "--needs", "gpu-exclusive")
     agent = home.run("submit", "claude", "--arg", "prompt=hello")
+    branch, sweep = home.branch("touch new"), home.sweep("sweep")
     home.submit("echo >started; sleep 600")
     home.run("pause", "--kind", "agent")
     home.run("schedule", "add", "nightly", "0 2 * * *", "--", "true")
     home.spawn("leasehold", "serve", "--drain", "0", "--concurrency", "4", "--listen", "127.0.0.1:0")
     home.read("started")
-    home.ended(workflow)
+    for task in (workflow, *sweep):
+        home.ended(task)
     outputs = {"payload": json.loads(home.read("told")), "agent": home.ended(agent)}
+    outputs |= {"branch": home.ended(branch), "batch": home.json("show", "sweep"), "overview": home.json()}
     calls = [("show", failed), ("history", failed), ("steps", workflow), ("why", waiting)]
     calls += [("pause", "--list"), ("limit", "list"), ("schedule", "list")]
+    calls += [("diff", branch), ("report", "--since", "@0"), ("config",)]
     calls += [(verb,) for verb in ("list", "events", "notifications", "verify", "workers", "runs", "doctor")]
     outputs |= {call[0]: home.json(*call) for call in calls}
     fields = {name: sorted(field_names(output)) for name, output in outputs.items()}

@@ -17,6 +17,14 @@ import interface
 import rust_api
 from home import ENGINES, RECORDED, ROOT, Home, until
 
+# The fields of `show --json` that later releases must still read, by task or batch.
+SHOWN = {
+    "typo": ["branch"],
+    "sweep": ["status", "counts"],
+    "sweep.2": ["batch", "results"],
+    "pending": ["counts", "max_parallel"],
+}
+
 
 def fill_store(home: Home) -> dict[str, Any]:
     """Leaves tasks of every status, and returns the contents of expected.json."""
@@ -24,7 +32,7 @@ def fill_store(home: Home) -> dict[str, Any]:
     pruned = home.ended(home.run("submit", "command", "--key", "gone:1", "--", "true"))["id"]
     home.run("prune")
     home.run("pause", "--kind", "agent")
-    home.run("limit", "set", "account", "1")
+    home.run("limit", "set", "account", "1", "--reserve", "20%", "--spend", "5")
     home.run("schedule", "add", "nightly", "0 2 * * *", "--zone", "UTC", "--", "true")
     home.run("schedule", "pause", "nightly")
     tasks = {
@@ -41,6 +49,9 @@ def fill_store(home: Home) -> dict[str, Any]:
         "cancelled": home.submit("true", "--needs", "nobody"),
         "workflow": home.workflow("true", "false"),
         "answered": home.run("agent", "claude", "hello"),
+        "branch": home.branch("echo the >README", "--name", "typo", "--check", "true"),
+        "discarded": home.branch("touch broken; false"),
+        **home.sweep("sweep"),
     }
     home.run("cancel", tasks["cancelled"])
     for task in tasks.values():
@@ -60,6 +71,7 @@ def fill_store(home: Home) -> dict[str, Any]:
     tasks["agent"] = home.run("submit", "agent", "--arg", "action_prompt=tidy up")
     tasks["queued"] = home.submit('[ "$COLOUR" = blue ]', "--env", "COLOUR=blue", "--timeout", "1h")
     tasks["waits"] = home.submit("true", "--after-task", tasks["queued"])
+    tasks |= review(home, tasks) | home.sweep("pending", "--max-parallel", "1")
     if home.engine == "sqlite":
         home.env["SHAPE"] = "round"
         tasks["snapshot"] = home.run("add", "--", "sh", "-c", '[ "$SHAPE" = round ]')
@@ -69,12 +81,26 @@ def fill_store(home: Home) -> dict[str, Any]:
         "pruned_id": pruned,
         "events": len(home.json("events", "--limit", "1000")),
         "notifications": notifications,
-        "paused": ["agent"],
+        "paused": ["agent", tasks["later"]],
         "step_exit_codes": [0, 1],
         "names": {"build": "named"},
         "limits": {row["name"]: row["slots"] for row in home.json("limit", "list")},
         "schedules": {"nightly": "0 2 * * *"},
+        "shown": {
+            task: {field: home.json("show", task)[field] for field in fields}
+            for task, fields in SHOWN.items()
+        },
+        "diffs": {"typo": home.run("diff", "typo")},
     }
+
+
+def review(home: Home, tasks: dict[str, str]) -> dict[str, str]:
+    """Leaves decisions that no worker has carried out yet, and returns their tasks by role."""
+    home.run("pause", tasks["later"])
+    home.run("discard", tasks["discarded"])
+    home.run("merge", "typo")
+    merge = home.json("show", "typo")["result"]["merge_task"]
+    return {"merge": merge, "reply": home.run("reply", tasks["answered"], "--name", "again", "once more")}
 
 
 def summary(home: Home, task: str) -> dict[str, Any]:
@@ -88,7 +114,9 @@ def anonymous(home: Home, text: str) -> str:
     """Replaces the paths and names of this machine."""
     text = text.replace(str(home.path), "/fixture")
     text = text.replace(Path("/proc/sys/kernel/random/boot_id").read_text().strip(), "boot-a")
-    return re.sub(rf"(?<=['\t\"]){re.escape(socket.gethostname())}(?=['\t\":])", "host-a", text)
+    host = re.escape(socket.gethostname())
+    text = re.sub(rf"[\w.-]+@{host}\b", "user-a@host-a", text)
+    return re.sub(rf"(?<=['\t\":]){host}(?=['\t\":])", "host-a", text)
 
 
 def save_store(home: Home, directory: Path) -> None:
