@@ -424,7 +424,7 @@ class SqliteKills(RandomKills, Bench):
         self.assertEqual([row["status"] for row in self.invocations()], ["completed"] * 2)
 
 
-class RecoveryTest(Bench):
+class Recovery(Bench):
     def test_due_runs_neither_overlap_after_a_restart_nor_pile_up(self):
         self.start(prelude=FAST_TICKS, LIONAGI_STUDIO_MAX_SCHEDULED_CONCURRENT="1")
         self.schedule("skips", job("skips"), interval_sec=1, missed_fire_policy="run_once")
