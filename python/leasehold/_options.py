@@ -64,6 +64,7 @@ class _Changeable(ReplyFields, _AddressSpace, total=False):
     next: bool | None
     metric: str | Iterable[str] | None
     output_file: str | os.PathLike[str] | None
+    trust_values: bool | None
     max_failures: int | None
     backoff: Duration | None
     backoff_cap: Duration | None

@@ -59,6 +59,12 @@ pub(super) fn copy_of(
     if settings.options().resumes.is_some() {
         settings.set_resumed(None);
     }
+    // A harmless value that was copied from a shell is only a fallback.
+    let is_outdated = |(name, kept): &(&String, &String)| {
+        let value = caller.and_then(|caller| caller.get(OsStr::new(name)));
+        settings.is_copied(name) && value.is_some_and(|value| value != kept.as_str())
+    };
+    names.extend(settings.kept_variables().filter(is_outdated).map(|(name, _)| name.clone()));
     names.retain(|name| !new.env.contains_key(name));
     names.retain(|name| {
         if let Some(value) = settings.parameter_env.get(name) {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::domain::redrive::{REMOVED, ended_in_words};
+use crate::domain::redrive::{REMOVED, RedriveRefusal, ended_in_words};
 use crate::domain::status::Status;
 use crate::error::Error;
 
@@ -198,6 +198,14 @@ impl fmt::Display for LeftOutReason {
             }
             Self::DependencyLeftOut(task) => write!(f, "dependency {task} was not retried"),
             Self::Cycle => f.write_str("it would wait for a task that waits for it"),
+            // Without the id, so that the tasks of a batch share one message.
+            Self::Refused(Error::Retry(
+                RedriveRefusal::VariablesRemoved { names, .. }
+                | RedriveRefusal::VariablesDiffer { names, .. },
+            )) => {
+                let flags: String = names.iter().map(|name| format!(" --env {name}=VALUE")).collect();
+                write!(f, "its variables were erased when it ended: set them again with{flags}")
+            }
             Self::Refused(error) => error.fmt(f),
             Self::Unknown => {
                 f.write_str("the reason was lost with the connection; retry it by itself")

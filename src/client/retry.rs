@@ -54,6 +54,8 @@ pub struct RetryOptions {
     pub timeout: Option<f64>,
     /// A new command for the selected tasks. For a task of a batch, its placeholders are filled. The allow-list applies.
     pub command: Option<Vec<String>>,
+    /// Whether the new command accepts values of a batch that could execute something.
+    pub trust_values: bool,
     /// Whether the selected tasks continue their work: they keep their task directory, and begin with their retry command.
     pub resume: bool,
     /// The state directory of this host. With it, the report knows which tasks have left a task directory.
@@ -64,8 +66,8 @@ pub struct RetryOptions {
     /// The names in `env` whose values were copied from the caller's environment.
     #[doc(hidden)]
     pub copied: Vec<String>,
-    /// The environment from which erased values are taken, unless `env` sets them. A value that the old task was given explicitly
-    /// must be the same there.
+    /// The environment from which erased values are taken, unless `env` sets them. A value that did not come from the
+    /// submitter's environment must be the same there.
     pub caller: Option<Variables>,
     /// The task to submit in place of a copy, an edited [`Queue::draft_retry`]. If it changes what runs, it is checked like
     /// any new task. It waits for the old task's dependencies as well as its own. Only for one task.
@@ -250,10 +252,9 @@ impl Queue {
             restated: BTreeSet::new(),
             checkpoints: self.checkpoints(options).await?,
             patches: options.command.clone().map(|words| {
-                Patches::new(
-                    &Spec { command: Some(Words::Many(words)), ..Spec::default() }.into(),
-                    0.0,
-                )
+                let command = Some(Words::Many(words));
+                let trust_values = options.trust_values.then_some(true);
+                Patches::new(&Spec { command, trust_values, ..Spec::default() }.into(), 0.0)
             }),
             began_at: self.shared.clock.now(),
         };

@@ -76,6 +76,7 @@ impl Validator {
     /// Leaves the ids empty, so that a batch can generate them in bulk.
     pub(super) fn validate(&mut self, mut task: NewTask, at: f64) -> Result<Submit, Error> {
         normalize(&mut task)?;
+        task.settings.mark_equal(|name| std::env::var(name).ok());
         derive_capabilities(&mut task, &self.rules);
         let spec = self.authorize(&task)?;
         let NewTask { settings, stdin, after, .. } = task;

@@ -14,7 +14,7 @@ use super::agent::agent_command;
 use super::failure;
 use super::placeholders::{AttemptWords, filled, placeholders, unsafe_argument};
 use crate::agents::Agent;
-use crate::domain::capability::BATCHES;
+use crate::domain::capability::{BATCHES, OPTION_PREFIX};
 use crate::domain::ending::{ExecuteError, Execution};
 use crate::domain::json::{self, Map};
 use crate::domain::kinds::name_problem;
@@ -236,9 +236,10 @@ impl Adapters {
         self.methods.contains_key(kind)
     }
 
-    /// Refuses a task of a batch if the command of its kind would execute or split a value. Only the worker knows that command.
+    /// Refuses a task of a batch if the command of its kind could execute a value. Only the worker knows that command.
     pub(crate) fn check_batch_values(&self, task: &ClaimedTask) -> Result<(), ExecuteError> {
-        if !task.required_capabilities.as_deref().is_some_and(|needs| needs.contains(BATCHES)) {
+        let needs = task.required_capabilities.as_deref().unwrap_or_default();
+        if !needs.contains(BATCHES) || needs.contains(&format!("{OPTION_PREFIX}trust_values")) {
             return Ok(());
         }
         if task.action_kind == WORKFLOW
@@ -256,8 +257,8 @@ impl Adapters {
             return Ok(());
         };
         let why = format!(
-            "the kind {kind} pastes {{{name}}} into code, and this value has shell characters: make it a separate argument, \
-             as in [\"sh\", \"-c\", 'run \"$1\"', \"sh\", \"{{{name}}}\"]"
+            "the kind {kind} pastes {{{name}}} into code, and this value could execute something: queue the batch with \
+             --trust-values, or make it a separate argument, as in [\"sh\", \"-c\", 'run \"$1\"', \"sh\", \"{{{name}}}\"]"
         );
         Err(failure("ArgumentInvalid", &why))
     }

@@ -23,7 +23,7 @@ pub(crate) struct Place {
     pub subdirectory: String,
     pub setup: Option<Vec<String>>,
     pub is_prepared: bool,
-    /// The variables from the parameters of a batch. Other values are erased when their task ends.
+    /// The variables from the parameters of a batch, and harmless settings. Other values are erased when their task ends.
     pub env: BTreeMap<String, String>,
 }
 

@@ -60,7 +60,7 @@ pub fn filled(words: &[String], args: &Map) -> Result<Vec<String>, String> {
     words.iter().map(&mut fill).collect()
 }
 
-/// The first argument that [`filled`] would turn into code, or that a shell would split.
+/// The first argument that [`filled`] could turn into code.
 pub(super) fn unsafe_argument<'a>(words: &'a [String], args: &Map) -> Option<&'a str> {
     // A kind such as `sh -c {script}` exists to run its argument.
     if matches!(words, [_, flag, script] if flag == "-c" && pieces(script).count() == 1) {
@@ -84,7 +84,7 @@ pub(super) fn unsafe_argument<'a>(words: &'a [String], args: &Map) -> Option<&'a
     }));
     let mut quotings = names.into_iter().zip(tracer.finish());
     quotings
-        .find(|(name, quoting)| !quoting.admits_unquoted(&python_str(&args[*name])))
+        .find(|(name, quoting)| quoting.could_execute_unquoted(&python_str(&args[*name])))
         .map(|(name, _)| name)
 }
 

@@ -97,6 +97,13 @@ impl Problem {
 /// What advice for a command line has.
 const ADVICE: [&str; 5] = ["`leasehold", "with --", "without --", "add --", "after --"];
 
+fn is_unquotable(error: &Error) -> bool {
+    match error {
+        Error::Batch { refused, .. } => refused.iter().any(|(_, error)| is_unquotable(error)),
+        error => matches!(error, Error::Template(BatchRefusal::Unquotable { .. })),
+    }
+}
+
 /// The refusal of a program that is named by path, with advice for clients.
 fn about_path(refusal: &SubmitRefusal) -> Option<String> {
     match refusal {
@@ -162,13 +169,9 @@ impl From<Error> for Problem {
                 let detail = format!("set these variables again in `env`: {}", names.join(", "));
                 Problem::new(status, error.code(), detail)
             }
-            Error::Template(BatchRefusal::Unquotable { value, place }) => {
-                let value = excerpt(value);
-                let detail = format!(
-                    "the value {value:?} cannot be quoted {place}: pass it in `env`, and read that variable as data"
-                );
-                Problem::new(status, error.code(), detail)
-            }
+            _ if is_unquotable(&error) => Problem::new(status, error.code(), &error).with_advice(
+                "set `trust_values` if that is intended, or pass it in `env` and read that variable as data",
+            ),
             Error::NotFound { entity, id } => {
                 let detail = format!("no {entity} matches {:?}", excerpt(id));
                 Problem::new(status, error.code(), detail)

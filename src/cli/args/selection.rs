@@ -1,6 +1,6 @@
 //! The tasks that a verb applies to, and those that it left out.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
 use clap::builder::NonEmptyStringValueParser;
@@ -84,7 +84,9 @@ pub(crate) async fn explained<T>(queue: &Queue, result: Result<T, Error>) -> Res
 /// Names the tasks that were not `done`, and returns the exit code.
 pub(crate) fn report(done: &str, skipped: &[LeftOut], left_out: &[LeftOut]) -> ExitCode {
     report_skipped(skipped);
-    match left_out.len() <= MAX_LINES {
+    let reasons: BTreeSet<String> =
+        left_out.iter().take(MAX_LINES + 1).map(|task| task.reason.to_string()).collect();
+    match left_out.len() <= MAX_LINES && reasons.len() == left_out.len() {
         true => left_out.iter().for_each(|task| failure::say(&format!("not {done}: {task}"))),
         false => report_by_reason(&format!("not {done}:"), left_out),
     }

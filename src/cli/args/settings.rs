@@ -65,7 +65,7 @@ pub(crate) struct SettingsOptions {
     /// Set a variable for the task. Can be repeated
     ///
     /// NAME alone takes the value from this program's environment, which hides it from other users of the machine. No
-    /// command shows the value, and it is erased when the task ends.
+    /// command shows the value. It is erased when the task ends, unless it is a harmless setting such as OMP_NUM_THREADS.
     #[arg(long = "env", value_name = "NAME=VALUE|NAME")]
     #[serde(skip)]
     variables: Vec<String>,
@@ -90,6 +90,13 @@ pub(crate) struct SettingsOptions {
     #[arg(long, value_name = "PATH")]
     #[serde(skip)]
     output_file: Option<String>,
+    /// In a batch, accept values that could execute something
+    ///
+    /// Quotes cannot protect a value that is parsed again, as by ssh, make or python -c. Without this flag, one such as
+    /// 'a; b' or '$(b)' is refused there.
+    #[arg(long)]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    trust_values: bool,
     #[command(flatten)]
     #[serde(skip)]
     pub(crate) shell: ShellOption,

@@ -70,10 +70,13 @@ pub(crate) struct Retry {
     key: Option<String>,
     /// Set a variable for the new tasks. Can be repeated
     ///
-    /// Values that were erased when the task ended are taken from this shell, unless the task was given a different one as
-    /// NAME=VALUE. NAME alone takes the value from this shell in any case.
+    /// Values that were erased when the task ended are taken from this shell, unless the task was given one that its own
+    /// shell did not have. NAME alone takes the value from this shell in any case.
     #[arg(long = "env", value_name = "NAME=VALUE|NAME")]
     variables: Vec<String>,
+    /// Accept values of a batch that could execute something in the new command
+    #[arg(long, requires = "words")]
+    trust_values: bool,
     #[command(flatten)]
     submitter: SubmitterOption,
     #[command(flatten)]
@@ -176,6 +179,7 @@ impl Retry {
         (options.resume, options.state_dir) = (self.resume, self.state.directory().ok());
         options.command =
             (!self.words.is_empty()).then(|| self.shell.command_line(&self.words)).transpose()?;
+        options.trust_values = self.trust_values;
         options.env = variables(&self.variables)?;
         options.copied = copied(&self.variables).map(Into::into).collect();
         options.caller = Some(caller());

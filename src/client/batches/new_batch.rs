@@ -23,8 +23,8 @@ pub const MAX_BATCH_BYTES: usize = 256 << 20;
 /// `{column}` is replaced in the command or the prompt, and in the directory, the variables, the check, the expected files, the
 /// retry command, the model, the flags, the base, the setup, the output file and the dependencies. `{index}` is the number of the task. `{seed:02d}` formats a
 /// value, `{author.login}` takes a field of JSON, and `{file.stem}` a part of a path. In the line of `sh -c`,
-/// values are quoted. Where a value might be executed or split, such as after `ssh` or `eval`, it must have no shell
-/// characters. The name, the key and the notification of the template belong to the whole batch.
+/// values are quoted. Where they are parsed again, such as after `ssh` or `eval`, one that could execute something needs
+/// the option `trust_values`. The name, the key and the notification of the template belong to the whole batch.
 ///
 /// ```
 /// use leasehold::NewTask;
@@ -146,8 +146,9 @@ impl NewBatch {
             return Err(BatchRefusal::TooLarge(MAX_BATCH_BYTES));
         }
         let kept = self.parameter_variables();
+        let is_trusted = self.template.settings.options().trust_values;
         Ok((0..self.parameters.count()).map(move |index| {
-            let mut task = self.task(&fields, index)?;
+            let mut task = self.task(&fields, index, is_trusted)?;
             task.settings.keep_variables(&kept);
             Ok(task)
         }))
@@ -197,13 +198,13 @@ impl NewBatch {
         result.map(|()| templates.finish())
     }
 
-    fn task(&self, fields: &[Template], index: usize) -> Result<NewTask, BatchRefusal> {
+    fn task(&self, fields: &[Template], index: usize, is_trusted: bool) -> Result<NewTask, BatchRefusal> {
         let (mut task, number) = (self.template.clone(), (index + 1).to_string());
         let mut row = self.parameters.row(index);
         row.push(&number);
         let mut added = 0;
         let texts: Vec<String> =
-            fields.iter().map(|field| field.fill(&row, &mut added)).collect::<Result<_, _>>()?;
+            fields.iter().map(|field| field.fill(&row, is_trusted, &mut added)).collect::<Result<_, _>>()?;
         let mut texts = texts.into_iter();
         visit(&mut task, &mut |places, _| {
             places.iter_mut().zip(&mut texts).for_each(|(place, text)| **place = text);

@@ -78,9 +78,13 @@ impl Patches {
             // The command still uses them.
             texts.extend(columns.iter().map(|name| format!("{{{name}}}")));
         }
-        warnings(&texts, &parameters, &|name| {
+        let mut all = warnings(&texts, &parameters, &|name| {
             self.spec.env.as_ref().is_some_and(|env| env.contains_key(name))
-        })
+        });
+        let fields = Parsed::of(&self.spec, columns, false).fields;
+        let fields = fields.ok().filter(|_| self.spec.trust_values != Some(true));
+        all.extend(fields.iter().flatten().find_map(|field| field.warning(&parameters)));
+        all
     }
 
     /// The new command or prompt, as a batch shows it.
@@ -108,9 +112,15 @@ impl Patches {
         if let Some((member, batch)) = row {
             let again = spec.retry_command.is_some() || draft.task.settings.retry_command.is_some();
             let parsed = self.parsed.entry((batch.id.clone(), again));
-            let parsed = parsed.or_insert_with(|| Parsed::of(&self.spec, batch, again));
+            let parsed = parsed.or_insert_with(|| {
+                let names: Vec<String> =
+                    serde_json::from_str(&batch.column_names.0).unwrap_or_default();
+                Parsed::of(&self.spec, &names, again)
+            });
             if parsed.mentions_column || !is_named {
-                fill(&mut spec, parsed.fields.as_ref().map_err(Clone::clone)?, member)?;
+                let is_trusted =
+                    spec.trust_values.unwrap_or(draft.task.settings.options().trust_values);
+                fill(&mut spec, parsed.fields.as_ref().map_err(Clone::clone)?, member, is_trusted)?;
                 kept = &parsed.kept;
             }
         } else if self.has_placeholders && !is_named {
@@ -125,9 +135,8 @@ impl Patches {
 }
 
 impl Parsed {
-    fn of(spec: &Spec, batch: &BatchRow, is_filled_again: bool) -> Parsed {
-        let names: Vec<String> = serde_json::from_str(&batch.column_names.0).unwrap_or_default();
-        let columns = Columns::new(&names);
+    fn of(spec: &Spec, names: &[String], is_filled_again: bool) -> Parsed {
+        let columns = Columns::new(names);
         let (mut templates, mut result, mut mentions_column) =
             (Templates::default(), Ok(()), false);
         visit(&mut spec.clone(), is_filled_again, &mut |texts, role| {
@@ -143,11 +152,11 @@ impl Parsed {
     }
 }
 
-fn fill(spec: &mut Spec, fields: &[Template], member: &Member) -> Result<(), BatchRefusal> {
+fn fill(spec: &mut Spec, fields: &[Template], member: &Member, is_trusted: bool) -> Result<(), BatchRefusal> {
     let mut values: Vec<String> = serde_json::from_str(&member.parameters.0).unwrap_or_default();
     values.push(member.number.to_string());
     let (row, mut added): (Vec<&str>, _) = (values.iter().map(String::as_str).collect(), 0);
-    let texts = fields.iter().map(|field| field.fill(&row, &mut added));
+    let texts = fields.iter().map(|field| field.fill(&row, is_trusted, &mut added));
     let mut texts = texts.collect::<Result<Vec<_>, _>>()?.into_iter();
     visit(spec, false, &mut |places, _| {
         places.iter_mut().zip(&mut texts).for_each(|(place, text)| **place = text);

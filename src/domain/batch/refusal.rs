@@ -29,9 +29,9 @@ pub enum BatchRefusal {
         /// The names that have values.
         columns: Vec<String>,
     },
-    /// A shell or another program might not read this value as text where its placeholder is.
+    /// This value could execute something where its placeholder is. The task option `trust_values` accepts it.
     #[error(
-        "the value {:?} cannot be quoted {place}: pass it with --env NAME={{column}}, and read that variable as data, such as \"$NAME\" in an argument",
+        "the value {:?} cannot be quoted {place}, and could execute something there: add --trust-values if that is intended, or pass it with --env NAME={{column}} and read \"$NAME\" as data",
         excerpt(value)
     )]
     Unquotable {

@@ -1,10 +1,11 @@
-//! Keeps the values of a batch from being executed or split.
+//! Keeps the values of a batch from being executed.
 //!
 //! `parse` finds the commands of a shell line, `trace` follows each value to the `programs` that receive it, and `quote`
-//! writes it. Where that does not show that a value stays text, only values without shell characters are accepted.
+//! writes it. Where quotes cannot protect a value, `hazard` decides whether it could execute something.
 
 mod builtins;
 mod flows;
+mod hazard;
 mod parse;
 mod programs;
 mod quote;

@@ -2,7 +2,7 @@
 
 use super::placeholder::{Columns, Placeholder, scan};
 use super::shell::{Quoting, Tracer};
-use super::{BatchRefusal, MAX_ROW_BYTES};
+use super::{BatchRefusal, MAX_ROW_BYTES, Parameters};
 use crate::domain::text::json;
 use crate::domain::text::placeholders::Piece;
 
@@ -142,11 +142,32 @@ impl Template {
         values.fold(literal.saturating_mul(count), usize::saturating_add)
     }
 
+    /// Warns of the first value that is harmless, but may not arrive as it is.
+    pub fn warning(&self, parameters: &Parameters) -> Option<String> {
+        let exposed = || self.parts.iter().zip(&self.quotings).filter(|(_, it)| it.has_hazards());
+        exposed().next()?;
+        (0..parameters.count()).find_map(|index| {
+            let row = parameters.row(index);
+            exposed().find_map(|((_, placeholder), quoting)| {
+                let value = placeholder.apply(row.get(placeholder.column)?).ok()?;
+                let (place, value) = (quoting.changes(&value)?, placeholder.shown(&value));
+                Some(format!(
+                    "the value \"{value}\" cannot be quoted {place}, so it may be split or expanded: if it must arrive whole, add quotes there"
+                ))
+            })
+        })
+    }
+
     /// `added` counts the bytes that values have added to the task.
     ///
     /// # Errors
-    /// A value cannot be derived or would not stay text, or the task grows too large.
-    pub fn fill(&self, row: &[&str], added: &mut usize) -> Result<String, BatchRefusal> {
+    /// A value cannot be derived, could execute something although it is not trusted, or makes the task too large.
+    pub fn fill(
+        &self,
+        row: &[&str],
+        is_trusted: bool,
+        added: &mut usize,
+    ) -> Result<String, BatchRefusal> {
         let (mut assignments, mut text) = (String::new(), String::new());
         for (index, (before, placeholder)) in self.parts.iter().enumerate() {
             text.push_str(before);
@@ -155,7 +176,7 @@ impl Template {
             let value = protected.as_deref().unwrap_or(&value);
             let length = text.len() + assignments.len();
             match self.quotings.get(index) {
-                Some(quoting) => text += &quoting.write(index, value, &mut assignments)?,
+                Some(quoting) => text += &quoting.write(index, value, is_trusted, &mut assignments)?,
                 None => text += value,
             }
             *added += text.len() + assignments.len() - length;

@@ -2,6 +2,7 @@
 
 mod lookalikes;
 mod repeats;
+mod templates;
 mod variables;
 
 use std::collections::HashSet;
@@ -62,7 +63,8 @@ pub(crate) fn warnings(
     let usage = Usage { texts, parameters, columns, placeholders, used, words };
     // The number of a task tells it from all others.
     let is_numbered = usage.is_used(INDEX) && !parameters.columns().iter().any(|it| it == INDEX);
-    let all = lookalikes::find(&usage)
+    let all = templates::find(&usage)
+        .chain(lookalikes::find(&usage))
         .chain(variables::find(&usage, is_variable))
         .chain(repeats::of_unused_columns(&usage).filter(|_| !is_numbered))
         .chain(repeats::of_derived_values(&usage, is_numbered));

@@ -8,7 +8,7 @@ use super::{paths, worktree};
 use crate::domain::scheduling::host_name::HostName;
 use crate::domain::scheduling::{gpus, limit};
 
-pub(super) const OPTION_PREFIX: &str = "leasehold:option:";
+pub(crate) const OPTION_PREFIX: &str = "leasehold:option:";
 
 /// Whether two workers are known to be on different machines.
 ///

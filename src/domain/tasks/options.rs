@@ -37,6 +37,8 @@ pub struct TaskOptions {
     pub on_host: Option<String>,
     /// The file to which the complete output is appended.
     pub output_file: Option<String>,
+    /// Whether the values of its batch may execute something.
+    pub trust_values: bool,
     /// The earlier task whose work this retry continues.
     pub(crate) resumes: Option<Resumed>,
     /// Tells the submitter's repository from its clones on other hosts.
@@ -74,6 +76,7 @@ impl TaskOptions {
             metric,
             on_host,
             output_file,
+            trust_values: _,
             resumes: _,
             no_prepare: _,
             merge: _,
@@ -117,6 +120,7 @@ impl TaskOptions {
             metric: _,
             on_host: _,
             output_file,
+            trust_values: _,
             resumes: _,
             no_prepare: _,
             merge: _,
@@ -144,6 +148,7 @@ impl TaskOptions {
             metric: Vec::new(),
             on_host: None,
             output_file: self.output_file,
+            trust_values: self.trust_values,
             resumes: self.resumes,
             no_prepare: self.no_prepare,
             merge: self.merge,

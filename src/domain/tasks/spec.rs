@@ -109,7 +109,7 @@ pub struct Spec {
     pub no_prepare: Option<bool>,
     /// Merge the worktree's result into the branch leasehold-merged/BASE, if the checks pass there.
     pub merge: Option<bool>,
-    /// Environment variables. Their values are never shown, and are erased when the task ends.
+    /// Environment variables. Their values are never shown, and all but a few harmless ones are erased when the task ends.
     pub env: Option<BTreeMap<String, String>>,
     /// The standard input of the task.
     #[schemars(with = "Option<String>")]
@@ -172,6 +172,8 @@ pub struct Spec {
     pub metric: Option<Words>,
     /// Append the complete output to this file too. Only for tasks that need no allow-list, and never for remote clients.
     pub output_file: Option<String>,
+    /// In a batch, accept values that could execute something where they are parsed again, as by ssh, make or python -c.
+    pub trust_values: Option<bool>,
     /// Who is notified when the task ends: a URL, or command:NAME.
     pub notify: Option<String>,
     /// How often the notification is attempted. The default is 12.
@@ -474,6 +476,7 @@ impl TaskOptions {
             metric: with_metrics(self.metric, spec.metric.iter().flat_map(Words::to_vec).collect()),
             on_host: spec.on_host.clone().or(self.on_host).filter(|name| name != "*"),
             output_file: spec.output_file.clone().or(self.output_file),
+            trust_values: spec.trust_values.unwrap_or(self.trust_values),
             resumes: self.resumes,
             merge_repository: self.merge_repository,
             repair: self.repair,

@@ -2,7 +2,7 @@
 //!
 //! The stored settings have a placeholder for each value, which earlier releases ignore. It is `***` for a value that was copied
 //! from the submitter's shell, and `***SALT:HASH` for one that was spelled out. The hash is short, since it only has to catch an
-//! accident.
+//! accident. A harmless setting is stored as it is, or as `***=VALUE` if it was copied.
 
 use sha2::{Digest, Sha256};
 
@@ -13,6 +13,30 @@ use crate::domain::text::secret::HIDDEN;
 const COPIED: &str = "=copied=";
 const REFILLED: &str = "=refilled=";
 
+/// The variables whose values are kept, besides those that end with `_THREADS`. docs/reference/configuration.md lists them.
+const HARMLESS: [&str; 12] = [
+    "CUDA_VISIBLE_DEVICES",
+    "GOMAXPROCS",
+    "HF_HUB_OFFLINE",
+    "NODE_ENV",
+    "NO_COLOR",
+    "PYTHONHASHSEED",
+    "PYTHONUNBUFFERED",
+    "RUST_BACKTRACE",
+    "RUST_LOG",
+    "TOKENIZERS_PARALLELISM",
+    "TQDM_DISABLE",
+    "WANDB_MODE",
+];
+/// Most keys and tokens are longer.
+const MAX_HARMLESS_BYTES: usize = 31;
+
+fn is_harmless(name: &str, value: &str) -> bool {
+    (name.ends_with("_THREADS") || HARMLESS.contains(&name))
+        && value.len() <= MAX_HARMLESS_BYTES
+        && value.chars().all(|c| c.is_ascii_alphanumeric() || "_,=-".contains(c))
+}
+
 impl TaskSettings {
     /// Notes that these variables have the values of the submitter's shell, so a retry may take newer ones from its own.
     #[doc(hidden)]
@@ -21,11 +45,34 @@ impl TaskSettings {
         self.parameter_env.extend(marks.map(|mark| (mark, String::new())));
     }
 
-    /// Recovers those notes from the placeholders of settings that were just read.
-    pub(crate) fn read_placeholders(&mut self) {
-        let mut copied = self.env.clone();
-        copied.retain(|name, value| value == HIDDEN && !self.parameter_env.contains_key(name));
-        self.mark_copied(copied.keys());
+    /// Does that for each variable that was spelled out with the shell's own value, as by `--env TOKEN=$TOKEN`.
+    pub(crate) fn mark_equal(&mut self, in_shell: impl Fn(&str) -> Option<String>) {
+        let is_equal = |(name, value): &(&String, &String)| {
+            !is_harmless(name, value) && in_shell(name).as_ref() == Some(value)
+        };
+        let names: Vec<String> = self.env.iter().filter(is_equal).map(|it| it.0.clone()).collect();
+        self.mark_copied(names);
+    }
+
+    pub(crate) fn is_copied(&self, name: &str) -> bool {
+        self.parameter_env.contains_key(&[COPIED, name].concat())
+    }
+
+    /// Recovers those notes from the placeholders of settings that were just read. Returns the variables that have no value there.
+    pub(crate) fn read_placeholders(&mut self) -> Vec<String> {
+        let (mut copied, mut erased) = (Vec::new(), Vec::new());
+        for (name, value) in &mut self.env {
+            if let Some(kept) = value.strip_prefix(HIDDEN).and_then(|it| it.strip_prefix('=')) {
+                *value = kept.into();
+                copied.push(name.clone());
+            } else if !is_harmless(name, value) {
+                let is_copied = value == HIDDEN && !self.parameter_env.contains_key(name);
+                copied.extend(is_copied.then(|| name.clone()));
+                erased.push(name.clone());
+            }
+        }
+        self.mark_copied(copied);
+        erased
     }
 
     /// Sets a variable to a value that was spelled out.
@@ -41,9 +88,14 @@ impl TaskSettings {
     pub(crate) fn seal(&mut self, task_id: &str) {
         let salt = self.batch.as_deref().unwrap_or(task_id);
         for (name, value) in &mut self.env {
-            let has_source = self.parameter_env.contains_key(name)
-                || self.parameter_env.contains_key(&[COPIED, name].concat());
-            *value = if has_source { HIDDEN.into() } else { placeholder(salt, name, value) };
+            let is_copied = self.parameter_env.contains_key(&[COPIED, name].concat());
+            *value = match (is_copied, is_harmless(name, value)) {
+                _ if self.parameter_env.contains_key(name) => HIDDEN.into(),
+                (true, true) => format!("{HIDDEN}={value}"),
+                (true, false) => HIDDEN.into(),
+                (false, true) => continue,
+                (false, false) => placeholder(salt, name, value),
+            };
         }
     }
 
@@ -62,9 +114,17 @@ impl TaskSettings {
         if let Some(parameter) = self.parameter_env.get(name) {
             return Some(parameter == value);
         }
-        let stored = self.env.get(name)?;
+        let stored = self.env.get(name).filter(|_| !self.is_copied(name))?;
+        if is_harmless(name, stored) {
+            return Some(stored == value);
+        }
         let (salt, _) = stored.strip_prefix(HIDDEN)?.rsplit_once(':')?;
         Some(placeholder(salt, name, value) == *stored)
+    }
+
+    /// The harmless settings, whose values stay stored when the task ends.
+    pub(crate) fn kept_variables(&self) -> impl Iterator<Item = (&String, &String)> {
+        self.env.iter().filter(|(name, value)| is_harmless(name, value))
     }
 
     /// Replaces a placeholder by a value from the caller's shell. Returns false if the task was given another value.

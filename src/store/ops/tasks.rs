@@ -462,10 +462,10 @@ impl SettingsRow {
         let mut removed_variables = Vec::new();
         if let Ok(settings) = &mut settings {
             settings.name = self.name;
-            settings.read_placeholders();
+            let erased = settings.read_placeholders();
             match self.variables.and_then(|text| serde_json::from_str(&text.0).ok()) {
                 Some(variables) => settings.env = variables,
-                None => removed_variables.extend(settings.env.keys().cloned()),
+                None => removed_variables = erased,
             }
         }
         StoredSettings {

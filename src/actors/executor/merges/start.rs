@@ -166,11 +166,16 @@ async fn checks(
             && settings.access().is_some()
             && (request.accepted.is_none() || request.repairs > 0);
         let owner = settings.name.clone().unwrap_or_else(|| short_id(id));
-        let Some(check) =
+        let Some(mut check) =
             MergeCheck::of(&settings, repository, owner, candidate.held_before.contains(id))
         else {
             continue;
         };
+        for (name, value) in settings.kept_variables().filter(|_| *id != request.task) {
+            if own.env.get(name) != Some(value) {
+                check.place.env.insert(name.clone(), value.clone());
+            }
+        }
         let is_erased = |name: &&String| {
             *id != candidate.request.task
                 && !check.place.env.contains_key(*name)

@@ -30,8 +30,10 @@ impl NewBatch {
         }
         let is_variable =
             |name: &str| self.template.settings.env.contains_key(name) || is_inherited(name);
+        let fields = self.fields().ok().filter(|_| !self.template.settings.options().trust_values);
         shared
             .into_iter()
+            .chain(fields.iter().flatten().find_map(|field| field.warning(&self.parameters)))
             .chain(warnings(&texts(&self.template), &self.parameters, &is_variable))
             .collect()
     }

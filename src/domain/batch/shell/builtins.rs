@@ -1,8 +1,8 @@
 //! The commands that a shell runs itself. Many evaluate an argument even if it is quoted: `a[$(…)]` is a valid name and number.
 
 use super::flows::Flows;
+use super::hazard::{Accepts, Hazard};
 use super::programs::expose_script;
-use super::quote::{Accepts, Hazard};
 use super::word::{Source, Word, is_in, name_at, sources, variable};
 
 const TAKE_NUMBERS: &str = "let shift exit return logout bye break continue repeat integer float";
@@ -81,7 +81,7 @@ fn printf(mut arguments: &[Word], flows: &mut Flows) {
     let skipped = arguments.iter().take_while(|word| word.text == "--").count();
     let [format, values @ ..] = &arguments[skipped..] else { return };
     let hazard = Hazard::doubt("for printf, except as the argument of %s");
-    flows.expose(format.sources(), hazard.accepting(Accepts::Words));
+    flows.expose(format.sources(), hazard.in_text());
     // ksh and zsh evaluate the argument of a numeric conversion.
     let is_known = format.is_literal() && !format.text.starts_with("-v");
     let text = format.text.replace("%%", "");

@@ -2,7 +2,8 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::quote::{Accepts, Hazard, Quoting};
+use super::hazard::{Accepts, Hazard};
+use super::quote::Quoting;
 use super::word::{Source, Word, is_in, sources, variable};
 
 /// Variables that some shell evaluates, as a prompt, a file name or a number.
@@ -45,22 +46,18 @@ impl Flows {
         self.hazards.extend(sources.into_iter().map(|source| (source, hazard)));
     }
 
-    /// Gives each placeholder the strictest hazard that its value reaches.
+    /// Gives each placeholder the hazards that its value reaches.
     pub fn resolve(mut self) -> Vec<Quoting> {
         let mut seen = HashSet::new();
         while let Some((source, hazard)) = self.hazards.pop() {
             if let Source::Placeholder(index) = source {
-                let known = &mut self.quotings[index].hazard;
+                let known = &mut self.quotings[index].hazards;
                 let applies = hazard.is_certain || !self.in_environment.contains(&index);
-                if applies
-                    && known.is_none_or(|known| {
-                        (hazard.accepts, !hazard.is_certain) <= (known.accepts, !known.is_certain)
-                    })
-                {
-                    *known = Some(hazard);
+                if applies && !known.contains(&hazard) {
+                    known.push(hazard);
                 }
             } else if let Some(contents) = self.contents.get(&source)
-                && seen.insert((source, hazard.accepts as u8, hazard.is_certain))
+                && seen.insert((source, hazard))
             {
                 // A number may have been computed from a word.
                 let hazard = hazard.accepting(hazard.accepts.max(Accepts::Word));

@@ -7,8 +7,9 @@ use std::collections::HashSet;
 use std::mem::take;
 
 use super::flows::Flows;
+use super::hazard::Hazard;
 use super::programs::READERS;
-use super::quote::{Hazard, MAX_LINE_BYTES, Position, Quotes};
+use super::quote::{MAX_LINE_BYTES, Position, Quotes};
 use super::word::{EXPANSION, Source, VALUE, Word, is_in, sources, variable};
 
 /// After any of these, quotes alone do not tell how the shell reads a line.
@@ -292,7 +293,7 @@ impl<'a> Parser<'a> {
         let mut body = Word::default();
         if is_quoted {
             self.literal(length, Quotes::Impossible, &mut body)?;
-            let hazard = Hazard::doubt("in a here-document with a quoted delimiter");
+            let hazard = Hazard::doubt("in a here-document with a quoted delimiter").in_text();
             self.flows.expose(body.sources(), hazard);
         } else {
             self.nested(length, |parser| parser.double_quoted(None, &mut body))?;

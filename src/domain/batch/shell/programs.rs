@@ -3,7 +3,7 @@
 //! An unknown program is trusted with a value that is an argument of its own. Inside a longer text, which may be code, it is not.
 
 use super::flows::Flows;
-use super::quote::{Accepts, Hazard};
+use super::hazard::{Accepts, Hazard, Reading};
 use super::word::{EXPANSION, Source, VALUE, Word, is_in, sources};
 
 pub(super) const SHELLS: &str = "sh bash rbash dash zsh ksh mksh ash hush yash posh";
@@ -94,7 +94,7 @@ fn operands(words: &[Word]) -> impl Iterator<Item = usize> {
 pub(super) fn trace(name: &str, arguments: &[Word], flows: &mut Flows) {
     let operand = |number| operands(arguments).nth(number).unwrap_or(arguments.len());
     if is_in(TAKE_LINES, name) {
-        flows.expose(sources(arguments), LINE);
+        expose_line(arguments, flows);
     }
     if is_in(TAKE_SCRIPTS, name) || name == "ssh" && operand(1) == arguments.len() {
         expose_script(None, flows);
@@ -106,7 +106,8 @@ pub(super) fn trace(name: &str, arguments: &[Word], flows: &mut Flows) {
             word.has_flag(flags) || is_in("command shell login string call", long_option(word))
         };
         if let Some(at) = own.iter().position(is_flag) {
-            flows.expose(sources(&arguments[at..]).chain([Source::Input]), LINE);
+            expose_line(&arguments[at..], flows);
+            flows.expose([Source::Input], LINE);
         }
     }
     if let Some(flags) = flags_of(&INTERPRETERS, name) {
@@ -135,7 +136,19 @@ pub(super) fn trace(name: &str, arguments: &[Word], flows: &mut Flows) {
             "tar" => follows("-I") || word.text.contains("exec="),
             _ => false,
         };
-        flows.expose(word.sources().filter(|_| is_line), Hazard::doubt(LINE.place));
+        // The variables of make are usually lists of options.
+        let hazard = match name {
+            "make" | "gmake" => Hazard::doubt("for make, which pastes it into commands").in_text(),
+            _ => Hazard::doubt(LINE.place),
+        };
+        flows.expose(word.sources().filter(|_| is_line), hazard);
+    }
+}
+
+/// Records that words become a shell line.
+fn expose_line(words: &[Word], flows: &mut Flows) {
+    for word in words {
+        flows.expose(word.sources(), LINE.accepting(in_code(LINE, word).accepts));
     }
 }
 
@@ -158,7 +171,7 @@ fn interpreter(name: &str, flags: &str, arguments: &[Word], flows: &mut Flows) {
         |letters| arguments.iter().take_while(|it| it.is_option()).any(|it| it.has_flag(letters));
     if name == "perl" && has("np") && !has("i") {
         let hazard = Hazard::code("for `perl -n` or `-p`, which run a file name that ends with |");
-        flows.expose(sources(arguments), hazard.accepting(Accepts::Words));
+        flows.expose(sources(arguments), hazard.in_text());
     }
     let (is_database, mut has_code) = (is_in("psql mysql mariadb sqlite duckdb", name), false);
     for (at, (before, word)) in pairs(arguments).enumerate() {
@@ -168,7 +181,7 @@ fn interpreter(name: &str, flags: &str, arguments: &[Word], flows: &mut Flows) {
             return flows.expose(sources(&arguments[at..]), Hazard::code("for this shell"));
         } else if is_flag(word) || before.is_some_and(is_flag) || is_statement {
             has_code = true;
-            flows.expose(word.sources(), CODE.accepting(accepted_in_code(word)));
+            flows.expose(word.sources(), in_code(CODE.read_as(Reading::Code, Accepts::Word), word));
         } else if is_in("-m -V --version", &word.text) {
             return;
         } else if !is_database && !word.is_option() && (!follows_option || is_script(word)) {
@@ -214,24 +227,33 @@ fn filter(name: &str, arguments: &[Word], flows: &mut Flows) {
         };
         if let Some(code) = code {
             has_code = true;
-            let accepts = if is_sed { Accepts::Words } else { accepted_in_code(code) };
-            flows.expose(code.sources(), CODE.accepting(accepts));
+            flows.expose(code.sources(), if is_sed { CODE.in_text() } else { in_code(CODE, code) });
         }
     }
 }
 
-/// Spaces are harmless in a string that has none of its own, such as `open('out/{x}')` but not `system('rm {x}')`.
-fn accepted_in_code(code: &Word) -> Accepts {
+/// The hazard of the values in code, which is `bare` unless all are inside strings. Spaces are harmless in a string that has none
+/// of its own, such as `open('out/{x}')` but not `system('rm {x}')`.
+fn in_code(bare: Hazard, code: &Word) -> Hazard {
     let (mut quote, mut has_space) = (None, false);
+    let (mut quotes, mut accepts) = ("", Accepts::Words);
     for c in code.text.replace("\\\\", "").replace("\\\"", "").replace("\\'", "").chars() {
         match c {
             '\'' | '"' if quote.is_none() => (quote, has_space) = (Some(c), false),
             _ if quote == Some(c) => quote = None,
-            VALUE | EXPANSION if quote.is_none() || has_space => return Accepts::Word,
+            VALUE | EXPANSION => {
+                quotes = match (quote, quotes) {
+                    (None, _) => return bare,
+                    (Some('\''), "" | "'") => "'",
+                    (Some('"'), "" | "\"") => "\"",
+                    _ => "'\"",
+                };
+                accepts = if has_space { Accepts::Word } else { accepts };
+            }
             _ => has_space |= c.is_whitespace(),
         }
     }
-    Accepts::Words
+    bare.read_as(Reading::String(quotes), accepts)
 }
 
 /// The last part of the name of a long option: `name` for `--run-name=x`.
@@ -261,6 +283,5 @@ pub(super) fn expose_phrase(before: Option<&Word>, word: &Word, flows: &mut Flow
         || first.text.contains('/')
         || takes_text(first.program())
         || is_known(first.program());
-    let accepts = if is_command { accepted_in_code(word) } else { Accepts::Words };
-    flows.expose(word.sources(), PHRASE.accepting(accepts));
+    flows.expose(word.sources(), if is_command { in_code(PHRASE, word) } else { PHRASE.in_text() });
 }

@@ -2,9 +2,10 @@
 
 use super::builtins;
 use super::flows::Flows;
+use super::hazard::{Hazard, Surroundings};
 use super::parse::{Command, parse};
 use super::programs::{self, SHELLS, WRAPPERS, expose_phrase, expose_script};
-use super::quote::{Hazard, Quoting};
+use super::quote::Quoting;
 use super::word::{EXPANSION, Source, VALUE, Word, is_in, name_at, sources, variable};
 
 /// Each shell can quadruple the length of a value.
@@ -34,7 +35,8 @@ impl Tracer {
             (!name.is_empty()).then(|| name.to_owned())
         };
         let delimiters = text.split("<<").skip(1).filter_map(delimiter).take(100).collect();
-        quotings.resize(placeholders.end, Quoting { delimiters, ..Quoting::default() });
+        let shared = Quoting { delimiters, ..Quoting::default() };
+        quotings.extend(Surroundings::between(&parts).map(|around| Quoting { around, ..shared.clone() }));
         Word { text, placeholders: placeholders.collect(), ..Word::default() }
     }
 

@@ -3,7 +3,8 @@
 use std::mem::{replace, take};
 
 use super::{Command, Parser, require};
-use crate::domain::batch::shell::quote::{Accepts, Hazard, Position, Quotes};
+use crate::domain::batch::shell::hazard::{Accepts, Hazard};
+use crate::domain::batch::shell::quote::{Position, Quotes};
 use crate::domain::batch::shell::word::{
     EXPANSION, Source, VALUE, Word, is_name_char, name_at, variable,
 };
