@@ -52,6 +52,8 @@ pub mod guardian;
 #[doc(hidden)]
 pub mod ids;
 #[doc(hidden)]
+pub mod internal;
+#[doc(hidden)]
 pub mod launch;
 #[doc(hidden)]
 pub mod notify;

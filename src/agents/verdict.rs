@@ -70,7 +70,7 @@ impl Circumstances<'_> {
             None => self.by_exit(summary, ending),
         };
         if let Verdict::Ended(ending) = &mut verdict {
-            ending.reason.evidence_refs.extend(declared.evidence());
+            declared.attach_to(&mut ending.reason);
         }
         verdict
     }

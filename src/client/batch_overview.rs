@@ -5,8 +5,10 @@ use super::overview::{FEW, MOST_LISTED};
 use super::{Overview, Queue, Waiting};
 use crate::domain::batch::Batch;
 use crate::domain::capability::BATCHES;
+use crate::domain::limit::used;
 use crate::domain::status::Status;
 use crate::domain::why::Finding;
+use crate::domain::why::limits::of_limits;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{Unbatched, unbatched_ids};
@@ -45,13 +47,14 @@ impl BatchState {
     /// The findings that are worth showing beside its progress. While it has running tasks, those are the obstacles other than
     /// its own limit.
     pub fn findings(&self) -> Vec<Finding> {
-        let is_own = |finding: &Finding| {
-            self.batch.limit.as_ref().is_some_and(|limit| finding.what.contains(limit))
-        };
+        let Some(Waiting { first, found, .. }) = &self.waiting else { return Vec::new() };
+        let needs = first.required_capabilities.as_ref().map_or("", |needs| &needs.0);
+        let own = of_limits(used(needs), found).find(|(name, _)| self.batch.limit.as_deref() == Some(name));
+        let is_own = |finding: &Finding| own.is_some_and(|(_, own)| own == finding);
         let is_shown = |finding: &&Finding| {
             self.batch.counts.running == 0 || (finding.blocks && !is_own(finding))
         };
-        self.waiting.iter().flat_map(|waiting| &waiting.found).filter(is_shown).cloned().collect()
+        found.iter().filter(is_shown).cloned().collect()
     }
 }
 

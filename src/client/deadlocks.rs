@@ -2,8 +2,9 @@
 
 use super::Queue;
 use crate::domain::gpus;
-use crate::domain::limit::used;
+use crate::domain::limit::{Limit, used};
 use crate::domain::status::Status;
+use crate::domain::why::limits::of_limits;
 use crate::domain::why::{Finding, SLOTS};
 use crate::domain::words::short_id;
 use crate::error::Error;
@@ -31,13 +32,22 @@ impl Queue {
             }
         }
         // A task that is still working will free its share.
+        let (now, limits) = (self.shared.clock.now(), self.limits().await?);
+        let is_full = |name: &str| {
+            let is_blocking = |(of, finding): (&str, &Finding)| of == name && finding.blocks;
+            // A limit that is closed, or has just opened, gets room with time.
+            let is_settled = |(limit, _): &(Limit, _)| {
+                limit.name == name && !limit.is_closed(now) && limit.next_change(now).is_none()
+            };
+            of_limits(used(needs_of(task)), &*found).any(is_blocking) && limits.iter().any(is_settled)
+        };
         let mut lacking = resources(task);
         lacking.retain(|resource| {
-            found.iter().any(|finding| {
-                finding.blocks
-                    && finding.check == resource.check
-                    && finding.what.contains(&resource.words)
-            }) && !working.iter().any(|run| resources(run).contains(resource))
+            let is_taken = match resource.check {
+                "limit" => is_full(&resource.name),
+                check => found.iter().any(|finding| finding.blocks && finding.check == check),
+            };
+            is_taken && !working.iter().any(|run| resources(run).contains(resource))
         });
         for (parent, ids) in waiting {
             if parent.id == task.id || !self.read(awaited_tasks(ids)).await?.ids.contains(&task.id)
@@ -77,15 +87,18 @@ impl Queue {
 /// Something that a task holds while it runs.
 #[derive(PartialEq)]
 struct Resource {
-    /// The check that reports it as taken, and the words that tell it from others of its kind.
+    /// The check that reports it as taken, and its name among others of its kind.
     check: &'static str,
-    words: String,
+    name: String,
+}
+
+fn needs_of(task: &Run) -> &str {
+    task.required_capabilities.as_ref().map_or("", |text| &text.0)
 }
 
 fn resources(task: &Run) -> Vec<Resource> {
-    let needs = task.required_capabilities.as_ref().map_or("", |text| &text.0);
-    let limits = used(needs).map(|name| ("limit", format!("limit {name} is full")));
-    let key = task.concurrency_key.as_ref().map(|key| ("key", format!("{key:?}")));
-    let gpus = gpus::are_mentioned(needs).then(|| ("gpus", String::new()));
-    limits.chain(key).chain(gpus).map(|(check, words)| Resource { check, words }).collect()
+    let limits = used(needs_of(task)).map(|name| ("limit", name));
+    let key = task.concurrency_key.as_deref().map(|key| ("key", key));
+    let gpus = gpus::are_mentioned(needs_of(task)).then_some(("gpus", ""));
+    limits.chain(key).chain(gpus).map(|(check, name)| Resource { check, name: name.into() }).collect()
 }

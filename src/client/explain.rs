@@ -9,7 +9,6 @@ use super::{NewTask, Queue};
 use crate::domain::capability::{SNAPSHOTS, are_permitted};
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::limit::{Limit, used};
-use crate::domain::obstacles::CANNOT_START_ON;
 use crate::domain::programs::Programs;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret::masked;
@@ -129,7 +128,7 @@ impl Queue {
             let full = with_slots.then(|| full_workers(&view, &around, slots_of)).flatten();
             let last_start = failed_start(task).filter(|_| hosts.is_empty());
             let others = [held_gpus(task), last_start, full].into_iter().flatten().chain(hosts);
-            let found = with_quotas(explain(&view, &around), &around, &quotas);
+            let found = with_quotas(explain(&view, &around), &view, &around, &quotas);
             pauses.remove(&task.id).into_iter().chain(lost).chain(found).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())
@@ -212,7 +211,7 @@ impl Queue {
         view.key = spec.concurrency_key.map(|key| held(key, &circumstances));
         let queued_at = settings.when.place(around.now);
         view.ahead = self.read(count_ahead(queued_at)).await?;
-        Ok(WhatIf::New(with_quotas(explain(&view, &around), &around, &quotas)))
+        Ok(WhatIf::New(with_quotas(explain(&view, &around), &view, &around, &quotas)))
     }
 
     pub(super) fn surroundings(&self, seen: &Circumstances) -> Surroundings {
@@ -266,7 +265,7 @@ fn failed_start(task: &Run) -> Option<Finding> {
     let what = format!("{why}. Workers retry with a backoff of up to 10 minutes");
     let short = format!("cannot start: {}", why.split([':', ';']).next().unwrap_or(why));
     // While that host's obstacle lasts, it has its own finding.
-    let blocks = !why.starts_with(CANNOT_START_ON);
+    let blocks = !task.grounds().is_handed_over;
     Some(Finding { check: "last start", blocks, what, short: short.into() })
 }
 

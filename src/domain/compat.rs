@@ -1,4 +1,6 @@
-//! Fields and modules under their names of release c796925.
+//! Fields and modules under their names of release c796925, and the text that earlier releases store.
+
+pub(crate) mod stored_text;
 
 use ref_cast::RefCast;
 

@@ -2,28 +2,28 @@
 
 mod gpus;
 mod hosts;
+pub(crate) mod limits;
 mod obstacles;
 mod paths;
-mod quotas;
 mod turns;
 mod view;
 
 pub(crate) use hosts::missing_host;
 pub use obstacles::UNPREPARED;
 pub(crate) use obstacles::unprepared_hosts;
-pub(crate) use quotas::with_quotas;
+pub(crate) use limits::with_quotas;
 pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};
 
 use std::fmt::Display;
 
 use serde::Serialize;
 
+use crate::domain::compat::stored_text::has_reopening;
 use crate::domain::describe::quoted;
 use crate::domain::scheduling::gpus::of_token as gpus_of;
 use crate::domain::scheduling::host_name::HostName;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
 use crate::domain::scheduling::pause::{Pause, TaskPause};
-use crate::domain::scheduling::quota;
 use crate::domain::tasks::capability::{
     AGENTS, BATCHES, CapabilityClass, FORMATS, OURS, PAUSED, PERMITTED, SNAPSHOTS, WORKTREES,
     host_of_worker, host_token, is_derived, is_elsewhere, serves_target, studio_token,
@@ -399,20 +399,9 @@ impl Findings {
             let until = limit.closed_until.filter(|until| *until < UNTIL_OPENED);
             let opens =
                 until.map_or(String::new(), |at| format!("it opens {}; ", moment(at, around.now)));
-            if let Some((why, command)) =
-                limit.reason.as_ref().and_then(|why| why.split_once(quota::ADVICE))
-            {
-                let opens = opens.trim_end_matches("; ");
-                let what = format!(
-                    "the limit {name} is closed ({why}): {opens}{}{command}",
-                    quota::ADVICE
-                );
-                let words = format!("limit {name} ({why}), closed until");
-                return self.block("limit", what, Short { words, at: until });
-            }
             // The reason of an account problem has its own advice.
             if let Some(why) =
-                limit.reason.as_ref().filter(|why| why.contains("`leasehold limit open"))
+                limit.reason.as_ref().filter(|why| has_reopening(why))
             {
                 let short = format!(
                     "limit {name} is closed: {}",

@@ -7,7 +7,7 @@ use super::prepare::{Commands, prepare};
 use super::{LaunchFailure, Launched, Launcher, Orders, TaskEnd, TaskStart};
 use crate::domain::ending::{EndedBy, ExecuteError, Usage};
 use crate::domain::settings::TaskSettings;
-use crate::launch::{failure, spawn_failure};
+use crate::launch::failure;
 use crate::process::direct::Running;
 use crate::process::shutdown::{Canary, result_delay};
 
@@ -45,7 +45,7 @@ impl Launcher for ChildLauncher {
             let mut running = Running::start(command, start.locks).await.map_err(|error| {
                 match error.is_resource_exhausted() {
                     true => LaunchFailure::NoResources(error.to_string()),
-                    false => spawn_failure(&error).into(),
+                    false => LaunchFailure::of_spawn(&error),
                 }
             })?;
             tracing::debug!(pid = running.pid(), "started");

@@ -16,7 +16,7 @@ use crate::guardian::{
     AttemptDir, Begun, ConnectError, ExitRecord, ForkServer, GapWatch, Guardian, GuardianEnd,
     GuardianSpec, StartError, TASK_DIR, TaskDir, kill_leftovers,
 };
-use crate::launch::{failure, spawn_failure};
+use crate::launch::failure;
 use crate::off_thread::off_thread;
 use crate::process::slot::check_room;
 use crate::process::{BootTime, GuardianProgram};
@@ -180,7 +180,7 @@ impl Launcher for GuardianLauncher {
 /// What a failed start means for the task.
 fn start_failure(error: &StartError) -> LaunchFailure {
     match error {
-        StartError::Task(task) if !task.is_resource_exhausted() => spawn_failure(task).into(),
+        StartError::Task(task) if !task.is_resource_exhausted() => LaunchFailure::of_spawn(task),
         StartError::DeadlinePassed => LaunchFailure::Stopped(EndedBy::LostLease),
         // Only this task cannot start here.
         StartError::Locked | StartError::Sealed => LaunchFailure::NotHere(error.to_string()),

@@ -16,7 +16,8 @@ use tokio::sync::watch;
 use crate::domain::ending::{EndedBy, ExecuteError, Execution, Usage};
 use crate::domain::run::Attempt;
 pub use crate::launch::TaskStart;
-use crate::process::BootTime;
+use crate::launch::spawn_failure;
+use crate::process::{BootTime, SpawnError};
 
 /// Runs tasks. One launcher serves all executors of a worker.
 pub trait Launcher: fmt::Debug + Send + Sync + 'static {
@@ -92,6 +93,15 @@ pub enum LaunchFailure {
     Exception(String),
     /// This host lacks something that the task needs. As [`NotHere`](Self::NotHere), also for other tasks that need the same.
     Unprepared(String),
+    /// As [`Failed`](Self::Failed), and no other host could run it either.
+    Invalid(ExecuteError),
+}
+
+impl LaunchFailure {
+    fn of_spawn(error: &SpawnError) -> LaunchFailure {
+        let failure = spawn_failure(error);
+        if error.is_of_task() { LaunchFailure::Invalid(failure) } else { failure.into() }
+    }
 }
 
 impl From<ExecuteError> for LaunchFailure {

@@ -11,6 +11,7 @@ use tracing::{debug, info, warn};
 use super::survey::Survey;
 use super::{Pool, locks};
 use crate::domain::cause::{EarlierCause, cause};
+use crate::domain::compat::stored_text::is_silent_exit;
 use crate::domain::ending::{Ending, start_failure, storable};
 use crate::domain::gpus::{self, Device, SetAside};
 use crate::domain::harmless::cut;
@@ -277,6 +278,6 @@ fn error_of(ending: &Ending) -> Option<String> {
         && start_failure(detail).is_none();
     let earlier = EarlierCause::of_evidence(&json::dumps(&ending.reason.evidence_refs));
     let line = earlier.map(|it| it.cause).or_else(|| cause(detail, ending.exit_code));
-    let line = line.filter(|line| *line != format!("exit code {}", ending.exit_code));
+    let line = line.filter(|line| !is_silent_exit(line));
     is_related.then(|| cut(&storable(&masked(&line.unwrap_or_default())), MAX_ERROR))
 }

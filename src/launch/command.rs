@@ -15,6 +15,7 @@ use super::{
 };
 use crate::agents::Briefing;
 use crate::domain::allow::AllowList;
+use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::ExecuteError;
 use crate::domain::json::{Map, Value};
 use crate::domain::kinds::{COMMAND, need_li};
@@ -193,7 +194,7 @@ pub(crate) fn permitted_command(args: &Map) -> TaskCommand {
 
 /// The error of a task whose process could not be started.
 pub fn spawn_failure(error: &SpawnError) -> ExecuteError {
-    failure("SpawnError", error)
+    failure(SPAWN_ERROR, error)
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::{Report, ReportedTask};
 use crate::domain::describe::quoted;
-use crate::domain::merge::{PASSED, ResultState};
+use crate::domain::merge::{Checked, ResultState};
 
 /// A merged branch with work that its base branch lacks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
@@ -41,7 +41,7 @@ impl MergedBranch {
 
     /// Whether its checks have passed without a doubt, with the current base.
     pub fn is_sound(&self) -> bool {
-        self.check == PASSED && self.warning.is_none()
+        Checked::parse(&self.check) == Checked::Passed && self.warning.is_none()
     }
 
     /// Such as `check passed · +412 −96 · in /srv/app`.

@@ -2,8 +2,9 @@
 
 use crate::agents::compat::said;
 use crate::domain::cause::{EarlierCause, cause};
+use crate::domain::compat::stored_text;
 use crate::domain::describe::{describe, quoted};
-use crate::domain::ending::{ATTENTION, UNMET, start_failure};
+use crate::domain::ending::start_failure;
 use crate::domain::harmless::{cut, uncoloured};
 use crate::domain::json::Value;
 use crate::domain::reason::ReasonCode;
@@ -43,11 +44,13 @@ fn is_of_another(task: &Run) -> bool {
     is(ReasonCode::AFTER_FAILED) || is(ReasonCode::HALTED)
 }
 
+pub(super) fn is_cancelled_unstarted(task: &Run) -> bool {
+    task.state() == Some(Status::Cancelled) && task.lease_attempts == 0 && !is_of_another(task)
+}
+
 /// Why somebody should look at a task although it has completed.
 pub fn attention_of(task: &Run) -> Option<&str> {
-    task.status_reason_summary
-        .as_deref()?
-        .strip_prefix(ATTENTION)
+    stored_text::attention(task.status_reason_summary.as_deref()?)
         .filter(|_| task.state() == Some(Status::Completed))
 }
 
@@ -77,16 +80,18 @@ fn unmasked_outcome(task: &Run) -> Option<String> {
                 .and_then(|refs| EarlierCause::of_evidence(&refs.0));
             let line = earlier.map(|it| it.cause).or_else(|| cause(detail, code));
             let line = line.map(|line| said(&line).unwrap_or(line));
-            let line = line.filter(|line| !line.ends_with(&format!("exit code {code}")));
+            let line = line.filter(|line| !line.ends_with(&stored_text::silent_exit(code)));
             Some(line.map_or_else(|| how.clone(), |line| format!("{how}: {}", cut(&line, LINE))))
         }
         ("running", _) => None,
         ("completed", _) => attention_of(task).map(|why| format!("needs attention: {why}")),
         ("cancelled", _) if is_of_another(task) => task.status_reason_summary.clone(),
-        ("cancelled", _) if task.lease_attempts == 0 => Some("cancelled before it started".into()),
+        _ if is_cancelled_unstarted(task) => Some("cancelled before it started".into()),
         _ => {
-            let why = task.status_reason_summary.as_deref()?;
-            Some(why.strip_prefix(UNMET).unwrap_or(why).to_owned())
+            let grounds = task.grounds();
+            let unmet = grounds.unmet.as_ref().filter(|_| task.has_ended());
+            let unmet = unmet.map(|unmet| format!("{unmet}{}", grounds.advice()));
+            unmet.or_else(|| task.status_reason_summary.clone())
         }
     }
 }

@@ -4,12 +4,12 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::ReportCost;
-use super::phrases::{attention_of, command_of, outcome_of};
+use super::phrases::{attention_of, command_of, is_cancelled_unstarted, outcome_of};
 use crate::agents::compat::said;
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::cause::cause;
-use crate::domain::contract::UNSTARTED_CHECK;
-use crate::domain::ending::UNMET;
+use crate::domain::compat::stored_text::is_silent_exit;
+use crate::domain::grounds::{CommandEnd, Grounds};
 use crate::domain::harmless::{Terminal, cut, last_redraw, uncoloured};
 use crate::domain::merge::TaskResult;
 use crate::domain::status::Status;
@@ -120,12 +120,12 @@ impl ReportedTask {
     /// The secrets of `task` and of the answer must be masked already. The caller adds the name, the label and the worktree.
     pub(crate) fn of(task: &Run, facts: TaskFacts) -> ReportedTask {
         let is_completed = task.state() == Some(Status::Completed);
-        let unmet = task.status_reason_summary.as_deref().and_then(|why| why.strip_prefix(UNMET));
-        let unmet = unmet.filter(|_| task.state() == Some(Status::Failed));
+        let has_failed = task.state() == Some(Status::Failed);
+        let grounds = if has_failed { task.grounds() } else { Grounds::default() };
         let has_check = facts.settings.contract.as_ref().is_some_and(|contract| {
             contract.check.is_some() || contract.json.is_some() || !contract.files.is_empty()
         });
-        let output = output_of(task.error_detail.as_deref().unwrap_or_default());
+        let output = output_of(task.error_detail.as_deref().unwrap_or_default(), grounds.unmet.is_some());
         // What follows an agent's turn is the output of its check. The output of a command has no such boundary.
         let of_check = facts.answer.as_ref().and_then(|_| cause(&output.join("\n"), 1));
         let attempts = u32::try_from(task.lease_attempts).unwrap_or(0);
@@ -141,9 +141,9 @@ impl ReportedTask {
             ended_at: task.updated_at.unwrap_or(task.created_at),
             seconds: facts.seconds,
             attempts,
-            reason: reason_of(task, unmet, of_check.as_ref())
+            reason: reason_of(task, &grounds, of_check.as_ref())
                 .map(|reason| cut(&uncoloured(&reason), MAX_LINE)),
-            check: match (unmet, task.declared().filter(|_| task.needs_reply())) {
+            check: match (&grounds.unmet, task.declared().filter(|_| task.needs_reply())) {
                 (Some(_), _) => Some(CheckResult::Failed),
                 (_, Some(asked)) if !asked.is_contract_met => {
                     has_check.then_some(CheckResult::Failed)
@@ -162,17 +162,16 @@ impl ReportedTask {
     }
 }
 
-fn reason_of(task: &Run, unmet: Option<&str>, check_line: Option<&String>) -> Option<String> {
+fn reason_of(task: &Run, grounds: &Grounds, check_line: Option<&String>) -> Option<String> {
     let attempts = match task.lease_attempts {
         ..=1 => String::new(),
         count => format!(" after {count} attempts"),
     };
-    if let Some(problem) = unmet {
+    if let Some(unmet) = &grounds.unmet {
         // The output of a check says more than its exit code.
-        let line = check_line.filter(|_| {
-            problem.contains(" ended with exit code ") && !problem.ends_with(UNSTARTED_CHECK)
-        });
-        let why = line.map_or(problem.trim_start_matches("the check "), |line| line.trim());
+        let has_exited = matches!(unmet.check_end(), Some(CommandEnd::Failed(_)));
+        let line = check_line.filter(|_| has_exited && !grounds.is_hopeless);
+        let why = line.map_or_else(|| unmet.brief() + grounds.advice(), |line| line.trim().into());
         return Some(format!("check failed{attempts}: {why}"));
     }
     let status = match task.state()? {
@@ -183,7 +182,8 @@ fn reason_of(task: &Run, unmet: Option<&str>, check_line: Option<&String>) -> Op
         _ => task.status.as_str(),
     };
     Some(match outcome_of(task) {
-        Some(why) if why.starts_with(status) => why,
+        // These words begin with the status.
+        Some(why) if is_cancelled_unstarted(task) => why,
         // A crash's summary is its whole output.
         Some(why) => format!("{status}{attempts}: {}", why.lines().next().unwrap_or_default()),
         None => format!("{status}{attempts}"),
@@ -191,13 +191,12 @@ fn reason_of(task: &Run, unmet: Option<&str>, check_line: Option<&String>) -> Op
 }
 
 /// The last lines of a failure's details. Standard error comes first there, and says more, but a check may use either.
-fn output_of(detail: &str) -> Vec<String> {
-    let (detail, streams) = match detail.starts_with(UNMET) {
+fn output_of(detail: &str, is_unmet: bool) -> Vec<String> {
+    let (detail, streams) = match is_unmet {
         true => (detail.split_once('\n').map_or("", |(_, output)| output), 2),
         false => (detail, 1),
     };
-    // This stands in for the output of a silent task.
-    if detail.strip_prefix("exit code ").is_some_and(|code| code.parse::<i32>().is_ok()) {
+    if is_silent_exit(detail) {
         return Vec::new();
     }
     let parts = detail.splitn(2, "[stdout]").filter(|part| !part.trim().is_empty());

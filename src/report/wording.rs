@@ -7,6 +7,7 @@ use super::{
     RunningTask, WaitingTasks,
 };
 use crate::domain::agent_outcome::AgentOutcome;
+use crate::domain::compat::stored_text::{has_reopening, spawn_error};
 use crate::domain::describe::quoted;
 use crate::domain::merge::{MERGED_PREFIX, ResultState};
 use crate::domain::missed::MissedCause;
@@ -140,7 +141,9 @@ impl Report {
         text.extend(limit.opens_at.map(|at| format!(" until {}", self.time(at))));
         text.extend(limit.reason.iter().map(|reason| format!(": {reason}")));
         // The reasons of an account problem, a quota and a merge have their own advice.
-        if !text.contains("`leasehold limit ") && !text.contains(MERGED_PREFIX) {
+        let is_held = self.quotas.iter().any(|it| it.name == limit.name && it.hold().is_some());
+        let has_advice = |why: &String| has_reopening(why) || why.contains(MERGED_PREFIX);
+        if !is_held && !limit.reason.as_ref().is_some_and(has_advice) {
             text += &format!("; `leasehold limit open {}` opens it now", quoted(&limit.name));
         }
         Notice { subject: NoticeSubject::Limit, label: format!("limit {}", limit.name), text }
@@ -292,7 +295,7 @@ impl ReportedTask {
     pub fn further_output(&self) -> &[String] {
         match (&self.output[..], &self.reason) {
             ([line], Some(reason))
-                if reason.contains(line.trim().trim_start_matches("SpawnError: ")) =>
+                if reason.contains(spawn_error(line).unwrap_or(line).trim()) =>
             {
                 &[]
             }

@@ -8,10 +8,11 @@ use rustix::io::fcntl_dupfd_cloexec;
 use rustix::stdio::{dup2_stderr, dup2_stdout, stderr, stdout};
 
 use super::script::{ScriptCheck, ScriptTree, line_of};
-use super::worktree::Unready;
+use super::worktree::{Unready, setup_failure};
 use super::{FAILED, Runner, STOPPED, say};
 use crate::domain::contract::Contract;
-use crate::domain::merge::{Candidate, NOT_CHECKED, PASSED, Verdict};
+use crate::domain::grounds::Unmet;
+use crate::domain::merge::{Candidate, Checked, Verdict};
 use crate::launch::merge_check::MergeCheck;
 use crate::process::End;
 use crate::worktree::{Needs, Tree, WorktreeError};
@@ -72,15 +73,15 @@ impl Merge<'_> {
         doubts.extend_from_slice(&candidate.doubts);
         doubts.sort();
         doubts.dedup();
-        let checked = match doubts.join("; ") {
-            _ if checks.is_empty() => NOT_CHECKED.into(),
-            doubts if doubts.is_empty() => PASSED.into(),
-            doubts if candidate.accepts_doubts => format!("{PASSED}, but {doubts}"),
-            doubts => {
-                let why = format!("{PASSED}, but {doubts}, so it is merged only on request");
-                return Ok(Verdict::Refused(why));
-            }
+        let checked = match &doubts[..] {
+            _ if checks.is_empty() => Checked::Nothing,
+            [] => Checked::Passed,
+            doubts => Checked::Doubted(format!(", but {}", doubts.join("; "))),
         };
+        if matches!(checked, Checked::Doubted(_)) && !candidate.accepts_doubts {
+            let why = format!("{}, so it is merged only on request", checked.text());
+            return Ok(Verdict::Refused(why));
+        }
         if self.runner.process.is_stopped() {
             return Err(Unready::Stopped(STOPPED));
         }
@@ -134,21 +135,18 @@ impl Merge<'_> {
         variables.push(("PWD".into(), directory.components().as_path().into()));
         let result = self.prepare(check, commit).and_then(|()| self.check(check));
         self.runner.inherited = inherited;
-        let why = match result {
-            Err(Unready::Setup(why)) => Some(why),
-            other => other?,
+        let (why, end) = match result {
+            Ok(None) => return Ok(None),
+            Ok(Some(unmet)) => (unmet.to_string(), unmet.check_end().cloned()),
+            Err(Unready::Setup(end)) => (setup_failure(&end), Some(end)),
+            Err(other) => return Err(other),
         };
-        // That says nothing about the code, so the merge is retried.
-        let is_killed = |why: &&String| {
-            ["signal 9", "signal 15", "code 137", "code 143"].iter().any(|end| why.ends_with(end))
-        };
-        match why.as_ref().filter(is_killed) {
-            Some(why) => {
-                say(why);
-                Err(Unready::Stopped(FAILED))
-            }
-            None => Ok(why),
+        // The merge is retried.
+        if end.is_some_and(|end| end.is_interrupted()) {
+            say(&why);
+            return Err(Unready::Stopped(FAILED));
         }
+        Ok(Some(why))
     }
 
     /// Each run gets a new tree, since the output of one check could make another pass.
@@ -166,7 +164,7 @@ impl Merge<'_> {
         self.runner.prepare_tree(self.tree, &wanted, Some(Instant::now() + SETUP_TIMEOUT))
     }
 
-    fn check(&mut self, check: &ScriptCheck) -> Result<Option<String>, Unready> {
+    fn check(&mut self, check: &ScriptCheck) -> Result<Option<Unmet>, Unready> {
         let Merge { runner, tree, .. } = self;
         let mut inspection = tree.inspect()?;
         inspection.watch(runner.project.as_ref(), false)?;

@@ -19,7 +19,9 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use crate::clock::{Clock, SystemClock};
-use crate::domain::contract::{CANNOT_RUN, CHECK, Contract, ExpectedFile, leftovers_in_words};
+use crate::domain::compat::stored_text::SPAWN_ERROR;
+use crate::domain::grounds::{CommandEnd, StartFault, Unmet};
+use crate::domain::contract::{CHECK, Contract, ExpectedFile, leftovers_in_words};
 use crate::domain::json_schema::LONGEST_JSON;
 use crate::domain::results;
 use crate::domain::run::Attempt;
@@ -67,7 +69,8 @@ pub(crate) fn run() -> ! {
     match script.output_file.as_deref().map(OutputFile::open).transpose() {
         Ok(file) => process.output_file = file,
         Err(problem) => {
-            let _ = writeln!(io::stderr(), "SpawnError: {problem}");
+            let _ = writeln!(io::stderr(), "{SPAWN_ERROR}: {problem}");
+            pass_on(&Findings { start: Some(StartFault::Task), ..Findings::default() });
             process.leave_as(FAILED)
         }
     }
@@ -98,20 +101,34 @@ pub(crate) fn run() -> ! {
     });
     let end = result.err().unwrap_or(End::Exited(0));
     let warning = runner.process.output_file.take().and_then(|file| file.problem);
-    let findings = Findings { warning, ..runner.findings };
-    let has_findings = findings != Findings::default();
-    if let Some(directory) = std::env::var_os(TASK_DIR).filter(|_| has_findings)
-        && let Err(error) = TaskDir::of_this_task(directory.into()).note_findings(&findings)
+    pass_on(&Findings { warning, ..runner.findings });
+    runner.process.leave_as(end)
+}
+
+fn pass_on(findings: &Findings) {
+    if let Some(directory) = std::env::var_os(TASK_DIR).filter(|_| *findings != Findings::default())
+        && let Err(error) = TaskDir::of_this_task(directory.into()).note_findings(findings)
     {
         say(&format!("cannot pass on the results: {error}"));
     }
-    runner.process.leave_as(end)
 }
 
 /// Writes to the task's standard error. The last lines are stored if the task fails.
 fn say(words: &str) {
     // Fails if nobody reads the output.
     let _ = writeln!(io::stderr(), "leasehold: {words}");
+}
+
+/// How a check or a setup command has failed, if it has. An error is the end of a runner that was stopped.
+fn failure_of(result: Result<StepResult, SpawnError>) -> Result<Option<CommandEnd>, End> {
+    Ok(Some(match result.map(|result| result.end) {
+        Ok(StepEnd::Exited(End::Exited(0))) => return Ok(None),
+        Ok(StepEnd::Stopped(end)) => return Err(end),
+        Ok(StepEnd::Exited(end)) => CommandEnd::of_exit(end.code()),
+        Ok(StepEnd::TooLong(_)) => CommandEnd::TimedOut,
+        Ok(StepEnd::Unkillable) => CommandEnd::Unkillable,
+        Err(error) => CommandEnd::Unstarted(error.to_string()),
+    }))
 }
 
 /// The result of all steps, for the completion contract.
@@ -229,7 +246,8 @@ impl Runner {
                     }
                 }
                 Err(error) => {
-                    let _ = writeln!(io::stderr(), "SpawnError: {error}");
+                    let _ = writeln!(io::stderr(), "{SPAWN_ERROR}: {error}");
+                    self.findings.start = error.is_of_task().then_some(StartFault::Task);
                     let end = StepEnd::Exited(FAILED);
                     return Ok(StepResult { end, leftovers: 0, stdout: Vec::new(), bytes: [0; 2] });
                 }
@@ -271,7 +289,7 @@ impl Runner {
         let Some(contract) = self.script.contract.take() else { return Ok(()) };
         let problem = match self.check_files(&contract, outcome) {
             Ok(()) => self.run_check(&contract)?,
-            Err(why) => Some(why),
+            Err(why) => Some(Unmet::Other(why)),
         };
         problem.map_or(Ok(()), |problem| self.fail_check(problem))
     }
@@ -308,8 +326,9 @@ impl Runner {
         json.judge(results::with_quoted_nan(text).as_bytes())
     }
 
-    fn fail_check(&mut self, problem: String) -> Result<(), End> {
-        let now = SystemClock.now();
+    fn fail_check(&mut self, unmet: Unmet) -> Result<(), End> {
+        let (now, problem) = (SystemClock.now(), unmet.to_string());
+        self.findings.unmet = Some(unmet);
         self.store_steps(vec![StepRecord {
             step: workflow::number(workflow::MOST_STEPS),
             name: None,
@@ -323,38 +342,18 @@ impl Runner {
     }
 
     /// Runs the check command of the contract, if it has one. Returns why the check failed.
-    fn run_check(&mut self, contract: &Contract) -> Result<Option<String>, End> {
+    fn run_check(&mut self, contract: &Contract) -> Result<Option<Unmet>, End> {
         let (Some(check), Some(command)) = (&contract.check, &self.script.check) else {
             return Ok(None);
         };
-        let name = check.name();
         let command = self.command(Role::Check, 0, command, None);
         let until = Instant::now() + Duration::from_secs_f64(check.timeout);
         let limits =
             Limits { counts_bytes: self.script.has_results, ..self.limits(Some(until), 0) };
-        let end = match self.run_allowed(command, &limits) {
-            Ok(result) => {
-                self.findings.check_bytes = result.bytes;
-                result.end
-            }
-            Err(error) => {
-                return Ok(Some(format!("the check {name} {CANNOT_RUN}: {error}")));
-            }
-        };
-        let why = match end {
-            StepEnd::Exited(End::Exited(0)) => return Ok(None),
-            StepEnd::Exited(end) => match end.code() {
-                signal @ ..0 => format!("the check {name} was killed by signal {}", -signal),
-                code => format!("the check {name} ended with exit code {code}"),
-            },
-            StepEnd::TooLong(_) => {
-                let seconds = check.timeout;
-                format!("the check {name} took longer than its {seconds} s and was stopped")
-            }
-            StepEnd::Unkillable => format!("processes of the check {name} cannot be killed"),
-            StepEnd::Stopped(end) => return Err(end),
-        };
-        Ok(Some(why))
+        let result = self.run_allowed(command, &limits);
+        self.findings.check_bytes = result.as_ref().map_or([0; 2], |result| result.bytes);
+        let unmet = |end| Unmet::Check { name: check.name(), timeout: check.timeout, end };
+        Ok(failure_of(result)?.map(unmet))
     }
 
     /// Stores steps. Fails if the task is already in another attempt.

@@ -3,9 +3,10 @@
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-use super::process::{Limits, StepEnd};
+use super::process::Limits;
 use super::script::{ScriptTree, line_of};
-use super::{FAILED, Runner, STOPPED, StepsOutcome, say};
+use super::{FAILED, Runner, STOPPED, StepsOutcome, failure_of, say};
+use crate::domain::grounds::{CommandEnd, StartFault, Unmet};
 use crate::domain::obstacles::first_program;
 use crate::environment::redirects;
 use crate::process::{End, TaskCommand};
@@ -16,7 +17,17 @@ pub(super) enum Unready {
     Stopped(End),
     Failed(String),
     /// The setup command has failed.
-    Setup(String),
+    Setup(CommandEnd),
+}
+
+pub(super) fn setup_failure(end: &CommandEnd) -> String {
+    match end {
+        CommandEnd::Failed(code) => format!("the setup command failed with exit code {code}"),
+        CommandEnd::Killed(signal) => format!("the setup command was killed by signal {signal}"),
+        CommandEnd::TimedOut => "the setup command exceeded the task's timeout".into(),
+        CommandEnd::Unkillable => "the setup command left processes that cannot be killed".into(),
+        CommandEnd::Unstarted(why) => format!("the setup command cannot be run: {why}"),
+    }
 }
 
 impl Unready {
@@ -24,7 +35,8 @@ impl Unready {
     pub(super) fn end(self, tree: &mut Tree) -> End {
         let problem = match self {
             Unready::Stopped(end) => return end,
-            Unready::Failed(problem) | Unready::Setup(problem) => problem,
+            Unready::Failed(problem) => problem,
+            Unready::Setup(end) => setup_failure(&end),
         };
         let lacks_space = tree.discard_unfinished(&problem);
         say(&problem);
@@ -155,9 +167,9 @@ impl Runner {
         outcome: &StepsOutcome,
     ) -> Result<(), End> {
         // If this cannot be read, the commit still keeps the markers off the branch.
-        if let Ok(Some(why)) = tree.unresolved() {
-            say(&why);
-            return self.fail_check(why);
+        if let Some(unmet) = tree.unresolved().ok().flatten().map(Unmet::Markers) {
+            say(&unmet.to_string());
+            return self.fail_check(unmet);
         }
         let check = self.script.check.as_ref().map(line_of);
         if check.is_none() && !wanted.is_editing || !tree.is_ready() {
@@ -201,17 +213,8 @@ impl Runner {
         let command = self.command(Role::Setup, 0, setup, None);
         // The standard output belongs to the task. Programs parse it.
         let limits = Limits { is_stdout_diverted: true, ..self.limits(until, 0) };
-        let why = match self.run_allowed(command, &limits).map(|result| result.end) {
-            Ok(StepEnd::Exited(End::Exited(0))) => return Ok(()),
-            Ok(StepEnd::Stopped(end)) => return Err(Unready::Stopped(end)),
-            Ok(StepEnd::Exited(end)) => match end.code() {
-                signal @ ..0 => format!("was killed by signal {}", -signal),
-                code => format!("failed with exit code {code}"),
-            },
-            Ok(StepEnd::TooLong(_)) => "exceeded the task's timeout".into(),
-            Ok(StepEnd::Unkillable) => "left processes that cannot be killed".into(),
-            Err(error) => format!("cannot be run: {error}"),
-        };
-        Err(Unready::Setup(format!("the setup command {why}")))
+        let failure = failure_of(self.run_allowed(command, &limits)).map_err(Unready::Stopped)?;
+        self.findings.start = failure.clone().map(StartFault::Setup);
+        failure.map_or(Ok(()), |end| Err(Unready::Setup(end)))
     }
 }

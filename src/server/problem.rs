@@ -29,6 +29,9 @@ pub(crate) struct Problem {
     cause: Option<&'static str>,
     /// What is wrong and how to fix it.
     pub(crate) detail: String,
+    /// The detail for a form, if that differs because it is about JSON.
+    #[serde(skip)]
+    pub(crate) in_form: Option<String>,
 }
 
 impl Problem {
@@ -36,7 +39,7 @@ impl Problem {
         let words = StatusCode::from_u16(status).ok().and_then(|status| status.canonical_reason());
         let (title, detail) =
             (words.unwrap_or("Error").into(), abridged(&without_advice(&detail.to_string())));
-        Problem { title, status, code: code.into(), cause: None, detail }
+        Problem { title, status, code: code.into(), cause: None, detail, in_form: None }
     }
 
     pub(crate) fn invalid(detail: impl Display) -> Problem {
@@ -94,8 +97,9 @@ impl Problem {
     }
 }
 
-/// What advice for a command line has.
-const ADVICE: [&str; 5] = ["`leasehold", "with --", "without --", "add --", "after --"];
+/// The flags that the library's advice names.
+const FLAGS: &str = "--advertise --after --allow-command --arg --base --check --cwd --env --force --gpus --no-merge \
+    --notify-allow --refresh-keys --setup --state-dir --stdin --store --supervision --trust-values";
 
 fn is_unquotable(error: &Error) -> bool {
     match error {
@@ -126,7 +130,9 @@ fn about_path(refusal: &SubmitRefusal) -> Option<String> {
 
 /// The library's messages end with advice for its command line, which clients of this server cannot follow.
 pub(crate) fn without_advice(text: &str) -> String {
-    let is_advice = |part: &str| ADVICE.iter().any(|word| part.contains(word));
+    let is_flag = |word: &str| FLAGS.split(' ').any(|flag| flag == word);
+    let is_advice =
+        |part: &str| part.contains("`leasehold") || part.split([' ', ',', ')']).any(is_flag);
     let mut text = text;
     while let Some((start, _)) =
         text.rmatch_indices([':', ';', ',']).find(|(at, _)| is_advice(&text[*at..]))
@@ -186,12 +192,11 @@ impl From<Error> for Problem {
                 Problem::new(status, error.code(), about_path(refusal).unwrap_or_default())
             }
             _ if status == 403 => {
-                let rule = "the operator allows commands in `worker.allow` of the configuration file. A string runs in sh; a list such as [\"make\", \"-v\"] runs its first item";
-                Problem::new(
-                    status,
-                    error.code(),
-                    format!("{}: {rule}", without_advice(&error.to_string())),
-                )
+                let rule = "the operator allows commands in `worker.allow` of the configuration file";
+                let detail = format!("{}: {rule}", without_advice(&error.to_string()));
+                let json = r#"A string runs in sh; a list such as ["make", "-v"] runs its first item"#;
+                let problem = Problem::new(status, error.code(), format!("{detail}. {json}"));
+                Problem { in_form: Some(detail), ..problem }
             }
             Error::Batch { refused, .. }
                 if refused.iter().all(|(_, error)| error.code() == "idempotency_conflict") =>

@@ -14,6 +14,8 @@ use super::schema::{
 use crate::domain::QueueTime;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::event::EventId;
+use crate::domain::compat::stored_text;
+use crate::domain::grounds::Grounds;
 use crate::domain::merge::{KIND, MergeRequest};
 use crate::domain::status::Status;
 use crate::domain::workflow::BegunStep;
@@ -105,6 +107,11 @@ impl Run {
 
     pub(crate) fn merge_request(&self) -> Option<MergeRequest> {
         MergeRequest::of(&self.action_kind, self.action_args.value().as_object()?)
+    }
+
+    pub(crate) fn grounds(&self) -> Grounds {
+        let evidence = self.status_evidence_refs.as_ref().map(|refs| refs.0.as_str());
+        stored_text::grounds(evidence, self.status_reason_summary.as_deref())
     }
 
     pub(crate) fn declared(&self) -> Option<Declared> {

@@ -203,15 +203,15 @@ impl Git {
     ) -> Result<(bool, Vec<u8>)> {
         let args: Vec<OsString> = args.into_iter().map(|arg| arg.as_ref().into()).collect();
         let verb = args.first().map(|verb| verb.to_string_lossy()).unwrap_or_default();
-        let failed =
-            |why: &dyn std::fmt::Display| WorktreeError::Failed(format!("git {verb}: {why}"));
+        let failed = |why: &dyn std::fmt::Display| WorktreeError::Git {
+            verb: verb.to_string(),
+            why: why.to_string(),
+        };
         let mut command = self.command()?;
         // A reboot must not fail the commit of a task that has just completed.
         let child = with_shutdown_blocked(|| command.args(&args).spawn());
         let child = child.map_err(|error| match error.kind() {
-            io::ErrorKind::NotFound => {
-                WorktreeError::Failed("git is not installed, or not in PATH".into())
-            }
+            io::ErrorKind::NotFound => WorktreeError::NoGit,
             _ => failed(&error),
         })?;
         match collect(child, limit, self.timeout).map_err(|error| failed(&error))? {

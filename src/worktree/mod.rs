@@ -59,6 +59,10 @@ pub(crate) use tree::{Record, Tree, Trees};
 pub(crate) enum WorktreeError {
     #[error("{0}")]
     Failed(String),
+    #[error("git is not installed, or not in PATH")]
+    NoGit,
+    #[error("git {verb}: {why}")]
+    Git { verb: String, why: String },
     #[error("the repository {repository} has no commit {commit}; run `git fetch` there")]
     MissingCommit { repository: String, commit: String },
     #[error(

@@ -99,7 +99,7 @@ fn locate(git: &Git, directory: &Path) -> Result<(String, String), OriginError> 
         || message.contains("must be run in a work tree")
     {
         OriginError::NoRepository
-    } else if !message.contains("not installed") {
+    } else if !matches!(error, WorktreeError::NoGit) {
         error.into()
     } else if !directory.is_dir() {
         OriginError::NoDirectory

@@ -151,6 +151,43 @@ fn a_value_that_was_spelled_out_is_never_replaced_by_another() {
 }
 
 #[test]
+fn a_value_that_equalled_the_shells_is_refilled_and_named_once() {
+    on_engines(|bench| {
+        let add = ["add", "-n", "b", "--each", "n=1..3", "--env", "TOKEN=old", "echo $TOKEN {n}"];
+        with(bench, "TOKEN=old", &add);
+        run(bench, &["cancel", "b"]);
+        let retry = ["retry", "b", "--status", "cancelled"];
+        let lacking = exits(1, &mut program(bench, &retry)).1;
+        assert_eq!(lacking.matches("--env TOKEN=VALUE").count(), 1, "{lacking}");
+        let note = with(bench, "TOKEN=new", &retry).1;
+        assert_eq!(note.matches("TOKEN").count(), 1, "{note}");
+        work(bench, &[]);
+        assert_eq!(run(bench, &["log", "b.3"]), "new 3");
+    });
+}
+
+#[test]
+fn harmless_settings_outlast_their_task() {
+    on_engines(|bench| {
+        let flags = ["--env", "OMP_NUM_THREADS=1", "--env", "WANDB_MODE"];
+        let line = "echo $OMP_NUM_THREADS,$WANDB_MODE";
+        with(bench, "OMP_NUM_THREADS=1 WANDB_MODE=offline", &[&["add", "-n", "t"], &flags[..], &[line]].concat());
+        run(bench, &["cancel", "t"]);
+        // Only a value that was asked for by name follows the shell.
+        for (shell, seen) in [("A=1", "1,offline"), ("OMP_NUM_THREADS=8 WANDB_MODE=online", "1,online")] {
+            with(bench, shell, &["retry", "t"]);
+            work(bench, &[]);
+            assert_eq!(run(bench, &["log", "t"]), seen);
+        }
+        assert!(!run(bench, &["show", "t", "--json"]).contains("online"));
+        let long = format!("WANDB_MODE={}", "k".repeat(40));
+        run(bench, &["add", "-n", "long", "--env", &long, "true"]);
+        run(bench, &["cancel", "long"]);
+        assert_has(refusal(bench, &["retry", "long"]), "--env WANDB_MODE=VALUE");
+    });
+}
+
+#[test]
 fn an_explicit_profile_displaces_the_workers_keys_without_a_snapshot() {
     on_sqlite(|bench| {
         let line = "echo $AWS_PROFILE,$AWS_ACCESS_KEY_ID,$PGPASSWORD,$A";

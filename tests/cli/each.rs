@@ -347,9 +347,31 @@ fn a_custom_kind_does_not_run_a_value() {
     let add = "leasehold agent say --max-failures 1";
     home.ok(&format!("{add} --name plain --each 'p=a,$(b)' {{p}}"));
     home.ok(&format!("{add} --name checked --check true --each 'p=$(b)' {{p}}"));
+    home.ok(&format!("{add} --name trusted --trust-values --each 'p=$(b)' {{p}}"));
     home.work();
-    let is_refused = |task| {
-        home.ok(&format!("leasehold show {task} --json")).out.contains("pastes {prompt} into code")
-    };
-    assert_eq!(["plain.1", "plain.2", "checked.1"].map(is_refused), [false, true, true]);
+    let is_refused =
+        |task| home.ok(&format!("leasehold show {task} --json")).out.contains("ArgumentInvalid");
+    assert_eq!(["plain.1", "plain.2"].map(is_refused), [false, true]);
+    assert_eq!(["checked.1", "trusted.1"].map(is_refused), [true, false]);
+}
+
+#[test]
+fn a_value_that_could_execute_needs_trust_on_each_route() {
+    let home = Home::new();
+    let refused = |line: &str| home.ok(&format!("leasehold {line}; test $? = 1")).err;
+    let (add, line) = ("add --name b --each 'x=a;echo b'", "'eval echo {x}'");
+    assert!(refused(&format!("{add} {line}")).contains("--trust-values"));
+    home.ok(&format!("leasehold {add} 'echo {{x}}'"));
+    assert!(refused(&format!("edit b -- {line}")).contains("--trust-values"));
+    home.ok("leasehold cancel b");
+    let retry = "retry b --status cancelled";
+    assert!(refused(&format!("{retry} -- {line}")).contains("--trust-values"));
+    home.ok(&format!("leasehold {retry} --trust-values -- {line}"));
+    home.ok(&format!("leasehold add --name c --each 'x=a;echo b' --trust-values {line}"));
+    home.ok("leasehold add --name d --each 'x=a;echo b' 'echo {x}'");
+    home.ok(&format!("leasehold edit d --trust-values -- {line}"));
+    home.work();
+    for task in ["b.1", "c.1", "d.1"] {
+        assert_eq!(home.ok(&format!("leasehold log {task}")).out, "a\nb\n");
+    }
 }

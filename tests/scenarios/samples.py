@@ -58,6 +58,7 @@ def tasks(
             "max_failures": Sample(4, {"retry.max_failures": 4}),
             "next": Sample(True, {"priority": "next"}),
             "metric": Sample(["acc=acc: (.+)"], {"metric": ["acc=acc: (.+)"]}),
+            "trust_values": Sample(True, {"trust_values": True}),
             "backoff": Sample("3s", {"retry.base": 3}),
             "backoff_cap": Sample("1m", {"retry.cap": 60}),
             "retry_on": Sample([75, "SIGKILL"], {"retry.only": [75, -9]}),

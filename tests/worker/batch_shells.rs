@@ -1,4 +1,4 @@
-//! A value of a batch arrives whole or is refused. It is never executed.
+//! A value of a batch arrives whole, or gets a warning, or is refused. It is never executed.
 
 use std::process::Command;
 
@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::json;
 
-use super::batch_templates::{VALUES, filled};
+use super::batch_templates::{VALUES, batch_of, filled};
 
 const HOSTILE: &str = "it's a[$(echo no)]";
 
@@ -26,8 +26,63 @@ fn forms(line: &str, value: &str, is_argv: bool) -> Vec<Result<Vec<String>, Batc
     [filled(&["bash", "-c", line], value)].into_iter().chain(argv).collect()
 }
 
+fn warns(command: &[&str], value: &str) -> bool {
+    !batch_of(command, value).unwrap().warnings().is_empty()
+}
+
 #[test]
-fn only_plain_values_are_accepted_where_they_might_be_evaluated() {
+fn only_a_value_that_could_execute_is_refused() {
+    #[derive(Debug, PartialEq)]
+    enum Fate {
+        Passed,
+        Warned,
+        Refused,
+    }
+    use Fate::{Passed, Refused, Warned};
+    for (line, value, fate) in [
+        ("make CFLAGS={x}", "-O2 -g", Passed),
+        ("make CFLAGS={x}", r#"-DV="1 2" -D'F(x)=1' -Wl,-rpath,$$ORIGIN"#, Passed),
+        ("make CFLAGS={x}", "", Passed),
+        ("make CFLAGS={x}", "$(shell id)", Refused),
+        ("make CFLAGS={x}", "${shell id}", Refused),
+        ("make CFLAGS={x}", "-g; id", Refused),
+        ("ssh host ls {x}", "-l -a", Warned),
+        ("ssh host ls {x}", "~/data/*.csv", Warned),
+        ("ssh host ls {x}", "$HOME/it's", Warned),
+        ("ssh host ls {x}", "x^2!", Passed),
+        (r#"ssh host "ls '{x}'""#, "my file", Passed),
+        ("ssh host ls {x}", "a >b", Refused),
+        ("ssh host ls {x}", "a\nid", Refused),
+        ("ssh host ls {x}(", "a$", Refused),
+        ("ssh host N={x} train", "1 id", Refused),
+        (r#"ssh host "echo '{x}; id'""#, "'", Refused),
+        (r#"python -c 'print("{x}")'"#, "it's (so)", Passed),
+        (r#"python -c 'print("{x}")'"#, r#"a" + b + ""#, Refused),
+        ("python -c 'print({x})'", "[1, 2 * 3]", Passed),
+        ("python -c 'print({x})'", "exit(1)", Refused),
+        ("perl -e 'print {x}'", "system id", Refused),
+        ("awk /{x}/ file", "a b", Warned),
+        ("sed s/a/{x}/ file", r"\(it's\)*", Passed),
+        ("./draw 'a photo of {x}'", "Bob's cat (black), for $5?", Passed),
+        ("./draw 'a photo of {x}'", "a; id", Refused),
+        ("sh -c 'echo $(({x}))'", "2 * 3", Passed),
+        ("sh -c 'f={x}; ls $f'", "a; b", Warned),
+        (r#"sh -c "sh -c 'echo $(date) {x}'""#, "*.txt (1)", Passed),
+    ] {
+        let words = shlex::split(line).unwrap();
+        let command: Vec<&str> = words.iter().map(String::as_str).collect();
+        let seen = match filled(&command, value) {
+            Err(_) => Refused,
+            Ok(_) if warns(&command, value) => Warned,
+            Ok(_) => Passed,
+        };
+        assert_eq!(seen, fate, "{line} with {value}");
+    }
+    assert_eq!(filled(&["make", "CFLAGS={x}"], "-O2 -g").unwrap()[1], "CFLAGS=-O2 -g");
+}
+
+#[test]
+fn a_value_that_could_execute_is_refused_where_it_might_be_evaluated() {
     let commands = r#"
         ssh host gzip {x}
         timeout 9 env A=1 /usr/bin/ssh -p 22 host sh -c 'gzip {x}'
@@ -113,9 +168,16 @@ fn only_plain_values_are_accepted_where_they_might_be_evaluated() {
         echo "{x}"#;
     for (text, is_argv) in [(commands, true), (scripts, false)] {
         for line in lines(text) {
-            for result in [HOSTILE, "a b"].iter().flat_map(|value| forms(&line, value, is_argv)) {
+            for result in [HOSTILE, "`a`"].iter().flat_map(|value| forms(&line, value, is_argv)) {
                 assert!(matches!(result, Err(BatchRefusal::Unquotable { .. })), "{result:?}");
             }
+            // Only these expect several words.
+            let is_silent = filled(&["bash", "-c", &line], "a b").is_ok() && !warns(&["bash", "-c", &line], "a b");
+            assert_eq!(is_silent, ["make NAME={x}", "cat <<'E'\n{x}\nE"].contains(&&*line), "{line}");
+            let spec = json!({"command": ["bash", "-c", line], "trust_values": true});
+            let template = NewTask::try_from(Spec::from_json(&spec.to_string()).unwrap()).unwrap();
+            let trusted = NewBatch::new(template, Parameters::list("x", [HOSTILE]).unwrap());
+            trusted.tasks().unwrap().next().unwrap().unwrap();
             assert_eq!(filled(&["sh", "-c", &line], "41").unwrap()[2], line.replace("{x}", "41"));
         }
     }
@@ -275,7 +337,7 @@ fn wrapped(code: String, (wrapper, shell): &(String, &str)) -> String {
 }
 
 #[test]
-fn real_shells_get_each_accepted_value_whole_and_run_none() {
+fn real_shells_get_each_value_whole_or_with_a_warning_and_run_none() {
     let attacks =
         ["$(:>ran)", "`:>ran`", "a[$(:>ran)]", ";:>ran;", "\n:>ran\n", "'", "END", "}", "a,b"];
     let mut pieces = [&VALUES[..], &attacks].concat();
@@ -304,6 +366,7 @@ fn real_shells_get_each_accepted_value_whole_and_run_none() {
         prop_assert!(std::fs::remove_file(directory.path().join("ran")).is_err(), "{command:?}");
         // Some combinations are no valid script, whatever the value.
         let is_valid = || run(&filled(&template, "41").unwrap()) == "[41]";
-        prop_assert!(printed == format!("[{value}]") || !is_valid(), "{command:?} printed {printed:?}");
+        let is_whole = printed == format!("[{value}]");
+        prop_assert!(is_whole || warns(&template, &value) || !is_valid(), "{command:?} printed {printed:?}");
     });
 }

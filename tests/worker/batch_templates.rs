@@ -42,10 +42,13 @@ fn words(task: &NewTask) -> Vec<String> {
         .collect()
 }
 
-pub(super) fn filled(command: &[&str], value: &str) -> Result<Vec<String>, BatchRefusal> {
+pub(super) fn batch_of(command: &[&str], value: &str) -> Result<NewBatch, BatchRefusal> {
     let template = NewTask::command(command[0]).args(command[1..].iter().copied());
-    let batch = NewBatch::new(template, Parameters::list("x", [value])?);
-    let task = batch.tasks()?.next().unwrap()?;
+    Ok(NewBatch::new(template, Parameters::list("x", [value])?))
+}
+
+pub(super) fn filled(command: &[&str], value: &str) -> Result<Vec<String>, BatchRefusal> {
+    let task = batch_of(command, value)?.tasks()?.next().unwrap()?;
     Ok(words(&task))
 }
 
@@ -266,6 +269,21 @@ fn a_near_placeholder_gets_a_warning_with_a_form_that_works() {
         let corrected = using_all(advice);
         assert_eq!(words(&corrected.tasks().unwrap().next().unwrap().unwrap())[4], first);
         assert_eq!(corrected.warnings(), [""; 0]);
+    }
+}
+
+#[test]
+fn a_half_filled_template_of_the_program_gets_a_warning() {
+    let own = "{epoch:02d}-{optim.lr:.2e}";
+    for batch in [using_all(own), sweep(&["sh", "-c", &format!("run {{seed}} {{file}} {{optim.lr}} '{own}'")])] {
+        let [warning] = &batch.warnings()[..] else { panic!("{:?}", batch.warnings()) };
+        assert!(warning.contains("{epoch:02d}") && warning.contains("{{optim.lr:.2e}}"), "{warning}");
+    }
+    let corrected = using_all("{epoch:02d}-{{optim.lr:.2e}}");
+    assert_eq!(words(&corrected.tasks().unwrap().next().unwrap().unwrap())[4], own);
+    let apart = sweep(&["sh", "-c", "run {seed:02d} {file} {optim.lr} '{epoch:02d}'"]);
+    for batch in [corrected, apart, using_all("{seed}/{epoch:02d}")] {
+        assert_eq!(batch.warnings(), [""; 0]);
     }
 }
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import sqlite3
 import time
 from collections.abc import Collection
@@ -11,13 +12,12 @@ from typing import Any
 from lionagi.state.db import StateDB
 
 from .._queue import ENDED
-from . import PREFIX, Json
+from . import PREFIX, Json, compat
 
 ACTOR = "leasehold"
-WAITING = "Waiting in the queue"
-STRANDED = "The queue cannot follow this run with this version of lionagi"
-# As in src/domain/tasks/ending.rs.
-ATTENTION = "exit code 0, but "
+# The kinds of evidence that mark Studio's rows.
+WAITING = "leasehold_waiting"
+STRANDED = "leasehold_stranded"
 # The reasons that `li kill` writes.
 KILLED = ("run.cancelled.manual_kill", "run.cancelled.force_kill")
 MAX_SUMMARY = 4000
@@ -53,7 +53,7 @@ class Task:
     @property
     def attention(self) -> str | None:
         """What the user should know of a completed task, such as processes that were killed."""
-        is_marked = self.status == "completed" and (self.detail or "").startswith(ATTENTION)
+        is_marked = self.status == "completed" and compat.needs_attention(self.detail or "")
         return f"Needs attention: {self.detail}." if is_marked else None
 
     def outcome(self) -> Outcome:
@@ -145,10 +145,10 @@ class Rows:
 
     async def show_running(self, invocation: Json, waits_for: str | None) -> None:
         """Studio has no status for a waiting run, so the reason says it."""
-        summary = f"{WAITING}: {waits_for}" if waits_for else ""
+        summary = f"Waiting in the queue: {waits_for}" if waits_for else ""
         status, before = invocation["status"], invocation["status_reason_summary"] or ""
-        if status != "running" or before != summary and (summary or before.startswith(WAITING)):
-            outcome = Outcome("running", "run.started.ok", summary)
+        if status != "running" or before != summary and (summary or _has_mark(invocation, WAITING)):
+            outcome = Outcome("running", "run.started.ok", summary, [{"kind": WAITING}] if summary else [])
             await self._write("invocation", invocation["id"], outcome, status, ended_at=None)
 
     async def end_invocation(self, invocation: str, task: Task, outcome: Outcome) -> bool:
@@ -173,13 +173,13 @@ class Rows:
 
     async def end_schedule_run(self, invocation: str, task: Task, outcome: Outcome) -> bool:
         """Returns False if the invocation has no such row that is running."""
-        query = """SELECT id, status, status_reason_summary FROM schedule_runs
+        query = """SELECT id, status, status_reason_summary, status_evidence_refs FROM schedule_runs
                    WHERE invocation_id = ? AND schedule_id IS NOT NULL"""
         rows = await self.db.fetch_all(query, (invocation,))
         return bool(rows) and await self._write(
             "schedule_run",
             rows[0]["id"],
-            replace(outcome, evidence=[{"kind": "invocation", "id": invocation}]),
+            replace(outcome, evidence=[{"kind": "invocation", "id": invocation}, *outcome.evidence]),
             rows[0]["status"] if task.id and is_stranded(rows[0]) else "running",
             ended_at=task.ended_at or time.time(),
             exit_code=task.exit_code,
@@ -215,7 +215,14 @@ def is_busy(error: Exception) -> bool:
 
 
 def is_stranded(row: Json) -> bool:
-    return str(row["status_reason_summary"]).startswith(STRANDED)
+    return _has_mark(row, STRANDED)
+
+
+def _has_mark(row: Json, mark: str) -> bool:
+    stored = row["status_evidence_refs"] or []
+    evidence = json.loads(stored) if isinstance(stored, str) else stored
+    is_marked = any(piece.get("kind") == mark for piece in evidence)
+    return is_marked or compat.mark_of(row["status_reason_summary"] or "") == mark
 
 
 def _is_claim(entry: Json) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from . import Json, bridge, log
@@ -50,9 +51,9 @@ class Stranded:
 
         if not run["is_running"]:
             code, rows = run["exit_code"], Rows(self._db)
-            task = Task(
-                "completed" if code == 0 else "failed", f"{STRANDED}. It {run['advice']}", exit_code=code
-            )
-            await rows.end_schedule_run(run["invocation"], task, task.outcome())
-            await rows.end_invocation(run["invocation"], task, task.outcome())
+            detail = f"The queue cannot follow this run with this version of lionagi. It {run['advice']}"
+            task = Task("completed" if code == 0 else "failed", detail, exit_code=code)
+            outcome = replace(task.outcome(), evidence=[{"kind": STRANDED}])
+            await rows.end_schedule_run(run["invocation"], task, outcome)
+            await rows.end_invocation(run["invocation"], task, outcome)
             await end_dead(self._db, run["invocation"])

@@ -9,7 +9,8 @@ use crate::config::host_name;
 use crate::domain::agent_options::Access;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::capability::host_of_worker;
-use crate::domain::ending::{Cost, Ending, UNMET, rounded_usd, storable};
+use crate::domain::compat::stored_text;
+use crate::domain::ending::{Cost, Ending, rounded_usd, storable};
 use crate::domain::json::{self, Value};
 use crate::domain::kinds::COMMAND;
 use crate::domain::limit::used;
@@ -69,15 +70,15 @@ pub(super) async fn brief(
         *budget = left;
     }
     let history = services.read(|| task_history(task.id.clone())).await;
-    briefing.retry_reason = history.iter().rev().find_map(retry_reason);
-    if briefing.retry_reason.as_ref().is_some_and(|reason| reason.starts_with(UNMET)) {
-        briefing.check_output = Some(earlier.check_output.unwrap_or_default());
+    if let Some((reason, has_failed_check)) = history.iter().rev().find_map(retry_reason) {
+        briefing.retry_reason = Some(reason);
+        briefing.check_output = has_failed_check.then(|| earlier.check_output.unwrap_or_default());
     }
     Ok(briefing)
 }
 
-/// Why an attempt ended, unless it never got to the work.
-fn retry_reason(entry: &HistoryEntry) -> Option<String> {
+/// Why an attempt ended and whether it missed its contract, unless it never got to the work.
+fn retry_reason(entry: &HistoryEntry) -> Option<(String, bool)> {
     let is_idle = [ReasonCode::START_FAILED, ReasonCode::SESSION_LOST]
         .map(ReasonCode::as_str)
         .contains(&&*entry.reason_code);
@@ -86,12 +87,11 @@ fn retry_reason(entry: &HistoryEntry) -> Option<String> {
     }
     if entry.reason_code == ReasonCode::ACCOUNT.as_str() {
         // The stored reason has instructions for the user, which the agent must not follow.
-        return Some("the provider rejected the account".into());
+        return Some(("the provider rejected the account".into(), false));
     }
     let summary = entry.reason_summary.as_deref()?;
-    let cause =
-        summary.rsplit_once("): next attempt").and_then(|(start, _)| start.split_once(" ("));
-    Some(cause.map_or(summary, |(_, cause)| cause).to_owned())
+    let grounds = stored_text::grounds(entry.evidence_refs.as_ref().map(|it| &*it.0), Some(summary));
+    Some((grounds.failure.unwrap_or_else(|| summary.into()), grounds.unmet.is_some()))
 }
 
 fn directory(settings: &TaskSettings) -> String {

@@ -10,8 +10,9 @@ use crate::config::host_name;
 use crate::domain::cause::cause;
 use crate::domain::describe::describe;
 use crate::domain::ending::storable;
+use crate::domain::grounds::{Grounds, StartFault};
 use crate::domain::health::LONG_RUN;
-use crate::domain::obstacles::{CANNOT_START_ON, Traits, start_problem};
+use crate::domain::obstacles::{Traits, start_problem};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
@@ -92,7 +93,6 @@ pub(super) fn admit(services: &Services, traits: Traits) -> Result<(), LaunchFai
 }
 
 fn reason(why: &str) -> String {
-    let why = why.rsplit_once(" (errno ").map_or(why, |(why, _)| why);
     shortened(&storable(&masked(why)).replace('\n', " "), MAX_REASON_CHARS)
 }
 
@@ -109,7 +109,8 @@ async fn read_settings(services: &Services, task_id: &str) -> TaskSettings {
 async fn hand_over(services: &Services, task_id: &str, code: ReasonCode, why: &str) -> Outcome {
     release(services, task_id).await;
     services.due.wake();
-    Outcome::Requeued(Reason::new(code, format!("{CANNOT_START_ON}{}: {why}", host_name())))
+    let reason = Reason::new(code, format!("cannot start on {}: {why}", host_name()));
+    Outcome::Requeued(reason.with_grounds(&Grounds { is_handed_over: true, ..Grounds::default() }))
 }
 
 /// Ends this machine's reservation of a task, which an earlier attempt may have made.
@@ -142,15 +143,19 @@ pub(super) async fn put_off(
     Some(hand_over(services, task_id, ReasonCode::START_FAILED, &why).await)
 }
 
-/// Requeues a task from another host that has failed before its work began. `has_run` is whether any process was started for it.
+/// Requeues a task from another host that has failed before its work began. `fault` is what its runner has reported, and
+/// `has_run` whether any process was started for it.
 pub(super) async fn refusal(
     services: &Services,
     Attempt { task_id, .. }: &Attempt,
     outcome: &Outcome,
+    fault: Option<StartFault>,
     has_run: bool,
 ) -> Option<Outcome> {
     let Outcome::Ended(ending) = outcome else { return None };
-    let is_candidate = ending.exit_code == 127 || start_problem(ending, "", false).is_some();
+    let fault = fault.or(ending.reason.grounds().start);
+    let is_candidate =
+        ending.exit_code == 127 || start_problem(ending, fault.clone(), "", false).is_some();
     if !services.is_store_shared || !is_candidate {
         return None;
     }
@@ -159,7 +164,7 @@ pub(super) async fn refusal(
     // A runner reports the start errors of its task. In a workflow, they may follow steps that did their work.
     let has_run = has_run && (kind == WORKFLOW || !needs_runner(kind, &settings));
     let line = describe(kind, task.action_args.value().as_object()?);
-    let why = reason(&start_problem(ending, &line, has_run)?);
+    let why = reason(&start_problem(ending, fault, &line, has_run)?);
     if !is_foreign(services, task_id, &settings).await {
         return None;
     }

@@ -16,6 +16,8 @@ use super::{host, merges, output, results, sharing, worktrees};
 use crate::actors::services::Services;
 use crate::actors::state::{State, TaskEnded};
 use crate::domain::ending::{EndedBy, Ending, Execution};
+use crate::domain::grounds::{Grounds, StartFault};
+use crate::domain::kinds::COMMAND;
 use crate::domain::obstacles::Traits;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, read_args};
@@ -23,9 +25,10 @@ use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::execution::guardian::keep;
 use crate::execution::{LaunchFailure, TaskEnd};
-use crate::guardian::{AttemptDir, TaskDir};
+use crate::guardian::{AttemptDir, Findings, TaskDir};
 use crate::launch::{LI_NOT_FOUND, failure};
 use crate::off_thread::off_thread;
+use crate::runner::script::needs_runner;
 use crate::store::ops::{
     AgentReport, AttemptEnd, Finish, FinishWith, LastOutput, Loss, Outcome, Sequel, StoredSettings,
     StoredTask, find_settings, find_task, is_stored,
@@ -73,6 +76,7 @@ pub(crate) struct Belongings {
     pub worktree: bool,
     pub snapshot: bool,
     pub gpus: bool,
+    runner: bool,
     results: Sources,
     /// Only on a shared store.
     traits: Option<Traits>,
@@ -83,6 +87,7 @@ impl Belongings {
         worktree: true,
         snapshot: true,
         gpus: true,
+        runner: true,
         results: Sources::Settings,
         traits: None,
     };
@@ -92,6 +97,7 @@ impl Belongings {
             worktree: settings.worktree.is_some(),
             snapshot: settings.snapshot.is_some(),
             gpus: settings.gpus.is_some(),
+            runner: needs_runner(COMMAND, settings),
             results: Sources::of(settings),
             traits,
         }
@@ -170,13 +176,23 @@ async fn conclude(
     };
     let is_silent = output::is_silent(services, attempt);
     let setup = found.as_ref().and_then(|found| found.failed_setup(&outcome));
-    let refusal =
-        host::refusal(services, attempt, setup.as_ref().unwrap_or(&outcome), end.is_some());
+    let has_failed = matches!(&outcome, Outcome::Ended(ending) if ending.exit_code != 0);
+    let Findings { unmet, start, .. } = match belongings.runner && has_failed && end.is_some() {
+        true => findings(services, &attempt.task_id).await,
+        false => Findings::default(),
+    };
+    let failure = setup.as_ref().unwrap_or(&outcome);
+    let refusal = host::refusal(services, attempt, failure, start, end.is_some());
     let (mut outcome, report) = match refusal.await.or(setup) {
         // The output is not the agent's.
         Some(failure) => (failure, None),
         None => output::look(services, attempt, is_silent, outcome, &mut end).await,
     };
+    if let (Outcome::Ended(ending), Some(_)) = (&mut outcome, &unmet)
+        && ending.reason.code == ReasonCode::EXIT_NONZERO
+    {
+        ending.reason.set_grounds(&Grounds { unmet, ..Grounds::default() });
+    }
     if belongings.gpus {
         let ending = if let Outcome::Ended(ending) = &mut outcome { Some(ending) } else { None };
         Box::pin(services.gpus.end(&attempt.task_id, ending)).await;
@@ -217,6 +233,12 @@ async fn conclude(
         committed.release(services, status).await;
     }
     status
+}
+
+/// What the runner of the latest attempt has passed on.
+async fn findings(services: &Services, task_id: &str) -> Findings {
+    let directory = services.slots.first().and_then(|slot| TaskDir::of(slot.path(), task_id));
+    off_thread(move || directory?.findings()).await.ok().flatten().unwrap_or_default()
 }
 
 /// A finished result is kept for as long as it takes: a busy, full or unreachable store is asked again. If an answer was
@@ -265,6 +287,7 @@ async fn store(
                 {
                     warn!("storing the outcome without the task's output");
                     ending.reason.summary = "the store rejected this task's output".into();
+                    ending.reason.set_grounds(&Grounds::default());
                     ending.error_detail = None;
                     (report, results) = (None, None);
                 }
@@ -326,6 +349,11 @@ pub(crate) fn outcome_of(services: &Services, result: &Result<TaskEnd, LaunchFai
         }
         Err(LaunchFailure::Failed(error)) => {
             Outcome::Ended(Ending::from(Execution::from(error.clone())))
+        }
+        Err(LaunchFailure::Invalid(error)) => {
+            let mut ending = Ending::from(Execution::from(error.clone()));
+            ending.reason.set_grounds(&Grounds { start: Some(StartFault::Task), ..Grounds::default() });
+            Outcome::Ended(ending)
         }
     }
 }

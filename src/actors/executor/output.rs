@@ -16,7 +16,7 @@ use crate::domain::cause::EarlierCause;
 use crate::domain::ending::{EndedBy, Usage, storable};
 use crate::domain::json;
 use crate::domain::kinds::need_li;
-use crate::domain::limit::{LONGEST_PAUSE, parked_for};
+use crate::domain::limit::LONGEST_PAUSE;
 use crate::domain::notation;
 use crate::domain::reason::ReasonCode;
 use crate::domain::run::Attempt;
@@ -202,7 +202,7 @@ async fn parked(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -
     let shortest = if has_asked { 0.0 } else { SHORTEST_PAUSE };
     let until = until.unwrap_or(now + UNKNOWN_PAUSE).clamp(now + shortest, now + LONGEST_PAUSE);
     info!(until, what, "parked");
-    let why = ended.behind_li.map(|agent| parked_for(agent.name)).unwrap_or_default() + &what;
+    let why = ended.behind_li.map(|agent| format!("{}: ", agent.name)).unwrap_or_default() + &what;
     Some(Outcome::Parked { until, why, closes: ended.limits() })
 }
 

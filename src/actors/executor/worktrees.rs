@@ -14,6 +14,7 @@ use crate::actors::services::patience::{PAUSES, wait};
 use crate::actors::state::{Activity, Busy, State};
 use crate::config::host_name;
 use crate::domain::capability::host_of_worker;
+use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::{Ending, Execution, storable};
 use crate::domain::merge::MergeRequest;
 use crate::domain::reason::{Reason, ReasonCode};
@@ -191,7 +192,7 @@ async fn base_of(
 }
 
 fn cannot_open(why: &dyn std::fmt::Display) -> LaunchFailure {
-    failure("SpawnError", &format!("cannot create the worktree: {why}")).into()
+    failure(SPAWN_ERROR, &format!("cannot create the worktree: {why}")).into()
 }
 
 /// The tree of an attempt whose processes have gone.
@@ -256,7 +257,7 @@ impl Found {
         let output = ending.error_detail.as_deref().unwrap_or_default();
         let output =
             output.trim_end().strip_suffix(&format!("leasehold: {problem}")).unwrap_or(output);
-        let detail = format!("SpawnError: {problem}\n{output}").trim_end().to_owned();
+        let detail = format!("{SPAWN_ERROR}: {problem}\n{output}").trim_end().to_owned();
         Some(Outcome::Ended(Execution { exit_code: 1, detail }.into()))
     }
 

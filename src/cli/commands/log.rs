@@ -11,6 +11,8 @@ use leasehold::domain::describe::quoted;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::COMMAND;
 use leasehold::domain::words::{plural, shortened};
+use leasehold::domain::ending::start_failure;
+use leasehold::domain::reason::ReasonCode;
 use leasehold::store::Run;
 use leasehold::types::Batch;
 
@@ -408,7 +410,9 @@ fn is_over(task: &Run) -> bool {
 
 fn no_output(task: &Run, attempt: i32) -> String {
     let (id, latest) = (&task.id, task.lease_attempts);
-    match outcome_of(task).filter(|how| attempt == latest && how.contains("cannot start")) {
+    let is_unstarted = task.error_detail.as_deref().and_then(start_failure).is_some()
+        || task.status_reason_code.as_deref() == Some(ReasonCode::START_FAILED.as_str());
+    match outcome_of(task).filter(|_| attempt == latest && is_unstarted) {
         Some(how) => format!("attempt {attempt} has no output: {how}"),
         None if attempt > latest => {
             format!("task {id} has no attempt {attempt}; its latest is attempt {latest}")

@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use crate::client::Queue;
 use crate::client::left_out::LeftOutReason;
 use crate::config::host_name;
-use crate::domain::ending::UNMET;
-use crate::domain::merge::{MergeRequest, ResultState, TaskResult, UNRESOLVED, merged_branch};
-use crate::domain::reason::ReasonCode;
+use crate::domain::grounds::Unmet;
+use crate::domain::merge::{Checked, MergeRequest, ResultState, TaskResult, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::worktree::{TARGET, Worktree};
@@ -175,7 +174,6 @@ impl Queue {
 
     /// Why the merge queue has stopped at this merge or repair.
     async fn problem_of(&self, last: &Run, state: ResultState) -> Result<Option<String>, Error> {
-        let summary = last.status_reason_summary.as_deref().unwrap_or_default();
         let why = outcome_of(last).unwrap_or_else(|| last.status.clone());
         if let Some(request) = last.merge_request() {
             let verb = if request.is_revert { "discarded" } else { "merged" };
@@ -192,14 +190,13 @@ impl Queue {
         }
         let request = self.stored_task(last).await.ok().and_then(|it| it.settings.options().repair);
         let request = request.unwrap_or_default();
-        let is_unmet =
-            last.status_reason_code.as_deref() == Some(ReasonCode::CONTRACT_UNMET.as_str());
+        let grounds = last.grounds();
         let why = match attention_of(last) {
             Some(attention) => format!("its repair needs attention: {attention}"),
-            None if is_unmet && summary.contains(UNRESOLVED) => request.still(&request.obstacle),
-            None if is_unmet => {
-                request.still(&format!("fails ({})", summary.trim_start_matches(UNMET)))
-            }
+            None if let Some(unmet) = &grounds.unmet => match unmet {
+                Unmet::Markers(_) => request.still(&request.obstacle),
+                _ => request.still(&format!("fails ({unmet}{})", grounds.advice())),
+            },
             None if last.needs_reply() => {
                 format!("{}, and its repair needs a reply", request.obstacle)
             }
@@ -291,11 +288,14 @@ fn ask_git(
         if !task_ids.is_empty()
             && let Ok((check, stat, warning)) = repository.summary(&target)
         {
+            let by_hand = || {
+                format!("{}: it was changed by hand, or its reflog has expired", Checked::Nothing.text())
+            };
             branches.push(MergedBranch {
                 repository: path.clone(),
                 branch: merged_branch(base_branch),
                 base_branch: base_branch.clone(),
-                check: masked(&check),
+                check: masked(&check.as_ref().map_or_else(by_hand, Checked::text)),
                 warning: warning.into_iter().chain(unwanted).reduce(|a, b| format!("{a}; {b}")),
                 files: stat.files,
                 insertions: stat.insertions,

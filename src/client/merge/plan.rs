@@ -146,13 +146,12 @@ impl Queue {
         {
             return refused(&why, advice);
         }
-        let accepted = [&stored.task, &latest].map(|task| attention_of(task).unwrap_or_default());
+        let seen = [&stored.task, &latest].map(|task| task.grounds().attention).concat();
         let request = MergeRequest {
-            accepted: Some(accepted.join("; ")),
             is_restored: matches!(result.state, ResultState::Discarded | ResultState::Deleted),
             ..stored.into()
         };
-        self.queue_step(entry, request, options).await
+        self.queue_step(entry, request.accepting(seen), options).await
     }
 
     async fn discard_step(

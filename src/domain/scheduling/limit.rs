@@ -100,11 +100,6 @@ pub fn name_problem(name: &str) -> Option<&'static str> {
     )
 }
 
-/// A prefix for a parked task's reason. Opening the limit then wakes the task, even if it does not use that limit.
-pub(crate) fn parked_for(limit: &str) -> String {
-    format!("{limit}: ")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -7,10 +7,9 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::schedule::{ON_TIME, Times};
+use crate::domain::compat::stored_text;
 use crate::domain::text::timestamp;
 
-pub(crate) const NO_WORKER: &str = "no worker was running";
-const OVERDUE: &str = "no worker is running";
 /// The times of one span are counted one by one.
 const MAX_COUNTED: usize = 10_000;
 
@@ -69,7 +68,7 @@ pub(crate) struct Span {
     pub last_at: f64,
     pub cron: String,
     pub zone: String,
-    /// The note of the schedule. It is all that earlier releases store, so the cause is derived from it.
+    /// The stored note of the schedule. It is empty for times that no worker has seen yet.
     pub reason: String,
 }
 
@@ -79,7 +78,7 @@ impl Span {
         let until = Some(now - ON_TIME).filter(|until| self.first_at <= *until)?;
         let latest = self.times().and_then(|times| times.latest(until));
         let last_at = latest.map_or(self.first_at, |at| at.max(self.first_at));
-        Some(Span { last_at, reason: OVERDUE.into(), ..self })
+        Some(Span { last_at, reason: String::new(), ..self })
     }
 
     fn times(&self) -> Option<Times> {
@@ -88,14 +87,9 @@ impl Span {
 
     fn cause(&self) -> MissedCause {
         match self.reason.as_str() {
-            OVERDUE => MissedCause::Overdue,
-            reason if reason.starts_with(NO_WORKER) => MissedCause::NoWorker,
-            reason
-                if reason.starts_with("the previous task")
-                    || reason.ends_with("have not ended") =>
-            {
-                MissedCause::Overlap
-            }
+            "" => MissedCause::Overdue,
+            note if stored_text::is_no_worker(note) => MissedCause::NoWorker,
+            note if stored_text::is_overlap(note) => MissedCause::Overlap,
             _ => MissedCause::NotSubmitted,
         }
     }
@@ -119,7 +113,11 @@ pub(crate) fn summarize(mut spans: Vec<Span>, since: f64) -> Vec<MissedRuns> {
             let sum = sums.entry((span.schedule.clone(), cause)).or_insert_with(|| MissedRuns {
                 schedule: span.schedule,
                 cause,
-                reason: if cause == MissedCause::NoWorker { NO_WORKER.into() } else { span.reason },
+                reason: match cause {
+                    MissedCause::Overdue => "no worker is running".into(),
+                    MissedCause::NoWorker => "no worker was running".into(),
+                    _ => span.reason,
+                },
                 count: 0,
                 is_count_partial: false,
                 last_at: span.last_at,

@@ -8,16 +8,16 @@ use std::collections::HashMap;
 use serde::{Deserialize, Serialize};
 
 use super::health::{LONG_RUN, MAX_STREAK, family_of, probe_delay};
+use crate::domain::compat::stored_text::{spawn_error, start_fault};
 use crate::domain::tasks::describe::describe;
-use crate::domain::tasks::ending::{Ending, start_failure};
+use crate::domain::tasks::ending::Ending;
+use crate::domain::tasks::grounds::{CommandEnd, StartFault};
 use crate::domain::tasks::kinds::COMMAND;
 use crate::domain::tasks::reason::ReasonCode;
 use crate::domain::tasks::settings::TaskSettings;
 use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::Map;
 
-/// Begins the reason of a task that a host has requeued.
-pub(crate) const CANNOT_START_ON: &str = "cannot start on ";
 /// The first and the longest delay before a start is tried again.
 const BACKOFF: (f64, f64) = (60.0, 600.0);
 /// After this many different obstacles in one batch, the host leaves all of it. Each row may have its own directory.
@@ -28,14 +28,6 @@ const MEMORY: f64 = 3600.0;
 const DOUBT: f64 = 10.0;
 /// Beside a quick failure, an attempt on the same host may just be slow to start.
 const SLOW_START: f64 = 1.0;
-/// The start errors that no other host would avoid.
-const OF_TASK: [&str; 5] = [
-    "too long for the kernel",
-    "there is a NUL byte",
-    "the command is empty",
-    "the name of a variable",
-    "cannot open the output file",
-];
 
 /// What a task has in common with others, as hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -99,7 +91,7 @@ pub(crate) fn first_program(line: &str) -> &str {
 
 /// Why an attempt never got to its work, if another host might. `line` is its command, and `has_run` whether a process of the task
 /// itself wrote the output.
-pub(crate) fn start_problem(ending: &Ending, line: &str, has_run: bool) -> Option<String> {
+pub(crate) fn start_problem(ending: &Ending, fault: Option<StartFault>, line: &str, has_run: bool) -> Option<String> {
     let detail = ending.error_detail.as_deref()?;
     let lines: Vec<&str> = detail.lines().filter(|line| !line.trim().is_empty()).collect();
     let (first, last) = (*lines.first()?, *lines.last()?);
@@ -115,14 +107,13 @@ pub(crate) fn start_problem(ending: &Ending, line: &str, has_run: bool) -> Optio
         return (is_missing && lines.len() == 1)
             .then(|| format!("there is no program {program:?}"));
     }
-    let error = |line| Some(start_failure(line)?.split_once(": ")?.1.to_owned());
-    let why = error(first).or_else(|| error(last)).filter(|_| !has_run)?;
-    match why.strip_prefix("the setup command ") {
-        Some("failed with exit code 126" | "failed with exit code 127") if lines.len() > 1 => {
+    let why = spawn_error(first).or_else(|| spawn_error(last)).filter(|_| !has_run)?;
+    match fault.or_else(|| start_fault(why)) {
+        None | Some(StartFault::Setup(CommandEnd::Unstarted(_))) => Some(why.into()),
+        Some(StartFault::Setup(end)) if end.is_unstarted() && lines.len() > 1 => {
             Some(format!("the setup command failed: {last}"))
         }
-        Some(rest) => rest.starts_with("cannot be run").then_some(why),
-        None => (!OF_TASK.iter().any(|fault| why.contains(fault))).then_some(why),
+        Some(_) => None,
     }
 }
 

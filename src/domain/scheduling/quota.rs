@@ -14,8 +14,14 @@ use crate::domain::text::words::plural;
 pub(crate) const DAY: f64 = 86400.0;
 /// Resets that are closer than this many seconds belong to the same week.
 const SAME_RESET: f64 = 3600.0;
-/// How the advice begins in the reason of a limit that its quota closes.
-pub(crate) const ADVICE: &str = "; to continue now run `leasehold limit set ";
+
+/// A bound that is reached.
+pub(crate) struct Hold {
+    /// In Unix seconds.
+    pub until: f64,
+    pub why: String,
+    pub advice: String,
+}
 
 /// A reading of an account's weekly quota.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -120,6 +126,10 @@ impl Quota {
 
     /// Until when the bounds let no attempt start, in Unix seconds, and why.
     pub fn hold(&self) -> Option<(f64, String)> {
+        self.reached().map(|Hold { until, why, advice }| (until, format!("{why}; {advice}")))
+    }
+
+    pub(crate) fn reached(&self) -> Option<Hold> {
         let reserve = || {
             let (used, reserve) = self.used_percent.zip(self.reserve_percent)?;
             let why = format!("{used}% of the week used, and {reserve}% is reserved");
@@ -128,8 +138,8 @@ impl Quota {
         let spend = || Some((self.spent_until?, self.spending_in_words()?, "--spend none"));
         let (times, whys, flags): (Vec<_>, Vec<_>, Vec<_>) =
             reserve().into_iter().chain(spend()).collect();
-        let why = format!("{}{ADVICE}{} {}`", whys.join(", "), self.name, flags.join(" "));
-        Some((times.into_iter().reduce(f64::max)?, why))
+        let advice = format!("to continue now run `leasehold limit set {} {}`", self.name, flags.join(" "));
+        Some(Hold { until: times.into_iter().reduce(f64::max)?, why: whys.join(", "), advice })
     }
 
     /// Closes the limit while a bound is reached, unless it is closed for longer.

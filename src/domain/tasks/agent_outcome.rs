@@ -3,8 +3,8 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::reason::ReasonCode;
-use crate::domain::text::json::{Map, Value};
+use super::reason::{Reason, ReasonCode};
+use crate::domain::text::json::Value;
 use crate::domain::text::stored_names::stored_names;
 
 stored_names! {
@@ -48,11 +48,14 @@ pub(crate) struct Declared {
 }
 
 impl Declared {
-    pub fn evidence(self) -> Option<Map> {
-        Value::of(&self).ok()?.as_object().cloned()
+    pub fn attach_to(self, reason: &mut Reason) {
+        let grounds = reason.grounds();
+        reason.evidence_refs.extend(Value::of(&self).ok().and_then(|it| it.as_object().cloned()));
+        reason.set_grounds(&grounds);
     }
 
     pub fn of_evidence(stored: &str) -> Option<Declared> {
-        serde_json::from_str::<[Declared; 1]>(stored).ok().map(|[declared]| declared)
+        let all: Vec<serde_json::Value> = serde_json::from_str(stored).ok()?;
+        all.into_iter().find_map(|one| serde_json::from_value(one).ok())
     }
 }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::describe::describe;
+use super::grounds::CommandEnd;
 use super::json_schema as schema;
 use super::kinds::COMMAND;
 use crate::domain::text::harmless::cut;
@@ -17,11 +18,6 @@ use crate::domain::text::secret;
 pub const CHECK: &str = "check";
 /// The default timeout of a check command, in seconds.
 pub const CHECK_SECONDS: f64 = 60.0;
-/// Part of the problem of a check whose process could not be started.
-pub(crate) const CANNOT_RUN: &str = "cannot be run";
-/// Ends the problem of an agent's task that is not retried for that.
-pub(crate) const UNSTARTED_CHECK: &str =
-    "; it does not start, so fix it or reply with --check or --setup";
 /// How tools report that the test runner or the script of a check is missing.
 const NOT_INSTALLED: [&str; 12] = [
     ": No module named pytest",
@@ -243,15 +239,14 @@ impl Check {
 
     /// If this failure shows that the check did not start, how many runs of an agent it is worth. An agent can repair a script
     /// of the project, but cannot install a program.
-    pub(crate) fn max_runs(&self, problem: &str, output: &str) -> Option<u32> {
+    pub(crate) fn max_runs(&self, end: &CommandEnd, output: &str) -> Option<u32> {
         let is_unknown = |program: &str| {
             let said = ["not found", "command not found"].map(|end| format!(": {program}: {end}"));
             !program.contains('/')
-                && (problem.contains(CANNOT_RUN)
-                    || said.iter().any(|end| output.trim_end().ends_with(end)))
+                && (matches!(end, CommandEnd::Unstarted(_))
+                    || said.iter().any(|last| output.trim_end().ends_with(last)))
         };
-        let is_unstarted = problem.contains(CANNOT_RUN)
-            || ["exit code 126", "exit code 127"].iter().any(|code| problem.ends_with(code))
+        let is_unstarted = end.is_unstarted()
             || output
                 .lines()
                 .rev()

@@ -3,9 +3,12 @@
 use serde::Deserialize;
 
 use super::contract::leftovers_in_words;
+use super::grounds::Grounds;
 use super::reason::{Reason, ReasonCode};
 use super::status::Status;
 use super::workflow::Place;
+pub use crate::domain::compat::stored_text::{ATTENTION, UNMET};
+use crate::domain::compat::stored_text::{silent_exit, spawn_error};
 use crate::domain::text::json::Value;
 use crate::domain::text::stored_names::stored_names;
 
@@ -143,16 +146,10 @@ impl From<Execution> for Ending {
             let reason = Reason::new(ReasonCode::COMPLETED, "task execution completed");
             return Ending { status: Status::Completed, reason, exit_code, error_detail: None };
         }
-        let detail = if detail.is_empty() { format!("exit code {exit_code}") } else { detail };
+        let detail = if detail.is_empty() { silent_exit(exit_code) } else { detail };
         Ending::failed(ReasonCode::EXIT_NONZERO, exit_code, storable(&detail))
     }
 }
-
-/// The beginning of the reason of a completed task that needs attention. An index has this text.
-pub const ATTENTION: &str = "exit code 0, but ";
-
-/// The beginning of the reason when a task exited with code 0 but did not meet its completion contract.
-pub const UNMET: &str = "exit code 0, but the contract is not met: ";
 
 /// Says why a task could not be started, if these are the details of such a failure.
 ///
@@ -163,8 +160,7 @@ pub const UNMET: &str = "exit code 0, but the contract is not met: ";
 /// assert_eq!(start_failure("exit code 7"), None);
 /// ```
 pub fn start_failure(detail: &str) -> Option<String> {
-    let why = detail.lines().find_map(|line| line.strip_prefix("SpawnError: "))?;
-    Some(format!("cannot start: {why}"))
+    Some(format!("cannot start: {}", spawn_error(detail)?))
 }
 
 impl Ending {
@@ -198,17 +194,20 @@ impl Ending {
     /// Marks a successful task as needing attention, if there are reasons.
     #[must_use]
     pub(crate) fn needing_attention(mut self, reasons: impl IntoIterator<Item = String>) -> Ending {
-        let reasons: Vec<String> = reasons.into_iter().collect();
-        if self.status == Status::Completed && !reasons.is_empty() {
-            self.reason.summary = storable(&format!("{ATTENTION}{}", reasons.join("; ")));
+        let attention: Vec<String> = reasons.into_iter().map(|it| storable(&it)).collect();
+        if self.status == Status::Completed && !attention.is_empty() {
+            self.reason.summary = format!("{ATTENTION}{}", attention.join("; "));
+            self.reason.set_grounds(&Grounds { attention, ..Grounds::default() });
         }
         self
     }
 
     /// As [`Ending::needing_attention`], after the reasons that it already has.
     pub(crate) fn add_attention(&mut self, reasons: Vec<String>) {
-        let earlier = self.reason.summary.strip_prefix(ATTENTION).map(str::to_owned);
-        *self = self.clone().needing_attention(earlier.into_iter().chain(reasons));
+        if !reasons.is_empty() {
+            let earlier = self.reason.grounds().attention;
+            *self = self.clone().needing_attention(earlier.into_iter().chain(reasons));
+        }
     }
 
     /// The failure of an agent that needs a reply. Its process has succeeded.

@@ -6,6 +6,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::domain::compat::stored_text;
 use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::{self, Map};
 use crate::domain::text::words::plural;
@@ -16,10 +17,6 @@ pub(crate) const MAX_REPAIRS: u32 = 2;
 pub(crate) const MERGED_PREFIX: &str = "leasehold-merged/";
 /// Begins the name of the limit that admits one repair at a time for a branch.
 pub(crate) const REPAIR_LIMIT: &str = "leasehold:repair:";
-pub(crate) const PASSED: &str = "check passed";
-pub(crate) const NOT_CHECKED: &str = "not checked";
-/// Begins the problem of a repair that has not finished its merge.
-pub(crate) const UNRESOLVED: &str = "conflict markers remain in ";
 
 /// The arguments of a merge. A repair keeps those of the merge that it follows.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,8 +33,11 @@ pub(crate) struct MergeRequest {
     pub is_revert: bool,
     /// Whether the result had been discarded.
     pub is_restored: bool,
-    /// If a user has asked for the merge, the reasons for attention that the task had then.
+    /// If a user has asked for the merge, the reasons for attention that the task had then, as earlier releases read them.
     pub accepted: Option<String>,
+    /// The same, one by one.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub accepted_reasons: Vec<String>,
     pub repairs: u32,
     /// The reason for the latest repair, such as `conflicts with todo.1 in a.py`.
     pub obstacle: String,
@@ -54,6 +54,20 @@ impl MergeRequest {
             .ok()
             .and_then(|it| it.as_object().cloned())
             .unwrap_or_default()
+    }
+
+    /// Records that a user has asked for the merge, despite these reasons for attention.
+    pub fn accepting(self, reasons: Vec<String>) -> MergeRequest {
+        MergeRequest { accepted: Some(reasons.join("; ")), accepted_reasons: reasons, ..self }
+    }
+
+    /// Whether a user has seen each of these reasons for attention. Otherwise the work is not merged.
+    pub fn accepts(&self, reasons: &[String]) -> bool {
+        let known = match (&self.accepted, self.accepted_reasons.is_empty()) {
+            (Some(words), true) => &stored_text::accepted(words),
+            _ => &self.accepted_reasons,
+        };
+        reasons.iter().all(|reason| known.contains(reason))
     }
 
     pub fn repair_limit(&self) -> String {
@@ -138,6 +152,35 @@ pub(crate) struct Candidate {
     /// Whether a user has accepted a check with warnings.
     pub accepts_doubts: bool,
     pub verdict: Option<Verdict>,
+}
+
+/// What the checks of a merge have shown.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Checked {
+    /// None of its tasks has a check.
+    Nothing,
+    Passed,
+    /// They have passed, but may not have seen this code. The text follows [`stored_text::PASSED`].
+    Doubted(String),
+}
+
+impl Checked {
+    /// The form in the reflog and in a report.
+    pub fn text(&self) -> String {
+        match self {
+            Checked::Nothing => stored_text::NOT_CHECKED.into(),
+            Checked::Passed => stored_text::PASSED.into(),
+            Checked::Doubted(doubts) => format!("{}{doubts}", stored_text::PASSED),
+        }
+    }
+
+    pub fn parse(text: &str) -> Checked {
+        match text.strip_prefix(stored_text::PASSED) {
+            None => Checked::Nothing,
+            Some("") => Checked::Passed,
+            Some(doubts) => Checked::Doubted(doubts.into()),
+        }
+    }
 }
 
 /// The result of an attempt to merge.

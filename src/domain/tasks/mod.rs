@@ -8,6 +8,7 @@ pub mod contract;
 pub mod describe;
 pub mod ending;
 pub mod event;
+pub(crate) mod grounds;
 pub mod idempotency_key;
 pub mod json_schema;
 pub mod kinds;

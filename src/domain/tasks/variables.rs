@@ -48,7 +48,9 @@ impl TaskSettings {
     /// Does that for each variable that was spelled out with the shell's own value, as by `--env TOKEN=$TOKEN`.
     pub(crate) fn mark_equal(&mut self, in_shell: impl Fn(&str) -> Option<String>) {
         let is_equal = |(name, value): &(&String, &String)| {
-            !is_harmless(name, value) && in_shell(name).as_ref() == Some(value)
+            in_shell(name).as_ref() == Some(value)
+                && !is_harmless(name, value)
+                && self.refilled().all(|refilled| refilled != *name)
         };
         let names: Vec<String> = self.env.iter().filter(is_equal).map(|it| it.0.clone()).collect();
         self.mark_copied(names);

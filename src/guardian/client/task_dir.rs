@@ -11,6 +11,7 @@ use tracing::warn;
 
 use super::names::directory_name;
 use crate::agents::{UsageLimit, is_session, li};
+use crate::domain::grounds::{StartFault, Unmet};
 use crate::domain::json::Map;
 use crate::process::{damage, disk};
 
@@ -52,6 +53,8 @@ pub(crate) struct Findings {
     pub warning: Option<String>,
     /// How much of the end of the standard output and of the standard error is the check's, and so has no results.
     pub check_bytes: [usize; 2],
+    pub unmet: Option<Unmet>,
+    pub start: Option<StartFault>,
 }
 
 impl TaskDir {

@@ -128,6 +128,12 @@ impl SpawnError {
     pub fn is_resource_exhausted(&self) -> bool {
         self.fault == SpawnFault::ResourcesExhausted
     }
+
+    /// Whether the task would fail like this on any host.
+    pub(crate) fn is_of_task(&self) -> bool {
+        use SpawnFault::{ArgumentTooLong, NoProgram, NulByte, VariableName};
+        matches!(self.fault, NoProgram | NulByte { .. } | VariableName | ArgumentTooLong { .. })
+    }
 }
 
 impl fmt::Display for SpawnError {

@@ -17,9 +17,6 @@ use crate::view::harmless::harmless;
 
 pub(super) const PATH: &str = "/new";
 
-/// The start of advice that only suits a JSON body.
-const ABOUT_JSON: &str = ". A string runs in sh";
-
 #[derive(Clone, Copy, PartialEq)]
 enum Form {
     Text,
@@ -79,7 +76,7 @@ pub(super) async fn post(web: Data<Web>, request: HttpRequest, body: Payload) ->
         // The key stays after other errors: a task may have been stored although the answer was lost.
         let (key, error) = match ["idempotency_conflict", "removed"].contains(&problem.code.as_str()) {
             true => (new_key()?, "This form has already queued a task. Submit it again to queue another."),
-            false => (fields.text("key").to_owned(), problem.detail.split(ABOUT_JSON).next().unwrap_or_default()),
+            false => (fields.text("key").to_owned(), problem.in_form.as_deref().unwrap_or(&problem.detail)),
         };
         Ok(Reply::Page(status_of(&problem), form(&web, is_agent, &fields, &key, Some(error)).await?))
     })

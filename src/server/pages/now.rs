@@ -10,7 +10,9 @@ use leasehold::domain::limit::used;
 use leasehold::domain::missed::MissedRuns;
 use leasehold::domain::pause::Pause;
 use leasehold::domain::secret::masked;
+use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, TASK};
+use leasehold::internal::of_limits;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use maud::{Markup, html};
@@ -275,8 +277,7 @@ fn groups(web: &Web, seen: &Overview, limits: &[Limit], labels: &Labels) -> Vec<
     let reasons = reasons(None, firsts, found.clone());
     let mut groups: Vec<Reason> = Vec::new();
     for ((waiting, found), reason) in seen.waiting.iter().zip(&found).zip(reasons) {
-        let blocks = found.iter().find(|finding| finding.blocks);
-        let mut group = group(waiting, blocks, &masked(&reason.unwrap_or_default()), limits);
+        let mut group = group(waiting, found, &masked(&reason.unwrap_or_default()), limits);
         let task = &waiting.first;
         let name = labels.name(task).map_or_else(|| command_of(task), str::to_owned);
         group.some.push((task.id.clone(), name.chars().take(LONGEST).collect()));
@@ -292,22 +293,22 @@ fn groups(web: &Web, seen: &Overview, limits: &[Limit], labels: &Labels) -> Vec<
     groups
 }
 
-fn group(waiting: &Waiting, blocks: Option<&Finding>, reason: &str, limits: &[Limit]) -> Reason {
+fn group(waiting: &Waiting, found: &[Finding], reason: &str, limits: &[Limit]) -> Reason {
     let needs = waiting.first.required_capabilities.as_ref().map_or("", |needs| needs.0.as_str());
+    let blocks = found.iter().find(|finding| finding.blocks);
     let what = blocks.map(|finding| masked(&without_advice(&finding.what))).unwrap_or_default();
-    let of_limit = blocks.filter(|finding| finding.check == "limit").and_then(|_| {
-        let mut used = used(needs);
-        used.find_map(|name| Some((name, what.split_once(&format!("limit {name} is "))?.1)))
-    });
+    let of_limit = of_limits(used(needs), found).find(|(_, finding)| Some(*finding) == blocks);
+    let is_retried = waiting.first.state() == Some(Status::RetryWait);
     let (reason, detail) = match (of_limit, blocks) {
-        (Some((name, detail)), _) => (format!("waiting for the limit {name}"), detail.to_owned()),
+        (Some((name, _)), _) => (format!("waiting for the limit {name}"), what),
         // Places in the queue are all the same reason.
         (None, None) => ("waiting for a free worker slot".into(), String::new()),
-        (None, Some(finding)) if finding.check == TASK || finding.short.at.is_some() => {
-            let reason = reason.replace("not before ", "waiting until ");
-            (reason.replace("after ", "waiting for "), String::new())
-        }
-        (None, Some(_)) => (reason.to_owned(), what.clone()),
+        (None, Some(finding)) => match finding.short.at {
+            _ if finding.check == TASK => (what, String::new()),
+            Some(_) if is_retried => (reason.to_owned(), String::new()),
+            Some(at) => (format!("waiting until {}", short_time(at)), String::new()),
+            None => (reason.to_owned(), what),
+        },
     };
     let is_closed = |name: &&str| {
         limits.iter().any(|limit| limit.name == **name && limit.is_closed && !limit.is_held())

@@ -12,7 +12,8 @@ use super::batches::halted_limits;
 use super::new_notification::forget_closing;
 use super::{Operation, quotas};
 use crate::domain::batch::is_batch_limit;
-use crate::domain::limit::{Limit, UNTIL_OPENED, parked_for, used};
+use crate::domain::compat::stored_text;
+use crate::domain::limit::{Limit, UNTIL_OPENED, used};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
@@ -96,21 +97,22 @@ impl Operation for CloseLimit {
 
 /// Wakes the parked tasks that use this limit, or that have closed it.
 fn wake_parked(conn: &mut AnyConn, limit: &str) -> QueryResult<()> {
-    let parked: Vec<(String, Option<JsonText>, Option<String>)> = schedule_runs::table
+    let parked: Vec<(String, Option<JsonText>, Option<JsonText>, Option<String>)> = schedule_runs::table
         .filter(schedule_runs::status.eq(Status::RetryWait.as_str()))
         .filter(schedule_runs::status_reason_code.eq(ReasonCode::PARKED.as_str()))
         .select((
             schedule_runs::id,
             schedule_runs::required_capabilities,
+            schedule_runs::status_evidence_refs,
             schedule_runs::status_reason_summary,
         ))
         .load(conn)?;
-    let start = format!("parked: {}", parked_for(limit));
-    let has_closed = |why: &Option<String>| why.as_ref().is_some_and(|why| why.starts_with(&start));
-    let uses = |needs: &Option<JsonText>| {
-        needs.as_ref().is_some_and(|needs| used(&needs.0).any(|name| name == limit))
-    };
-    for (id, ..) in parked.iter().filter(|(_, needs, why)| uses(needs) || has_closed(why)) {
+    for (id, needs, evidence, summary) in &parked {
+        let grounds = stored_text::grounds(evidence.as_ref().map(|it| &*it.0), summary.as_deref());
+        let uses = needs.iter().flat_map(|needs| used(&needs.0));
+        if uses.chain(grounds.closed.iter().map(String::as_str)).all(|name| name != limit) {
+            continue;
+        }
         let task = leasehold_tasks::table.find(id);
         diesel::update(task).set(leasehold_tasks::wake_at.eq(0.0)).execute(conn)?;
     }

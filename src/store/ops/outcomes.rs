@@ -8,7 +8,9 @@ use super::tasks::{
     retry_pause, stored_settings, try_again_at,
 };
 use super::{Operation, fraction};
-use crate::domain::contract::{CHECK, UNSTARTED_CHECK};
+use crate::domain::compat::stored_text;
+use crate::domain::contract::CHECK;
+use crate::domain::grounds::{Grounds, Unmet};
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
 use crate::domain::notation::length_in_words;
 use crate::domain::reason::{Reason, ReasonCode};
@@ -144,11 +146,14 @@ impl Operation for Finish {
                         }
                         let problem = step.problem.unwrap_or_default();
                         let output = ending.error_detail.as_deref().unwrap_or_default();
-                        let is_hopeless =
-                            is_hopeless(conn, &self.attempt.task_id, &problem, output)?;
-                        let advice = if is_hopeless { UNSTARTED_CHECK } else { "" };
-                        let mut unmet = Ending::unmet(&(problem + advice), output);
+                        // The runner of an earlier release has left only the words.
+                        let how = ending.reason.grounds().unmet;
+                        let how = how.unwrap_or_else(|| stored_text::unmet(&problem));
+                        let is_hopeless = is_hopeless(conn, &self.attempt.task_id, &how, output)?;
+                        let grounds = Grounds { unmet: Some(how), is_hopeless, ..Grounds::default() };
+                        let mut unmet = Ending::unmet(&(problem + grounds.advice()), output);
                         unmet.reason.evidence_refs.clone_from(&ending.reason.evidence_refs);
+                        unmet.reason.set_grounds(&grounds);
                         match is_hopeless {
                             true => change.end(conn, &unmet)?,
                             false => change.contract_unmet(conn, &unmet)?,
@@ -239,12 +244,12 @@ impl Finish {
 fn is_hopeless(
     conn: &mut AnyConn,
     task_id: &str,
-    problem: &str,
+    unmet: &Unmet,
     output: &str,
 ) -> QueryResult<bool> {
     let settings = stored_settings(conn, task_id)?.filter(|settings| settings.access().is_some());
     let check = settings.and_then(|settings| settings.contract?.check);
-    let Some(max_runs) = check.and_then(|check| check.max_runs(problem, output)) else {
+    let Some(max_runs) = check.and_then(|check| check.max_runs(unmet.check_end()?, output)) else {
         return Ok(false);
     };
     let failures: i32 =
@@ -323,7 +328,8 @@ impl FromRunning<'_> {
         why: &str,
         closes: &[String],
     ) -> QueryResult<Option<Status>> {
-        let reason = Reason::new(ReasonCode::PARKED, format!("parked: {}", storable(why)));
+        let reason = Reason::new(ReasonCode::PARKED, format!("parked: {}", storable(why)))
+            .with_grounds(&Grounds { closed: closes.to_vec(), ..Grounds::default() });
         let status = self.move_unless_cancelled(conn, Status::RetryWait, &reason)?;
         if status == Some(Status::RetryWait) {
             try_again_at(conn, self.task_id, until)?;
@@ -370,7 +376,9 @@ impl FromRunning<'_> {
             None => format!("failure {failures} of {most}"),
         };
         let summary = format!("{which} ({what}): next attempt in {pause:.1} s");
-        let reason = Reason::new(ReasonCode::BACKOFF, summary);
+        let unmet = ending.reason.grounds().unmet;
+        let grounds = Grounds { failure: Some(what), unmet, ..Grounds::default() };
+        let reason = Reason::new(ReasonCode::BACKOFF, summary).with_grounds(&grounds);
         let status = self.move_to(conn, Status::RetryWait, &reason, self.principal, None)?;
         if status.is_some() {
             try_again_at(conn, self.task_id, self.at + pause)?;

@@ -8,7 +8,9 @@ use super::missed_runs;
 use super::submits::Submit;
 use super::tasks::locked_status;
 use super::{Operation, fraction};
-use crate::domain::missed::{NO_WORKER, Span};
+use crate::domain::compat::stored_text::{self, NO_WORKER, UNREADABLE_SCHEDULE};
+use crate::domain::missed::Span;
+use crate::store::fragments::Condition;
 use crate::domain::schedule::{Overlap, ScheduledTask, Times, WRONG_CLOCK};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
@@ -151,7 +153,7 @@ pub fn due_schedules(now: Moment) -> impl Query<Output = Vec<Schedule>> {
         let mut schedules: Vec<Schedule> = active
             .filter(dsl::next_at.nullable().le(due).or(dsl::fired_at.gt(wrong)))
             .load(conn)?;
-        let noted: Vec<Schedule> = active.filter(dsl::note.like("the % cannot be %")).load(conn)?;
+        let noted: Vec<Schedule> = active.filter(Condition(UNREADABLE_SCHEDULE)).load(conn)?;
         for schedule in noted.into_iter().filter(is_postponed) {
             if schedules.iter().all(|due| due.name != schedule.name) {
                 schedules.push(schedule);
@@ -165,10 +167,7 @@ pub fn due_schedules(now: Moment) -> impl Query<Output = Vec<Schedule>> {
 fn is_postponed(schedule: &Schedule) -> bool {
     let is_off_schedule =
         |times: Times| times.next(schedule.next_at - 1.0) != Some(schedule.next_at);
-    schedule
-        .note
-        .as_ref()
-        .is_some_and(|note| note.starts_with("the ") && note.contains(" cannot be "))
+    schedule.note.as_deref().is_some_and(stored_text::is_unreadable_schedule)
         && Times::parse(&schedule.cron, &schedule.zone).is_ok_and(is_off_schedule)
 }
 
@@ -210,7 +209,10 @@ impl Fire {
         let mut fire = Fire::nothing(schedule, now, ids);
         let times = match Times::parse(&schedule.cron, &schedule.zone) {
             Ok(times) => times,
-            Err(why) => return Fire { next_at: now + TRY_AGAIN, task: Err(why), ..fire },
+            Err(why) => {
+                let task = Err(stored_text::unreadable_schedule(why));
+                return Fire { next_at: now + TRY_AGAIN, task, ..fire };
+            }
         };
         if schedule.fired_at.is_some_and(|at| at > now + WRONG_CLOCK) {
             let next_at = times.next(now).unwrap_or(schedule.next_at);
@@ -373,11 +375,11 @@ impl Fire {
         };
         let open = open_tasks(conn, last)?;
         if open.len() >= MOST_OPEN {
-            return Ok(Fired::Nothing(format!("{MOST_OPEN} of its tasks have not ended")));
+            return Ok(Fired::Nothing(stored_text::backlog(MOST_OPEN)));
         }
         for (place, (id, status)) in open.into_iter().enumerate() {
             if overlap == Overlap::Skip {
-                return Ok(Fired::Nothing(format!("the previous task, {id}, was still {status}")));
+                return Ok(Fired::Nothing(stored_text::overlap(&id, status.as_str())));
             }
             // Those that wait behind the newest were cancelled before.
             if overlap == Overlap::Replace && (place == 0 || status == Status::Running) {

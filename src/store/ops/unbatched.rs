@@ -4,10 +4,9 @@ use diesel::sql_types::{Double, Text};
 
 use super::lineage::NOT_RETRIED;
 use crate::domain::capability::BATCHES;
-use crate::domain::ending::ATTENTION;
 use crate::domain::status::Status;
 use crate::store::engine::{Query, on, query};
-use crate::store::fragments::{LISTED, NOT_DISCARDED};
+use crate::store::fragments::{LISTED, NEEDS_ATTENTION, NOT_DISCARDED};
 use crate::store::prelude::*;
 
 /// Which tasks to list. Times are in Unix seconds.
@@ -54,13 +53,7 @@ pub(crate) fn unbatched_ids(tasks: Unbatched, limit: u32) -> impl Query<Output =
                 since,
             ),
             Unbatched::AttentionSince(since) => {
-                let start = format!("substr(status_reason_summary, 1, {})", ATTENTION.len());
-                (
-                    settled(&format!(
-                        "status = 'completed' AND {start} = '{ATTENTION}' AND {NOT_DISCARDED}"
-                    )),
-                    since,
-                )
+                (settled(&format!("{} AND {NOT_DISCARDED}", NEEDS_ATTENTION.0)), since)
             }
         };
         let statement = format!(

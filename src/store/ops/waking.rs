@@ -9,6 +9,7 @@ use super::dependencies::{Awaited, awaited};
 use super::limits::next_opening;
 use super::quotas::BOUNDED;
 use super::tasks::locked_status;
+use crate::domain::compat::stored_text::UNREADABLE_SCHEDULE;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::redrive::ended_in_words;
 use crate::domain::schedule::WRONG_CLOCK;
@@ -139,7 +140,7 @@ pub fn glance(worker_id: String) -> impl Query<Output = Glance> {
             exists(
                 leasehold_schedules::table
                     .filter(leasehold_schedules::paused_at.is_null())
-                    .filter(Condition("note LIKE 'the % cannot be %'")),
+                    .filter(Condition(UNREADABLE_SCHEDULE)),
             ),
             exists(leasehold_batches::table.filter(DUE)),
         ));

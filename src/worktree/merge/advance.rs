@@ -5,7 +5,7 @@ use std::path::Path;
 
 use super::ledger::CHECKED;
 use super::repository::Repository;
-use crate::domain::merge::{Candidate, Verdict};
+use crate::domain::merge::{Candidate, Checked, Verdict};
 use crate::worktree::diff::between;
 use crate::worktree::scripts::edited_scripts;
 use crate::worktree::tree::Tree;
@@ -39,7 +39,8 @@ impl Tree {
     }
 
     /// Moves the merged branch to a commit that has passed, if the branch is still where the merge found it.
-    pub(crate) fn advance(&self, candidate: &Candidate, checked: &str) -> Result<Verdict> {
+    pub(crate) fn advance(&self, candidate: &Candidate, checked: &Checked) -> Result<Verdict> {
+        let checked = checked.text();
         let Candidate { request, commit, old, .. } = candidate;
         let _repository = self.lock_repository();
         let (repository, name) = (Repository::of(self)?, request.merged_branch());

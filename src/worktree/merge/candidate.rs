@@ -3,8 +3,9 @@
 use super::ledger::{BASE, Entry, REVERT, Target, trailer};
 use super::repository::{Merged, Repository};
 use super::standing::in_files;
+use crate::domain::compat::stored_text::MERGE_SUBJECT;
 use crate::domain::merge::{
-    Candidate, MergeRequest, NOT_CHECKED, PASSED, Verdict, Work, merged_branch,
+    Candidate, Checked, MergeRequest, Verdict, Work, merged_branch,
 };
 use crate::worktree::Result;
 use crate::worktree::diff::fork_point;
@@ -37,7 +38,7 @@ impl Repository {
     ) -> Result<Candidate> {
         let mut target = self.target(&request.base_branch)?;
         let (name, checked) = (request.merged_branch(), self.checked(&target)?);
-        let is_doubtful = checked.as_ref().is_some_and(|it| it != PASSED && it != NOT_CHECKED);
+        let is_doubtful = matches!(checked, Some(Checked::Doubted(_)));
         let is_requested = request.accepted.is_some();
         let mut candidate = Candidate {
             commit: target.base.clone(),
@@ -113,7 +114,7 @@ impl Repository {
         let works =
             Vec::from_iter(brought.into_iter().rev().map(|it| it.work).chain([work.clone()]));
         let trailers: String = works.iter().map(trailer).collect();
-        let message = format!("Merge {}\n\n{trailers}{BASE}{}", work.name, target.base);
+        let message = format!("{MERGE_SUBJECT}{}\n\n{trailers}{BASE}{}", work.name, target.base);
         let parents = [start.as_str(), &work.head];
         let parents = if has_history { &parents[..] } else { &parents[..1] };
         let commit = self.commit(&merged.files, parents, &message)?;
@@ -228,7 +229,7 @@ impl Repository {
         let trailers: String = target.entries.iter().map(|entry| trailer(&entry.work)).collect();
         let (parents, message): (&[&str], _) = match lost_base {
             Some(_) => (&[&base], format!("Rebuild {name} on {base_branch}\n\n{trailers}")),
-            None => (&[&tip, &base], format!("Merge {base_branch} into {name}\n\n")),
+            None => (&[&tip, &base], format!("{MERGE_SUBJECT}{base_branch} into {name}\n\n")),
         };
         self.commit(&merged.files, parents, &format!("{message}{BASE}{base}")).map(Ok)
     }

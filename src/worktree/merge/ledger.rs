@@ -1,7 +1,8 @@
 //! Reads the list of merged tasks from the commit trailers of a merged branch.
 
 use super::repository::Repository;
-use crate::domain::merge::{NOT_CHECKED, Work, merged_branch};
+use crate::domain::compat::stored_text::MERGE_SUBJECT;
+use crate::domain::merge::{Checked, Work, merged_branch};
 use crate::domain::worktree::DiffStat;
 use crate::worktree::Result;
 use crate::worktree::diff::between;
@@ -68,7 +69,7 @@ fn entries_in(commits: &str) -> (Vec<Entry>, Vec<Entry>) {
             reverted.extend(merged.extract_if(.., |entry| entry.work.tree_id == tree_id));
         }
         let mut entries: Vec<Entry> = message.lines().filter_map(work_of).map(Entry::of).collect();
-        if let ([only], true) = (&mut entries[..], message.starts_with("Merge ")) {
+        if let ([only], true) = (&mut entries[..], message.starts_with(MERGE_SUBJECT)) {
             only.change = [format!("{commit}^"), commit.into()];
         }
         merged.extend(entries);
@@ -193,28 +194,26 @@ impl Repository {
     }
 
     /// The commits to which merges have moved a merged branch, each with the result of its checks. Newest first.
-    fn checked_tips(&self, base_branch: &str) -> Result<Vec<(String, String)>> {
+    fn checked_tips(&self, base_branch: &str) -> Result<Vec<(String, Checked)>> {
         let reference = format!("refs/heads/{}", merged_branch(base_branch));
         let log = self.ask(&["log", "--walk-reflogs", "--format=%H %gs", &reference, "--"])?;
         let entries = log.lines().filter_map(|line| line.split_once(' '));
         Ok(entries
-            .filter_map(|(id, text)| Some((id.into(), text.strip_prefix(CHECKED)?.into())))
+            .filter_map(|(id, text)| Some((id.into(), Checked::parse(text.strip_prefix(CHECKED)?))))
             .collect())
     }
 
     /// The result of the checks at the tip of a merged branch. `None` if somebody else has moved it there.
-    pub(super) fn checked(&self, target: &Target) -> Result<Option<String>> {
+    pub(super) fn checked(&self, target: &Target) -> Result<Option<Checked>> {
         let Some(tip) = &target.tip else { return Ok(None) };
         let mut tips = self.checked_tips(&target.base_branch)?.into_iter();
         Ok(tips.find(|(id, _)| id == tip).map(|(_, checked)| checked))
     }
 
     /// The result of a merged branch's checks, its size, and a warning if the base has moved on.
-    pub(crate) fn summary(&self, target: &Target) -> Result<(String, DiffStat, Option<String>)> {
+    pub(crate) fn summary(&self, target: &Target) -> Result<(Option<Checked>, DiffStat, Option<String>)> {
         let Target { base, base_branch, .. } = target;
         let tip = target.tip.as_ref().unwrap_or(base);
-        let by_hand =
-            || format!("{NOT_CHECKED}: it was changed by hand, or its reflog has expired");
         let warning = if target.lost_base.is_some() {
             Some(format!(
                 "{base_branch} was rewritten or has a part of it, so rebuild it first with `leasehold merge TASK`"
@@ -227,7 +226,7 @@ impl Repository {
             Some(format!("it lacks new commits of {base_branch}"))
         };
         let stat = between(&self.git, base, tip, 0)?.decoded().stat;
-        Ok((self.checked(target)?.unwrap_or_else(by_hand), stat, warning))
+        Ok((self.checked(target)?, stat, warning))
     }
 
     /// The commit that has taken work out of the history of `commit`, unless a later one has merged it again.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::candidate::Foundation;
 use super::discard::draft_reference;
 use super::repository::{Repository, path_of};
-use crate::domain::merge::{UNRESOLVED, Work};
+use crate::domain::merge::Work;
 use crate::process::temp_file::OwnedFile;
 use crate::worktree::stage::Snapshot;
 use crate::worktree::tree::{Merging, Tree};
@@ -98,11 +98,11 @@ impl Tree {
         git.holding(&input).run(["update-index", "-z", "--index-info"]).map(drop)
     }
 
-    /// Says why the merge is unfinished, if it is.
+    /// Names the files that still have conflict markers.
     pub(crate) fn unresolved(&self) -> Result<Option<String>> {
         let Some(merging) = &self.record.merging else { return Ok(None) };
         let files = Snapshot::take(&self.path, &self.record)?.files;
-        Ok(listed(self.markers(merging, &files)?).map(|names| format!("{UNRESOLVED}{names}")))
+        Ok(listed(self.markers(merging, &files)?))
     }
 
     fn markers(&self, merging: &Merging, files: &str) -> Result<BTreeSet<String>> {

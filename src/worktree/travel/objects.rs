@@ -160,8 +160,12 @@ impl Objects {
             .variable("SSH_ASKPASS", "");
         let fetch = ["fetch", "--quiet", "--prune", "--no-tags", "--no-recurse-submodules", REMOTE];
         git.run(fetch.iter().chain(specs)).map(drop).map_err(|error| {
-            let why = error.to_string().replace(url, &shown).replace("; ", ", ");
-            let why = why.trim_start_matches("git fetch: ").trim_end_matches('.');
+            let why = match error {
+                WorktreeError::Git { why, .. } => why,
+                other => other.to_string(),
+            };
+            // The advice follows the only semicolon.
+            let why = why.trim_end_matches('.').replace(url, &shown).replace("; ", ", ");
             WorktreeError::Failed(format!(
                 "cannot fetch {shown} ({why}); make `git ls-remote {shown}` work for the worker's user"
             ))

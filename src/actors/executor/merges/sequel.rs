@@ -9,9 +9,11 @@ use crate::actors::services::Services;
 use crate::actors::services::patience::until_answered;
 use crate::client::NewTask;
 use crate::client::merge::in_repository;
-use crate::domain::ending::{ATTENTION, Ending, storable};
+use crate::domain::compat::stored_text;
+use crate::domain::ending::{Ending, storable};
+use crate::domain::grounds::Unmet;
 use crate::domain::harmless::Terminal;
-use crate::domain::merge::{Candidate, MAX_REPAIRS, MergeRequest, UNRESOLVED, Verdict};
+use crate::domain::merge::{Candidate, MAX_REPAIRS, MergeRequest, Verdict};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::Attempt;
 use crate::domain::secret::masked;
@@ -66,21 +68,18 @@ async fn after_task(
     });
     let (code, next, limit) = if ending.status == Status::Completed {
         let request = repaired.unwrap_or_else(|| (&result).into());
-        let accepted = request.accepted.as_deref().unwrap_or_default();
-        let mut reasons = ending
-            .reason
-            .summary
-            .strip_prefix(ATTENTION)
-            .into_iter()
-            .flat_map(|all| all.split("; "));
-        if !reasons.all(|reason| accepted.split("; ").any(|known| known == reason)) {
+        if !request.accepts(&ending.reason.grounds().attention) {
             return Some(Sequel { limit: request.limit, is_held_back: true, ..Sequel::default() });
         }
         (ending.reason.code, task.into_merge(&request), request.limit)
     } else {
         let mut request = repaired.filter(|request| request.repairs < MAX_REPAIRS)?;
         let output = masked(report?.run.check_output.as_ref()?);
-        if !output.contains(UNRESOLVED) {
+        let has_markers = match ending.reason.grounds().unmet {
+            Some(unmet) => matches!(unmet, Unmet::Markers(_)),
+            None => stored_text::has_markers(&output),
+        };
+        if !has_markers {
             request.obstacle = format!("fails together with {}", request.merged_branch());
         }
         request.repairs += 1;

@@ -2,6 +2,7 @@
 
 use crate::actors::services::Services;
 use crate::client::merge::in_repository;
+use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::EndedBy;
 use crate::domain::merge::{Candidate, MergeRequest, ResultState, Verdict, Work};
 use crate::domain::settings::TaskSettings;
@@ -114,7 +115,7 @@ pub(in crate::actors::executor) async fn plan(
         )
     };
     let candidate = off_thread(build).await.map_err(WorktreeError::from).flatten();
-    let mut candidate = candidate.map_err(|error| failure("SpawnError", &error))?;
+    let mut candidate = candidate.map_err(|error| failure(SPAWN_ERROR, &error))?;
     if candidate.request.accepted.is_none()
         && let Some(id) = merged_original(services, &candidate).await
     {

@@ -7,8 +7,8 @@ use super::environment::quoted;
 
 /// The unit for a machine. The one for a user has fewer lines.
 const UNIT: &str = include_str!("../../../../contrib/leasehold-worker.service");
-/// The comments from this one on also apply to a written unit of a machine.
-const RESTRICTIONS: &str = "# Tasks inherit";
+/// The comments after this line also apply to a written unit of a machine.
+const BEFORE_RESTRICTIONS: &str = "Delegate=yes";
 /// What only the service of a machine has.
 const OF_MACHINE: [&str; 11] = [
     "#",
@@ -43,7 +43,7 @@ impl Unit<'_> {
         let stop = self.drain.as_secs().max(30) + 30;
         let (mut unit, mut keeps_comments) = (String::new(), false);
         for line in UNIT.lines() {
-            keeps_comments |= line.starts_with(RESTRICTIONS);
+            keeps_comments |= line == BEFORE_RESTRICTIONS;
             match line {
                 _ if line.starts_with('#') && !keeps_comments => {}
                 _ if !self.is_system && OF_MACHINE.iter().any(|start| line.starts_with(start)) => {}

@@ -5,8 +5,8 @@ use serde::Serialize;
 use super::text::{cut, neutralized, shortened};
 use super::{EndedTask, payload, timestamp};
 use crate::domain::batch::{Batch, BatchCounts};
+use crate::domain::compat::stored_text::{attention, has_reopening};
 use crate::domain::scheduling::limit::Limit;
-use crate::domain::tasks::ending::ATTENTION;
 use crate::domain::tasks::reason::ReasonCode;
 use crate::domain::tasks::redrive::ended_in_words;
 use crate::domain::tasks::status::Status;
@@ -52,7 +52,7 @@ pub(crate) fn task_ended(event: &str, task: &EndedTask<'_>, facts: &TaskFacts) -
     let added = Value::of(&Added {
         name: facts.name.as_deref(),
         needs_attention: is_failure(task.status)
-            || task.status == Status::Completed.as_str() && facts.summary.starts_with(ATTENTION)
+            || task.status == Status::Completed.as_str() && attention(&facts.summary).is_some()
             || worktree.is_some_and(|tree| !tree.is_committed),
         branch: worktree.and_then(|tree| tree.branch.as_deref()),
         diffstat: worktree.map(|tree| tree.stat),
@@ -114,7 +114,7 @@ fn reason(task: &EndedTask<'_>, summary: &str) -> Option<String> {
         _ if own_words.into_iter().any(is) => summary.to_owned(),
         _ if is(ReasonCode::COMPLETED) => {
             // Commands are between backticks.
-            summary.strip_prefix(ATTENTION)?.split('`').step_by(2).collect::<Vec<_>>().join("…")
+            attention(summary)?.split('`').step_by(2).collect::<Vec<_>>().join("…")
         }
         _ if is(ReasonCode::CONTRACT_UNMET) => "a check failed".into(),
         _ if is(ReasonCode::AGENT_QUESTION) => "the agent has a question".into(),
@@ -183,7 +183,7 @@ pub(crate) fn limit_closed(event: &str, at: f64, limit: &Limit) -> String {
     let mut text = format!("{title}, and its tasks are waiting");
     text.extend(reason.iter().map(|reason| format!(": {}", reason.trim_end_matches('.'))));
     text.push('.');
-    if !text.contains("leasehold limit open") {
+    if !has_reopening(&text) {
         text += &format!(" Run `leasehold limit open {name}` to start them.");
     }
     let data = Data { limit: name, reason: reason.as_deref(), needs_attention: true };

@@ -1,0 +1,3 @@
+//! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
+
+pub use crate::domain::why::limits::of_limits;
