@@ -49,7 +49,8 @@ impl BatchState {
     pub fn findings(&self) -> Vec<Finding> {
         let Some(Waiting { first, found, .. }) = &self.waiting else { return Vec::new() };
         let needs = first.required_capabilities.as_ref().map_or("", |needs| &needs.0);
-        let own = of_limits(used(needs), found).find(|(name, _)| self.batch.limit.as_deref() == Some(name));
+        let own = of_limits(used(needs), found)
+            .find(|(name, _)| self.batch.limit.as_deref() == Some(name));
         let is_own = |finding: &Finding| own.is_some_and(|(_, own)| own == finding);
         let is_shown = |finding: &&Finding| {
             self.batch.counts.running == 0 || (finding.blocks && !is_own(finding))

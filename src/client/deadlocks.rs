@@ -39,7 +39,8 @@ impl Queue {
             let is_settled = |(limit, _): &(Limit, _)| {
                 limit.name == name && !limit.is_closed(now) && limit.next_change(now).is_none()
             };
-            of_limits(used(needs_of(task)), &*found).any(is_blocking) && limits.iter().any(is_settled)
+            of_limits(used(needs_of(task)), &*found).any(is_blocking)
+                && limits.iter().any(is_settled)
         };
         let mut lacking = resources(task);
         lacking.retain(|resource| {
@@ -100,5 +101,9 @@ fn resources(task: &Run) -> Vec<Resource> {
     let limits = used(needs_of(task)).map(|name| ("limit", name));
     let key = task.concurrency_key.as_deref().map(|key| ("key", key));
     let gpus = gpus::are_mentioned(needs_of(task)).then_some(("gpus", ""));
-    limits.chain(key).chain(gpus).map(|(check, name)| Resource { check, name: name.into() }).collect()
+    limits
+        .chain(key)
+        .chain(gpus)
+        .map(|(check, name)| Resource { check, name: name.into() })
+        .collect()
 }

@@ -9,9 +9,9 @@ mod turns;
 mod view;
 
 pub(crate) use hosts::missing_host;
+pub(crate) use limits::with_quotas;
 pub use obstacles::UNPREPARED;
 pub(crate) use obstacles::unprepared_hosts;
-pub(crate) use limits::with_quotas;
 pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};
 
 use std::fmt::Display;
@@ -400,9 +400,7 @@ impl Findings {
             let opens =
                 until.map_or(String::new(), |at| format!("it opens {}; ", moment(at, around.now)));
             // The reason of an account problem has its own advice.
-            if let Some(why) =
-                limit.reason.as_ref().filter(|why| has_reopening(why))
-            {
+            if let Some(why) = limit.reason.as_ref().filter(|why| has_reopening(why)) {
                 let short = format!(
                     "limit {name} is closed: {}",
                     why.split("; ").next().unwrap_or_default()

@@ -125,7 +125,8 @@ impl ReportedTask {
         let has_check = facts.settings.contract.as_ref().is_some_and(|contract| {
             contract.check.is_some() || contract.json.is_some() || !contract.files.is_empty()
         });
-        let output = output_of(task.error_detail.as_deref().unwrap_or_default(), grounds.unmet.is_some());
+        let output =
+            output_of(task.error_detail.as_deref().unwrap_or_default(), grounds.unmet.is_some());
         // What follows an agent's turn is the output of its check. The output of a command has no such boundary.
         let of_check = facts.answer.as_ref().and_then(|_| cause(&output.join("\n"), 1));
         let attempts = u32::try_from(task.lease_attempts).unwrap_or(0);

@@ -294,9 +294,7 @@ impl ReportedTask {
     /// The output, unless the reason already says all of it.
     pub fn further_output(&self) -> &[String] {
         match (&self.output[..], &self.reason) {
-            ([line], Some(reason))
-                if reason.contains(spawn_error(line).unwrap_or(line).trim()) =>
-            {
+            ([line], Some(reason)) if reason.contains(spawn_error(line).unwrap_or(line).trim()) => {
                 &[]
             }
             (lines, _) => lines,

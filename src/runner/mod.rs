@@ -20,8 +20,8 @@ use std::time::{Duration, Instant};
 
 use crate::clock::{Clock, SystemClock};
 use crate::domain::compat::stored_text::SPAWN_ERROR;
-use crate::domain::grounds::{CommandEnd, StartFault, Unmet};
 use crate::domain::contract::{CHECK, Contract, ExpectedFile, leftovers_in_words};
+use crate::domain::grounds::{CommandEnd, StartFault, Unmet};
 use crate::domain::json_schema::LONGEST_JSON;
 use crate::domain::results;
 use crate::domain::run::Attempt;

@@ -13,8 +13,8 @@ use super::schema::{
 };
 use crate::domain::QueueTime;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
-use crate::domain::event::EventId;
 use crate::domain::compat::stored_text;
+use crate::domain::event::EventId;
 use crate::domain::grounds::Grounds;
 use crate::domain::merge::{KIND, MergeRequest};
 use crate::domain::status::Status;

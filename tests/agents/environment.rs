@@ -171,10 +171,16 @@ fn harmless_settings_outlast_their_task() {
     on_engines(|bench| {
         let flags = ["--env", "OMP_NUM_THREADS=1", "--env", "WANDB_MODE"];
         let line = "echo $OMP_NUM_THREADS,$WANDB_MODE";
-        with(bench, "OMP_NUM_THREADS=1 WANDB_MODE=offline", &[&["add", "-n", "t"], &flags[..], &[line]].concat());
+        with(
+            bench,
+            "OMP_NUM_THREADS=1 WANDB_MODE=offline",
+            &[&["add", "-n", "t"], &flags[..], &[line]].concat(),
+        );
         run(bench, &["cancel", "t"]);
         // Only a value that was asked for by name follows the shell.
-        for (shell, seen) in [("A=1", "1,offline"), ("OMP_NUM_THREADS=8 WANDB_MODE=online", "1,online")] {
+        for (shell, seen) in
+            [("A=1", "1,offline"), ("OMP_NUM_THREADS=8 WANDB_MODE=online", "1,online")]
+        {
             with(bench, shell, &["retry", "t"]);
             work(bench, &[]);
             assert_eq!(run(bench, &["log", "t"]), seen);

@@ -15,8 +15,10 @@ from typing import Any
 
 import interface
 import rust_api
+import scripts
 from home import ENGINES, RECORDED, ROOT, Home, until
 
+BEHAVIOUR = RECORDED.with_name("behaviour")
 # The fields of `show --json` that later releases must still read, by task or batch.
 SHOWN = {
     "typo": ["branch"],
@@ -173,10 +175,41 @@ def record(program: str | Path, directory: Path) -> None:
     save_sources(ROOT, directory)
 
 
+def version_of(source: Path) -> str:
+    [version] = re.findall(r'(?m)^version = "(.*)"', (source / "Cargo.toml").read_text())
+    return version
+
+
+def record_behaviour(program: str | Path, source: Path) -> None:
+    """Adds the steps that the recording of this version lacks. Those that an earlier release shares are left out."""
+    version, earlier = version_of(source), {}
+    file = BEHAVIOUR / f"{version}.json"
+    for other in sorted(BEHAVIOUR.glob("*.json"), key=lambda it: scripts.numbers(it.stem)):
+        if scripts.numbers(other.stem) < scripts.numbers(version):
+            earlier |= json.loads(other.read_text())
+    steps = scripts.observe(program, source / "python", version)
+    steps = {step: value for step, value in steps.items() if earlier.get(step) != value}
+    steps |= json.loads(file.read_text()) if file.exists() else {}
+    lines = [f"{json.dumps(step)}: {json.dumps(value, ensure_ascii=False)}" for step, value in steps.items()]
+    file.write_text("{\n" + ",\n".join(lines) + "\n}\n")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("name", help="the version or commit of the checked-out release")
-    directory = RECORDED / parser.parse_args().name
+    what = parser.add_mutually_exclusive_group(required=True)
+    what.add_argument("name", nargs="?", help="the version or commit of the checked-out release")
+    what.add_argument(
+        "--behaviour",
+        nargs=2,
+        type=Path,
+        metavar=("PROGRAM", "SOURCE"),
+        help="record only what the scripts get from this program, which was built from this directory",
+    )
+    arguments = parser.parse_args()
+    if arguments.behaviour:
+        record_behaviour(*(path.resolve() for path in arguments.behaviour))
+        return
+    directory = RECORDED / arguments.name
     if directory.exists():
         parser.error(f"{directory} exists, and a recording never changes; choose another name")
     if "TEST_DATABASE_URL" not in os.environ:
@@ -188,6 +221,7 @@ def main() -> None:
         record(program, Path(draft))
         Path(draft, "api.rs").write_text(rust_api.generate(rust_api.describe(ROOT)))
         shutil.copytree(draft, directory)
+    record_behaviour(program, ROOT)
     # The copy has the mode of the temporary directory.
     directory.chmod(0o755)
     print(f"Recorded {directory.relative_to(ROOT)}; commit it.")

@@ -1,4 +1,4 @@
-"""Every released Rust path still exists, and no documented struct or enum has grown."""
+"""Every released Rust path still exists, no documented struct or enum has grown, and new internals are not public."""
 
 import json
 import os
@@ -7,8 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from home import RECORDED
-from rust_api import generate
+from home import RECORDED, ROOT
+from rust_api import UNSTABLE, description_of, generate, new_internals
 from test_examples import compiler_flags
 
 LIBRARY = """
@@ -17,10 +17,22 @@ pub struct Frozen { pub a: u8, /*frozen*/ }
 pub enum Choice { One { c: u8, /*field*/ }, Two(u8), /*variant*/ }
 impl Frozen { pub fn method(_: impl Into<u8>) {} }
 #[doc(hidden)] pub mod hidden { pub use crate::private::*; }
-mod private { pub fn function() {} pub struct Inner { pub d: u8, /*inner*/ } }
+#[doc(hidden)] pub mod internal { pub fn free() {} /*internal*/ }
+mod private { pub fn function() {} pub struct Inner { pub d: u8, /*inner*/ } /*private*/ }
+/*root*/
 """
+BUILD = ["--edition=2024", "--crate-type=lib", "--cap-lints=allow"]
 # A generic method was found, but the check does not choose its types.
 AMBIGUOUS = {"E0034", "E0282", "E0283", "E0284", "E0790"}
+
+
+def described(code):
+    with tempfile.TemporaryDirectory() as directory:
+        library = Path(directory, "leasehold.rs")
+        library.write_text(code)
+        command = ["rustdoc", *BUILD, *UNSTABLE, "--out-dir", directory, library]
+        subprocess.check_call(command, env=os.environ | {"RUSTC_BOOTSTRAP": "1"})
+        return json.loads(library.with_suffix(".json").read_text())
 
 
 def errors(file, flags):
@@ -52,21 +64,29 @@ class RustApiTest(unittest.TestCase):
                     f"this breaks programs of {file.parent.name}; see Rules in CONTRIBUTING.md\n{found}"
                 )
 
+    def test_new_internals_are_in_their_module(self):
+        released = "".join(file.read_text() for file in RECORDED.glob("*/api.rs"))
+        found = list(new_internals(json.loads(description_of(ROOT).read_text()), released))
+        self.assertFalse(found, "document these, or make them private, or export them only from src/internal.rs")
+
+    def test_the_check_finds_new_internals(self):
+        released = generate(described(LIBRARY))
+        for old, new, found in [
+            ("/*internal*/", "pub struct New;", []),
+            ("/*root*/", "pub struct New; impl Open { pub fn new() {} }", []),
+            ("/*private*/", "pub(crate) fn new() {}", []),
+            ("/*private*/", "pub fn new() {}", ["hidden::new"]),
+            ("/*private*/", "impl Inner { pub fn new() {} }", ["hidden::Inner::new"]),
+            ("/*inner*/", "pub new: u8", ["hidden::Inner::new"]),
+            ("/*root*/", "impl Open { #[doc(hidden)] pub fn new() {} }", ["Open::new"]),
+        ]:
+            paths = list(new_internals(described(LIBRARY.replace(old, new)), released))
+            self.assertEqual(paths, [f"leasehold::{path}" for path in found], new)
+
     def test_the_check_finds_breaks_and_accepts_additions(self):
         with tempfile.TemporaryDirectory() as directory:
             library, check = Path(directory, "leasehold.rs"), Path(directory, "api.rs")
-            build = [
-                "--edition=2024",
-                "--crate-type=lib",
-                "--cap-lints=allow",
-                "--out-dir",
-                directory,
-                library,
-            ]
-            library.write_text(LIBRARY)
-            unstable = ["-Zunstable-options", "--output-format=json", "--document-hidden-items"]
-            subprocess.check_call(["rustdoc", *build, *unstable], env=os.environ | {"RUSTC_BOOTSTRAP": "1"})
-            check.write_text(generate(json.loads(library.with_suffix(".json").read_text())))
+            check.write_text(generate(described(LIBRARY)))
             for old, new, is_break in [
                 ("/*open*/", "pub more: u8", False),
                 ("/*inner*/", "pub more: u8", False),
@@ -79,8 +99,9 @@ class RustApiTest(unittest.TestCase):
                 ("method", "renamed", True),
                 ("pub fn method", "pub(crate) fn method", True),
                 ("function", "renamed", True),
+                ("free", "renamed", False),
             ]:
                 library.write_text(LIBRARY.replace(old, new))
-                subprocess.check_call(["rustc", *build])
+                subprocess.check_call(["rustc", *BUILD, "--out-dir", directory, library])
                 found = errors(check, ["--edition=2024", f"--extern=leasehold={directory}/libleasehold.rlib"])
                 self.assertEqual(bool(found), is_break, (old, new, found))

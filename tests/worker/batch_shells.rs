@@ -172,8 +172,13 @@ fn a_value_that_could_execute_is_refused_where_it_might_be_evaluated() {
                 assert!(matches!(result, Err(BatchRefusal::Unquotable { .. })), "{result:?}");
             }
             // Only these expect several words.
-            let is_silent = filled(&["bash", "-c", &line], "a b").is_ok() && !warns(&["bash", "-c", &line], "a b");
-            assert_eq!(is_silent, ["make NAME={x}", "cat <<'E'\n{x}\nE"].contains(&&*line), "{line}");
+            let is_silent = filled(&["bash", "-c", &line], "a b").is_ok()
+                && !warns(&["bash", "-c", &line], "a b");
+            assert_eq!(
+                is_silent,
+                ["make NAME={x}", "cat <<'E'\n{x}\nE"].contains(&&*line),
+                "{line}"
+            );
             let spec = json!({"command": ["bash", "-c", line], "trust_values": true});
             let template = NewTask::try_from(Spec::from_json(&spec.to_string()).unwrap()).unwrap();
             let trusted = NewBatch::new(template, Parameters::list("x", [HOSTILE]).unwrap());

@@ -275,9 +275,15 @@ fn a_near_placeholder_gets_a_warning_with_a_form_that_works() {
 #[test]
 fn a_half_filled_template_of_the_program_gets_a_warning() {
     let own = "{epoch:02d}-{optim.lr:.2e}";
-    for batch in [using_all(own), sweep(&["sh", "-c", &format!("run {{seed}} {{file}} {{optim.lr}} '{own}'")])] {
+    for batch in [
+        using_all(own),
+        sweep(&["sh", "-c", &format!("run {{seed}} {{file}} {{optim.lr}} '{own}'")]),
+    ] {
         let [warning] = &batch.warnings()[..] else { panic!("{:?}", batch.warnings()) };
-        assert!(warning.contains("{epoch:02d}") && warning.contains("{{optim.lr:.2e}}"), "{warning}");
+        assert!(
+            warning.contains("{epoch:02d}") && warning.contains("{{optim.lr:.2e}}"),
+            "{warning}"
+        );
     }
     let corrected = using_all("{epoch:02d}-{{optim.lr:.2e}}");
     assert_eq!(words(&corrected.tasks().unwrap().next().unwrap().unwrap())[4], own);

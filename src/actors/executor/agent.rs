@@ -90,7 +90,8 @@ fn retry_reason(entry: &HistoryEntry) -> Option<(String, bool)> {
         return Some(("the provider rejected the account".into(), false));
     }
     let summary = entry.reason_summary.as_deref()?;
-    let grounds = stored_text::grounds(entry.evidence_refs.as_ref().map(|it| &*it.0), Some(summary));
+    let grounds =
+        stored_text::grounds(entry.evidence_refs.as_ref().map(|it| &*it.0), Some(summary));
     Some((grounds.failure.unwrap_or_else(|| summary.into()), grounds.unmet.is_some()))
 }
 

@@ -352,7 +352,9 @@ pub(crate) fn outcome_of(services: &Services, result: &Result<TaskEnd, LaunchFai
         }
         Err(LaunchFailure::Invalid(error)) => {
             let mut ending = Ending::from(Execution::from(error.clone()));
-            ending.reason.set_grounds(&Grounds { start: Some(StartFault::Task), ..Grounds::default() });
+            ending
+                .reason
+                .set_grounds(&Grounds { start: Some(StartFault::Task), ..Grounds::default() });
             Outcome::Ended(ending)
         }
     }

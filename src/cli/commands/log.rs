@@ -8,11 +8,11 @@ use leasehold::client::{
     Found, LogChunk, LogEntry, LogGap, LogNote, LogOptions, LogStart, LogStream, Logs, TaskFilter,
 };
 use leasehold::domain::describe::quoted;
+use leasehold::domain::ending::start_failure;
+use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::COMMAND;
 use leasehold::domain::words::{plural, shortened};
-use leasehold::domain::ending::start_failure;
-use leasehold::domain::reason::ReasonCode;
 use leasehold::store::Run;
 use leasehold::types::Batch;
 

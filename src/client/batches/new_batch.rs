@@ -198,13 +198,20 @@ impl NewBatch {
         result.map(|()| templates.finish())
     }
 
-    fn task(&self, fields: &[Template], index: usize, is_trusted: bool) -> Result<NewTask, BatchRefusal> {
+    fn task(
+        &self,
+        fields: &[Template],
+        index: usize,
+        is_trusted: bool,
+    ) -> Result<NewTask, BatchRefusal> {
         let (mut task, number) = (self.template.clone(), (index + 1).to_string());
         let mut row = self.parameters.row(index);
         row.push(&number);
         let mut added = 0;
-        let texts: Vec<String> =
-            fields.iter().map(|field| field.fill(&row, is_trusted, &mut added)).collect::<Result<_, _>>()?;
+        let texts: Vec<String> = fields
+            .iter()
+            .map(|field| field.fill(&row, is_trusted, &mut added))
+            .collect::<Result<_, _>>()?;
         let mut texts = texts.into_iter();
         visit(&mut task, &mut |places, _| {
             places.iter_mut().zip(&mut texts).for_each(|(place, text)| **place = text);

@@ -152,7 +152,12 @@ impl Parsed {
     }
 }
 
-fn fill(spec: &mut Spec, fields: &[Template], member: &Member, is_trusted: bool) -> Result<(), BatchRefusal> {
+fn fill(
+    spec: &mut Spec,
+    fields: &[Template],
+    member: &Member,
+    is_trusted: bool,
+) -> Result<(), BatchRefusal> {
     let mut values: Vec<String> = serde_json::from_str(&member.parameters.0).unwrap_or_default();
     values.push(member.number.to_string());
     let (row, mut added): (Vec<&str>, _) = (values.iter().map(String::as_str).collect(), 0);

@@ -289,7 +289,10 @@ fn ask_git(
             && let Ok((check, stat, warning)) = repository.summary(&target)
         {
             let by_hand = || {
-                format!("{}: it was changed by hand, or its reflog has expired", Checked::Nothing.text())
+                format!(
+                    "{}: it was changed by hand, or its reflog has expired",
+                    Checked::Nothing.text()
+                )
             };
             branches.push(MergedBranch {
                 repository: path.clone(),

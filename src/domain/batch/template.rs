@@ -176,7 +176,9 @@ impl Template {
             let value = protected.as_deref().unwrap_or(&value);
             let length = text.len() + assignments.len();
             match self.quotings.get(index) {
-                Some(quoting) => text += &quoting.write(index, value, is_trusted, &mut assignments)?,
+                Some(quoting) => {
+                    text += &quoting.write(index, value, is_trusted, &mut assignments)?
+                }
                 None => text += value,
             }
             *added += text.len() + assignments.len() - length;

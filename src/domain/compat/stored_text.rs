@@ -52,7 +52,9 @@ fn parse(summary: &str) -> Grounds {
     {
         grounds.unmet = failure.strip_prefix(UNMET).map(unmet);
         grounds.failure = Some(failure.into());
-    } else if let Some((limit, _)) = summary.strip_prefix("parked: ").and_then(|it| it.split_once(": ")) {
+    } else if let Some((limit, _)) =
+        summary.strip_prefix("parked: ").and_then(|it| it.split_once(": "))
+    {
         grounds.closed = vec![limit.into()];
     }
     grounds.is_handed_over = summary.starts_with("cannot start on ");
@@ -74,7 +76,8 @@ pub(crate) fn unmet(problem: &str) -> Unmet {
     let check = |rest: &str| {
         let ends = rest.match_indices("\" ").map(|(at, _)| (&rest[..=at], &rest[at + 2..]));
         ends.into_iter().find_map(|(name, how)| {
-            let timeout = how.strip_prefix("took longer than its ").and_then(|it| it.split(' ').next());
+            let timeout =
+                how.strip_prefix("took longer than its ").and_then(|it| it.split(' ').next());
             let timeout = timeout.and_then(|seconds| seconds.parse().ok());
             let end = timeout.map(|_| CommandEnd::TimedOut).or_else(|| command_end(how))?;
             Some(Unmet::Check { name: name.into(), timeout: timeout.unwrap_or(0.0), end })

@@ -149,7 +149,7 @@ mod tests {
     #[test]
     fn only_the_times_of_the_period_count() {
         let spans = vec![
-            span(1.0, 6.0, NO_WORKER),
+            span(1.0, 6.0, "no worker was running"),
             span(7.0, 7.0, "no worker was running at 07:00"),
             span(2.0, 2.0, "its task was written by a later version of leasehold"),
             span(9.0, 9.0, "the previous task, a, was still running"),

@@ -91,7 +91,12 @@ pub(crate) fn first_program(line: &str) -> &str {
 
 /// Why an attempt never got to its work, if another host might. `line` is its command, and `has_run` whether a process of the task
 /// itself wrote the output.
-pub(crate) fn start_problem(ending: &Ending, fault: Option<StartFault>, line: &str, has_run: bool) -> Option<String> {
+pub(crate) fn start_problem(
+    ending: &Ending,
+    fault: Option<StartFault>,
+    line: &str,
+    has_run: bool,
+) -> Option<String> {
     let detail = ending.error_detail.as_deref()?;
     let lines: Vec<&str> = detail.lines().filter(|line| !line.trim().is_empty()).collect();
     let (first, last) = (*lines.first()?, *lines.last()?);

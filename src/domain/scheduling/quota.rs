@@ -138,7 +138,8 @@ impl Quota {
         let spend = || Some((self.spent_until?, self.spending_in_words()?, "--spend none"));
         let (times, whys, flags): (Vec<_>, Vec<_>, Vec<_>) =
             reserve().into_iter().chain(spend()).collect();
-        let advice = format!("to continue now run `leasehold limit set {} {}`", self.name, flags.join(" "));
+        let advice =
+            format!("to continue now run `leasehold limit set {} {}`", self.name, flags.join(" "));
         Some(Hold { until: times.into_iter().reduce(f64::max)?, why: whys.join(", "), advice })
     }
 

@@ -173,7 +173,9 @@ impl Reason {
         };
         match self.evidence_refs.first_mut() {
             Some(first) => drop(first.insert(FIELD.into(), value)),
-            None => self.evidence_refs.push(Map::from([("kind".into(), kind), (FIELD.into(), value)])),
+            None => {
+                self.evidence_refs.push(Map::from([("kind".into(), kind), (FIELD.into(), value)]))
+            }
         }
     }
 

@@ -26,11 +26,14 @@ pub(crate) fn with_quotas(
         let quota = quotas.iter().find(|quota| quota.name == name);
         let seen = around.limits.iter().find(|seen| seen.limit.name == name);
         let Some((quota, SeenLimit { limit, used_by })) = quota.zip(seen) else { continue };
-        let is_closing = |hold: &Hold| limit.closed_until == Some(hold.until) && limit.is_closed(around.now);
+        let is_closing =
+            |hold: &Hold| limit.closed_until == Some(hold.until) && limit.is_closed(around.now);
         if let Some(Hold { until, why, advice }) = quota.reached().filter(is_closing) {
             let opens = moment(until, around.now);
-            finding.what = format!("the limit {name} is closed ({why}): it opens {opens}; {advice}");
-            finding.short = Short { words: format!("limit {name} ({why}), closed until"), at: Some(until) };
+            finding.what =
+                format!("the limit {name} is closed ({why}): it opens {opens}; {advice}");
+            finding.short =
+                Short { words: format!("limit {name} ({why}), closed until"), at: Some(until) };
         } else if quota.is_probing() && !finding.blocks && !used_by.is_empty() {
             finding.blocks = true;
             finding.short = format!("limit {name}, one at a time: weekly usage unknown").into();

@@ -186,8 +186,7 @@ fn batch(web: &Web, state: &BatchState, limits: &[Limit]) -> Markup {
         let locks = LockLooks::new(web.locks.clone()).of(&needs_of(&waiting.first));
         let found = [waiting.found.clone(), locks].concat();
         let reason = reasons(None, [&waiting.first], vec![found.clone()]).pop().flatten();
-        let blocks = found.iter().find(|finding| finding.blocks);
-        group(waiting, blocks, &masked(&reason.unwrap_or_default()), limits).reason
+        group(waiting, &found, &masked(&reason.unwrap_or_default()), limits).reason
     });
     batches::line(&state.batch, reason.as_deref())
 }

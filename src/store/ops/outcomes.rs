@@ -10,8 +10,8 @@ use super::tasks::{
 use super::{Operation, fraction};
 use crate::domain::compat::stored_text;
 use crate::domain::contract::CHECK;
-use crate::domain::grounds::{Grounds, Unmet};
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
+use crate::domain::grounds::{Grounds, Unmet};
 use crate::domain::notation::length_in_words;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::retry::Excuse;
@@ -150,7 +150,8 @@ impl Operation for Finish {
                         let how = ending.reason.grounds().unmet;
                         let how = how.unwrap_or_else(|| stored_text::unmet(&problem));
                         let is_hopeless = is_hopeless(conn, &self.attempt.task_id, &how, output)?;
-                        let grounds = Grounds { unmet: Some(how), is_hopeless, ..Grounds::default() };
+                        let grounds =
+                            Grounds { unmet: Some(how), is_hopeless, ..Grounds::default() };
                         let mut unmet = Ending::unmet(&(problem + grounds.advice()), output);
                         unmet.reason.evidence_refs.clone_from(&ending.reason.evidence_refs);
                         unmet.reason.set_grounds(&grounds);

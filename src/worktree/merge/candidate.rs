@@ -4,9 +4,7 @@ use super::ledger::{BASE, Entry, REVERT, Target, trailer};
 use super::repository::{Merged, Repository};
 use super::standing::in_files;
 use crate::domain::compat::stored_text::MERGE_SUBJECT;
-use crate::domain::merge::{
-    Candidate, Checked, MergeRequest, Verdict, Work, merged_branch,
-};
+use crate::domain::merge::{Candidate, Checked, MergeRequest, Verdict, Work, merged_branch};
 use crate::worktree::Result;
 use crate::worktree::diff::fork_point;
 
@@ -56,7 +54,8 @@ impl Repository {
             None => self.put_in(&mut candidate, &mut target, foundations)?,
         };
         let is_unchanged = target.tip.as_ref() == Some(&candidate.commit);
-        let done = checked.filter(|_| is_unchanged).map(|it| format!("already in {name}; {it}"));
+        let done =
+            checked.filter(|_| is_unchanged).map(|it| format!("already in {name}; {}", it.text()));
         candidate.verdict = verdict
             .or(done.map(Verdict::Done))
             .or_else(|| self.checked_out(&name).map(Verdict::CheckedOut));

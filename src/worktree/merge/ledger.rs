@@ -211,7 +211,10 @@ impl Repository {
     }
 
     /// The result of a merged branch's checks, its size, and a warning if the base has moved on.
-    pub(crate) fn summary(&self, target: &Target) -> Result<(Option<Checked>, DiffStat, Option<String>)> {
+    pub(crate) fn summary(
+        &self,
+        target: &Target,
+    ) -> Result<(Option<Checked>, DiffStat, Option<String>)> {
         let Target { base, base_branch, .. } = target;
         let tip = target.tip.as_ref().unwrap_or(base);
         let warning = if target.lost_base.is_some() {

@@ -105,7 +105,8 @@ impl Quoting {
             let is_bare = !is_tight && !may_end && !text.is_empty() && has_only(&text, "");
             let escaped = || text.replace('\'', r"'\''");
             // A nested shell cannot see our variables. Such a value cannot inject a command, even if we misread the line.
-            let is_harmless = depth > 0 && !Reading::String("'\"}").could_execute(value, self.around);
+            let is_harmless =
+                depth > 0 && !Reading::String("'\"}").could_execute(value, self.around);
             text = match quotes {
                 _ if is_bare => continue,
                 Quotes::Impossible => continue,

@@ -36,7 +36,9 @@ impl Tracer {
         };
         let delimiters = text.split("<<").skip(1).filter_map(delimiter).take(100).collect();
         let shared = Quoting { delimiters, ..Quoting::default() };
-        quotings.extend(Surroundings::between(&parts).map(|around| Quoting { around, ..shared.clone() }));
+        quotings.extend(
+            Surroundings::between(&parts).map(|around| Quoting { around, ..shared.clone() }),
+        );
         Word { text, placeholders: placeholders.collect(), ..Word::default() }
     }
 

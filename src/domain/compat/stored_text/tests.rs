@@ -15,7 +15,10 @@ fn problems() -> [(&'static str, Unmet); 6] {
             r#"the check "echo "a" b" took longer than its 1.5 s and was stopped"#,
             check(CommandEnd::TimedOut, 1.5),
         ),
-        (r#"the check "echo "a" b" cannot be run: no"#, check(CommandEnd::Unstarted("no".into()), 0.0)),
+        (
+            r#"the check "echo "a" b" cannot be run: no"#,
+            check(CommandEnd::Unstarted("no".into()), 0.0),
+        ),
         ("conflict markers remain in a.py", Unmet::Markers("a.py".into())),
         (r#"the file "a" is empty"#, Unmet::Other(r#"the file "a" is empty"#.into())),
     ]
@@ -27,12 +30,17 @@ fn the_summaries_of_earlier_releases_are_read() {
     for (problem, unmet) in problems() {
         let failure = format!("exit code 0, but the contract is not met: {problem}");
         assert_eq!(read(&failure), Grounds { unmet: Some(unmet.clone()), ..Grounds::default() });
-        let hopeless = read(&format!("{failure}; it does not start, so fix it or reply with --check or --setup"));
+        let hopeless = read(&format!(
+            "{failure}; it does not start, so fix it or reply with --check or --setup"
+        ));
         assert_eq!((hopeless.unmet.as_ref(), hopeless.is_hopeless), (Some(&unmet), true));
         let retried = read(&format!("failure 1 of 5 ({failure}): next attempt in 2.0 s"));
         assert_eq!((retried.failure, retried.unmet), (Some(failure), Some(unmet)));
     }
-    assert_eq!(read("exit code 0, but denied: Bash; it deleted a test").attention, ["denied: Bash", "it deleted a test"]);
+    assert_eq!(
+        read("exit code 0, but denied: Bash; it deleted a test").attention,
+        ["denied: Bash", "it deleted a test"]
+    );
     assert_eq!(read("parked: claude: limit reached").closed, ["claude"]);
     assert!(read("cannot start on gpu1: there is no program").is_handed_over);
     assert_eq!(read("task execution completed"), Grounds::default());
@@ -64,7 +72,8 @@ fn stored_grounds_win_over_the_summary() {
 fn a_merge_accepts_only_whole_reasons_that_its_user_has_seen() {
     let list = |reasons: &[&str]| reasons.iter().map(|it| (*it).to_owned()).collect::<Vec<_>>();
     let request = MergeRequest::default().accepting(list(&["a; b", "c"]));
-    let of_earlier_release = MergeRequest { accepted: Some("a; c".into()), ..MergeRequest::default() };
+    let of_earlier_release =
+        MergeRequest { accepted: Some("a; c".into()), ..MergeRequest::default() };
     for (request, reasons, is_accepted) in [
         (&request, &["c", "a; b"][..], true),
         (&request, &["b"], false),

@@ -134,13 +134,18 @@ fn only_an_attempt_that_did_no_work_goes_to_another_host() {
         let problem = start_problem(&ending, None, "N=1 train; plot", has_run);
         assert_eq!(problem.is_some(), is_of_host, "{detail}");
     }
-    let ending = Ending::from(Execution { exit_code: 1, detail: "SpawnError: any words\nuv: no".into() });
+    let ending =
+        Ending::from(Execution { exit_code: 1, detail: "SpawnError: any words\nuv: no".into() });
     for (fault, is_of_host) in [
         (StartFault::Task, false),
         (StartFault::Setup(CommandEnd::Failed(1)), false),
         (StartFault::Setup(CommandEnd::Failed(127)), true),
         (StartFault::Setup(CommandEnd::Unstarted(String::new())), true),
     ] {
-        assert_eq!(start_problem(&ending, Some(fault.clone()), "", false).is_some(), is_of_host, "{fault:?}");
+        assert_eq!(
+            start_problem(&ending, Some(fault.clone()), "", false).is_some(),
+            is_of_host,
+            "{fault:?}"
+        );
     }
 }

@@ -1,0 +1,147 @@
+"""Runs scripts against any release, keeps what they get, and compares that between releases."""
+
+import getpass
+import json
+import re
+import socket
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from home import PATIENCE, ROOT, Home
+
+# Fields with sentences for people, which may be reworded.
+TEXT = {
+    *("detail", "error", "headline", "note", "problem", "reason", "reason_summary", "status_reason_summary"),
+    *("summary", "text", "title", "warnings", "what", "why"),
+}
+# Fields that differ from run to run.
+MEASURED = re.compile(r"(.*_)?seconds(_left)?|max_rss_kib|pid|version|next|cursor|short_id|label")
+# A shell sets these, and a worker of its own accord.
+UNSTABLE_VARIABLES = {"_", "OLDPWD", "SHLVL", "LEASEHOLD_TASK_MARK"}
+PROBE = """#!{python} -IS
+import json, os, sys
+seen = dict(args=sys.argv[1:], cwd=os.getcwd(), env=dict(os.environ), stdin=sys.stdin.read())
+with open("{home}/seen", "a") as file:
+    file.write(json.dumps(seen) + "\\n")
+print(*sys.argv[1:])
+sys.exit(int(os.environ.get("EXIT", 0)))
+"""
+# It plays a recording, and reports what does not depend on the agent's own flags.
+AGENT = """#!/bin/sh
+prompt=$(cat)
+model=$(printf '%s\\n' "$@" | sed -n '/^--model$/{{n;p}}; s/^--model=//p')
+probe "$prompt" "$model" "$(printf '%s\\n' "$@" | grep -c '^--resume')" >/dev/null </dev/null
+case $prompt in Write*) echo new >new.txt ;; esac
+cat {recording}
+"""
+
+
+class Session(Home):
+    """A home in which each step of a script is kept under its name. Tasks run `probe`, which notes what it was given."""
+
+    def __init__(self, program: str | Path, python: str | Path) -> None:
+        super().__init__(program)
+        self.steps: dict[str, Any] = {}
+        self.job = self.path / "job"
+        (self.job / "sub dir").mkdir(parents=True)
+        recording = ROOT / "tests/agents/recordings/claude/work.stdout"
+        (self.path / "bin/claude").unlink()
+        for name, text in (("probe", PROBE), ("claude", AGENT)):
+            file = self.path / "bin" / name
+            file.write_text(text.format(python=sys.executable, home=self.path, recording=recording))
+            file.chmod(0o755)
+        self.env |= {
+            "LEASEHOLD_ALLOW_COMMANDS": "probe,sh,claude",
+            "PYTHONPATH": str(python),
+            "PYTHONDONTWRITEBYTECODE": "1",
+            "LANG": "C.UTF-8",
+            "TZ": "UTC",
+        }
+
+    def keep(self, step: str, value: Any) -> None:
+        assert step not in self.steps, step
+        self.steps[step] = self.stable(value)
+
+    def shell(self, script: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(
+            ["bash", "-c", script],
+            env=self.env,
+            cwd=self.job,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=PATIENCE,
+            check=False,
+        )
+
+    def prepare(self, script: str) -> None:
+        done = self.shell(f"set -e\n{script}")
+        assert done.returncode == 0, done
+
+    def exits(self, step: str, script: str) -> None:
+        """Keeps the exit code."""
+        self.keep(step, {"exit": self.shell(script).returncode})
+
+    def prints(self, step: str, script: str) -> None:
+        """Keeps the exit code and the standard output, which is JSON or other data."""
+        done = self.shell(script)
+        try:
+            self.keep(step, {"exit": done.returncode, "json": json.loads(done.stdout)})
+        except ValueError:
+            self.keep(step, {"exit": done.returncode, "out": done.stdout.splitlines()})
+
+    def runs(self, step: str, script: str) -> None:
+        """Keeps the exit code and what the tasks receive."""
+        code = self.shell(script).returncode
+        self.prepare("WORKER_ONLY=1 leasehold worker --until-empty --concurrency 1 --tick 1s --log error")
+        self.keep(step, {"exit": code, "tasks": self.received()})
+
+    def received(self) -> list[Any]:
+        """What the probes have received since the last call. The environment is that of the script, plus and minus `env`."""
+        file = self.path / "seen"
+        seen = [json.loads(line) for line in file.read_text().splitlines()] if file.exists() else []
+        file.unlink(missing_ok=True)
+        for one in seen:
+            names = (one["env"].keys() | self.env.keys()) - UNSTABLE_VARIABLES
+            one["env"] = {it: one["env"].get(it) for it in names if one["env"].get(it) != self.env.get(it)}
+        return seen
+
+    def stable(self, value: Any, field: str = "") -> Any:
+        """Replaces ids, times, measurements and sentences by stand-ins."""
+        if value is None or isinstance(value, bool):
+            return value
+        if isinstance(value, dict):
+            return {name: self.stable(item, name) for name, item in sorted(value.items())}
+        if field in TEXT or MEASURED.fullmatch(field):
+            return "<text>" if isinstance(value, (str, list)) else "<number>"
+        if isinstance(value, list):
+            return [self.stable(item) for item in value]
+        if not isinstance(value, str):
+            return "<time>" if value > 1e9 else value
+        host = re.escape(socket.gethostname())
+        for pattern, stand_in in (
+            (re.escape(str(self.path)), "~"),
+            (rf"\b({re.escape(getpass.getuser())}@)?{host}\b", "<host>"),
+            (r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "<id>"),
+            (r"\d{4}-\d\d-\d\dT[\d:.]+(Z|\+00:00)|\b1\d{9}\.\d+", "<time>"),
+            (r"(?<![0-9a-z])[0-9a-f]{8,}(?![0-9a-z])", "<hex>"),
+        ):
+            value = re.sub(pattern, stand_in, value)
+        return value
+
+
+def differences(old: Any, new: Any, path: str) -> Iterator[tuple[str, Any, Any]]:
+    """Yields the path and both values of each difference. JSON may gain fields, and a task variables of ours."""
+    if isinstance(old, dict) and isinstance(new, dict):
+        is_received = re.search(r"\.tasks\.\d+\.env$", path)
+        added = {name for name in new if is_received and not name.startswith("LEASEHOLD_")}
+        for name in sorted(old.keys() | added):
+            yield from differences(old.get(name, "<absent>"), new.get(name, "<absent>"), f"{path}.{name}")
+    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        for index, pair in enumerate(zip(old, new, strict=True)):
+            yield from differences(*pair, f"{path}.{index}")
+    elif (type(old) is bool, old) != (type(new) is bool, new):
+        yield path, old, new
