@@ -4,6 +4,8 @@ use std::fmt;
 
 use uuid::{Builder, Uuid};
 
+use crate::domain::erased::Sort;
+
 /// Creates ids.
 pub trait IdSource: fmt::Debug + Send + Sync {
     /// The id of a task: a version 4 UUID, 36 lower-case characters with hyphens (ADR-0071 D2).
@@ -45,7 +47,7 @@ impl IdSource for RandomIds {
             }
             Err(_) => (0..count).map(|_| Uuid::new_v4()).collect(),
         };
-        ids.sort_unstable_by_key(Uuid::as_u128);
+        ids.sort_on(Uuid::as_u128);
         ids.iter().map(Uuid::to_string).collect()
     }
 

@@ -1,3 +1,4 @@
 //! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
 
+pub use crate::domain::erased::Sort;
 pub use crate::domain::why::limits::of_limits;

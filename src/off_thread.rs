@@ -7,8 +7,11 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
+use futures_util::future::BoxFuture;
 use tokio::sync::oneshot;
 use tracing::Span;
+
+use crate::domain::erased::{AnyValue, Typed};
 
 type Work = Box<dyn FnOnce() + Send>;
 
@@ -27,16 +30,21 @@ static IDLE: Mutex<Vec<(u32, SyncSender<Work>)>> = Mutex::new(Vec::new());
 pub(crate) fn off_thread<T: Send + 'static>(
     body: impl FnOnce() -> T + Send + 'static,
 ) -> impl Future<Output = io::Result<T>> {
+    Typed::new(run(Box::new(move || Box::new(body()))))
+}
+
+/// Compiled once, for results of any type.
+fn run(body: Box<dyn FnOnce() -> AnyValue + Send>) -> BoxFuture<'static, io::Result<AnyValue>> {
     let (send, answer) = oneshot::channel();
     let span = Span::current();
     let started = start(Box::new(move || {
         // The caller may have dropped the future.
         let _ = send.send(span.in_scope(body));
     }));
-    async move {
+    Box::pin(async move {
         started?;
         answer.await.map_err(|_| io::Error::other("the thread has panicked"))
-    }
+    })
 }
 
 fn start(mut work: Work) -> io::Result<()> {

@@ -5,6 +5,7 @@ use super::overview::{FEW, MOST_LISTED};
 use super::{Overview, Queue, Waiting};
 use crate::domain::batch::Batch;
 use crate::domain::capability::BATCHES;
+use crate::domain::erased::Sort;
 use crate::domain::limit::used;
 use crate::domain::status::Status;
 use crate::domain::why::Finding;
@@ -88,7 +89,7 @@ impl Queue {
         let (mut running, mut interrupted) = self.running_and_interrupted().await?;
         let running_count = running.len();
         running.retain(|task| !is_batched(task));
-        interrupted.sort_by_key(is_batched);
+        interrupted.sort_on(is_batched);
         let count = async |group| self.count(&TaskFilter::Group(group), MOST_COUNTED).await;
         Ok(BatchOverview {
             has_more_batches: found > batches.len(),
@@ -157,7 +158,7 @@ impl Queue {
         ends.extend(failed);
         ends.extend(self.unbatched(Unbatched::AttentionSince(since), ended).await?.1);
         let end = |task: &Run| task.updated_at.unwrap_or(0.0);
-        ends.sort_by(|a, b| end(b).total_cmp(&end(a)).then_with(|| b.id.cmp(&a.id)));
+        ends.sort_with(|a, b| end(b).total_cmp(&end(a)).then_with(|| b.id.cmp(&a.id)));
         ends.dedup_by(|a, b| a.id == b.id);
         // A task may have ended since the first read.
         for tasks in [&mut running, &mut interrupted] {

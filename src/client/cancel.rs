@@ -8,6 +8,7 @@ use futures_util::future::join;
 use super::Queue;
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
+use crate::domain::erased::Sort;
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, TransitionRefusal};
 use crate::environment::cleanup;
@@ -105,7 +106,7 @@ impl Queue {
         {
             report.skipped.extend(passed_over.map(|reason| LeftOut::new(label, reason)));
         }
-        tasks.sort_by(|Selected { task: a, .. }, Selected { task: b, .. }| {
+        tasks.sort_with(|Selected { task: a, .. }, Selected { task: b, .. }| {
             a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id))
         });
         let ids = || tasks.iter().map(|selected| selected.task.id.clone());
@@ -243,8 +244,8 @@ impl Queue {
         // Newest first: the end of a task would otherwise start or cancel its dependents before their turn. The running
         // tasks of marked batches come even earlier, since workers cancel only the waiting ones.
         let mut order: Vec<usize> = (0..tasks.len()).collect();
-        order.sort_by(|a, b| tasks[*b].task.created_at.total_cmp(&tasks[*a].task.created_at));
-        order.sort_by_key(|at| !(is_running(&tasks[*at]) && is_marked(*at)));
+        order.sort_with(|a, b| tasks[*b].task.created_at.total_cmp(&tasks[*a].task.created_at));
+        order.sort_on(|at| !(is_running(&tasks[*at]) && is_marked(*at)));
         let operation = |chunk: &[usize], batches| {
             let task = |at: &usize| (tasks[*at].task.id.clone(), self.shared.ids.transition_id());
             let (tasks, statuses) = (chunk.iter().map(task).collect(), statuses.clone());

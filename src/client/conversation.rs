@@ -2,6 +2,7 @@
 
 use super::detail::Mask;
 use super::{Queue, ReportedTask};
+use crate::domain::erased::Sort;
 use crate::domain::json::Value;
 use crate::error::Error;
 use crate::store::ops::{conversation_of, discarded_among, task_facts};
@@ -36,7 +37,7 @@ impl Queue {
         let mut facts = self.read(task_facts(ids.clone(), i32::MAX as usize - 1)).await?;
         let discarded = self.read(discarded_among(ids.clone())).await?;
         let mut tasks = self.tasks_by_id(ids).await?;
-        tasks.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
+        tasks.sort_with(|a, b| a.created_at.total_cmp(&b.created_at));
         let turns = tasks.into_iter().map(|task| {
             let facts = facts.remove(&task.id).unwrap_or_default();
             let (settings, answer) = (&facts.settings, facts.answer.clone());

@@ -2,6 +2,7 @@
 
 use super::Queue;
 use crate::domain::batch::Batch;
+use crate::domain::erased::Sort;
 use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
@@ -137,7 +138,7 @@ impl Queue {
             let newest = self.read(newest_tasks(None, limit)).await?;
             tasks.extend(newest.into_iter().filter(|task| !running.contains(&task.id)));
         } else {
-            tasks.sort_by(|a, b| b.created_at.total_cmp(&a.created_at).then(b.id.cmp(&a.id)));
+            tasks.sort_with(|a, b| b.created_at.total_cmp(&a.created_at).then(b.id.cmp(&a.id)));
         }
         tasks.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
         Ok(tasks)

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::Queue;
 use super::listing::MOST_COUNTED;
+use crate::domain::erased::Sort;
 use crate::domain::gpus::{self, Gpu, WorkerGpus};
 use crate::domain::status::Status;
 use crate::domain::why::Finding;
@@ -52,7 +53,7 @@ impl Queue {
         let since = since.min(now - self.shared.config.heartbeat_ttl);
         let mut workers = self.workers().await?;
         workers.retain(|it| it.worker.last_heartbeat_at >= since);
-        workers.sort_by(|a, b| a.worker.last_heartbeat_at.total_cmp(&b.worker.last_heartbeat_at));
+        workers.sort_with(|a, b| a.worker.last_heartbeat_at.total_cmp(&b.worker.last_heartbeat_at));
         let mut latest = BTreeMap::new();
         for worker in workers {
             let host = worker.host.unwrap_or(worker.worker.worker_id);

@@ -5,6 +5,7 @@ use std::fmt;
 
 use super::Queue;
 use super::find::MIN_PREFIX;
+use crate::domain::erased::Sort;
 use crate::domain::host_name::HostName;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
@@ -317,7 +318,7 @@ impl Queue {
     /// Splits the tasks with the status `running`. Both parts are oldest first.
     pub(super) async fn running_and_interrupted(&self) -> Result<(Vec<Run>, Vec<Run>), Error> {
         let mut tasks = self.read(newest_tasks(Some(Status::Running), MOST_COUNTED)).await?;
-        tasks.sort_by(|a, b| a.updated_at.unwrap_or(0.0).total_cmp(&b.updated_at.unwrap_or(0.0)));
+        tasks.sort_with(|a, b| a.updated_at.unwrap_or(0.0).total_cmp(&b.updated_at.unwrap_or(0.0)));
         let interrupted = self.interrupted(&tasks).await?;
         Ok(tasks.into_iter().partition(|task| !interrupted.contains(&task.id)))
     }
@@ -371,7 +372,7 @@ fn page_of(
     if let Some((at, id)) = &before {
         tasks.retain(|task| (time(task), &task.id) < (*at, id));
     }
-    tasks.sort_by(|a, b| time(b).total_cmp(&time(a)).then_with(|| b.id.cmp(&a.id)));
+    tasks.sort_with(|a, b| time(b).total_cmp(&time(a)).then_with(|| b.id.cmp(&a.id)));
     tasks.truncate(limit as usize);
     let last = tasks.last().filter(|_| tasks.len() == limit as usize);
     let next = last.map(|task| (time(task), task.id.clone()));

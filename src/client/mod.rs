@@ -262,12 +262,12 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     #[doc(hidden)]
-    pub async fn read<Q>(&self, query: Q) -> Result<Q::Output, Error>
+    pub fn read<Q>(&self, query: Q) -> impl Future<Output = Result<Q::Output, Error>>
     where
         Q: Query + Send + 'static,
         Q::Output: Send,
     {
-        Ok(self.reader.read(query).await?)
+        self.reader.ask(query).err_into()
     }
 
     async fn write<O>(&self, operation: O) -> Result<O::Output, StoreError>

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use super::Queue;
 use super::listing::{ENDED, MOST_COUNTED, TaskFilter, TaskGroup};
 use crate::domain::build::Build;
+use crate::domain::erased::Sort;
 use crate::domain::limit::used;
 use crate::domain::status::Status;
 use crate::domain::why::{Finding, SeenWorker};
@@ -106,7 +107,7 @@ impl Queue {
         }
         let newest_first =
             |a: &Run, b: &Run| b.updated_at.unwrap_or(0.0).total_cmp(&a.updated_at.unwrap_or(0.0));
-        ends.sort_by(newest_first);
+        ends.sort_with(newest_first);
         ends.truncate(ended as usize);
         let failed = self.list(&TaskFilter::Group(TaskGroup::Failed), None, ended).await?.tasks;
         let attention = self.read(needing_attention(self.window_start(), ended)).await?;
@@ -115,7 +116,7 @@ impl Queue {
                 ends.push(task);
             }
         }
-        ends.sort_by(newest_first);
+        ends.sort_with(newest_first);
         // A task may have ended since the first read.
         for tasks in [&mut running, &mut interrupted] {
             tasks.retain(|task| ends.iter().all(|ended| ended.id != task.id));
@@ -160,7 +161,7 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn activity(&self, from: f64, to: f64) -> Result<Activity, Error> {
         let PartOfDay { ended, mut waits } = self.read(part_of_day(from, to)).await?;
-        waits.sort_unstable_by(f64::total_cmp);
+        waits.sort_with(f64::total_cmp);
         Ok(Activity { ended, median_wait: waits.get(waits.len() / 2).copied() })
     }
 

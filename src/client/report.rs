@@ -12,6 +12,7 @@ use super::listing::{ENDED, MOST_COUNTED};
 use super::merge::inbox::{Entry, Inbox};
 use super::{BatchOverview, BatchState, Overview, Queue, TaskSummary};
 use crate::config::host_name;
+use crate::domain::erased::Sort;
 use crate::domain::harmless::cut;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
@@ -236,7 +237,7 @@ impl Queue {
         }
         let mut tasks = self.read(tasks_with_ids(lists.keys().cloned().collect())).await?;
         let end = |task: &Run| task.updated_at.unwrap_or(0.0);
-        tasks.sort_by(|a, b| end(a).total_cmp(&end(b)).then_with(|| a.id.cmp(&b.id)));
+        tasks.sort_with(|a, b| end(a).total_cmp(&end(b)).then_with(|| a.id.cmp(&b.id)));
         Ok(tasks.into_iter().filter_map(|task| Some((*lists.get(&task.id)?, task))).collect())
     }
 
@@ -259,7 +260,7 @@ impl Queue {
             ));
         }
         let mut ended = Vec::from_iter(ended);
-        ended.sort_by_key(|(_, counts)| counts.attention == 0);
+        ended.sort_on(|(_, counts)| counts.attention == 0);
         for (id, counts) in ended.into_iter().take(MAX_RESULTS) {
             match self.batch_with_id(id.clone()).await {
                 Ok(batch) => batches.push((batch.created_at, ReportedBatch::of(&batch, counts))),
@@ -268,7 +269,7 @@ impl Queue {
                 Err(error) => return Err(error),
             }
         }
-        batches.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+        batches.sort_with(|(a, _), (b, _)| a.total_cmp(b));
         report.batches = batches.into_iter().map(|(_, batch)| batch).collect();
         Ok(())
     }
@@ -329,7 +330,7 @@ impl Queue {
                 List::Of(_) => report.done.push(task),
             }
         }
-        report.attention.sort_by_key(|task| !task.needs_reply());
+        report.attention.sort_on(|task| !task.needs_reply());
         Ok(())
     }
 }

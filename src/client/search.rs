@@ -5,6 +5,7 @@
 
 use super::Queue;
 use super::listing::{MOST_COUNTED, TaskCursor, TaskPage};
+use crate::domain::erased::Sort;
 use crate::domain::secret::{masked, may_have_secret};
 use crate::error::Error;
 use crate::report::phrases::{command_of, outcome_of};
@@ -66,7 +67,7 @@ impl Queue {
                 break;
             }
         }
-        found.positions.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| b.1.cmp(&a.1)));
+        found.positions.sort_with(|a, b| b.0.total_cmp(&a.0).then_with(|| b.1.cmp(&a.1)));
         found.positions.dedup();
         found.positions.truncate(MOST_COUNTED as usize);
         Ok(found)

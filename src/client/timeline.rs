@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use super::{Queue, Report};
+use crate::domain::erased::Sort;
 use crate::domain::merge::KIND;
 use crate::error::Error;
 use crate::report::phrases::command_of;
@@ -59,7 +60,7 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn timeline(&self, report: &Report) -> Result<Timeline, Error> {
         let mut lanes = self.read(timeline::lanes(report.since, MAX_ROWS)).await?;
-        lanes.sort_by(|a, b| a.first_at.total_cmp(&b.first_at));
+        lanes.sort_with(|a, b| a.first_at.total_cmp(&b.first_at));
         let Some(first) = lanes.first() else { return Ok(Timeline::default()) };
         let since = first.first_at.max(report.since);
         let ends = lanes.iter().map(|lane| lane.last_at.unwrap_or(report.until));
@@ -68,7 +69,7 @@ impl Queue {
 
         let ids: Vec<String> = lanes.iter().map(|lane| lane.lane.clone()).collect();
         let mut spans = self.read(timeline::spans((since, until), step, ids.clone())).await?;
-        spans.sort_by_key(|span| span.phase);
+        spans.sort_on(|span| span.phase);
         let mut periods: HashMap<String, Vec<(Phase, f64, f64)>> = HashMap::new();
         for span in spans {
             let phase = match span.phase {
@@ -104,7 +105,7 @@ impl Queue {
             let first = row.periods.iter().find(|(phase, ..)| *phase == Phase::Running);
             row.id.as_ref().map_or(f64::INFINITY, |_| first.map_or(until, |(_, at, _)| *at))
         };
-        rows.sort_by(|a, b| start(a).total_cmp(&start(b)));
+        rows.sort_with(|a, b| start(a).total_cmp(&start(b)));
 
         let (mut cost, mut total) = (Vec::new(), 0.0);
         for payment in self.read(timeline::payments(report.since, step)).await? {

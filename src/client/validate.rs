@@ -14,6 +14,7 @@ use crate::domain::capability::{
     AGENTS, BATCHES, DEFAULT_TARGET, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours,
     host_token, is_derived, studio_token,
 };
+use crate::domain::erased::Sort;
 use crate::domain::json::Value;
 use crate::domain::kinds::{ACTION_KINDS, without_alias};
 use crate::domain::paths::absolute;
@@ -147,7 +148,7 @@ fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), Settings
             && (limit::of_token(token).is_none() || limits.insert(token.clone()))
     });
     // The limits come first, because the indexes store only the beginning of this list.
-    app.required_capabilities.sort_by_key(|token| limit::of_token(token).is_none());
+    app.required_capabilities.sort_on(|token| limit::of_token(token).is_none());
     if settings.worktree.is_some() {
         if ![DEFAULT_TARGET, worktree::TARGET].contains(&app.execution_target.as_str()) {
             let given = format!("used with the target {}", app.execution_target);

@@ -10,6 +10,7 @@ use super::reconnect::Reconnecting;
 use super::selection::Selection;
 use super::{Queue, sleep};
 use crate::domain::batch::Batch;
+use crate::domain::erased::Sort;
 use crate::domain::event::EventId;
 use crate::domain::pause::{Scope, TaskPause};
 use crate::domain::reason::ReasonCode;
@@ -308,7 +309,7 @@ impl Queue {
             cursor = page.next.filter(|(created_at, _)| *created_at > since);
             tasks.extend(page.rows.into_iter().filter(|task| task.created_at > since));
             if cursor.is_none() {
-                tasks.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
+                tasks.sort_with(|a, b| a.created_at.total_cmp(&b.created_at));
                 return Ok(tasks);
             }
         }
@@ -352,7 +353,7 @@ impl Queue {
         {
             tasks.extend(self.first_waiting(&batch).await?);
         }
-        tasks.sort_by(|a, b| a.id.cmp(&b.id));
+        tasks.sort_with(|a, b| a.id.cmp(&b.id));
         let reasons = |found: Vec<Finding>| {
             let of_hosts = found.into_iter().filter(|it| it.check == UNPREPARED && it.blocks);
             of_hosts.map(|it| it.short.words).collect::<Vec<_>>()
@@ -548,7 +549,7 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
                 .await?;
             self.ended.retain(|_, task| !steps.contains(&task.id));
         }
-        self.pending.make_contiguous().sort_by_key(|(rank, ..)| *rank);
+        self.pending.make_contiguous().sort_on(|(rank, ..)| *rank);
         Ok(Waited {
             ended: self.ended.into_values().collect(),
             unfinished: self.pending.into_iter().map(|(_, task, _)| task).collect(),

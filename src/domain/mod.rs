@@ -7,6 +7,7 @@ pub mod batch;
 pub mod build;
 pub(crate) mod compat;
 pub mod consistency;
+pub(crate) mod erased;
 mod leases;
 mod notifications;
 pub mod results;

@@ -13,6 +13,7 @@ use super::health::Snapshot;
 use super::locks::{self, DEVICE_LINE, EXCLUSIVE_LINE};
 use super::{Pool, Waiting};
 use crate::domain::claim_plan::Offer;
+use crate::domain::erased::Sort;
 use crate::domain::gpus::{self, Device, EXCLUSIVE};
 use crate::domain::run::QueuedTask;
 use crate::process::machine_lock::{ByteLocks, LockDir};
@@ -142,7 +143,7 @@ impl Pool {
             self.ask(&mut survey, true);
         }
         Ok(if is_next && !is_unchecked {
-            free.sort_by_key(|device| health.rank(&request.task_id, device));
+            free.sort_on(|device| health.rank(&request.task_id, device));
             free.truncate(request.count);
             usable.retain(|device| free.contains(device));
             Verdict::Start(usable)

@@ -7,6 +7,7 @@ use leasehold::client::{Found, MergeOptions, MergePlan, Selection, TaskResult};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::worktree::TARGET;
+use leasehold::internal::Sort;
 use leasehold::store::Run;
 use leasehold::types::Batch;
 
@@ -134,7 +135,7 @@ fn open(mut merges: Vec<Run>) -> Vec<Run> {
     for repair in merges.iter_mut().filter(|last| has_completed(last)) {
         (repair.status, repair.exit_code) = (Status::Failed.to_string(), None);
     }
-    merges.sort_by_key(Run::has_ended);
+    merges.sort_on(Run::has_ended);
     merges
 }
 

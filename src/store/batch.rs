@@ -16,6 +16,8 @@ use super::connection::Store;
 use super::engine::{AnyConn, Evidence, TxError, check_transaction, lock_keys};
 use super::error::{StoreError, is_busy, is_connection_lost};
 use super::ops::{Made, Operation, PlainChange, Submit, insert_together};
+#[cfg(feature = "postgres")]
+use crate::domain::erased::Sort;
 
 /// The most jobs in a batch.
 const MAX_JOBS: usize = 256;
@@ -129,20 +131,7 @@ where
     }
 
     fn run_alone(self: Box<Self>, store: &mut Store) {
-        let Pending { operation, deadline, reply, .. } = *self;
-        let result = loop {
-            let patience = deadline.saturating_duration_since(Instant::now());
-            let write = AssertUnwindSafe(|| store.write_alone(&operation, patience));
-            match catch_unwind(write) {
-                Ok(Err(StoreError::Busy { .. })) if Instant::now() < deadline => {}
-                Ok(result) => break result,
-                Err(_) => {
-                    let (store, doing) = (store.url().to_string(), O::NAME);
-                    break Err(StoreError::Panicked { store, doing });
-                }
-            }
-        };
-        reply(result);
+        store.run_alone(self);
     }
 }
 
@@ -157,7 +146,7 @@ impl Store {
         if self.is_postgres() {
             jobs = self.make_plain_changes(jobs);
             // Two batches then lock the same rows in the same order, and avoid a deadlock. New tasks come first.
-            jobs.sort_by_cached_key(|job| {
+            jobs.sort_on_cached(|job| {
                 (job.new_tasks().is_empty(), job.subject().map(str::to_owned))
             });
         }
@@ -195,6 +184,28 @@ impl Store {
         }
         jobs.into_iter().for_each(|job| job.run_alone(self));
         later
+    }
+
+    fn run_alone(&mut self, mut job: Box<dyn Job + '_>) {
+        let result = loop {
+            let patience = job.deadline().saturating_duration_since(Instant::now());
+            let write = AssertUnwindSafe(|| {
+                let result = self.in_transaction(patience, &mut |conn| {
+                    lock_keys(conn, job.exclusive_keys())?;
+                    job.run(conn)
+                });
+                self.conclude(result, job.evidence(), job.name())
+            });
+            match catch_unwind(write) {
+                Ok(Err(StoreError::Busy { .. })) if Instant::now() < job.deadline() => {}
+                Ok(result) => break result,
+                Err(_) => {
+                    let (store, doing) = (self.url().to_string(), job.name());
+                    break Err(StoreError::Panicked { store, doing });
+                }
+            }
+        };
+        job.answer(result);
     }
 
     /// Makes the plain changes by one statement and answers their jobs. Returns the other jobs, which then run as usual.

@@ -164,17 +164,8 @@ impl Store {
             return Err(StoreError::ReadOnly { store: self.url.to_string() });
         }
         self.call_test_hook(O::NAME, operation.subject());
-        self.write_alone(operation, LONGEST_WAIT)
-    }
-
-    /// As [`Store::write`], without the test hook. Each lock is waited for up to `patience`.
-    pub(super) fn write_alone<O: Operation>(
-        &mut self,
-        operation: &O,
-        patience: Duration,
-    ) -> Result<O::Output, StoreError> {
         let mut output = None;
-        let result = self.in_transaction(patience, &mut |conn| {
+        let result = self.in_transaction(LONGEST_WAIT, &mut |conn| {
             lock_keys(conn, operation.exclusive_keys())?;
             output = Some(operation.run(conn)?);
             Ok(())
@@ -185,7 +176,7 @@ impl Store {
     }
 
     /// The answer to the caller of a transaction.
-    fn conclude(
+    pub(super) fn conclude(
         &mut self,
         result: Result<(), TxError<()>>,
         evidence: Option<Evidence<'_>>,
@@ -254,7 +245,7 @@ impl Store {
     ///
     /// The body runs again after a deadlock or a serialization conflict, and after errors of PostgreSQL that may be
     /// one. If the connection is lost before the commit or is read-only, the body runs once more on a new connection.
-    fn in_transaction(
+    pub(super) fn in_transaction(
         &mut self,
         patience: Duration,
         body: &mut Work<'_>,

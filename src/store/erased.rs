@@ -61,7 +61,7 @@ impl<C: LoadConnection, T: diesel::RunQueryDsl<C>> RunQueryDsl<C> for T {}
 /// Reads at most so many rows. This is compiled once for each type of row.
 fn rows<C: LoadConnection, SqlType, U>(
     conn: &mut C,
-    statement: &dyn QueryFragment<C::Backend>,
+    statement: &dyn Statement<C::Backend>,
     most: usize,
 ) -> QueryResult<Vec<U>>
 where
@@ -105,16 +105,32 @@ pub(super) fn is_bare() -> bool {
     STAND_INS.with_borrow(|stand_ins| stand_ins.as_ref().is_some_and(|all| all.is_bare))
 }
 
+/// The methods of `QueryFragment` that are needed here. A trait object would have each of its others compiled for each statement.
+trait Statement<DB: Backend> {
+    fn walk<'b>(&'b self, out: AstPass<'_, 'b, DB>) -> QueryResult<()>;
+    fn is_cached(&self, backend: &DB) -> QueryResult<bool>;
+}
+
+impl<DB: Backend, T: QueryFragment<DB>> Statement<DB> for T {
+    fn walk<'b>(&'b self, out: AstPass<'_, 'b, DB>) -> QueryResult<()> {
+        self.walk_ast(out)
+    }
+
+    fn is_cached(&self, backend: &DB) -> QueryResult<bool> {
+        self.is_safe_to_cache_prepared(backend)
+    }
+}
+
 /// Any statement.
-struct Erased<'a, DB>(&'a dyn QueryFragment<DB>);
+struct Erased<'a, DB>(&'a dyn Statement<DB>);
 
 impl<DB: Backend> QueryFragment<DB> for Erased<'_, DB> {
     fn walk_ast<'b>(&'b self, mut out: AstPass<'_, 'b, DB>) -> QueryResult<()> {
         STAND_INS.with_borrow(|stand_ins| {
-            let Some(StandIns { tables, .. }) = stand_ins else { return self.0.walk_ast(out) };
+            let Some(StandIns { tables, .. }) = stand_ins else { return self.0.walk(out) };
             // The statement may have a `WITH` of its own. Both engines keep the order of a lone subquery.
             out.push_sql(&format!("WITH {tables} SELECT * FROM ("));
-            self.0.walk_ast(out.reborrow())?;
+            self.0.walk(out.reborrow())?;
             out.push_sql(") AS statement");
             Ok(())
         })
@@ -122,7 +138,7 @@ impl<DB: Backend> QueryFragment<DB> for Erased<'_, DB> {
 
     // `Kept` overrides this.
     fn is_safe_to_cache_prepared(&self, backend: &DB) -> QueryResult<bool> {
-        self.0.is_safe_to_cache_prepared(backend)
+        self.0.is_cached(backend)
     }
 }
 

@@ -14,6 +14,7 @@ use super::migrations::{self, CONTRACT};
 use super::prelude::*;
 use super::privileges;
 use super::restored::raise_event_offset;
+use crate::domain::erased::Sort;
 
 /// The key of the migration lock. lionagi uses the same one. On SQLite the transaction itself is the lock.
 const LOCK: &str = "lionagi.state.schema.migration";
@@ -89,7 +90,7 @@ pub(crate) fn migrate(conn: &mut AnyConn) -> QueryResult<Verdict> {
 fn apply_missing(conn: &mut AnyConn, applied: &[String]) -> QueryResult<()> {
     let mut all =
         MigrationSource::<MultiBackend>::migrations(&migrations::source(conn)).map_err(failed)?;
-    all.sort_by_key(|migration| migration.name().to_string());
+    all.sort_on(|migration| migration.name().to_string());
     for migration in all {
         let version = migration.name().version().to_string();
         if !applied.contains(&version) {

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use futures_util::future::BoxFuture;
 use tokio::sync::oneshot;
 
 use super::batch::{Job, Jobs, Pending};
@@ -13,6 +14,7 @@ use super::inspect::Verdict;
 use super::process::Process;
 use super::url::StoreUrl;
 use super::{Operation, Pin, Query, Store, StoreError};
+use crate::domain::erased::{AnyValue, Typed};
 
 /// How long a write may wait for a lock that another program holds.
 const LOCK_PATIENCE: Duration = Duration::from_secs(15);
@@ -21,6 +23,13 @@ pub const MOST_WAITING: usize = 1024;
 
 /// A function that runs on the thread of a store.
 type Call = Box<dyn FnOnce(&mut Store) + Send>;
+
+/// The future of a query or a write. Nothing happens until it is polled.
+type Answer<'a, T> = Typed<'a, T, StoreError>;
+type AnyResult = Result<AnyValue, StoreError>;
+type AnyQuery = Box<dyn FnOnce(&mut Store) -> AnyResult + Send>;
+/// Makes the job of an operation, which sends its result here.
+type AnyWrite = Box<dyn FnOnce(oneshot::Sender<AnyResult>) -> Box<dyn Job> + Send>;
 
 /// How long a drop of [`Closed`] waits.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -112,16 +121,31 @@ impl Reader {
     ///
     /// # Errors
     /// As [`Store::read`], and [`StoreError::Interrupted`] if the query panicked.
-    pub async fn read<Q>(&self, query: Q) -> Result<Q::Output, StoreError>
+    pub fn read<Q>(&self, query: Q) -> impl Future<Output = Result<Q::Output, StoreError>>
     where
         Q: Query + Send + 'static,
         Q::Output: Send,
     {
-        self.check_process()?;
-        let (send, answer) = oneshot::channel();
-        let read: Call = Box::new(move |store| drop(send.send(store.read(&query))));
-        self.calls.send(read).map_err(|_| StoreError::Interrupted)?;
-        answer.await.map_err(|_| StoreError::Interrupted)?
+        self.ask(query)
+    }
+
+    /// As [`Reader::read`], with a future that can be named.
+    pub(crate) fn ask<Q>(&self, query: Q) -> Answer<'_, Q::Output>
+    where
+        Q: Query + Send + 'static,
+        Q::Output: Send,
+    {
+        Answer::new(self.call(Box::new(move |store| boxed(store.read(&query)))))
+    }
+
+    fn call(&self, read: AnyQuery) -> BoxFuture<'_, AnyResult> {
+        Box::pin(async move {
+            self.check_process()?;
+            let (send, answer) = oneshot::channel();
+            let read: Call = Box::new(move |store| drop(send.send(read(store))));
+            self.calls.send(read).map_err(|_| StoreError::Interrupted)?;
+            answer.await.map_err(|_| StoreError::Interrupted)?
+        })
     }
 }
 
@@ -215,36 +239,45 @@ impl Writer {
     ///
     /// # Errors
     /// As [`Store::write`], and [`StoreError::Interrupted`] if the queue ended before it answered.
-    pub async fn write<O>(&self, operation: O, lane: Lane) -> Result<O::Output, StoreError>
+    pub fn write<O>(
+        &self,
+        operation: O,
+        lane: Lane,
+    ) -> impl Future<Output = Result<O::Output, StoreError>>
     where
         O: Operation + Send + 'static,
         O::Output: Send,
     {
-        let (job, answer) = job_of(operation);
-        drop(self.push(job, lane)?);
-        answer.await.map_err(|_| StoreError::Interrupted)?
+        Answer::new(self.queue(job_of(operation), lane, Manner::AtOnce))
     }
 
     /// As [`Writer::write`], but first lets the other ready tasks of this runtime queue their writes. An outcome and the claim
     /// for its slot then share a commit. Otherwise the claim would wait for two disk syncs.
-    pub(crate) async fn write_grouped<O>(
-        &self,
-        operation: O,
-        lane: Lane,
-    ) -> Result<O::Output, StoreError>
+    pub(crate) fn write_grouped<O>(&self, operation: O, lane: Lane) -> Answer<'_, O::Output>
     where
         O: Operation + Send + 'static,
         O::Output: Send,
     {
-        let (job, answer) = job_of(operation);
-        let wake = self.push(job, lane)?;
-        tokio::task::yield_now().await;
-        drop(wake);
-        answer.await.map_err(|_| StoreError::Interrupted)?
+        Answer::new(self.queue(job_of(operation), lane, Manner::Grouped))
+    }
+
+    fn queue(&self, write: AnyWrite, lane: Lane, manner: Manner) -> BoxFuture<'_, AnyResult> {
+        Box::pin(async move {
+            self.process.check()?;
+            if manner == Manner::UnlessFull && self.state().second.len() >= self.most {
+                return Err(StoreError::Overloaded);
+            }
+            let (send, answer) = oneshot::channel();
+            let wake = self.push(write(send), lane)?;
+            if manner == Manner::Grouped {
+                tokio::task::yield_now().await;
+            }
+            drop(wake);
+            answer.await.map_err(|_| StoreError::Interrupted)?
+        })
     }
 
     fn push(&self, job: Box<dyn Job>, lane: Lane) -> Result<WakeOnDrop<'_>, StoreError> {
-        self.process.check()?;
         let mut state = self.state();
         if state.is_closed {
             return Err(StoreError::Interrupted);
@@ -260,16 +293,12 @@ impl Writer {
     ///
     /// # Errors
     /// As [`Writer::write`], and [`StoreError::Overloaded`] if the write was refused.
-    pub async fn try_write<O>(&self, operation: O) -> Result<O::Output, StoreError>
+    pub fn try_write<O>(&self, operation: O) -> impl Future<Output = Result<O::Output, StoreError>>
     where
         O: Operation + Send + 'static,
         O::Output: Send,
     {
-        self.process.check()?;
-        if self.state().second.len() >= self.most {
-            return Err(StoreError::Overloaded);
-        }
-        self.write(operation, Lane::Second).await
+        Answer::new(self.queue(job_of(operation), Lane::Second, Manner::UnlessFull))
     }
 
     /// Whether later writes are refused.
@@ -298,16 +327,26 @@ impl Drop for WakeOnDrop<'_> {
     }
 }
 
-type Answer<T> = oneshot::Receiver<Result<T, StoreError>>;
+fn boxed<T: Send + 'static>(result: Result<T, StoreError>) -> AnyResult {
+    Ok(Box::new(result?))
+}
 
-fn job_of<O>(operation: O) -> (Box<dyn Job>, Answer<O::Output>)
+#[derive(Clone, Copy, PartialEq)]
+enum Manner {
+    AtOnce,
+    Grouped,
+    UnlessFull,
+}
+
+fn job_of<O>(operation: O) -> AnyWrite
 where
     O: Operation + Send + 'static,
     O::Output: Send,
 {
-    let (send, answer) = oneshot::channel();
-    let reply = move |result| drop(send.send(result));
-    (Box::new(Pending::new(operation, Instant::now() + LOCK_PATIENCE, reply)), answer)
+    Box::new(|send| {
+        let reply = move |result| drop(send.send(boxed(result)));
+        Box::new(Pending::new(operation, Instant::now() + LOCK_PATIENCE, reply))
+    })
 }
 
 impl State {

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use crate::domain::erased::Sort;
+
 /// The scheme that names lionagi's driver.
 pub const ASYNCPG: &str = "postgresql+asyncpg";
 const DEFAULT_PORT: &str = "5432";
@@ -196,7 +198,7 @@ pub fn for_lionagi(text: &str) -> Result<String, Unsupported> {
         }
     }
     // lionagi removes `sslmode` together with the character before it, so it must be the last.
-    url.parameters.sort_by_key(|(name, _)| *name == "sslmode");
+    url.parameters.sort_on(|(name, _)| *name == "sslmode");
     Ok(url.to_string())
 }
 

@@ -202,6 +202,15 @@ impl Git {
         may_say_no: bool,
     ) -> Result<(bool, Vec<u8>)> {
         let args: Vec<OsString> = args.into_iter().map(|arg| arg.as_ref().into()).collect();
+        self.call_with(&args, limit, may_say_no)
+    }
+
+    fn call_with(
+        &self,
+        args: &[OsString],
+        limit: usize,
+        may_say_no: bool,
+    ) -> Result<(bool, Vec<u8>)> {
         let verb = args.first().map(|verb| verb.to_string_lossy()).unwrap_or_default();
         let failed = |why: &dyn std::fmt::Display| WorktreeError::Git {
             verb: verb.to_string(),
@@ -209,7 +218,7 @@ impl Git {
         };
         let mut command = self.command()?;
         // A reboot must not fail the commit of a task that has just completed.
-        let child = with_shutdown_blocked(|| command.args(&args).spawn());
+        let child = with_shutdown_blocked(|| command.args(args).spawn());
         let child = child.map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => WorktreeError::NoGit,
             _ => failed(&error),

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use serde_saphyr::granit_parser::{Event, Parser, ScalarStyle, Tag, options};
+use granit_parser::{Event, Parser, ScalarStyle, Tag, options};
 
 /// A value. Floats are stored as bits, so that a value can be a key.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

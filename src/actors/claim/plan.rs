@@ -9,6 +9,7 @@ use tracing::debug;
 
 use super::Pass;
 use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer, PAGE_ROWS, in_queue_order};
+use crate::domain::erased::Sort;
 use crate::domain::gpus::{self, EXCLUSIVE};
 use crate::domain::limit::{self, Limit};
 use crate::domain::paths;
@@ -130,7 +131,7 @@ impl Pass {
         let adopting = self.in_flight();
         // The first `limit` classes in this order contain the `limit` oldest tasks. For the other classes, the first task is
         // enough.
-        classes.sort_by(|a, b| queue_time(a).total_cmp(&queue_time(b)));
+        classes.sort_with(|a, b| queue_time(a).total_cmp(&queue_time(b)));
         for (place, class) in classes.iter().enumerate() {
             let head = class.head().filter(|head| {
                 place >= limit
@@ -250,7 +251,7 @@ impl Pass {
     pub(super) async fn check_paths(&mut self, needs: impl Iterator<Item = (f64, Option<String>)>) {
         let Some(known) = self.state.services.paths.clone() else { return };
         let mut needs: Vec<_> = needs.collect();
-        needs.sort_by(|a, b| a.0.total_cmp(&b.0));
+        needs.sort_with(|a, b| a.0.total_cmp(&b.0));
         let paths = needs.iter().flat_map(|(_, needs)| paths::needed(needs.as_deref())).collect();
         if known.check(paths).await {
             self.state.services.due.wake();

@@ -15,6 +15,7 @@ use crate::actors::services::Services;
 use crate::actors::state::State;
 use crate::client::last_output_in;
 use crate::config::host_name;
+use crate::domain::erased::Sort;
 use crate::domain::excerpt;
 use crate::domain::harmless::last_line;
 use crate::domain::run::Attempt;
@@ -184,7 +185,7 @@ impl Sharer {
 
 /// Reads a chunk of each attempt, with its end. Quiet tasks come first, and leave the rest of their share to the noisy ones.
 fn read_round(mut due: Vec<Due>, now: f64) -> Vec<(Attempt, OutputChunk, LogPlace)> {
-    due.sort_by_key(|due| due.new_bytes);
+    due.sort_on(|due| due.new_bytes);
     let (mut chunks, mut room, count) = (Vec::new(), ROUND_BYTES, due.len());
     for (index, Due { attempt, dir, from, .. }) in due.into_iter().enumerate() {
         let share = (room / (count - index)).min(TASK_BYTES);

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use tracing::warn;
 
 use crate::domain::allow::AllowList;
+use crate::domain::erased::Sort;
 use crate::launch::paths::{Entries, responsive};
 use crate::off_thread::off_thread;
 use crate::process::Probes;
@@ -78,7 +79,7 @@ impl Paths {
             paths.retain(|path| {
                 checked_at(path).is_none_or(|at| at.elapsed() >= FRESH) && seen.insert(path.clone())
             });
-            paths.sort_by_key(checked_at);
+            paths.sort_on(checked_at);
             paths.get(MAX_PATHS).is_some_and(|path| checked_at(path).is_none())
         };
         paths.truncate(MAX_PATHS);

@@ -5,6 +5,7 @@ pub(crate) mod plan;
 
 use leasehold::NewTask;
 use leasehold::client::NewBatch;
+use leasehold::internal::Sort;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 
 use crate::cli::input::rows::{MAX_COLUMNS, at_least};
@@ -82,7 +83,7 @@ impl BatchOptions {
     fn parameters(&self, template: &NewTask) -> Result<Parameters, Failure> {
         let (mut braced, mut known) = (NewBatch::names_in(template), Vec::new());
         let mut sources: Vec<_> = self.sources()?.into_iter().enumerate().collect();
-        sources.sort_by_key(|(_, source)| source.is_detected());
+        sources.sort_on(|(_, source)| source.is_detected());
         let (mut tables, mut count, mut bytes) = (Vec::new(), 1_u128, 0);
         for (place, source) in sources {
             // The exact size of a grid helps to split it, but is not worth expanding any number of ranges.
@@ -101,7 +102,7 @@ impl BatchOptions {
             braced.retain(|name| !table.columns().contains(name));
             tables.push((place, table));
         }
-        tables.sort_by_key(|(place, _)| *place);
+        tables.sort_on(|(place, _)| *place);
         if count > MAX_BATCH_TASKS as u128 {
             return Err(BatchRefusal::TooMany(count).into());
         }

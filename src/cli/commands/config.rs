@@ -11,6 +11,7 @@ use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Colour, paint};
 use crate::view::harmless::harmless;
+use leasehold::internal::Sort;
 use leasehold::types::Repositories;
 
 /// Print every setting with its value and its origin
@@ -127,7 +128,7 @@ fn settings(store: &StoreOption, command: &Command) -> Result<Vec<Setting<'stati
     let worker = command.find_subcommand("worker").cloned().unwrap_or_default();
     // A changed default moves an option to the end.
     let mut options: Vec<_> = config::worker_settings(&worker).collect();
-    options.sort_by_key(|(_, arg)| arg.get_display_order());
+    options.sort_on(|(_, arg)| arg.get_display_order());
     for (name, arg) in options {
         settings.push(Setting {
             key: format!("worker.{name}"),

@@ -14,6 +14,7 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
+use leasehold::internal::Sort;
 use leasehold::store::Run;
 use leasehold::types::{Batch, HostName};
 
@@ -326,7 +327,7 @@ impl List {
             tasks.truncate(self.limit() as usize);
             return Ok((tasks, omitted));
         }
-        tasks.sort_by(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
+        tasks.sort_with(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
         let mut count = 0;
         for filter in filters.iter().filter(|_| !self.json && !self.csv) {
             count += queue.count(filter, MOST_COUNTED.saturating_add(self.limit())).await?;

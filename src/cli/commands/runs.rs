@@ -8,6 +8,7 @@ use futures_util::stream::{self, StreamExt};
 use leasehold::Queue;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::guardian::{AttemptDir, ConnectError, Glimpse, Guardian, TreeUse};
+use leasehold::internal::Sort;
 use leasehold::process::slot::Slot;
 use leasehold::process::{BootTime, LockTable};
 use serde::Serialize;
@@ -106,7 +107,7 @@ impl Runs {
             row.status = Some(task.status);
             row.owner = task.leased_by;
         }
-        rows.sort_by(|a, b| b.age.total_cmp(&a.age).then_with(|| a.task_id.cmp(&b.task_id)));
+        rows.sort_with(|a, b| b.age.total_cmp(&a.age).then_with(|| a.task_id.cmp(&b.task_id)));
         if rows.is_empty() && !self.json {
             return out::print("no tasks are running on this machine\n");
         }

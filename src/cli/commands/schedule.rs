@@ -8,6 +8,7 @@ use leasehold::domain::notation::{self, length_in_words};
 use leasehold::domain::schedule::{Overlap, Times};
 use leasehold::domain::settings::TaskSettings;
 use leasehold::environment::Snapshot;
+use leasehold::internal::Sort;
 use leasehold::store::{Mode, Schedule as Stored, StoreUrl};
 use leasehold::{Config, Draft, NewSchedule, NewTask, Queue};
 use serde::Serialize;
@@ -476,7 +477,7 @@ async fn next(
             shown: times.shown(at),
         }));
     }
-    firings.sort_by(|one, other| one.at.total_cmp(&other.at));
+    firings.sort_with(|one, other| one.at.total_cmp(&other.at));
     firings.truncate(count);
     if as_json {
         return out::print(&text::json_array(&firings)?);

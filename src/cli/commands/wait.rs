@@ -13,6 +13,7 @@ use leasehold::domain::notation;
 use leasehold::domain::pause::Scope;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
+use leasehold::internal::Sort;
 use leasehold::store::Run;
 use leasehold::{Config, Error, Queue};
 
@@ -263,7 +264,7 @@ async fn conclude(
 /// Reports where the last merges and repairs have left their tasks, failures first.
 async fn say_merges(queue: &Queue, merges: &[Run]) {
     let mut merges: Vec<&Run> = merges.iter().filter(|merge| merge.has_ended()).collect();
-    merges.sort_by_key(|merge| merge_code(merge) == 0);
+    merges.sort_on(|merge| merge_code(merge) == 0);
     merges.truncate(MAX_REPORTED);
     let ids: Vec<String> = merges.iter().map(|merge| merge.id.clone()).collect();
     let names = queue.names(&ids).await.unwrap_or_default();

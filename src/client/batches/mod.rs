@@ -18,6 +18,7 @@ pub use results::BatchResults;
 
 use super::{Found, NewTask, Queue};
 use crate::domain::batch::{Batch, is_batch_limit, task_name};
+use crate::domain::erased::Sort;
 use crate::domain::json::Map;
 use crate::domain::limit::of_token;
 use crate::domain::secret::{HIDDEN, is_secret, masked};
@@ -186,7 +187,7 @@ impl Queue {
             tasks.extend(self.read(tasks_with_ids(ids.to_vec())).await?);
         }
         let ranks: HashMap<&String, usize> = ids.iter().zip(0..).collect();
-        tasks.sort_by_cached_key(|task| ranks.get(&task.id).copied());
+        tasks.sort_on_cached(|task| ranks.get(&task.id).copied());
         Ok(tasks)
     }
 

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use super::BatchTask;
 use crate::client::Queue;
 use crate::domain::batch::Batch;
+use crate::domain::erased::Sort;
 use crate::domain::json::Map;
 use crate::domain::notation::abridged;
 use crate::domain::results::{MAX_RESULTS, ResultColumn, ResultColumns, SortKey, SortOrder};
@@ -77,7 +78,7 @@ impl Queue {
             }
             // Only the best are kept, so the memory does not grow with the batch.
             if after.is_none() || best.len() > wanted.saturating_mul(2) {
-                best.sort_by(|(a, _), (b, _)| order.compare(a, b));
+                best.sort_with(|(a, _), (b, _)| order.compare(a, b));
                 best.drain(wanted.min(best.len())..)
                     .for_each(|(_, number)| drop(tasks.remove(&number)));
             }

@@ -11,6 +11,7 @@ use crate::client::merge::{Targets, check_target};
 use crate::client::selection::Selected;
 use crate::client::validate::{Rechecks, Validator};
 use crate::client::{Draft, Queue, Selection};
+use crate::domain::erased::Sort;
 use crate::domain::json;
 use crate::domain::settings::TaskSettings;
 use crate::domain::spec::{EditRefusal, Patch, Spec};
@@ -177,7 +178,9 @@ impl Queue {
             return Err(InvalidArgument { what: "the name", given, rule: "edit one task" }.into());
         }
         let place = |one: &Selected| one.task.queued_at.unwrap_or(0.0);
-        tasks.sort_by(|a, b| place(a).total_cmp(&place(b)).then_with(|| a.task.id.cmp(&b.task.id)));
+        tasks.sort_with(|a, b| {
+            place(a).total_cmp(&place(b)).then_with(|| a.task.id.cmp(&b.task.id))
+        });
         Ok(tasks)
     }
 

@@ -9,6 +9,7 @@ use crate::client::Queue;
 use crate::client::copy::copy_of;
 use crate::client::left_out::LeftOut;
 use crate::client::selection::{Selected, Selection};
+use crate::domain::erased::Sort;
 use crate::domain::merge::{MergeRequest, ResultState};
 use crate::domain::redrive::NewTry;
 use crate::domain::status::Status;
@@ -40,7 +41,7 @@ impl Queue {
             selected.into_iter().zip(ids.iter().map(|id| by_task.get(id).copied())).collect();
         if discards {
             // Later work may build on earlier work.
-            selected.sort_by_key(|(_, entry)| Reverse(entry.and_then(|it| it.standing.rank)));
+            selected.sort_on(|(_, entry)| Reverse(entry.and_then(|it| it.standing.rank)));
         }
         let mut plan = MergePlan { caller: options.caller.clone(), ..MergePlan::default() };
         let mut seen = HashSet::new();

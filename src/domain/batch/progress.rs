@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::domain::erased::Sort;
 use crate::domain::tasks::status::Status;
 use crate::domain::text::notation::length_in_words;
 
@@ -152,7 +153,7 @@ pub(crate) fn seconds_left(durations: &[f64], elapsed: &[f64], waiting: usize) -
     // A task that has outlasted the mean gets a tenth more, so that the estimate does not stay at zero.
     let left = |ran: f64| (mean - ran).max(ran / 10.0);
     let mut free_in: Vec<f64> = elapsed.iter().map(|ran| left(ran.max(0.0))).collect();
-    free_in.sort_by(f64::total_cmp);
+    free_in.sort_with(f64::total_cmp);
     // The waiting tasks take the places of the running ones in turn, so the last of them starts in this place and round.
     let last = waiting + free_in.len() - 1;
     let end = free_in[last % free_in.len()] + (last / free_in.len()) as f64 * mean;

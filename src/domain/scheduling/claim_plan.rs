@@ -9,6 +9,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::turns::Turns;
 use super::{gpus, limit};
+use crate::domain::erased::Sort;
 use crate::domain::tasks::allow::{AllowList, is_program_name};
 use crate::domain::tasks::capability::{CapabilityClasses, PATHS, are_permitted, serves_target};
 use crate::domain::tasks::kinds::Kinds;
@@ -136,7 +137,7 @@ pub fn required_tokens(text: Option<&str>) -> Option<Vec<String>> {
 /// Sorts tasks in the order of the queue: by time and then by id. Tasks without a time come first.
 pub fn in_queue_order(tasks: &mut [QueuedTask]) {
     let time = |task: &QueuedTask| task.place().unwrap_or(f64::NEG_INFINITY);
-    tasks.sort_by(|a, b| time(a).total_cmp(&time(b)).then_with(|| a.id.cmp(&b.id)));
+    tasks.sort_with(|a, b| time(a).total_cmp(&time(b)).then_with(|| a.id.cmp(&b.id)));
 }
 
 /// Collects the tasks that one pass may claim.
@@ -208,7 +209,7 @@ impl<'a> ClaimPlan<'a> {
 
     /// Starts the pass. Tasks with the highest affinity score come first, then the oldest.
     pub fn into_pass(mut self) -> ClaimPass {
-        self.candidates.sort_by_key(|(is_spare, score, _)| (*is_spare, Reverse(*score)));
+        self.candidates.sort_on(|(is_spare, score, _)| (*is_spare, Reverse(*score)));
         let candidates: Vec<_> = self.candidates.into_iter().map(|(_, _, task)| task).collect();
         ClaimPass {
             candidates: candidates.into_iter(),

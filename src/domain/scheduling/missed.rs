@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use super::schedule::{ON_TIME, Times};
 use crate::domain::compat::stored_text;
+use crate::domain::erased::Sort;
 use crate::domain::text::timestamp;
 
 /// The times of one span are counted one by one.
@@ -104,7 +105,7 @@ impl Span {
 
 /// Sums up the times since `since` by schedule and cause. Overdue times count however old they are.
 pub(crate) fn summarize(mut spans: Vec<Span>, since: f64) -> Vec<MissedRuns> {
-    spans.sort_by(|a, b| b.last_at.total_cmp(&a.last_at));
+    spans.sort_with(|a, b| b.last_at.total_cmp(&a.last_at));
     let mut sums = BTreeMap::new();
     for span in spans {
         let cause = span.cause();

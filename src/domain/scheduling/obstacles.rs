@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::health::{LONG_RUN, MAX_STREAK, family_of, probe_delay};
 use crate::domain::compat::stored_text::{spawn_error, start_fault};
+use crate::domain::erased::Sort;
 use crate::domain::tasks::describe::describe;
 use crate::domain::tasks::ending::Ending;
 use crate::domain::tasks::grounds::{CommandEnd, StartFault};
@@ -315,7 +316,7 @@ impl Obstacles {
             key: text_of(*key),
         };
         let mut all: Vec<HostObstacle> = active.map(described).collect();
-        all.sort_by(|a, b| (b.retry_at, &b.key).cmp(&(a.retry_at, &a.key)));
+        all.sort_with(|a, b| (b.retry_at, &b.key).cmp(&(a.retry_at, &a.key)));
         all
     }
 }

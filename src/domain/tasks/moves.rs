@@ -1,5 +1,6 @@
 //! Replaces the paths of directories that have moved.
 
+use crate::domain::erased::Sort;
 use crate::domain::text::json::Value;
 
 /// The fields of a stored task whose text no shell reads.
@@ -16,7 +17,7 @@ impl Moves {
         let [old, new] = [old, new].map(|path| path.trim_end_matches('/').to_owned());
         if !old.is_empty() && self.0.iter().all(|(known, _)| *known != old) {
             self.0.push((old, new));
-            self.0.sort_by_key(|(old, _)| std::cmp::Reverse(old.len()));
+            self.0.sort_on(|(old, _)| std::cmp::Reverse(old.len()));
         }
     }
 

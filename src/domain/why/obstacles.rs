@@ -1,6 +1,7 @@
 //! Explains why hosts leave a task to others.
 
 use super::{Finding, Findings, Surroundings, View, moment};
+use crate::domain::erased::Sort;
 use crate::domain::scheduling::obstacles::HostObstacle;
 use crate::domain::tasks::status::Status;
 
@@ -20,7 +21,7 @@ pub(crate) fn unprepared_hosts<'a>(
         .iter()
         .filter_map(|it| Some((it.host.as_ref().unwrap_or(&it.id), obstacle_of(&it.id)?)))
         .collect();
-    blocked.sort_by_key(|(host, _)| *host);
+    blocked.sort_on(|(host, _)| *host);
     blocked.dedup_by_key(|(host, _)| *host);
     let finding = |(host, HostObstacle { reason, retry_at, .. }): (&String, &HostObstacle)| {
         let when = moment(*retry_at as f64, around.now);

@@ -9,6 +9,7 @@ use std::time::{Duration, SystemTime};
 use super::AttemptDir;
 use super::attempt_dir::KEPT;
 use super::names::attempt_in;
+use crate::domain::erased::Sort;
 use crate::process::damage::intact;
 use crate::process::disk::DirectoryLock;
 
@@ -70,7 +71,7 @@ impl Retention {
     }
 
     fn surplus(&self, mut all: Vec<Kept>, most: u64, now: SystemTime) -> Vec<Kept> {
-        all.sort_by(|a, b| b.ended.cmp(&a.ended).then_with(|| a.path.cmp(&b.path)));
+        all.sort_with(|a, b| b.ended.cmp(&a.ended).then_with(|| a.path.cmp(&b.path)));
         let mut total = 0u64;
         all.retain(|kept| {
             total = total.saturating_add(kept.bytes);

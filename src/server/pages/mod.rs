@@ -129,7 +129,19 @@ async fn answer(
     let reader = Reader { scope };
     // Read before the page, so that the script misses nothing that happens meanwhile.
     let newest = web.queue.newest_event().await.ok().flatten();
-    let (status, page) = match page(&reader).await {
+    let page = page(&reader).await;
+    respond_with(web, request, &reader, page, newest).await
+}
+
+/// Responds with a page, or with one that explains the problem.
+async fn respond_with(
+    web: &Web,
+    request: &HttpRequest,
+    reader: &Reader,
+    page: Result<Page, Problem>,
+    newest: Option<EventId>,
+) -> HttpResponse {
+    let (status, page) = match page {
         Ok(page) => (200, page),
         Err(problem) => {
             let is_missing = problem.is_not_found();
@@ -150,7 +162,7 @@ async fn answer(
             (status, Page { title: "Error".into(), main })
         }
     };
-    respond(web, request, &reader, status, &page, newest).await
+    respond(web, request, reader, status, &page, newest).await
 }
 
 fn see_other(url: &str) -> HttpResponse {

@@ -12,6 +12,7 @@ use leasehold::domain::pause::Pause;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, TASK};
+use leasehold::internal::Sort;
 use leasehold::internal::of_limits;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
@@ -288,7 +289,7 @@ fn groups(web: &Web, seen: &Overview, limits: &[Limit], labels: &Labels) -> Vec<
             None => groups.push(group),
         }
     }
-    groups.sort_by_key(|group| std::cmp::Reverse(group.count));
+    groups.sort_on(|group| std::cmp::Reverse(group.count));
     groups
 }
 

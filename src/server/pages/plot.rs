@@ -3,6 +3,7 @@
 use indexmap::IndexSet;
 use leasehold::domain::results::number_in;
 use leasehold::domain::words::shortened;
+use leasehold::internal::Sort;
 use maud::{Markup, html};
 
 use crate::view::harmless::harmless;
@@ -53,7 +54,7 @@ impl Axis {
     /// A few distinct values are their own labels, if `may_label_values` and they are far enough apart.
     fn of_numbers(values: &[f64], may_label_values: bool) -> Axis {
         let mut distinct = values.to_vec();
-        distinct.sort_by(f64::total_cmp);
+        distinct.sort_with(f64::total_cmp);
         distinct.dedup();
         let (low, high) =
             (distinct.first().map_or(0.0, |it| *it), distinct.last().map_or(0.0, |it| *it));

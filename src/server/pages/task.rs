@@ -8,6 +8,7 @@ use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::results::text_of;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, STATUS};
+use leasehold::internal::Sort;
 use leasehold::store::{HistoryEntry, Run};
 use maud::{Markup, html};
 use serde::Deserialize;
@@ -80,7 +81,7 @@ async fn main(
     let mut found = if task.is_over() { Vec::new() } else { web.why(run).await? };
     // The head says the status already.
     found.retain(|finding| finding.check != STATUS);
-    found.sort_by_key(|finding| !finding.blocks);
+    found.sort_on(|finding| !finding.blocks);
     let attempt = attempt.filter(|attempt| (1..run.lease_attempts).contains(attempt));
     let log = web.log(run, Wanted { attempt, ..Wanted::last(USUAL) }).await.unwrap_or_default();
     let waits = !task.is_over() && !task.is_running();

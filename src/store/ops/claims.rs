@@ -16,6 +16,7 @@ use super::{Operation, Page, Position, quotas};
 use crate::domain::QueueTime;
 use crate::domain::capability::is_elsewhere;
 use crate::domain::claim_plan::{Offer, PAGE_ROWS};
+use crate::domain::erased::Sort;
 use crate::domain::json::Map;
 use crate::domain::lease::DEFAULT_HEARTBEAT_TTL;
 use crate::domain::limit::{Limit, of_token};
@@ -481,7 +482,7 @@ pub(crate) fn queue_head() -> impl Query<Output = Vec<ReadyClass>> {
         let rows: Vec<ClassName> = on!(conn, c => Kept(diesel::sql_query(&sql)).load(c))?;
         let timed = |row: ClassName| Some((row.queued_at?, row.id?, row.name));
         let mut rows = rows.into_iter().map(timed).collect::<Option<Vec<_>>>().unwrap_or_default();
-        rows.sort_by(|a, b| {
+        rows.sort_with(|a, b| {
             QueueTime(a.0).place().total_cmp(&QueueTime(b.0).place()).then_with(|| a.1.cmp(&b.1))
         });
         let class = |(at, id, name)| ReadyClass::new(name).beginning_with(id, Some(at));

@@ -14,6 +14,7 @@ use super::pauses::list_pauses;
 use super::tasks::list_workers;
 use super::workers::{WorkerReport, list_reports};
 use crate::domain::QueueTime;
+use crate::domain::erased::Sort;
 use crate::domain::limit::Limit;
 use crate::domain::pause::Pause;
 use crate::domain::why::MOST_AHEAD;
@@ -144,7 +145,7 @@ fn queue_until(conn: &mut AnyConn, last: f64) -> QueryResult<Vec<String>> {
         let part: Vec<(f64, String)> = part.load(conn)?;
         queue.extend(part.into_iter().map(|(at, id)| (QueueTime(at).place(), id)));
     }
-    queue.sort_by(|a, b| a.0.total_cmp(&b.0).then_with(|| a.1.cmp(&b.1)));
+    queue.sort_with(|a, b| a.0.total_cmp(&b.0).then_with(|| a.1.cmp(&b.1)));
     queue.truncate(MOST_AHEAD);
     Ok(queue.into_iter().map(|(_, id)| id).collect())
 }
@@ -180,7 +181,7 @@ fn holders_of(conn: &mut AnyConn, keys: &[&String]) -> QueryResult<Vec<(String, 
         .filter(dsl::concurrency_key.eq_any(keys.iter().copied()))
         .load(conn)?;
     // Otherwise the plan would decide which of several holders is named.
-    rows.sort_by(|a, b| a.1.cmp(&b.1));
+    rows.sort_with(|a, b| a.1.cmp(&b.1));
     let holder = |(key, id, owner, since): Row| Some((key?, (id, owner, since)));
     Ok(rows.into_iter().filter_map(holder).collect())
 }

@@ -8,6 +8,7 @@ use diesel::sql_types::{Bool, Text};
 use super::Page;
 use super::agent_runs::{AgentResult, agent_result};
 use super::lineage::NOT_RETRIED;
+use crate::domain::erased::Sort;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{MultiBackend, Query, query};
@@ -56,7 +57,9 @@ pub(crate) fn settled_page(
             rows.extend(list.load::<Run>(conn)?);
         }
         let changed_at = |task: &Run| task.updated_at.unwrap_or(0.0);
-        rows.sort_by(|a, b| changed_at(b).total_cmp(&changed_at(a)).then_with(|| b.id.cmp(&a.id)));
+        rows.sort_with(|a, b| {
+            changed_at(b).total_cmp(&changed_at(a)).then_with(|| b.id.cmp(&a.id))
+        });
         rows.truncate(limit as usize);
         Ok(Page::new(rows, limit.into(), |last| Some((changed_at(last), last.id.clone()))))
     })

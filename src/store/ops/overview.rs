@@ -9,6 +9,7 @@ use diesel::sql_types::{BigInt, Double, HasSqlType, Text};
 
 use super::Page;
 use crate::domain::QueueTime;
+use crate::domain::erased::Sort;
 use crate::domain::status::Status;
 use crate::domain::transition::Entity;
 use crate::store::engine::{AnyConn, Query, query};
@@ -231,7 +232,8 @@ fn newest_queued(conn: &mut AnyConn, limit: u32) -> QueryResult<Vec<Run>> {
         };
         newest.extend(Kept(queue).load(conn)?);
     }
-    newest.sort_by(|a: &Run, b| b.queued_at.unwrap_or(0.0).total_cmp(&a.queued_at.unwrap_or(0.0)));
+    newest
+        .sort_with(|a: &Run, b| b.queued_at.unwrap_or(0.0).total_cmp(&a.queued_at.unwrap_or(0.0)));
     newest.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
     Ok(newest)
 }

@@ -8,6 +8,7 @@
 //! host. No task has such a target, so earlier releases are not affected.
 
 use super::Operation;
+use crate::domain::erased::Sort;
 use crate::domain::host_name::HostName;
 use crate::domain::pause::{Pause, Scope};
 use crate::domain::status::Status;
@@ -108,7 +109,7 @@ pub fn list_pauses() -> impl Query<Output = Vec<Pause>> {
     query("read the pauses", move |conn| {
         let rows: Vec<PauseRow> = leasehold_pauses::table.load(conn)?;
         let mut pauses: Vec<Pause> = rows.into_iter().filter_map(parse).collect();
-        pauses.sort_by(|a, b| a.scope.cmp(&b.scope));
+        pauses.sort_with(|a, b| a.scope.cmp(&b.scope));
         Ok(pauses)
     })
 }

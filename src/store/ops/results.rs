@@ -9,6 +9,7 @@ use super::submits::Submit;
 use super::tasks::{find_task, stored_settings, tasks_with_ids};
 use super::worktrees::{base_worktree, latest_worktree, worktrees_in};
 use super::{Operation, grouped};
+use crate::domain::erased::Sort;
 use crate::domain::limit::UNTIL_OPENED;
 use crate::domain::merge::{Work, base_branch};
 use crate::domain::reason::ReasonCode;
@@ -194,7 +195,7 @@ pub(crate) fn stored_results(
                     task_ids,
                 });
             }
-            results.sort_by(|a, b| a.task.created_at.total_cmp(&b.task.created_at));
+            results.sort_with(|a, b| a.task.created_at.total_cmp(&b.task.created_at));
             Ok(results)
         })
     })

@@ -21,6 +21,7 @@ use super::submits::{Submit, Submitted, insert_retries};
 use super::submitters::shared_submitters;
 use super::tasks::{SettingsRow, StoredSettings, locked_status, locked_statuses, tasks_with_ids};
 use crate::domain::QueueTime;
+use crate::domain::erased::Sort;
 use crate::domain::schedule::ScheduledTask;
 use crate::domain::settings::When;
 use crate::domain::status::Status;
@@ -76,7 +77,7 @@ pub(crate) fn retry_candidates(task_ids: Vec<String>) -> impl Query<Output = Vec
             });
         }
         // The tasks of a batch have the same time, and their ids are in order.
-        candidates.sort_by(|Candidate { task: a, .. }, Candidate { task: b, .. }| {
+        candidates.sort_with(|Candidate { task: a, .. }, Candidate { task: b, .. }| {
             a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id))
         });
         Ok(candidates)

@@ -1,5 +1,6 @@
 //! Reading all tasks with some statuses or names.
 
+use crate::domain::erased::Sort;
 use crate::domain::status::Status;
 use crate::store::engine::{Query, at_one_moment, query};
 use crate::store::fragments::{Condition, IDS_PER_STATEMENT};
@@ -55,6 +56,6 @@ pub(crate) fn tasks_named(matches: impl Fn(&str) -> bool) -> impl Query<Output =
 }
 
 fn oldest_first(mut tasks: Vec<Run>) -> Vec<Run> {
-    tasks.sort_by(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
+    tasks.sort_with(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
     tasks
 }

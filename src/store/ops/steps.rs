@@ -2,6 +2,7 @@
 
 use super::Operation;
 use super::tasks::is_running_in;
+use crate::domain::erased::Sort;
 use crate::domain::run::Attempt;
 use crate::store::encoding::fit_optional;
 use crate::store::engine::{AnyConn, Query, on, query};
@@ -86,7 +87,7 @@ pub fn list_steps(task_id: String) -> impl Query<Output = Vec<StepRow>> {
             .select(StepRow::as_select())
             .filter(dsl::task_id.eq(&task_id))
             .load(conn)?;
-        rows.sort_by_key(|row| row.step);
+        rows.sort_on(|row| row.step);
         Ok(rows)
     })
 }

@@ -11,6 +11,7 @@ use diesel::sql_types::{Bool, Nullable, Text};
 
 use super::batches::{BatchName, batch_called};
 use super::on_host::OnHost;
+use crate::domain::erased::Sort;
 use crate::domain::host_name::HostName;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
@@ -183,7 +184,7 @@ pub(crate) fn newest_of(
             };
             found.extend(tasks.filter(dsl::status.eq(status.as_str())).load::<Position>(conn)?);
         }
-        found.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| b.1.cmp(&a.1)));
+        found.sort_with(|a, b| b.0.total_cmp(&a.0).then_with(|| b.1.cmp(&a.1)));
         // A task that changes its status between two statements is found twice.
         found.dedup();
         found.truncate(limit as usize);

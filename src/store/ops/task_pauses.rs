@@ -7,6 +7,7 @@ use super::batches::{batch_members, batch_names, locked_batch};
 use super::overview::names_of;
 use super::pause_token::set_paused;
 use super::tasks::locked_statuses;
+use crate::domain::erased::Sort;
 use crate::domain::pause::TaskPause;
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, PrincipalType};
@@ -99,7 +100,7 @@ pub(crate) fn task_pauses(ids: Option<Vec<String>>) -> impl Query<Output = Vec<T
             }
             None => all.load(conn)?,
         };
-        rows.sort_by(|a, b| a.1.total_cmp(&b.1).then_with(|| a.0.cmp(&b.0)));
+        rows.sort_with(|a, b| a.1.total_cmp(&b.1).then_with(|| a.0.cmp(&b.0)));
         let ids: Vec<String> = rows.iter().map(|(id, ..)| id.clone()).collect();
         let (mut batches, mut names) =
             (batch_names(ids.clone()).run(conn)?, names_of(ids).run(conn)?);

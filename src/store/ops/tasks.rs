@@ -3,6 +3,7 @@
 
 use super::Operation;
 use crate::domain::ending::{EndedBy, Usage};
+use crate::domain::erased::Sort;
 use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
 use crate::domain::settings::TaskSettings;
@@ -262,7 +263,7 @@ pub(crate) fn history_of(
         .order(dsl::created_at.asc())
         .load(conn)?;
     // Transitions of the same moment are sorted by id, since ids are in order of time. The index has no ids.
-    history.sort_by(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
+    history.sort_with(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
     Ok(history)
 }
 
@@ -516,7 +517,7 @@ pub fn list_children(task_id: String) -> impl Query<Output = Vec<String>> {
             .filter(dsl::chain_parent_id.eq(&task_id))
             .load(conn)?;
         // Sorted here: the rows are few, and the index has another order.
-        children.sort_by(|a, b| a.0.total_cmp(&b.0).then_with(|| a.1.cmp(&b.1)));
+        children.sort_with(|a, b| a.0.total_cmp(&b.0).then_with(|| a.1.cmp(&b.1)));
         Ok(children.into_iter().map(|(_, id)| id).collect())
     })
 }

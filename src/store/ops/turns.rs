@@ -7,6 +7,7 @@ use diesel::sql_types::Text;
 
 use super::claims::Row;
 use super::submitters::{OF_RUN, own_submitters};
+use crate::domain::erased::Sort;
 use crate::domain::run::QueuedTask;
 use crate::store::engine::{AnyConn, Query, query};
 #[cfg(feature = "postgres")]
@@ -68,7 +69,7 @@ pub(crate) fn grouped_tasks(
 
 /// Reads the shared submitters of these submit times, by the bits of each time.
 fn submitters_at(conn: &mut AnyConn, mut times: Vec<f64>) -> QueryResult<HashMap<u64, String>> {
-    times.sort_by(f64::total_cmp);
+    times.sort_with(f64::total_cmp);
     times.dedup();
     let mut rows: Vec<(f64, String)> = Vec::new();
     for times in times.chunks(IDS_PER_STATEMENT) {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::Operation;
 use super::bundles::store_bundle;
 use super::tasks::{find_task, is_stored, list_children, stored_settings, tasks_with_ids};
+use crate::domain::erased::Sort;
 use crate::domain::json;
 use crate::domain::remote::Bundle;
 use crate::domain::status::Status;
@@ -210,7 +211,7 @@ pub(super) fn worktrees_in(
     for ids in tree_ids.chunks(CHUNK) {
         rows.extend(all().filter(dsl::tree_id.eq_any(ids)).load::<Row>(conn)?);
     }
-    rows.sort_by(|a, b| a.updated_at.total_cmp(&b.updated_at));
+    rows.sort_with(|a, b| a.updated_at.total_cmp(&b.updated_at));
     Ok(rows.into_iter().map(Worktree::from).collect())
 }
 

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::Project;
+use crate::domain::erased::Sort;
 use crate::domain::paths::normalized;
 use crate::process::disk::found;
 
@@ -52,7 +53,7 @@ pub(super) fn json(path: &Path) -> serde_json::Value {
 pub(super) fn children(directory: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     let mut paths: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
-    paths.sort_by(|one, other| one.as_os_str().cmp(other.as_os_str()));
+    paths.sort_with(|one, other| one.as_os_str().cmp(other.as_os_str()));
     paths
 }
 

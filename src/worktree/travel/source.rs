@@ -4,6 +4,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 use super::bundle;
+use crate::domain::erased::Sort;
 use crate::domain::paths::normalized;
 use crate::domain::remote::{Bundle, Identity, Source, repository_key, without_credentials};
 use crate::domain::settings::TaskSettings;
@@ -47,7 +48,7 @@ pub(crate) fn sources_of(origin: &Origin) -> Result<Vec<(String, Source)>> {
     }
     let setting = |key: &str| git.text(["config", "--get", key]).ok();
     let upstream = setting(&format!("branch.{}.remote", origin.name));
-    remotes.sort_by_key(|(name, _)| (Some(name) != upstream.as_ref(), name != "origin"));
+    remotes.sort_on(|(name, _)| (Some(name) != upstream.as_ref(), name != "origin"));
     let source = Source {
         url: String::new(),
         setup: None,

@@ -6,6 +6,7 @@ use leasehold::domain::decode::is_fence;
 use leasehold::domain::habits::{ScriptLine, pasted_character};
 use leasehold::domain::notation::excerpt;
 use leasehold::domain::secret::masked;
+use leasehold::internal::Sort;
 
 use crate::cli::args::habits::PROMPT;
 use crate::cli::args::shell::ShellOption;
@@ -85,7 +86,7 @@ fn warn_about_script(text: &str, shown: &str) {
         }
     }
     let mut found: Vec<_> = found.into_iter().collect();
-    found.sort_by_key(|(_, first)| *first);
+    found.sort_on(|(_, first)| *first);
     for ((what, advice), (number, line, count)) in found {
         let more = if count > 1 { format!(" (and {} more)", count - 1) } else { String::new() };
         let line = excerpt(&masked(line));

@@ -9,6 +9,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use leasehold::agents::Agent;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::guardian::{AttemptDir, Facility};
+use leasehold::internal::Sort;
 use leasehold::launch::find_li;
 use leasehold::process::file_system::{is_fuse, network_name};
 use leasehold::process::slot::Slot;
@@ -112,7 +113,7 @@ pub(super) fn disk(places: &[PathBuf]) -> Result<String, Trouble> {
 
 pub(super) fn kernel(worker: &str) -> Result<String, Trouble> {
     let mut missing = Facility::missing();
-    missing.sort_by_key(|facility| !facility.is_needed);
+    missing.sort_on(|facility| !facility.is_needed);
     match missing.first() {
         Some(facility) => Err(without(facility)),
         None if cgroup::delegated_to(worker).is_none() => Err(no_cgroup()),

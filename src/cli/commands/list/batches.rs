@@ -2,6 +2,7 @@
 
 use leasehold::Queue;
 use leasehold::client::MOST_COUNTED;
+use leasehold::internal::Sort;
 use leasehold::types::{Batch, SubmitterFilter};
 
 use super::SUBMITTER;
@@ -34,7 +35,7 @@ pub(super) async fn print(
     }
     let has_more = batches.len() > limit as usize;
     batches.truncate(limit as usize);
-    batches.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
+    batches.sort_with(|a, b| a.created_at.total_cmp(&b.created_at));
     if as_json {
         return out::print(&text::json_array(
             &batches.iter().map(BatchJson::of).collect::<Vec<_>>(),

@@ -68,7 +68,9 @@ impl Quoting {
 
     /// The place where a value may be split or expanded.
     pub fn changes(&self, value: &str) -> Option<&'static str> {
-        self.hazards.iter().find(|hazard| hazard.may_change(value)).map(|hazard| hazard.place)
+        let is_known = self.hazards.iter().any(|hazard| hazard.is_certain);
+        let mut likely = self.hazards.iter().filter(|hazard| hazard.is_certain == is_known);
+        likely.find(|hazard| hazard.may_change(value)).map(|hazard| hazard.place)
     }
 
     /// The text for the placeholder with this index. `assignments` go before the line. A value that `is_trusted` may execute

@@ -3,6 +3,7 @@
 use std::str::FromStr;
 
 use super::MAX_GPUS;
+use crate::domain::erased::Sort;
 use crate::domain::text::notation::excerpt;
 
 /// The GPUs that a worker assigns to tasks.
@@ -128,7 +129,7 @@ impl Gpus {
                 }
             }
         }
-        devices.sort_by_key(|it| (it.id.parse::<u32>().unwrap_or(u32::MAX), it.id.clone()));
+        devices.sort_on(|it| (it.id.parse::<u32>().unwrap_or(u32::MAX), it.id.clone()));
         devices.dedup();
         devices.truncate(MAX_GPUS as usize);
         (devices, problems)

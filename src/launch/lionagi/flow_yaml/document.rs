@@ -2,9 +2,7 @@
 
 use std::ops::Range;
 
-use serde_saphyr::granit_parser::{
-    Event, Options, Parser, ScalarStyle, StructureStyle, Tag, options,
-};
+use granit_parser::{Event, Options, Parser, ScalarStyle, StructureStyle, Tag, options};
 
 /// The events of the root mapping, from its start to its end.
 pub(crate) struct Document<'a> {

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use diesel::dsl::{count_star, exists};
 
 use crate::domain::batch::{Batch, BatchCounts, seconds_left};
+use crate::domain::erased::Sort;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
@@ -216,7 +217,7 @@ pub(crate) fn recent_batches(since: f64, limit: u32, now: f64) -> impl Query<Out
         at_one_moment(conn, |conn| {
             let all = || batches::table.select(BatchRow::as_select());
             let mut rows: Vec<BatchRow> = all().filter(batches::ended_at.is_null()).load(conn)?;
-            rows.sort_by(|a, b| a.created_at.total_cmp(&b.created_at));
+            rows.sort_with(|a, b| a.created_at.total_cmp(&b.created_at));
             let ended = all().filter(batches::ended_at.ge(since));
             let ended = ended.order(batches::ended_at.desc()).limit(limit.into());
             rows.extend(ended.load::<BatchRow>(conn)?);
@@ -282,7 +283,7 @@ pub(crate) fn members_needing_attention(id: String) -> impl Query<Output = Vec<M
         let ids = Ids::new(conn, flagged);
         let mut found: Vec<Member> = Kept(members::table.filter(ids.have("task_id"))).load(conn)?;
         found.retain(|member| member.batch_id == id);
-        found.sort_by_key(|member| member.number);
+        found.sort_on(|member| member.number);
         Ok(found)
     })
 }
