@@ -19,6 +19,7 @@ pub mod peer;
 pub(crate) mod shutdown;
 pub mod signals;
 mod spawning;
+pub(crate) mod stretch;
 pub(crate) mod sys;
 pub(crate) mod tag;
 pub(crate) mod tree_use;

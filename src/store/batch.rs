@@ -16,8 +16,9 @@ use super::connection::Store;
 use super::engine::{AnyConn, Evidence, TxError, check_transaction, lock_keys};
 use super::error::{StoreError, is_busy, is_connection_lost};
 use super::ops::{Made, Operation, PlainChange, Submit, insert_together};
-#[cfg(feature = "postgres")]
 use crate::domain::erased::Sort;
+#[cfg(feature = "postgres")]
+use crate::process::stretch::stretched;
 
 /// The most jobs in a batch.
 const MAX_JOBS: usize = 256;
@@ -246,7 +247,7 @@ impl Store {
                 *ran = place + 1;
                 job.run(conn)?;
                 check_transaction(conn)?;
-                if began.elapsed() > MAX_TIME {
+                if began.elapsed() > stretched(MAX_TIME) {
                     break;
                 }
             }

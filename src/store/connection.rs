@@ -34,6 +34,7 @@ use super::inspect::Verdict;
 use super::ops::{Made, PlainChange, make_plain_changes};
 use super::ops::{Operation, is_stored};
 use super::url::StoreUrl;
+use crate::process::stretch::stretched;
 
 /// How often a transaction runs if PostgreSQL rolls it back each time, for example after a deadlock.
 const VICTIM_TRIES: u32 = 8;
@@ -165,7 +166,7 @@ impl Store {
         }
         self.call_test_hook(O::NAME, operation.subject());
         let mut output = None;
-        let result = self.in_transaction(LONGEST_WAIT, &mut |conn| {
+        let result = self.in_transaction(stretched(LONGEST_WAIT), &mut |conn| {
             lock_keys(conn, operation.exclusive_keys())?;
             output = Some(operation.run(conn)?);
             Ok(())
@@ -268,7 +269,7 @@ impl Store {
                     if self.is_postgres()
                         && is_unnamed(&error)
                         && tries < VICTIM_TRIES
-                        && began.elapsed() < LONGEST_WAIT =>
+                        && began.elapsed() < stretched(LONGEST_WAIT) =>
                 {
                     tries += 1;
                 }

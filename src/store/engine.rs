@@ -12,6 +12,7 @@ use diesel::sql_types::Integer;
 
 use super::erased::{RunQueryDsl, with_stand_ins};
 use super::error::StoreError;
+use crate::process::stretch::stretched;
 
 /// A connection to either engine. Statements that only one engine knows need `on!`.
 #[derive(diesel::MultiConnection)]
@@ -236,7 +237,7 @@ pub(crate) fn write_tx<T>(
 /// PostgreSQL needs READ COMMITTED: after a wait for a lock, the next statement must see what was committed meanwhile.
 pub(crate) fn begin(conn: &mut AnyConn, patience: Duration) -> QueryResult<()> {
     // To PostgreSQL, 0 means no timeout.
-    let wait = patience.min(LONGEST_WAIT).as_millis().max(1);
+    let wait = patience.min(stretched(LONGEST_WAIT)).as_millis().max(1);
     match conn {
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(c) => {

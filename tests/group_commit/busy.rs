@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 
 use leasehold::store::StoreError;
 use testkit::places::{Engine, Place, Raw};
+use testkit::processes::unhurried;
 
 use crate::group_commit::operation::{Behaviour, Op};
 use crate::group_commit::support::{
-    Answer, Batch, OPERATION_TIMEOUT, TestStore, all_done, five_writes, in_one_go,
+    Answer, Batch, OPERATION_TIMEOUT, TestStore, all_done, five_writes,
 };
 
 const SHORT: Duration = Duration::from_millis(300);
@@ -37,22 +38,22 @@ fn busy(answer: &Answer) -> bool {
 
 #[test]
 fn a_lock_released_in_time_only_delays_the_batch() {
-    let mut bench = TestStore::new(Engine::Sqlite);
-    // The time spent waiting for the lock must not count towards the length of the batch.
-    in_one_go(|round| {
+    unhurried(|| {
+        let mut bench = TestStore::new(Engine::Sqlite);
+        // The time spent waiting for the lock must not count towards the length of the batch.
         let mut foreign = hold_writer_lock(&bench.place);
         let release = thread::spawn(move || {
             thread::sleep(SHORT);
             foreign.run("COMMIT");
         });
-        let ops = five_writes(&format!("waiting-{round}"));
+        let ops = five_writes("waiting");
         let mut batch = Batch::of(&ops, OPERATION_TIMEOUT);
         let left = batch.run_once(&mut bench.store);
         let answers = batch.finish(&mut bench.store);
         release.join().unwrap();
         bench.check(&ops, &answers);
         assert!(all_done(&answers), "{answers:?}");
-        (left < 4).then_some(())
+        assert_eq!(left, 0);
     });
 }
 
@@ -120,8 +121,8 @@ fn release_after_an_answer(
 /// must not add up: each operation is answered at its deadline.
 #[test]
 fn a_lock_taken_after_a_failed_batch_delays_nobody_past_the_deadline() {
-    soon(|_| {
-        in_one_go(|_| {
+    unhurried(|| {
+        soon(|_| {
             let mut bench = TestStore::new(Engine::Sqlite);
             let (place, ops) = (&bench.place, five_writes("late"));
             let path = place.url.strip_prefix("sqlite:").unwrap().to_owned();
@@ -131,14 +132,11 @@ fn a_lock_taken_after_a_failed_batch_delays_nobody_past_the_deadline() {
             let began = Instant::now();
             let mut answers = batch.finish(&mut bench.store);
             let took = began.elapsed();
-            // An operation was stored in an earlier batch, so this attempt proves nothing.
-            if !bench.stored().is_empty() {
-                return None;
-            }
+            assert!(bench.stored().is_empty());
             answers.pop();
             assert!(answers.iter().all(busy), "{answers:?}");
-            Some(took)
-        })
+            took
+        });
     });
 }
 

@@ -12,8 +12,9 @@ use leasehold::store::{Operation, StoreError};
 use crate::group_commit::operation::{Behaviour, Op, Outcome};
 use crate::group_commit::proxy::{Cut, Proxy};
 use crate::group_commit::support::{
-    Answer, Batch, OPERATION_TIMEOUT, TestStore, all_done, five_writes, in_one_go, open,
+    Answer, Batch, OPERATION_TIMEOUT, TestStore, all_done, five_writes, open,
 };
+use testkit::processes::unhurried;
 
 /// A store whose writer connects through a proxy.
 fn bench() -> Option<(TestStore, Proxy)> {
@@ -41,16 +42,16 @@ fn a_commit_whose_answer_was_lost_is_reported_as_done() {
 
 #[test]
 fn a_commit_that_never_reached_the_server_is_not_reported_as_done() {
-    let Some((mut bench, proxy)) = bench() else { return };
-    for count in [5, 1] {
-        let answers = in_one_go(|round| {
+    unhurried(|| {
+        let Some((mut bench, proxy)) = bench() else { return };
+        for count in [5, 1] {
             proxy.cut(Cut::Before);
-            bench.run_whole(&five_writes(&format!("before-{count}-{round}"))[..count])
-        });
-        assert!(proxy.has_cut());
-        assert!(answers.iter().all(unknown), "{answers:?}");
-    }
-    bench.assert_works("after");
+            let answers = bench.run_whole(&five_writes(&format!("before-{count}"))[..count]);
+            assert!(proxy.has_cut());
+            assert!(answers.iter().all(unknown), "{answers:?}");
+        }
+        bench.assert_works("after");
+    });
 }
 
 #[test]
@@ -66,49 +67,49 @@ fn a_single_write_whose_answer_was_lost_is_looked_up_too() {
 
 #[test]
 fn a_lost_commit_without_evidence_is_unknown() {
-    let Some((mut bench, proxy)) = bench() else { return };
-    let mut ops = five_writes("silent");
-    ops.iter_mut().for_each(|op| op.has_evidence = false);
-    for cut in [Cut::After, Cut::Before] {
-        let answers = in_one_go(|_| {
+    unhurried(|| {
+        let Some((mut bench, proxy)) = bench() else { return };
+        let mut ops = five_writes("silent");
+        ops.iter_mut().for_each(|op| op.has_evidence = false);
+        for cut in [Cut::After, Cut::Before] {
             bench.beside.run("DELETE FROM status_transitions");
             proxy.cut(cut);
-            Batch::of(&ops, OPERATION_TIMEOUT).finish_whole(&mut bench.store)
-        });
-        assert!(answers.iter().all(unknown), "{answers:?}");
-        assert_eq!(bench.stored().len(), if cut == Cut::After { 5 } else { 0 });
-    }
+            let answers = Batch::of(&ops, OPERATION_TIMEOUT).finish_whole(&mut bench.store);
+            assert!(answers.iter().all(unknown), "{answers:?}");
+            assert_eq!(bench.stored().len(), if cut == Cut::After { 5 } else { 0 });
+        }
+    });
 }
 
 #[test]
 fn a_lost_commit_is_unknown_while_the_server_is_unreachable() {
-    let Some((mut bench, proxy)) = bench() else { return };
-    let answers = in_one_go(|round| {
+    unhurried(|| {
+        let Some((mut bench, proxy)) = bench() else { return };
         proxy.cut(Cut::AfterForGood);
-        let batch = Batch::of(&five_writes(&format!("gone-{round}")), OPERATION_TIMEOUT);
-        batch.finish_whole(&mut bench.store)
+        let batch = Batch::of(&five_writes("gone"), OPERATION_TIMEOUT);
+        let answers = batch.finish_whole(&mut bench.store);
+        assert!(answers.iter().all(unknown), "{answers:?}");
+        let answer = bench.store.write(&Op::write("meanwhile"));
+        assert!(matches!(answer, Err(StoreError::Unreachable { .. })), "{answer:?}");
+        proxy.cut(Cut::No);
+        bench.assert_works("after");
     });
-    assert!(answers.iter().all(unknown), "{answers:?}");
-    let answer = bench.store.write(&Op::write("meanwhile"));
-    assert!(matches!(answer, Err(StoreError::Unreachable { .. })), "{answer:?}");
-    proxy.cut(Cut::No);
-    bench.assert_works("after");
 }
 
 #[test]
 fn the_evidence_of_one_operation_proves_the_commit_of_its_whole_batch() {
-    let Some((mut bench, proxy)) = bench() else { return };
-    for position in 0..5 {
-        let answers = in_one_go(|round| {
-            let mut ops = five_writes(&format!("one-{position}-{round}"));
+    unhurried(|| {
+        let Some((mut bench, proxy)) = bench() else { return };
+        for position in 0..5 {
+            let mut ops = five_writes(&format!("one-{position}"));
             for (i, op) in ops.iter_mut().enumerate() {
                 op.has_evidence = i == position;
             }
             proxy.cut(Cut::After);
-            bench.run_whole(&ops)
-        });
-        assert!(all_done(&answers), "at {position}: {answers:?}");
-    }
+            let answers = bench.run_whole(&ops);
+            assert!(all_done(&answers), "at {position}: {answers:?}");
+        }
+    });
 }
 
 #[test]
@@ -191,43 +192,43 @@ fn is_there(bench: &mut TestStore, table: &str, id: &str) -> bool {
 
 #[test]
 fn a_lost_claim_is_no_evidence_against_its_batch() {
-    let Some((mut bench, proxy)) = bench() else { return };
-    bench.store.write(&submit("a")).unwrap();
-    bench.store.write(&claim("a", "first")).unwrap();
-    let (answers, id) = in_one_go(|round| {
+    unhurried(|| {
+        let Some((mut bench, proxy)) = bench() else { return };
+        bench.store.write(&submit("a")).unwrap();
+        bench.store.write(&claim("a", "first")).unwrap();
         let mut batch = Batch::new();
         add(&mut batch, claim("a", "second"));
         let (owner, lease_expires_at) = ("first".into(), 2e9.into());
         add(&mut batch, Renew { owner, attempts: Vec::new(), lease_expires_at });
-        let id = format!("b{round}");
+        let id = "b".to_owned();
         add(&mut batch, submit(&id));
         proxy.cut(Cut::After);
-        Some((batch.finish_whole(&mut bench.store)?, id))
+        let answers = batch.finish_whole(&mut bench.store);
+        let texts: Vec<&str> = answers.iter().map(|answer| answer.as_deref().unwrap()).collect();
+        assert_eq!(texts, [&*format!("{:?}", ClaimOutcome::Lost), "{}", "New"]);
+        assert!(is_there(&mut bench, "schedule_runs", &id));
+        assert!(!is_there(&mut bench, "status_transitions", "a claimed by second"));
     });
-    let texts: Vec<&str> = answers.iter().map(|answer| answer.as_deref().unwrap()).collect();
-    assert_eq!(texts, [&*format!("{:?}", ClaimOutcome::Lost), "{}", "New"]);
-    assert!(is_there(&mut bench, "schedule_runs", &id));
-    assert!(!is_there(&mut bench, "status_transitions", "a claimed by second"));
 }
 
 /// An outcome whose answer was lost is sent again with the same transition id. The stored transition proves the first
 /// batch, and says nothing about the second one.
 #[test]
 fn a_transition_of_an_earlier_batch_is_no_evidence_for_a_later_one() {
-    let Some((mut bench, proxy)) = bench() else { return };
-    for (id, neighbour) in [("a", "b"), ("x", "y")] {
-        bench.store.write(&submit(id)).unwrap();
-        bench.store.write(&claim(id, "w")).unwrap();
-        let applied = bench.store.write(&complete(id)).unwrap();
-        assert!(matches!(applied, Ok(TransitionResult::Applied { .. })), "{applied:?}");
-        let answers = in_one_go(|_| {
+    unhurried(|| {
+        let Some((mut bench, proxy)) = bench() else { return };
+        for (id, neighbour) in [("a", "b"), ("x", "y")] {
+            bench.store.write(&submit(id)).unwrap();
+            bench.store.write(&claim(id, "w")).unwrap();
+            let applied = bench.store.write(&complete(id)).unwrap();
+            assert!(matches!(applied, Ok(TransitionResult::Applied { .. })), "{applied:?}");
             let mut batch = Batch::new();
             add(&mut batch, complete(id));
             add(&mut batch, submit(neighbour));
             proxy.cut(Cut::Before);
-            batch.finish_whole(&mut bench.store)
-        });
-        assert!(answers.iter().all(unknown), "{answers:?}");
-        assert!(!is_there(&mut bench, "schedule_runs", neighbour));
-    }
+            let answers = batch.finish_whole(&mut bench.store);
+            assert!(answers.iter().all(unknown), "{answers:?}");
+            assert!(!is_there(&mut bench, "schedule_runs", neighbour));
+        }
+    });
 }

@@ -4,6 +4,7 @@ use std::sync::{Arc, Barrier};
 use std::thread;
 
 use testkit::places::{Engine, Place, engines};
+use testkit::processes::unhurried;
 
 use crate::group_commit::operation::{Behaviour, Op, Outcome};
 use crate::group_commit::support::{Answer, OPERATION_TIMEOUT, TestStore, all_done, open, run_all};
@@ -82,13 +83,12 @@ fn batches_that_deadlock_are_retried_and_lose_no_answer() {
 
 #[test]
 fn two_writers_lock_rows_in_one_order_and_do_not_deadlock() {
-    if !engines().contains(&Engine::Postgres) {
-        return;
-    }
-    // Nothing is repeated, unless the machine pauses one writer and the other gives up waiting.
-    let repeated: Vec<usize> =
-        (0..3).map(|_| race("", true)).take_while(|repeated| *repeated > 0).collect();
-    assert!(repeated.len() < 3, "{repeated:?} operations were repeated");
+    unhurried(|| {
+        if !engines().contains(&Engine::Postgres) {
+            return;
+        }
+        assert_eq!(race("", true), 0, "operations were repeated");
+    });
 }
 
 /// Raises the error of a deadlock three times, or always. Counts in a sequence, which a rollback does not reset.

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
 use testkit::places::{Engine, engines};
+use testkit::processes::unhurried;
 
 use crate::group_commit::operation::{Behaviour, Op};
-use crate::group_commit::support::{Batch, OPERATION_TIMEOUT, TestStore, all_done, in_one_go};
+use crate::group_commit::support::{Batch, OPERATION_TIMEOUT, TestStore, all_done};
 
 /// How many transactions wrote the operations whose keys begin with `prefix`.
 fn transactions(bench: &mut TestStore, prefix: &str) -> usize {
@@ -59,25 +60,21 @@ fn a_long_batch_ends_after_its_slow_job() {
 
 #[test]
 fn jobs_after_a_failed_one_are_left_for_the_next_batch() {
-    for engine in engines() {
-        for behaviour in [Behaviour::Panic, Behaviour::Fail] {
-            in_one_go(|_| {
+    unhurried(|| {
+        for engine in engines() {
+            for behaviour in [Behaviour::Panic, Behaviour::Fail] {
                 let mut bench = TestStore::new(engine);
                 let mut ops: Vec<Op> = (0..6).map(|i| Op::write(format!("op-{i}"))).collect();
                 ops[1].behaviour = behaviour.clone();
                 let mut batch = Batch::of(&ops, OPERATION_TIMEOUT);
                 let left = batch.run_once(&mut bench.store);
-                if left == 5 {
-                    return None;
-                }
                 assert_eq!(left, 4, "{engine:?}");
                 assert_eq!((batch.answered(), bench.stored().len()), (2, 1), "{engine:?}");
                 let answers = batch.finish(&mut bench.store);
                 bench.check(&ops, &answers);
-                Some(())
-            });
+            }
         }
-    }
+    });
 }
 
 #[test]

@@ -63,11 +63,11 @@ impl TestStore {
         answers
     }
 
-    /// Like [`TestStore::run`], but returns nothing if the operations did not fit into one batch.
-    pub fn run_whole(&mut self, ops: &[Op]) -> Option<Vec<Answer>> {
-        let answers = Batch::of(ops, OPERATION_TIMEOUT).finish_whole(&mut self.store)?;
+    /// Like [`TestStore::run`], for operations that must share one batch.
+    pub fn run_whole(&mut self, ops: &[Op]) -> Vec<Answer> {
+        let answers = Batch::of(ops, OPERATION_TIMEOUT).finish_whole(&mut self.store);
         self.check(ops, &answers);
-        Some(answers)
+        answers
     }
 
     /// Checks that exactly the operations reported as done are stored, and each of them once.
@@ -110,12 +110,6 @@ pub fn shut_down(runtime: Runtime) {
 
 pub fn all_done(answers: &[Answer]) -> bool {
     answers.iter().all(|answer| matches!(answer, Ok(Outcome::Done)))
-}
-
-/// Repeats `attempt` until it returns something. A batch ends after 50 ms. If the machine pauses for longer, the batch
-/// is cut short, and the attempt proves nothing.
-pub fn in_one_go<T>(attempt: impl FnMut(u32) -> Option<T>) -> T {
-    (0..50).find_map(attempt).expect("every attempt was cut short")
 }
 
 /// Jobs for one or more batches. Collects their answers.
@@ -180,9 +174,10 @@ impl<T: Send + 'static> Batch<T> {
         move || answers.lock().unwrap().iter().filter(|answers| !answers.is_empty()).count()
     }
 
-    /// Like [`Batch::finish`], but returns nothing if one batch did not take all jobs.
-    pub fn finish_whole(mut self, store: &mut Store) -> Option<Vec<Answer<T>>> {
-        (self.run_once(store) == 0).then(|| self.finish(store))
+    /// Like [`Batch::finish`], for jobs that must share one batch. It ends after 50 ms, unless the test is `unhurried`.
+    pub fn finish_whole(mut self, store: &mut Store) -> Vec<Answer<T>> {
+        assert_eq!(self.run_once(store), 0, "the batch was cut short");
+        self.finish(store)
     }
 
     /// Runs all remaining jobs. Checks that each job has exactly one answer, and returns the answers.

@@ -289,17 +289,13 @@ fn a_grandchild_that_keeps_the_output_open_does_not_delay_the_end() {
     });
 }
 
-/// A wait for this grandchild would take a second each time.
+/// A wait for this grandchild would last until it ends.
 #[test]
 fn a_grandchild_that_closed_the_output_is_not_waited_for() {
-    local(async {
-        for _ in 0..20 {
-            let script = "echo whole; setsid sleep 300 >/dev/null 2>&1 & sleep 0.1; exit 2";
-            if with_a_grandchild(script).await < Duration::from_millis(1100) {
-                return;
-            }
-        }
-        panic!("the guardian always waited");
+    unhurried(|| {
+        local(with_a_grandchild(
+            "echo whole; setsid sleep 100 >/dev/null 2>&1 & sleep 0.1; exit 2",
+        ));
     });
 }
 
@@ -336,18 +332,11 @@ fn the_daemons_of_git_are_killed_but_are_no_leftovers() {
     });
 }
 
-/// The grandchild has one second to write. On a busy machine that is sometimes too short.
 #[test]
 fn output_written_just_after_the_leader_exits_is_kept() {
-    local(async {
-        for _ in 0..20 {
-            let record = run(&place(), "(sleep 0.3; echo late) & exit 0").await;
-            if record.leftovers_killed == 0 {
-                assert_eq!(record.stdout.tail.bytes(), b"late\n");
-                return;
-            }
-        }
-        panic!("the output was never kept");
+    unhurried(|| {
+        let record = local(run(&place(), "(sleep 0.3; echo late) & exit 0"));
+        assert_eq!((record.leftovers_killed, record.stdout.tail.bytes()), (0, &b"late\n"[..]));
     });
 }
 

@@ -4,8 +4,6 @@ use std::io::{IoSlice, Read, Write};
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use leasehold::guardian::{BootTime, ForkServer, StartError};
@@ -14,6 +12,7 @@ use leasehold::process::{SpawnError, TaskCommand, TempFile};
 use rustix::io::Errno;
 use rustix::net::{SendAncillaryBuffer, SendAncillaryMessage, SendFlags, sendmsg};
 use rustix::process::Signal;
+use testkit::polling::until;
 
 use super::support::*;
 
@@ -101,39 +100,19 @@ fn five_megabytes_of_arguments_are_refused() {
 
 #[test]
 fn a_start_waits_briefly_for_a_program_that_is_being_written() {
-    alone(|| {
+    unhurried(|| {
         local(async {
             let place = place();
             let program = place.file("program");
             std::fs::copy("/bin/true", &program).unwrap();
-            let busy = ("ProgramBusy", Some(26));
-            for _ in 0..50 {
-                let open = std::fs::OpenOptions::new().append(true).open(&program).unwrap();
-                let is_over = Arc::new(AtomicBool::new(false));
-                let closing = std::thread::spawn({
-                    let is_over = Arc::clone(&is_over);
-                    move || {
-                        while !is_over.load(Ordering::Relaxed) && !a_start_waits() {}
-                        drop(open);
-                    }
-                });
-                let spec = spec(command([program.to_str().unwrap()]));
-                let started = try_start(&place, &spec).await;
-                is_over.store(true, Ordering::Relaxed);
-                closing.join().unwrap();
-                match started {
-                    Ok(mut guardian) => {
-                        assert_eq!(record(guardian.exited().await).end.code(), 0);
-                        return;
-                    }
-                    // The file was closed too late for the last try.
-                    Err(StartError::Task(error)) => {
-                        assert_eq!((&*fault_name(&error), error.errno()), busy);
-                    }
-                    Err(error) => assert!(matches!(error, StartError::Locked), "{error:?}"),
-                }
-            }
-            panic!("no start waited for the program");
+            let open = std::fs::OpenOptions::new().append(true).open(&program).unwrap();
+            let closing = std::thread::spawn(move || {
+                until(|| check(a_start_waits(), "no start waits"));
+                drop(open);
+            });
+            let mut guardian = start(&place, &spec(command([program.to_str().unwrap()]))).await;
+            closing.join().unwrap();
+            assert_eq!(record(guardian.exited().await).end.code(), 0);
         });
     });
 }

@@ -54,29 +54,22 @@ fn a_grandchild_that_keeps_the_pipe_open_does_not_delay_the_end() {
 
 #[test]
 fn a_grandchild_without_the_pipe_is_killed_at_once() {
-    let directory = tempfile::tempdir().unwrap();
-    let file = directory.path().join("pid");
-    // A wait for this grandchild would take two seconds each time.
-    let quick = (0..20).any(|_| {
+    unhurried(|| {
+        let directory = tempfile::tempdir().unwrap();
+        let file = directory.path().join("pid");
         let begin = Instant::now();
         let ending = run(&sh(&format!("sleep 99 >/dev/null 2>&1 & echo $! > {}", file.display())));
-        let took = begin.elapsed();
+        assert!(begin.elapsed() < DEADLINE, "the end has waited for the grandchild");
         assert_eq!(ending.end, End::Exited(0));
         local(async { gone(number_in(&file).await).await });
-        took < Duration::from_millis(1900)
     });
-    assert!(quick, "the end was always delayed");
 }
 
-/// The grandchild has two seconds to write. On a busy machine that is sometimes too short.
 #[test]
 fn output_of_a_grandchild_just_after_the_leader_exits_is_kept() {
-    let is_kept = (0..10).any(|_| {
-        let detail = run(&sh("(sleep 0.3; echo late >&2) & exit 1")).detail();
-        assert!(detail.is_empty() || detail == "late\n", "{detail}");
-        !detail.is_empty()
+    unhurried(|| {
+        assert_eq!(run(&sh("(sleep 0.3; echo late >&2) & exit 1")).detail(), "late\n");
     });
-    assert!(is_kept);
 }
 
 #[test]

@@ -133,25 +133,22 @@ fn the_start_of_a_program_that_is_being_written_is_retried() {
     assert_fails(&path(&program), "ProgramBusy", ETXTBSY);
     assert!(begin.elapsed() >= Duration::from_millis(42), "the start was not tried again");
     drop(writer);
+}
 
-    // Sometimes the file is closed too late for the last try.
-    let started = (0..50).any(|_| {
+#[test]
+fn a_program_starts_once_it_is_no_longer_being_written() {
+    unhurried(|| {
+        let directory = tempfile::tempdir().unwrap();
+        let program = directory.path().join("true");
+        std::fs::copy("/bin/true", &program).unwrap();
         let writer = std::fs::OpenOptions::new().append(true).open(&program).unwrap();
         let closer = std::thread::spawn(move || {
-            std::thread::sleep(Duration::from_millis(4));
+            std::thread::sleep(Duration::from_millis(200));
             drop(writer);
         });
-        let ending = run_to_end(&path(&program));
+        assert_eq!(run_to_end(&path(&program)).unwrap().end.code(), 0);
         closer.join().unwrap();
-        match ending {
-            Ok(ending) => ending.end.code() == 0,
-            Err(error) => {
-                assert_eq!(error.errno(), ETXTBSY, "{error}");
-                false
-            }
-        }
     });
-    assert!(started);
 }
 
 #[test]

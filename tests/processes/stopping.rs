@@ -204,25 +204,17 @@ fn a_panic_of_the_owner_kills_the_group() {
 
 #[test]
 fn dropping_the_async_runtime_kills_and_reaps_the_task() {
-    let reaped = (0..5).any(|_| {
+    unhurried(|| {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let (mut running, child) = runtime.block_on(ready("sleep 99 & echo $! > $READY; wait"));
         let leader = pid(&running);
         drop(runtime);
-        let is_reaped = stat(leader).is_none();
+        assert!(stat(leader).is_none(), "not reaped before the runtime was gone");
         local(async {
             gone(child).await;
-            match running.wait().await.end {
-                // On a busy machine the task may die too late.
-                End::Unkillable => false,
-                end => {
-                    assert_eq!((end, is_reaped), (killed(9), true));
-                    true
-                }
-            }
-        })
+            assert_eq!(running.wait().await.end, killed(9));
+        });
     });
-    assert!(reaped, "never reaped before the runtime was gone");
 }
 
 #[test]

@@ -117,8 +117,9 @@ fn a_single_listener_hears_of_events_at_once() {
         let mut stream = Stream::open(&server, "/events/live?after=newest", None);
         // The answer shows that it listens.
         stream.headers();
-        // A transaction elsewhere on the server can delay an event, but hardly each of five.
-        let at_once = (0..5).any(|_| {
+        // On PostgreSQL, a transaction of another test can delay an event, but hardly each of five.
+        let tries = if bench.engine() == "postgres" { 5 } else { 1 };
+        let at_once = (0..tries).any(|_| {
             let before = stream.signs_of_life;
             let id = server.submit("true");
             assert_eq!(stream.next().unwrap().2["task"], id);

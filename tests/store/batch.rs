@@ -9,6 +9,7 @@ use leasehold::store::ops::{find_task, list_tasks};
 use leasehold::store::{AnyConn, Operation, StoreError};
 use testkit::places::{Engine, Place, engines};
 use testkit::polling::{check, until};
+use testkit::processes::unhurried;
 
 use crate::store::kit::{snapshot, store, submit, task_ids};
 
@@ -108,17 +109,17 @@ fn deadlocks_and_serialization_failures_are_retried() {
 
 #[test]
 fn two_deadlocked_writers_both_succeed() {
-    for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        // On a slow machine a writer may time out before the server finds the deadlock.
-        let executions = (0..10).find_map(|_| deadlock(&Place::new(engine)));
-        // If both writers look for deadlocks at the same moment, the server aborts both.
-        assert!(executions >= Some(3), "a writer was aborted and retried: {executions:?}");
-    }
+    unhurried(|| {
+        for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
+            let executions = deadlock(&Place::new(engine));
+            // If both writers look for deadlocks at the same moment, the server aborts both.
+            assert!(executions >= 3, "a writer was aborted and retried: {executions}");
+        }
+    });
 }
 
-/// Two writers update the same two rows in opposite order. Returns how often their operations were executed, or `None`
-/// if a writer timed out.
-fn deadlock(place: &Place) -> Option<u32> {
+/// Two writers update the same two rows in opposite order. Returns how often their operations were executed.
+fn deadlock(place: &Place) -> u32 {
     for id in ["a", "b"] {
         store(place).write(&submit(id)).unwrap();
     }
@@ -126,8 +127,8 @@ fn deadlock(place: &Place) -> Option<u32> {
     let executions = AtomicU32::new(0);
     let (barrier, executions) = (&barrier, &executions);
     let orders = [("x", "a", "b"), ("y", "b", "a")];
-    let written = std::thread::scope(|scope| {
-        let writers = orders.map(|(id, first, second)| {
+    std::thread::scope(|scope| {
+        for (id, first, second) in orders {
             scope.spawn(move || {
                 let update =
                     |id| format!("UPDATE schedule_runs SET updated_at = 1 WHERE id = '{id}'");
@@ -138,19 +139,12 @@ fn deadlock(place: &Place) -> Option<u32> {
                     }
                     conn.batch_execute(&update(second))
                 });
-                match store(place).write(&updates) {
-                    Err(StoreError::Busy { .. }) => false,
-                    written => written.map(|()| true).unwrap(),
-                }
-            })
-        });
-        writers.map(|writer| writer.join().unwrap())
+                store(place).write(&updates).unwrap();
+            });
+        }
     });
-    if written.contains(&false) {
-        return None;
-    }
     assert_eq!(store(place).read(&list_tasks(vec![], 100)).unwrap().len(), 4);
-    Some(executions.load(Ordering::SeqCst))
+    executions.load(Ordering::SeqCst)
 }
 
 #[test]

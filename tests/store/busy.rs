@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use diesel::result::QueryResult;
 use leasehold::store::{AnyConn, Operation, StoreError};
 use testkit::places::{Engine, Place, engines, patiently};
+use testkit::processes::unhurried;
 
 use crate::store::kit::{store, submit, write};
 
@@ -23,9 +24,8 @@ fn write_lock(engine: Engine) -> &'static str {
     }
 }
 
-/// Submits a task while another program holds the lock for the time `hold`. Returns whether the submit waited for the
-/// lock, or `None` if a slow machine made the submit time out.
-fn submit_while_locked(engine: Engine, hold: Duration) -> Option<bool> {
+/// Submits a task while another program holds the lock for the time `hold`. Returns whether the submit waited.
+fn submit_while_locked(engine: Engine, hold: Duration) -> bool {
     let place = Place::new(engine);
     let mut store = store(&place);
     let locked = Barrier::new(2);
@@ -40,24 +40,21 @@ fn submit_while_locked(engine: Engine, hold: Duration) -> Option<bool> {
             other.run("ROLLBACK");
         });
         locked.wait();
-        let began = Instant::now();
-        match store.write(&submit("a")) {
-            Err(StoreError::Busy { .. }) if began.elapsed() > ALMOST_THE_TIMEOUT => None,
-            result => result.map(|_| Some(released.load(Ordering::SeqCst))).unwrap(),
-        }
+        store.write(&submit("a")).unwrap();
+        released.load(Ordering::SeqCst)
     })
 }
 
 #[test]
 fn a_write_waits_for_a_lock_held_for_three_seconds() {
-    thread::scope(|scope| {
-        for engine in engines() {
-            scope.spawn(move || {
-                let waited =
-                    (0..10).find_map(|_| submit_while_locked(engine, Duration::from_secs(3)));
-                assert_eq!(waited, Some(true), "{engine:?}");
-            });
-        }
+    unhurried(|| {
+        thread::scope(|scope| {
+            for engine in engines() {
+                scope.spawn(move || {
+                    assert!(submit_while_locked(engine, Duration::from_secs(3)), "{engine:?}");
+                });
+            }
+        });
     });
 }
 

@@ -1,14 +1,11 @@
 //! Guardians that serve one short task after another.
-//!
-//! On a busy machine a task may take too long for that. So a test that depends on reuse repeats its series until it has
-//! seen it, and checks every series.
 
 use std::path::PathBuf;
 
-use rustix::process::Signal;
 use testkit::bench::{Bench, on_sqlite};
 use testkit::machine;
 use testkit::polling::{check, until};
+use testkit::processes::unhurried;
 
 use crate::worker::background::{JOB, assert_completes, kill_and_wait, until_started};
 use crate::worker::support::{paths_below, printed, until_logged};
@@ -47,14 +44,14 @@ fn inherited_at_first(bench: &Bench) -> String {
 
 #[test]
 fn nothing_of_a_task_reaches_the_next_one_of_its_guardian() {
-    on_sqlite(|bench| {
-        let expected = inherited_at_first(bench);
-        assert!(expected.contains("Max open files"), "{expected}");
-        std::fs::write(bench.file("input"), "unread input").unwrap();
-        let options = ["--env", "SECRET=1", "--nofile", "64", "--cpu", "9", "--stdin", "input"];
-        let script = r#"umask 0777; trap '' TERM; exec 7</dev/null; : > "$LEASEHOLD_TASK_DIR/file"; cd /
+    unhurried(|| {
+        on_sqlite(|bench| {
+            let expected = inherited_at_first(bench);
+            assert!(expected.contains("Max open files"), "{expected}");
+            std::fs::write(bench.file("input"), "unread input").unwrap();
+            let options = ["--env", "SECRET=1", "--nofile", "64", "--cpu", "9", "--stdin", "input"];
+            let script = r#"umask 0777; trap '' TERM; exec 7</dev/null; : > "$LEASEHOLD_TASK_DIR/file"; cd /
             kill -s USR1 $PPID; echo 500 > /proc/self/oom_score_adj"#;
-        until(|| {
             submit(bench, &[], "true");
             let first = submit(bench, &options, script);
             let next = submit(bench, &[], INHERITED);
@@ -62,25 +59,25 @@ fn nothing_of_a_task_reaches_the_next_one_of_its_guardian() {
             assert_eq!(bench.run(&first).status, "completed");
             assert_eq!(printed(bench, &["log", &next]), expected);
             let [before, first, next] = last_guardians(bench);
-            check(before == first && first == next, "no guardian was reused")
+            assert!(before == first && first == next, "no guardian was reused");
         });
     });
 }
 
 #[test]
 fn a_guardian_that_its_task_has_changed_starts_no_other() {
-    on_sqlite(|bench| {
-        let expected = inherited_at_first(bench);
-        for change in [
-            "renice -n 19 -p $PPID",
-            "ionice -c 3 -p $PPID",
-            "chrt --batch -p 0 $PPID",
-            "prlimit --pid $PPID --nofile=99",
-            "echo 500 > /proc/$PPID/oom_score_adj",
-            "echo 1 > /proc/$PPID/coredump_filter",
-            "setsid sleep 600 > /dev/null 2>&1 &",
-        ] {
-            until(|| {
+    unhurried(|| {
+        on_sqlite(|bench| {
+            let expected = inherited_at_first(bench);
+            for change in [
+                "renice -n 19 -p $PPID",
+                "ionice -c 3 -p $PPID",
+                "chrt --batch -p 0 $PPID",
+                "prlimit --pid $PPID --nofile=99",
+                "echo 500 > /proc/$PPID/oom_score_adj",
+                "echo 1 > /proc/$PPID/coredump_filter",
+                "setsid sleep 600 > /dev/null 2>&1 &",
+            ] {
                 submit(bench, &[], "true");
                 let changing = submit(bench, &[], change);
                 let next = submit(bench, &[], INHERITED);
@@ -89,47 +86,42 @@ fn a_guardian_that_its_task_has_changed_starts_no_other() {
                 assert_eq!(printed(bench, &["log", &next]), expected, "{change}");
                 let [before, changed, next] = last_guardians(bench);
                 assert_ne!(changed, next, "{change}");
-                check(before == changed, "no guardian was reused")
-            });
-        }
+                assert!(before == changed, "no guardian was reused");
+            }
+        });
     });
 }
 
 #[test]
 fn a_task_has_only_its_own_usage_and_locks() {
-    on_sqlite(|bench| {
-        let memory = |id: &str| -> u64 {
-            let sql = format!(
-                "SELECT max_rss_kib || '' AS value FROM leasehold_attempts WHERE task_id = '{id}'"
+    unhurried(|| {
+        on_sqlite(|bench| {
+            let memory = |id: &str| -> u64 {
+                let sql = format!(
+                    "SELECT max_rss_kib || '' AS value FROM leasehold_attempts WHERE task_id = '{id}'"
+                );
+                bench.texts(&sql)[0].parse().unwrap()
+            };
+            let large = submit(
+                bench,
+                &["--needs", "gpu-exclusive"],
+                "dd if=/dev/zero of=/dev/null bs=48M count=1",
             );
-            bench.texts(&sql)[0].parse().unwrap()
-        };
-        // On a slow machine, `dd` takes too long to count as a short task. Pausing the guardian makes it see the exit first.
-        let script = r#"kill -s STOP $PPID; echo $$ > "$LEASEHOLD_TASK_ID"
-            dd if=/dev/zero of=/dev/null bs=48M count=1"#;
-        until(|| {
-            let large = submit(bench, &["--needs", "gpu-exclusive"], script);
             let small = submit(bench, &[], "ls -l /proc/$PPID/fd");
-            let mut worker =
-                bench.worker(&["--until-empty", "-j", "1", "--advertise", "gpu-exclusive"]);
-            let pid = until(|| bench.lines(&large).pop().ok_or("the task has not started".into()));
-            until(|| check(!machine::is_alive(pid.parse().unwrap()), "the task still runs"));
-            let [paused] = last_guardians(bench);
-            machine::signal(paused, Signal::CONT);
-            worker.leaves_with(0);
+            bench.work(&["--until-empty", "-j", "1", "--advertise", "gpu-exclusive"]);
             assert!(memory(&large) > 48 << 10 && memory(&small) < 48 << 10);
             let open = printed(bench, &["log", &small]);
             assert!(open.contains(&small), "{open}");
             assert!(!open.contains(&large) && !open.contains("gpu-exclusive"), "{open}");
             let [large, small] = last_guardians(bench);
-            check(large == small, "no guardian was reused")
+            assert!(large == small, "no guardian was reused");
         });
     });
 }
 
 #[test]
 fn a_long_task_after_a_short_one_outlives_its_worker() {
-    until(|| {
+    unhurried(|| {
         let bench = &Bench::new(testkit::places::Engine::Sqlite);
         submit(bench, &[], "true");
         let id = submit(bench, &[], JOB);
@@ -147,16 +139,15 @@ fn a_long_task_after_a_short_one_outlives_its_worker() {
         assert_completes(bench, &id, 1);
         assert!(!heir.log().contains("is missing"), "{}", heir.log());
         let [short, long] = last_guardians(bench);
-        check(short == long, "no guardian was reused")
+        assert!(short == long, "no guardian was reused");
     });
 }
 
 #[test]
 fn a_task_that_kills_its_reused_guardian_counts_as_begun() {
-    on_sqlite(|bench| {
-        let script =
-            "[ $LEASEHOLD_ATTEMPT = 2 ] || { sleep 600 & echo $! > left; kill -9 $PPID; wait; }";
-        until(|| {
+    unhurried(|| {
+        on_sqlite(|bench| {
+            let script = "[ $LEASEHOLD_ATTEMPT = 2 ] || { sleep 600 & echo $! > left; kill -9 $PPID; wait; }";
             submit(bench, &[], "true");
             let id = submit(bench, &[], script);
             run_all(bench);
@@ -166,7 +157,7 @@ fn a_task_that_kills_its_reused_guardian_counts_as_begun() {
             assert_eq!(bench.run(&id).status, "completed");
             assert!(!machine::is_alive(bench.lines("left")[0].parse().unwrap()));
             let [short, killed, _] = last_guardians(bench);
-            check(short == killed, "no guardian was reused")
+            assert!(short == killed, "no guardian was reused");
         });
     });
 }
@@ -192,35 +183,42 @@ fn a_reused_guardian_reports_a_program_that_cannot_be_executed() {
 }
 
 #[test]
-fn an_idle_guardian_exits_and_its_death_costs_no_attempt() {
+fn an_idle_guardian_exits() {
     on_sqlite(|bench| {
         let _worker = bench.worker(&["-j", "1"]);
-        let run = || bench.until_status(&submit(bench, &[], "true"), "completed").lease_attempts;
-        run();
+        bench.until_status(&submit(bench, &[], "true"), "completed");
         let [idle] = last_guardians(bench);
         until(|| check(!machine::is_alive(idle), "the guardian still waits"));
-        until(|| {
+    });
+}
+
+#[test]
+fn the_death_of_an_idle_guardian_costs_no_attempt() {
+    unhurried(|| {
+        on_sqlite(|bench| {
+            let _worker = bench.worker(&["-j", "1"]);
+            let run =
+                || bench.until_status(&submit(bench, &[], "true"), "completed").lease_attempts;
             run();
             let [idle] = last_guardians(bench);
-            check(machine::is_alive(idle), "no guardian has stayed")?;
+            assert!(machine::is_alive(idle), "no guardian has stayed");
             kill_and_wait(idle);
-            Ok(())
+            assert_eq!(run(), 1);
         });
-        assert_eq!(run(), 1);
     });
 }
 
 #[test]
 fn a_silent_task_of_a_reused_guardian_can_park_itself() {
-    on_sqlite(|bench| {
-        let wish = r#"echo '{"until": 0}' > "$LEASEHOLD_TASK_DIR/leasehold-park.json""#;
-        until(|| {
+    unhurried(|| {
+        on_sqlite(|bench| {
+            let wish = r#"echo '{"until": 0}' > "$LEASEHOLD_TASK_DIR/leasehold-park.json""#;
             submit(bench, &[], "true");
             let id = submit(bench, &[], &format!("[ $LEASEHOLD_ATTEMPT = 2 ] || {wish}"));
             run_all(bench);
             assert_eq!(bench.run(&id).lease_attempts, 2);
             let [short, parked, _] = last_guardians(bench);
-            check(short == parked, "no guardian was reused")
+            assert!(short == parked, "no guardian was reused");
         });
     });
 }

@@ -6,6 +6,8 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep_until};
 
+use crate::process::stretch::stretched;
+
 /// How long a guardian is kept without a task.
 const KEPT_FOR: Duration = Duration::from_millis(500);
 
@@ -32,7 +34,7 @@ impl IdleGuardians {
     /// Call this inside a tokio runtime with time enabled.
     pub(super) fn put(self: &Arc<Self>, socket: UnixStream) {
         let mut state = self.lock();
-        state.waiting.push((socket, Instant::now() + KEPT_FOR));
+        state.waiting.push((socket, Instant::now() + stretched(KEPT_FOR)));
         if !std::mem::replace(&mut state.is_timed, true) {
             tokio::spawn(close_in_time(Arc::downgrade(self)));
         }

@@ -18,6 +18,7 @@ use crate::guardian::protocol::messages::{Message, Summary};
 use crate::process::End;
 use crate::process::children::is_descendant;
 use crate::process::shutdown::{next_sender, result_delay};
+use crate::process::stretch::stretched_nanos;
 use crate::process::sys::Used;
 
 const MILLISECOND: u64 = 1_000_000;
@@ -136,7 +137,8 @@ impl Watch {
                 }
                 Phase::Exited { .. } => {
                     if now >= self.next_due() {
-                        let term_at = (self.began_at + LINGER).min(self.terms.kill_deadline);
+                        let term_at =
+                            (self.began_at + stretched_nanos(LINGER)).min(self.terms.kill_deadline);
                         self.phase = Phase::Lingering { term_at };
                     }
                 }
@@ -215,7 +217,9 @@ impl Watch {
             self.unkillable = self.tree.living(&mut self.buffer);
         }
         let from = if self.cause == Some(EndedBy::Task) { self.began_at } else { now };
-        self.phase = Phase::Draining { until: (from + DRAIN_TIME).max(now + MIN_DRAIN_TIME) };
+        self.phase = Phase::Draining {
+            until: (from + stretched_nanos(DRAIN_TIME)).max(now + MIN_DRAIN_TIME),
+        };
     }
 
     /// Writes the exit record and tells the worker. Returns once no process is left, even if that takes forever.

@@ -22,6 +22,7 @@ use super::watch::{Phase, Watch};
 use crate::guardian::protocol::files::{LogStream, RECORD_BYTES};
 use crate::guardian::protocol::messages::Message;
 use crate::process::start_step::{Failed, StartStep, at};
+use crate::process::stretch::stretched_nanos;
 use crate::process::sys;
 
 /// Runs a guardian to its end.
@@ -120,7 +121,7 @@ fn supervise(
         unkillable: Vec::new(),
         started_micros: wall_micros(),
         buffer,
-        settles_at: Some(now.saturating_add(SHORT_TASK)),
+        settles_at: Some(now.saturating_add(stretched_nanos(SHORT_TASK))),
         heritage,
     };
     if watch.heritage.is_none() {

@@ -45,6 +45,7 @@ impl Plan {
                 tag: Tag::from_environment(&env),
                 limits: terms.limits,
                 no_new_privileges: terms.no_new_privileges,
+                busy_pauses: crate::process::spawn::busy_pauses(),
             },
             // A worker that is older than this guardian sends neither.
             cgroup: decoder.string().unwrap_or_default().into(),

@@ -22,6 +22,7 @@ use super::spawn::spawn;
 use super::temp_file::OwnedFile;
 use crate::off_thread::off_thread;
 use crate::process::children::has_living_members;
+use crate::process::stretch::stretched;
 use crate::process::{End, Ending, SpawnError, SpawnFault, TaskCommand};
 
 /// How long the pipes may stay open after the leader has exited.
@@ -153,11 +154,11 @@ impl Watcher {
         let end = self.leader_exit().await;
         let exited = Instant::now();
         if end != End::Unkillable {
-            self.wait_for_descendants(exited + PIPES_PATIENCE).await;
+            self.wait_for_descendants(exited + stretched(PIPES_PATIENCE)).await;
         }
         self.leader.kill_and_reap();
         let gone = self.group_gone().await;
-        let last = (exited + PIPES_PATIENCE).max(Instant::now() + LAST_BYTES);
+        let last = (exited + stretched(PIPES_PATIENCE)).max(Instant::now() + LAST_BYTES);
         let _ = timeout_at(last, self.output.drain()).await;
         if gone {
             self.locks.clear();

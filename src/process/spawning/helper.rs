@@ -14,6 +14,7 @@ use rustix::process::{Pid, PidfdFlags, pidfd_open};
 
 use super::leader::reap_later;
 use crate::process::children::has_left;
+use crate::process::stretch;
 
 /// The prefix of the variables that a helper inherits. The dynamic linker needs them.
 const LINKER: &[u8] = b"LD_";
@@ -50,13 +51,14 @@ impl GuardianProgram {
     /// Do not use `pre_exec` here. With it the standard library forks instead of using `posix_spawn`, which is slow for
     /// a large process.
     pub(crate) fn start(&self, verb: &str, socket: UnixStream) -> io::Result<Child> {
-        let linker = std::env::vars_os().filter(|(name, _)| name.as_bytes().starts_with(LINKER));
+        let inherited = std::env::vars_os()
+            .filter(|(name, _)| name.as_bytes().starts_with(LINKER) || name == stretch::VARIABLE);
         let mut command = Command::new(&self.path);
         command
             .arg0("leasehold")
             .arg(verb)
             .env_clear()
-            .envs(linker)
+            .envs(inherited)
             .stdin(OwnedFd::from(socket))
             .stdout(Stdio::null())
             .stderr(Stdio::null());

@@ -11,7 +11,6 @@ use rustix::process::{
 };
 use rustix::thread::set_no_new_privs;
 
-use super::spawn::BUSY_PAUSES;
 use super::start_step::{Failed, StartStep, at};
 use crate::domain::settings::TaskLimits;
 use crate::process::sys::{self, Pointers};
@@ -30,6 +29,7 @@ pub(crate) struct Launch {
     pub(crate) tag: Option<Tag>,
     pub(crate) limits: TaskLimits,
     pub(crate) no_new_privileges: bool,
+    pub(crate) busy_pauses: [std::time::Duration; 3],
 }
 
 impl Launch {
@@ -68,7 +68,7 @@ impl Launch {
         sys::hide_all_others();
         // The signals have their default actions. A signal that came meanwhile was held back, and acts now.
         sys::let_signals_through();
-        let mut pauses = BUSY_PAUSES.iter();
+        let mut pauses = self.busy_pauses.iter();
         loop {
             let errno = sys::execute(&self.program, &self.argv, &self.env);
             match pauses.next() {

@@ -12,6 +12,7 @@ use tokio::time::Instant;
 
 use crate::process::End;
 use crate::process::children::{peek, reap, signal_group};
+use crate::process::stretch::stretched;
 
 /// How long a process may take to end after SIGKILL.
 const KILL_PATIENCE: Duration = Duration::from_secs(5);
@@ -111,7 +112,7 @@ impl Leader {
     /// less than a millisecond.
     pub(crate) fn kill_and_reap_blocking(&self) -> End {
         self.kill();
-        let patience = Instant::now() + Duration::from_secs(2);
+        let patience = Instant::now() + stretched(Duration::from_secs(2));
         while self.look().is_none() && Instant::now() < patience {
             std::thread::sleep(Duration::from_micros(200));
         }

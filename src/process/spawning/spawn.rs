@@ -18,12 +18,14 @@ use super::program::{cwd_errno_fault, cwd_fault, exec_fault, find};
 use super::start_step::StartStep;
 use super::stdin::input;
 use super::temp_file::OwnedFile;
+use crate::process::stretch::stretched;
 use crate::process::{SpawnError, SpawnFault, TaskCommand, TempFile, child_environment};
 
 /// The pauses before a program that is open for writing is tried again. Installers write programs,
 /// but not for long.
-pub(crate) const BUSY_PAUSES: [Duration; 3] =
-    [Duration::from_millis(2), Duration::from_millis(8), Duration::from_millis(32)];
+pub(crate) fn busy_pauses() -> [Duration; 3] {
+    [2, 8, 32].map(|millis| stretched(Duration::from_millis(millis)))
+}
 
 /// Starts the process with these outputs. When this returns, its program is running. The process leads its own group
 /// and is not yet reaped.
@@ -118,7 +120,7 @@ impl Prepared {
 }
 
 fn start(prepared: &Prepared, streams: &[OwnedFd; 3]) -> io::Result<Pid> {
-    for pause in BUSY_PAUSES {
+    for pause in busy_pauses() {
         match start_once(prepared, streams) {
             Err(error) if error.kind() == io::ErrorKind::ExecutableFileBusy => sleep(pause),
             started => return started,

@@ -27,6 +27,7 @@ use leasehold::{Config, Error, NewTask, Queue, Submitter};
 use tempfile::TempDir;
 
 pub use crate::manual::{CountedIds, ManualClock};
+use crate::processes::STRETCH;
 use crate::skips::skip;
 
 /// The first time of a manual clock.
@@ -120,6 +121,7 @@ impl Place {
     pub fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
         command.env_clear().env("LEASEHOLD_STORE", &self.url).env("HOME", self.dir.path());
+        command.envs(std::env::vars_os().filter(|(name, _)| name == STRETCH.0));
         command.current_dir(self.dir.path()).stdin(Stdio::null());
         command
     }

@@ -114,6 +114,19 @@ pub fn alone(body: impl FnOnce()) {
     alone_by(|exe| Command::new(exe), body);
 }
 
+/// The variable and the factor by which the program lengthens its short times, such as the wait for the output of a grandchild.
+pub const STRETCH: (&str, &str) = ("_LEASEHOLD_STRETCH", "600");
+
+/// Runs the body of a test in a process of its own, where it need not race the library's short times.
+pub fn unhurried(body: impl FnOnce()) {
+    let stretched = |exe: &Path| {
+        let mut command = Command::new(exe);
+        command.envs([STRETCH]);
+        command
+    };
+    alone_by(stretched, body);
+}
+
 /// Whether this is the process that [`alone`] has started for this test.
 pub fn is_alone() -> bool {
     std::env::var_os("TEST_ALONE").is_some_and(|alone| alone == *test_name())
