@@ -10,9 +10,10 @@ pub const PATIENCE: Duration = Duration::from_secs(150);
 pub fn until<T>(mut look: impl FnMut() -> Result<T, String>) -> T {
     let began = Instant::now();
     loop {
+        let looked = Instant::now();
         match look() {
             Ok(value) => return value,
-            Err(seen) => std::thread::sleep(pause(began, &seen)),
+            Err(seen) => std::thread::sleep(pause(began, looked, &seen)),
         }
     }
 }
@@ -21,9 +22,10 @@ pub fn until<T>(mut look: impl FnMut() -> Result<T, String>) -> T {
 pub async fn until_async<T>(mut look: impl FnMut() -> Result<T, String>) -> T {
     let began = Instant::now();
     loop {
+        let looked = Instant::now();
         match look() {
             Ok(value) => return value,
-            Err(seen) => tokio::time::sleep(pause(began, &seen)).await,
+            Err(seen) => tokio::time::sleep(pause(began, looked, &seen)).await,
         }
     }
 }
@@ -33,10 +35,13 @@ pub fn check(condition: bool, seen: impl Into<String>) -> Result<(), String> {
     if condition { Ok(()) } else { Err(seen.into()) }
 }
 
-/// The pause before the next look. It grows with the time waited so far, so that long waits need little processor time.
+/// The pause before the next look. It grows with the time waited so far, and further if a look is costly, such as one that starts
+/// a program. So long waits need little processor time.
 #[track_caller]
-fn pause(began: Instant, seen: &str) -> Duration {
+fn pause(began: Instant, looked: Instant, seen: &str) -> Duration {
     let waited = began.elapsed();
     assert!(waited < PATIENCE, "too late; last seen: {seen}");
-    (waited / 8).clamp(Duration::from_millis(1), Duration::from_millis(50))
+    let longest =
+        (looked.elapsed() * 4).clamp(Duration::from_millis(50), Duration::from_millis(500));
+    (waited / 4).clamp(Duration::from_millis(1), longest)
 }
