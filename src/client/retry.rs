@@ -421,6 +421,13 @@ impl Queue {
         }
         let filled = roots.keys().filter(|_| patches.as_ref().is_some_and(Patches::has_braces));
         let (members, batches) = self.read(members_among(filled.cloned().collect())).await?;
+        for (id, batch) in &batches {
+            let columns: Vec<String> =
+                serde_json::from_str(&batch.column_names.0).unwrap_or_default();
+            let rows = || members.iter().filter(|member| member.batch_id == *id);
+            let warnings = patches.iter().flat_map(|patches| patches.warnings(&columns, rows()));
+            report.warnings.extend(warnings.map(|warning| format!("warning: {warning}")));
+        }
         let members: HashMap<_, _> = members.iter().map(|it| (&it.task_id, it)).collect();
         for mut candidate in candidates {
             let id = candidate.task.id.clone();

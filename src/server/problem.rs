@@ -175,9 +175,8 @@ impl From<Error> for Problem {
                 let detail = format!("set these variables again in `env`: {}", names.join(", "));
                 Problem::new(status, error.code(), detail)
             }
-            _ if is_unquotable(&error) => Problem::new(status, error.code(), &error).with_advice(
-                "set `trust_values` if that is intended, or pass it in `env` and read that variable as data",
-            ),
+            _ if is_unquotable(&error) => Problem::new(status, error.code(), &error)
+                .with_advice("set `trust_values` if you trust these values"),
             Error::NotFound { entity, id } => {
                 let detail = format!("no {entity} matches {:?}", excerpt(id));
                 Problem::new(status, error.code(), detail)
@@ -192,9 +191,11 @@ impl From<Error> for Problem {
                 Problem::new(status, error.code(), about_path(refusal).unwrap_or_default())
             }
             _ if status == 403 => {
-                let rule = "the operator allows commands in `worker.allow` of the configuration file";
+                let rule =
+                    "the operator allows commands in `worker.allow` of the configuration file";
                 let detail = format!("{}: {rule}", without_advice(&error.to_string()));
-                let json = r#"A string runs in sh; a list such as ["make", "-v"] runs its first item"#;
+                let json =
+                    r#"A string runs in sh; a list such as ["make", "-v"] runs its first item"#;
                 let problem = Problem::new(status, error.code(), format!("{detail}. {json}"));
                 Problem { in_form: Some(detail), ..problem }
             }

@@ -169,7 +169,7 @@ fn a_value_that_equalled_the_shells_is_refilled_and_named_once() {
 #[test]
 fn harmless_settings_outlast_their_task() {
     on_engines(|bench| {
-        let flags = ["--env", "OMP_NUM_THREADS=1", "--env", "WANDB_MODE"];
+        let flags = ["--env=OMP_NUM_THREADS=1", "--env=WANDB_MODE", "--env=RUST_LOG=app::db=debug"];
         let line = "echo $OMP_NUM_THREADS,$WANDB_MODE";
         with(
             bench,

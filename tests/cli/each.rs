@@ -375,3 +375,11 @@ fn a_value_that_could_execute_needs_trust_on_each_route() {
         assert_eq!(home.ok(&format!("leasehold log {task}")).out, "a\nb\n");
     }
 }
+
+#[test]
+fn the_new_command_of_a_retry_gets_the_warnings_of_a_submit() {
+    let home = Home::new();
+    home.ok("leasehold add --name b --each lr=1,2 -- echo {lr}; leasehold cancel b");
+    let said = home.ok("leasehold retry b --status cancelled -- echo {epoch:02d}-{lr:.2e}").err;
+    assert_eq!(said.matches("{{lr:.2e}}").count(), 1, "{said}");
+}

@@ -288,6 +288,9 @@ fn a_half_filled_template_of_the_program_gets_a_warning() {
     let corrected = using_all("{epoch:02d}-{{optim.lr:.2e}}");
     assert_eq!(words(&corrected.tasks().unwrap().next().unwrap().unwrap())[4], own);
     let apart = sweep(&["sh", "-c", "run {seed:02d} {file} {optim.lr} '{epoch:02d}'"]);
+    let python = r#"print({seed}, {file}, {optim.lr}, f"{epoch:02d}-{seed:03d}")"#;
+    let is_mixed = |warning: &String| warning.contains("{epoch:02d}");
+    assert!(!sweep(&["python", "-c", python]).warnings().iter().any(is_mixed));
     for batch in [corrected, apart, using_all("{seed}/{epoch:02d}")] {
         assert_eq!(batch.warnings(), [""; 0]);
     }

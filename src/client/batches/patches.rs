@@ -67,8 +67,12 @@ impl Patches {
     }
 
     /// The warnings that a new batch with these rows would get about the texts of the patch.
-    pub fn warnings(&self, columns: &[String], members: &[Member]) -> Vec<String> {
-        let rows = members.iter().filter_map(|it| serde_json::from_str(&it.parameters.0).ok());
+    pub fn warnings<'a>(
+        &self,
+        columns: &[String],
+        members: impl IntoIterator<Item = &'a Member>,
+    ) -> Vec<String> {
+        let rows = members.into_iter().filter_map(|it| serde_json::from_str(&it.parameters.0).ok());
         let Ok(parameters) = Parameters::table(columns.to_vec(), rows) else { return Vec::new() };
         let mut texts = Vec::new();
         visit(&mut self.spec.clone(), false, &mut |all, _| {

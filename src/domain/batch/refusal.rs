@@ -31,7 +31,7 @@ pub enum BatchRefusal {
     },
     /// This value could execute something where its placeholder is. The task option `trust_values` accepts it.
     #[error(
-        "the value {:?} cannot be quoted {place}, and could execute something there: add --trust-values if that is intended, or pass it with --env NAME={{column}} and read \"$NAME\" as data",
+        "the value {:?} cannot be quoted {place}, and could execute something there: add --trust-values if you trust these values",
         excerpt(value)
     )]
     Unquotable {

@@ -34,7 +34,7 @@ const MAX_HARMLESS_BYTES: usize = 31;
 fn is_harmless(name: &str, value: &str) -> bool {
     (name.ends_with("_THREADS") || HARMLESS.contains(&name))
         && value.len() <= MAX_HARMLESS_BYTES
-        && value.chars().all(|c| c.is_ascii_alphanumeric() || "_,=-".contains(c))
+        && value.chars().all(|c| c.is_ascii_alphanumeric() || "_,=:-".contains(c))
 }
 
 impl TaskSettings {

@@ -32,12 +32,20 @@ fn has_name(value: &str) -> bool {
     parts.any(|part| part.starts_with(|c: char| !c.is_ascii_digit()))
 }
 
+/// Such as `(64, 64)`.
+fn is_tuple(value: &str) -> bool {
+    let inside = value.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
+    inside.is_some_and(|text| text.chars().all(|c| c.is_ascii_digit() || " ,.-".contains(c)))
+}
+
 /// How a value is read again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Reading {
     /// It is split into words, which some builtins evaluate.
     Split,
-    /// It is a part of a sentence or of a list of options, which might reach a shell.
+    /// It is a part of a sentence, such as a prompt.
+    Prose,
+    /// It is a part of other text, such as a list of options, which might reach a shell.
     Text,
     Shell,
     /// It is inside a string of another language, which one of these quotes ends.
@@ -82,7 +90,8 @@ impl Reading {
         let separates =
             substitutes || value.contains(|c: char| ";&|<>".contains(c) || c.is_control());
         match self {
-            Reading::Split => substitutes,
+            _ if is_tuple(value) => false,
+            Reading::Split | Reading::Prose => substitutes,
             Reading::Text => separates,
             Reading::Shell => {
                 separates

@@ -283,5 +283,18 @@ pub(super) fn expose_phrase(before: Option<&Word>, word: &Word, flows: &mut Flow
         || first.text.contains('/')
         || takes_text(first.program())
         || is_known(first.program());
-    flows.expose(word.sources(), if is_command { in_code(PHRASE, word) } else { PHRASE.in_text() });
+    let hazard = match (is_command, is_prose(&first.text, text)) {
+        (true, _) => in_code(PHRASE, word),
+        (false, true) => PHRASE.read_as(Reading::Prose, Accepts::Words),
+        (false, false) => PHRASE.in_text(),
+    };
+    flows.expose(word.sources(), hazard);
+}
+
+/// Whether a text begins as a sentence does, or has one of its small words.
+fn is_prose(first: &str, text: &str) -> bool {
+    let small = "a an the of in on at to for with about and is this";
+    let is_capitalized = first.starts_with(char::is_uppercase)
+        && first.chars().skip(1).all(|c| c.is_lowercase() || ":,".contains(c));
+    is_capitalized || text.split_whitespace().any(|word| is_in(small, word))
 }

@@ -5,24 +5,35 @@ use crate::domain::batch::placeholder::{Placeholder, braced};
 
 pub(super) fn find<'a>(usage: &'a Usage<'_>) -> impl Iterator<Item = String> + 'a {
     let before = [""].into_iter().chain(usage.texts.iter().map(String::as_str));
-    let arguments = before.zip(usage.texts).flat_map(|(before, text)| {
+    before.zip(usage.texts).flat_map(move |(before, text)| {
         let is_line = before.starts_with('-') && before.ends_with('c');
-        is_line.then(|| shlex::split(text)).flatten().unwrap_or_else(|| vec![text.clone()])
-    });
-    arguments.filter_map(|argument| {
-        let (mut filled, mut open) = (None, None);
-        for it in braced(&argument).filter(|it| !it.is_in_python) {
-            match usage.columns.find(it.text, false) {
-                Some(found) => filled = filled.or(found.format.map(|_| it.text)),
-                None => open = open.or(Some(it.text).filter(|text| is_formatted_name(text))),
-            }
-        }
-        let (filled, open) = filled.zip(open)?;
-        Some(format!(
-            "{{{filled}}} is filled, but {{{open}}} in the same argument is not: if both belong to the program's own template, \
-             write {{{{{filled}}}}}"
-        ))
+        let arguments = is_line.then(|| shlex::split(text)).flatten();
+        // Splitting removes the quotes that show an f-string.
+        let outside: Vec<&str> =
+            braced(text).filter(|it| !it.is_in_python).map(|it| it.text).collect();
+        let arguments = arguments.unwrap_or_else(|| vec![text.clone()]);
+        arguments.into_iter().filter_map(move |argument| {
+            let texts = braced(&argument).map(|it| it.text).filter(|it| outside.contains(it));
+            warning(usage, texts)
+        })
     })
+}
+
+/// `texts` are what one argument has in braces.
+fn warning<'a>(usage: &Usage<'_>, texts: impl Iterator<Item = &'a str>) -> Option<String> {
+    let (mut filled, mut open) = (Vec::new(), None);
+    for text in texts {
+        match usage.columns.find(text, false) {
+            Some(found) => filled.extend(found.format.map(|_| text)),
+            None => open = open.or(is_formatted_name(text).then_some(text)),
+        }
+    }
+    let (first, open) = filled.first().zip(open)?;
+    let doubled: Vec<String> = filled.iter().map(|text| format!("{{{{{text}}}}}")).collect();
+    Some(format!(
+        "{{{first}}} is filled, but {{{open}}} in the same argument is not: if it is all the program's own template, write {}",
+        doubled.join(" and ")
+    ))
 }
 
 fn is_formatted_name(text: &str) -> bool {
