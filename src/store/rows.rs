@@ -3,7 +3,7 @@
 use diesel::backend::Backend;
 use diesel::deserialize::{self, FromSql};
 use diesel::sql_types::{Double, Nullable};
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use super::columns::JsonText;
 use super::prelude::*;
@@ -42,6 +42,7 @@ pub struct Run {
     pub updated_at: Option<f64>,
     pub status_reason_code: Option<String>,
     pub status_reason_summary: Option<String>,
+    #[serde(serialize_with = "without_grounds")]
     pub status_evidence_refs: Option<JsonText>,
     /// The real time. The column holds a time that is later if lionagi cannot run the
     /// task.
@@ -146,6 +147,13 @@ impl From<RealTime> for Option<f64> {
     }
 }
 
+fn without_grounds<S: Serializer>(evidence: &Option<JsonText>, out: S) -> Result<S::Ok, S::Error> {
+    match evidence.as_ref().and_then(|stored| Grounds::removed_from(&stored.0)) {
+        Some(rest) => rest.serialize(out),
+        None => evidence.serialize(out),
+    }
+}
+
 /// A status transition: one row of `status_transitions`.
 #[derive(Debug, Clone, PartialEq, Queryable, Selectable, Serialize)]
 #[diesel(table_name = status_transitions)]
@@ -158,6 +166,7 @@ pub struct HistoryEntry {
     pub status: String,
     pub reason_code: String,
     pub reason_summary: Option<String>,
+    #[serde(serialize_with = "without_grounds")]
     pub evidence_refs: Option<JsonText>,
     pub source: String,
     pub actor: Option<String>,

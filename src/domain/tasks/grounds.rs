@@ -140,6 +140,13 @@ impl Grounds {
         Grounds::among(&all)
     }
 
+    /// The rest of stored evidence, if it has grounds. They are internal, so JSON output omits them.
+    pub fn removed_from(stored: &str) -> Option<Vec<Map>> {
+        let mut all = stored.contains(FIELD).then(|| serde_json::from_str(stored).ok())??;
+        remove(&mut all);
+        Some(all)
+    }
+
     /// Those that may quote the task.
     fn texts(&mut self) -> impl Iterator<Item = &mut String> {
         let unmet = match &mut self.unmet {
@@ -154,6 +161,11 @@ impl Grounds {
     }
 }
 
+fn remove(evidence: &mut Vec<Map>) {
+    evidence.retain(|it| it.get("kind").and_then(Value::as_str) != Some(FIELD));
+    evidence.iter_mut().for_each(|it| drop(it.shift_remove(FIELD)));
+}
+
 impl Reason {
     pub(crate) fn grounds(&self) -> Grounds {
         Grounds::among(&self.evidence_refs).unwrap_or_default()
@@ -162,9 +174,7 @@ impl Reason {
     /// Replaces the grounds. They share a piece of evidence where they can, since earlier releases read an agent's outcome only
     /// if it is the only piece.
     pub(crate) fn set_grounds(&mut self, grounds: &Grounds) {
-        let kind = Value::String(FIELD.into());
-        self.evidence_refs.retain(|it| it.get("kind") != Some(&kind));
-        self.evidence_refs.iter_mut().for_each(|it| drop(it.shift_remove(FIELD)));
+        remove(&mut self.evidence_refs);
         // Not every reader masks the evidence.
         let mut grounds = grounds.clone();
         grounds.texts().for_each(|text| *text = masked(text));
@@ -174,6 +184,7 @@ impl Reason {
         match self.evidence_refs.first_mut() {
             Some(first) => drop(first.insert(FIELD.into(), value)),
             None => {
+                let kind = Value::String(FIELD.into());
                 self.evidence_refs.push(Map::from([("kind".into(), kind), (FIELD.into(), value)]))
             }
         }

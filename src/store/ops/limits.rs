@@ -97,17 +97,17 @@ impl Operation for CloseLimit {
 
 /// Wakes the parked tasks that use this limit, or that have closed it.
 fn wake_parked(conn: &mut AnyConn, limit: &str) -> QueryResult<()> {
-    let parked: Vec<(String, Option<JsonText>, Option<JsonText>, Option<String>)> =
-        schedule_runs::table
-            .filter(schedule_runs::status.eq(Status::RetryWait.as_str()))
-            .filter(schedule_runs::status_reason_code.eq(ReasonCode::PARKED.as_str()))
-            .select((
-                schedule_runs::id,
-                schedule_runs::required_capabilities,
-                schedule_runs::status_evidence_refs,
-                schedule_runs::status_reason_summary,
-            ))
-            .load(conn)?;
+    type Row = (String, Option<JsonText>, Option<JsonText>, Option<String>);
+    let parked: Vec<Row> = schedule_runs::table
+        .filter(schedule_runs::status.eq(Status::RetryWait.as_str()))
+        .filter(schedule_runs::status_reason_code.eq(ReasonCode::PARKED.as_str()))
+        .select((
+            schedule_runs::id,
+            schedule_runs::required_capabilities,
+            schedule_runs::status_evidence_refs,
+            schedule_runs::status_reason_summary,
+        ))
+        .load(conn)?;
     for (id, needs, evidence, summary) in &parked {
         let grounds = stored_text::grounds(evidence.as_ref().map(|it| &*it.0), summary.as_deref());
         let uses = needs.iter().flat_map(|needs| used(&needs.0));
