@@ -26,3 +26,7 @@ mod worktrees;
 use fuzz::checks::guardian::{domain, process};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_leasehold");
+
+fn is_release_build() -> bool {
+    PROGRAM.ends_with("/release/leasehold")
+}

@@ -15,6 +15,12 @@ export CARGO_TARGET_DIR=$target CARGO_TERM_COLOR=never PYTHONDONTWRITEBYTECODE=1
 # Each crate is compiled once, so the incremental cache would only cost time.
 [[ ${CI:-} != true ]] || export CARGO_INCREMENTAL=0
 
+# A distribution's Python is usually better optimized than a version manager's, and starts without its shim.
+if [[ ! -e $target/ci/python/python3 ]] && /usr/bin/python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then
+    mkdir -p "$target/ci/python" && ln -sf /usr/bin/python3 "$target/ci/python"
+fi
+PATH=$target/ci/python:$PATH
+
 say() { printf '== %s\n' "$*"; }
 fail() { printf '!! %s\n' "$*" >&2; exit 1; }
 

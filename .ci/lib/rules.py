@@ -12,6 +12,17 @@ Files = dict[str, str]
 SHARED = r"(schedule_runs|dispatch_outbox)"
 UPGRADING = "docs/guides/upgrading.md"
 STATUS_RULE = "Only change.rs writes a status"
+# Besides stored_text.rs, these read the messages of agents, git, databases, the system and serde.
+MESSAGE_READERS = "|".join(
+    [
+        *("domain/compat/stored_text", "agents/", "worktree/(origin|space)", "domain/text/cause"),
+        *("store/error", "store/connection/postgres", "cli/commands/submit/records"),
+    ]
+)
+MATCHED_MESSAGE = (
+    r"(?m)^(?!.*assert).*(summary|detail|what|why|reason|problem|note|message|warning|to_string)\b[^;{\n]{0,40}"
+    r'\.(starts_with|ends_with|contains|strip_(pre|suf)fix|r?split_once)\(&?(format!\()?"[^"]*\w \w'
+)
 
 # The rule, the files that it covers, and the forbidden pattern.
 PATTERNS = [
@@ -50,6 +61,12 @@ PATTERNS = [
     ("Expect a lint with a reason instead of allowing it", r"src/.*\.rs", r"#!?\[(cfg_attr\([^]]*)?allow\("),
     ("A panic costs an actor", r"src/.*\.rs", r"clippy::(unwrap_used|expect_used|panic)\b"),
     ("Use rustix's fsync, since main.rs replaces that of libc", r"src/.*\.rs", r"\bsync_all\b"),
+    ("Use `assert!`, since no build has debug assertions", r"src/.*\.rs", r"\bdebug_assert(_eq|_ne)?!"),
+    (
+        "Decide from typed data: only stored_text.rs reads our own messages",
+        rf"src/(?!{MESSAGE_READERS}|.*\btests[./]).*\.rs",
+        MATCHED_MESSAGE,
+    ),
     ("Nothing is left to be done", r"src/.*\.rs", r"\b(todo|unimplemented|dbg)!"),
     (
         "A page shows text, never HTML from users",

@@ -1,4 +1,4 @@
-//! Lets generic code be compiled once instead of for each type, which saves a tenth of the build time and of the program's size.
+//! Lets generic code be compiled once instead of for each type, which saves build time and program size.
 
 use std::any::Any;
 use std::cmp::Ordering;

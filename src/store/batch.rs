@@ -16,8 +16,8 @@ use super::connection::Store;
 use super::engine::{AnyConn, Evidence, TxError, check_transaction, lock_keys};
 use super::error::{StoreError, is_busy, is_connection_lost};
 use super::ops::{Made, Operation, PlainChange, Submit, insert_together};
-use crate::domain::erased::Sort;
 #[cfg(feature = "postgres")]
+use crate::domain::erased::Sort;
 use crate::process::stretch::stretched;
 
 /// The most jobs in a batch.

@@ -38,10 +38,12 @@ def show(task):
 
 
 def until(condition):
-    end = time.monotonic() + 120
+    began = looked = time.monotonic()
     while not condition():
-        assert time.monotonic() < end, run("list")
-        time.sleep(0.01)
+        assert time.monotonic() < began + 120, run("list")
+        # A costly look, such as one that starts the program, is repeated less often.
+        time.sleep(min(0.5, 0.01 + 4 * (time.monotonic() - looked)))
+        looked = time.monotonic()
 
 
 def requests():

@@ -85,7 +85,7 @@ fn the_end_of_a_flood_of_output_is_kept_in_bounded_memory() {
         assert!(of_worker.1 < worker_most, "the worker: {of_worker:?}");
         assert!(of_guardians.1 < guardian_most, "a guardian: {of_guardians:?}");
         // The program file of a debug build alone is too large for this bound.
-        if !cfg!(debug_assertions) {
+        if crate::is_release_build() {
             assert!(of_worker.0 < 20 << 10 && of_guardians.0 < 20 << 10, "resident memory");
         }
     });

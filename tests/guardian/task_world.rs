@@ -47,7 +47,7 @@ fn a_guardian_needs_less_than_a_megabyte_of_its_own() {
             "{private} KiB, {program} KiB of them from the program file"
         );
         // The loader writes addresses into the program's data. A debug build has many more of them.
-        let most = if cfg!(debug_assertions) { 3 * 1024 } else { 1024 };
+        let most = if crate::is_release_build() { 1024 } else { 3 * 1024 };
         assert!(private < most, "{private} KiB");
     });
 }

@@ -10,8 +10,8 @@
 //! ([`flaws::Flaw`]) and must fail as [`table`] says. This proves that the tests can fail, and that each decision is
 //! needed.
 //!
-//! `cargo test --test suite model::` searches within small bounds and takes seconds. Set `LEASEHOLD_ROUNDS` to any value for
-//! the full search, and add `--release`. `-- --nocapture` prints the table.
+//! `cargo test --test suite model::` searches within small bounds and takes seconds. `.ci/run model` does the full
+//! search, and prints the table.
 //!
 //! Simplifications:
 //! * Time is a small integer. The model's kill deadline is the end of the grace period, so a task dies at it.

@@ -94,11 +94,13 @@ class StudioBench(unittest.TestCase):
         return (self.home / "log").read_text()
 
     def until(self, condition):
-        end = time.monotonic() + 120
+        began = looked = time.monotonic()
         while not (found := condition()):
-            if time.monotonic() > end:
+            if time.monotonic() > began + 120:
                 self.fail(f"{self.log()[-5000:]}\n{self.cli('list')}")
-            time.sleep(0.1)
+            # A costly look, such as one that starts the program, is repeated less often.
+            time.sleep(min(0.5, 0.1 + 4 * (time.monotonic() - looked)))
+            looked = time.monotonic()
         return found
 
     def ask(self, path, body=None, method=None):

@@ -27,10 +27,11 @@ T = TypeVar("T")
 
 
 def until(condition: Callable[[], T], what: str) -> T:
-    end = time.monotonic() + DEADLINE
+    began = time.monotonic()
     while not (result := condition()):
-        assert time.monotonic() < end, f"timed out waiting for {what}"
-        time.sleep(0.02)
+        waited = time.monotonic() - began
+        assert waited < DEADLINE, f"timed out waiting for {what}"
+        time.sleep(min(0.25, 0.02 + waited / 4))
     return result
 
 

@@ -279,7 +279,7 @@ pub fn dumps<T: Serialize + ?Sized>(value: &T) -> String {
     let mut out = Vec::new();
     let mut serializer = serde_json::Serializer::with_formatter(&mut out, PythonStyle);
     let written = value.serialize(&mut serializer);
-    debug_assert!(written.is_ok(), "what is stored always serializes into memory");
+    assert!(written.is_ok(), "what is stored always serializes into memory");
     // The formatter writes ASCII only, so nothing is lost here.
     String::from_utf8_lossy(&out).into_owned()
 }
