@@ -25,7 +25,8 @@
 //! [`guardian_entry`] first in `main`.
 //!
 //! The crate root has what most programs need. [`client`] has the options and results of the operations of a [`Queue`], and
-//! [`types`] the other types in public signatures.
+//! [`types`] the other types in public signatures. Later releases keep every public path, except those in `leasehold::internal`,
+//! which only the `leasehold` program may use.
 #![warn(missing_docs)]
 
 mod actors;

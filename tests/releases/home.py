@@ -19,10 +19,11 @@ PATIENCE = 120
 
 
 def until(condition: Callable[[], Any]) -> Any:
-    deadline = time.monotonic() + PATIENCE
+    began = time.monotonic()
     while not (value := condition()):
-        assert time.monotonic() < deadline, "the condition never became true"
-        time.sleep(0.05)
+        waited = time.monotonic() - began
+        assert waited < PATIENCE, "the condition never became true"
+        time.sleep(min(0.25, 0.05 + waited / 4))
     return value
 
 

@@ -14,11 +14,11 @@ from home import PATIENCE, ROOT, Home
 
 # Fields with sentences for people, which may be reworded.
 TEXT = {
-    *("detail", "error", "headline", "note", "problem", "reason", "reason_summary", "status_reason_summary"),
-    *("summary", "text", "title", "warnings", "what", "why"),
+    *("detail", "error", "error_detail", "headline", "note", "problem", "reason", "reason_summary"),
+    *("status_reason_summary", "summary", "text", "title", "warnings", "what", "why"),
 }
 # Fields that differ from run to run.
-MEASURED = re.compile(r"(.*_)?seconds(_left)?|max_rss_kib|pid|version|next|cursor|short_id|label")
+MEASURED = re.compile(r"(.*_)?seconds(_left)?|.*_kib|pid|version|next|cursor|short_id|label")
 # A shell sets these, and a worker of its own accord.
 UNSTABLE_VARIABLES = {"_", "OLDPWD", "SHLVL", "LEASEHOLD_TASK_MARK"}
 PROBE = """#!{python} -IS
@@ -31,7 +31,7 @@ sys.exit(int(os.environ.get("EXIT", 0)))
 """
 # It plays a recording, and reports what does not depend on the agent's own flags.
 AGENT = """#!/bin/sh
-prompt=$(cat)
+for prompt; do :; done
 model=$(printf '%s\\n' "$@" | sed -n '/^--model$/{{n;p}}; s/^--model=//p')
 probe "$prompt" "$model" "$(printf '%s\\n' "$@" | grep -c '^--resume')" >/dev/null </dev/null
 case $prompt in Write*) echo new >new.txt ;; esac
@@ -138,7 +138,8 @@ def differences(old: Any, new: Any, path: str) -> Iterator[tuple[str, Any, Any]]
     if isinstance(old, dict) and isinstance(new, dict):
         is_received = re.search(r"\.tasks\.\d+\.env$", path)
         added = {name for name in new if is_received and not name.startswith("LEASEHOLD_")}
-        for name in sorted(old.keys() | added):
+        unset = {name for name in old if is_received and name.startswith("LEASEHOLD_") and old[name] is None}
+        for name in sorted(old.keys() - unset | added):
             yield from differences(old.get(name, "<absent>"), new.get(name, "<absent>"), f"{path}.{name}")
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         for index, pair in enumerate(zip(old, new, strict=True)):

@@ -112,12 +112,10 @@ class Crate:
         body = f"match value {{ {' | '.join(arms)} => () }}"
         return f"const _: () = {{ use {path} as T; |value: &T{arguments}| {body}; }};"
 
-    def contents(self, item: Item) -> list[Item]:
-        """The variants of an enum, or the named fields of a struct."""
-        inner = parts(item)[1]
-        shape = inner.get("kind")
-        fields = shape.get("plain", {}).get("fields", []) if isinstance(shape, dict) else []
-        return self.items(inner.get("variants", fields))
+    def fields(self, item: Item) -> list[Item]:
+        """The named fields of a struct."""
+        shape = parts(item)[1].get("kind")
+        return self.items(shape.get("plain", {}).get("fields", []) if isinstance(shape, dict) else [])
 
     def members(self, item: Item) -> list[Item]:
         kind, inner = parts(item)
@@ -128,7 +126,10 @@ class Crate:
 
 
 def new_internals(description: Item, released: str) -> Iterator[str]:
-    """Yields each hidden path, method, field or variant that is not in `released`, the text of recorded files."""
+    """Yields each hidden path, method or field that is not in `released`, the text of recorded files.
+
+    A released enum may gain a variant, which has no other place.
+    """
     crate, seen = Crate(description), set()
     paths = set(re.findall(r"(?m)^use (.*) as _;", released))
     words = {(owner, name) for owner, name in re.findall(r"(\w+)>?::(\w+);$", released, re.MULTILINE)}
@@ -139,7 +140,7 @@ def new_internals(description: Item, released: str) -> Iterator[str]:
             yield path
         elif parts(item)[0] in ("struct", "enum", "trait") and item["id"] not in seen:
             seen.add(item["id"])
-            for member in crate.members(item) + crate.contents(item):
+            for member in crate.members(item) + crate.fields(item):
                 is_known = (path.rpartition("::")[2], member["name"]) in words
                 if (is_hidden or has(member, "doc(hidden)")) and not is_known:
                     yield f"{path}::{member['name']}"

@@ -19,6 +19,7 @@ from observe import Session
 
 Script = Callable[[Session], None]
 SCRIPTS: list[tuple[Script, str]] = []
+CLIENT_ENV = "--client-env A --client-env EXIT"
 REPOSITORY = """git init -qb main; git config user.name t; git config user.email t@example.com
     echo teh >README; git add .; git commit -qm First"""
 
@@ -58,9 +59,11 @@ def tasks(it: Session) -> None:
     it.runs("retry-command", f"leasehold add {resumed} -- sh -c 'exit 1'")
     it.runs("order", "leasehold add -- probe last; leasehold add --priority 5 -- probe first")
     it.runs("after", "leasehold add -n a -- probe a; leasehold add --priority 9 --after-task a -- probe b")
-    lines = '{"name": "one", "command": ["probe", "1"]}\n{"command": "probe 2", "after_task": ["one"]}'
-    it.runs("file", f"echo '{lines}' | leasehold submit --from -")
-    steps = [{"kind": "command", "args": {"action_command": "probe", "action_command_args": [n]}} for n in "12"]
+    lines = '{"name": "one", "command": ["probe", "1"]}\n{"command": ["probe", "2"], "after_task": ["one"]}'
+    it.runs("file", f"echo '{lines}' | leasehold submit --atomic --from -")
+    steps = [
+        {"kind": "command", "args": {"action_command": "probe", "action_command_args": [n]}} for n in "12"
+    ]
     it.runs("workflow", f"leasehold submit workflow -n flow --args '{json.dumps({'steps': steps})}'")
     it.runs("edit", "leasehold add -n edited -- probe old; leasehold edit edited --env A=1 -- probe new")
     schedule = "leasehold schedule add nightly @daily --zone UTC --env A=1 -- probe scheduled"
@@ -111,8 +114,8 @@ def exit_codes(it: Session) -> None:
     it.exits("same-key", 'test "$(leasehold add --key k -- true)" = "$(leasehold add --key k -- true)"')
     it.exits("taken-key", "leasehold add --key k -- false")
     it.prints("why", "leasehold why later --json")
-    it.prints("limits", "leasehold limit close db; leasehold limit list --json")
-    it.prints("prune", "leasehold prune --keep-failed >&2; leasehold list --json | grep -c '\"action_kind\"'")
+    it.prints("limits", "leasehold limit close db >&2; leasehold limit list --json")
+    it.prints("prune", "leasehold prune --keep-failed >&2; leasehold list --json | grep -o '\"name\":[^,]*'")
 
 
 @script()
@@ -154,7 +157,7 @@ def batches(it: Session) -> None:
         "braces": "--each x=1 -- probe {x} {{x}} {} '{a,b}' '${x}' '{print $1}'",
         "own-template": "--each lr=0.1 -- probe {lr} '{epoch:02d}-{lr:.2e}'",
         "make": "--each 'flags=-O2 -g,-O3' -- make 'CFLAGS={flags}'",
-        "sentence": """--each "x=Bob's cat (black)" -- probe 'a photo of {x}'""",
+        "sentence": """--each "x=Bob's cat (black) & a dog" -- probe 'a photo of {x}'""",
         "split": "--each 'x=-l -a' 'eval probe {x}'",
         "executed": "--each 'x=a;probe b' 'eval probe {x}'",
         "unknown": "--each x=1 -- probe {y}",
@@ -204,8 +207,8 @@ def merges_and_results(it: Session) -> None:
 @script()
 def http(it: Session) -> None:
     it.prepare(REPOSITORY)
-    options = ("--concurrency", "1", "--client-agents", "claude", "--client-env", "A,EXIT", "--drain", "0")
-    it.spawn("leasehold", "serve", "--listen", "127.0.0.1:0", *options)
+    options = f"--concurrency 1 --drain 0 --client-agents claude --client-access edit {CLIENT_ENV}"
+    it.spawn("leasehold", "serve", "--listen", "127.0.0.1:0", *options.split())
     token = until(lambda: re.search(r"(?m)^operate (\S+)", it.read("state/tokens")))[1]
     root = f"http://{it.read('state/server').strip()}/api/v1"
 
@@ -227,8 +230,9 @@ def http(it: Session) -> None:
     runs("line", {"command": "probe $A b", "env": {"A": "1 2", "EXIT": "3"}, "timeout": "1m"})
     runs("agent", {"agent": "claude", "prompt": "Look", "access": "read", "cwd": str(it.job)})
     runs("agent-without-directory", {"agent": "claude", "prompt": "Look"})
-    it.keep("batch", call("POST /batches", {"name": "b", "command": ["probe", "{n}"], "each": {"n": [1, "x y"]}}).keys() == {"json"})
-    it.keep("batch-ended", {**call("GET /batches/b?wait=50"), "tasks": it.received()})
+    call("POST /batches", {"name": "b", "command": ["probe", "{n}"], "each": {"n": [1, "x y"]}})
+    until(lambda: call("GET /batches/b?wait=50")["json"]["ended_at"])
+    it.keep("batch", {**call("GET /batches/b"), "tasks": it.received()})
     for step, line, body in (
         ("delayed", "POST /tasks", {"name": "later", "command": ["probe"], "after": "1h", "key": "k"}),
         ("taken-key", "POST /tasks", {"command": ["probe", "other"], "key": "k"}),
@@ -253,10 +257,14 @@ def http(it: Session) -> None:
 @script()
 def mcp(it: Session) -> None:
     it.spawn("leasehold", "worker", "--concurrency", "1", "--drain", "0")
-    server = it.spawn("sh", "-c", "cd job; exec leasehold mcp --client-env A,EXIT")
+    server = it.spawn("sh", "-c", f"cd job; exec leasehold mcp {CLIENT_ENV}")
 
     def ask(method: str, params: Any) -> Any:
-        print(json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params}), file=server.stdin, flush=True)
+        print(
+            json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params}),
+            file=server.stdin,
+            flush=True,
+        )
         return next(answer for answer in map(json.loads, server.stdout) if answer.get("id") == 1)
 
     client = {"name": "t", "version": "1"}
@@ -287,7 +295,7 @@ def mcp(it: Session) -> None:
 def python_program(it: Session, opening: str, steps: dict[str, str]) -> None:
     """Evaluates each expression in one program, which has a `queue`."""
     program = f"""
-import json, os, pathlib, leasehold
+import contextlib, json, os, pathlib, leasehold
 with {opening} as queue:
     for step, code in {steps!r}.items():
         try:
@@ -316,12 +324,12 @@ def python(it: Session) -> None:
         "retry": "queue.wait(queue.retry('f'))['exit_code']",
         "list": "[task['status'] for task in queue.list()]",
         "history": "queue.history('a')",
-        "batch": "queue.wait(queue.submit_batch(['probe', '{n}'], each={'n': [0.5, 'x y']}, name='b'))",
+        "batch": "queue.wait(queue.submit_batch(['probe', '{n}'], each={'n': [0.5, 'x y']}))['counts']",
         "cancel": "queue.cancel(queue.submit(['probe'], after='1h'))['status']",
         "unknown-task": "queue.get('nothing')",
         "not-allowed": "queue.submit(['rm'])",
     }
-    python_program(it, "leasehold.worker('--concurrency=1')", steps)
+    python_program(it, "leasehold.worker('--concurrency=1', '--client-env=A')", steps)
 
 
 @script("0.3.0")
@@ -332,4 +340,4 @@ def python_local(it: Session) -> None:
         "environment": "os.environ.update(OWN='1') or queue.wait(queue.submit('probe $OWN'))['status']",
         "retry": "queue.wait(queue.retry('a'))['status']",
     }
-    python_program(it, "leasehold.local()", steps)
+    python_program(it, "contextlib.nullcontext(leasehold.local())", steps)

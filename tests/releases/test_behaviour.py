@@ -23,8 +23,9 @@ def corrections(guide):
 
 
 def complaints(recordings, current, guide):
-    listed, used = corrections(guide), set()
-    for version, steps in recordings.items():
+    listed, used, steps = corrections(guide), set(), {}
+    for version in sorted(recordings, key=numbers):
+        steps |= recordings[version]
         for step, old in steps.items():
             for path, before, now in differences(old, current.get(step), step):
                 excuses = {
@@ -35,7 +36,9 @@ def complaints(recordings, current, guide):
                 used |= excuses
                 if not excuses:
                     yield f"{path}: {version} gave {json.dumps(before):.200}, not {json.dumps(now):.200}"
-    yield from (f"the guide corrects {pattern} of {newest}, which is unchanged" for pattern, newest in listed - used)
+    yield from (
+        f"the guide corrects {pattern} of {newest}, which is unchanged" for pattern, newest in listed - used
+    )
 
 
 class BehaviourTest(unittest.TestCase):
@@ -43,7 +46,11 @@ class BehaviourTest(unittest.TestCase):
         recordings = {file.stem: json.loads(file.read_text()) for file in sorted(BEHAVIOUR.glob("*.json"))}
         current = observe(os.environ["LEASEHOLD"], ROOT / "python", version_of(ROOT))
         found = list(complaints(recordings, current, (ROOT / "docs/guides/upgrading.md").read_text()))
-        found += [f"{step} is in no recording" for step in current if all(step not in it for it in recordings.values())]
+        found += [
+            f"{step} is in no recording"
+            for step in current
+            if all(step not in it for it in recordings.values())
+        ]
         self.assertFalse(found, "see tests/releases/README.md\n" + "\n".join(found))
 
     def test_every_difference_fails_unless_the_guide_lists_it_for_that_release(self):
@@ -65,3 +72,5 @@ class BehaviourTest(unittest.TestCase):
             found = list(complaints({version: {"s": old}}, {"s": old | change}, listed))
             self.assertEqual(len(found), count, (version, change, found))
         self.assertTrue(list(complaints({"0.4.0": {"s": old}}, {}, "")))
+        inherited = {"0.4.0": {"s": old}, "0.5.0": {}}
+        self.assertTrue(list(complaints(inherited, {"s": old | {"exit": 1}}, guide)))
