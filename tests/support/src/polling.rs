@@ -35,8 +35,8 @@ pub fn check(condition: bool, seen: impl Into<String>) -> Result<(), String> {
     if condition { Ok(()) } else { Err(seen.into()) }
 }
 
-/// The pause before the next look. It grows with the time waited so far, and further if a look is costly, such as one that starts
-/// a program. So long waits need little processor time.
+/// The delay before the next poll. It backs off to save CPU time, and has a higher cap for slow polls, such as those that start
+/// a program.
 #[track_caller]
 fn pause(began: Instant, looked: Instant, seen: &str) -> Duration {
     let waited = began.elapsed();

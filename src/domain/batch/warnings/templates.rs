@@ -1,4 +1,4 @@
-//! Finds a program's own template, such as `{epoch:02d}-{lr:.2e}`, of which a batch fills a part.
+//! Warns when a batch fills only part of a program's own template, such as `{epoch:02d}-{lr:.2e}`.
 
 use super::Usage;
 use crate::domain::batch::placeholder::{Placeholder, braced};
