@@ -21,6 +21,7 @@ use rustix::time::Timespec;
 
 use super::{Result, WorktreeError};
 use crate::process::children::signal_group;
+use crate::process::program;
 use crate::process::search_path::absolute_only;
 use crate::process::signals::with_shutdown_blocked;
 
@@ -216,9 +217,8 @@ impl Git {
             verb: verb.to_string(),
             why: why.to_string(),
         };
-        let mut command = self.command()?;
         // A reboot must not fail the commit of a task that has just completed.
-        let child = with_shutdown_blocked(|| command.args(args).spawn());
+        let child = with_shutdown_blocked(|| self.spawn(args));
         let child = child.map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => WorktreeError::NoGit,
             _ => failed(&error),
@@ -232,8 +232,19 @@ impl Git {
         }
     }
 
-    fn command(&self) -> io::Result<Command> {
-        let mut command = Command::new("git");
+    fn spawn(&self, args: &[OsString]) -> io::Result<Child> {
+        let path = self.variables.iter().rfind(|(name, _)| name == "PATH");
+        let path = path.map(|(_, path)| path.clone()).or_else(|| std::env::var_os("PATH"));
+        // git runs its filters in the task's directory.
+        let path = absolute_only(path.as_deref());
+        let spawn = |git: &Path| self.command(git, &path)?.args(args).spawn();
+        // To search another `PATH` than its own, `Command` forks this whole process. Only that search runs a wrapper without `#!`.
+        let found = program::find("git".as_ref(), Some(&path), None).ok();
+        found.and_then(|git| spawn(&git).ok()).map_or_else(|| spawn("git".as_ref()), Ok)
+    }
+
+    fn command(&self, git: &Path, path: &OsStr) -> io::Result<Command> {
+        let mut command = Command::new(git);
         // With `current_dir`, a dead mount would block this thread instead of git.
         command.arg("-C").arg(&self.directory);
         command.args(CONFIG.into_iter().flat_map(|setting| ["-c", setting]));
@@ -243,13 +254,7 @@ impl Git {
         // Without optional locks, `git status` leaves the user's index alone.
         command.envs([("LC_ALL", "C"), ("GIT_OPTIONAL_LOCKS", "0"), ("GIT_TERMINAL_PROMPT", "0")]);
         command.envs(self.variables.iter().cloned());
-        // git runs its filters in the task's directory.
-        let path = self.variables.iter().rfind(|(name, _)| name == "PATH");
-        let path = path.map(|(_, path)| path.clone()).or_else(|| std::env::var_os("PATH"));
-        let confined = absolute_only(path.as_deref());
-        if path.as_ref() != Some(&confined) {
-            command.env("PATH", confined);
-        }
+        command.env("PATH", path);
         // `-c` cannot set a key that contains `=`.
         let inherited = std::env::var("GIT_CONFIG_COUNT").ok().and_then(|count| count.parse().ok());
         for (index, (key, value)) in (inherited.unwrap_or(0_usize)..).zip(&self.config) {
@@ -338,4 +343,22 @@ pub(super) fn submodules(git: &Git) -> Result<Vec<(PathBuf, String)>> {
         Some((Path::new(OsStr::from_bytes(parts.next()?)).to_owned(), commit))
     };
     Ok(fields(&git.run(["ls-files", "-z", "--stage"])?).filter_map(submodule).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn git_comes_from_the_given_path_even_as_a_script_without_an_interpreter() {
+        let dir = tempfile::tempdir().unwrap();
+        let git = Git::at(dir.path()).variable("PATH", dir.path());
+        assert!(matches!(git.text(["version"]), Err(WorktreeError::NoGit)));
+        for script in ["#!/bin/sh\necho wrapped", "echo wrapped"] {
+            // If this process wrote it, the child of another test could still have it open.
+            let write = ["-c", r#"echo "$0" >git && chmod +x git"#, script];
+            assert!(Command::new("sh").args(write).current_dir(&dir).status().unwrap().success());
+            assert_eq!(git.text(["version"]).unwrap(), "wrapped");
+        }
+    }
 }
