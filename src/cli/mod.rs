@@ -20,6 +20,7 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::{Args, Command, CommandFactory, FromArgMatches, Parser, Subcommand};
+use futures_util::future::LocalBoxFuture;
 
 use args::store::StoreOption;
 use commands::{
@@ -251,69 +252,75 @@ fn read(command: &Command, words: &[String]) -> Result<Cli, Failure> {
     })
 }
 
+/// Keeps the future of a verb off the stack of [`run`], which would otherwise have room for all of them.
+fn boxed<'a, F: Future + 'a>(verb: impl FnOnce() -> F) -> LocalBoxFuture<'a, F::Output> {
+    Box::pin(verb())
+}
+
 async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
     let store = &cli.store;
     if !cli.verb.as_ref().is_some_and(Verb::needs_no_warning) {
         store.warn_of_network();
     }
     let Some(verb) = &cli.verb else {
-        overview::Overview::in_form(cli.overview).run(store).await?;
+        let overview = overview::Overview::in_form(cli.overview);
+        boxed(|| overview.run(store)).await?;
         return Ok(ExitCode::SUCCESS);
     };
     cli.overview.refuse_before_verb()?;
     match verb {
-        Verb::Add(verb) => return verb.run(store).await,
-        Verb::Agent(verb) => return verb.run(store).await,
-        Verb::Reply(verb) => return verb.run(store).await,
-        Verb::Merge(verb) => return verb.run(store).await,
-        Verb::Discard(verb) => return verb.run(store).await,
-        Verb::Submit(verb) => return verb.run(store).await,
-        Verb::Wait(verb) => return verb.run(store).await,
-        Verb::Worker(verb) => return verb.run(store).await,
+        Verb::Add(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Agent(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Reply(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Merge(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Discard(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Submit(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Wait(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Worker(verb) => return boxed(|| verb.run(store)).await,
         Verb::Start(verb) => return verb.run(store, &configured()?),
-        Verb::Serve(verb) => return verb.run(store).await,
-        Verb::Stop(verb) => return verb.run(store, &configured()?).await,
+        Verb::Serve(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Stop(verb) => return boxed(|| async { verb.run(store, &configured()?).await }).await,
         Verb::Restart(verb) => return verb.run(store, &configured()?),
-        Verb::Doctor(verb) => return verb.run(store).await,
-        Verb::Verify(verb) => return verb.run(store).await,
-        Verb::Retry(verb) => return verb.run(store).await,
-        Verb::Overview(verb) => verb.run(store).await,
-        Verb::Init(verb) => verb.run().await,
-        Verb::Open(verb) => verb.run(store, &configured()?).await,
-        Verb::Report(verb) => verb.run(store).await,
-        Verb::Edit(verb) => return verb.run(store).await,
-        Verb::Parallel(verb) => verb.run(store).await,
-        Verb::Limit(verb) => verb.run(store).await,
-        Verb::Schedule(verb) => verb.run(store).await,
+        Verb::Doctor(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Verify(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Retry(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Overview(verb) => boxed(|| verb.run(store)).await,
+        Verb::Init(verb) => boxed(|| verb.run()).await,
+        Verb::Open(verb) => boxed(|| async { verb.run(store, &configured()?).await }).await,
+        Verb::Report(verb) => boxed(|| verb.run(store)).await,
+        Verb::Edit(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Parallel(verb) => boxed(|| verb.run(store)).await,
+        Verb::Limit(verb) => boxed(|| verb.run(store)).await,
+        Verb::Schedule(verb) => boxed(|| verb.run(store)).await,
         Verb::Park(verb) => verb.run(),
-        Verb::Pause(verb) => return verb.run(store).await,
-        Verb::Resume(verb) => return verb.run(store).await,
-        Verb::Prune(verb) => verb.run(store).await,
-        Verb::Remove(verb) => verb.run(store).await,
-        Verb::Why(verb) => verb.run(store).await,
-        Verb::List(verb) => verb.run(store).await,
-        Verb::Show(verb) => verb.run(store).await,
-        Verb::Diff(verb) => verb.run(store).await,
-        Verb::History(verb) => verb.run(store).await,
-        Verb::Steps(verb) => verb.run(store).await,
-        Verb::Events(verb) => verb.run(store).await,
-        Verb::Log(verb) => verb.run(store).await,
-        Verb::Cancel(verb) => return verb.run(store).await,
-        Verb::Runs(verb) => verb.run(store).await,
-        Verb::Notifications(verb) => verb.run(store).await,
-        Verb::Workers(verb) => verb.run(store).await,
+        Verb::Pause(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Resume(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Prune(verb) => boxed(|| verb.run(store)).await,
+        Verb::Remove(verb) => boxed(|| verb.run(store)).await,
+        Verb::Why(verb) => boxed(|| verb.run(store)).await,
+        Verb::List(verb) => boxed(|| verb.run(store)).await,
+        Verb::Show(verb) => boxed(|| verb.run(store)).await,
+        Verb::Diff(verb) => boxed(|| verb.run(store)).await,
+        Verb::History(verb) => boxed(|| verb.run(store)).await,
+        Verb::Steps(verb) => boxed(|| verb.run(store)).await,
+        Verb::Events(verb) => boxed(|| verb.run(store)).await,
+        Verb::Log(verb) => boxed(|| verb.run(store)).await,
+        Verb::Cancel(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Runs(verb) => boxed(|| verb.run(store)).await,
+        Verb::Notifications(verb) => boxed(|| verb.run(store)).await,
+        Verb::Workers(verb) => boxed(|| verb.run(store)).await,
         Verb::Backup(verb) => verb.run(store),
-        Verb::Restore(verb) => verb.run(store).await,
+        Verb::Restore(verb) => boxed(|| verb.run(store)).await,
         Verb::Relocate(verb) => return verb.run(store),
-        Verb::Demo(verb) => verb.run().await,
-        Verb::Mcp(verb) => verb.run(store).await,
+        Verb::Demo(verb) => boxed(|| verb.run()).await,
+        Verb::Mcp(verb) => boxed(|| verb.run(store)).await,
         Verb::Token(verb) => verb.run(),
         Verb::Service(verb) => verb.run(store, &configured()?),
         Verb::Config(verb) => verb.run(store, &configured()?),
         Verb::Completions(verb) => verb.run(configured()?),
         Verb::Man(verb) => verb.run(configured()?),
-        Verb::PythonBridge(verb) => verb.run(store).await,
-        Verb::StudioBridge(verb) => verb.run(store).await,
+        Verb::PythonBridge(verb) => boxed(|| verb.run(store)).await,
+        Verb::StudioBridge(verb) => boxed(|| verb.run(store)).await,
     }?;
     Ok(ExitCode::SUCCESS)
 }
