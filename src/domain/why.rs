@@ -18,7 +18,7 @@ use std::fmt::Display;
 
 use serde::Serialize;
 
-use crate::domain::compat::stored_text::has_reopening;
+use crate::domain::compat::stored_text::{has_reopening, without_remedy};
 use crate::domain::describe::quoted;
 use crate::domain::scheduling::gpus::of_token as gpus_of;
 use crate::domain::scheduling::host_name::HostName;
@@ -401,10 +401,7 @@ impl Findings {
                 until.map_or(String::new(), |at| format!("it opens {}; ", moment(at, around.now)));
             // The reason of an account problem has its own advice.
             if let Some(why) = limit.reason.as_ref().filter(|why| has_reopening(why)) {
-                let short = format!(
-                    "limit {name} is closed: {}",
-                    why.split("; ").next().unwrap_or_default()
-                );
+                let short = format!("limit {name} is closed: {}", without_remedy(why));
                 return self.block("limit", format!("the limit {name} is closed: {why}"), short);
             }
             let what = format!(

@@ -128,6 +128,11 @@ pub(crate) fn has_reopening(reason: &str) -> bool {
     reason.contains("leasehold limit open")
 }
 
+/// The account problem in such a reason.
+pub(crate) fn without_remedy(reason: &str) -> &str {
+    reason.split_once("; ").map_or(reason, |(problem, _)| problem)
+}
+
 /// The note of a schedule whose previous task had not ended.
 pub(crate) fn overlap(task_id: &str, status: &str) -> String {
     format!("{PREVIOUS_TASK}, {task_id}, was still {status}")
