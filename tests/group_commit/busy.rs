@@ -15,15 +15,10 @@ use crate::group_commit::support::{
 
 const SHORT: Duration = Duration::from_millis(300);
 
-/// Some time for slow machines, but far less than the engine itself would wait for a lock.
-const ABOUT: Duration = Duration::from_millis(2500);
-
-/// Checks that one of five attempts takes less than [`ABOUT`]. A pause of the machine delays single attempts. A fault
-/// in the code delays all of them.
-fn soon(mut attempt: impl FnMut(u32) -> Duration) {
-    let took: Vec<Duration> =
-        (0..5).map_while(|round| Some(attempt(round)).filter(|took| *took >= ABOUT)).collect();
-    assert!(took.len() < 5, "{took:?}");
+/// Checks that an answer came before the five seconds that the engine itself would wait for a lock.
+#[track_caller]
+fn assert_prompt(took: Duration) {
+    assert!(took < Duration::from_millis(4900), "{took:?}");
 }
 
 fn hold_writer_lock(place: &Place) -> Raw {
@@ -61,42 +56,38 @@ fn a_lock_released_in_time_only_delays_the_batch() {
 fn a_lock_that_stays_is_reported_as_busy_at_the_deadline() {
     let mut bench = TestStore::new(Engine::Sqlite);
     for count in [1, 5] {
-        soon(|round| {
-            let mut foreign = hold_writer_lock(&bench.place);
-            let began = Instant::now();
-            let ops = &five_writes(&format!("refused-{count}-{round}"))[..count];
-            let answers = Batch::of(ops, SHORT).finish(&mut bench.store);
-            let took = began.elapsed();
-            assert!(answers.iter().all(busy), "{answers:?}");
-            assert!(took >= SHORT, "{took:?}");
-            foreign.run("COMMIT");
-            bench.check(ops, &answers);
-            bench.assert_works(&format!("after-{count}-{round}"));
-            took
-        });
+        let mut foreign = hold_writer_lock(&bench.place);
+        let began = Instant::now();
+        let ops = &five_writes(&format!("refused-{count}"))[..count];
+        let answers = Batch::of(ops, SHORT).finish(&mut bench.store);
+        let took = began.elapsed();
+        assert!(answers.iter().all(busy), "{answers:?}");
+        assert!(took >= SHORT, "{took:?}");
+        foreign.run("COMMIT");
+        bench.check(ops, &answers);
+        bench.assert_works(&format!("after-{count}"));
+        assert_prompt(took);
     }
 }
 
 #[test]
 fn each_operation_waits_until_its_own_deadline() {
     for position in 0..5 {
-        soon(|_| {
-            let mut bench = TestStore::new(Engine::Sqlite);
-            let foreign = hold_writer_lock(&bench.place);
-            let began = Instant::now();
-            let ops = five_writes("mixed");
-            let mut batch = Batch::new();
-            for (i, op) in ops.iter().enumerate() {
-                batch.add(op.clone(), if i == position { SHORT } else { OPERATION_TIMEOUT });
-            }
-            let first = release_after_an_answer(foreign, batch.watch());
-            let mut answers = batch.finish(&mut bench.store);
-            bench.check(&ops, &answers);
-            let blocked = answers.remove(position);
-            assert!(busy(&blocked), "at {position}: {blocked:?}");
-            assert!(all_done(&answers), "at {position}: {answers:?}");
-            first.recv().unwrap() - began
-        });
+        let mut bench = TestStore::new(Engine::Sqlite);
+        let foreign = hold_writer_lock(&bench.place);
+        let began = Instant::now();
+        let ops = five_writes("mixed");
+        let mut batch = Batch::new();
+        for (i, op) in ops.iter().enumerate() {
+            batch.add(op.clone(), if i == position { SHORT } else { OPERATION_TIMEOUT });
+        }
+        let first = release_after_an_answer(foreign, batch.watch());
+        let mut answers = batch.finish(&mut bench.store);
+        bench.check(&ops, &answers);
+        let blocked = answers.remove(position);
+        assert!(busy(&blocked), "at {position}: {blocked:?}");
+        assert!(all_done(&answers), "at {position}: {answers:?}");
+        assert_prompt(first.recv().unwrap() - began);
     }
 }
 
@@ -122,21 +113,19 @@ fn release_after_an_answer(
 #[test]
 fn a_lock_taken_after_a_failed_batch_delays_nobody_past_the_deadline() {
     unhurried(|| {
-        soon(|_| {
-            let mut bench = TestStore::new(Engine::Sqlite);
-            let (place, ops) = (&bench.place, five_writes("late"));
-            let path = place.url.strip_prefix("sqlite:").unwrap().to_owned();
-            let holder = std::sync::Mutex::new(None);
-            let mut batch = Batch::of(&ops, SHORT);
-            batch.add(Locker { path, holder: holder.into() }, SHORT);
-            let began = Instant::now();
-            let mut answers = batch.finish(&mut bench.store);
-            let took = began.elapsed();
-            assert!(bench.stored().is_empty());
-            answers.pop();
-            assert!(answers.iter().all(busy), "{answers:?}");
-            took
-        });
+        let mut bench = TestStore::new(Engine::Sqlite);
+        let (place, ops) = (&bench.place, five_writes("late"));
+        let path = place.url.strip_prefix("sqlite:").unwrap().to_owned();
+        let holder = std::sync::Mutex::new(None);
+        let mut batch = Batch::of(&ops, SHORT);
+        batch.add(Locker { path, holder: holder.into() }, SHORT);
+        let began = Instant::now();
+        let mut answers = batch.finish(&mut bench.store);
+        let took = began.elapsed();
+        assert!(bench.stored().is_empty());
+        answers.pop();
+        assert!(answers.iter().all(busy), "{answers:?}");
+        assert_prompt(took);
     });
 }
 
@@ -219,24 +208,22 @@ fn on_postgres_an_operation_continues_when_its_lock_is_released() {
 fn on_postgres_a_lock_that_stays_is_busy_only_for_the_operation_that_needs_it() {
     let Some(mut bench) = TestStore::on_postgres() else { return };
     for (by_key, position) in (0..5).flat_map(|position| [(false, position), (true, position)]) {
-        soon(|round| {
-            let mut foreign = if by_key { hold_key(&mut bench) } else { hold_row(&mut bench) };
-            let name = format!("held-{by_key}-{position}-{round}");
-            let ops = five_with_one_blocked(&bench, &name, position, by_key);
-            let mut batch = Batch::new();
-            for (i, op) in ops.iter().enumerate() {
-                batch.add(op.clone(), if i == position { SHORT } else { OPERATION_TIMEOUT });
-            }
-            let began = Instant::now();
-            let mut answers = batch.finish(&mut bench.store);
-            let took = began.elapsed();
-            foreign.run("ROLLBACK");
-            bench.check(&ops, &answers);
-            let blocked = answers.remove(position);
-            assert!(busy(&blocked), "at {position}: {blocked:?}");
-            assert!(all_done(&answers), "at {position}: {answers:?}");
-            took
-        });
+        let mut foreign = if by_key { hold_key(&mut bench) } else { hold_row(&mut bench) };
+        let name = format!("held-{by_key}-{position}");
+        let ops = five_with_one_blocked(&bench, &name, position, by_key);
+        let mut batch = Batch::new();
+        for (i, op) in ops.iter().enumerate() {
+            batch.add(op.clone(), if i == position { SHORT } else { OPERATION_TIMEOUT });
+        }
+        let began = Instant::now();
+        let mut answers = batch.finish(&mut bench.store);
+        let took = began.elapsed();
+        foreign.run("ROLLBACK");
+        bench.check(&ops, &answers);
+        let blocked = answers.remove(position);
+        assert!(busy(&blocked), "at {position}: {blocked:?}");
+        assert!(all_done(&answers), "at {position}: {answers:?}");
+        assert_prompt(took);
     }
     bench.assert_works("after");
 }

@@ -91,14 +91,16 @@ pub(crate) async fn start(place: &Place, spec: &GuardianSpec) -> Guardian {
     try_start(place, spec).await.expect("the task starts")
 }
 
-/// Repeats a test that must do something before a kill deadline. `test` returns `None` if the machine was too slow.
-/// Then it gets a deadline twice as far away.
+/// Runs a test whose set-up must precede a real kill deadline. `test` returns `None` if the deadline came first, and then gets one
+/// twice as far away. Giving up before the deadline is a failure, and no failed assertion is repeated.
 pub(crate) async fn in_time<T>(test: impl AsyncFn(Duration) -> Option<T>) -> T {
     let mut reach = Duration::from_millis(500);
     loop {
+        let began = Instant::now();
         if let Some(value) = test(reach).await {
             return value;
         }
+        assert!(began.elapsed() >= reach, "the set-up failed before its deadline");
         reach *= 2;
         assert!(reach < DEADLINE, "the test was never in time");
     }
