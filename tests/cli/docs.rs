@@ -73,7 +73,10 @@ fn fits(shown: &[String], lines: &[String]) -> bool {
 }
 
 fn check_examples(name: &str, page: &str) {
-    let examples = examples(page);
+    // A real server may be listening at the default address.
+    let [_, a, b, c] = std::process::id().to_be_bytes();
+    let examples =
+        examples(&page.replace("127.0.0.1:7420", &format!("127.{}.{b}.{c}:7420", a + 1)));
     if examples.is_empty() {
         return;
     }
