@@ -25,6 +25,8 @@ fn main() {
     if !is_release() && env::var("CARGO_CFG_TARGET_ENV").is_ok_and(|library| library == "gnu") {
         // Tests start the program thousands of times, and relocating an unoptimized one is most of each start.
         println!("cargo:rustc-link-arg-bins=-no-pie");
+        // tests/support/as-user can then map it in huge pages.
+        println!("cargo:rustc-link-arg-bins=-Wl,-z,max-page-size=0x200000");
     }
 }
 

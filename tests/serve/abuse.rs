@@ -1,6 +1,5 @@
 //! Clients that want to harm the server, or are broken. Running tasks do not notice.
 
-use std::fs;
 use std::io::{Read, Write};
 use std::time::{Duration, Instant};
 
@@ -8,16 +7,10 @@ use rustix::io::Errno;
 use rustix::net::{AddressFamily, SocketFlags, SocketType, connect, socket_with};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use testkit::bench::on_sqlite;
+use testkit::machine::resident_kib;
 use testkit::polling::{check, until};
 
 use crate::serve::client::Server;
-
-/// The resident memory of the server, in KiB.
-fn memory(server: &Server) -> u64 {
-    let status = fs::read_to_string(format!("/proc/{}/status", server.process.pid())).unwrap();
-    let line = status.lines().find(|line| line.starts_with("VmRSS:")).unwrap();
-    line.split_whitespace().nth(1).unwrap().parse().unwrap()
-}
 
 #[test]
 fn a_flood_costs_neither_memory_nor_leases() {
@@ -27,7 +20,7 @@ fn a_flood_costs_neither_memory_nor_leases() {
         let id = server
             .submit(&format!("until [ -e {} ]; do sleep 0.1; done", bench.file("go").display()));
         until(|| check(server.get(&format!("/tasks/{id}"))["status"] == "running", "not yet"));
-        let (before, address) = (memory(&server), server.address);
+        let (before, address) = (resident_kib(server.process.pid()), server.address);
         let most = getrlimit(Resource::Nofile).maximum;
         setrlimit(Resource::Nofile, Rlimit { current: most, maximum: most }).unwrap();
         let open = |_| {
@@ -76,7 +69,7 @@ fn a_flood_costs_neither_memory_nor_leases() {
         let long = format!("x: {}\r\n", "y".repeat(1 << 20));
         assert!([400, 431].contains(&server.ask_with("GET", "/api/v1/health", &long, "").status));
 
-        let after = memory(&server);
+        let after = resident_kib(server.process.pid());
         assert!(after < before + 100 * 1024, "{before} KiB, then {after} KiB");
         std::fs::write(bench.file("go"), "").unwrap();
         let ended = server.ended(&id);

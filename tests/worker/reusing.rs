@@ -105,11 +105,11 @@ fn a_task_has_only_its_own_usage_and_locks() {
             let large = submit(
                 bench,
                 &["--needs", "gpu-exclusive"],
-                "dd if=/dev/zero of=/dev/null bs=48M count=1",
+                "dd if=/dev/zero of=/dev/null bs=128M count=1",
             );
             let small = submit(bench, &[], "ls -l /proc/$PPID/fd");
             bench.work(&["--until-empty", "-j", "1", "--advertise", "gpu-exclusive"]);
-            assert!(memory(&large) > 48 << 10 && memory(&small) < 48 << 10);
+            assert!(memory(&large) > 128 << 10 && memory(&small) < 128 << 10);
             let open = printed(bench, &["log", &small]);
             assert!(open.contains(&small), "{open}");
             assert!(!open.contains(&large) && !open.contains("gpu-exclusive"), "{open}");

@@ -56,7 +56,8 @@ pub fn resident_kib(pid: u32) -> u64 {
 /// The peak resident memory of a process, without the files that it has mapped now.
 pub fn peak_kib(pid: u32) -> u64 {
     // In this order, pages that are mapped between the two reads can only lower the result.
-    memory_field(pid, "VmHWM:").saturating_sub(memory_field(pid, "RssFile:"))
+    let peak = memory_field(pid, "VmHWM:");
+    peak.saturating_sub(memory_field(pid, "RssFile:") + memory_field(pid, "RssShmem:"))
 }
 
 fn memory_field(pid: u32, name: &str) -> u64 {
