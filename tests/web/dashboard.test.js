@@ -2,13 +2,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { chromium } from 'playwright-core';
+import { SERIOUS, launch, violations } from './browser.js';
 import { Server } from './server.js';
 
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const pages = ['/', '/tasks', '/workers', '/limits', '/schedules', '/events'];
 // Each would do something if it were taken for more than text.
 const tricks = '<img src=x onerror="window.harmed=1">\u001b[31m\u001b]0;t\u0007\u202etxt.exe\r\n</pre><script>window.harmed=1</script>';
@@ -19,11 +17,8 @@ const faults = [];
 
 before(async () => {
   await server.start('--client-agents', 'claude', '--client-access', 'edit');
-  browser = await chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-    args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
-  });
-  context = await browser.newContext({ viewport: { width: 1440, height: 900 }, bypassCSP: false });
+  browser = await launch();
+  context = await browser.newContext({ reducedMotion: 'reduce', viewport: { width: 1440, height: 900 }, bypassCSP: false });
   page = await context.newPage();
   page.setDefaultTimeout(60_000);
   page.on('console', message => message.type() === 'error' && faults.push(`${message.text()} at ${message.location().url}`));
@@ -225,19 +220,15 @@ test('on a phone, a diff is read and a reply adds to its branch', async () => {
 
 test('everybody can use the pages, also in the dark and on a phone', async () => {
   const { id } = await server.submit('echo hello; sleep 600', { name: 'for-all' });
-  for (const colorScheme of ['light', 'dark']) {
-    for (const width of [1440, 390]) {
-      await page.emulateMedia({ colorScheme });
-      await page.setViewportSize({ width, height: 844 });
-      for (const path of [...pages, `/tasks/${id}`]) {
-        await page.goto(server.url + path);
+  for (const width of [1440, 390]) {
+    await page.setViewportSize({ width, height: 844 });
+    for (const path of [...pages, `/tasks/${id}`]) {
+      await page.goto(server.url + path);
+      for (const colorScheme of ['light', 'dark']) {
+        await page.emulateMedia({ colorScheme });
         const isWide = await page.evaluate(() => document.documentElement.scrollWidth > window.innerWidth);
         assert.equal(isWide, false, `${path} scrolls sideways at ${width}`);
-        // Evaluated by the browser's debugger, which the page's own policy does not stop.
-        const found = await page.evaluate(`${axe}; axe.run().then(result => result.violations
-          .filter(fault => ['serious', 'critical'].includes(fault.impact))
-          .map(fault => fault.id + ': ' + fault.nodes.map(node => node.html).join(' ')))`);
-        assert.deepEqual(found, [], `${path} at ${width}, ${colorScheme}`);
+        assert.deepEqual(await violations(page, SERIOUS), [], `${path} at ${width}, ${colorScheme}`);
       }
     }
   }

@@ -1,14 +1,12 @@
 // Operating the queue in a real browser, with and without the script.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { chromium } from 'playwright-core';
+import { SERIOUS, launch, violations } from './browser.js';
 import { Server } from './server.js';
 
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const server = new Server();
 let browser, context, page;
 const faults = [];
@@ -21,11 +19,8 @@ const heading = (name, on = page) => on.getByRole('heading', { name }).waitFor()
 
 before(async () => {
   await server.start();
-  browser = await chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-    args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
-  });
-  context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
+  browser = await launch();
+  context = await browser.newContext({ reducedMotion: 'reduce', viewport: { width: 1440, height: 900 } });
   page = await context.newPage();
   page.setDefaultTimeout(60_000);
   page.on('console', message => message.type() === 'error' && faults.push(`${message.text()} at ${message.location().url}`));
@@ -61,10 +56,7 @@ test('the new pages suit everybody, also in the dark and on a phone', async () =
     for (const path of ['/', '/batches', '/batches/sweep', '/tasks/plot', '/new']) {
       await page.goto(server.url + path);
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, path);
-      const found = await page.evaluate(`${axe}; axe.run().then(result => result.violations
-        .filter(fault => ['serious', 'critical'].includes(fault.impact))
-        .map(fault => fault.id + ': ' + fault.nodes.map(node => node.html).join(' ')))`);
-      assert.deepEqual(found, [], `${path} at ${width}, ${colorScheme}`);
+      assert.deepEqual(await violations(page, SERIOUS), [], `${path} at ${width}, ${colorScheme}`);
     }
   }
 });

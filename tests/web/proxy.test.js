@@ -3,19 +3,13 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { chromium } from 'playwright-core';
+import { launch } from './browser.js';
 import { Nginx, documented, replaced } from './nginx.js';
 import { Server } from './server.js';
 
 let browser;
 before(async () => {
-  browser = await chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-    args: [
-      '--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync',
-      '--no-proxy-server', '--host-resolver-rules=MAP example.com 127.0.0.1',
-    ],
-  });
+  browser = await launch('--no-proxy-server', '--host-resolver-rules=MAP example.com 127.0.0.1');
 });
 after(() => browser?.close());
 
@@ -31,7 +25,7 @@ const setups = {
 };
 
 async function open(t, base, options = {}) {
-  const context = await browser.newContext({ ignoreHTTPSErrors: true, ...options });
+  const context = await browser.newContext({ reducedMotion: 'reduce', ignoreHTTPSErrors: true, ...options });
   t.after(() => context.close());
   const page = await context.newPage();
   page.setDefaultTimeout(60_000);

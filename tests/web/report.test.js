@@ -1,21 +1,15 @@
 // The report on a phone.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { after, before, test } from 'node:test';
-import { chromium } from 'playwright-core';
+import { launch, violations } from './browser.js';
 import { Server } from './server.js';
 
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const server = new Server();
 let browser;
 
 before(async () => {
   await server.start();
-  browser = await chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-    args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
-  });
+  browser = await launch();
 });
 
 after(async () => {
@@ -37,9 +31,7 @@ test('the report fits 390 pixels, and leads to a failed task', async () => {
   const overflowing = await page.evaluate(() =>
     [document.documentElement, ...document.querySelectorAll('main .card')].filter(part => part.scrollWidth > part.clientWidth).length);
   assert.equal(overflowing, 0);
-  await page.evaluate(axe);
-  const { violations } = await page.evaluate(() => window.axe.run());
-  assert.deepEqual(violations.map(violation => violation.id), []);
+  assert.deepEqual(await violations(page), []);
   await page.locator('.entry a').first().click();
   await page.locator('.pill.is-failed').waitFor();
 });

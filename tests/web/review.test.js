@@ -1,23 +1,15 @@
 // A night is reviewed from `leasehold open`: by keyboard on a laptop, and by touch on a phone. SCREENSHOTS names a directory for pictures.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { chromium } from 'playwright-core';
+import { launchWithProfile, violations } from './browser.js';
 import { Night } from './night.js';
-
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 for (const width of [1280, 390]) test(`a night is reviewed at ${width} pixels`, async t => {
   const [night, isPhone, faults] = [new Night(), width < 720, []];
-  const context = await chromium.launchPersistentContext(join(night.home, 'profile'), {
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-    args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
-    viewport: { width, height: isPhone ? 664 : 860 },
-  });
+  const context = await launchWithProfile(join(night.home, 'profile'), { viewport: { width, height: isPhone ? 664 : 860 } });
   t.after(() => context.close().then(() => night.stop()));
   const url = await (await night.run()).open();
   const [{ origin }, page] = [new URL(url), await context.newPage()];
@@ -30,8 +22,7 @@ for (const width of [1280, 390]) test(`a night is reviewed at ${width} pixels`, 
     for (const colorScheme of ['dark', 'light']) {
       await page.emulateMedia({ colorScheme });
       if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${width}-${colorScheme}.png` });
-      const { violations } = await page.evaluate(`${axe}; axe.run()`);
-      assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`), [], name);
+      assert.deepEqual(await violations(page), [], name);
     }
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, name);
   };
