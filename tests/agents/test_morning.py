@@ -35,10 +35,10 @@ case " $* " in
 esac
 exec {shutil.which("git")} "$@"
 """
-# Only a merge has a detached HEAD and no changes.
+# Only a merge has a detached HEAD and no changes. pytest imports all tests, and runs those of the renamed function.
 CHECK = """#!/bin/sh -e
 git symbolic-ref -q HEAD || test -n "$(git status --porcelain)" || gate check "$LEASEHOLD_TASK_ID" $$
-pytest -q
+pytest -q --assert=plain -k encoding
 git rev-parse HEAD >>"$0-passed"
 """
 KEEP_BOTH = "sed -i -e '/^<<<<<<< /d' -e '/^=======$/d' -e '/^>>>>>>> /d' CHANGES.rst"

@@ -31,8 +31,14 @@ class StudioBench(unittest.TestCase):
         self.addCleanup(self.kill_all)
 
     def processes(self):
-        found = psutil.process_iter(["environ", "cmdline"])
-        return [one for one in found if (one.info["environ"] or {}).get("HOME") == str(self.home)]
+        found, home = [], f"HOME={self.home}".encode()
+        for pid in psutil.pids():
+            with suppress(OSError, psutil.Error), open(f"/proc/{pid}/environ", "rb") as environment:
+                if home in environment.read().split(b"\0"):
+                    process = psutil.Process(pid)
+                    process.info = process.as_dict(["cmdline"])
+                    found.append(process)
+        return found
 
     def kill_all(self):
         while processes := self.processes():
