@@ -49,7 +49,7 @@ start_own_cluster() { # [DIRECTORY_OF_INITDB [SERVER_OPTIONS]]: sets `own_port`
     at_exit rm -rf "$own_cluster"
     [[ $(id -u) != 0 ]] || chown "$(server_user)" "$own_cluster"
     say "making a cluster of our own on port $port"
-    as_server "$bin/initdb" -D "$own_cluster/data" -U postgres --auth=trust -E UTF8 --locale=C.UTF-8 >/dev/null
+    as_server "$bin/initdb" -D "$own_cluster/data" -U postgres --auth=trust --no-sync -E UTF8 --locale=C.UTF-8 >/dev/null
     as_server "$bin/pg_ctl" -D "$own_cluster/data" -l "$own_cluster/log" -w -t 60 \
         -o "-p $port -c listen_addresses=127.0.0.1 -k $own_cluster ${2:-}" start >/dev/null ||
         { cat "$own_cluster/log" >&2; fail "the cluster does not start"; }
@@ -63,6 +63,7 @@ use_postgres_in_memory() {
     free_kib=$(df --output=avail -k /dev/shm 2>/dev/null | tail -n 1) || free_kib=0
     if [[ -z ${TEST_DATABASE_URL:-} ]] && ((free_kib > 4 << 20)) && server_programs >/dev/null; then
         need psql postgresql-client
+        export TEST_DISPOSABLE_SERVERS=1
         # One for each test that runs workers, and the last for all other tests.
         for _ in $(seq 0 "$RUST_TEST_THREADS"); do
             export TEST_WORKER_DATABASE_URLS+=" ${TEST_DATABASE_URL:-}"

@@ -51,7 +51,7 @@ fn assert_has(text: &str, parts: &[&str]) {
 #[test]
 fn a_batch_with_failures_is_waited_for_shown_reported_and_retried() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = submit(&cli, exits("sweep", &[0, 7, 0, 9]).max_parallel(2));
         submit(&cli, exits("good", &[0, 0]));
         let shown = run(&cli, &["show", "sweep"]).done();
@@ -183,7 +183,7 @@ fn a_cancelled_batch_says_how_to_retry_it_and_has_a_notification() {
 #[test]
 fn a_large_batch_hides_no_other_task() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         for name in ["early", "gone"] {
             cli.submit(&["agent", "--name", name]);
         }

@@ -19,7 +19,7 @@ fn rows_read(cli: &Cli) -> i64 {
 #[test]
 fn a_short_answer_reads_a_bounded_number_of_rows() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         cli.submit(&["agent", "--name", "first"]);
         cli.place.raw().run(&format!(
             "ALTER TABLE schedule_runs DISABLE TRIGGER USER;

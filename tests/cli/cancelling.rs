@@ -9,7 +9,7 @@ use crate::cli::program::{Cli, run};
 fn a_queued_task_is_cancelled_once_and_its_history_names_the_user() {
     let account = run(std::process::Command::new("id").arg("-un")).done();
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         for (variables, actor) in [
             (&[("USER", "ada"), ("LOGNAME", "bob")][..], "ada"),
             (&[("USER", ""), ("LOGNAME", "bob")], "bob"),
@@ -33,7 +33,7 @@ fn a_queued_task_is_cancelled_once_and_its_history_names_the_user() {
 #[test]
 fn a_waiting_task_can_be_cancelled() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         for status in ["retry_wait", "waiting_dependency"] {
             let id = with_status(&cli, status);
             assert_eq!(cli.run(&["cancel", &id]).done(), "cancelled\n");
@@ -45,7 +45,7 @@ fn a_waiting_task_can_be_cancelled() {
 #[test]
 fn all_tasks_with_a_status_can_be_cancelled() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let (running, _) = (with_status(&cli, "running"), cli.submit(&["agent"]));
         cli.submit(&["agent"]);
         assert_eq!(cli.run(&["cancel", "--status", "queued"]).done(), "2 tasks cancelled\n");
@@ -60,7 +60,7 @@ fn all_tasks_with_a_status_can_be_cancelled() {
 #[test]
 fn the_cancel_of_a_running_task_is_stored_as_a_request() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = with_status(&cli, "running");
         for _ in 0..2 {
             assert!(cli.run(&["cancel", &id]).done().starts_with(&format!("Cancelling {id}")));
@@ -72,7 +72,7 @@ fn the_cancel_of_a_running_task_is_stored_as_a_request() {
 #[test]
 fn a_cancel_does_not_change_an_ended_task() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         for status in ["completed", "failed", "timed_out", "skipped"] {
             let id = with_status(&cli, status);
             let message = cli.run(&["cancel", &id]).refused(1, "already ended");
@@ -85,7 +85,7 @@ fn a_cancel_does_not_change_an_ended_task() {
 #[test]
 fn a_pattern_cancels_the_unfinished_tasks_and_names_their_dependents() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         for name in ["sweep.a", "sweep.b", "sweep.c"] {
             cli.submit(&["agent", "--name", name]);
         }

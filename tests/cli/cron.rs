@@ -88,7 +88,7 @@ fn what_surprises_its_author_has_a_warning() {
 #[test]
 fn a_firing_that_an_older_worker_postponed_happens_once() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         for (name, cron, catch_up) in
             [("kept", "0 0 L * *", "40d"), ("missed", "0 0 * feb 1L", "0")]
         {

@@ -171,7 +171,7 @@ fn a_server_that_may_lose_or_refuse_writes_is_reported() {
         if engine != Engine::Postgres {
             continue;
         }
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         cli.submit(&["agent"]);
         for (setting, check, todo) in [
             ("synchronous_commit%3Doff", "engine", "turn fsync and synchronous_commit on"),
@@ -191,7 +191,7 @@ fn a_transaction_that_blocks_the_event_feed_is_reported() {
         if engine != Engine::Postgres {
             continue;
         }
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         cli.submit(&["agent"]);
         let mut left_open = cli.place.raw();
         left_open.run("BEGIN; SELECT pg_current_xact_id()");
@@ -238,7 +238,7 @@ fn a_state_directory_that_is_open_to_others_or_unusable_is_reported() {
 #[test]
 fn attempts_left_from_an_earlier_boot_are_reported() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = cli.submit(&["agent"]);
         let state = cli.place.dir.path().join(".local/state/leasehold");
         let store_id = cli.place.queue().read(&store_id()).unwrap();

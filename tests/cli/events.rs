@@ -61,7 +61,7 @@ fn id_of(line: &str) -> &str {
 #[test]
 fn each_event_is_a_line_or_a_json_object_with_the_columns_of_its_transition() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let (mut queue, _) = cli.place.manual_queue(Config::adr0071());
         let id = queue.submit_task(&TaskApplication::new("agent", "host")).unwrap();
         assert!(queue.cancel_task(&id, &Principal::operator("a\u{1b}da")).unwrap());

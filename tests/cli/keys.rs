@@ -110,7 +110,7 @@ fn simultaneous_submits_with_one_key_store_one_task() {
 #[test]
 fn the_library_accepts_idempotency_keys_when_its_config_allows_them() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let mut queue = Db::open(&cli.place.url, Config::default()).unwrap();
         let rules = queue.config().submit_rules();
         let text = |number: &str| {

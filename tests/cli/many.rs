@@ -220,7 +220,7 @@ fn a_json_line_can_say_everything_that_options_can() {
 #[test]
 fn a_bad_line_is_reported_and_the_others_are_stored() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let good = cli.submit(&["agent", "--key", "taken", "--arg", "action_prompt=1"]);
         let bad: [(&[u8], &str, &str); 13] = [
             (b"{\"action_kind\": \"poem\"}", "unknown action_kind 'poem'", "action_kind"),
@@ -374,7 +374,7 @@ fn an_atomic_submit_takes_at_most_10000_tasks() {
 #[test]
 fn lines_are_stored_before_the_input_ends() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let mut command = cli.command(["submit", "--from", "-"]);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn().unwrap();

@@ -57,8 +57,8 @@ fn valid_and_invalid(file: &[u8]) -> (Vec<u64>, Vec<u64>) {
 }
 
 fn check(engine: Engine, file: &[u8]) -> Result<(), TestCaseError> {
-    let cli = Cli::new(engine);
     let (valid, invalid) = valid_and_invalid(file);
+    let cli = if valid.is_empty() { Cli::new(engine) } else { Cli::with_store(engine) };
     let answer = cli.run_reading(&["submit", "--from", "-", "--json"], file);
     prop_assert_eq!(answer.code, Some(i32::from(!invalid.is_empty())), "{}", answer.err);
     let (mut ids, mut stored, mut refused) = (BTreeSet::new(), Vec::new(), Vec::new());

@@ -287,7 +287,7 @@ fn a_waiting_task_can_be_edited() {
     home.run(&["edit", "final", "--priority", "3"]).refused(1, "only a task that has not started");
     // A line for the shell, as in `add`. What excludes other tasks stays, whoever edits.
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = cli.submit(&["agent", "--name", "draft", "--needs", "gpu-exclusive"]);
         cli.place.raw().run("UPDATE schedule_runs SET concurrency_key = 'elsewhere:gpu-exclusive'");
         cli.run(&["edit", "draft", "--timeout", "5m"]).done();
@@ -303,7 +303,7 @@ fn a_waiting_task_can_be_edited() {
 #[test]
 fn an_unknown_task_names_the_store_and_a_close_match() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let one = cli.submit(&["agent", "--name", "review-auth"]);
         let two = cli.submit(&["agent", "--name", "review-auth"]);
         let shown = |word: &str| cli.json(&["show", word, "--json"])["id"].clone();
@@ -347,7 +347,7 @@ fn a_command_needs_the_list_where_others_can_write() {
     add.env("LEASEHOLD_ALLOW_COMMANDS", "echo");
     assert_eq!(Answer::of(add.output().unwrap()).code, Some(0));
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         cli.run(&["add", "--", "echo"]).refused(1, "is on a server");
         let mut add = cli.command(["add", "--", "echo"]);
         let added = Answer::of(add.env("LEASEHOLD_ALLOW_COMMANDS", "echo").output().unwrap());

@@ -33,7 +33,7 @@ fn a_receiver_that_no_worker_could_notify_is_refused_and_creates_no_store() {
 #[test]
 fn a_notification_is_listed_without_the_secrets_of_its_address() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = cli.submit(&["agent", "--notify", HOOK, "--notify-within", "1h"]);
         assert_eq!(cli.run(&["notifications", "--json"]).done(), "[]\n");
         cli.run(&["notifications", &id]).refused(1, "no notification with the id or task");
@@ -77,7 +77,7 @@ fn a_notification_is_listed_without_the_secrets_of_its_address() {
 fn the_library_reads_what_the_command_line_shows() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = cli.submit(&["agent", "--key", "k", "--notify", HOOK]);
         cli.run(&["cancel", &id]).done();
         cli.add_worker("w", "[]", 0);

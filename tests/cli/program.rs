@@ -87,6 +87,10 @@ impl Cli {
         Cli { place: Place::new(engine) }
     }
 
+    pub(crate) fn with_store(engine: Engine) -> Cli {
+        Cli { place: Place::with_store(engine) }
+    }
+
     /// The program with these arguments, on this store.
     pub(crate) fn command<S: AsRef<OsStr>>(&self, words: impl IntoIterator<Item = S>) -> Command {
         let mut command = self.place.command(PROGRAM);

@@ -40,7 +40,7 @@ const UNFINISHED: [&str; 4] = ["queued", "waiting_dependency", "running", "retry
 #[test]
 fn prune_removes_only_chosen_tasks_that_ended_long_enough_ago() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let old = add_tasks(&cli, &ENDED, 30);
         let young = add_tasks(&cli, &ENDED, 2);
         let open = add_tasks(&cli, &UNFINISHED, 30);
@@ -74,7 +74,7 @@ fn prune_removes_only_chosen_tasks_that_ended_long_enough_ago() {
 #[test]
 fn a_pruned_history_is_dropped_or_archived() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let dropped = add_tasks(&cli, &["completed"], 30);
         let out = cli.run(&["prune", "--older-than", "24h", "--history", "drop"]).done();
         assert_eq!(out, "1 task removed, and 1 transitions\n");
@@ -115,7 +115,7 @@ fn a_pruned_history_is_dropped_or_archived() {
 fn events_stay_the_same_after_their_history_was_removed() {
     for engine in engines() {
         for history in [&["drop"][..], &["archive", "--archive", "history.jsonl"]] {
-            let cli = Cli::new(engine);
+            let cli = Cli::with_store(engine);
             let id = cli.submit(&["agent"]);
             cli.run(&["cancel", &id]).done();
             let mut seen = Vec::new();
@@ -141,7 +141,7 @@ fn events_stay_the_same_after_their_history_was_removed() {
 #[test]
 fn old_events_are_pruned_on_request_and_a_reader_that_missed_them_gets_an_error() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         add_tasks(&cli, &["completed"], 30);
         cli.place.raw().run("UPDATE leasehold_events SET created_at = 1");
         let fresh = cli.submit(&["agent"]);
@@ -171,7 +171,7 @@ fn old_events_are_pruned_on_request_and_a_reader_that_missed_them_gets_an_error(
 #[test]
 fn the_idempotency_key_of_a_removed_task_stays_taken() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let submit = |prompt: &str, more: &[&str]| {
             let prompt = format!("action_prompt={prompt}");
             let words = ["submit", "agent", "--key", "k", "--arg", prompt.as_str()];
@@ -194,7 +194,7 @@ fn the_idempotency_key_of_a_removed_task_stays_taken() {
 #[test]
 fn references_to_a_task_do_not_stop_its_removal_and_its_retries_stay() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let parent = cli.submit(&["agent"]);
         cli.run(&["cancel", &parent]).done();
         let child = cli.run(&["retry", &parent]).done().trim().to_owned();
@@ -228,7 +228,7 @@ fn references_to_a_task_do_not_stop_its_removal_and_its_retries_stay() {
 #[test]
 fn a_pattern_removes_ended_tasks_and_their_costs_stay() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let ids =
             ["run.a", "run.b", "run.c", "other"].map(|name| cli.submit(&["agent", "--name", name]));
         cli.run(&["cancel", "run.[ab]", "other"]).done();

@@ -74,7 +74,7 @@ fn a_hundred_tasks_are_listed_by_default() {
 #[test]
 fn a_filtered_list_says_how_many_tasks_it_leaves_out() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let ids = ["sweep.1", "sweep.2", "sweep.3", "other"]
             .map(|name| cli.submit(&["agent", "--name", name]));
         cli.run(&["cancel", &ids[0]]).done();
@@ -227,7 +227,7 @@ fn text_output_shows_columns_transitions_and_workers() {
 #[test]
 fn a_long_history_is_counted_and_its_latest_transitions_are_shown() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = cli.submit(&["agent"]);
         let mut raw = cli.place.raw();
         for number in 0..7 {
@@ -269,7 +269,7 @@ fn stored_control_characters_are_escaped() {
     let harmful = "\u{1b}]52;c;eA==\u{7}\r\n\u{9b}2J\u{202e}\u{2066}\u{7f}";
     let escaped = r"\u{1b}]52;c;eA==\u{7}\r\n\u{9b}2J\u{202e}\u{2066}\u{7f}";
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = cli.submit(&[
             "agent",
             "--arg",

@@ -11,7 +11,7 @@ use crate::cli::program::Cli;
 #[test]
 fn why_names_what_a_queued_task_waits_for() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let first = cli.submit(&["agent"]);
         let id = cli.submit(&["agent", "--needs", "gpu-exclusive", "--expires", "1h"]);
         let output = cli.run(&["why", &first]).done();
@@ -74,7 +74,7 @@ fn why_names_what_a_queued_task_waits_for() {
 #[test]
 fn why_describes_waiting_running_and_ended_tasks() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let later = cli.submit(&["agent", "--after", "1h"]);
         let output = cli.run(&["why", &later]).done();
         assert!(output.starts_with("! status: it is waiting: "), "{output}");

@@ -135,7 +135,7 @@ fn a_retry_does_not_inherit_the_idempotency_key_and_can_have_its_own() {
 #[test]
 fn retry_by_status_resubmits_each_matching_task_once() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let ids: Vec<String> = (0..5).map(|_| cli.submit(&["agent"])).collect();
         for id in &ids[..3] {
             cli.run(&["cancel", id]).done();
@@ -163,7 +163,7 @@ fn retry_by_status_resubmits_each_matching_task_once() {
 #[test]
 fn a_task_of_a_schedule_cannot_be_retried() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = cli.submit(&["agent"]);
         cli.run(&["cancel", &id]).done();
         let mut raw = cli.place.raw();
@@ -179,7 +179,7 @@ fn a_task_of_a_schedule_cannot_be_retried() {
 #[test]
 fn a_pattern_retries_what_did_not_complete_and_names_the_rest() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let ids = ["sweep.a", "sweep.b", "sweep.c"]
             .map(|name| cli.submit(&["agent", "--name", name, "--priority", "3"]));
         cli.submit(&["agent", "--name", "plot", "--after-task", "sweep.a"]);

@@ -10,7 +10,7 @@ const SECRET: &str = "hunter2-is-a-secret";
 #[test]
 fn why_list_runs_and_doctor_show_no_secret_of_a_task() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let env = format!("TOKEN={SECRET}");
         let steps = json!([{ "kind": "agent", "args": { "action_prompt": SECRET } }]);
         let steps = format!("steps:={steps}");
@@ -70,7 +70,7 @@ fn why_list_runs_and_doctor_show_no_secret_of_a_task() {
 #[test]
 fn webhook_paths_and_secret_arguments_are_masked() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         for hook in ["https://example.com/hooks/hunter2", "https://example.com?k=hunter2"] {
             let command = ["--", "sh", "--token", "hunter3"];
             let options = ["command", "--allow-command", "sh", "--notify", hook];
@@ -95,7 +95,7 @@ fn webhook_paths_and_secret_arguments_are_masked() {
 #[test]
 fn values_of_variables_are_never_shown_and_leave_the_store_when_a_task_ends() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let submit = |words: &[&str]| {
             let task = ["command", "--allow-command", "sh", "--env", &format!("TOKEN={SECRET}")];
             let script = ["--", "sh", "-c", "echo ${#TOKEN} >>lengths; exit 3"];

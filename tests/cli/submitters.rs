@@ -48,7 +48,7 @@ impl User<'_> {
 #[test]
 fn a_name_means_ones_own_task_first() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let (ada, bob, eve) = (User(&cli, ADA), User(&cli, BOB), User(&cli, "eve@gpu1"));
         let (hers, his) = (ada.submit("train"), bob.submit("train"));
         assert_eq!(ada.field("train", "id"), json!(hers));
@@ -78,7 +78,7 @@ fn a_name_means_ones_own_task_first() {
 #[test]
 fn the_same_account_on_another_host_is_another_user_of_a_shared_store() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let (here, there) = (User(&cli, "ubuntu@a"), User(&cli, "ubuntu@b"));
         let (older, newer) = (here.submit("train"), there.submit("train"));
         let expected = if engine == Engine::Sqlite { newer } else { older };
@@ -89,7 +89,7 @@ fn the_same_account_on_another_host_is_another_user_of_a_shared_store() {
 #[test]
 fn a_change_by_pattern_skips_the_tasks_of_others() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let (ada, bob) = (User(&cli, ADA), User(&cli, BOB));
         let (hers, his) = (ada.submit("plot-1"), bob.submit("plot-2"));
         assert_eq!(ada.listed("plot-*"), [&*hers, &*his]);
@@ -115,7 +115,7 @@ fn a_change_by_pattern_skips_the_tasks_of_others() {
 #[test]
 fn lists_show_and_filter_by_the_submitter() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let (ada, bob) = (User(&cli, ADA), User(&cli, BOB));
         let first = ada.submit("train");
         assert!(!ada.out("list").contains("SUBMITTER"));
@@ -164,7 +164,7 @@ fn lists_show_and_filter_by_the_submitter() {
 #[test]
 fn every_way_of_queueing_records_the_submitter() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let (ada, bob) = (User(&cli, ADA), User(&cli, BOB));
         let hers = ada.out("add --name sweep --each n=1..2 -- true {n}");
         bob.out("add --name sweep --each n=1..3 -- true {n}");
@@ -195,7 +195,7 @@ fn every_way_of_queueing_records_the_submitter() {
 #[test]
 fn the_tasks_of_a_bulk_submit_share_their_submitter_until_the_last_is_removed() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let (ada, bob, file) =
             (User(&cli, ADA), User(&cli, BOB), cli.place.dir.path().join("tasks"));
         std::fs::write(&file, "{\"command\": [\"true\"]}\n".repeat(1001)).unwrap();

@@ -25,7 +25,7 @@ fn submit_prints_only_the_id_and_stores_the_task() {
 #[test]
 fn every_option_reaches_its_column() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = cli.submit(&[
             "playbook",
             "--target",

@@ -47,7 +47,7 @@ fn what_if_says_why_a_task_would_be_refused_and_creates_nothing() {
 #[test]
 fn what_if_says_who_could_claim_a_task_or_what_it_would_wait_for() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         cli.submit(&["agent"]);
         cli.add_worker("plain", "[\"leasehold\"]", 0);
         cli.add_worker("able", "[\"gpu-exclusive\", \"leasehold\"]", 0);
@@ -91,7 +91,7 @@ fn what_if_says_who_could_claim_a_task_or_what_it_would_wait_for() {
 #[test]
 fn what_if_names_the_task_that_has_the_idempotency_key() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         let id = cli.submit(&["agent", "--key", "k1", "--arg", "action_prompt=1"]);
         let all = findings(&cli, &["agent", "--key", "k1", "--arg", "action_prompt=1"]);
         assert_eq!(
@@ -116,7 +116,7 @@ fn what_if_names_the_task_that_has_the_idempotency_key() {
 #[test]
 fn what_if_checks_the_machine_locks() {
     for engine in engines() {
-        let cli = Cli::new(engine);
+        let cli = Cli::with_store(engine);
         cli.submit(&["agent"]);
         cli.add_worker("able", "[\"gpu-exclusive\"]", 0);
         let locks = cli.place.dir.path().join("locks");

@@ -7,7 +7,7 @@ use crate::cli::program::Cli;
 
 /// A store with one completed task and one queued task. Returns their ids.
 fn store_with_two_tasks(engine: testkit::places::Engine) -> (Cli, String, String) {
-    let cli = Cli::new(engine);
+    let cli = Cli::with_store(engine);
     let done = cli.submit(&["command", "--allow-command", "true", "--", "true"]);
     let mut worker = cli.command(["worker", "--until-empty", "--allow-command", "true"]);
     assert!(worker.env("PATH", "/bin:/usr/bin").output().unwrap().status.success());

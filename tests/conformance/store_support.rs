@@ -26,8 +26,7 @@ pub struct CaseStore {
 
 impl CaseStore {
     pub fn new(engine: Engine) -> CaseStore {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         let raw = std::cell::RefCell::new(place.raw());
         CaseStore { place, raw }
     }

@@ -158,7 +158,7 @@ fn on_engines(test: impl Fn(&Place) + Sync) {
     std::thread::scope(|scope| {
         for engine in engines() {
             let test = &test;
-            scope.spawn(move || test(&Place::new(engine)));
+            scope.spawn(move || test(&Place::with_store(engine)));
         }
     });
 }
@@ -179,7 +179,7 @@ fn guardians(state: &Path) -> Supervision {
 #[test]
 fn results_errors_and_panics_of_an_adapter_end_only_its_own_task() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let host = Host::new(&place, |_| {});
         let of = |args| host.submit(args, TaskSettings::default());
         let panics = of(json!({"do": "panic"}));
@@ -207,7 +207,7 @@ fn results_errors_and_panics_of_an_adapter_end_only_its_own_task() {
 #[test]
 fn a_cancel_reaches_the_adapter_which_is_dropped_after_its_grace() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let host = Host::new(&place, |_| {});
         let obeys = host.submit(json!({"do": "wait for cancel"}), TaskSettings::default());
         let waits = host.submit(json!({"do": "wait"}), short_grace());
@@ -247,7 +247,7 @@ fn an_adapter_that_blocks_its_thread_blocks_no_other_task() {
 #[test]
 fn a_timeout_ends_an_adapter() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let host = Host::new(&place, |_| {});
         let settings = TaskSettings { timeout: Some(0.2), ..short_grace() };
         let id = host.submit(json!({"do": "wait"}), settings);
@@ -269,7 +269,7 @@ fn a_timeout_ends_an_adapter() {
 #[test]
 fn a_shutdown_waits_for_adapters_that_end_in_time_and_requeues_the_rest() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let host = Host::new(&place, |_| {});
         let id = host.submit(json!({"do": "wait"}), TaskSettings::default());
         host.until_begun(1);
@@ -328,7 +328,7 @@ fn an_adapter_task_with_resource_limits_is_refused() {
 #[test]
 fn a_worker_that_detaches_requeues_its_adapter_tasks() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let state = place.dir.path().join("state");
         let host = Host::new(&place, |config| config.supervision = guardians(&state));
         let id = host.submit(json!({"do": "wait for cancel"}), TaskSettings::default());
@@ -343,7 +343,7 @@ fn a_worker_that_detaches_requeues_its_adapter_tasks() {
 #[test]
 fn a_worker_that_detaches_during_a_claim_still_starts_that_command() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut config = RuntimeConfig::new(StoreUrl::parse(&place.url).unwrap());
         config.supervision = guardians(&place.dir.path().join("state"));
         config.queue.allow_commands = AllowList::parse("touch");
@@ -375,7 +375,7 @@ fn a_crash_of_the_host_counts_as_a_lost_lease() {
         return run_as_host(&url);
     }
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let state = place.dir.path().join("state");
         let mut app = TaskApplication::new("own", "host");
         app.args.insert("do".into(), serde_json::json!("wait").into());

@@ -143,7 +143,7 @@ fn waiting_submits_share_a_commit() {
 #[test]
 fn a_writer_that_dies_loses_no_submit_and_stores_none_twice() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let calls = AtomicUsize::new(0);
         let dies_once: TestHook = Arc::new(move |name, _| {
             if name == "submit tasks" && calls.fetch_add(1, Ordering::SeqCst) == 30 {
@@ -162,7 +162,7 @@ fn a_writer_that_dies_loses_no_submit_and_stores_none_twice() {
 #[test]
 fn writes_that_keep_a_lease_alive_overtake_waiting_submits() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let order = Arc::new(Mutex::new(Vec::new()));
         let gate = Arc::<Gate>::default();
         let has_heartbeat_begun = Arc::<AtomicBool>::default();
@@ -218,7 +218,7 @@ fn writes_that_keep_a_lease_alive_overtake_waiting_submits() {
 #[test]
 fn too_many_waiting_submits_are_refused_and_the_others_kept() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut config = RuntimeConfig::new(place.store_url());
         (config.own_ticks, config.mailbox) = (false, 16);
         let gate = Arc::<Gate>::default();

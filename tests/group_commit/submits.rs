@@ -60,7 +60,7 @@ fn expected(answers: &[Result<String, Error>]) -> Vec<String> {
 #[test]
 fn each_submit_has_its_answer_and_small_batches_share_a_transaction() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let writes = Arc::new(AtomicUsize::new(0));
         let counted = Arc::clone(&writes);
         let runtime = start(&place, move || {
@@ -82,7 +82,7 @@ fn each_submit_has_its_answer_and_small_batches_share_a_transaction() {
 #[test]
 fn a_batch_respects_idempotency_keys_and_can_store_all_tasks_or_none() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let runtime = start(&place, || {});
         let handle = runtime.handle();
         let answers =
@@ -105,7 +105,7 @@ fn a_batch_respects_idempotency_keys_and_can_store_all_tasks_or_none() {
 #[test]
 fn a_writer_that_dies_loses_no_task_of_a_batch_and_stores_none_twice() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let calls = AtomicUsize::new(0);
         let runtime = start(&place, move || {
             if calls.fetch_add(1, Ordering::SeqCst) % 2 == 1 {
@@ -125,7 +125,7 @@ fn a_writer_that_dies_loses_no_task_of_a_batch_and_stores_none_twice() {
 #[test]
 fn a_submit_whose_answer_was_lost_is_found_in_the_store() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let old =
             Db::open(&place.url, Config::default()).unwrap().submit_task(&keyed("old", 0).app);
         let mut config = RuntimeConfig::new(place.store_url());

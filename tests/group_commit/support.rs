@@ -29,7 +29,7 @@ pub struct TestStore {
 
 impl TestStore {
     pub fn new(engine: Engine) -> TestStore {
-        TestStore::at(Place::new(engine))
+        TestStore::at(Place::with_store(engine))
     }
 
     /// Nothing if these tests have no PostgreSQL server.

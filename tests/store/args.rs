@@ -109,7 +109,7 @@ fn any_arguments_are_stored_exactly_or_refused_on_every_engine() {
 #[test]
 fn the_deepest_accepted_arguments_are_stored_exactly() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = place.queue();
         let nested = |depth: usize| {
             let args = format!("{}1{}", "[".repeat(depth), "]".repeat(depth));

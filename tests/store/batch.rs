@@ -34,7 +34,7 @@ impl<F: Fn(&mut AnyConn) -> QueryResult<()>> Operation for Then<F> {
 #[test]
 fn an_operation_that_panics_stores_nothing_and_the_store_goes_on() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let before = snapshot(&mut place.raw());
         let nested = |conn: &mut AnyConn| {
@@ -56,7 +56,7 @@ fn an_operation_that_panics_stores_nothing_and_the_store_goes_on() {
 #[test]
 fn an_operation_that_fails_late_stores_nothing_and_the_store_goes_on() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let error = store.write(&then("a", |conn| conn.batch_execute("SELECT * FROM nowhere")));
         let error = error.expect_err("there is no such table");
@@ -74,7 +74,7 @@ fn an_operation_that_fails_late_stores_nothing_and_the_store_goes_on() {
 #[test]
 fn a_write_whose_transaction_was_rolled_back_fails() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let result = store.write(&then("a", |conn| conn.batch_execute("ROLLBACK")));
         let stored = store.read(&list_tasks(vec![], 100)).unwrap().len();
@@ -88,7 +88,7 @@ fn a_write_whose_transaction_was_rolled_back_fails() {
 fn deadlocks_and_serialization_failures_are_retried() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
         for state in ["40P01", "40001"] {
-            let place = Place::new(engine);
+            let place = Place::with_store(engine);
             let executions = AtomicU32::new(0);
             let message =
                 if state == "40P01" { "deadlock detected" } else { "could not serialize" };
@@ -111,7 +111,7 @@ fn deadlocks_and_serialization_failures_are_retried() {
 fn two_deadlocked_writers_both_succeed() {
     unhurried(|| {
         for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-            let executions = deadlock(&Place::new(engine));
+            let executions = deadlock(&Place::with_store(engine));
             // If both writers look for deadlocks at the same moment, the server aborts both.
             assert!(executions >= 3, "a writer was aborted and retried: {executions}");
         }
@@ -150,7 +150,7 @@ fn deadlock(place: &Place) -> u32 {
 #[test]
 fn a_lost_connection_is_replaced() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let mut place = Place::new(engine);
+        let mut place = Place::with_store(engine);
         place.url.push_str(&format!("%20-capplication_name%3Dlost_{}", std::process::id()));
         let mut store = store(&place);
         store.write(&submit("a")).unwrap();

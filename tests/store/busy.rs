@@ -26,7 +26,7 @@ fn write_lock(engine: Engine) -> &'static str {
 
 /// Submits a task while another program holds the lock for the time `hold`. Returns whether the submit waited.
 fn submit_while_locked(engine: Engine, hold: Duration) -> bool {
-    let place = Place::new(engine);
+    let place = Place::with_store(engine);
     let mut store = store(&place);
     let locked = Barrier::new(2);
     let released = AtomicBool::new(false);
@@ -63,7 +63,7 @@ fn a_write_fails_as_busy_when_a_lock_is_held_past_the_timeout() {
     thread::scope(|scope| {
         for engine in engines() {
             scope.spawn(move || {
-                let place = Place::new(engine);
+                let place = Place::with_store(engine);
                 let mut store = store(&place);
                 let mut other = place.raw();
                 other.run(write_lock(engine));
@@ -143,7 +143,7 @@ impl Operation for Vanished<'_> {
 #[test]
 fn a_host_that_vanishes_in_a_transaction_does_not_keep_its_locks() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut other = store(&place);
         let step = Barrier::new(2);
         thread::scope(|scope| {

@@ -10,8 +10,7 @@ use crate::store::kit::{Event, Watched};
 #[test]
 fn hot_statements_are_prepared_once_per_connection() {
     for engine in engines() {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         let mut on = Watched::new(&place);
         let mut prepared = HashSet::new();
         for hot in hot::ALL {

@@ -32,7 +32,7 @@ fn change_with_precondition(from: Option<Status>, to: Status, wrong: &str) -> Ch
 #[test]
 fn only_allowed_transitions_apply_and_others_write_nothing() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let mut raw = place.raw();
         for (from, to) in Status::ALL.iter().flat_map(|from| Status::ALL.map(|to| (*from, to))) {
@@ -84,7 +84,7 @@ fn only_allowed_transitions_apply_and_others_write_nothing() {
 #[test]
 fn a_change_from_a_wrong_status_or_of_a_missing_task_writes_nothing() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         store.write(&submit("r")).unwrap();
         let before = snapshot(&mut place.raw());

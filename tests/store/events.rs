@@ -93,7 +93,7 @@ fn assert_complete(events: &[Event], raw: &mut Raw) {
 #[test]
 fn events_of_submits_and_transitions_come_in_order_with_their_details() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = Db::open(&place.url, Config::default()).unwrap();
         assert_eq!(
             (queue.newest_event().unwrap(), queue.events(None, 10).unwrap()),
@@ -134,7 +134,7 @@ fn events_of_submits_and_transitions_come_in_order_with_their_details() {
 #[test]
 fn a_transition_returns_its_event_id_only_outside_adr0071() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         for config in [Config::adr0071(), Config::default()] {
             let is_keyed = config.idempotency;
             let mut queue = Db::open(&place.url, config).unwrap();
@@ -304,7 +304,7 @@ fn readers_see_each_event_once_and_in_order_during_writes_on_sqlite() {
 #[test]
 fn readers_see_each_event_once_and_in_order_during_writes_on_postgres() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         // Another program keeps opening transactions. Each delays the feed, and every third one is rolled back.
         read_while_writing(&place, |is_over| {
             let mut raw = place.raw();
@@ -340,7 +340,7 @@ fn change_task(task_id: &str, from: &str, to: &str, transition: &str) -> String 
 #[test]
 fn an_open_transaction_delays_later_events_and_loses_none_on_postgres() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         store.write(&submit("before")).unwrap();
         let mut follower = Follower::new(&place);
@@ -376,7 +376,7 @@ fn an_open_transaction_delays_later_events_and_loses_none_on_postgres() {
 #[test]
 fn events_of_one_task_come_in_the_order_of_its_transitions_on_postgres() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         store.write(&submit("r")).unwrap();
         let mut older = place.raw();
@@ -397,8 +397,7 @@ fn events_of_one_task_come_in_the_order_of_its_transitions_on_postgres() {
 #[test]
 fn the_feed_has_task_changes_by_other_programs_and_no_other_entities() {
     for engine in engines() {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         let mut raw = place.raw();
         raw.run(&insert_task("theirs"));
         raw.run(&change_task("theirs", "queued", "running", "f1"));
@@ -431,7 +430,7 @@ fn a_migrated_store_has_events_only_from_its_migration_on() {
 #[test]
 fn an_event_outlives_its_task_and_keeps_its_details() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         store.write(&submit("r")).unwrap();
         store.write(&claim("r", None, "w", "f")).unwrap();
@@ -457,7 +456,7 @@ fn an_event_outlives_its_task_and_keeps_its_details() {
 #[test]
 fn event_numbers_are_never_reused_and_a_reader_learns_of_removed_events() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let queue = place.queue();
         let mut store = store(&place);
         for (number, id) in ["a", "b", "c"].into_iter().enumerate() {
@@ -494,8 +493,7 @@ fn event_numbers_are_never_reused_and_a_reader_learns_of_removed_events() {
 #[test]
 fn many_events_are_removed_a_few_hundred_at_a_time() {
     for engine in engines() {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         let rows: Vec<String> = (0..1_300).map(|n| insert_task(&format!("r{n}"))).collect();
         place.raw().run(&rows.join(";"));
         Follower::new(&place).until(1_300);
@@ -508,7 +506,7 @@ fn many_events_are_removed_a_few_hundred_at_a_time() {
 #[test]
 fn a_cursor_of_another_store_is_refused() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = place.queue();
         queue.submit_task(&task()).unwrap();
         let mut follower = Follower::new(&place);
@@ -534,7 +532,7 @@ fn a_cursor_of_another_store_is_refused() {
 #[test]
 fn a_store_restored_on_a_younger_server_appends_after_its_old_events() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         store(&place).write(&submit("a")).unwrap();
         Follower::new(&place).until(1);
         place.raw().run("UPDATE leasehold_events SET stamp = stamp + 1000000000");
@@ -570,7 +568,7 @@ fn a_store_restored_on_a_younger_server_appends_after_its_old_events() {
 #[test]
 fn a_writer_that_reconnects_notices_a_restore_and_lost_cursors_are_refused() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut writer = store(&place);
         writer.write(&submit("kept")).unwrap();
         writer.write(&submit("lost")).unwrap();
@@ -589,7 +587,7 @@ fn a_writer_that_reconnects_notices_a_restore_and_lost_cursors_are_refused() {
 #[test]
 fn the_change_mark_differs_once_a_slow_commit_is_visible() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (mut store, mut reader, mut writer) = (store(&place), place.raw(), place.raw());
         // The server waits 100 ms between logging a commit and making it visible.
         if writer.try_run("SET commit_siblings = 0; SET commit_delay = 100000").is_err() {

@@ -20,7 +20,7 @@ const REPEATABLE_READ: &str = "%20-cdefault_transaction_isolation%3Drepeatable%5
 #[test]
 fn two_tasks_with_one_concurrency_key_never_run_at_once() {
     for engine in engines() {
-        assert_never_two_at_once(Place::new(engine));
+        assert_never_two_at_once(Place::with_store(engine));
     }
 }
 
@@ -88,10 +88,10 @@ impl<F: Fn()> Operation for SlowClaim<F> {
 #[test]
 fn a_claim_that_waited_for_another_with_its_key_sees_that_claim() {
     for engine in engines() {
-        assert_the_second_claim_is_busy(Place::new(engine));
+        assert_the_second_claim_is_busy(Place::with_store(engine));
     }
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let mut place = Place::new(engine);
+        let mut place = Place::with_store(engine);
         place.url.push_str(REPEATABLE_READ);
         assert_the_second_claim_is_busy(place);
     }

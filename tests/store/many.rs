@@ -38,7 +38,7 @@ fn args_of(queue: &mut Db, id: &str) -> String {
 #[test]
 fn answers_are_in_the_order_of_tasks_and_a_thousand_tasks_share_a_transaction() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (mut queue, writes) = queue(&place);
         let mut tasks: Vec<NewTask> = (0..2500).map(task).collect();
         for bad in [0, 999, 1500, 2499] {
@@ -77,7 +77,7 @@ fn a_task_is_stored_the_same_alone_and_among_others() {
         || settings || '|' || coalesce(variables || '', 'none') || '|' || name || '|' || expires_at AS value
         FROM schedule_runs JOIN leasehold_tasks ON task_id = id";
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (queue, _) = queue(&place);
         let (plain, mut awkward) = (task(1), task(2));
         let text = "\"é\\ 🙂\n'; -- \\u0041";
@@ -104,7 +104,7 @@ fn a_task_is_stored_the_same_alone_and_among_others() {
 #[test]
 fn an_idempotency_key_repeated_in_a_batch_stores_one_task() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (mut queue, _) = queue(&place);
         let before = queue.submit_task(&keyed("old", 1).app).unwrap();
         let tasks = [
@@ -137,7 +137,7 @@ fn an_idempotency_key_repeated_in_a_batch_stores_one_task() {
 #[test]
 fn submit_together_writes_nothing_when_one_task_is_refused() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (mut queue, writes) = queue(&place);
         let before = queue.submit_task(&keyed("old", 1).app).unwrap();
         queue.submit_task(&keyed("older", 1).app).unwrap();
@@ -178,7 +178,7 @@ fn submit_together_writes_nothing_when_one_task_is_refused() {
 #[test]
 fn a_task_that_the_database_refuses_does_not_affect_the_others() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (queue, _) = queue(&place);
         place.poison();
         let mut tasks = vec![keyed("a", 1), keyed("b", 2), keyed("c", 3)];

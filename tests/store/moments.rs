@@ -26,7 +26,7 @@ fn store_with_its_clock(place: &Place) -> (Store, f64) {
 #[test]
 fn the_clock_of_the_store_decides_when_a_lease_expires() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (mut store, ahead) = store_with_its_clock(&place);
         let name = engine.name();
         let assert_from_now = |at: f64, seconds: f64| {

@@ -80,7 +80,7 @@ fn finish(task_id: &str, outcome: ops::Outcome, transition: &str) -> ops::Finish
 #[test]
 fn every_ended_task_has_one_notification() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let failed: Ending = Execution { exit_code: 7, detail: "a secret".into() }.into();
         let outcomes = [
@@ -188,7 +188,7 @@ fn verify(store: &mut Store) -> ops::Verified {
 #[test]
 fn a_requeued_task_has_no_notification() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         store.write(&submit_notifying("r")).unwrap();
         store.write(&claim("r", None, "w", "c")).unwrap();
@@ -201,7 +201,7 @@ fn a_requeued_task_has_no_notification() {
 #[test]
 fn a_conflicting_outbox_row_does_not_stop_a_task_from_ending() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         store.write(&submit_notifying("r")).unwrap();
         place.raw().run(
@@ -258,7 +258,7 @@ fn change_notification(
 fn only_declared_notification_transitions_apply_and_others_write_nothing() {
     use DispatchStatus::Acked;
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let mut raw = place.raw();
         let pairs =
@@ -355,7 +355,7 @@ fn a_consumer_acknowledges_a_notification_by_a_request() {
 #[test]
 fn of_sixteen_claims_of_a_notification_one_wins() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut first = with_a_notification(&place);
         let winners = |from: DispatchStatus, attempt: i32| {
             let taken = at_once(16, |number| {
@@ -425,7 +425,7 @@ fn a_failed_notification_is_retried_later_and_given_up_after_the_last_attempt() 
 #[test]
 fn outbox_rows_of_others_are_ignored() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = with_a_notification(&place);
         let mut raw = place.raw();
         raw.run(
@@ -476,7 +476,7 @@ fn the_hidden_offset_of_next_attempt_at_never_shows() {
 #[test]
 fn verify_names_a_missing_or_wrong_notification() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = with_a_notification(&place);
         let mut raw = place.raw();
         assert_eq!(verify(&mut store).faults, []);
@@ -509,7 +509,7 @@ fn a_command_that_is_not_allowed_is_refused_at_submit() {
 #[test]
 fn pruning_a_task_removes_its_notification_but_keeps_an_unsent_one() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = place.queue();
         let settings = TaskSettings { notify: Some(Notify::to(HOOK)), ..TaskSettings::default() };
         let ids = [0, 1, 2].map(|_| {

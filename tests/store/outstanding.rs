@@ -15,8 +15,7 @@ use crate::store::kit::{Watched, submit};
 #[test]
 fn a_task_claimed_during_the_count_of_outstanding_tasks_is_counted() {
     for engine in engines() {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         let mut on = Watched::new(&place);
         on.write(&submit("r"));
         let (mut raw, reads) = (place.raw(), Arc::new(AtomicUsize::new(0)));

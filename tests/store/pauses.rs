@@ -46,7 +46,7 @@ fn tick(queue: &mut Db, targets: &[&str]) -> Vec<String> {
 #[test]
 fn paused_tasks_are_not_claimed_and_the_others_are() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (mut queue, _clock) = place.manual_queue(Config::adr0071());
         for (kind, target) in [("agent", "host"), ("flow", "host"), ("flow", "daytona")] {
             queue.submit_task(&TaskApplication::new(kind, target)).unwrap();
@@ -80,7 +80,7 @@ fn paused_tasks_are_not_claimed_and_the_others_are() {
 #[test]
 fn many_paused_tasks_hide_no_task_behind_them() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (mut queue, clock) = place.manual_queue(Config::adr0071());
         let flow = queue.submit_task(&TaskApplication::new("flow", "host")).unwrap();
         let rows = "WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 6000)";
@@ -99,7 +99,7 @@ fn many_paused_tasks_hide_no_task_behind_them() {
 #[test]
 fn a_task_that_was_read_before_a_pause_cannot_be_claimed_after_it() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         store.write(&submit("r1")).unwrap();
         let queue = place.queue();
@@ -138,7 +138,7 @@ impl Drop for Done<'_> {
 #[test]
 fn nothing_is_claimed_after_a_pause_returns() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = place.queue();
         let (done, tried) = (AtomicBool::new(false), AtomicUsize::new(0));
         thread::scope(|scope| {
@@ -200,7 +200,7 @@ fn nothing_is_claimed_after_a_pause_returns() {
 #[test]
 fn a_pause_waits_for_claims_in_progress() {
     for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         store(&place).write(&submit("r1")).unwrap();
         let mut raw = place.raw();
         raw.run("BEGIN; UPDATE schedule_runs SET status = 'running' WHERE id = 'r1'");
@@ -230,7 +230,7 @@ fn a_pause_waits_for_claims_in_progress() {
 #[test]
 fn the_claim_itself_fails_on_a_paused_host() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let (queue, _clock) = place.manual_queue(Config::adr0071());
         let mut store = store(&place);
         for host in ["gpu1", "gpu10"] {

@@ -30,8 +30,7 @@ fn a_migrated_store_serves_every_hot_statement_by_an_index() {
 #[test]
 fn postgres_serves_every_hot_statement_by_an_index() {
     for engine in testkit::places::engines().into_iter().filter(|e| *e == Engine::Postgres) {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         check_empty_and_large(&place);
     }
 }

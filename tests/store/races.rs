@@ -17,7 +17,7 @@ use crate::store::kit::{
 #[test]
 fn of_sixteen_claims_of_one_task_one_wins() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         store(&place).write(&submit("r")).unwrap();
         let outcomes = at_once(16, |number| {
             let worker = format!("w{number}");
@@ -39,7 +39,7 @@ fn of_sixteen_claims_of_one_task_one_wins() {
 #[test]
 fn sixty_four_simultaneous_transitions_of_one_task_leave_a_consistent_history() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         store(&place).write(&submit("r")).unwrap();
         let applied = at_once(8, |thread| {
             let mut store = store(&place);
@@ -68,7 +68,7 @@ fn sixty_four_simultaneous_transitions_of_one_task_leave_a_consistent_history() 
 #[test]
 fn a_reaper_and_the_owner_end_a_task_once() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut first = store(&place);
         let rounds = 150;
         for row in 0..rounds {
@@ -140,7 +140,7 @@ fn a_reaper_and_the_owner_end_a_task_once() {
 #[test]
 fn no_attempt_is_lost_between_claims_reaping_and_requeueing() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         store(&place).write(&submit("r")).unwrap();
         let won = at_once(4, |thread| {
             let mut store = store(&place);
@@ -198,7 +198,7 @@ fn no_attempt_is_lost_between_claims_reaping_and_requeueing() {
 #[test]
 fn one_pass_reaps_all_expired_leases() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let config = leasehold::Config { max_lost_leases: 3, ..Default::default() };
         let mut queue: Db =
             place.queue_with(config, Arc::new(ManualClock::at(5_000.0)), Arc::new(RandomIds));
@@ -227,7 +227,7 @@ fn one_pass_reaps_all_expired_leases() {
 #[test]
 fn a_claim_of_an_expired_task_skips_the_task() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let mut late = submit("late");
         late.settings.when.expires = Some(1_000.5);
@@ -243,7 +243,7 @@ fn a_claim_of_an_expired_task_skips_the_task() {
 #[test]
 fn a_task_that_was_started_in_time_does_not_expire_when_its_worker_is_lost() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let mut task = submit("r");
         task.settings.when.expires = Some(1_500.0);
@@ -268,7 +268,7 @@ fn a_task_that_was_started_in_time_does_not_expire_when_its_worker_is_lost() {
 #[test]
 fn a_task_whose_start_was_changed_is_not_woken_at_the_old_time() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let mut task = submit("r");
         task.settings.when.not_before = Some(1_500.0);

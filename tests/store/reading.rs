@@ -43,7 +43,7 @@ fn reading_a_lionagi_store_migrates_nothing() {
 #[test]
 fn reading_works_while_another_program_holds_the_write_lock() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         place.queue().submit_task(&task()).unwrap();
         let mut other_program = place.raw();
         other_program.run(match engine {
@@ -59,8 +59,7 @@ fn reading_works_while_another_program_holds_the_write_lock() {
 #[test]
 fn a_store_opened_for_reading_refuses_every_write() {
     for engine in engines() {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         let before = snapshot(&mut place.raw());
         let mut reader = open(&place, Mode::Read).unwrap();
         let error = reader.submit_task(&task()).expect_err("it was opened for reading");

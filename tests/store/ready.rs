@@ -32,7 +32,7 @@ fn all_classes(store: &mut leasehold::store::Store) -> Vec<ReadyClass> {
 #[test]
 fn the_pages_of_queue_classes_cover_the_whole_queue() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let mut raw = place.raw();
         raw.run("BEGIN");
@@ -89,7 +89,7 @@ fn the_pages_of_queue_classes_cover_the_whole_queue() {
 #[test]
 fn the_class_of_a_command_names_it() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let mut raw = place.raw();
         for (number, args) in [
@@ -121,7 +121,7 @@ fn the_class_of_a_command_names_it() {
 #[test]
 fn tasks_with_truncated_capability_lists_are_compared_one_by_one() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = store(&place);
         let mut raw = place.raw();
         let long = "é".repeat(NAME_CHARS);

@@ -46,7 +46,7 @@ fn ask(queue: &mut Db, request: &TransitionRequest) -> Result<TransitionResult, 
 #[test]
 fn a_repeated_request_gets_its_first_answer() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = queue(&place);
         let id = queue.submit_task(&task()).unwrap();
         store(&place).write(&claim(&id, None, "w", "f")).unwrap();
@@ -73,7 +73,7 @@ fn a_repeated_request_gets_its_first_answer() {
 #[test]
 fn an_idempotency_key_belongs_to_one_transition_of_its_task() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = queue(&place);
         let (a, b) = (queue.submit_task(&task()).unwrap(), queue.submit_task(&task()).unwrap());
         let first = ask(&mut queue, &request(&a, Some("queued"), "running", "k")).unwrap();
@@ -112,7 +112,7 @@ fn an_idempotency_key_belongs_to_one_transition_of_its_task() {
 #[test]
 fn a_transition_that_does_not_apply_leaves_its_key_free() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = queue(&place);
         let id = queue.submit_task(&task()).unwrap();
         let before = snapshot(&mut place.raw());
@@ -130,7 +130,7 @@ fn a_transition_that_does_not_apply_leaves_its_key_free() {
 #[test]
 fn a_malformed_key_is_refused_and_adr0071_ignores_keys() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = queue(&place);
         let id = queue.submit_task(&task()).unwrap();
         let before = snapshot(&mut place.raw());
@@ -154,7 +154,7 @@ fn a_malformed_key_is_refused_and_adr0071_ignores_keys() {
 #[test]
 fn a_key_is_removed_with_its_task() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = queue(&place);
         let id = queue.submit_task(&task()).unwrap();
         let cancel = request(&id, None, "cancelled", "k");
@@ -197,7 +197,7 @@ fn ask_notification(
 #[test]
 fn notification_transitions_take_keys_as_task_transitions_do() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = queue(&place);
         place.raw().run(NOTIFICATION);
         let lost = ask_notification(&mut queue, Some("delivering"), "pending", "k").unwrap();
@@ -241,7 +241,7 @@ fn notification_transitions_take_keys_as_task_transitions_do() {
 #[test]
 fn simultaneous_notification_transitions_with_one_key_apply_once() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         queue(&place);
         place.raw().run(NOTIFICATION);
         let answers = at_once(8, |_| {
@@ -266,7 +266,7 @@ pub fn asks(url: &str) {
 #[test]
 fn sixty_four_requests_of_four_processes_with_one_key_apply_once() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         store(&place).write(&submit("r")).unwrap();
         let children = [(); 4].map(|()| Beside::start("ask", &place.url));
         let mut answers: BTreeMap<String, usize> = BTreeMap::new();
@@ -287,7 +287,7 @@ fn sixty_four_requests_of_four_processes_with_one_key_apply_once() {
 #[test]
 fn a_request_that_waited_for_its_own_repetition_applies_once() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         store(&place).write(&submit("r")).unwrap();
         let applied = at_once(8, |number| {
             let mut queue = queue(&place);

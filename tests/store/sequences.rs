@@ -222,7 +222,7 @@ type Checked = Result<(), TestCaseError>;
 
 impl Sequence {
     fn new(engine: Engine) -> Sequence {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let store = kit::store(&place);
         if engine == Engine::Sqlite {
             // Other tests check what a power cut does.

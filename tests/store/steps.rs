@@ -35,7 +35,7 @@ fn stored(queue: &mut Db) -> Vec<(i32, i32, Option<i32>)> {
 #[test]
 fn only_the_current_attempt_records_steps() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = place.queue();
         let mut store = crate::store::kit::store(&place);
         let mut record =
@@ -82,7 +82,7 @@ fn only_the_current_attempt_records_steps() {
 #[test]
 fn a_report_is_removed_with_its_worker() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut store = crate::store::kit::store(&place);
         let heartbeat = |trouble: &str| ops::Heartbeat {
             worker_id: "w".into(),

@@ -24,7 +24,7 @@ fn insert_ended_tasks(raw: &mut Raw) {
 #[test]
 fn no_call_changes_an_ended_task() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         let mut queue = place.queue();
         let mut store = store(&place);
         let mut raw = place.raw();
@@ -60,8 +60,7 @@ fn no_call_changes_an_ended_task() {
 #[test]
 fn raw_sql_cannot_change_an_ended_task_but_may_delete_it() {
     for engine in engines() {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         let mut raw = place.raw();
         insert_ended_tasks(&mut raw);
         let before = snapshot(&mut raw);
@@ -97,7 +96,7 @@ fn raw_sql_cannot_change_an_ended_task_but_may_delete_it() {
 #[test]
 fn the_table_itself_refuses_a_lease_without_an_expiry() {
     for engine in engines() {
-        let place = Place::new(engine);
+        let place = Place::with_store(engine);
         store(&place).write(&crate::store::kit::submit("r")).unwrap();
         let mut raw = place.raw();
         let invalid: &[&str] = match engine {

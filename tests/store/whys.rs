@@ -158,8 +158,7 @@ fn expected_short(found: &[leasehold::domain::why::Finding]) -> Option<Short> {
 #[test]
 fn list_and_why_never_disagree() {
     for engine in engines() {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         place.raw().run("INSERT INTO schedules (id) VALUES ('s1')");
         let (mut queue, _clock) = place.manual_queue(Config::adr0071());
         let mut runner = TestRunner::deterministic();
@@ -191,8 +190,7 @@ fn list_and_why_never_disagree() {
 #[test]
 fn explaining_a_page_of_tasks_takes_as_many_statements_as_one_task() {
     for engine in engines() {
-        let place = Place::new(engine);
-        drop(place.queue());
+        let place = Place::with_store(engine);
         let mut on = Watched::new(&place);
         let mut statements = |tasks: usize| {
             let ids: Vec<String> = (0..tasks).map(|number| format!("r{number}")).collect();

@@ -60,10 +60,13 @@ pub fn on_postgres(test: impl Fn(&Bench) + Sync) {
 
 fn on(engines: &[Engine], test: impl Fn(&Bench) + Sync) {
     let permit = engines.contains(&Engine::Postgres).then(PostgresPermit::take);
-    let server = permit.as_ref().map(|permit| permit.0.as_str());
+    let place = |engine| match (engine, &permit) {
+        (Engine::Postgres, Some(permit)) => Place::with_store_on(permit.0.clone()),
+        _ => Place::with_store(engine),
+    };
     std::thread::scope(|scope| {
         for engine in engines {
-            let body = || test(&Bench::at(Place::on_server(*engine, server)));
+            let body = || test(&Bench::at(place(*engine)));
             std::thread::Builder::new()
                 .name(engine.name().into())
                 .spawn_scoped(scope, body)
@@ -92,7 +95,7 @@ pub fn needing(token: &str, mut app: TaskApplication) -> TaskApplication {
 
 impl Bench {
     pub fn new(engine: Engine) -> Bench {
-        Bench::at(Place::new(engine))
+        Bench::at(Place::with_store(engine))
     }
 
     fn at(place: Place) -> Bench {

@@ -17,6 +17,7 @@ pub mod receiver;
 pub mod replay;
 pub mod skips;
 pub mod small_disk;
+mod templates;
 
 // `manual` is also compiled into the library's unit tests, where these traits have other paths.
 use leasehold::clock::Clock;

@@ -27,8 +27,9 @@ use leasehold::{Config, Error, NewTask, Queue, Submitter};
 use tempfile::TempDir;
 
 pub use crate::manual::{CountedIds, ManualClock};
-use crate::processes::STRETCH;
+use crate::processes::{STRETCH, located};
 use crate::skips::skip;
+use crate::templates;
 
 /// The first time of a manual clock.
 pub const NOW: f64 = 1_700_000_000.25;
@@ -82,44 +83,64 @@ pub struct Place {
     pub engine: Engine,
     pub url: String,
     pub dir: TempDir,
-    /// The URL of its server, and its schema there.
-    schema: Option<(String, String)>,
+    /// The URL of its server, and the statement that removes it there.
+    removal: Option<(String, String)>,
 }
 
-static PLACES: AtomicU32 = AtomicU32::new(0);
+fn unique_name() -> String {
+    static PLACES: AtomicU32 = AtomicU32::new(0);
+    format!("t{}_{}", std::process::id(), PLACES.fetch_add(1, Ordering::Relaxed))
+}
+
+pub(crate) fn with_schema(url: &str, schema: &str) -> String {
+    let joint = if url.contains('?') { '&' } else { '?' };
+    format!("{url}{joint}options=-csearch_path%3D{schema}")
+}
 
 impl Place {
+    /// A place without a store.
     pub fn new(engine: Engine) -> Place {
-        Place::on_server(engine, None)
+        if engine == Engine::Postgres {
+            return Place::in_new_schema(server());
+        }
+        let dir = TempDir::new().unwrap();
+        let url = format!("sqlite:{}", dir.path().join("queue.db").display());
+        Place { engine, url, dir, removal: None }
     }
 
-    /// The default server is that of `TEST_DATABASE_URL`.
-    pub(crate) fn on_server(engine: Engine, url: Option<&str>) -> Place {
-        let dir = TempDir::new().unwrap();
-        match engine {
-            Engine::Sqlite => {
-                let url = format!("sqlite:{}", dir.path().join("queue.db").display());
-                Place { engine, url, dir, schema: None }
-            }
-            Engine::Postgres => {
-                let number = PLACES.fetch_add(1, Ordering::Relaxed);
-                let schema = format!("t{}_{number}", std::process::id());
-                let server = url.map_or_else(server, str::to_owned);
-                let mut conn = PgConnection::establish(&server).unwrap();
-                conn.batch_execute(&format!(
-                    "DROP SCHEMA IF EXISTS {schema} CASCADE; CREATE SCHEMA {schema}"
-                ))
-                .unwrap();
-                let joint = if server.contains('?') { '&' } else { '?' };
-                let url = format!("{server}{joint}options=-csearch_path%3D{schema}");
-                Place { engine, url, dir, schema: Some((server, schema)) }
-            }
+    /// A place with an empty store.
+    pub fn with_store(engine: Engine) -> Place {
+        if engine == Engine::Postgres {
+            return Place::with_store_on(server());
         }
+        let place = Place::new(engine);
+        templates::copy_file(&place.dir.path().join("queue.db"));
+        place
+    }
+
+    pub(crate) fn with_store_on(server: String) -> Place {
+        if !templates::can_copy_databases() {
+            let place = Place::in_new_schema(server);
+            drop(place.queue());
+            return place;
+        }
+        let name = unique_name();
+        let url = templates::copy_database(&server, &name);
+        let removal = Some((server, format!("DROP DATABASE {name} WITH (FORCE)")));
+        Place { engine: Engine::Postgres, url, dir: TempDir::new().unwrap(), removal }
+    }
+
+    fn in_new_schema(server: String) -> Place {
+        let name = unique_name();
+        let drop = format!("DROP SCHEMA IF EXISTS {name} CASCADE");
+        Raw::connect(&server).unwrap().run(&format!("{drop}; CREATE SCHEMA {name}"));
+        let (url, dir) = (with_schema(&server, &name), TempDir::new().unwrap());
+        Place { engine: Engine::Postgres, url, dir, removal: Some((server, drop)) }
     }
 
     /// A command whose environment contains only this store and a home directory.
     pub fn command(&self, program: impl AsRef<OsStr>) -> Command {
-        let mut command = Command::new(program);
+        let mut command = Command::new(located(program.as_ref()));
         command.env_clear().env("LEASEHOLD_STORE", &self.url).env("HOME", self.dir.path());
         command.envs(std::env::vars_os().filter(|(name, _)| name == STRETCH.0));
         command.current_dir(self.dir.path()).stdin(Stdio::null());
@@ -185,25 +206,16 @@ impl Place {
     }
 
     pub fn try_raw(&self) -> diesel::ConnectionResult<Raw> {
-        match self.engine {
-            Engine::Sqlite => {
-                let path = self.url.strip_prefix("sqlite:").unwrap();
-                let mut conn = SqliteConnection::establish(path)?;
-                conn.batch_execute("PRAGMA busy_timeout = 60000; PRAGMA foreign_keys = ON")
-                    .unwrap();
-                Ok(Raw::Sqlite(conn))
-            }
-            Engine::Postgres => PgConnection::establish(&self.url).map(Raw::Postgres),
-        }
+        Raw::connect(&self.url)
     }
 }
 
 impl Drop for Place {
     fn drop(&mut self) {
-        if let Some((server, schema)) = &self.schema
-            && let Ok(mut conn) = PgConnection::establish(server)
+        if let Some((server, statement)) = &self.removal
+            && let Ok(mut raw) = Raw::connect(server)
         {
-            let _ = conn.batch_execute(&format!("DROP SCHEMA IF EXISTS {schema} CASCADE"));
+            let _ = raw.try_run(statement);
         }
     }
 }
@@ -340,6 +352,15 @@ pub enum Raw {
 }
 
 impl Raw {
+    pub(crate) fn connect(url: &str) -> diesel::ConnectionResult<Raw> {
+        let Some(path) = url.strip_prefix("sqlite:") else {
+            return PgConnection::establish(url).map(Raw::Postgres);
+        };
+        let mut conn = SqliteConnection::establish(path)?;
+        conn.batch_execute("PRAGMA busy_timeout = 60000; PRAGMA foreign_keys = ON").unwrap();
+        Ok(Raw::Sqlite(conn))
+    }
+
     pub fn run(&mut self, sql: &str) {
         self.try_run(sql).unwrap_or_else(|error| panic!("{error}: {sql}"));
     }

@@ -1,8 +1,9 @@
 //! Helpers for tests with real processes, and for tests that need a process of their own.
 
+use std::ffi::OsStr;
 use std::future::Future;
 use std::io::Write;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
@@ -51,6 +52,13 @@ pub fn write_program(path: &Path, contents: &str, mode: u32) {
         .unwrap();
     writer.stdin.take().unwrap().write_all(contents.as_bytes()).unwrap();
     assert!(writer.wait().unwrap().success());
+}
+
+/// The path of a program. To search for it with another environment, `Command` would fork the whole test process.
+pub(crate) fn located(program: &OsStr) -> PathBuf {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let mut candidates = std::env::split_paths(&path).map(|directory| directory.join(program));
+    candidates.find(|file| file.is_file()).unwrap_or_else(|| program.into())
 }
 
 /// The state letter, parent and group of a process.
