@@ -80,6 +80,8 @@ use_lionagi() {
     export LEASEHOLD_LIONAGI_PYTHON=$venv/bin/python LEASEHOLD_LIONAGI_VENV=$venv
 }
 
+use_linters() { python_tool linters ruff==0.17.8 mypy==2.5.0; }
+
 # Building for a test reuses the dependencies of the tests.
 build_program() { cargo test --locked --quiet --no-run --test idle --message-format json-render-diagnostics >"$ARTIFACTS"; }
 
