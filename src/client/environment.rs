@@ -39,12 +39,20 @@ pub(super) struct Renewed {
     warnings: Vec<String>,
     /// The variables that were taken from the caller.
     refilled: BTreeSet<String>,
+    /// Those that were empty there, as after a failed `export TOKEN=$(…)`.
+    empty: BTreeSet<String>,
     pub rechecks: Rechecks,
 }
 
 impl Renewed {
     pub fn open_files(&self) -> usize {
         self.snapshots.len()
+    }
+
+    fn note_refill(&mut self, name: &str, caller: Option<&Variables>) {
+        let value = caller.and_then(|caller| caller.get(OsStr::new(name)));
+        self.empty.extend(value.filter(|value| value.is_empty()).map(|_| name.into()));
+        self.refilled.insert(name.into());
     }
 }
 
@@ -100,7 +108,7 @@ impl Queue {
         caller: Option<&Variables>,
         renewed: &mut Renewed,
     ) -> Result<(), Error> {
-        renewed.refilled.extend(settings.refilled().map(Into::into));
+        settings.refilled().for_each(|name| renewed.note_refill(name, caller));
         let Some(old) = settings.snapshot.take() else { return Ok(()) };
         // A new machine may have its programs elsewhere.
         if let Some(own) = settings.shell.get_mut("PATH")
@@ -139,9 +147,10 @@ impl Queue {
             }
         };
         environment = environment.without(&settings.env);
-        renewed.refilled.extend(
-            caller.into_iter().flat_map(|caller| environment.refill(caller, &settings.env)),
-        );
+        for name in caller.into_iter().flat_map(|caller| environment.refill(caller, &settings.env))
+        {
+            renewed.note_refill(&name, caller);
+        }
         if let erased @ [_, ..] = &environment.erased()[..] {
             let names = erased.join(", ");
             let is_set =
@@ -170,7 +179,7 @@ impl Queue {
         id: Result<String, Error>,
         renewed: Renewed,
     ) -> Result<Queued, Error> {
-        let Renewed { snapshots, mut warnings, refilled, .. } = renewed;
+        let Renewed { snapshots, mut warnings, refilled, empty, .. } = renewed;
         let snapshots: Vec<Snapshot> =
             snapshots.into_iter().map(|(_, snapshot)| snapshot).collect();
         self.release(snapshots).await;
@@ -179,6 +188,9 @@ impl Queue {
             warnings
                 .push(format!("taken from this shell: {}", Vec::from_iter(refilled).join(", ")));
         }
+        warnings.extend(empty.iter().map(|name| {
+            format!("{name} is empty in this shell: if the task needs it, cancel the task, set {name} and try again")
+        }));
         Ok(Queued { id: id?, warnings })
     }
 

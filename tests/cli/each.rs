@@ -383,3 +383,15 @@ fn the_new_command_of_a_retry_gets_the_warnings_of_a_submit() {
     let said = home.ok("leasehold retry b --status cancelled -- echo {epoch:02d}-{lr:.2e}").err;
     assert_eq!(said.matches("{{lr:.2e}}").count(), 1, "{said}");
 }
+
+#[test]
+fn a_retry_warns_once_of_each_token_that_has_become_empty() {
+    let home = Home::new();
+    home.ok(
+        "export A_TOKEN=old B_TOKEN=old C_TOKEN=old
+        leasehold add --name b --each n=1,2 --env A_TOKEN=$A_TOKEN -- echo {n}; leasehold cancel b",
+    );
+    let said = home.ok("A_TOKEN= B_TOKEN= C_TOKEN=new leasehold retry b --status cancelled").err;
+    let warnings = ["A", "B", "C"].map(|it| said.matches(&format!("{it}_TOKEN is empty")).count());
+    assert_eq!(warnings, [1, 1, 0], "{said}");
+}

@@ -148,7 +148,7 @@ fn settings_that_no_worker_can_apply_are_refused_at_submit() {
         let missing = bench.file("missing");
         let cases: [(&[&str], &str); 9] = [
             (&["--cwd", "relative"], "no directory"),
-            (&["--env", "NOVALUE"], "no '='"),
+            (&["--env", "NOVALUE"], "is not set"),
             (&["--env", "A=1", "--env", "A=2"], "twice"),
             (&["--env", "=1"], "not empty"),
             (&["--nofile", "0"], "from 1"),

@@ -331,7 +331,7 @@ pub(crate) fn variables(given: &[String]) -> Result<BTreeMap<String, String>, Fa
                 // The word is not shown: it may be a secret whose name was forgotten.
                 Err(_) => {
                     return Err(Failure::Refused(format!(
-                        "--env number {} has no '=', and this environment has no such variable in UTF-8: give NAME=VALUE",
+                        "--env number {} names a variable that is not set, or not UTF-8: export it, or give NAME=VALUE",
                         index + 1
                     )));
                 }
