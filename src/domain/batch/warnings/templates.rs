@@ -2,6 +2,7 @@
 
 use super::Usage;
 use crate::domain::batch::placeholder::{Placeholder, braced};
+use crate::domain::text::placeholders::{Piece, pieces};
 
 pub(super) fn find<'a>(usage: &'a Usage<'_>) -> impl Iterator<Item = String> + 'a {
     let before = [""].into_iter().chain(usage.texts.iter().map(String::as_str));
@@ -14,7 +15,7 @@ pub(super) fn find<'a>(usage: &'a Usage<'_>) -> impl Iterator<Item = String> + '
         let arguments = arguments.unwrap_or_else(|| vec![text.clone()]);
         arguments.into_iter().filter_map(move |argument| {
             let texts = braced(&argument).map(|it| it.text).filter(|it| outside.contains(it));
-            warning(usage, texts)
+            warning(usage, texts).or_else(|| of_doubled_braces(usage, &argument))
         })
     })
 }
@@ -33,6 +34,20 @@ fn warning<'a>(usage: &Usage<'_>, texts: impl Iterator<Item = &'a str>) -> Optio
     Some(format!(
         "{{{first}}} is filled, but {{{open}}} in the same argument is not: if it is all the program's own template, write {}",
         doubled.join(" and ")
+    ))
+}
+
+/// Only the braces of a column are escaped by doubling, unlike in Python.
+fn of_doubled_braces(usage: &Usage<'_>, argument: &str) -> Option<String> {
+    let doubled = pieces(argument).filter_map(|(piece, _)| match piece {
+        Piece::Escaped(text) => Some(text),
+        _ => None,
+    });
+    let (columns, others): (Vec<&str>, Vec<&str>) =
+        doubled.partition(|text| usage.columns.find(text, false).is_some());
+    let other = columns.first().and(others.into_iter().find(|text| is_formatted_name(text)))?;
+    Some(format!(
+        "{{{{{other}}}}} keeps its double braces, since it is not a column: for single ones, write {{{other}}}"
     ))
 }
 
