@@ -46,6 +46,16 @@ fn only_a_value_that_could_execute_is_refused() {
         ("make CFLAGS={x}", "$(shell id)", Refused),
         ("make CFLAGS={x}", "${shell id}", Refused),
         ("make CFLAGS={x}", "-g; id", Refused),
+        ("make LDFLAGS={x}", "-Wl,-rpath,$ORIGIN", Warned),
+        ("env CFLAGS={x} make", "-O2 -g", Passed),
+        ("env CFLAGS={x} make", "-g; id", Warned),
+        ("env -u CC CFLAGS={x} nice gmake", "$5", Warned),
+        ("env CFLAGS={x} sh -c 'cd src && make'", "$(shell id)", Warned),
+        ("sh -c 'CFLAGS={x} make'", "`id`", Warned),
+        ("sh -c 'export CFLAGS={x}; make'", "-g; id", Warned),
+        ("sh -c 'CFLAGS={x}; export CFLAGS; make'", "-g; id", Warned),
+        ("sh -c 'make && TITLE={x} ./run'", "a; b", Passed),
+        ("env TITLE={x} ./run make", "a; b", Passed),
         ("ssh host ls {x}", "-l -a", Warned),
         ("ssh host ls {x}", "~/data/*.csv", Warned),
         ("ssh host ls {x}", "$HOME/it's", Warned),
@@ -271,6 +281,24 @@ fn a_variable_carries_any_value_unless_a_command_evaluates_it() {
             assert_eq!(batch.tasks().unwrap().next().unwrap().is_ok(), is_accepted, "{spec}");
         }
     }
+}
+
+#[test]
+fn a_harmless_value_does_not_hide_the_warning_about_one_that_make_could_run() {
+    let warnings = |command: &str, trust_values: bool| {
+        let spec = json!({"command": command, "cwd": "/", "env": {"X": "{x}"}, "trust_values": trust_values});
+        let template = NewTask::try_from(Spec::from_json(&spec.to_string()).unwrap()).unwrap();
+        let values = Parameters::list("x", ["-O2 -g", "$5", "$6", "a; id", "b; id"]).unwrap();
+        let batch = NewBatch::new(template, values);
+        assert!(batch.tasks().unwrap().all(|task| task.is_ok()), "{spec}");
+        batch.warnings()
+    };
+    for command in ["make", r#"make CFLAGS="$X""#] {
+        let seen = warnings(command, false);
+        assert!(matches!(&seen[..], [a, b] if a.contains("$5") && b.contains("a; id")), "{seen:?}");
+        assert_eq!(warnings(command, true), [""; 0]);
+    }
+    assert_eq!(warnings("./build", false), [""; 0]);
 }
 
 /// Each prints the value once, in brackets.

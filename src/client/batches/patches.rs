@@ -87,7 +87,7 @@ impl Patches {
         });
         let fields = Parsed::of(&self.spec, columns, false).fields;
         let fields = fields.ok().filter(|_| self.spec.trust_values != Some(true));
-        all.extend(fields.iter().flatten().find_map(|field| field.warning(&parameters)));
+        all.extend(Template::warnings(&fields.unwrap_or_default(), &parameters));
         all
     }
 

@@ -12,5 +12,5 @@ mod quote;
 mod trace;
 mod word;
 
-pub(super) use quote::Quoting;
+pub(super) use quote::{Change, Quoting};
 pub(crate) use trace::Tracer;

@@ -1,7 +1,10 @@
 //! A text with placeholders such as `{lr}`.
 
+use std::collections::HashSet;
+use std::mem::discriminant;
+
 use super::placeholder::{Columns, Placeholder, scan};
-use super::shell::{Quoting, Tracer};
+use super::shell::{Change, Quoting, Tracer};
 use super::{BatchRefusal, MAX_ROW_BYTES, Parameters};
 use crate::domain::text::json;
 use crate::domain::text::placeholders::Piece;
@@ -142,20 +145,20 @@ impl Template {
         values.fold(literal.saturating_mul(count), usize::saturating_add)
     }
 
-    /// Warns of the first value that is harmless, but may not arrive as it is.
-    pub fn warning(&self, parameters: &Parameters) -> Option<String> {
-        let exposed = || self.parts.iter().zip(&self.quotings).filter(|(_, it)| it.has_hazards());
-        exposed().next()?;
-        (0..parameters.count()).find_map(|index| {
+    /// Warns of values that are accepted, but may not arrive as they are: the first for each kind of change.
+    pub fn warnings(templates: &[Template], parameters: &Parameters) -> Vec<String> {
+        let parts = templates.iter().flat_map(|it| it.parts.iter().zip(&it.quotings));
+        let exposed: Vec<_> = parts.filter(|(_, quoting)| quoting.is_exposed()).collect();
+        let (mut warnings, mut seen) = (Vec::new(), HashSet::new());
+        for index in (0..parameters.count()).take_while(|_| !exposed.is_empty()) {
             let row = parameters.row(index);
-            exposed().find_map(|((_, placeholder), quoting)| {
+            warnings.extend(exposed.iter().filter_map(|((_, placeholder), quoting)| {
                 let value = placeholder.apply(row.get(placeholder.column)?).ok()?;
-                let (place, value) = (quoting.changes(&value)?, placeholder.shown(&value));
-                Some(format!(
-                    "the value \"{value}\" cannot be quoted {place}, so it may be split or expanded: if it must arrive whole, add quotes there"
-                ))
-            })
-        })
+                let change = quoting.change(&value).filter(|it| seen.insert(discriminant(it)))?;
+                Some(warning(change, &placeholder.shown(&value)))
+            }));
+        }
+        warnings
     }
 
     /// `added` counts the bytes that values have added to the task.
@@ -191,6 +194,20 @@ impl Template {
         }
         text.push_str(&self.end);
         Ok(if assignments.is_empty() { text } else { assignments + &text })
+    }
+}
+
+fn warning(change: Change, value: &str) -> String {
+    match change {
+        Change::Split(place) => format!(
+            "the value \"{value}\" cannot be quoted {place}, so it may be split or expanded: if it must arrive whole, add quotes there"
+        ),
+        Change::ExpandedByMake => format!(
+            "make may expand the $ in the value \"{value}\": write $$ to pass it on to the recipe's shell"
+        ),
+        Change::RunByMake => format!(
+            "make may run a part of the value \"{value}\" as a command, unless it is only in the environment, and the recipe reads it as \"$$NAME\" rather than $(NAME)"
+        ),
     }
 }
 

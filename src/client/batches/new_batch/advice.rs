@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::{NewBatch, visit};
 use crate::client::NewTask;
-use crate::domain::batch::{Columns, warnings};
+use crate::domain::batch::{Columns, Template, warnings};
 use crate::domain::notation::abridged;
 use crate::domain::settings::TaskSettings;
 
@@ -33,7 +33,7 @@ impl NewBatch {
         let fields = self.fields().ok().filter(|_| !self.template.settings.options().trust_values);
         shared
             .into_iter()
-            .chain(fields.iter().flatten().find_map(|field| field.warning(&self.parameters)))
+            .chain(Template::warnings(&fields.unwrap_or_default(), &self.parameters))
             .chain(warnings(&texts(&self.template), &self.parameters, &is_variable))
             .collect()
     }

@@ -51,10 +51,12 @@ impl Flows {
         let mut seen = HashSet::new();
         while let Some((source, hazard)) = self.hazards.pop() {
             if let Source::Placeholder(index) = source {
-                let known = &mut self.quotings[index].hazards;
+                let quoting = &mut self.quotings[index];
                 let applies = hazard.is_certain || !self.in_environment.contains(&index);
-                if applies && !known.contains(&hazard) {
-                    known.push(hazard);
+                if hazard == Hazard::MAKE_ENVIRONMENT {
+                    quoting.is_inherited_by_make = true;
+                } else if applies && !quoting.hazards.contains(&hazard) {
+                    quoting.hazards.push(hazard);
                 }
             } else if let Some(contents) = self.contents.get(&source)
                 && seen.insert((source, hazard))

@@ -125,6 +125,10 @@ impl Hazard {
     pub const SPLIT: Hazard =
         Hazard::doubt("through a $NAME or $(…) that has no double quotes around it")
             .read_as(Reading::Split, Accepts::Word);
+    /// The variables of make are usually lists of options.
+    pub const MAKE: Hazard = Hazard::doubt("for make, which pastes it into commands").in_text();
+    /// Never a reason to refuse, since a Makefile can read its environment safely.
+    pub const MAKE_ENVIRONMENT: Hazard = Hazard::doubt("in the environment of make").in_text();
 
     pub const fn code(place: &'static str) -> Hazard {
         Hazard { accepts: Accepts::Word, reading: Reading::Shell, place, is_certain: true }

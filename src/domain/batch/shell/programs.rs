@@ -7,6 +7,7 @@ use super::hazard::{Accepts, Hazard, Reading};
 use super::word::{EXPANSION, Source, VALUE, Word, is_in, sources};
 
 pub(super) const SHELLS: &str = "sh bash rbash dash zsh ksh mksh ash hush yash posh";
+pub(super) const MAKES: &str = "make gmake";
 /// They print the contents of the files that they get, rather than their names.
 pub(super) const READERS: &str =
     "cat zcat gzip gunzip xz zstd bzip head tail grep sort uniq cut base";
@@ -69,7 +70,8 @@ pub(super) fn is_known(name: &str) -> bool {
     runs_others(name)
         || is_distinctive(name)
         || is_in(TAKE_SCRIPTS, name)
-        || is_in("make gmake git scp rsync tar", name)
+        || is_in(MAKES, name)
+        || is_in("git scp rsync tar", name)
         || flags_of(&LINE_FLAGS, name).is_some()
 }
 
@@ -130,17 +132,13 @@ pub(super) fn trace(name: &str, arguments: &[Word], flows: &mut Flows) {
     for (before, word) in pairs(arguments) {
         let follows = |options| before.is_some_and(|before| is_in(options, &before.text));
         let is_line = match name {
-            "make" | "gmake" => !follows("-C -f"),
+            _ if is_in(MAKES, name) => !follows("-C -f"),
             "git" => is_foreach || follows("-x") || word.text.contains("=!"),
             "scp" | "rsync" => follows("-e -o") || word.text.contains(':'),
             "tar" => follows("-I") || word.text.contains("exec="),
             _ => false,
         };
-        // The variables of make are usually lists of options.
-        let hazard = match name {
-            "make" | "gmake" => Hazard::doubt("for make, which pastes it into commands").in_text(),
-            _ => Hazard::doubt(LINE.place),
-        };
+        let hazard = if is_in(MAKES, name) { Hazard::MAKE } else { Hazard::doubt(LINE.place) };
         flows.expose(word.sources().filter(|_| is_line), hazard);
     }
 }

@@ -37,6 +37,15 @@ pub(super) struct Position {
     pub is_in_test: bool,
 }
 
+/// How a value that is not refused may still fail to arrive as it is.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Change {
+    /// It may be split or expanded at this place.
+    Split(&'static str),
+    ExpandedByMake,
+    RunByMake,
+}
+
 /// How to write the values of one placeholder.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Quoting {
@@ -44,6 +53,7 @@ pub(crate) struct Quoting {
     pub(super) positions: Vec<Position>,
     /// The places that its value reaches.
     pub(super) hazards: Vec<Hazard>,
+    pub(super) is_inherited_by_make: bool,
     pub(super) around: Surroundings,
     /// The words after each `<<` in its argument. They may end a here-document, also in code that we do not parse.
     pub(super) delimiters: Arc<[String]>,
@@ -62,15 +72,21 @@ impl Quoting {
         of_shells.chain(known.copied()).any(|hazard| hazard.could_execute(value, self.around))
     }
 
-    pub fn has_hazards(&self) -> bool {
-        !self.hazards.is_empty()
+    pub fn is_exposed(&self) -> bool {
+        !self.hazards.is_empty() || self.is_inherited_by_make
     }
 
-    /// The place where a value may be split or expanded.
-    pub fn changes(&self, value: &str) -> Option<&'static str> {
+    pub fn change(&self, value: &str) -> Option<Change> {
+        if self.is_inherited_by_make && Hazard::MAKE.could_execute(value, self.around) {
+            return Some(Change::RunByMake);
+        }
+        let reaches_make = self.is_inherited_by_make || self.hazards.contains(&Hazard::MAKE);
+        if reaches_make && value.split("$$").any(|part| part.contains('$')) {
+            return Some(Change::ExpandedByMake);
+        }
         let is_known = self.hazards.iter().any(|hazard| hazard.is_certain);
         let mut likely = self.hazards.iter().filter(|hazard| hazard.is_certain == is_known);
-        likely.find(|hazard| hazard.may_change(value)).map(|hazard| hazard.place)
+        likely.find(|hazard| hazard.may_change(value)).map(|hazard| Change::Split(hazard.place))
     }
 
     /// The text for the placeholder with this index. `assignments` go before the line. A value that `is_trusted` may execute
@@ -89,7 +105,7 @@ impl Quoting {
         if let Some(hazard) = self.hazards.iter().find(|it| it.could_execute(value, self.around)) {
             refuse(hazard.place)?;
         }
-        if self.has_hazards() && self.delimiters.iter().any(|delimiter| delimiter == value) {
+        if !self.hazards.is_empty() && self.delimiters.iter().any(|delimiter| delimiter == value) {
             refuse(ENDS_DOCUMENT)?;
         }
         let may_end = self.partial_delimiters.iter().any(|delimiter| delimiter.contains(value));

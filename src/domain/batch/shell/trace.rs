@@ -4,7 +4,7 @@ use super::builtins;
 use super::flows::Flows;
 use super::hazard::{Hazard, Surroundings};
 use super::parse::{Command, parse};
-use super::programs::{self, SHELLS, WRAPPERS, expose_phrase, expose_script};
+use super::programs::{self, MAKES, SHELLS, WRAPPERS, expose_phrase, expose_script};
 use super::quote::Quoting;
 use super::word::{EXPANSION, Source, VALUE, Word, is_in, name_at, sources, variable};
 
@@ -60,6 +60,7 @@ impl Tracer {
         let word = self.word(parts);
         self.flows.in_environment.extend(&word.placeholders);
         self.flows.store(variable(name), word.sources());
+        self.flows.store(Source::Environment, [variable(name)]);
     }
 
     /// One quoting for each placeholder, in the order in which they were added.
@@ -143,6 +144,7 @@ impl Tracer {
                 self.flows.store(variable(name), word.sources());
             }
         }
+        trace_environment(words, &mut self.flows);
         let words = &words[program_in(words)..];
         let [program, arguments @ ..] = words else { return };
         let (name, flows) = (program.program(), &mut self.flows);
@@ -233,6 +235,25 @@ impl Tracer {
             expose_script(arguments.get(at).filter(|_| !reads_input), &mut self.flows);
         }
         (has_line && at < arguments.len()).then_some(at)
+    }
+}
+
+/// Follows values into the environment, whose variables make treats as its own.
+fn trace_environment(words: &[Word], flows: &mut Flows) {
+    let start = program_in(words);
+    let Some(name) = words.get(start).map(Word::program) else { return };
+    if name == "export" {
+        let names = words[start + 1..].iter().map(|word| variable(name_at(&word.text)));
+        return flows.store(Source::Environment, names);
+    }
+    let words = if programs::runs_others(name) { words } else { &words[..=start] };
+    let inherits = |word: &Word| {
+        word.assigned().is_none() && [MAKES, SHELLS].iter().any(|it| is_in(it, word.program()))
+    };
+    let Some(at) = words.iter().position(inherits) else { return };
+    flows.store(Source::Environment, words[..at].iter().filter_map(Word::assigned).map(variable));
+    if is_in(MAKES, words[at].program()) {
+        flows.expose([Source::Environment], Hazard::MAKE_ENVIRONMENT);
     }
 }
 

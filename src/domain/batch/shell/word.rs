@@ -10,6 +10,8 @@ pub(super) const EXPANSION: char = '\u{1}';
 pub(super) enum Source {
     Placeholder(usize),
     Variable(String),
+    /// Any variable that programs inherit.
+    Environment,
     /// The right side of `declare NAME=…`, which bash parses again if NAME is an array.
     Declared(String),
     File(String),
