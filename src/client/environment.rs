@@ -1,6 +1,6 @@
 //! Saves and renews the environment snapshots of tasks.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ffi::OsStr;
 use std::io;
 use std::path::Path;
@@ -9,6 +9,7 @@ use super::Queue;
 use super::validate::Rechecks;
 use crate::agents::Agent;
 use crate::domain::limit::used;
+use crate::domain::notation::abridged;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::environment::{
@@ -41,6 +42,8 @@ pub(super) struct Renewed {
     refilled: BTreeSet<String>,
     /// Those that were empty there, as after a failed `export TOKEN=$(…)`.
     empty: BTreeSet<String>,
+    /// Those that are known to have changed, with the names of the tasks that had another value.
+    changed: BTreeMap<String, BTreeSet<String>>,
     pub rechecks: Rechecks,
 }
 
@@ -108,7 +111,13 @@ impl Queue {
         caller: Option<&Variables>,
         renewed: &mut Renewed,
     ) -> Result<(), Error> {
-        settings.refilled().for_each(|name| renewed.note_refill(name, caller));
+        for (name, is_changed) in settings.refilled() {
+            renewed.note_refill(name, caller);
+            if is_changed {
+                let task = settings.name.as_deref().unwrap_or("an earlier task");
+                renewed.changed.entry(name.into()).or_default().insert(task.into());
+            }
+        }
         let Some(old) = settings.snapshot.take() else { return Ok(()) };
         // A new machine may have its programs elsewhere.
         if let Some(own) = settings.shell.get_mut("PATH")
@@ -179,11 +188,18 @@ impl Queue {
         id: Result<String, Error>,
         renewed: Renewed,
     ) -> Result<Queued, Error> {
-        let Renewed { snapshots, mut warnings, refilled, empty, .. } = renewed;
+        let Renewed { snapshots, mut warnings, mut refilled, empty, changed, .. } = renewed;
         let snapshots: Vec<Snapshot> =
             snapshots.into_iter().map(|(_, snapshot)| snapshot).collect();
         self.release(snapshots).await;
         warnings.dedup();
+        for (name, tasks) in changed {
+            refilled.remove(&name);
+            warnings.push(format!(
+                "warning: taken from this shell: {name}, but {} had another value; to keep that value, cancel and try again with --env",
+                abridged(&Vec::from_iter(tasks).join(", "))
+            ));
+        }
         if !refilled.is_empty() {
             warnings
                 .push(format!("taken from this shell: {}", Vec::from_iter(refilled).join(", ")));

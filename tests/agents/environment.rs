@@ -167,6 +167,32 @@ fn a_value_that_equalled_the_shells_is_refilled_and_named_once() {
 }
 
 #[test]
+fn a_refill_that_changes_a_setting_names_the_tasks_that_had_another_value() {
+    on_engines(|bench| {
+        for model in ["small", "large"] {
+            let variable = format!("MODEL={model}");
+            let add = ["add", "-n", model, "--env", &variable, "--env", "TOKEN=old", "true"];
+            with(bench, &format!("{variable} TOKEN=old"), &add);
+        }
+        with(bench, "MODEL=x", &["add", "-n", "b", "--each", "n=1,2", "--env", "MODEL=x", ": {n}"]);
+        run(bench, &["edit", "small", "--timeout", "1h"]);
+        let warnings = |shell: &str, tasks: &[&str]| {
+            run(bench, &[&["cancel"][..], tasks].concat());
+            let said = with(bench, shell, &[&["retry"][..], tasks].concat()).1;
+            assert_eq!(said.matches("MODEL").count(), 1, "{said}");
+            said.lines().filter(|line| line.contains("warning")).collect::<String>()
+        };
+        let said = warnings("MODEL=large TOKEN=new", &["small", "large"]);
+        assert!(said.contains("small") && !said.contains("large"), "{said}");
+        assert!(!said.contains("TOKEN"), "{said}");
+        assert_eq!(warnings("MODEL=large TOKEN=newer", &["small", "large"]), "");
+        assert_has(warnings("MODEL=huge TOKEN=newer", &["large"]), "large");
+        assert_eq!(warnings("MODEL=x", &["b.1"]), "");
+        assert_has(warnings("MODEL=y", &["b.1", "b.2"]), "b.1, b.2");
+    });
+}
+
+#[test]
 fn harmless_settings_outlast_their_task() {
     on_engines(|bench| {
         let flags = ["--env=OMP_NUM_THREADS=1", "--env=WANDB_MODE", "--env=RUST_LOG=app::db=debug"];

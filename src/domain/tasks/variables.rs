@@ -2,16 +2,21 @@
 //!
 //! The stored settings have a placeholder for each value, which earlier releases ignore. It is `***` for a value that was copied
 //! from the submitter's shell, and `***SALT:HASH` for one that was spelled out. The hash is short, since it only has to catch an
-//! accident. A harmless setting is stored as it is, or as `***=VALUE` if it was copied.
+//! accident. A harmless setting is stored as it is, or as `***=VALUE` if it was copied. A value that was spelled out, equalled
+//! the shell's and does not look secret has `***~HASH`: it counts as copied, but a retry can warn that it has changed.
 
 use sha2::{Digest, Sha256};
 
 use super::settings::TaskSettings;
-use crate::domain::text::secret::HIDDEN;
+use crate::domain::text::secret::{HIDDEN, is_secret, masked};
 
 /// Prefixes of entries in `parameter_env`, since `TaskSettings` cannot gain a field. These entries are never stored.
 const COPIED: &str = "=copied=";
 const REFILLED: &str = "=refilled=";
+/// The value of a [`COPIED`] entry whose variable gets a fingerprint, and the start of that fingerprint.
+const COMPARED: &str = "***~";
+/// The value of a [`REFILLED`] entry whose variable had another fingerprint.
+const CHANGED: &str = "changed";
 
 /// The variables whose values are kept, besides those that end with `_THREADS`. docs/reference/configuration.md lists them.
 const HARMLESS: [&str; 12] = [
@@ -50,10 +55,15 @@ impl TaskSettings {
         let is_equal = |(name, value): &(&String, &String)| {
             in_shell(name).as_ref() == Some(value)
                 && !is_harmless(name, value)
-                && self.refilled().all(|refilled| refilled != *name)
+                && !self.is_copied(name)
+                && self.refilled().all(|(refilled, _)| refilled != *name)
         };
-        let names: Vec<String> = self.env.iter().filter(is_equal).map(|it| it.0.clone()).collect();
-        self.mark_copied(names);
+        let mark = |(name, value): (&String, &String)| {
+            let is_compared = !is_secret(name) && masked(value) == *value;
+            ([COPIED, name].concat(), if is_compared { COMPARED.into() } else { String::new() })
+        };
+        let marks: Vec<_> = self.env.iter().filter(is_equal).map(mark).collect();
+        self.parameter_env.extend(marks);
     }
 
     pub(crate) fn is_copied(&self, name: &str) -> bool {
@@ -67,6 +77,9 @@ impl TaskSettings {
             if let Some(kept) = value.strip_prefix(HIDDEN).and_then(|it| it.strip_prefix('=')) {
                 *value = kept.into();
                 copied.push(name.clone());
+            } else if value.starts_with(COMPARED) {
+                self.parameter_env.insert([COPIED, name].concat(), COMPARED.into());
+                erased.push(name.clone());
             } else if !is_harmless(name, value) {
                 let is_copied = value == HIDDEN && !self.parameter_env.contains_key(name);
                 copied.extend(is_copied.then(|| name.clone()));
@@ -90,13 +103,14 @@ impl TaskSettings {
     pub(crate) fn seal(&mut self, task_id: &str) {
         let salt = self.batch.as_deref().unwrap_or(task_id);
         for (name, value) in &mut self.env {
-            let is_copied = self.parameter_env.contains_key(&[COPIED, name].concat());
-            *value = match (is_copied, is_harmless(name, value)) {
+            let copied = self.parameter_env.get(&[COPIED, name].concat());
+            *value = match (copied.map(String::as_str), is_harmless(name, value)) {
                 _ if self.parameter_env.contains_key(name) => HIDDEN.into(),
-                (true, true) => format!("{HIDDEN}={value}"),
-                (true, false) => HIDDEN.into(),
-                (false, true) => continue,
-                (false, false) => placeholder(salt, name, value),
+                (Some(_), true) => format!("{HIDDEN}={value}"),
+                (Some(COMPARED), false) => fingerprint(name, value),
+                (Some(_), false) => HIDDEN.into(),
+                (None, true) => continue,
+                (None, false) => placeholder(salt, name, value),
             };
         }
     }
@@ -134,15 +148,24 @@ impl TaskSettings {
         if self.was_given(name, value) == Some(false) {
             return false;
         }
-        self.env.insert(name.into(), value.into());
-        self.parameter_env.insert([REFILLED, name].concat(), String::new());
+        let old = self.env.insert(name.into(), value.into()).unwrap_or_default();
+        let is_changed = old.starts_with(COMPARED) && old != fingerprint(name, value);
+        let mark = if is_changed { CHANGED } else { "" };
+        self.parameter_env.insert([REFILLED, name].concat(), mark.into());
         true
     }
 
-    /// The variables that [`refill`](Self::refill) has set.
-    pub(crate) fn refilled(&self) -> impl Iterator<Item = &str> {
-        self.parameter_env.keys().filter_map(|key| key.strip_prefix(REFILLED))
+    /// The variables that [`refill`](Self::refill) has set, each with whether it is known to have changed.
+    pub(crate) fn refilled(&self) -> impl Iterator<Item = (&str, bool)> {
+        let marks = self.parameter_env.iter();
+        marks.filter_map(|(key, mark)| Some((key.strip_prefix(REFILLED)?, mark == CHANGED)))
     }
+}
+
+/// It has no colon, so earlier releases accept any value for it.
+fn fingerprint(name: &str, value: &str) -> String {
+    let hash = Sha256::digest([name, value].join("\0"));
+    format!("{COMPARED}{:02x}{:02x}", hash[0], hash[1])
 }
 
 fn placeholder(salt: &str, name: &str, value: &str) -> String {
