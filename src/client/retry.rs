@@ -16,6 +16,7 @@ use super::environment::{Queued, Renewed};
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
 use super::{Draft, NewTask, Queue};
+use crate::domain::batch::Columns;
 use crate::domain::pruning::Pruning;
 use crate::domain::reason::ReasonCode;
 use crate::domain::redrive::{NewTry, REMOVED, RedriveRefusal};
@@ -419,6 +420,7 @@ impl Queue {
                 options.env.iter().filter(|(name, value)| old.was_given(name, value) == Some(true));
             restated.extend(same.map(|(name, _)| name.clone()));
         }
+        report.warnings.extend(self.unfilled_variables(roots, options).await?);
         let filled = roots.keys().filter(|_| patches.as_ref().is_some_and(Patches::has_braces));
         let (members, batches) = self.read(members_among(filled.cloned().collect())).await?;
         for (id, batch) in &batches {
@@ -495,6 +497,30 @@ impl Queue {
         let at = self.shared.clock.now();
         let operation = RetryTasks { roots: checked_roots, copies: Arc::new(copies), at };
         Ok(Prepared { operation, tasks, refusals })
+    }
+
+    /// Warns of variables that name a column. They stay text, since one may restate a template of the task's own program.
+    async fn unfilled_variables(
+        &self,
+        roots: &HashMap<String, bool>,
+        options: &RetryOptions,
+    ) -> Result<Vec<String>, Error> {
+        let mut warnings = Vec::new();
+        if !options.env.values().any(|value| value.contains('{')) {
+            return Ok(warnings);
+        }
+        let (_, batches) = self.read(members_among(roots.keys().cloned().collect())).await?;
+        for batch in batches.values() {
+            let names: Vec<String> =
+                serde_json::from_str(&batch.column_names.0).unwrap_or_default();
+            let columns = Columns::new(&names);
+            let unfilled =
+                options.env.iter().filter(|it| !columns.placeholders_in(it.1).is_empty());
+            warnings.extend(unfilled.map(|(name, _)| {
+                format!("warning: the placeholder in {name} is passed as text: to fill it, cancel and retry with a command that begins with `env {name}=…`")
+            }));
+        }
+        Ok(warnings)
     }
 
     /// Builds and checks the new task for a selected task, which has `changes`, or for a dependent.

@@ -385,6 +385,18 @@ fn the_new_command_of_a_retry_gets_the_warnings_of_a_submit() {
 }
 
 #[test]
+fn a_retry_warns_that_it_does_not_fill_its_variables() {
+    let home = Home::new();
+    home.ok("leasehold add --name b --each lr=1,2 -- echo {lr}; leasehold cancel b");
+    let retry = "leasehold retry b --status cancelled --env RATE={lr} --env OWN={step}";
+    let said = home.ok(retry).err;
+    assert!(said.matches("env RATE=").count() == 1 && !said.contains("OWN"), "{said}");
+    home.ok(&format!("leasehold cancel b; {retry} -- env RATE={{lr}} printenv RATE OWN"));
+    home.work();
+    assert_eq!(home.ok("leasehold log b.2").out, "2\n{step}\n");
+}
+
+#[test]
 fn a_retry_warns_once_of_each_token_that_has_become_empty() {
     let home = Home::new();
     home.ok(

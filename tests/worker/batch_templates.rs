@@ -285,8 +285,10 @@ fn a_half_filled_template_of_the_program_gets_a_warning() {
             "{warning}"
         );
     }
-    let all_doubled = using_all("{{epoch:02d}}-{{optim.lr:.2e}}").warnings();
-    assert!(matches!(&all_doubled[..], [one] if one.ends_with(" {epoch:02d}")), "{all_doubled:?}");
+    for doubled in ["{{epoch:02d}}-{{optim.lr:.2e}}", "{{epoch:02d}}-{optim.lr:.2e}"] {
+        let seen = using_all(doubled).warnings();
+        assert!(matches!(&seen[..], [one] if one.ends_with(" {epoch:02d}")), "{seen:?}");
+    }
     let corrected = using_all("{epoch:02d}-{{optim.lr:.2e}}");
     assert_eq!(words(&corrected.tasks().unwrap().next().unwrap().unwrap())[4], own);
     let apart = sweep(&["sh", "-c", "run {seed:02d} {file} {optim.lr} '{epoch:02d}'"]);

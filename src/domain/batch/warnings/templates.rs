@@ -45,7 +45,8 @@ fn of_doubled_braces(usage: &Usage<'_>, argument: &str) -> Option<String> {
     });
     let (columns, others): (Vec<&str>, Vec<&str>) =
         doubled.partition(|text| usage.columns.find(text, false).is_some());
-    let other = columns.first().and(others.into_iter().find(|text| is_formatted_name(text)))?;
+    let has_column = !columns.is_empty() || !usage.columns.placeholders_in(argument).is_empty();
+    let other = others.into_iter().find(|text| has_column && is_formatted_name(text))?;
     Some(format!(
         "{{{{{other}}}}} keeps its double braces, since it is not a column: for single ones, write {{{other}}}"
     ))
