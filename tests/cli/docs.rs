@@ -202,6 +202,14 @@ fn links_in_the_docs_lead_to_existing_files_and_headings() {
 }
 
 #[test]
+fn every_code_block_has_both_fences() {
+    for page in pages_below(&in_repository("docs")) {
+        let fences = read(&page).lines().filter(|line| line.trim().starts_with("```")).count();
+        assert_eq!(fences % 2, 0, "{}", page.display());
+    }
+}
+
+#[test]
 fn the_index_lists_every_page() {
     let index = in_repository("docs/README.md");
     let listed: BTreeSet<PathBuf> = links(&index).into_iter().map(|(file, _)| file).collect();
