@@ -157,9 +157,12 @@ impl Row {
         } else {
             row.details.extend(answer.as_deref().map(|answer| Detail::Answer(one_line(answer))));
             if let Some(result) = task.result.as_ref().filter(|result| result.problem.is_some()) {
-                let log = result.merge_task.iter().map(|id| format!("leasehold log {id:.8}"));
+                let review = match &result.merge_task {
+                    Some(id) => format!("leasehold log {id:.8}"),
+                    None => format!("leasehold diff {name}"),
+                };
                 let verb = if task.is_merged() { "discard" } else { "merge" };
-                let commands = log.chain([format!("leasehold {verb} {name}")]);
+                let commands = [review, format!("leasehold {verb} {name}")];
                 row.details.extend(commands.map(|command| Detail::Command(harmless(&command))));
             }
         }

@@ -134,6 +134,8 @@ fn what_needs_attention_is_merged_only_by_name() {
         repo.work_in_order();
         assert_has(repo.problem("child"), "builds on deletes, which needs attention");
         assert_has(exits(1, &mut repo.program(&["wait", "deletes"])).1, "deletes: not merged");
+        let report = repo.program(&["report"]).output().unwrap();
+        assert_has(String::from_utf8_lossy(&report.stdout), "leasehold diff deletes");
         let output = repo.program(&["merge", "del*"]).output().unwrap();
         assert_has(String::from_utf8_lossy(&output.stderr), "name it to merge it anyway");
         repo.repairs_with(KEEP_BOTH);
