@@ -232,6 +232,10 @@ impl Queue {
             let tasks = waiter.read(|queue| async move { queue.active_since(since).await }).await?;
             waiter.add(tasks);
             since = since.max(scanned_at - SCAN_OVERLAP);
+            if !waiter.pending.is_empty() {
+                // The timeout may have passed before the first poll.
+                waiter.report_stalls(None).await?;
+            }
             if waiter.pending.is_empty() || waiter.time_left().is_zero() {
                 return waiter.finish().await;
             }
@@ -260,6 +264,9 @@ impl Queue {
                 waiter.read(|queue| async move { queue.batch_with_id(id.into()).await }).await?;
             let pause = (began.elapsed() * BATCH_PAUSE_FACTOR).min(STALL_CHECK_INTERVAL);
             (waiter.report)(WaitEvent::Progress(Box::new(batch.clone())));
+            if !batch.has_ended() {
+                waiter.report_stalls(Some(id)).await?;
+            }
             if batch.has_ended() || is_last {
                 let members =
                     waiter.read(|queue| async move { queue.read(merged_members(id.into())).await });
@@ -267,7 +274,6 @@ impl Queue {
                 waiter.merges(members).await?;
                 return Ok(batch);
             }
-            waiter.report_stalls(Some(id)).await?;
             if batch.counts.running == 0 {
                 let batch = &batch;
                 let task =

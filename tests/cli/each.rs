@@ -385,6 +385,14 @@ fn the_new_command_of_a_retry_gets_the_warnings_of_a_submit() {
 }
 
 #[test]
+fn a_wait_that_times_out_at_once_still_names_the_pause() {
+    let home = Home::new();
+    home.ok("leasehold add --name b --each n=1,2 -- echo {n}; leasehold pause");
+    let said = home.ok("leasehold wait b --timeout 0 || test $? = 5").err;
+    assert!(said.contains("`leasehold resume`"), "{said}");
+}
+
+#[test]
 fn a_retry_warns_that_it_does_not_fill_its_variables() {
     let home = Home::new();
     home.ok("leasehold add --name b --each lr=1,2 -- echo {lr}; leasehold cancel b");

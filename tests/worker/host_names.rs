@@ -99,7 +99,7 @@ fn a_paused_host_finishes_its_tasks_and_starts_no_others() {
         assert!(typed(bench, "lh why second").1.contains(&format!("new disk; run {advice}")));
         assert!(done(bench, "lh").contains(&format!("(new disk): run {advice}")));
         assert!(done(bench, "lh workers").contains("(paused)"));
-        assert_says(bench, "lh wait --all --timeout 0.1s", 5, &advice);
+        assert_says(bench, "lh wait --all --timeout 0", 5, &advice);
         assert_eq!(json(bench, "lh pause --list --json")[0]["scope"], "host");
 
         done(bench, &format!("lh resume --host {here}"));
