@@ -37,6 +37,7 @@ class ReplyFields(TypedDict, total=False):
     setup: Command | None
     network: bool | Iterable[str] | None
     merge: bool | None
+    squash: bool | None
 
 
 # `as` is a keyword.

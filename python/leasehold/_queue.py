@@ -105,6 +105,8 @@ class _Details(TypedDict, total=False):
 
     needs_attention: bool
     agent_outcome: str | None
+    title: str | None
+    total_cost: dict[str, Any] | None
     interrupted: bool
     args: dict[str, Any]
     settings: dict[str, Any]
@@ -265,6 +267,8 @@ class Queue:
         each: Each,
         max_parallel: int | None = None,
         halt_after: int | None = None,
+        append: bool = False,
+        append_by: str | None = None,
         **task: Unpack[TaskFields],
     ) -> Batch:
         """Queues one task for each set of parameters, all or none.
@@ -272,9 +276,14 @@ class Queue:
         ``each`` is a dict of iterables for a grid, such as ``{"lr": [0.1, 0.01], "seed": range(3)}``, or an iterable of dicts for
         rows. The other arguments are those of :meth:`submit`, or ``agent`` and ``prompt``. In them, ``{lr}`` is replaced by its
         value and ``{index}`` by the number of the task.
+
+        ``append`` adds only the rows that the batch with this ``name`` lacks, and ``affected`` counts them. With ``append_by``,
+        a row is known by that column alone.
         """
         body = _body({**task, "command": command, "max_parallel": max_parallel, "halt_after": halt_after})
         body["each"] = parameters(each)
+        if append or append_by is not None:
+            return cast(Batch, self._ask("POST", "/batches", {**body, "append": True, "append_by": append_by}))
         return cast(Batch, self._ask("POST", "/batches", body, None if _has_key(body) else _new_key()))
 
     def batch(self, batch: str | Batch) -> Batch:

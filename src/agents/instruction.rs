@@ -11,6 +11,8 @@ use crate::domain::network::Network;
 
 const UNATTENDED: &str = "You are running unattended, as a queued task. Nobody is watching, so nobody can answer or approve \
                           anything before you end. Make reasonable assumptions, and state them.";
+const SUBJECT: &str = "If you are done, begin your final message with the line `COMMIT SUBJECT: ` and at most 72 characters \
+                       that describe your whole change. The rest of the message becomes the body of the commit.";
 const ENDING: &str = "End your final message with a line of its own: `OUTCOME: done` if you did what was asked, \
                       `OUTCOME: question` if you cannot continue without an answer, or `OUTCOME: blocked` if you could not do it. \
                       Put the question or the obstacle just before that line. The user can reply later, in this session.";
@@ -22,6 +24,7 @@ impl Briefing {
         if self.options.access? >= Access::Edit {
             if self.has_worktree {
                 parts.push("You are in a git worktree, whose changes are committed for you. Create no links to files outside it.".into());
+                parts.push(SUBJECT.into());
             }
             if self.is_prepared {
                 parts.push("It has the dependencies of the user's checkout. Reinstalling them, as `npm ci` and `uv sync` do, fails without the network.".into());
@@ -74,6 +77,21 @@ pub(super) fn declared(answer: &str) -> Option<(AgentOutcome, String)> {
     Some((outcome, [&answer[..marker.start()], &answer[marker.end()..]].concat().trim().into()))
 }
 
+/// Splits an answer into the commit subject that it proposes, and the rest.
+pub(crate) fn without_subject(answer: &str) -> (Option<String>, String) {
+    static LINE: LazyLock<Regex> =
+        LazyLock::new(|| regex(r"(?m)^[-*_`# \t]*(?i:commit subject)[*_` ]*:(?:[*_]+|` )?(.*)\n?"));
+    let Some(found) = LINE.captures(answer) else { return (None, answer.into()) };
+    let line = found[1].trim().trim_end_matches("**");
+    let quoted = ['`', '"'].into_iter().find_map(|quote| {
+        Some(line.trim_start_matches(quote).strip_suffix(quote)?)
+            .filter(|inner| !inner.contains(quote))
+    });
+    let subject = Some(quoted.unwrap_or(line).to_owned()).filter(|subject| !subject.is_empty());
+    let rest = Some(LINE.replace(answer, "").trim().to_owned()).filter(|rest| !rest.is_empty());
+    (subject.clone(), rest.or(subject).unwrap_or_default())
+}
+
 /// An outcome that the instruction does not offer, such as `failed` or `partial`.
 pub(super) fn unknown_outcome(answer: &str) -> Option<&str> {
     static MARKER: LazyLock<Regex> =
@@ -85,6 +103,22 @@ pub(super) fn unknown_outcome(answer: &str) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_subject_is_found_as_models_write_it() {
+        for (line, expected) in [
+            ("COMMIT SUBJECT: Add `--json`", "Add `--json`"),
+            ("**Commit subject:** `Add it`\r", "Add it"),
+            ("`COMMIT SUBJECT: Add it`", "Add it"),
+            ("**COMMIT SUBJECT: Add it**", "Add it"),
+        ] {
+            assert_eq!(
+                without_subject(&format!("{line}\n\nDone.")),
+                (Some(expected.into()), "Done.".into())
+            );
+        }
+        assert_eq!(without_subject("Subject: Hello\n"), (None, "Subject: Hello\n".into()));
+    }
 
     #[test]
     fn the_outcome_is_found_as_models_write_it() {

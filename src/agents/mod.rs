@@ -9,7 +9,7 @@ mod command;
 pub(crate) mod compat;
 mod event;
 mod gemini;
-mod instruction;
+pub(crate) mod instruction;
 pub(crate) mod li;
 mod lines;
 mod reset;

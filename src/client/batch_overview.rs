@@ -12,7 +12,7 @@ use crate::domain::why::Finding;
 use crate::domain::why::limits::of_limits;
 use crate::error::Error;
 use crate::store::Run;
-use crate::store::ops::{Unbatched, unbatched_ids};
+use crate::store::ops::{Unbatched, unanswered, unbatched_ids};
 
 /// The result of [`Queue::overview_with_batches`]. The counts of tasks stop at [`MOST_COUNTED`].
 #[derive(Debug, Clone)]
@@ -32,6 +32,8 @@ pub struct BatchOverview {
     pub ended_count: usize,
     /// As [`Overview::failed_count`], including the tasks of batches.
     pub failed_count: usize,
+    /// Those of the failed tasks whose agents are waiting for a reply.
+    pub question_count: usize,
 }
 
 /// A batch in a [`BatchOverview`].
@@ -77,6 +79,7 @@ impl Queue {
                 waiting_count: tasks.waiting_count,
                 ended_count: tasks.ended_count,
                 failed_count: tasks.failed_count,
+                question_count: self.recent_questions(tasks.failed_count).await?,
                 tasks,
             });
         }
@@ -91,6 +94,7 @@ impl Queue {
         running.retain(|task| !is_batched(task));
         interrupted.sort_on(is_batched);
         let count = async |group| self.count(&TaskFilter::Group(group), MOST_COUNTED).await;
+        let failed_count = count(TaskGroup::Failed).await?;
         Ok(BatchOverview {
             has_more_batches: found > batches.len(),
             batches: self.batch_states(batches).await?,
@@ -98,8 +102,15 @@ impl Queue {
             running_count,
             waiting_count: count(TaskGroup::Waiting).await?,
             ended_count: count(TaskGroup::Ended).await?,
-            failed_count: count(TaskGroup::Failed).await?,
+            failed_count,
+            question_count: self.recent_questions(failed_count).await?,
         })
+    }
+
+    async fn recent_questions(&self, failed_count: usize) -> Result<usize, Error> {
+        let ids = if failed_count > 0 { self.read(unanswered()).await? } else { Vec::new() };
+        let (tasks, since) = (self.tasks_by_id(ids).await?, Some(self.window_start()));
+        Ok(tasks.iter().filter(|task| task.updated_at >= since).count().min(failed_count))
     }
 
     /// Returns the first waiting task of a batch. Queued tasks come before those that wait for a time or a dependency.

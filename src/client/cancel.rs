@@ -72,7 +72,8 @@ impl Queue {
     }
 
     /// Cancels the selected tasks as [`Queue::cancel`] does, and reports the tasks left out. Unless the selection has
-    /// statuses, an ended task stands for its unfinished merge or repair.
+    /// statuses, an ended task stands for its unfinished merge or repair. A name, a pattern or a batch stands for all turns
+    /// of an agent's work, and an id for one.
     ///
     /// The statuses of the selection are checked in the same transaction, so a selection of queued tasks never stops one that
     /// has just started. If all waiting tasks of a batch are selected, none of them starts after the first transaction, and
@@ -85,7 +86,7 @@ impl Queue {
         selection: &Selection,
         by: &Principal,
     ) -> Result<CancelReport, Error> {
-        let mut selection = selection.clone();
+        let mut selection = selection.with_turns();
         let statuses = selection.statuses.clone();
         if selection.words.is_none() && statuses.is_empty() {
             selection = selection.unfinished();
@@ -96,7 +97,12 @@ impl Queue {
         }
         let has_ended =
             |selected: &Selected| selected.task.state().is_some_and(Status::is_terminal);
-        tasks.retain(|selected| selected.is_named || !has_ended(selected));
+        // A name has not ended while another turn of its work goes on.
+        let going_on: HashSet<String> =
+            tasks.iter().filter(|it| !has_ended(it)).filter_map(|it| it.turn_of.clone()).collect();
+        tasks.retain(|it| {
+            it.is_named && !going_on.contains(&it.task.id) || it.is_admitted && !has_ended(it)
+        });
         let mut report = CancelReport::default();
         for Selected { task, label, .. } in tasks.extract_if(.., |selected| !selected.is_admitted) {
             report.left_out.push(LeftOut::new(label, LeftOutReason::NotSelected(task.status)));
@@ -183,14 +189,12 @@ impl Queue {
         let mut seen: HashSet<String> = tasks.iter().map(|one| one.task.id.clone()).collect();
         merges.retain(|(merge, _)| !merge.has_ended() && seen.insert(merge.id.clone()));
         let labels = self.labels(merges.iter().map(|(merge, _)| merge.id.clone()).collect()).await;
-        tasks.extend(merges.into_iter().zip(labels).map(|((task, is_named), label)| Selected {
-            task,
-            label,
-            is_named,
-            of_batch: None,
-            is_admitted: true,
-            passed_over: None,
-        }));
+        tasks.extend(
+            merges.into_iter().zip(labels).map(|((task, is_named), label)| Selected {
+                is_named,
+                ..Selected::of(task, label)
+            }),
+        );
         Ok(())
     }
 

@@ -3,10 +3,14 @@
 use std::fmt;
 use std::path::Path;
 
+use super::merge::inbox::Entry;
 use super::{Queue, TaskDetail};
 use crate::config::host_name;
 use crate::domain::worktree::{Diff, TreeState, Worktree, WorktreeOptions};
 use crate::error::Error;
+use crate::off_thread::off_thread;
+use crate::store::ops::StoredResult;
+use crate::worktree::{RawDiff, Repository};
 
 /// What [`Queue::changes`] has found.
 #[derive(Debug, Clone)]
@@ -72,8 +76,8 @@ impl fmt::Display for NoDiff {
 impl Queue {
     /// Returns a task's changes with at most `limit` bytes of the patch. Without a limit the patch has binary files too.
     ///
-    /// This asks git, which also sees the uncommitted work of a running task. If git cannot show the changes, for example on another
-    /// host, it returns the [stored diff](Queue::diff).
+    /// This asks git, which also sees the uncommitted work of a running task, and commits that were added to an open branch. If git
+    /// cannot show the changes, for example on another host, it returns the [stored diff](Queue::diff).
     ///
     /// # Errors
     /// [`Error::NotFound`] when there is no such task, [`Error::Store`] when the store cannot be read.
@@ -82,14 +86,37 @@ impl Queue {
         id: &str,
         limit: Option<usize>,
     ) -> Result<Result<Changes, NoDiff>, Error> {
-        let Some(worktree) = self.worktree(id).await? else {
-            if let Some(request) = self.task(id).await?.merge_request() {
+        let task = self.task(id).await?;
+        let source = if task.is_merge() { task.id.clone() } else { self.source_of(&task).await? };
+        let entry = self.inbox_of(vec![source]).await?.pop();
+        // A repair belongs to the turn before it, and a reply that has not started has the work so far.
+        let latest = entry.filter(|Entry { stored, .. }| {
+            let is_repaired = stored.task.id == id && stored.tree.is_committed;
+            is_repaired || stored.tree.task_id == id || !stored.task_ids.contains(&task.id)
+        });
+        let id = latest.as_ref().map_or(id, |entry| &entry.stored.tree.task_id);
+        let Some(worktree) = self.located_worktrees(vec![id.into()]).await?.remove(id) else {
+            if let Some(request) = task.merge_request() {
                 let why = format!("a merge has no diff of its own; see that of {}", request.name);
                 return Ok(Err(NoDiff::Unavailable(why)));
             }
             return Ok(Err(self.why_no_diff(id).await?));
         };
         let is_committed = worktree.is_committed;
+        if let Some(entry) =
+            latest.as_ref().filter(|entry| is_committed && entry.standing.is_open())
+            && let Some((raw, head)) = open_diff(entry.stored.clone(), limit).await
+        {
+            let (bytes, diff) = (raw.patch.clone(), raw.decoded());
+            let worktree = Worktree { head, stat: diff.stat, ..worktree };
+            return Ok(Ok(Changes {
+                worktree,
+                diff,
+                bytes,
+                includes_uncommitted: false,
+                git_error: None,
+            }));
+        }
         let changes = self.changes_of(worktree, limit).await?;
         // The attempt may have ended meanwhile, and its tree may have been deleted under git.
         if !is_committed
@@ -145,6 +172,20 @@ impl Queue {
             Some(_) => NoDiff::NotStarted,
         })
     }
+}
+
+async fn open_diff(result: StoredResult, limit: Option<usize>) -> Option<(RawDiff, String)> {
+    let StoredResult { tree, work, base_branch, .. } = result;
+    let read = move || {
+        let repository = Repository::read(&tree.repository)?;
+        repository.open_diff(
+            &repository.target(&base_branch)?,
+            &work,
+            &tree.base_name,
+            limit.unwrap_or(usize::MAX),
+        )
+    };
+    off_thread(read).await.ok()?.ok()
 }
 
 impl TaskDetail {

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::{BatchTask, Queue};
+use super::{BatchTask, Queue, ReportCost};
 use crate::config::host_name;
 use crate::domain::capability::PAUSED;
 use crate::domain::claim_plan::required_tokens;
@@ -16,7 +16,7 @@ use crate::domain::worktree::Worktree;
 use crate::error::Error;
 use crate::store::ops::{
     AgentResult, batch_names, dependencies_of, find_settings, known_hosts, list_children,
-    notification_of, retried_among, starts_of, tasks_with_ids,
+    notification_of, retried_among, starts_of, tasks_with_ids, work_items,
 };
 use crate::store::{EndedAttempt, JsonText, Notification, Run};
 
@@ -28,6 +28,12 @@ pub struct TaskSummary {
     pub short_id: String,
     /// The name.
     pub name: Option<String>,
+    /// The title of a coding agent's work, from its first prompt.
+    pub title: Option<String>,
+    /// The cost of all turns of that work. Absent once a later reply has started.
+    pub total_cost: Option<ReportCost>,
+    /// Whether it is a reply or a repair.
+    pub is_later_turn: bool,
     /// `USER@HOST` or the name of a token, if it was recorded.
     pub submitter: Option<String>,
     /// Whether the submitter is another user or token. See [`Queue::is_foreign`].
@@ -156,7 +162,7 @@ impl Queue {
             stdin_bytes: stored.and_then(|stored| stored.stdin.as_ref()).map(Vec::len),
             attempts: self.attempts(id).await?,
             result: self.agent_result(id).await?,
-            worktree: self.worktree(id).await?,
+            worktree: self.located_worktrees(vec![id.into()]).await?.remove(id),
             notification: notification.map(|notification| mask.notification(notification)),
             task: mask.task(task),
         })
@@ -180,6 +186,9 @@ impl Queue {
         let names = self.names(&ids).await?;
         let submitters = self.submitters(ids.clone()).await?;
         let starts = self.read(starts_of(ids)).await?;
+        let prompts = tasks.iter().filter(|task| task.has_prompt()).map(|task| task.id.clone());
+        let items = self.read(work_items(Vec::from_iter(prompts))).await?;
+        let item = |task: &Run| items.get(&task.id).filter(|item| item.is_agent);
         let (mut hosts, here) = (KnownHosts::default(), host_name());
         if tasks.iter().any(|task| task.leased_by.is_some()) {
             hosts = self.read(known_hosts()).await?;
@@ -188,6 +197,11 @@ impl Queue {
         let summary = |task: &Run| TaskSummary {
             short_id: task.id.chars().take(length).collect(),
             name: names.get(&task.id).cloned(),
+            title: item(task).map(|item| item.title.clone()),
+            total_cost: item(task)
+                .filter(|item| item.is_latest(task))
+                .map(|item| (&item.spent).into()),
+            is_later_turn: item(task).is_some_and(|item| item.id != task.id),
             submitter: submitters.get(&task.id).cloned(),
             is_foreign: self.is_foreign(submitters.get(&task.id).map(String::as_str)),
             started_at: starts.get(&task.id).copied(),

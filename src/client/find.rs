@@ -37,7 +37,8 @@ pub(super) enum Named {
 
 impl Queue {
     /// Returns the task that a person means: by its id, its name, or four or more characters that begin its id. If several
-    /// tasks have the name, it is one's own newest (see [`Queue::acting_as`]), and otherwise the newest of all.
+    /// tasks have the name, it is one's own newest (see [`Queue::acting_as`]), and otherwise the newest of all. Work
+    /// [in the current repository](Queue::in_directory) comes before work in other ones.
     ///
     /// # Errors
     /// [`Error::NotFound`] when there is none. [`Error::Ambiguous`] when several ids begin so, or when it is the name of one
@@ -102,6 +103,9 @@ impl Queue {
                 batch.map(Named::Batch).ok_or(missing)
             }
             [] => Err(missing),
+            [id] if !id.starts_with(word) => {
+                Ok(Named::Task(Box::new(self.current_turn(id).await?)))
+            }
             [id] => Ok(Named::Task(Box::new(self.task(id).await?))),
             _ => Err(Error::Ambiguous { start: word.to_owned(), ids }),
         }

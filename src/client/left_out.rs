@@ -1,5 +1,6 @@
 //! What an operation on many tasks has left out, and why.
 
+use std::collections::HashSet;
 use std::fmt;
 
 use crate::domain::redrive::{REMOVED, RedriveRefusal, ended_in_words};
@@ -22,7 +23,10 @@ pub struct TaskRef {
 impl TaskRef {
     /// Lists tasks for a sentence: `a, b, c`. A long list ends with how many more there are. Returns nothing for no tasks.
     pub fn list<'a>(tasks: impl IntoIterator<Item = &'a TaskRef>) -> Option<String> {
-        let mut tasks = tasks.into_iter();
+        // The turns of one piece of work share a name.
+        let mut seen = HashSet::new();
+        let mut tasks =
+            tasks.into_iter().filter(|task| seen.insert(task.name.as_ref().unwrap_or(&task.id)));
         let names: Vec<String> = tasks.by_ref().take(MAX_LISTED).map(TaskRef::to_string).collect();
         (!names.is_empty()).then(|| match tasks.count() {
             0 => names.join(", "),
@@ -132,6 +136,10 @@ pub enum LeftOutReason {
     HasResults(String),
     /// It ran in a worker's own clone, and only the store has its branch.
     NotImported,
+    /// It matches a pattern that also matches work in the current repository, and belongs to this other one.
+    OtherRepository(String),
+    /// It is a turn of work that the user has neither taken nor discarded.
+    StillOpen,
 }
 
 impl From<Error> for LeftOutReason {
@@ -186,7 +194,9 @@ impl fmt::Display for LeftOutReason {
             Self::NotImported => f.write_str(
                 "its branch is not imported; import it with `leasehold wait TASK` in your repository, or discard it",
             ),
-            Self::Started => f.write_str("already running"),
+            Self::OtherRepository(path) => write!(f, "queued in {path}; run the command there"),
+Self::StillOpen => f.write_str("still open; merge or discard the work, or remove it by name"),
+Self::Started => f.write_str("already running"),
             Self::Expired => {
                 f.write_str("its expiry has passed; retry it by itself to run it anyway")
             }

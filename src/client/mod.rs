@@ -50,14 +50,16 @@ mod timeline;
 pub(crate) mod travel;
 pub(crate) mod validate;
 mod wait;
+mod work;
 mod workers;
 mod worktrees;
 
+use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 pub use batch_overview::{BatchOverview, BatchState};
-pub use batches::{BatchResults, BatchTask, MAX_BATCH_BYTES, NewBatch};
+pub use batches::{Appended, BatchResults, BatchTask, KnownRow, MAX_BATCH_BYTES, NewBatch};
 pub use cancel::CancelReport;
 pub use changes::{Changes, NoDiff};
 pub use conversation::Turn;
@@ -97,7 +99,7 @@ pub use crate::guardian::{GapCause, LogGap, LogStream};
 pub use crate::report::{
     BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, MergedBranch, Notice, NoticeSubject,
     Report, ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask, RunningTask,
-    SetAsideGpu, TextStyle, Tone, WaitingTasks,
+    SetAsideBranch, SetAsideGpu, TextStyle, Tone, WaitingTasks,
 };
 pub use crate::store::ops::{
     AttemptCost, Edited, EngineFacts, HeldBack, Paused, Resent, SchemaFacts, Verified,
@@ -133,6 +135,7 @@ pub struct Queue {
     writer: Writer,
     pub(crate) reader: Reader,
     identity: Option<Arc<str>>,
+    directory: Option<Arc<Path>>,
 }
 
 /// What all clones of a queue share.
@@ -207,7 +210,7 @@ impl Queue {
             wake: None,
             blocking_store: Mutex::default(),
         };
-        Ok(Queue { shared: Arc::new(shared), writer, reader, identity: None })
+        Ok(Queue { shared: Arc::new(shared), writer, reader, identity: None, directory: None })
     }
 
     /// Gives the reads a connection of their own, so that they do not wait for writes.
@@ -237,7 +240,7 @@ impl Queue {
 
     /// The queue of a worker in this process, whose threads it uses.
     pub(crate) fn of_worker(shared: Shared, writer: Writer, reader: Reader) -> Queue {
-        Queue { shared: Arc::new(shared), writer, reader, identity: None }
+        Queue { shared: Arc::new(shared), writer, reader, identity: None, directory: None }
     }
 
     /// The settings.

@@ -41,7 +41,7 @@ impl Queue {
         else {
             return Ok(None);
         };
-        match self.read(batch_notification(batch.id)).await? {
+        match self.read(batch_notification(batch)).await? {
             Some(id) => self.read(find_notification(id)).await,
             None => Ok(None),
         }

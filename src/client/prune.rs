@@ -8,11 +8,13 @@ use std::time::{Duration, Instant};
 
 use super::left_out::LeftOut;
 use super::{Queue, sleep};
+use crate::domain::batch::APPEND_MEMORY;
 use crate::domain::pruning::Pruning;
 use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    Prune, Pruned, resize_cache, restart_log, settled_notifications, store_id, whole_history,
+    ForgetBatches, Prune, Pruned, resize_cache, restart_log, settled_notifications, store_id,
+    whole_history,
 };
 use crate::store::{HistoryEntry, Mode, Store, StoreError};
 
@@ -58,7 +60,7 @@ impl Queue {
     /// Removes tasks that ended long enough ago, with their settings, attempts and sent notifications. Idempotency keys
     /// stay taken, costs stay in [`Queue::costs`], and a task that was retried still counts as retried. Tasks of lionagi's
     /// schedules are never removed. A task stays while its worktree is on disk, its batch is running or halted, or a
-    /// task that stays needs it to run or to be retried.
+    /// task that stays needs it to run or to be retried. Unless statuses are given, so does work that the report keeps open.
     ///
     /// Each transaction removes about 2000 tasks, so workers are not held up. After an interruption the same call
     /// continues.
@@ -120,6 +122,7 @@ impl Queue {
         self.release_paths(snapshots.into_iter().collect()).await;
         // The tasks are gone, and a worker tries this again.
         let _ = self.prune_bundles().await;
+        let _ = self.write(ForgetBatches { before: self.shared.clock.now() - APPEND_MEMORY }).await;
         counts
     }
 

@@ -3,7 +3,7 @@
 mod inbox;
 mod submitter;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use jiff::tz::TimeZone;
 
@@ -12,6 +12,7 @@ use super::listing::{ENDED, MOST_COUNTED};
 use super::merge::inbox::{Entry, Inbox};
 use super::{BatchOverview, BatchState, Overview, Queue, TaskSummary};
 use crate::config::host_name;
+use crate::domain::checkouts::Home;
 use crate::domain::erased::Sort;
 use crate::domain::harmless::cut;
 use crate::domain::secret::masked;
@@ -121,7 +122,14 @@ impl Queue {
         let listed =
             ended.iter().map(|(_, task)| task).chain(&seen.running).chain(seen.interrupted.first());
         let listed = listed.chain(seen.waiting.iter().map(|waiting| &waiting.first)).chain(&owners);
-        let labels = Labels(self.summaries(listed).await?);
+        let mut labels = Labels(self.summaries(listed).await?, HashSet::new());
+        let works = Vec::from_iter(
+            ended
+                .iter()
+                .filter(|(list, task)| task.is_work() && !matches!(list, List::Failures(_)))
+                .map(|(_, task)| task.id.clone()),
+        );
+        labels.1 = self.outnamed(works).await?;
 
         self.add_results(&mut report, ended, &labels, inbox).await?;
         add_unfinished(&mut report, &seen, &labels);
@@ -281,7 +289,11 @@ impl Queue {
         labels: &Labels,
         inbox: Inbox,
     ) -> Result<(), Error> {
-        report.merged_branches = inbox.branches;
+        (report.merged_branches, report.set_aside_branches) = (inbox.branches, inbox.set_aside);
+        let here = self.checkouts();
+        for branch in &mut report.merged_branches {
+            branch.is_elsewhere = here.excludes(&Home::Root(branch.repository.clone()));
+        }
         let entries = inbox.entries.iter().filter(|entry| entry.stored.work.branch.is_some());
         let entries: HashMap<&String, &Entry> =
             entries.map(|it| (&it.stored.task.id, it)).collect();
@@ -290,7 +302,7 @@ impl Queue {
         let ids: Vec<String> = ids.cloned().collect();
         // Masking may shorten an answer, and must see the whole of a secret at the cut.
         let mut all = self.read(task_facts(ids.clone(), 2 * MAX_ANSWER_CHARS)).await?;
-        let worktrees = self.worktrees(ids).await?;
+        let worktrees = self.located_worktrees(ids).await?;
         for (list, task) in ended {
             let (mut facts, entry) =
                 (all.remove(&task.id).unwrap_or_default(), entries.get(&task.id));
@@ -310,15 +322,16 @@ impl Queue {
                 facts.answer = self.agent_result(&task.id).await?.answer;
             }
             facts.answer = facts.answer.map(|answer| mask.text(&answer));
+            let mut tree = worktrees.get(entry.map_or(&id, |it| &it.stored.tree.task_id)).cloned();
+            tree.iter_mut().zip(entry).for_each(|(tree, entry)| tree.stat = entry.stored.tree.stat);
             let task = ReportedTask {
                 name: labels.0.get(&id).and_then(|summary| summary.name.clone()),
                 label: labels.of(&id),
                 host: labels.0.get(&id).and_then(|summary| summary.host.clone()),
                 is_remote: labels.0.get(&id).is_some_and(|summary| summary.is_remote),
-                worktree: entry
-                    .map(|it| &it.stored.tree)
-                    .or(worktrees.get(&id))
-                    .map(ReportedBranch::from),
+                title: labels.0.get(&id).and_then(|summary| summary.title.clone()),
+                total_cost: labels.0.get(&id).and_then(|summary| summary.total_cost),
+                worktree: tree.as_ref().map(ReportedBranch::from),
                 result: entry.map(|entry| entry.result.clone()),
                 ..ReportedTask::of(&mask.task(task), facts)
             };
@@ -335,8 +348,8 @@ impl Queue {
     }
 }
 
-/// The summaries of the listed tasks, by id.
-struct Labels(HashMap<String, TaskSummary>);
+/// The summaries of the listed tasks by id, and the ids of those whose names mean other work.
+struct Labels(HashMap<String, TaskSummary>, HashSet<String>);
 
 impl Labels {
     /// Replies, retries and the runs of a schedule share a name, which then refers only to the newest.
@@ -345,7 +358,7 @@ impl Labels {
         let namesakes = self.0.values().filter(|other| other.name == *name).count();
         match name {
             None => short_id.clone(),
-            Some(name) if namesakes > 1 => format!("{name} {short_id}"),
+            Some(name) if namesakes > 1 || self.1.contains(id) => format!("{name} {short_id}"),
             Some(name) => name.clone(),
         }
     }
@@ -368,6 +381,7 @@ fn add_unfinished(report: &mut Report, seen: &Overview, labels: &Labels) {
         RunningTask {
             id: task.id.clone(),
             label: labels.of(&task.id),
+            title: labels.0.get(&task.id).and_then(|summary| summary.title.clone()),
             command: cut(&command_of(task), MAX_COMMAND),
             host: labels.0.get(&task.id).and_then(|summary| summary.host.clone()),
             is_remote: labels.0.get(&task.id).is_some_and(|summary| summary.is_remote),

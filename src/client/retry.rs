@@ -329,7 +329,7 @@ impl Queue {
         // A cancel that was cut short must not take the retries along.
         self.settle_batches().await?;
         let discarded = self.read(crate::store::ops::discarded()).await?;
-        for Selected { task, label, is_named, of_batch, is_admitted, passed_over } in
+        for Selected { task, label, is_named, of_batch, is_admitted, passed_over, .. } in
             self.select_labelled(&selection).await?
         {
             let is_completed = task.status == Status::Completed.as_str();

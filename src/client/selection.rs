@@ -4,14 +4,14 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use super::Queue;
-use super::find::Named;
+use super::find::{MIN_PREFIX, Named};
 use super::left_out::{ChangeReport, LeftOut, LeftOutReason, TaskRef};
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::error::{Error, InvalidArgument};
 use crate::store::Run;
 use crate::store::ops::{
-    batch_names, earlier_tries, names_of, retried_among, tasks_named, tasks_with,
+    Preference, batch_names, earlier_tries, names_of, retried_among, tasks_named, tasks_with,
 };
 
 /// The tasks that an operation applies to.
@@ -41,9 +41,11 @@ pub struct Selection {
     statuses_in_batches: Vec<Status>,
     /// Whether a batch also stands for its tasks that were retried.
     with_earlier_tries: bool,
+    /// Whether a name, a pattern or a batch stands for all turns of its work.
+    with_turns: bool,
     submitter: Option<SubmitterFilter>,
     /// Whether a change by pattern passes over the tasks of others if one's own match.
-    prefers_own: bool,
+    pub(super) prefers_own: bool,
 }
 
 impl Selection {
@@ -58,6 +60,7 @@ impl Selection {
             without_retried: false,
             statuses_in_batches: Vec::new(),
             with_earlier_tries: false,
+            with_turns: false,
             submitter: None,
             prefers_own: true,
         }
@@ -131,6 +134,10 @@ impl Selection {
         Selection { with_earlier_tries: true, ..self.clone() }
     }
 
+    pub(super) fn with_turns(&self) -> Selection {
+        Selection { with_turns: self.words.is_some(), ..self.clone() }
+    }
+
     /// Whether a batch stands for all of its tasks.
     pub(super) fn has_whole_batches(&self) -> bool {
         self.statuses.is_empty() && self.since.is_none() && self.older_than.is_none()
@@ -165,12 +172,31 @@ pub(super) struct Selected {
     pub label: TaskRef,
     /// Whether it was given by its id or name.
     pub is_named: bool,
+    /// Whether it was given by its id, which means one turn.
+    pub is_by_id: bool,
     /// The id of its batch, if it was selected only as a part of that.
     pub of_batch: Option<Arc<str>>,
+    /// The id of the task whose name or batch has selected it, as another turn of the same work.
+    pub turn_of: Option<String>,
     /// Whether it meets the conditions on status and time.
     pub is_admitted: bool,
     /// Why a change must skip it.
     pub passed_over: Option<LeftOutReason>,
+}
+
+impl Selected {
+    pub fn of(task: Run, label: TaskRef) -> Selected {
+        Selected {
+            task,
+            label,
+            is_named: false,
+            is_by_id: false,
+            of_batch: None,
+            turn_of: None,
+            is_admitted: true,
+            passed_over: None,
+        }
+    }
 }
 
 impl ChangeReport {
@@ -239,15 +265,22 @@ impl Queue {
         ids.into_iter().map(|id| TaskRef { name: names.get(&id).cloned(), id }).collect()
     }
 
+    pub(super) fn preference_of(&self, selection: &Selection) -> Preference {
+        match &selection.submitter {
+            Some(submitter) => {
+                Preference { submitters: vec![Some(submitter.clone())], here: self.checkouts() }
+            }
+            None => self.preference(),
+        }
+    }
+
     async fn candidates(&self, selection: &Selection) -> Result<Vec<Selected>, Error> {
         selection.check()?;
         let (mut tasks, mut named, mut matched) = (Vec::new(), HashSet::new(), HashSet::new());
         let (mut wanted, mut passed_over) = (HashSet::new(), HashMap::new());
         let mut batches = HashMap::new();
-        let preference = || match &selection.submitter {
-            Some(submitter) => vec![Some(submitter.clone())],
-            None => self.preference(),
-        };
+        let mut by_id: HashSet<String> = selection.ids.iter().cloned().collect();
+        let preference = || self.preference_of(selection);
         if selection.words.is_none() {
             tasks = self.read(tasks_with(selection.statuses.clone())).await?;
         }
@@ -259,6 +292,9 @@ impl Queue {
             let missing = match self.named_among(word, preference).await {
                 Ok(Named::Task(task)) => {
                     named.insert(task.id.clone());
+                    let is_id =
+                        task.id == *word || word.len() >= MIN_PREFIX && task.id.starts_with(word);
+                    by_id.extend(is_id.then(|| task.id.clone()));
                     tasks.push(*task);
                     continue;
                 }
@@ -282,6 +318,19 @@ impl Queue {
             let ids: Vec<String> = matching.iter().map(|task| task.id.clone()).collect();
             let others =
                 if selection.prefers_own { self.passed_over(&ids).await? } else { HashMap::new() };
+            let mut others: HashMap<_, _> = others
+                .into_iter()
+                .map(|(id, name)| (id, LeftOutReason::OtherSubmitter(name)))
+                .collect();
+            let mut own = matching
+                .iter()
+                .filter(|task| task.is_work() && !others.contains_key(&task.id))
+                .cloned()
+                .collect();
+            if let Some(submitter) = &selection.submitter {
+                self.keep_submitted(&mut own, submitter, &HashSet::new()).await?;
+            }
+            others.extend(self.in_other_repositories(own).await?);
             wanted.extend(ids.iter().filter(|id| !others.contains_key(*id)).cloned());
             passed_over.extend(others);
             matched.extend(ids);
@@ -294,22 +343,35 @@ impl Queue {
         let mut selected = Vec::new();
         for task in tasks {
             let (is_named, is_admitted) = (named.contains(&task.id), selection.admits(&task, now));
-            if (is_named || is_admitted) && seen.insert(task.id.clone()) {
+            let has_turns = selection.with_turns && task.has_prompt();
+            if (is_named || is_admitted || has_turns) && seen.insert(task.id.clone()) {
                 let label = TaskRef { id: task.id.clone(), name: None };
                 let batch = batches.remove(&task.id);
                 let is_wanted = is_named || batch.is_some() || wanted.contains(&task.id);
                 let of_batch = batch.filter(|_| !is_named && !matched.contains(&task.id));
                 let passed_over = passed_over.remove(&task.id).filter(|_| !is_wanted);
-                let passed_over = passed_over.map(LeftOutReason::OtherSubmitter);
+                let is_by_id = by_id.contains(&task.id);
                 selected.push(Selected {
+                    turn_of: None,
                     task,
                     label,
                     is_named,
+                    is_by_id,
                     of_batch,
                     is_admitted,
                     passed_over,
                 });
             }
+        }
+        if selection.with_turns {
+            for (at, task) in self.other_turns(&selected).await? {
+                let (label, is_admitted) =
+                    (TaskRef { id: task.id.clone(), name: None }, selection.admits(&task, now));
+                let is_whole = selected[at].is_named || selected[at].of_batch.is_some();
+                let turn_of = is_whole.then(|| selected[at].task.id.clone());
+                selected.push(Selected { turn_of, is_admitted, ..Selected::of(task, label) });
+            }
+            selected.retain(|one| one.is_named || one.is_admitted);
         }
         if selection.without_retried {
             let ids = selected.iter().map(|selected| selected.task.id.clone()).collect();

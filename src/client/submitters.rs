@@ -73,7 +73,7 @@ impl Queue {
     /// One's own tasks, then those of the same user on other hosts, then all.
     pub(super) fn preference(&self) -> Preference {
         let own = self.mine().into_iter().chain(self.identity().map(SubmitterFilter::on_any_host));
-        own.map(Some).chain([None]).collect()
+        Preference { submitters: own.map(Some).chain([None]).collect(), here: self.checkouts() }
     }
 
     /// Returns the matches of a pattern that lose to one's own, each with its submitter.
@@ -88,7 +88,7 @@ impl Queue {
         let has = |filter: &SubmitterFilter, id: &String| {
             filter.matches(submitters.get(id).map(String::as_str))
         };
-        let mut filters = self.preference().into_iter().flatten();
+        let mut filters = self.preference().submitters.into_iter().flatten();
         let Some(own) = filters.find(|filter| ids.iter().any(|id| has(filter, id))) else {
             return Ok(HashMap::new());
         };

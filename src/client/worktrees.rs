@@ -10,7 +10,8 @@ use super::merge::{Targets, check_target, in_repository};
 use super::travel::Sources;
 use super::{NewTask, Queue, Removable, Selection};
 use crate::domain::capability::host_of_worker;
-use crate::domain::worktree::{Diff, Origin, TreeState, Worktree};
+use crate::domain::checkouts::Home;
+use crate::domain::worktree::{BranchPlace, Diff, Origin, TreeState, Worktree};
 use crate::environment::{Environment, undo_redirects};
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
@@ -22,6 +23,7 @@ use crate::store::ops::{
 use crate::store::relocation::pending;
 use crate::worktree::{
     OriginError, Record, Tree, WorktreeError, committed_diff, find_origin, live_diff,
+    locate_branches,
 };
 
 /// How long `clean` waits for a worker that is checking a tree.
@@ -84,6 +86,39 @@ impl Queue {
     pub async fn worktrees(&self, ids: Vec<String>) -> Result<HashMap<String, Worktree>, Error> {
         let found = self.read(worktrees_of(ids)).await?;
         Ok(found.into_iter().map(|tree| (tree.task_id.clone(), tree)).collect())
+    }
+
+    /// As [`Queue::worktrees`], for showing them: this asks git whether each branch still holds its task's work. If other work
+    /// has got the name, `branch` is the id of the commit.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn located_worktrees(
+        &self,
+        ids: Vec<String>,
+    ) -> Result<HashMap<String, Worktree>, Error> {
+        let mut trees = self.worktrees(ids).await?;
+        if trees.is_empty() {
+            return Ok(trees);
+        }
+        let here = self.checkouts();
+        for tree in trees.values_mut() {
+            if !self.is_here(tree) && !tree.awaits_import() {
+                tree.place =
+                    BranchPlace::OnHost(tree.imported_host().unwrap_or(&tree.host).clone());
+            } else if here.excludes(&Home::Root(tree.repository.clone())) {
+                tree.place = BranchPlace::Elsewhere;
+            }
+        }
+        let mut located = trees.clone();
+        let locate = move || {
+            let is_local = |tree: &&mut Worktree| {
+                tree.is_committed && !matches!(tree.place, BranchPlace::OnHost(_))
+            };
+            locate_branches(located.values_mut().filter(is_local));
+            located
+        };
+        Ok(off_thread(locate).await.unwrap_or(trees))
     }
 
     /// Lists the worktrees that were kept after their tasks had ended, oldest first.

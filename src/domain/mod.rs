@@ -29,7 +29,9 @@ pub use tasks::{
     json_schema, kinds, paths, payload, programs, pruning, reason, redrive, run, settings, spec,
     status, submitter, task, transition, workflow, worktree,
 };
-pub(crate) use tasks::{agent_outcome, grounds, merge, moves, network, options, remote};
+pub(crate) use tasks::{
+    agent_outcome, checkouts, grounds, merge, moves, network, options, remote, title,
+};
 pub(crate) use text::quote::quoted;
 pub use text::{
     bashism, decode, habits, harmless, json, markdown, nearest, notation, secret, words,

@@ -13,6 +13,9 @@ pub(crate) struct MergeCheck {
     pub place: Place,
     /// The name of the first task that has it.
     pub owner: String,
+    /// All tasks that have it.
+    #[serde(default)]
+    pub task_ids: Vec<String>,
     /// Whether it has passed on the merged branch before.
     pub has_passed: bool,
 }
@@ -50,6 +53,7 @@ impl MergeCheck {
             check: settings.contract.as_ref()?.check.clone()?,
             place,
             owner,
+            task_ids: Vec::new(),
             has_passed,
         })
     }

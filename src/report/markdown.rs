@@ -65,9 +65,15 @@ fn item(label: &str, markdown: &str) -> String {
 
 fn task_item(task: &ReportedTask) -> String {
     let facts = task.facts().into_iter().filter(|fact| !fact.is_empty());
-    let mut parts: Vec<String> =
-        task.problem().into_iter().chain(facts).map(|part| inline(&part)).collect();
-    parts.extend(task.worktree.as_ref().map(|tree| match &tree.branch {
+    let mut parts: Vec<String> = task
+        .title
+        .clone()
+        .into_iter()
+        .chain(task.problem())
+        .chain(facts)
+        .map(|part| inline(&part))
+        .collect();
+    parts.extend(task.worktree.as_ref().map(|tree| match tree.branch_in_words() {
         Some(branch) => format!("{} {}", code(branch), tree.change_in_words()),
         None => tree.change_in_words(),
     }));

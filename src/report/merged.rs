@@ -31,12 +31,28 @@ pub struct MergedBranch {
     pub task_ids: Vec<String>,
     /// The names of those whose latest work it lacks.
     pub earlier_versions: Vec<String>,
+    /// Whether the reader is in another repository.
+    #[serde(skip)]
+    pub(crate) is_elsewhere: bool,
+}
+
+/// A merged branch that no longer fitted its base, and has started afresh.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct SetAsideBranch {
+    /// The root of the checkout.
+    pub repository: String,
+    /// Its name.
+    pub branch: String,
+    /// The git reference that keeps its old commits for 30 days.
+    pub reference: String,
 }
 
 impl MergedBranch {
     /// The command that takes it.
     pub fn command(&self) -> String {
-        format!("git merge {}", quoted(&self.branch))
+        let place = self.is_elsewhere.then(|| format!("-C {} ", quoted(&self.repository)));
+        format!("git {}merge {}", place.unwrap_or_default(), quoted(&self.branch))
     }
 
     /// Whether its checks have passed without a doubt, with the current base.

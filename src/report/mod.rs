@@ -16,7 +16,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 pub use batch::ReportedBatch;
-pub use merged::MergedBranch;
+pub use merged::{MergedBranch, SetAsideBranch};
 pub(crate) use task::MAX_ANSWER_CHARS;
 pub use task::{CheckResult, ReportedBranch, ReportedTask};
 pub use text::{TextStyle, Tone};
@@ -68,6 +68,8 @@ pub struct Report {
     pub still_open: Vec<ReportedTask>,
     /// The merged branches that the user has not taken.
     pub merged_branches: Vec<MergedBranch>,
+    /// The merged branches that have started afresh in the period.
+    pub set_aside_branches: Vec<SetAsideBranch>,
     /// Tasks that somebody cancelled. Oldest first.
     pub cancelled: Vec<ReportedTask>,
     /// The tasks that are running now.
@@ -202,6 +204,8 @@ pub struct RunningTask {
     pub id: String,
     /// Its name, or a prefix of its id.
     pub label: String,
+    /// The title of a coding agent's work.
+    pub title: Option<String>,
     /// Its command or prompt, in one line.
     pub command: String,
     /// How long the current attempt has run.
@@ -246,6 +250,7 @@ impl Report {
             done: Vec::new(),
             still_open: Vec::new(),
             merged_branches: Vec::new(),
+            set_aside_branches: Vec::new(),
             cancelled: Vec::new(),
             running: Vec::new(),
             waiting: Vec::new(),

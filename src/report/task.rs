@@ -34,6 +34,8 @@ pub struct ReportedTask {
     pub name: Option<String>,
     /// Its name, or a prefix of its id. Both if other listed tasks have the same name.
     pub label: String,
+    /// The title of a coding agent's work, from its first prompt.
+    pub title: Option<String>,
     /// completed, failed, timed_out, skipped or cancelled.
     pub status: String,
     /// Its command or prompt, in one line.
@@ -68,6 +70,8 @@ pub struct ReportedTask {
     pub denied_tools: Vec<String>,
     /// The cost of all of its attempts and repairs.
     pub cost: ReportCost,
+    /// The cost of all turns of a coding agent's work. Absent once a later reply has started.
+    pub total_cost: Option<ReportCost>,
     /// What it left in its git worktree. Absent if it had none.
     pub worktree: Option<ReportedBranch>,
     /// The merge status of its branch.
@@ -101,6 +105,8 @@ pub struct ReportedBranch {
     pub insertions: u64,
     /// The number of removed lines.
     pub deletions: u64,
+    #[serde(skip)]
+    pub(crate) place: Option<String>,
 }
 
 impl From<&Worktree> for ReportedBranch {
@@ -108,6 +114,7 @@ impl From<&Worktree> for ReportedBranch {
         ReportedBranch {
             repository: tree.repository.clone(),
             branch: tree.branch.clone(),
+            place: tree.branch_in_words(),
             is_committed: tree.is_committed,
             files: tree.stat.files,
             insertions: tree.stat.insertions,

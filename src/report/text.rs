@@ -66,6 +66,8 @@ impl TextStyle {
 struct Row {
     mark: (&'static str, Tone),
     label: String,
+    /// The first line, if it is not empty.
+    title: String,
     /// The duration and the cost are columns of their own if there is no problem to describe.
     cells: [String; 2],
     /// Whether the text also takes those columns.
@@ -89,6 +91,7 @@ impl Row {
         Row {
             mark,
             label: harmless(label),
+            title: String::new(),
             cells: Default::default(),
             is_wide: false,
             text: one_line(text),
@@ -135,8 +138,9 @@ impl Row {
                 Row::new(mark, &task.label, &(problem + &facts))
             }
         };
+        row.title = one_line(task.title.as_deref().unwrap_or_default());
         if let Some(tree) = &task.worktree {
-            row.branch = harmless(tree.branch.as_deref().unwrap_or_default());
+            row.branch = harmless(tree.branch_in_words().unwrap_or_default());
             row.change = tree.change_in_words();
             if row.branch.is_empty() {
                 std::mem::swap(&mut row.branch, &mut row.change);
@@ -157,12 +161,16 @@ impl Row {
         } else {
             row.details.extend(answer.as_deref().map(|answer| Detail::Answer(one_line(answer))));
             if let Some(result) = task.result.as_ref().filter(|result| result.problem.is_some()) {
-                let review = match &result.merge_task {
+                let review = match result.merge_task.as_ref().filter(|_| !result.was_merged) {
                     Some(id) => format!("leasehold log {id:.8}"),
                     None => format!("leasehold diff {name}"),
                 };
-                let verb = if task.is_merged() { "discard" } else { "merge" };
-                let commands = [review, format!("leasehold {verb} {name}")];
+                // The problem of a discard has its own advice.
+                let verbs = [("discard", result.was_merged), ("merge", !task.is_merged())];
+                let verbs = verbs.into_iter().filter(|(_, applies)| *applies);
+                let commands = [review]
+                    .into_iter()
+                    .chain(verbs.map(|(verb, _)| format!("leasehold {verb} {name}")));
                 row.details.extend(commands.map(|command| Detail::Command(harmless(&command))));
             }
         }
@@ -299,6 +307,7 @@ impl Layout<'_> {
             if !is_beside(row) && !row.branch.is_empty() {
                 body.extend(wrapped(&format!("{} {}", row.branch, row.change), room));
             }
+            body.insert(0, cut(&row.title, room));
             body.extend(row.details.iter().flat_map(|detail| self.detail(detail, room)));
             let mut body = body.into_iter().filter(|line| !line.trim().is_empty());
             let mark = (self.style.paint)(row.mark.0, row.mark.1);

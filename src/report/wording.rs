@@ -4,7 +4,7 @@ use super::batch::BatchSection;
 use super::phrases::{at_least, dollars, grouped};
 use super::{
     CheckResult, ClosedLimit, KeptWorktree, Report, ReportCost, ReportedBranch, ReportedTask,
-    RunningTask, WaitingTasks,
+    RunningTask, SetAsideBranch, WaitingTasks,
 };
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::compat::stored_text::{has_reopening, spawn_error};
@@ -183,7 +183,13 @@ impl Report {
     pub fn footnotes(&self) -> Vec<String> {
         let has_bound = self.quotas.iter().any(|quota| quota.is_bounded());
         let bounds = "Running attempts can overshoot a limit's bounds, and a subscription's dollars are notional: see `leasehold limit list`.";
-        self.superseded_in_words().into_iter().chain(has_bound.then(|| bounds.into())).collect()
+        let set_aside = self.set_aside_branches.iter().map(|SetAsideBranch { repository, branch, reference }| {
+format!("{branch} in {repository} no longer fitted its base, and has started afresh. The old one is {reference}.")
+});
+        set_aside
+            .chain(self.superseded_in_words())
+            .chain(has_bound.then(|| bounds.into()))
+            .collect()
     }
 
     fn time(&self, at: f64) -> String {
@@ -219,6 +225,11 @@ impl ReportCost {
 }
 
 impl ReportedBranch {
+    /// Where the reader finds the work. It is the branch, unless that is gone, not imported, or in another repository.
+    pub fn branch_in_words(&self) -> Option<&str> {
+        self.place.as_deref().or(self.branch.as_deref())
+    }
+
     /// Such as `+14 −3`, `no changes` or `not committed`.
     pub fn change_in_words(&self) -> String {
         match (self.is_committed, &self.branch, self.insertions + self.deletions) {
@@ -286,7 +297,7 @@ impl ReportedTask {
         }
         [
             self.seconds.map(duration).unwrap_or_default(),
-            self.cost.in_words().unwrap_or_default(),
+            self.total_cost.unwrap_or(self.cost).in_words().unwrap_or_default(),
             notes.join(", "),
         ]
     }
@@ -303,7 +314,7 @@ impl ReportedTask {
 
     /// The command, if nothing else says what the task was.
     pub fn unnamed_command(&self) -> Option<&str> {
-        self.name.is_none().then_some(&self.command)
+        (self.name.is_none() && self.title.is_none()).then_some(&self.command)
     }
 }
 
@@ -313,6 +324,7 @@ impl RunningTask {
         let mut words = "running".to_owned();
         words.extend(self.seconds.map(|seconds| format!(" for {}", duration(seconds))));
         words.extend(self.host.iter().filter(|_| self.is_remote).map(|host| format!(" on {host}")));
+        words.extend(self.title.iter().map(|title| format!(": {title}")));
         words
     }
 }

@@ -1,5 +1,7 @@
 //! Runs the checks of a merge, and moves the merged branch if they pass.
 
+mod afresh;
+
 use std::fs::File;
 use std::io;
 use std::time::{Duration, Instant};
@@ -53,10 +55,17 @@ impl Runner {
 
 impl Merge<'_> {
     fn decide(&mut self, candidate: &Candidate) -> Result<Verdict, Unready> {
+        if candidate.is_stale {
+            return self.start_afresh(candidate);
+        }
         let checks = &self.wanted.checks;
         for check in checks.iter().filter(|it| it.of.has_passed && candidate.is_unreviewed) {
             let (line, MergeCheck { place, owner, .. }) = (line_of(&check.command), &check.of);
-            if let Some(names) = self.tree.edited_scripts(candidate, &line, &place.subdirectory)? {
+            if let Some(names) = self.tree.edited_scripts(
+                [&candidate.start, &candidate.commit],
+                &line,
+                &place.subdirectory,
+            )? {
                 let why = format!(
                     "it edits {names}, which the check of {owner} runs, so it is merged only on request"
                 );
@@ -69,12 +78,22 @@ impl Merge<'_> {
                 return self.blame(candidate, check, &why);
             }
         }
+        self.accept(candidate, !checks.is_empty(), |tree, checked| tree.advance(candidate, checked))
+    }
+
+    /// Moves the branch with `finish` after its checks have passed, unless there are doubts about them.
+    fn accept(
+        &mut self,
+        candidate: &Candidate,
+        has_checks: bool,
+        finish: impl FnOnce(&Tree, &Checked) -> Result<Verdict, WorktreeError>,
+    ) -> Result<Verdict, Unready> {
         let doubts = &mut self.tree.record.warnings;
         doubts.extend_from_slice(&candidate.doubts);
         doubts.sort();
         doubts.dedup();
         let checked = match &doubts[..] {
-            _ if checks.is_empty() => Checked::Nothing,
+            _ if !has_checks => Checked::Nothing,
             [] => Checked::Passed,
             doubts => Checked::Doubted(format!(", but {}", doubts.join("; "))),
         };
@@ -85,7 +104,7 @@ impl Merge<'_> {
         if self.runner.process.is_stopped() {
             return Err(Unready::Stopped(STOPPED));
         }
-        Ok(self.tree.advance(candidate, &checked)?)
+        Ok(finish(self.tree, &checked)?)
     }
 
     /// Finds out whether a check also fails without the work. These extra runs happen only after a failure.
@@ -96,9 +115,9 @@ impl Merge<'_> {
         why: &str,
     ) -> Result<Verdict, Unready> {
         let Candidate { request, commit, start, base, work, old, .. } = candidate;
-        let (name, base_branch) = (request.merged_branch(), &request.base_branch);
+        let name = request.merged_branch();
         if request.is_revert {
-            return Ok(Verdict::Refused(format!("without it, {why}")));
+            return Ok(Verdict::Refused(format!("without it, {why}; {}", candidate.advice)));
         }
         let mut fails = |commit: &str| {
             say(&format!("repeating the check without {}, at {commit:.10}", work.name));
@@ -110,15 +129,27 @@ impl Merge<'_> {
             // The check may need the work, such as a new test.
             false => *base != work.base && fails(base)? && !fails(&work.base)?,
         };
-        let doubt = candidate.doubts.iter().map(|doubt| format!("; {doubt}")).collect::<String>();
+        let is_own = check.of.task_ids.contains(&request.task);
         Ok(if !is_innocent {
             Verdict::CheckFailed(format!("fails together with {name} ({why})"))
-        } else if check.of.has_passed && old.as_ref() == Some(start) {
-            Verdict::Refused(format!("{name} now fails by itself: {why}{doubt}"))
+        } else if !check.of.has_passed
+            && let Some(names) = self.tree.edited_scripts(
+                [&work.base, base],
+                &line_of(&check.command),
+                &check.of.place.subdirectory,
+            )?
+        {
+            let advice = format!(
+                "if the check is another one now, run `leasehold merge {:.8} --check CMD`",
+                request.task
+            );
+            base_fails(candidate, &format!("{why}; they have changed {names}, so {advice}"))
+        } else if !check.of.has_passed || start == base {
+            base_fails(candidate, why)
+        } else if old.as_ref() == Some(start) && (is_own || !candidate.doubts.is_empty()) {
+            refusal(candidate, &format!("{name} now fails by itself: {why}"))
         } else {
-            Verdict::Refused(format!(
-                "new commits of {base_branch} fail without this task: {why}{doubt}"
-            ))
+            self.start_afresh(candidate)?
         })
     }
 
@@ -176,6 +207,19 @@ impl Merge<'_> {
         doubts.iter().for_each(|doubt| say(doubt));
         Ok(why)
     }
+}
+
+fn base_fails(candidate: &Candidate, why: &str) -> Verdict {
+    refusal(
+        candidate,
+        &format!("new commits of {} fail without this task: {why}", candidate.request.base_branch),
+    )
+}
+
+fn refusal(candidate: &Candidate, why: &str) -> Verdict {
+    Verdict::Refused(
+        candidate.doubts.iter().fold(why.into(), |text, doubt| format!("{text}; {doubt}")),
+    )
 }
 
 /// Discards the output of `work`, so that the task's output ends with that of the failed check.

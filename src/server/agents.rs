@@ -41,17 +41,18 @@ impl Web {
     /// Queues a follow-up in the session of a task.
     pub(super) async fn reply(
         &self,
-        to: &Run,
+        word: &str,
         text: &str,
         new: &NewTry,
         changes: ReplyChanges,
     ) -> Result<Task, Problem> {
+        let (to, of_name) = (&self.find(word).await?, self.name_warnings(word).await?);
         let (web, draft) = self.draft_reply(to, text, new, changes).await?;
         let warnings =
             if draft.changes_what_runs() { web.warnings(&draft.task).await } else { Vec::new() };
         let caller = web.caller_variables();
         let mut queued = web.queue.submit_reply_to(to, draft.task, new, caller.as_ref()).await?;
-        queued.warnings.extend(warnings);
+        queued.warnings.extend(of_name.into_iter().chain(warnings));
         self.shown_queued(queued).await
     }
 

@@ -3,7 +3,7 @@
 mod batch;
 
 use jiff::Timestamp;
-use leasehold::client::{TaskDetail, TaskResult, TaskSummary};
+use leasehold::client::{ReportCost, TaskDetail, TaskResult, TaskSummary};
 use leasehold::domain::event::EventId;
 use leasehold::domain::gpus::WorkerGpus;
 use leasehold::domain::json::{Map, Value};
@@ -23,7 +23,9 @@ use serde::{Serialize, Serializer};
 
 use super::problem::without_advice;
 use crate::view::results::{Definition, Reported};
-use crate::view::tasks::{attention_of, command_of, duration_of, outcome_of};
+use crate::view::tasks::{
+    attention_of, command_of, duration_of, outcome_of, purpose_of, status_of,
+};
 use crate::view::worktrees::left_by;
 pub(crate) use batch::{BATCH_MEDIA, BatchPlace, OrBatch, ShownBatch, media_of};
 
@@ -71,6 +73,15 @@ pub(crate) struct Task {
     /// A prefix of the id that no other task has.
     pub short_id: String,
     pub name: Option<String>,
+    /// The title of a coding agent's work, from its first prompt.
+    pub title: Option<String>,
+    /// The cost of all turns of that work. null once a later reply has started.
+    pub total_cost: Option<ReportCost>,
+    /// The command or the title, and the status, for people.
+    #[serde(skip)]
+    pub purpose: String,
+    #[serde(skip)]
+    pub status_in_words: String,
     /// USER@HOST or the name of a token. null if none was recorded.
     pub submitter: Option<String>,
     #[serde(skip)]
@@ -154,6 +165,10 @@ impl Task {
         let seconds = duration_of(task, &summary).filter(|seconds| seconds.is_finite());
         Task {
             id: task.id.clone(),
+            purpose: purpose_of(task, &summary),
+            status_in_words: status_of(task).into(),
+            title: summary.title,
+            total_cost: summary.total_cost,
             short_id: summary.short_id,
             name: summary.name,
             submitter: summary.submitter,

@@ -1,4 +1,4 @@
-//! The JSON form of a batch: the fields of a task as its template, and three more.
+//! The JSON form of a batch: the fields of a task as its template, and a few more.
 
 use std::borrow::Cow;
 
@@ -14,7 +14,8 @@ use serde_json::json;
 use super::problem::{Answer, Problem};
 
 /// The fields that a task lacks.
-pub(crate) const BATCH_FIELDS: [&str; 3] = ["each", "max_parallel", "halt_after"];
+pub(crate) const BATCH_FIELDS: [&str; 5] =
+    ["each", "max_parallel", "halt_after", "append", "append_by"];
 /// Each task costs time for each column, and the checks of a grid are quadratic.
 const MAX_COLUMNS: usize = 1000;
 
@@ -24,6 +25,8 @@ pub(crate) struct BatchForm {
     parameters: Parameters,
     max_parallel: Option<u32>,
     halt_after: Option<u32>,
+    pub appends: bool,
+    pub append_by: Option<String>,
 }
 
 impl BatchForm {
@@ -33,7 +36,7 @@ impl BatchForm {
         let Value::Object(mut fields) = json::parse_unique(text).map_err(not_json)? else {
             return Err(Problem::invalid_task("not_an_object", "a batch is a JSON object"));
         };
-        let [each, max_parallel, halt_after] =
+        let [each, max_parallel, halt_after, append, append_by] =
             BATCH_FIELDS.map(|name| fields.shift_remove(name).unwrap_or_default());
         let text = Value::Object(fields).to_string();
         let template = Spec::from_json(&text).map_err(with_batch_fields)?;
@@ -41,7 +44,18 @@ impl BatchForm {
         if text.len().saturating_mul(parameters.count()) > MAX_BATCH_BYTES {
             return Err(Error::from(BatchRefusal::TooLarge(MAX_BATCH_BYTES)).into());
         }
+        let (appends, append_by) = match (append, append_by) {
+            (Value::Null | Value::Bool(true), Value::String(column)) => (true, Some(column)),
+            (Value::Bool(appends), Value::Null) => (appends, None),
+            (Value::Null, Value::Null) => (false, None),
+            _ => {
+                let detail = "append takes true or false, and append_by the name of a column, which implies append";
+                return Err(Problem::invalid_task("append", detail));
+            }
+        };
         Ok(BatchForm {
+            appends,
+            append_by,
             template,
             parameters,
             max_parallel: count("max_parallel", &max_parallel)?,
@@ -188,6 +202,8 @@ impl JsonSchema for BatchForm {
             each,
             count("How many of its tasks may run at once."),
             count("Cancel the waiting tasks after this many failures."),
+            json!({ "description": "Add only the rows that the batch with this name lacks, or create it.", "type": ["boolean", "null"] }),
+            json!({ "description": "As append, but a row is known by this column alone.", "type": ["string", "null"] }),
         ];
         let mut schema = Spec::json_schema(generator);
         if let Some(fields) = schema.get_mut("properties").and_then(|all| all.as_object_mut()) {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use leasehold::client::{BatchTask, LeftOutReason, NewBatch, Selection, WaitOptions};
+use leasehold::client::{Appended, BatchTask, LeftOutReason, NewBatch, Selection, WaitOptions};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::Finding;
 use leasehold::store::Run;
@@ -50,6 +50,7 @@ impl Web {
         self.in_bulk(|web| async move {
             let mut warnings = Vec::new();
             let form = BatchForm::from_json(&json)?;
+            let (appends, by) = (form.appends, form.append_by.clone());
             let (mut batch, limited) =
                 web.checked_batch(form, |spec| build(spec, &mut warnings))?;
             for task in limited.iter().chain([&batch.template]) {
@@ -58,19 +59,40 @@ impl Web {
             warnings.extend(web.warnings(&batch.template).await);
             warnings.extend(batch.warnings());
             let snapshots = web.save_environment(std::slice::from_mut(&mut batch.template))?;
-            let id = web.queue.submit_batch(batch).await;
+            let stored = match appends {
+                true => web
+                    .queue
+                    .append_batch(batch.clone(), by.as_deref())
+                    .await
+                    .map(|it| (it.id.clone(), Some(it))),
+                false => web.queue.submit_batch(batch.clone()).await.map(|id| (id, None)),
+            };
             web.queue.release(snapshots).await;
-            let id = id.map_err(refusal)?;
+            let (id, appended) = stored.map_err(refusal)?;
+            warnings.extend(appended.iter().flat_map(Appended::warnings));
+            let is_new = appended.as_ref().is_none_or(|it| it.known.is_empty());
+            let added = appended.map(|appended| appended.added);
+            let before =
+                added.as_ref().map_or(0, |added| u32::try_from(added.start - 1).unwrap_or(0));
+            if before == 0 && is_new {
+                warnings.extend(web.queue.repeat_warning(&batch, &id).await.ok().flatten());
+            }
             let batch = match web.queue.batch(&id).await {
                 Err(error) if error.is_not_found() => return Err(Problem::removed("batch", &id)),
                 batch => batch?,
             };
             warnings.extend(web.queue.chain_warning(&batch).await?);
-            if let Some(first) = web.first_of(&batch, &[]).await? {
+            let first = web
+                .queue
+                .batch_tasks(&batch, &[], before, 1)
+                .await?
+                .into_iter()
+                .map(|it| it.task_id);
+            if let Some(first) = web.queue.tasks_by_id(first.collect()).await?.pop() {
                 let tree = web.whole_task(&first).await?.definition.worktree;
                 warnings.extend(super::api::base_warning(tree));
             }
-            Ok(ShownBatch { warnings, ..batch.into() })
+            Ok(ShownBatch { warnings, affected: added.map(|added| added.len()), ..batch.into() })
         })
         .await
     }
@@ -191,9 +213,7 @@ impl Web {
 
     /// Cancels the waiting tasks of a batch, and asks the workers to stop the running ones.
     pub(super) async fn cancel_batch(self: &Arc<Web>, batch: Batch) -> Answer<ShownBatch> {
-        if batch.has_ended()
-            && self.queue.last_merges_of_batch(&batch.id).await?.iter().all(Run::has_ended)
-        {
+        if self.queue.is_batch_idle(&batch).await? {
             let detail =
                 format!("the batch has ended and cannot be cancelled: {}", batch.counts.outcomes());
             return Err(Problem::new(409, "has_ended", detail));

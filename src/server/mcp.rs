@@ -305,7 +305,7 @@ impl Mcp {
         let Some(tree) = TaskWorktree::of(&detail) else { return Ok(text) };
         let branch = |name| format!("{name}; call diff for its changes");
         let facts = [
-            ("branch", tree.branch.as_ref().map(branch)),
+            ("branch", tree.branch_in_words.as_ref().map(branch)),
             ("base", Some(tree.base_in_words(&detail))),
             ("worktree", tree.path.clone()),
             ("kept", tree.kept_in_words()),
@@ -382,7 +382,7 @@ impl Mcp {
             "reply" => {
                 self.need(Scope::Operate)?;
                 let Reply { task, text, check, setup, network, merge } = read(arguments)?;
-                let (task, changes) = (self.web.find(&task).await?, (check, setup, network, merge));
+                let changes = (check, setup, network, merge);
                 line(&self.web.reply(&task, &text, &NewTry::default(), changes).await?)
             }
             "merge" => self.decide(Decision::Merge, read(arguments)?).await?,
@@ -438,7 +438,7 @@ impl Mcp {
         let (tree, diff) = (&changes.worktree, &changes.diff);
         let mut lines: Vec<String> =
             notes(&changes, &task).iter().map(|note| format!("[{note}]")).collect();
-        lines.push(match &tree.branch {
+        lines.push(match tree.branch_in_words() {
             Some(branch) if diff.stat.files > 0 || diff.is_truncated => {
                 format!("[{branch}, from {}: {}]", tree.base_name, Stat::from(diff.stat).words())
             }
@@ -580,7 +580,7 @@ fn line(task: &Shown) -> String {
     let host = task.remote_host().map_or(String::new(), |host| format!(" on {}", harmless(host)));
     let reason = task.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
     let left = task.left.as_deref().map_or(String::new(), |left| format!(" ({left})"));
-    let mut command: String = task.command.chars().take(200).collect();
+    let mut command: String = task.purpose.chars().take(200).collect();
     if let Some(place) = &task.batch {
         let pairs: Vec<_> =
             place.parameters.iter().map(|(name, value)| format!("{name}={value}")).collect();
@@ -593,7 +593,7 @@ fn line(task: &Shown) -> String {
         task.warnings.iter().map(|warning| format!("\nwarning: {warning}")).collect();
     format!(
         "{}{name} {}{host}{took}{reason}{left} | {command}{warnings}",
-        task.short_id, task.status
+        task.short_id, task.status_in_words
     )
 }
 

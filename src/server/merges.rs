@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use leasehold::client::{Found, MergeOptions, MergePlan, Selection, TaskResult};
+use leasehold::client::{MergeOptions, MergePlan, Selection, TaskResult};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::worktree::TARGET;
@@ -48,10 +48,9 @@ impl Web {
         env: BTreeMap<String, String>,
     ) -> Answer<MergePlan> {
         self.allow_variables(env.keys())?;
-        let selection = Selection::of([match self.queue.lookup(word).await? {
-            Found::Task(task) => task.id,
-            Found::Batch(batch) => batch.id,
-        }]);
+        // A pattern is not found.
+        self.queue.lookup(word).await?;
+        let selection = Selection::of([word]);
         let mut options = MergeOptions::default();
         (options.env, options.caller) = (env, self.caller_variables());
         let plan = match decision {

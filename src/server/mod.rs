@@ -187,6 +187,11 @@ impl Web {
         Ok(Web { queue: queue.acting_as(&identity)?, common: Arc::new(common) })
     }
 
+    /// For a client that has started this process, and so shares its directory.
+    pub(crate) fn in_this_directory(self) -> Web {
+        Web { queue: self.queue.in_directory("."), ..self }
+    }
+
     fn acting_as(&self, name: &str) -> Result<Web, Error> {
         Ok(Web { queue: self.queue.acting_as(name)?, common: Arc::clone(&self.common) })
     }

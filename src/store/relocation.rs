@@ -28,7 +28,7 @@ enum Content {
 }
 
 /// The table, the key and the name of each column with paths. Ended tasks are included, since a retry copies them.
-const COLUMNS: [(&str, &str, &str, Content); 9] = [
+const COLUMNS: [(&str, &str, &str, Content); 10] = [
     ("schedule_runs", "id", "action_args", Content::Task),
     ("schedule_runs", "id", "required_capabilities", Content::Values),
     ("leasehold_tasks", "task_id", "settings", Content::Task),
@@ -36,6 +36,7 @@ const COLUMNS: [(&str, &str, &str, Content); 9] = [
     ("leasehold_worktrees", "task_id", "repository", Content::Path),
     ("leasehold_conversations", "id", "directory", Content::Path),
     ("leasehold_batches", "id", "notify", Content::Values),
+    ("leasehold_batches", "id", "repository", Content::Path),
     ("leasehold_schedules", "name", "task", Content::Task),
     ("leasehold_schedules", "name", "variables", Content::Values),
 ];

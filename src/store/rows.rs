@@ -19,6 +19,7 @@ use crate::domain::grounds::Grounds;
 use crate::domain::merge::{KIND, MergeRequest};
 use crate::domain::status::Status;
 use crate::domain::workflow::BegunStep;
+use crate::domain::worktree::TARGET;
 
 /// A task: one row of `schedule_runs`. Times are in Unix seconds.
 #[derive(Debug, Clone, Default, PartialEq, Queryable, Selectable, Serialize)]
@@ -59,6 +60,16 @@ pub struct Run {
 }
 
 impl Run {
+    /// Whether it may be a turn of a coding agent.
+    pub(crate) fn has_prompt(&self) -> bool {
+        self.action_args.0.contains("\"prompt\"")
+    }
+
+    /// Whether it may belong to a repository.
+    pub(crate) fn is_work(&self) -> bool {
+        self.has_prompt() || self.execution_target.as_deref() == Some(TARGET)
+    }
+
     /// The typed form of [`Run::status`]. `None` for a status that only a later version knows.
     ///
     /// ```

@@ -294,6 +294,7 @@ tables! {
         denied -> Json,
         check_output -> Nullable<Text>,
         is_cut_short -> Integer,
+        subject -> Nullable<Text>,
     }
 
     leasehold_conversations (id) {
@@ -356,6 +357,7 @@ tables! {
         imported_branch -> Nullable<Text>,
         imported_host -> Nullable<Text>,
         imported_to -> Nullable<Text>,
+        diff_base -> Nullable<Text>,
     }
 
     leasehold_bundles (commit_id) {
@@ -398,6 +400,8 @@ tables! {
         ended_at -> Nullable<Double>,
         ended_as -> Nullable<Text>,
         submitter -> Nullable<Text>,
+        repository -> Nullable<Text>,
+        appended_at -> Nullable<Double>,
     }
 
     leasehold_batch_tasks (batch_id, number) {
@@ -406,6 +410,7 @@ tables! {
         task_id -> Text,
         status -> Text,
         parameters -> Json,
+        discarded_id -> Nullable<Text>,
     }
 
     leasehold_submitters (submitted_at) {

@@ -90,7 +90,8 @@ impl Merges {
             let (task, branch, commit) = (&gone.task, gone.branch.clone(), gone.commit.clone());
             let message = match (&branch, &commit) {
                 (Some(branch), Some(commit)) => format!(
-                    "{task}: deleted {branch}; for 30 days, `git branch {} {commit:.12}` restores it",
+                    "{task}: deleted {branch}; for 30 days, `git {}branch {} {commit:.12}` restores it",
+String::from_iter(gone.other_repository.iter().map(|path| format!("-C {} ", quoted(path)))),
                     quoted(branch)
                 ),
                 (Some(branch), None) => format!("{task}: deleted {branch}"),

@@ -55,6 +55,21 @@ impl Labels {
     }
 }
 
+/// The command of a task, or the agent and the title of its work.
+pub(crate) fn purpose_of(task: &Run, summary: &TaskSummary) -> String {
+    let turn = if summary.is_later_turn { " ↳" } else { "" };
+    summary
+        .title
+        .as_ref()
+        .map_or_else(|| command_of(task), |title| format!("{}{turn} {title}", task.action_kind))
+}
+
+/// The status for people: an agent that asks or is blocked has not failed.
+pub(crate) fn status_of(task: &Run) -> &str {
+    let outcome = task.agent_outcome().filter(|_| task.needs_reply());
+    outcome.map_or(&task.status, |outcome| outcome.as_str())
+}
+
 /// How long the latest attempt has run, in seconds.
 pub(crate) fn duration_of(task: &Run, summary: &TaskSummary) -> Option<f64> {
     let is_running = task.state() == Some(Status::Running);

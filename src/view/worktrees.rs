@@ -59,6 +59,8 @@ pub(crate) struct TaskWorktree {
     /// A reply that has not started takes its base from the session's branch.
     #[serde(skip)]
     is_reply: bool,
+    #[serde(skip)]
+    pub branch_in_words: Option<String>,
 }
 
 impl TaskWorktree {
@@ -99,6 +101,7 @@ impl TaskWorktree {
             awaits_import: tree.is_some_and(Worktree::awaits_import),
             base_task: options.base_task,
             setup: options.setup,
+            branch_in_words: tree.and_then(Worktree::branch_in_words),
             is_reply,
         })
     }
@@ -195,15 +198,14 @@ pub(crate) async fn worktrees_of(
 ) -> Result<HashMap<String, Worktree>, Error> {
     let tasks = tasks.iter().filter(|task| task.execution_target.as_deref() == Some(TARGET));
     let ids: Vec<String> = tasks.map(|task| task.id.clone()).collect();
-    if ids.is_empty() { Ok(HashMap::new()) } else { queue.worktrees(ids).await }
+    if ids.is_empty() { Ok(HashMap::new()) } else { queue.located_worktrees(ids).await }
 }
 
 /// What an ended task has left, for a list: `leasehold/login +14 −3`, `no changes` or `not committed`.
 pub(crate) fn left_by(task: &Run, tree: &Worktree) -> Option<String> {
-    task.has_ended().then(|| match &tree.branch {
+    task.has_ended().then(|| match tree.branch_in_words() {
         _ if !tree.is_committed => NOT_COMMITTED.into(),
         Some(branch) => {
-            let branch = if tree.awaits_import() { NOT_IMPORTED } else { branch };
             format!("{branch} +{} −{}", tree.stat.insertions, tree.stat.deletions)
         }
         None => NO_CHANGES.into(),
@@ -212,7 +214,7 @@ pub(crate) fn left_by(task: &Run, tree: &Worktree) -> Option<String> {
 
 /// What an ended task has left, as a sentence.
 pub(crate) fn sentence(tree: &Worktree) -> String {
-    let left = match &tree.branch {
+    let left = match tree.branch_in_words() {
         _ if !tree.is_committed => {
             return format!("the work is not committed; it is in {}", tree.path);
         }

@@ -4,12 +4,16 @@
 
 use std::collections::HashMap;
 use std::fs;
+use std::time::Duration;
 
 use super::Result;
 use super::git::Git;
 use super::tree::Tree;
+use crate::domain::worktree::{BranchPlace, Worktree};
 
 const PREFIX: &str = "leasehold";
+/// A list must not wait for a dead mount.
+const LOCATE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A branch that this tree has created.
 struct Own {
@@ -128,6 +132,26 @@ impl Tree {
 
     fn marker(&self) -> String {
         marker(&self.record.tree_id)
+    }
+}
+
+/// Notes which of these committed branches are gone. The commit replaces a name that other work has got since.
+pub(crate) fn locate_branches<'a>(trees: impl Iterator<Item = &'a mut Worktree>) {
+    let mut known = HashMap::new();
+    for tree in trees {
+        let git = Git::at(&tree.repository).timeout(LOCATE_TIMEOUT);
+        let all = known.entry(tree.repository.clone()).or_insert_with(|| branches(&git));
+        let (Ok(all), Some(name)) = (all, &tree.branch) else { continue };
+        match all.get(name) {
+            Some((tip, _))
+                if *tip == tree.head || owns(&git, name, &tree.tree_id).unwrap_or(true) =>
+            {
+                continue;
+            }
+            Some(_) => tree.branch = Some(tree.head.clone()),
+            None => {}
+        }
+        tree.place = BranchPlace::Gone;
     }
 }
 

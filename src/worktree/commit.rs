@@ -3,21 +3,16 @@
 use std::fs;
 
 use super::Result;
-use super::diff::{MAX_STORED_BYTES, between};
+use super::diff::{MAX_STORED_BYTES, since};
 use super::git::Git;
 use super::links::make_relative;
 use super::shared::remove_lock_in;
 use super::stage::{Staged, stage};
 use super::tree::{Record, Stage, Tree};
-use crate::domain::describe::describe;
-use crate::domain::json::Map;
-use crate::domain::secret;
-use crate::domain::spec::prompt_name;
-use crate::domain::words::at_most;
+use crate::domain::title::{TASK_TRAILER, commit_message};
 use crate::domain::worktree::Diff;
 use crate::process::disk::found;
 
-const MAX_SUBJECT_CHARS: usize = 72;
 /// For a user who has not told git who they are.
 const FALLBACK_IDENTITY: (&str, &str) = ("leasehold", "leasehold@localhost");
 
@@ -46,8 +41,11 @@ impl Tree {
         };
         // Publishing it again would bring back a branch that the user has deleted.
         if committed.as_ref() != Some(&commit) {
+            let before = self.record.head.clone();
             let _repository = self.lock_repository();
             self.publish(&commit)?;
+            self.record.diff_base =
+                self.record.find_diff_base(&self.repository_git(), &before, &self.record.head);
         }
         if let Some(stash) = self.record.stash.take() {
             let warnings = self
@@ -57,8 +55,12 @@ impl Tree {
         }
         let (git, record) = (self.repository_git(), &mut self.record);
         // The work is safe, also if its diff cannot be shown.
-        let diff = between(&git, &record.base, &record.head, MAX_STORED_BYTES)
-            .map_or_else(|_| Diff { is_truncated: true, ..Diff::default() }, |diff| diff.stored());
+        let diff =
+            since(&git, &record.base, record.diff_base.as_ref(), &record.head, MAX_STORED_BYTES)
+                .map_or_else(
+                    |_| Diff { is_truncated: true, ..Diff::default() },
+                    |diff| diff.stored(),
+                );
         (record.committed, record.stat) = (Some(commit), diff.stat);
         self.record.warnings.extend(self.overwritten());
         self.record.warnings.dedup();
@@ -89,12 +91,9 @@ impl Tree {
         let commit = if is_unchanged && others.is_empty() {
             parent
         } else {
-            let Record { subject, task_id, attempt, .. } = &self.record;
-            let undone = undone.map(|messages| messages + "\n\n").unwrap_or_default();
-            let body = format!("{undone}Leasehold-Task: {task_id}\nLeasehold-Attempt: {attempt}");
+            let message = self.record.message(&undone.unwrap_or_default());
             // Nobody is there to unlock a signing key.
-            let commit =
-                ["commit-tree", "--no-gpg-sign", "-p", &parent, "-m", subject, "-m", &body, &files];
+            let commit = ["commit-tree", "--no-gpg-sign", "-p", &parent, "-m", &message, &files];
             with_identity(git.clone()).text(commit.into_iter().chain(others))?
         };
         git.run(["update-ref", "--no-deref", "HEAD", &commit])?;
@@ -112,6 +111,15 @@ impl Tree {
     }
 }
 
+impl Record {
+    /// The message of an attempt's commit. `undone` has those of the task's own commits that it replaces.
+    pub(super) fn message(&self, undone: &str) -> String {
+        let Record { subject, answer, task_id, attempt, .. } = self;
+        let trailers = format!("{TASK_TRAILER}{task_id}\nLeasehold-Attempt: {attempt}");
+        commit_message(subject, &format!("{answer}\n\n{undone}"), &trailers)
+    }
+}
+
 pub(super) fn with_identity(git: Git) -> Git {
     let strict = git.clone().setting("user.useConfigOnly", "true");
     let (name, email) = FALLBACK_IDENTITY;
@@ -121,16 +129,4 @@ pub(super) fn with_identity(git: Git) -> Git {
     unknown.fold(git, |git, role| {
         git.variable(format!("{role}_NAME"), name).variable(format!("{role}_EMAIL"), email)
     })
-}
-
-/// The first line of a task's commit: the beginning of its prompt or command, without secrets.
-pub(crate) fn commit_subject(kind: &str, args: &Map) -> String {
-    let prompt = prompt_name(args).and_then(|name| args.get(name)?.as_str());
-    let text = prompt.map_or_else(|| describe(kind, args), str::to_owned);
-    let line = text
-        .lines()
-        .map(|line| line.trim_start_matches(['#', ' ']).trim())
-        .find(|line| !line.is_empty());
-    let line = secret::masked(line.unwrap_or(kind)).replace(char::is_control, " ");
-    at_most(&line, MAX_SUBJECT_CHARS)
 }

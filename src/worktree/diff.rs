@@ -1,11 +1,8 @@
 //! Reads the changes of a task from its repository.
 
-use std::path::Path;
-
 use super::Result;
 use super::git::Git;
-use super::stage::Snapshot;
-use super::tree::{Record, Stage};
+
 use crate::domain::worktree::{Diff, DiffStat, FileChange, Worktree};
 
 /// How much of a patch the store keeps.
@@ -42,17 +39,20 @@ impl RawDiff {
 
 /// The changes on a task's branch when its latest attempt ended, with at most `limit` bytes of the patch.
 pub(crate) fn committed_diff(worktree: &Worktree, limit: usize) -> Result<RawDiff> {
-    between(&Git::at(&worktree.repository), &worktree.base, &worktree.head, limit)
+    let Worktree { repository, base, diff_base, head, .. } = worktree;
+    since(&Git::at(repository), base, diff_base.as_ref(), head, limit)
 }
 
-/// The changes in the tree of a running task. Nothing if the tree is not on this host, or not ready.
-pub(crate) fn live_diff(worktree: &Worktree, limit: usize) -> Result<Option<RawDiff>> {
-    let path = Path::new(&worktree.path);
-    let is_current =
-        |record: &Record| record.task_id == worktree.task_id && record.stage == Stage::Ready;
-    let Some(record) = Record::read(path)?.filter(is_current) else { return Ok(None) };
-    let Snapshot { git, files, .. } = &Snapshot::take(path, &record)?;
-    compare(git, &fork_point(git, &record.base, "HEAD")?, files, limit).map(Some)
+/// As [`between`], from `diff_base` if there is one.
+pub(super) fn since(
+    git: &Git,
+    base: &str,
+    diff_base: Option<&String>,
+    head: &str,
+    limit: usize,
+) -> Result<RawDiff> {
+    diff_base
+        .map_or_else(|| between(git, base, head, limit), |start| compare(git, start, head, limit))
 }
 
 pub(super) fn between(git: &Git, base: &str, head: &str, limit: usize) -> Result<RawDiff> {
@@ -66,7 +66,7 @@ pub(super) fn fork_point(git: &Git, base: &str, head: &str) -> Result<String> {
         .map_or_else(|| base.into(), |id| String::from_utf8_lossy(id.trim_ascii()).into_owned()))
 }
 
-fn compare(git: &Git, from: &str, to: &str, limit: usize) -> Result<RawDiff> {
+pub(super) fn compare(git: &Git, from: &str, to: &str, limit: usize) -> Result<RawDiff> {
     let diff = ["diff-tree", "-r", "--find-renames", "--no-ext-diff", "--no-textconv"];
     let files =
         git.run(diff.into_iter().chain(["--numstat", "-z", "--end-of-options", from, to]))?;

@@ -13,6 +13,7 @@
 //! can be repeated. All functions here block.
 
 mod branch;
+mod checkouts;
 mod commit;
 mod diff;
 mod disposable;
@@ -39,10 +40,11 @@ mod untracked;
 
 use std::io;
 
-pub(crate) use commit::commit_subject;
-pub(crate) use diff::{committed_diff, live_diff};
+pub(crate) use branch::locate_branches;
+pub(crate) use checkouts::checkouts_of;
+pub(crate) use diff::{RawDiff, committed_diff};
 pub(crate) use git::is_repository_variable;
-pub(crate) use merge::{Foundation, Repository, Standing};
+pub(crate) use merge::{Foundation, Omitted, Replayed, Repository, Standing, live_diff};
 pub(crate) use open::{Request, Session, Start};
 pub(crate) use origin::{OriginError, find_origin};
 pub(crate) use project::{Needs, Project, Role, data_directory};

@@ -23,8 +23,10 @@ pub(crate) struct Request {
     pub host: String,
     /// The name of a new branch, without `leasehold/`.
     pub stem: String,
-    /// The first line of the commit.
+    /// The first line of the commit, unless an agent proposes another.
     pub subject: String,
+    /// The branch that the work is meant for.
+    pub base_branch: String,
     /// The `PATH` in which git is looked up.
     pub path: Option<String>,
     /// Where a new tree starts.
@@ -90,7 +92,7 @@ impl Trees {
         }
         let record = &mut tree.record;
         (record.task_id, record.attempt, record.subject) = (task_id, attempt, subject);
-        (record.problem, record.kept) = (None, None);
+        (record.problem, record.kept, record.base_branch) = (None, None, request.base_branch);
         (record.candidate, record.merging) = (candidate, None);
         record.warnings.clear();
         if let Some(Session { work, base_branch, is_discarded: false, .. }) = &session

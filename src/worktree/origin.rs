@@ -111,7 +111,7 @@ fn locate(git: &Git, directory: &Path) -> Result<(String, String), OriginError> 
 }
 
 /// A sandbox can leave an empty `.git` behind, as its mount point.
-fn is_checkout(directory: &Path) -> bool {
+pub(super) fn is_checkout(directory: &Path) -> bool {
     let git = directory.join(".git");
     git.join("HEAD").exists() || git.metadata().is_ok_and(|file| file.is_file() && file.len() > 0)
 }

@@ -58,6 +58,7 @@ impl Trial {
     ) -> Result<Trial, String> {
         let origin = find_origin(directory, None, None).map_err(|error| error.to_string())?;
         let request = Request {
+            base_branch: String::new(),
             candidate: None,
             session: None,
             attempt: Attempt { task_id: String::new(), attempt: 0 },

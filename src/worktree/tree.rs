@@ -17,7 +17,7 @@ use super::{Result, WorktreeError};
 use crate::domain::fnv::fnv;
 use crate::domain::merge::{Candidate, Work};
 use crate::domain::remote::Source;
-use crate::domain::worktree::{DiffStat, TreeState, Worktree};
+use crate::domain::worktree::{BranchPlace, DiffStat, TreeState, Worktree};
 use crate::process::disk::{self, DirectoryLock, found};
 
 pub(super) const RECORD: &str = "record";
@@ -106,6 +106,9 @@ pub(crate) struct Record {
     pub(super) common_dir: PathBuf,
     pub(super) base: String,
     pub(super) base_name: String,
+    /// The branch that the work is meant for. With a base task, that is not `base_name`.
+    pub(super) base_branch: String,
+    pub(super) diff_base: Option<String>,
     /// The name of the branch, without `leasehold/` and a suffix.
     pub(super) stem: String,
     pub(super) branch: Option<String>,
@@ -113,7 +116,10 @@ pub(crate) struct Record {
     /// The commit at which the tree was left after its work reached the branch. Absent while there may be other work.
     pub(super) committed: Option<String>,
     pub(super) stat: DiffStat,
-    pub(super) subject: String,
+    /// The first line of the next commit, and the agent's answer for its body.
+    pub subject: String,
+    #[serde(skip)]
+    pub answer: String,
     /// The variables of git calls.
     pub(super) variables: Vec<(String, String)>,
     /// The filters that were configured before the task began.
@@ -297,6 +303,8 @@ impl Tree {
             remote: record.sent_from.as_ref().map(|source| source.url.clone()),
             repository: record.sent_from.map_or(record.repository, |source| source.checkout),
             imported: None,
+            diff_base: record.diff_base,
+            place: BranchPlace::Here,
             path: self.path.to_string_lossy().into_owned(),
             base: record.base,
             base_name: record.base_name,

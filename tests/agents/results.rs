@@ -140,13 +140,16 @@ fn a_store_of_the_previous_format_is_read_without_a_migration() {
     on_engines(|bench| {
         run(bench, &["submit", "claude", "--name", "old", "--arg", "prompt=hi"]);
         work(bench, &[]);
-        let down = format!(
-            "{}/migrations/{}/2026-12-25-000007_agents/down.sql",
-            env!("CARGO_MANIFEST_DIR"),
-            bench.engine()
-        );
-        let forget = "DELETE FROM leasehold_migrations WHERE version = '20261225000007'";
-        bench.place.raw().run(&(fs::read_to_string(down).unwrap() + forget));
+        for migration in ["2027-01-01-000023_work", "2026-12-25-000007_agents"] {
+            let down = format!(
+                "{}/migrations/{}/{migration}/down.sql",
+                env!("CARGO_MANIFEST_DIR"),
+                bench.engine()
+            );
+            let version = String::from_iter(migration.chars().filter(char::is_ascii_digit));
+            let forget = format!("DELETE FROM leasehold_migrations WHERE version = '{version}'");
+            bench.place.raw().run(&(fs::read_to_string(down).unwrap() + &forget));
+        }
         assert_eq!(show(bench, "old")["cost_usd"], 0.018);
         assert_has(run(bench, &["list", "--cost"]), "$0.018");
         assert_has(run(bench, &[]), " old ");

@@ -129,10 +129,10 @@ class MorningTest(RepositoryTest):
             run("agent", agent, "--name", name, "--merge", "--check", "check", f"script: {prompt}", env=shell)
         steps = self.night({**os.environ, "LEASEHOLD_CONFIG": str(config)})
 
-        subjects = git("log", "--first-parent", "--format=%s", f"main..{MERGED}").splitlines()
-        first, never = sorted(["stubborn.1", "stubborn.2"], key=lambda name: f"Merge {name}" not in subjects)
-        expected = [f"Merge {name}" for name in PROMPTS if name not in (never, "asks")]
-        self.assertCountEqual(subjects, expected, run("report"))
+        trailers = git("log", "--format=%(trailers:key=Leasehold-Merge)", f"main..{MERGED}").splitlines()
+        names = [line.split()[-1] for line in trailers if line]
+        first, never = sorted(["stubborn.1", "stubborn.2"], key=lambda name: name not in names)
+        self.assertCountEqual(names, [name for name in PROMPTS if name not in (never, "asks")], run("report"))
         self.assertEqual(set(steps), {"merge", "check", "before-update", "after-update"})
         tips = git("rev-list", "--walk-reflogs", MERGED).split()
         self.assertEqual(len(tips), 8)
@@ -149,3 +149,30 @@ class MorningTest(RepositoryTest):
             self.assertIn(part, message)
         self.assertEqual(len(json.loads(run("notifications", "--json"))), 1)
         run("verify")
+
+    def test_the_second_night_pays_only_for_the_new_item(self):
+        todo = self.root / "TODO.md"
+        identity = ["-c", "user.name=user", "-c", "user.email=user@example.com"]
+
+        def night(agent, *items):
+            todo.write_text("".join(f"{item}\n" for item in items))
+            options = ["--name", agent, "--merge", "--squash", "--check", "true", "--append", "--each", str(todo)]
+            run("agent", agent, *options, "{line}")
+            subprocess.run(WORKER, check=True)
+            return git("log", "--format=%s", f"main..{MERGED}").splitlines()
+
+        for agent in ["claude", "codex"]:
+            first = rf"script: shell seq 5 >{agent}.1 ;; say COMMIT SUBJECT: Count to five\n\nIt counts.\nOUTCOME: done"
+            second = f"script: write {agent}.2"
+            self.assertEqual(night(agent, f"- [ ] {first}"), ["Count to five"])
+            monday = show(f"{agent}.1")
+            git(*identity, "merge", "--squash", MERGED)
+            Path(f"{agent}.1").write_text("1\n2\nthree\n4\n5\n")
+            git(*identity, "commit", "-am", "Count, with a correction")
+
+            self.assertEqual(night(agent, f"* {second}", f"* {first}"), [second])
+            self.assertEqual(git("diff", "--name-only", "main", MERGED).split(), [f"{agent}.2"])
+            tuesday = show(f"{agent}.1")
+            self.assertEqual((tuesday["id"], tuesday["result"]["state"]), (monday["id"], "taken"))
+            self.assertEqual(show(agent)["counts"]["total"], 2)
+            git("merge", MERGED)

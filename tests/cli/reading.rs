@@ -125,6 +125,8 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "branch",
             "agent_outcome",
             "results",
+            "title",
+            "total_cost",
         ];
         let mut expected = cli.columns_of("schedule_runs");
         expected.extend(only_shown.into_iter().chain(cost).chain(summary).map(String::from));

@@ -98,6 +98,7 @@ def tasks(
             **in_project,
             "worktree": Sample(True, {"execution_target": "local_worktree"}),
             "merge": Sample(True, {"merge": True}),
+            "squash": Sample(True, {"squash": True}),
             "no_prepare": Sample(True, {"no_prepare": True}),
             "base": Sample("main", {"worktree.base": "main", "worktree.origin.name": "main"}),
             "setup": Sample("echo a && echo b", {"worktree.setup": ["sh", "-c", "echo a && echo b"]}),

@@ -51,6 +51,17 @@ class Batches(Scenario):
                 refused = self.rejected(submit_batch, via, command=command, each=rows)
                 self.assertRegex(str(refused), "task 2: .*has no field files")
 
+    def test_an_append_adds_only_the_missing_rows(self) -> None:
+        for number, via in enumerate(self.remote()):
+            with self.subTest(via=via.name):
+                fields = {"name": f"grows{number}", "command": ["echo", "{n}", "{v}"]}
+                submit_batch(via, each={"n": [1], "v": ["a"]}, append=True, **fields)
+                submit_batch(via, each={"n": [2, 1], "v": ["b"]}, append_by="n", **fields)
+                self.assertEqual(self.counts(f"grows{number}")["total"], 2)
+                self.assertEqual(self.http.log(f"grows{number}.2"), "2 b\n")
+                refused = self.rejected(submit_batch, via, command=["true"], each={"n": [1]}, append=True)
+                self.assertIn("needs the name", str(refused))
+
     def test_its_name_cancels_it(self) -> None:
         for number, via in enumerate(self.remote()):
             with self.subTest(via=via.name):
@@ -68,7 +79,7 @@ class Batches(Scenario):
                     self.assertRegex(str(refused), "task 2: .*operator")
 
     def test_the_tool_has_the_fields_of_the_route(self) -> None:
-        fields = self.http.fields("post", "/tasks") | {"each", "max_parallel", "halt_after"}
+        fields = self.http.fields("post", "/tasks") | {"each", "max_parallel", "halt_after", "append", "append_by"}
         self.assertEqual(self.http.fields("post", "/batches"), fields)
         self.assertEqual(self.drivers["mcp"].tools()["submit_batch"], fields)
 

@@ -119,6 +119,7 @@ fn a_base_task_is_followed_through_its_retry_and_survives_clean() {
         repo.run(&["clean"]);
         repo.work();
         assert_eq!(repo.changes("leasehold/second"), "A one A two");
+        repo.sh("git merge -q leasehold/second");
         repo.run(&["clean"]);
         assert_eq!(repo.bench.runs().len(), 0);
     });

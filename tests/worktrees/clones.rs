@@ -38,12 +38,6 @@ impl Repo<'_> {
         });
     }
 
-    /// The standard error of a command that exits with this code.
-    #[track_caller]
-    fn says(&self, code: i32, words: &[&str]) -> String {
-        exits(code, &mut self.program(words)).1
-    }
-
     fn bundles(&self) -> usize {
         self.bench.texts("SELECT commit_id AS value FROM leasehold_bundles").len()
     }
@@ -288,5 +282,27 @@ fn a_command_gets_the_projects_setup_only_in_a_clone() {
             repo.says(0, &["add", "true"]),
             "with --worktree it runs in a worker's own clone",
         );
+    });
+}
+
+#[test]
+fn a_colleague_discards_the_only_copy_of_a_result_only_on_purpose() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &[]);
+        let id = repo.add("one", &[], "touch one");
+        repo.add("todo", &["--each", "n=1"], "touch {n}");
+        repo.bench.until_all("completed");
+        let bob = |code, words: &[&str]| {
+            exits(code, repo.program(words).env("LEASEHOLD_SUBMITTER", "bob")).1
+        };
+        for (code, word) in [(1, "one"), (0, "todo"), (0, "*")] {
+            assert_has(bob(code, &["discard", word]), "the only copy");
+        }
+        bob(0, &["prune"]);
+        assert_eq!(["one", "todo.1"].map(|name| repo.state(name)), ["not_imported"; 2]);
+        assert!(!repo.run(&["report"]).contains("leasehold/"));
+        bob(0, &["discard", &id]);
+        bob(0, &["discard", "todo", "--submitter", "*"]);
+        assert_eq!(["one", "todo.1"].map(|name| repo.state(name)), ["discarded"; 2]);
     });
 }

@@ -35,7 +35,8 @@ fn a_question_fails_once_halts_nothing_and_its_reply_brings_back_the_dependents(
         let report = repo.run(&["report"]);
         assert_has(&report, "NEEDS ATTENTION\n? t.1 ");
         assert_has(&report, "check failed)");
-        assert_eq!(report.matches("word").count(), 2000);
+        let (_title, rest) = report.split_once("asks").unwrap();
+        assert_eq!(rest.split("leasehold reply").next().unwrap().matches("word").count(), 2000);
 
         let answer =
             r"cp ready one; printf %s 'Did it.\nOUTCOME: done' >~/answer-$LEASEHOLD_TASK_ID";

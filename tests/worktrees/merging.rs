@@ -9,22 +9,23 @@ use crate::worktrees::support::{
     COMMIT, MERGED, Repo, assert_has, exits, gate, in_repo, in_repo_on_engines,
 };
 
-const KEEP_BOTH: &str = "git diff --name-only --diff-filter=U | xargs sed -i '/^[<=>]\\{7\\}/d'";
+pub(super) const KEEP_BOTH: &str =
+    "git diff --name-only --diff-filter=U | xargs sed -i '/^[<=>]\\{7\\}/d'";
 
 impl Repo<'_> {
-    fn merging_agent(&self, name: &str, options: &[&str], script: &str) {
+    pub(super) fn merging_agent(&self, name: &str, options: &[&str], script: &str) {
         self.run(&[&["agent", "claude", "--merge", "-n", name, script], options].concat());
     }
 
-    fn repairs_with(&self, script: &str) {
+    pub(super) fn repairs_with(&self, script: &str) {
         fs::write(self.bench.file("repair"), script).unwrap();
     }
 
-    fn agent_runs(&self) -> usize {
+    pub(super) fn agent_runs(&self) -> usize {
         fs::read_to_string(self.bench.file("directories")).unwrap().lines().count()
     }
 
-    fn work_in_order(&self) {
+    pub(super) fn work_in_order(&self) {
         exits(
             0,
             &mut self.program(&["worker", "--allow-command", "claude", "-j1", "--until-empty"]),
@@ -74,7 +75,7 @@ fn tasks_that_change_one_line_are_each_repaired_once() {
         repo.run(&["wait", "t"]);
         assert_eq!(repo.sh(&format!("git show {MERGED}:a | sort | xargs")), "1 2 3 4 a");
         assert_eq!(repo.agent_runs(), 4 + 3);
-        assert_eq!(repo.sh(&format!("git branch --no-merged {MERGED}")), "");
+        assert_eq!(repo.sh(&format!("git rev-list --count --merges {MERGED}")), "1");
         assert_has(repo.run(&["report"]), ": 4 merged ·");
         repo.run(&["discard", "t", "--wait", "--env", "KEY=secret"]);
         assert_eq!(repo.changes(MERGED), "");
@@ -181,9 +182,11 @@ fn no_agent_is_blamed_for_the_base_or_the_machine() {
         assert_has(problem("early", "touch bad"), "new commits of main fail without this task");
         assert_eq!(problem("a", "true"), "");
         assert_has(problem("late", "touch bad"), "new commits of main fail without this task");
-        assert_has(problem("other", "echo 2 >a"), "a new commit of main conflicts with a in a");
+
         assert_has(problem("down", "touch ~/down"), "now fails by itself");
-        assert_eq!((repo.changes(MERGED), repo.agent_runs()), ("M a".into(), 5));
+        assert_eq!((repo.changes(MERGED), repo.agent_runs()), ("M a".into(), 4));
+        assert_eq!(problem("other", "echo 2 >a"), "");
+        assert_eq!(repo.agent_runs(), 5);
     });
 }
 
@@ -275,8 +278,7 @@ fn a_merge_follows_attributes_but_runs_no_configured_driver() {
         repo.run(&["discard", "x"]);
         assert_has(repo.run(&["show", "x"]), "being discarded");
         repo.work();
-        assert_has(repo.run(&["report", "--json"]), "it still has x, which you asked to discard");
-        assert_has(repo.problem("x"), "not discarded: its revert conflicts with y in a");
+        assert_eq!(repo.sh(&format!("git show {MERGED}:a | xargs")), "a y");
         assert!(!repo.bench.file("ran").exists());
     });
 }

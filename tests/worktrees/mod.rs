@@ -1,10 +1,12 @@
 //! Tasks in git worktrees, with the real git.
 
 mod agents;
+mod appending;
 mod bases;
 mod branches;
 mod clones;
 mod crashes;
+mod history;
 mod honesty;
 mod inbox;
 mod init;
@@ -12,7 +14,9 @@ mod keeping;
 mod losses;
 mod merging;
 mod moving;
+mod naming;
 mod preparing;
 mod projects;
 pub(crate) mod support;
 mod tampering;
+mod week;

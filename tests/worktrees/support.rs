@@ -50,7 +50,11 @@ pub(crate) fn gate(name: &str) -> String {
 
 impl<'a> Repo<'a> {
     pub(crate) fn new(bench: &'a Bench) -> Repo<'a> {
-        let repo = Repo { bench, root: bench.file("repo") };
+        Repo::named(bench, "repo")
+    }
+
+    pub(crate) fn named(bench: &'a Bench, name: &str) -> Repo<'a> {
+        let repo = Repo { bench, root: bench.file(name) };
         fs::create_dir(&repo.root).unwrap();
         repo.sh(&format!(
             "git init -qb main; mkdir sub; echo a >a; echo b >sub/b; printf '.env\\n*.log\\ntarget\\n' >.gitignore
@@ -78,6 +82,17 @@ impl<'a> Repo<'a> {
     #[track_caller]
     pub(crate) fn run(&self, words: &[&str]) -> String {
         exits(0, &mut self.program(words)).0
+    }
+
+    /// The standard error of a command that exits with this code.
+    #[track_caller]
+    pub(crate) fn says(&self, code: i32, words: &[&str]) -> String {
+        exits(code, &mut self.program(words)).1
+    }
+
+    /// Lets the user and tasks run any git command.
+    pub(crate) fn with_identity(&self) {
+        self.sh("git config user.name t; git config user.email t@example.com");
     }
 
     /// Queues a script with a worktree, and returns the id.

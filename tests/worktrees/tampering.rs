@@ -87,7 +87,7 @@ fn a_task_whose_record_is_damaged_fails_and_keeps_its_work() {
             let path = repo.worktree(&id).path;
             assert_has(repo.bench.run(&id).error_detail.unwrap(), &format!("stays in {path}"));
             repo.sh(&format!("test -f {path}/x; rm -rf {path}*"));
-            assert_has(repo.run(&["clean", "--worktrees"]), "1 task removed");
+            assert_has(repo.run(&["clean", "t", "--worktrees"]), "1 task removed");
         }
     });
 }

@@ -4,6 +4,7 @@ use tracing::warn;
 
 use super::host;
 use crate::actors::services::Services;
+use crate::agents::instruction::without_subject;
 use crate::agents::{Agent, Briefing, Circumstances, Summary, Verdict, contains_home, probe_path};
 use crate::config::host_name;
 use crate::domain::agent_options::Access;
@@ -138,6 +139,9 @@ impl Ended<'_> {
         // Only an agent with an access level was asked to name its outcome.
         let declared = settings.access().and_then(|_| summary.declared());
         let answer = declared.as_ref().map(|(_, rest)| rest.as_str()).or(summary.answer());
+        let is_committed = settings.worktree.is_some() && settings.access() >= Some(Access::Edit);
+        let (subject, rest) = answer.filter(|_| is_committed).map(without_subject).unzip();
+        let answer = rest.as_deref().or(answer);
         let sandbox_fault = self.after_sandbox(services).await;
         let run = AgentRun {
             task_id: attempt.task_id.clone(),
@@ -146,6 +150,7 @@ impl Ended<'_> {
             format: self.agent.map(|agent| agent.name.into()),
             session: summary.session().map(str::to_owned),
             answer: answer.map(storable),
+            subject: subject.flatten().as_deref().map(storable),
             denied: JsonText(json::dumps(&summary.denied())),
             check_output: has_failed_check.then(|| storable(&summary.tail())),
             is_cut_short: summary.is_cut_short().into(),

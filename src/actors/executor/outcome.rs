@@ -204,7 +204,7 @@ async fn conclude(
     let results =
         results::collect(services, attempt, sources, is_silent, is_agent, &mut outcome).await;
     let committed = match found {
-        Some(found) => found.commit(services, &mut outcome).await,
+        Some(found) => found.commit(services, report.as_ref(), &mut outcome).await,
         None => None,
     };
     let mut sequel = None;

@@ -16,7 +16,7 @@ use crate::config::host_name;
 use crate::domain::capability::host_of_worker;
 use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::{Ending, Execution, storable};
-use crate::domain::merge::MergeRequest;
+use crate::domain::merge::{MergeRequest, base_branch};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::remote::Bundle;
 use crate::domain::run::{Attempt, ClaimedTask};
@@ -29,13 +29,13 @@ use crate::launch::failure;
 use crate::off_thread::off_thread;
 use crate::process::reserve;
 use crate::store::ops::{
-    DirectoryUser, Outcome, StoreWorktree, base_worktree, directory_user, find_task,
-    latest_worktree, worktrees_of,
+    AgentReport, DirectoryUser, Outcome, StoreWorktree, base_worktree, directory_user, find_task,
+    latest_worktree, work_items, worktrees_of,
 };
 use crate::store::{Lane, StoreError};
 use crate::worktree::{
-    EXIT_NO_SPACE, Objects, OriginError, Record, Request, Start, Tree, WorktreeError,
-    commit_subject, find_origin, is_no_space,
+    EXIT_NO_SPACE, Objects, OriginError, Record, Request, Start, Tree, WorktreeError, find_origin,
+    is_no_space,
 };
 
 /// How often trees are checked for tasks that ended while they were waiting.
@@ -85,6 +85,7 @@ pub(crate) async fn open(
         settings.worktree = None;
         return Ok(None);
     };
+    let base_branch = base_branch(&origin.name).to_owned();
     merges::check_repository(settings, &origin.repository).await?;
     let session = Box::pin(merges::session(services, settings)).await;
     merges::check_needed(session.as_ref(), &origin.repository).await?;
@@ -116,10 +117,12 @@ pub(crate) async fn open(
             provided.or_else(|failure| if may_start_over { Ok(()) } else { Err(failure) })?;
         }
     }
+    let item = services.read(|| work_items(vec![task.id.clone()])).await.remove(&task.id);
     let request = Request {
         attempt: Attempt { task_id: task.id.clone(), attempt: task.lease_attempts },
         stem: branch_stem(settings.name.as_deref(), &tree_id),
-        subject: commit_subject(&task.action_kind, &task.action_args),
+        subject: item.unwrap_or_default().title.clone(),
+        base_branch,
         start: Start {
             origin,
             earlier,
@@ -265,6 +268,7 @@ impl Found {
     pub(crate) async fn commit(
         self,
         services: &Services,
+        report: Option<&AgentReport>,
         outcome: &mut Outcome,
     ) -> Option<Committed> {
         let is_final = match &*outcome {
@@ -275,9 +279,13 @@ impl Found {
         };
         let (path, attempt) = (self.path.clone(), self.attempt);
         let user = if is_final { user_of(services, &path, &attempt.task_id).await } else { None };
+        let (subject, answer) =
+            report.map(|it| (it.run.subject.clone(), it.run.answer.clone())).unwrap_or_default();
         let commit = move || {
             let missing = || WorktreeError::Failed("the record of the worktree is missing".into());
-            let tree = Tree::wait_for(&path)?.ok_or_else(missing)?;
+            let mut tree = Tree::wait_for(&path)?.ok_or_else(missing)?;
+            tree.record.subject = subject.unwrap_or_else(|| tree.record.subject.clone());
+            tree.record.answer = answer.unwrap_or_default();
             Ok(belongs_to(&tree.record, &attempt).then(|| Committed::new(tree, is_final, user)))
         };
         let mut pause = PAUSES.0;

@@ -26,6 +26,15 @@ pub(crate) struct BatchOptions {
     /// JSON. Values stay text, also in a quoted command line.
     #[arg(long, value_name = "LIST|FILE", help_heading = HEADING)]
     each: Vec<String>,
+    /// Add only the rows that the batch of this --name lacks
+    ///
+    /// It creates the batch if this repository has none, so the same command works every day. A row is known by its values, also
+    /// after `prune`. Bullets, ticks and spacing of a Markdown item do not count. Failed and discarded rows are not queued again.
+    #[arg(long, requires = "name", conflicts_with = "key", help_heading = HEADING)]
+    append: bool,
+    /// As --append, but a row is known by this column alone
+    #[arg(long, value_name = "COLUMN", requires = "name", conflicts_with = "key", help_heading = HEADING)]
+    pub(crate) append_by: Option<String>,
     /// Run at most N tasks of the batch at once
     #[arg(long, value_name = "N", help_heading = HEADING, value_parser = count)]
     max_parallel: Option<u32>,
@@ -47,11 +56,16 @@ impl BatchOptions {
         !self.each.is_empty()
     }
 
+    pub(crate) fn appends(&self) -> bool {
+        self.append || self.append_by.is_some()
+    }
+
     /// Refuses the flags that mean nothing for a single task. `needed` names the flags that make a batch.
     pub(crate) fn check_single(&self, needed: &str) -> Result<(), Failure> {
         let (flag, advice) = match (self.max_parallel, self.halt_after) {
             (Some(_), _) => ("--max-parallel", "to cap separate tasks, use --uses LIMIT"),
             (_, Some(_)) => ("--halt-after", "to retry one task, use --max-failures"),
+            _ if self.appends() => ("--append", "to queue one task only once, use --key"),
             _ => return Ok(()),
         };
         Err(Failure::WrongWord(format!("{flag} applies to a batch: add {needed}; {advice}")))
@@ -91,7 +105,7 @@ impl BatchOptions {
                 return Err(Failure::Refused(at_least(count)));
             }
             let wanted = || NewBatch::missing_columns(template, &known);
-            let table = source.read(wanted, &braced, &mut bytes)?;
+            let table = source.read(wanted, &braced, &mut bytes, self.appends())?;
             count *= table.count() as u128;
             known.extend_from_slice(table.columns());
             if known.len() > MAX_COLUMNS {

@@ -31,5 +31,5 @@ pub(crate) fn connect(
     config: Config,
     locks: Option<LockDir>,
 ) -> Result<Queue, Error> {
-    Queue::connect(url, mode, config, locks)?.acting_as(&identity())
+    Queue::connect(url, mode, config, locks)?.in_directory(".").acting_as(&identity())
 }

@@ -68,6 +68,11 @@ pub(crate) fn of(words: &[String], statuses: &[Status]) -> Selection {
     tasks.statuses(statuses.iter().copied())
 }
 
+/// Says what a name means, before a change that may have been meant for other work.
+pub(crate) async fn warn_of_names(queue: &Queue, tasks: &Selection) {
+    queue.name_warnings(tasks).await.iter().flatten().for_each(|warning| failure::warn(warning));
+}
+
 /// Adds a suggestion to the error for a `TASK` that matches nothing.
 pub(crate) async fn explained<T>(queue: &Queue, result: Result<T, Error>) -> Result<T, Failure> {
     if let Err(Error::NotFound { id, .. }) = &result {

@@ -38,6 +38,14 @@ pub(crate) struct WorktreeOptions {
     no_prepare: bool,
     #[command(flatten)]
     merging: MergeFlags,
+    /// Merge the result as one ordinary commit
+    ///
+    /// Otherwise a clean merge also brings the commits of the task's branch.
+    #[arg(long, conflicts_with = "in_place")]
+    squash: bool,
+    /// Do not squash, whatever .leasehold.toml says
+    #[arg(long, conflicts_with = "squash")]
+    no_squash: bool,
 }
 
 #[derive(Debug, clap::Args)]
@@ -73,6 +81,7 @@ impl WorktreeOptions {
         spec.in_place = self.in_place.then_some(true);
         spec.no_prepare = self.no_prepare.then_some(true);
         spec.merge = self.merging.read();
+        spec.squash = (self.squash || self.no_squash).then_some(self.squash);
         spec.base.clone_from(&self.base);
         spec.base_task.clone_from(&self.base_task);
         let setup = self.setup.clone().map(|line| shell.command_line(&[line]));

@@ -1,5 +1,7 @@
 //! `leasehold add`.
 
+mod append;
+
 use std::process::ExitCode;
 
 use clap::Args as _;
@@ -27,7 +29,9 @@ use crate::cli::input::source::is_stdin;
 use crate::cli::output::dry_run;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::guesses;
-use crate::cli::output::queued::{print_batch, print_id, say_base, say_merge, say_why_it_waits};
+use crate::cli::output::queued::{
+    print_batch, print_id, say_base, say_merge, say_why_it_waits, warn_of_repeats,
+};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -204,6 +208,9 @@ impl QueueOptions {
     ) -> Result<ExitCode, Failure> {
         if self.batch.dry_run {
             batch.clone().dry_run(&config).await.map_err(|error| labels.explain(error))?;
+            if self.batch.appends() {
+                return self.preview_append(url, config, &batch).await;
+            }
             dry_run::print_batch(&batch)?;
             say_merge(&batch.template.settings);
             return Ok(ExitCode::SUCCESS);
@@ -211,16 +218,20 @@ impl QueueOptions {
         let queue = connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
         batch.template = self.order.ordered(batch.template, &queue).await?;
         limits::make_missing(&queue, &limited).await?;
+        if self.batch.appends() {
+            return self.append(queue, batch, &labels).await;
+        }
         let older = match &batch.template.settings.name {
             Some(name) => queue.batch(name).await.ok().filter(|older| older.name == *name),
             None => None,
         };
         let snapshot = environment::save(&queue, &self.state, &mut batch.template.settings)?;
         let since = SystemClock.now();
-        let id = queue.submit_batch(batch).await;
+        let id = queue.submit_batch(batch.clone()).await;
         queue.release(snapshot).await;
         let id = id.map_err(|error| labels.explain(error))?;
         let first = print_batch(&queue, &id, since, self.follow).await?;
+        warn_of_repeats(&queue, &batch, &id).await;
         if let Some(older) = older.filter(|older| older.id != id && !older.has_ended()) {
             failure::say(&format!(
                 "warning: an older batch named {} has not ended; the name now means the new one, and the older is {:.8}",

@@ -5,6 +5,7 @@ use std::process::{Command, ExitCode};
 use clap::Arg;
 use clap::builder::Resettable;
 use jiff::tz::TimeZone;
+use leasehold::client::ResultState;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::agent_options::{Access, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use leasehold::domain::json::Value;
@@ -13,7 +14,7 @@ use leasehold::domain::redrive::NewTry;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
 use leasehold::store::StoreUrl;
-use leasehold::{Config, NewTask, Queue, Spec};
+use leasehold::{Config, NewTask, Queue, Selection, Spec};
 
 use super::add::QueueOptions;
 use super::{follow, wait};
@@ -27,7 +28,7 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
 use crate::cli::args::worktree::MergeFlags;
-use crate::cli::args::{agent_kinds, environment, tasks};
+use crate::cli::args::{agent_kinds, environment, selection, tasks};
 use crate::cli::config::project::{ProjectFile, without_placeholders};
 use crate::cli::config::{self, Kind};
 use crate::cli::output::failure::{self, Failure};
@@ -40,7 +41,7 @@ Examples:
   leasehold agent claude --name login --check 'make test' 'Fix the login'
   leasehold agent claude -f 'Document the build'
   leasehold agent codex --access read --wait @review.md
-  leasehold agent codex --name todo --each todo.txt '{line}'
+  leasehold agent codex --name todo --append --each todo.txt '{line}'
   leasehold agent claude 'Update the docs' -- --max-turns 20";
 
 const REPLY_EXAMPLES: &str = "\
@@ -267,6 +268,7 @@ pub(super) fn add_defaults(
     spec.check = spec.check.take().or(file.check.filter(|_| !has_check).map(literal));
     spec.setup = spec.setup.take().or(file.setup.filter(|_| !is_in_place).map(literal));
     spec.merge = spec.merge.or(file.merge.filter(|_| !is_in_place));
+    spec.squash = spec.squash.or(file.squash.filter(|_| !is_in_place));
     spec.network =
         spec.network.take().or(file.network.filter(|_| spec.access == Some(Access::Edit)));
     Ok(())
@@ -358,6 +360,23 @@ fn needs_each_checked(plan: &Plan) -> bool {
 }
 
 impl Reply {
+    /// A reply to work that the user has taken starts from today's base, which may lack the old check.
+    async fn outdated_check(
+        &self,
+        queue: &Queue,
+        id: &str,
+        settings: &TaskSettings,
+    ) -> Option<String> {
+        let old = settings.contract.as_ref()?.check.as_ref().filter(|_| self.check.is_none())?;
+        let project = ProjectFile::find(settings.cwd.as_ref()?.as_ref()).ok()??;
+        project.spec(&self.shell).ok()?.check.filter(|new| new.to_vec() != old.argv)?;
+        queue.task_result(id).await.ok()?.filter(|result| result.state == ResultState::Taken)?;
+        Some(format!(
+            "warning: the reply keeps the task's check, but {} has another; if the old one is gone, cancel the reply and repeat it with --check",
+            project.path().display()
+        ))
+    }
+
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let queue = store.write_existing(rules(&self.allow)?)?;
         let to = tasks::find(&queue, &self.task).await?;
@@ -367,6 +386,7 @@ impl Reply {
                 self.task, to.action_kind
             )));
         }
+        selection::warn_of_names(&queue, &Selection::of([&self.task])).await;
         let new = NewTry {
             key: self.key.clone(),
             when: self.when.read(),
@@ -392,7 +412,8 @@ impl Reply {
         changes.merge = self.merging.read();
         changes.apply(&mut task.settings, SystemClock.now(), &TimeZone::system())?;
         agent_kinds::check(&task).map_err(Failure::Refused)?;
-        let warnings = warnings(&task);
+        let mut warnings = warnings(&task);
+        warnings.extend(self.outdated_check(&queue, &to.id, &task.settings).await);
         let queued = queue.submit_reply_to(&to, task, &new, Some(&caller)).await?;
         let warnings = queued.warnings.into_iter().chain(warnings);
         report(

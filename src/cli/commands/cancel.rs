@@ -7,7 +7,6 @@ use leasehold::client::{CancelReport, TaskRef};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, OWNER};
 use leasehold::domain::words::plural;
-use leasehold::store::Run;
 
 use super::list;
 use crate::cli::args::locks::LockOption;
@@ -28,7 +27,8 @@ Examples:
 /// Cancel tasks
 ///
 /// A waiting task is cancelled at once. A running task is stopped by its worker, on any machine; if it exits first, its own
-/// result counts. Its unfinished merge or repair, and tasks that need it to complete, are cancelled too.
+/// result counts. Its unfinished merge or repair, and tasks that need it to complete, are cancelled too. A name stops all
+/// turns of an agent's work, and an id only that turn.
 /// Exit code 1 means that a task or a batch had already ended.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
@@ -57,9 +57,10 @@ impl Cancel {
         }
         let batches = self.submitter.batches(&queue, &self.tasks).await?;
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), &queue);
+        selection::warn_of_names(&queue, &tasks).await;
         let mut ended = Vec::new();
-        for batch in batches.iter().filter(|batch| batch.has_ended() && self.statuses.is_empty()) {
-            if queue.last_merges_of_batch(&batch.id).await?.iter().all(Run::has_ended) {
+        for batch in batches.iter().filter(|_| self.statuses.is_empty()) {
+            if queue.is_batch_idle(batch).await? {
                 ended.push(batch);
             }
         }
@@ -77,6 +78,15 @@ impl Cancel {
         }
         report.warnings().iter().for_each(|warning| failure::say(warning));
         let mut code = selection::report("cancelled", &report.skipped, &report.left_out);
+        let left = queue
+            .tasks_by_id(report.left_out.iter().map(|it| it.task.id.clone()).collect())
+            .await?;
+        for task in left.iter().filter(|task| task.needs_reply()) {
+            failure::say(&format!(
+                "it has asked a question; `leasehold discard {:.8}` drops that",
+                task.id
+            ));
+        }
         for batch in ended {
             failure::say(&format!(
                 "not cancelled: {}: already ended ({})",

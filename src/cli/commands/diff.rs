@@ -34,8 +34,8 @@ const MIN_GRAPH: usize = 10;
 
 /// Show what a task has changed in its git worktree
 ///
-/// The diff runs from the task's base to its last commit, and includes the uncommitted work of a running task. That of a reply
-/// covers the whole branch. A pipe or a file gets git's exact patch, with binary files.
+/// The diff is what a merge would bring: the work of all replies, your own commits on an open branch, and the uncommitted work
+/// of a running task, without commits of the base. A pipe or a file gets git's exact patch, with binary files.
 /// The branch of your task that ran in a worker's own clone is imported first. If git cannot show the diff, the copy in the store is shown.
 ///
 /// A terminal gets git's pager: GIT_PAGER, pager.diff, core.pager, PAGER, or less. The configuration of a repository is

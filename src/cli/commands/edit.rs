@@ -63,6 +63,8 @@ impl Edit {
             ..Config::default()
         };
         let queue = store.write_existing(config)?;
+        let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
+        selection::warn_of_names(&queue, &tasks).await;
         if patch.is_none() && !self.refresh_env {
             return self.in_editor(&queue).await.map(|()| ExitCode::SUCCESS);
         }

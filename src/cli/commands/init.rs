@@ -121,7 +121,8 @@ impl Init {
              # Must pass after the agent has ended.\ncheck = {}\n\n\
              # Runs in each new worktree, which already has the dependencies of your checkout.\n{setup}\n\n\
              # What the agent's commands may reach: false, true, or hosts such as [\"pypi.org\"].\nnetwork = {network}\n\n\
-             # Merge each result that passes into the branch leasehold-merged/BASE.\n# merge = true\n",
+             # Merge each result that passes into the branch leasehold-merged/BASE.\n# merge = true\n\n\
+             # Each merged result is one ordinary commit.\nsquash = true\n",
             Value::from(check)
         ))
     }

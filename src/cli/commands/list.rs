@@ -29,7 +29,7 @@ use crate::cli::output::{cost, out};
 use crate::view::reasons::reasons;
 use crate::view::results::Reported;
 use crate::view::tasks::{
-    INTERRUPTED, Labels, attention_of, command_of, duration_of, outcome_of, with_retried,
+    INTERRUPTED, Labels, attention_of, duration_of, outcome_of, purpose_of, status_of, with_retried,
 };
 use crate::view::worktrees::{left_by, worktrees_of};
 
@@ -127,18 +127,20 @@ const COLUMNS: &[Column<Row>] = &[
     ("ID", |row| row.summary.short_id.clone()),
     ("STATUS", |row| match row.summary.is_interrupted {
         true => INTERRUPTED.into(),
-        false => row.task.status.clone(),
+        false => status_of(&row.task).into(),
     }),
     ("NAME", |row| text::or_none(row.summary.name.as_ref())),
     (SUBMITTER, |row| text::or_none(row.summary.submitter.as_ref())),
     (HOST, |row| text::or_none(row.summary.host.as_ref())),
-    ("COMMAND", |row| command_of(&row.task)),
+    ("COMMAND", |row| purpose_of(&row.task, &row.summary)),
     ("ADDED", |row| text::short_time(row.task.created_at)),
     ("TOOK", |row| text::or_none(duration_of(&row.task, &row.summary).map(text::length))),
     ("NOTE", |row| {
         let note = row.why.clone().or_else(|| outcome_of(&row.task));
         let left = row.worktree.as_ref().and_then(|tree| left_by(&row.task, tree));
-        let note = note.into_iter().chain(left).reduce(|note, left| format!("{note}; {left}"));
+        let cost = row.summary.total_cost.and_then(|cost| cost.in_words());
+        let note =
+            note.into_iter().chain(left).chain(cost).reduce(|note, left| format!("{note}; {left}"));
         text::or_none(with_retried(row.summary.is_retried, note))
     }),
 ];
@@ -408,6 +410,8 @@ fn as_json(row: &Row, reported: &Reported, results: Option<Map>) -> Result<Value
         columns.retain(|name, _| !UNLISTED.contains(&name.as_str()));
         let text = |text: &Option<String>| text.clone().map_or(Value::Null, Value::String);
         columns.insert("name".into(), text(&row.summary.name));
+        columns.insert("title".into(), text(&row.summary.title));
+        columns.insert("total_cost".into(), Value::of(&row.summary.total_cost)?);
         columns.insert("submitter".into(), text(&row.summary.submitter));
         columns.insert("host".into(), text(&row.summary.host));
         columns.insert(INTERRUPTED.into(), Value::Bool(row.summary.is_interrupted));

@@ -8,7 +8,10 @@ use leasehold::client::{MergeOptions, MergeReport, Selection};
 use super::agent::rules;
 use super::wait;
 use crate::cli::args::allow::AllowOption;
+use crate::cli::args::contract::check_command;
+use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::settings::variables;
+use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::{environment, selection};
 use crate::cli::output::failure::{self, Failure};
@@ -37,6 +40,11 @@ pub(crate) struct Merge {
     /// A task or batch: an id, an id prefix, a name, or a pattern
     #[arg(value_name = "TASK", required = true)]
     tasks: Vec<String>,
+    /// Run this check instead of the task's own, which the base may no longer have
+    #[arg(long, value_name = "CMD")]
+    check: Option<String>,
+    #[command(flatten)]
+    shell: ShellOption,
     #[command(flatten)]
     options: Options,
 }
@@ -52,8 +60,10 @@ pub(crate) struct Discard {
     #[arg(value_name = "TASK", required_unless_present = "merged")]
     tasks: Vec<String>,
     /// Only delete the branches whose work your branch has
-    #[arg(long, conflicts_with_all = ["tasks", "variables"])]
+    #[arg(long, conflicts_with_all = ["tasks", "variables", "mine", "submitter"])]
     merged: bool,
+    #[command(flatten)]
+    submitter: SubmitterOption,
     #[command(flatten)]
     options: Options,
 }
@@ -77,7 +87,9 @@ struct Options {
 
 impl Merge {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
-        let (queue, options) = self.options.open(store)?;
+        let (queue, mut options) = self.options.open(store)?;
+        options.check =
+            self.check.as_ref().map(|text| check_command(text, &self.shell)).transpose()?;
         let report = queue.merge(&Selection::of(&self.tasks), &options).await;
         let report = selection::explained(&queue, report).await?;
         self.options.conclude(&queue, &report, Decision::Merge).await
@@ -87,9 +99,10 @@ impl Merge {
 impl Discard {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let (queue, options) = self.options.open(store)?;
+        let tasks = self.submitter.narrow(Selection::of(&self.tasks), &queue);
         let report = match self.merged {
             true => queue.discard_merged().await,
-            false => queue.discard(&Selection::of(&self.tasks), &options).await,
+            false => queue.discard(&tasks, &options).await,
         };
         let report = selection::explained(&queue, report).await?;
         self.options.conclude(&queue, &report, Decision::Discard).await

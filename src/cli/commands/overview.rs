@@ -30,7 +30,7 @@ use crate::view::harmless::harmless;
 use crate::view::outputs::last_lines;
 use crate::view::reasons::reasons;
 use crate::view::tasks::{
-    Labels, attention_of, command_of, number, omitted, omitted_ended, omitted_waiting, outcome_of,
+    Labels, attention_of, number, omitted, omitted_ended, omitted_waiting, outcome_of, purpose_of,
     with_retried,
 };
 use crate::view::worktrees::{left_by, worktrees_of};
@@ -327,7 +327,7 @@ impl Line {
             mark: ("", Colour::Dim),
             id: labels.id(task),
             name: harmless(&labels.name_with_submitter(task)),
-            command: harmless(&command_of(task)),
+            command: harmless(&purpose_of(task, &labels.summary(task))),
             time: String::new(),
             note: String::new(),
             change: None,
@@ -339,10 +339,13 @@ impl Line {
 fn summary(whole: &BatchOverview) -> String {
     let seen = &whole.tasks;
     let workers = plural(seen.workers.len(), "worker");
-    let failed = match whole.failed_count {
-        0 => String::new(),
-        count => format!(", {} failed", number(count)),
-    };
+    let problems = [
+        (whole.failed_count - whole.question_count, "failed"),
+        (whole.question_count, "with a question"),
+    ];
+    let problems = problems.into_iter().filter(|(count, _)| *count > 0);
+    let failed: String =
+        problems.map(|(count, what)| format!(", {} {what}", number(count))).collect();
     let interrupted = match seen.interrupted.len() {
         0 => String::new(),
         count => format!(" · {} interrupted", number(count)),

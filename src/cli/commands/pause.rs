@@ -93,8 +93,10 @@ struct WhichOptions {
 }
 
 impl ScopeOptions {
-    fn selection(&self, queue: &Queue) -> Selection {
-        self.submitter.narrow(Selection::of(&self.which.tasks), queue)
+    async fn selection(&self, queue: &Queue) -> Selection {
+        let tasks = self.submitter.narrow(Selection::of(&self.which.tasks), queue);
+        selection::warn_of_names(queue, &tasks).await;
+        tasks
     }
 
     fn read(&self) -> Result<Scope, Failure> {
@@ -120,7 +122,7 @@ impl Pause {
         let scope = self.scope.read()?;
         let queue = store.write_existing(Config::default())?;
         if !self.scope.which.tasks.is_empty() {
-            let tasks = self.scope.selection(&queue);
+            let tasks = self.scope.selection(&queue).await;
             let report = queue.pause_many(&tasks, operator(), self.reason.clone()).await;
             return self
                 .scope
@@ -159,7 +161,7 @@ impl Resume {
         let scope = self.scope.read()?;
         let queue = store.write_existing(Config::default())?;
         if !self.scope.which.tasks.is_empty() {
-            let report = queue.resume_many(&self.scope.selection(&queue)).await;
+            let report = queue.resume_many(&self.scope.selection(&queue).await).await;
             let code = self
                 .scope
                 .print(&queue, "resumed", selection::explained(&queue, report).await?)

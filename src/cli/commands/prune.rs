@@ -125,6 +125,7 @@ impl Remove {
         let full_disk = FullDisk::detect();
         let queue = store.write_existing(Config::default())?;
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
+        selection::warn_of_names(&queue, &tasks).await;
         let removable = selection::explained(&queue, queue.removable(&tasks).await).await?;
         if let Some(disk) = &full_disk {
             disk.free(&queue, &removable, false).await?;
@@ -154,6 +155,7 @@ impl Prune {
         let tasks = selection::of(&self.tasks, &statuses)
             .older_than(self.older_than.map(|age| age.seconds));
         let tasks = self.submitter.narrow(tasks, &queue);
+        selection::warn_of_names(&queue, &tasks).await;
         if self.worktrees {
             self.remove_worktrees(store, &queue, &tasks).await?;
         }

@@ -64,7 +64,7 @@ async fn serve(store: &StoreOption, kinds: &KindOption) -> Result<(), Failure> {
     let locks = LockDir::open(&lock_dir).ok();
     let settings = super::owner::settings(admission, state, locks, kinds.read()?)?;
     let (socket, name) = Socket::private()?;
-    let server = Server::start(socket, Web::open(settings).await?).await?;
+    let server = Server::start(socket, Web::open(settings).await?.in_this_directory()).await?;
     let mut signals = Signals::new(None, false)?;
     let ready = json!({
         "socket": name,

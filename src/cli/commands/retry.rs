@@ -110,11 +110,12 @@ impl Retry {
         let options = self.options()?;
         let queue = store.write_existing(config)?;
         let batches = self.submitter.batches(&queue, &self.ids).await?;
+        let tasks = selection::of(&self.ids, &self.statuses).since(self.since);
+        let tasks = self.submitter.narrow(tasks, &queue);
+        selection::warn_of_names(&queue, &tasks).await;
         let report = if self.edit {
             self.edited(&queue, options).await?
         } else {
-            let tasks = selection::of(&self.ids, &self.statuses).since(self.since);
-            let tasks = self.submitter.narrow(tasks, &queue);
             selection::explained(&queue, queue.retry_many(&tasks, &options).await).await?
         };
         // People have no use for thousands of ids.

@@ -125,6 +125,8 @@ impl Mcp {
         let (url, state_dir) = (store.url_for_writing()?, self.state.directory()?);
         let access = web::tokens(&state_dir)?;
         let settings = web::settings(&url, state_dir, locks, &self.allow, &self.agents, access)?;
-        on_stdio(Web::open(settings).await?, this_directory()?).await.map_err(Failure::Refused)
+        on_stdio(Web::open(settings).await?.in_this_directory(), this_directory()?)
+            .await
+            .map_err(Failure::Refused)
     }
 }

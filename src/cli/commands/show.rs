@@ -3,7 +3,7 @@
 mod batch;
 mod settings;
 
-use leasehold::client::{Found, LinkedTask, TaskDetail, TaskResult};
+use leasehold::client::{Found, LinkedTask, ReportCost, TaskDetail, TaskResult};
 use leasehold::domain::batch::is_batch_limit;
 use leasehold::domain::capability::OURS;
 use leasehold::domain::describe::quoted;
@@ -30,7 +30,7 @@ use crate::view::reasons::reasons;
 use crate::view::results::{Definition, Reported, results_in_words};
 use crate::view::tasks::{
     AFTER_INTERRUPTION, INTERRUPTED, attention_of, command_of, duration_of, has_failed, label_of,
-    outcome_of,
+    outcome_of, status_of,
 };
 use crate::view::times::now;
 use crate::view::worktrees::{NO_CHANGES, NOT_COMMITTED, TaskWorktree, directory_of};
@@ -68,6 +68,8 @@ struct Json<'a> {
     needs_attention: bool,
     agent_outcome: Option<AgentOutcome>,
     name: Option<&'a str>,
+    title: Option<&'a str>,
+    total_cost: Option<ReportCost>,
     submitter: Option<&'a str>,
     host: Option<&'a str>,
     command: String,
@@ -102,6 +104,8 @@ impl Show {
                 needs_attention: attention_of(&stored).is_some(),
                 agent_outcome: stored.agent_outcome(),
                 name: detail.summary.name.as_deref(),
+                title: detail.summary.title.as_deref(),
+                total_cost: detail.summary.total_cost,
                 submitter: detail.summary.submitter.as_deref(),
                 host: detail.summary.host.as_deref(),
                 command: command_of(task),
@@ -153,6 +157,7 @@ fn block(name: &str, text: Option<&str>) -> String {
 fn result(detail: &TaskDetail, reported: &Reported) -> String {
     let attention = attention_of(&detail.task).map(str::to_owned);
     let needs_reply = detail.task.needs_reply() && !detail.summary.is_retried;
+    let total = detail.summary.total_cost.filter(|_| detail.summary.is_later_turn);
     let is_failed_agent = reported.session_id.is_some() && has_failed(&detail.task);
     lines([
         (INTERRUPTED, detail.summary.is_interrupted.then(|| AFTER_INTERRUPTION.into())),
@@ -168,6 +173,7 @@ fn result(detail: &TaskDetail, reported: &Reported) -> String {
         ("denied", attention.is_none().then(|| reported.denied_tools.join(", "))),
         ("needs attention", attention),
         ("cost", reported.cost()),
+        ("cost of all turns", total.and_then(|cost| cost.in_words())),
         ("session", reported.session_id.clone()),
     ])
 }
@@ -186,7 +192,10 @@ fn worktree(detail: &TaskDetail, result: Option<&TaskResult>) -> String {
     let removal =
         |kept| format!("{kept}; `leasehold clean --worktrees {id}` removes it and the task");
     lines([
-        ("branch", tree.branch.clone().or_else(|| tree.is_committed.then(|| NO_CHANGES.into()))),
+        (
+            "branch",
+            tree.branch_in_words.clone().or_else(|| tree.is_committed.then(|| NO_CHANGES.into())),
+        ),
         ("changes", changes),
         ("result", result.map(standing)),
         ("import", tree.import_command(detail).map(|it| format!("`{it}` in your repository"))),
@@ -211,7 +220,8 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
     let time = |at: Option<f64>| at.map(text::time);
     lines([
         ("name", summary.name.clone()),
-        ("status", Some(task.status.clone())),
+        ("title", summary.title.clone()),
+        ("status", Some(status_of(task).into())),
         ("reason", waits_for.or_else(outcome)),
         ("command", Some(command_of(task))),
         (

@@ -143,6 +143,12 @@ pub(crate) async fn for_end(queue: Queue, id: &str) -> Result<ExitCode, Failure>
     interruptible(exit_code_at_end(&queue, id), &advice(Some(id))).await
 }
 
+/// As [`for_end`], for several tasks.
+pub(crate) async fn for_all(queue: &Queue, ids: Vec<String>) -> Result<ExitCode, Failure> {
+    let wait = queue.wait_ids(ids, WaitOptions::default(), reporter());
+    interruptible(conclude(queue, wait, None, Chosen::Several), &advice(None)).await
+}
+
 /// As [`for_end`], for a caller that handles signals.
 pub(super) async fn exit_code_at_end(queue: &Queue, id: &str) -> Result<u8, Failure> {
     match Watch::new(queue.clone()).read(async |queue| queue.lookup(id).await).await {
@@ -318,10 +324,18 @@ fn summary(Waited { ended, unfinished, removed, .. }: &Waited) -> String {
         return NO_TASKS.into();
     }
     let outcomes = Status::ALL.into_iter().map(|status| {
-        let count = ended.iter().filter(|task| task.status == status.as_str()).count();
+        let count = ended
+            .iter()
+            .filter(|task| task.status == status.as_str() && !task.needs_reply())
+            .count();
         (count, status.as_str().replace('_', " "))
     });
-    let others = [(unfinished.len(), "unfinished".into()), (removed.len(), "removed".into())];
+    let asking = ended.iter().filter(|task| task.needs_reply()).count();
+    let others = [
+        (asking, "waiting for a reply".into()),
+        (unfinished.len(), "unfinished".into()),
+        (removed.len(), "removed".into()),
+    ];
     let counts = outcomes.chain(others).filter(|(count, _)| *count > 0);
     let counts: Vec<String> = counts.map(|(count, what)| format!("{count} {what}")).collect();
     format!("{}: {}", plural(total, "task"), counts.join(", "))
@@ -343,7 +357,7 @@ fn end_message(task: &Run) -> Option<String> {
                 attention_of(task)?
             ));
         }
-        Some(Status::Failed) if task.needs_reply() => "failed, and waits for `leasehold reply`",
+        Some(Status::Failed) if task.needs_reply() => "waits for `leasehold reply`",
         Some(Status::Failed) => "failed",
         Some(Status::TimedOut) => "timed out",
         Some(Status::Cancelled) => "was cancelled",

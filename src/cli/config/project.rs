@@ -22,7 +22,7 @@ use crate::cli::args::store::StateOption;
 use crate::cli::output::failure::{self, Failure};
 
 pub(crate) const NAME: &str = ".leasehold.toml";
-const KEYS: [&str; 4] = ["check", "setup", "network", "merge"];
+const KEYS: [&str; 5] = ["check", "setup", "network", "merge", "squash"];
 
 pub(crate) struct ProjectFile {
     file: File,
@@ -66,7 +66,8 @@ impl ProjectFile {
         Ok(spec)
     }
 
-    /// Gives a command with a worktree the file's `merge`. The other settings are for agents, so only this one needs approval.
+    /// Gives a command with a worktree the file's `merge` and `squash`. The others are for agents, and `squash` runs nothing, so only
+    /// `merge` needs approval.
     pub(crate) fn add_merge(
         spec: &mut Spec,
         state_dir: impl FnOnce() -> Result<PathBuf, Failure>,
@@ -82,6 +83,12 @@ impl ProjectFile {
         {
             project.require_approval(&state_dir()?)?;
             spec.merge = Some(true);
+        }
+        if (has_worktree || spec.merge == Some(true))
+            && let Ok(Some(project)) =
+                ProjectFile::find(spec.cwd.as_deref().unwrap_or(".").as_ref())
+        {
+            spec.squash = spec.squash.or(project.is_on("squash")?.then_some(true));
         }
         Ok(())
     }
@@ -113,10 +120,14 @@ impl ProjectFile {
     }
 
     pub(crate) fn merges(&self) -> Result<bool, Failure> {
-        match self.file.words(&["merge"])?.join(",").to_lowercase().as_str() {
+        self.is_on("merge")
+    }
+
+    fn is_on(&self, key: &str) -> Result<bool, Failure> {
+        match self.file.words(&[key])?.join(",").to_lowercase().as_str() {
             "true" | "yes" | "on" | "1" => Ok(true),
             "false" | "no" | "off" | "0" | "" => Ok(false),
-            _ => Err(self.file.error(&["merge"], "merge takes true or false")),
+            _ => Err(self.file.error(&[key], format!("{key} takes true or false"))),
         }
     }
 
@@ -147,6 +158,7 @@ impl ProjectFile {
             hosts.map(|hosts| hosts.parse().map_err(|why| self.file.error(&["network"], why)));
         spec.network = network.transpose()?.filter(|network| *network != Network::Off);
         spec.merge = self.merges()?.then_some(true);
+        spec.squash = self.is_on("squash")?.then_some(true);
         Ok(spec)
     }
 

@@ -82,9 +82,7 @@ pub(super) fn of_list(text: &str, file: &str) -> Option<Result<Rows, String>> {
     let differs = values.len() != text.lines().filter(|line| !line.trim().is_empty()).count();
     (differs && all > 0 && (is_checklist && is_markdown || all >= plain)).then(|| {
         check_count(0, values.iter())?;
-        if values.is_empty() {
-            return Err("all of its items are ticked, so the batch would have no tasks".into());
-        }
+
         Ok(Rows { columns: vec![LINE.into()], values, notes: vec![note], has_gap: false })
     })
 }
@@ -114,7 +112,7 @@ mod tests {
         let noisy =
             of_list("-\u{a0}a\n* * *\n- [ ]\n<!--\n- later\n-->\n- [x] b\n  - [ ] c\n  - [x] d\n");
         assert_eq!(noisy.unwrap().unwrap().values, ["-\u{a0}a", "- [ ] c"]);
-        assert!(of_list("- [X] done").unwrap().is_err());
+        assert!(of_list("- [X] done").unwrap().unwrap().values.is_empty());
         for lines in ["a\nb\n", "- a\nb\nc\n", "- a\n- b\n"] {
             assert!(of_list(lines).is_none(), "{lines}");
         }

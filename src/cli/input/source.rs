@@ -128,6 +128,7 @@ impl<'a> Source<'a> {
         wanted: impl FnOnce() -> Vec<String>,
         braced: &[String],
         bytes: &mut u64,
+        appends: bool,
     ) -> Result<Parameters, Failure> {
         let (file, format) = match *self {
             Source::File { file, format } => (file, format),
@@ -151,17 +152,27 @@ impl<'a> Source<'a> {
         }
         let wanted = &wanted();
         let detected = || Format::detect(&text, wanted, braced);
+        let mut is_list = false;
         let rows = match format.map_or_else(detected, Ok).map_err(refused)? {
             Format::Table(separator) => table::read(unfenced(&text), separator, wanted),
             Format::Json => rows::of_json(unfenced(&text), wanted),
             Format::Lines if format.is_some() => rows::of_lines(&text),
             Format::Lines => markdown::of_list(unfenced(&text), file)
+                .inspect(|_| is_list = true)
                 .unwrap_or_else(|| rows::of_typed_lines(unfenced(&text))),
         };
         let mut rows = rows.map_err(refused)?;
+        if rows.values.is_empty() && appends {
+            return Err(Failure::NothingToDo(format!(
+                "{shown} has no open rows, so nothing was added"
+            )));
+        }
         if rows.values.is_empty() {
             return Err(refused(match text.trim().is_empty() || rows.columns.is_empty() {
                 true => "it is empty, so the batch would have no tasks".into(),
+                false if is_list => {
+                    "all of its items are ticked, so the batch would have no tasks".into()
+                }
                 false => format!(
                     "it has a header ({}) but no rows: add rows, or use {{line}} for whole lines",
                     excerpt(&rows.columns.join(", "))

@@ -31,6 +31,9 @@ pub(crate) struct Failed {
 impl Failed {
     /// Such as `sweep.17 failed: exit code 1`.
     pub(crate) fn in_words(&self) -> String {
+        if self.needs_reply {
+            return format!("{} {}", self.name, self.reason);
+        }
         format!("{} {}: {}", self.name, self.status.replace('_', " "), self.reason)
     }
 }

@@ -26,6 +26,8 @@ pub(crate) enum Failure {
     Help(clap::Error),
     /// Wrong usage.
     WrongWord(String),
+    /// The verb ends early, but with success.
+    NothingToDo(String),
 }
 
 impl<E: Error + 'static> From<E> for Failure {
@@ -42,9 +44,10 @@ impl Failure {
     /// The reason, without reporting it.
     pub(crate) fn words(&self) -> String {
         match self {
-            Failure::Refused(reason) | Failure::Unknown(reason) | Failure::WrongWord(reason) => {
-                reason.clone()
-            }
+            Failure::Refused(reason)
+            | Failure::Unknown(reason)
+            | Failure::WrongWord(reason)
+            | Failure::NothingToDo(reason) => reason.clone(),
             Failure::Help(text) => text.to_string(),
         }
     }
@@ -55,6 +58,7 @@ impl Failure {
             Failure::Refused(reason) => (FAILED, reason),
             Failure::Unknown(reason) => (UNKNOWN, reason),
             Failure::WrongWord(reason) => (WRONG_USAGE, reason),
+            Failure::NothingToDo(reason) => (0, reason),
             Failure::Help(text) => {
                 // Nobody may be reading the help any more.
                 let _ = text.print();

@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 
+use leasehold::client::NewBatch;
 use leasehold::domain::batch::task_name;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
@@ -57,6 +58,15 @@ pub(crate) async fn print_batch(
     queue.chain_warning(&batch).await.iter().flatten().for_each(|warning| failure::warn(warning));
     let first = queue.batch_tasks(&batch, &[], 0, 1).await.unwrap_or_default().pop();
     Ok(first.map(|task| task.task_id))
+}
+
+pub(crate) async fn warn_of_repeats(queue: &Queue, batch: &NewBatch, id: &str) {
+    queue
+        .repeat_warning(batch, id)
+        .await
+        .iter()
+        .flatten()
+        .for_each(|warning| failure::warn(warning));
 }
 
 /// Shows the base of a task's worktree on a terminal, and warns of what it lacks.

@@ -1,5 +1,6 @@
 //! Batches: submitting them, and reading their progress.
 
+mod append;
 mod dry_run;
 mod new_batch;
 mod output_files;
@@ -11,6 +12,7 @@ mod submit;
 
 use std::collections::HashMap;
 
+pub use append::{Appended, KnownRow};
 pub use new_batch::{MAX_BATCH_BYTES, NewBatch};
 pub(super) use output_files::OutputFiles;
 pub(super) use patches::{BYPASSED, Patches};
@@ -85,7 +87,7 @@ impl Queue {
             return Err(missing());
         }
         if let Some(found) = self.read(preferred_batch(word.to_owned(), self.preference())).await? {
-            return self.batch_with_id(found.id).await;
+            return self.batch_with_id(found).await;
         }
         match self.lookup(word).await {
             Ok(Found::Batch(batch)) => Ok(*batch),

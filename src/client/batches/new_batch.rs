@@ -43,7 +43,9 @@ pub struct NewBatch {
     pub template: NewTask,
     pub(super) parameters: Parameters,
     /// Whole commands, one for each row. The template's own is not used then.
-    commands: Option<Arc<[Vec<String>]>>,
+    pub(super) commands: Option<Arc<[Vec<String>]>>,
+    /// How many rows of an appended batch come before these.
+    pub(super) offset: usize,
     pub(super) max_parallel: Option<u32>,
     pub(super) halt_after: Option<u32>,
     finish: Option<Finish>,
@@ -65,6 +67,7 @@ impl NewBatch {
             template,
             parameters,
             commands: None,
+            offset: 0,
             max_parallel: None,
             halt_after: None,
             finish: None,
@@ -175,7 +178,9 @@ impl NewBatch {
 
     pub(super) fn description(&self) -> String {
         match &self.commands {
-            Some(commands) if commands.len() > 1 => format!("{} commands", commands.len()),
+            Some(commands) if self.offset + commands.len() > 1 => {
+                format!("{} commands", self.offset + commands.len())
+            }
             Some(_) => self.parameters.row(0).concat(),
             None => describe(&self.template.app.action_kind, &self.template.app.args),
         }
@@ -204,7 +209,7 @@ impl NewBatch {
         index: usize,
         is_trusted: bool,
     ) -> Result<NewTask, BatchRefusal> {
-        let (mut task, number) = (self.template.clone(), (index + 1).to_string());
+        let (mut task, number) = (self.template.clone(), (self.offset + index + 1).to_string());
         let mut row = self.parameters.row(index);
         row.push(&number);
         let mut added = 0;

@@ -1,6 +1,7 @@
 //! Checking and storing a batch.
 
 use std::collections::HashSet;
+use std::path::Path;
 use std::sync::Arc;
 
 use super::new_batch::MAX_BATCH_BYTES;
@@ -9,14 +10,17 @@ use crate::client::worktrees::Origins;
 use crate::client::{NewTask, Queue};
 use crate::config::Config;
 use crate::domain::batch::{BatchRefusal, Columns, is_batch_limit, limit_name};
+use crate::domain::checkouts::Checkouts;
 use crate::domain::idempotency_key::IdempotencyKey;
 use crate::domain::notation::excerpt;
 use crate::domain::settings::{SettingsRefusal, TaskSettings};
 use crate::domain::task::SubmitRefusal;
 use crate::domain::{QueueTime, json, limit, payload};
 use crate::error::Error;
+use crate::off_thread::off_thread;
 use crate::store::JsonText;
 use crate::store::ops::{After, BatchRow, BatchedTask, Common, Submit, SubmitBatch, Submitted};
+use crate::worktree::checkouts_of;
 
 /// Leaves room for the number in the name of a task.
 const MAX_NAME_CHARS: usize = 93;
@@ -55,7 +59,7 @@ impl Queue {
     /// [`Error::Template`] for an unknown placeholder or too much text, and [`Error::Batch`] with the first refused task.
     /// Otherwise as [`Queue::submit`].
     pub async fn submit_batch(&self, batch: NewBatch) -> Result<String, Error> {
-        let operation = self.checked_batch(batch).await?;
+        let operation = self.checked_batch(batch, None).await?;
         let (id, key) = (operation.batch.id.clone(), operation.key.clone());
         let first: Vec<String> =
             operation.tasks.iter().take(1).map(|task| task.id.clone()).collect();
@@ -68,13 +72,18 @@ impl Queue {
         }
     }
 
-    async fn checked_batch(&self, mut batch: NewBatch) -> Result<SubmitBatch, Error> {
+    /// `id` is that of the batch that it is appended to.
+    pub(super) async fn checked_batch(
+        &self,
+        mut batch: NewBatch,
+        id: Option<String>,
+    ) -> Result<SubmitBatch, Error> {
         batch.template = batch.template.clone().after_base();
         let columns = Columns::new(batch.parameters.columns());
         let differs = |after: &mut After| !columns.placeholders_in(&after.task_id).is_empty();
         let by_row: Vec<After> = batch.template.after.extract_if(.., differs).collect();
         self.resolve(&mut batch.template, &HashSet::new(), &mut HashSet::new()).await?;
-        let (id, now) = (self.shared.ids.task_id(), self.shared.clock.now());
+        let (id, now) = (id.unwrap_or_else(|| self.shared.ids.task_id()), self.shared.clock.now());
         let row = Queue::batch_row(&mut batch, &self.shared.config, id, now)?;
         let key = batch.template.app.idempotency_key.take();
         key.as_deref().map(IdempotencyKey::check).transpose().map_err(SubmitRefusal::from)?;
@@ -115,12 +124,25 @@ impl Queue {
         let transition_ids = (0..waiting).map(|_| self.shared.ids.transition_id()).collect();
         Ok(SubmitBatch {
             batch: row,
+            repository: self.scope_of(&batch).await.root(),
+            offset: batch.offset,
             first: Arc::new(first),
             tasks: Arc::new(tasks),
             row_after: Arc::new(row_after),
             transition_ids: Arc::new(transition_ids),
             key: key.zip(hash),
         })
+    }
+
+    /// The repository of a batch's directory, up to its first placeholder. A directory that only workers have stands for itself.
+    pub(super) async fn scope_of(&self, batch: &NewBatch) -> Checkouts {
+        let Some(cwd) = batch.template.settings.cwd.as_deref() else { return Checkouts::default() };
+        let fixed =
+            cwd.split_once('{').map_or(cwd, |(start, _)| start.trim_end_matches(|c| c != '/'));
+        let (directory, fixed) =
+            (self.directory.as_deref().unwrap_or(Path::new("/")).join(fixed), fixed.to_owned());
+        let found = off_thread(move || checkouts_of(&directory)).await.ok().flatten();
+        found.unwrap_or(Checkouts(vec![fixed]))
     }
 
     /// Moves what belongs to the whole batch out of its template.

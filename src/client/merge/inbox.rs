@@ -9,11 +9,11 @@ use crate::domain::grounds::Unmet;
 use crate::domain::merge::{Checked, MergeRequest, ResultState, TaskResult, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
-use crate::domain::worktree::{TARGET, Worktree};
+use crate::domain::worktree::{DiffStat, TARGET, Worktree};
 use crate::error::Error;
 use crate::off_thread::off_thread;
-use crate::report::MergedBranch;
 use crate::report::phrases::{attention_of, outcome_of};
+use crate::report::{MergedBranch, SetAsideBranch};
 use crate::store::ops::{
     StoredResult, last_merges, merged_members, merges_among, stored_results, worktrees_of,
 };
@@ -33,6 +33,8 @@ pub(in crate::client) struct Inbox {
     pub entries: Vec<Entry>,
     /// The merged branches that hold any of them.
     pub branches: Vec<MergedBranch>,
+    /// The merged branches that have started afresh in the period.
+    pub set_aside: Vec<SetAsideBranch>,
 }
 
 impl Entry {
@@ -102,7 +104,10 @@ impl Queue {
         self.read(stored_results(Some(trees.into_iter().map(|tree| tree.tree_id).collect()))).await
     }
 
-    pub(super) async fn inbox_of(&self, task_ids: Vec<String>) -> Result<Vec<Entry>, Error> {
+    pub(in crate::client) async fn inbox_of(
+        &self,
+        task_ids: Vec<String>,
+    ) -> Result<Vec<Entry>, Error> {
         Ok(self.inbox(self.results_of(task_ids).await?, f64::NEG_INFINITY).await?.entries)
     }
 
@@ -123,13 +128,15 @@ impl Queue {
         let asked = results.iter().filter(|it| it.work.branch.is_some() && !it.is_discarded);
         let asked = asked.filter(|it| !it.tree.awaits_import());
         let asked: Vec<_> = asked.map(|it| (it.clone(), self.is_here(&it.tree))).collect();
-        let (mut standings, branches) = match asked.is_empty() {
+        let (mut standings, inbox) = match asked.is_empty() {
             true => Default::default(),
             false => off_thread(move || ask_git(&asked, since)).await.unwrap_or_default(),
         };
         let mut entries = Vec::new();
-        for stored in results {
-            let standing = standings.remove(&stored.work.tree_id).unwrap_or(Standing::UNKNOWN);
+        for mut stored in results {
+            let (standing, stat) =
+                standings.remove(&stored.work.tree_id).unwrap_or((Standing::UNKNOWN, None));
+            stored.tree.stat = stat.unwrap_or(stored.tree.stat);
             let last = stored.last_merge.as_ref();
             let state = match standing.state {
                 _ if last.is_some_and(|last| !last.has_ended()) => ResultState::Merging,
@@ -143,11 +150,11 @@ impl Queue {
                 (
                     ResultState::Open | ResultState::Conflicting | ResultState::Unknown,
                     Some(last),
-                ) => self.problem_of(last, state).await?.or(standing.conflict.clone()),
+                ) => self.problem_of(last, &standing).await?.or(standing.conflict.clone()),
                 (ResultState::Merged, Some(last))
                     if last.merge_request().is_some_and(|request| request.is_revert) =>
                 {
-                    self.problem_of(last, state).await?
+                    self.problem_of(last, &standing).await?
                 }
                 (ResultState::Open | ResultState::Unknown, None) if stored.is_held_back => {
                     Some("not merged".into())
@@ -166,19 +173,33 @@ impl Queue {
                 repairs: u32::try_from(stored.repair_ids.len()).unwrap_or(u32::MAX),
                 problem: problem.as_deref().map(masked),
                 has_revert: is_unwanted(&stored),
+                was_merged: standing.is_reverted || standing.set_aside.is_some(),
             };
             entries.push(Entry { stored, standing, result });
         }
-        Ok(Inbox { entries, branches })
+        Ok(Inbox { entries, ..inbox })
     }
 
     /// Why the merge queue has stopped at this merge or repair.
-    async fn problem_of(&self, last: &Run, state: ResultState) -> Result<Option<String>, Error> {
+    async fn problem_of(&self, last: &Run, standing: &Standing) -> Result<Option<String>, Error> {
         let why = outcome_of(last).unwrap_or_else(|| last.status.clone());
         if let Some(request) = last.merge_request() {
             let verb = if request.is_revert { "discarded" } else { "merged" };
             return Ok(match last.state() {
-                Some(Status::Completed) => (state == ResultState::Open).then(|| {
+                Some(Status::Completed) if standing.is_reverted => Some(format!(
+                    "{} had it, and has it no longer; discard it, or merge it again",
+                    request.base_branch
+                )),
+                Some(Status::Completed) if let Some(reference) = &standing.set_aside => {
+                    Some(format!(
+                        "not merged: it {}, so it stayed behind in {reference}; if you have taken it, discard it",
+                        standing
+                            .conflict
+                            .clone()
+                            .unwrap_or(format!("no longer passed on {}", request.base_branch))
+                    ))
+                }
+                Some(Status::Completed) => (standing.state == ResultState::Open).then(|| {
                     format!(
                         "it was merged, but its work has changed or is no longer in {}",
                         request.merged_branch()
@@ -243,11 +264,12 @@ fn is_unwanted(result: &StoredResult) -> bool {
     })
 }
 
-/// Returns the standings by the id of the tree. Those that git cannot tell are missing. This blocks.
+/// Returns the standings by the id of the tree, with the size of work that was changed by hand, and an inbox without entries.
+/// Those that git cannot tell are missing. This blocks.
 fn ask_git(
     results: &[(StoredResult, bool)],
     since: f64,
-) -> (HashMap<String, Standing>, Vec<MergedBranch>) {
+) -> (HashMap<String, (Standing, Option<DiffStat>)>, Inbox) {
     let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (result, is_here) in results {
         groups
@@ -255,14 +277,23 @@ fn ask_git(
             .or_default()
             .push((result, is_here));
     }
-    let (mut standings, mut branches, mut repositories) =
-        (HashMap::new(), Vec::new(), HashMap::new());
+    let (mut standings, mut inbox, mut repositories) =
+        (HashMap::new(), Inbox::default(), HashMap::new());
     for ((path, base_branch), results) in groups {
         let Ok(repository) = repositories.entry(path).or_insert_with(|| Repository::read(path))
         else {
             continue;
         };
         let Ok(target) = repository.target(base_branch) else { continue };
+        if since.is_finite() {
+            let recent =
+                repository.set_aside(base_branch, None).into_iter().filter(|(at, _)| *at >= since);
+            inbox.set_aside.extend(recent.map(|(_, reference)| SetAsideBranch {
+                repository: path.clone(),
+                branch: merged_branch(base_branch),
+                reference,
+            }));
+        }
         let (mut task_ids, mut earlier_versions, mut unwanted) =
             (Vec::new(), Vec::new(), Vec::new());
         for (result, is_here) in results {
@@ -271,18 +302,24 @@ fn ask_git(
             if let Some(standing) =
                 standing.filter(|it| *is_here || it.state != ResultState::Deleted)
             {
-                task_ids.extend(standing.rank.map(|_| result.task.id.clone()));
+                let is_untaken = standing.rank.is_some() && standing.state != ResultState::Taken;
+                task_ids.extend(is_untaken.then(|| result.task.id.clone()));
                 if standing.rank.is_some() && is_unwanted(result) {
                     unwanted.push(format!(
                         "it still has {}, which you asked to discard",
                         result.work.name
                     ));
                 }
-                let is_newer =
-                    matches!(standing.state, ResultState::Open | ResultState::Conflicting);
+                let is_newer = standing.is_open();
                 earlier_versions
                     .extend(standing.rank.filter(|_| is_newer).map(|_| result.work.name.clone()));
-                standings.insert(result.work.tree_id.clone(), standing);
+                let diff =
+                    || repository.open_diff(&target, &result.work, &result.tree.base_name, 0).ok();
+                let stat = (is_newer && standing.is_extended)
+                    .then(diff)
+                    .flatten()
+                    .map(|(diff, _)| diff.decoded().stat);
+                standings.insert(result.work.tree_id.clone(), (standing, stat));
             }
         }
         if !task_ids.is_empty()
@@ -294,7 +331,8 @@ fn ask_git(
                     Checked::Nothing.text()
                 )
             };
-            branches.push(MergedBranch {
+            inbox.branches.push(MergedBranch {
+                is_elsewhere: false,
                 repository: path.clone(),
                 branch: merged_branch(base_branch),
                 base_branch: base_branch.clone(),
@@ -308,5 +346,5 @@ fn ask_git(
             });
         }
     }
-    (standings, branches)
+    (standings, inbox)
 }

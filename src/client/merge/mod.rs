@@ -10,13 +10,15 @@ use std::collections::BTreeMap;
 pub(super) use target::{Targets, check_target};
 
 use super::environment::Renewed;
-use super::left_out::{LeftOut, TaskRef};
+use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::{NewTask, Queue, Selection};
+use crate::domain::checkouts::Home;
 use crate::domain::merge::{MergeRequest, ResultState, Work};
+use crate::domain::spec::Words;
 use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
-use crate::store::ops::{Discard, SubmitMerge, stored_results};
+use crate::store::ops::{Discard, StoredResult, SubmitMerge, stored_results};
 use crate::worktree::{Repository, WorktreeError};
 
 /// The values that were erased when a task ended. Its check and a repair may need them.
@@ -27,6 +29,8 @@ pub struct MergeOptions {
     pub env: BTreeMap<String, String>,
     /// The environment of the store's own user. With it, checks need no allow-list on a private store.
     pub caller: Option<Variables>,
+    /// For a merge, a check that replaces the tasks' own. Later merges run neither.
+    pub check: Option<Words>,
 }
 
 /// The outcome of a merge or discard request.
@@ -65,6 +69,8 @@ pub struct Discarded {
     pub branch: Option<String>,
     /// Its commit, which git keeps for 30 days.
     pub commit: Option<String>,
+    /// The root of its checkout, if that is not the [current repository](Queue::in_directory).
+    pub other_repository: Option<String>,
 }
 
 /// A request that is checked, but not yet carried out.
@@ -122,22 +128,29 @@ impl Queue {
         self.apply_plan(self.plan_discard(selection, options).await?).await
     }
 
-    /// Deletes the branches of tasks whose work their base branch has.
+    /// Deletes the branches of tasks whose work their base branch has. If the [current repository](Queue::in_directory) has
+    /// results, those of other ones are skipped.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn discard_merged(&self) -> Result<MergeReport, Error> {
         let mut plan = MergePlan::default();
-        for entry in
-            self.inbox(self.read(stored_results(None)).await?, f64::INFINITY).await?.entries
-        {
+        let (results, here) = (self.read(stored_results(None)).await?, self.checkouts());
+        let is_here = |result: &StoredResult| here.has(&Home::Root(result.tree.repository.clone()));
+        let has_own = results.iter().any(is_here);
+        for entry in self.inbox(results, f64::INFINITY).await?.entries {
             if entry.result.state == ResultState::Taken
                 && entry.standing.has_branch
                 && !self.is_working(&entry).await?
             {
                 let stored = entry.stored;
+                let label = self.labels(vec![stored.task.id.clone()]).await.pop();
+                if has_own && !is_here(&stored) {
+                    let reason = LeftOutReason::OtherRepository(stored.tree.repository);
+                    plan.report.skipped.extend(label.map(|label| LeftOut::new(label, reason)));
+                    continue;
+                }
                 let branch = Some((stored.tree.repository, stored.work));
-                let label = self.labels(vec![stored.task.id]).await.pop();
                 plan.steps.extend(label.zip(Some(Step::Discard { task_ids: Vec::new(), branch })));
             }
         }
@@ -207,6 +220,10 @@ impl Queue {
                 }
                 Step::Discard { task_ids, branch } => {
                     let at = self.shared.clock.now();
+                    let other_repository = branch
+                        .as_ref()
+                        .map(|(path, _)| path.clone())
+                        .filter(|path| self.checkouts().excludes(&Home::Root(path.clone())));
                     let deleted = match branch {
                         Some((path, work)) => {
                             in_repository(&path, move |it| it.discard(&work, at)).await
@@ -216,7 +233,12 @@ impl Queue {
                     match deleted {
                         Ok((branch, commit)) => {
                             self.write(Discard { task_ids, at }).await?;
-                            report.discarded.push(Discarded { task, branch, commit });
+                            report.discarded.push(Discarded {
+                                task,
+                                branch,
+                                commit,
+                                other_repository,
+                            });
                         }
                         Err(error) => {
                             let error =

@@ -12,12 +12,13 @@ use crate::client::selection::{Selected, Selection};
 use crate::domain::erased::Sort;
 use crate::domain::merge::{MergeRequest, ResultState};
 use crate::domain::redrive::NewTry;
+use crate::domain::spec::Spec;
 use crate::domain::status::Status;
-use crate::domain::words::short_id;
+
 use crate::error::Error;
 use crate::report::phrases::attention_of;
 use crate::store::Run;
-use crate::store::ops::{has_open_reply, tasks_named};
+use crate::store::ops::has_open_reply;
 
 impl Queue {
     pub(super) async fn plan(
@@ -44,6 +45,7 @@ impl Queue {
             selected.sort_on(|(_, entry)| Reverse(entry.and_then(|it| it.standing.rank)));
         }
         let mut plan = MergePlan { caller: options.caller.clone(), ..MergePlan::default() };
+        plan.report.warnings = self.name_warnings(selection).await?;
         let mut seen = HashSet::new();
         for (mut one, entry) in selected {
             if let Some(reason) = one.passed_over.take() {
@@ -53,7 +55,21 @@ impl Queue {
             if entry.is_some_and(|entry| seen.contains(&entry.stored.work.tree_id)) {
                 continue;
             }
+            let is_in_passing = discards && !one.is_by_id && selection.prefers_own;
+            let importer = self.foreign_importer(entry.filter(|_| is_in_passing)).await?;
             let step = match discards {
+                _ if let Some(name) = importer => {
+                    let why = format!(
+                        "{name} has not imported task {:.8}, so this is the only copy",
+                        one.task.id
+                    );
+                    Err(refusal(
+                        "discarded",
+                        &one.label,
+                        &why,
+                        "give its id, or its submitter (--submitter)",
+                    ))
+                }
                 true => self.discard_step(&one, entry, options).await,
                 false => self.merge_step(&one, entry, options).await,
             };
@@ -64,7 +80,7 @@ impl Queue {
                         format!("{} is {}, where it stays", one.label, entry.result.in_words())
                     }));
                     if let Some(entry) = entry.filter(|_| discards && taken.is_none()) {
-                        plan.report.warnings.extend(self.discard_warnings(selection, entry).await?);
+                        plan.report.warnings.extend(discard_warning(entry).await);
                     }
                     seen.extend(entry.map(|entry| &entry.stored.work.tree_id));
                     plan.steps.push((one.label, step));
@@ -77,7 +93,7 @@ impl Queue {
     }
 
     /// Maps a merge to its source task, and a reply that has not started to the first task of its session.
-    pub(super) async fn source_of(&self, task: &Run) -> Result<String, Error> {
+    pub(in crate::client) async fn source_of(&self, task: &Run) -> Result<String, Error> {
         if let Some(request) = task.merge_request() {
             return Ok(request.task);
         }
@@ -137,6 +153,11 @@ impl Queue {
             && matches!(result.state, ResultState::Discarded | ResultState::Deleted)
         {
             return refused("it was discarded", "name it to merge it anyway");
+        } else if !one.is_named && result.was_merged {
+            return refused(
+                "you may have taken it, and changed or reverted it",
+                "name it to merge it anyway",
+            );
         } else if !(one.is_named || is_sound(&latest) || result.state == ResultState::Merged) {
             return refused("it needs attention", "name it to merge it anyway");
         }
@@ -149,6 +170,7 @@ impl Queue {
         }
         let seen = [&stored.task, &latest].map(|task| task.grounds().attention).concat();
         let request = MergeRequest {
+            has_new_check: options.check.is_some(),
             is_restored: matches!(result.state, ResultState::Discarded | ResultState::Deleted),
             ..stored.into()
         };
@@ -200,35 +222,15 @@ impl Queue {
         })
     }
 
-    /// Names the other results that the user may have meant, and the branches that keep the work.
-    async fn discard_warnings(
-        &self,
-        selection: &Selection,
-        Entry { stored, .. }: &Entry,
-    ) -> Result<Vec<String>, Error> {
-        let (work, mut warnings) = (stored.work.clone(), Vec::new());
-        let name = &stored.work.name;
-        if selection.words.as_ref().is_some_and(|words| words.contains(name)) {
-            let wanted = name.clone();
-            let namesakes = self.read(tasks_named(move |name| name == wanted)).await?;
-            for other in self.inbox_of(namesakes.into_iter().map(|task| task.id).collect()).await? {
-                if other.stored.work.tree_id != work.tree_id
-                    && other.standing.has_branch
-                    && other.result.state != ResultState::Taken
-                {
-                    let [this, other] = [stored, &other.stored].map(|it| short_id(&it.task.id));
-                    warnings.push(format!(
-                        "{name} is task {this}; the result of an earlier {name} stays, as {other}"
-                    ));
-                }
-            }
-        }
-        let others =
-            in_repository(&stored.tree.repository, move |it| it.branches_with(&work)).await;
-        warnings.extend(others.ok().flatten().map(|others| {
-            format!("the work of {name} is also part of {others}, so merging that yourself brings it back")
-        }));
-        Ok(warnings)
+    /// The submitter of a result that only the store has, if that is somebody else.
+    async fn foreign_importer(&self, entry: Option<&Entry>) -> Result<Option<String>, Error> {
+        let Some(Entry { stored, .. }) =
+            entry.filter(|it| it.result.state == ResultState::NotImported)
+        else {
+            return Ok(None);
+        };
+        let submitter = self.submitters(vec![stored.task.id.clone()]).await?.into_values().next();
+        Ok(submitter.filter(|name| self.is_foreign(Some(name))))
     }
 
     async fn queue_step(
@@ -242,9 +244,23 @@ impl Queue {
             NewTry { env: options.env.clone(), ..NewTry::default() },
         );
         let settings = self.settings_of(&task).await?;
-        let task = Box::new(copy_of(task, settings, &new, options.caller.as_ref())?);
+        let mut task = Box::new(copy_of(task, settings, &new, options.caller.as_ref())?);
+        if request.has_new_check {
+            let change = Spec { check: options.check.clone(), ..Spec::default() };
+            change.apply(&mut task.settings, self.shared.clock.now(), &jiff::tz::TimeZone::UTC)?;
+        }
         let failed =
             entry.stored.last_merge.as_ref().filter(|it| it.state() != Some(Status::Completed));
         Ok(Step::Queue { request, task, failed: failed.map(|last| last.id.clone()) })
     }
+}
+
+/// Names the other branches that keep the work.
+async fn discard_warning(Entry { stored, .. }: &Entry) -> Option<String> {
+    let (work, name) = (stored.work.clone(), &stored.work.name);
+    let others =
+        in_repository(&stored.tree.repository, move |it| it.branches_with(&work)).await.ok()??;
+    Some(format!(
+        "the work of {name} is also part of {others}, so merging that yourself brings it back"
+    ))
 }

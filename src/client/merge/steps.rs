@@ -63,6 +63,7 @@ impl NewTask {
         let options = TaskOptions {
             merge: true,
             no_prepare: old.options().no_prepare,
+            squash: old.options().squash,
             ..TaskOptions::default()
         };
         let check = old.contract.and_then(|contract| contract.check).filter(|_| !request.is_revert);
@@ -90,7 +91,7 @@ impl NewTask {
     /// environment of `running`.
     pub(crate) fn into_repair(
         mut self,
-        request: MergeRequest,
+        mut request: MergeRequest,
         running: TaskSettings,
         output: &str,
     ) -> Option<NewTask> {
@@ -100,6 +101,10 @@ impl NewTask {
         make_reply(&mut self, &request.task, &repair_prompt(&request, output));
         self.app.required_capabilities.push(limit::token(&request.repair_limit()));
         let settings = &mut self.settings;
+        if std::mem::take(&mut request.has_new_check) {
+            settings.contract.get_or_insert_default().check =
+                running.contract.and_then(|it| it.check);
+        }
         let options = TaskOptions { merge: true, repair: Some(request), ..settings.options() };
         (settings.env, settings.parameter_env) = (running.env, running.parameter_env);
         (settings.snapshot, settings.shell) = (running.snapshot, running.shell);
@@ -109,7 +114,6 @@ impl NewTask {
     }
 }
 
-/// Its first line becomes the subject of the commit.
 fn repair_prompt(request: &MergeRequest, output: &str) -> String {
     let (branch, MergeRequest { name, obstacle, .. }) = (request.merged_branch(), request);
     let output = match output.trim() {

@@ -29,7 +29,7 @@ impl Queue {
             found.task_ids.extend(page.rows.into_iter().map(|(_, id)| id));
             next = page.next;
         }
-        self.without_needed(found, self.spared(pruning).await?, None).await
+        self.without_needed(found, self.spared(pruning).await?, None, &statuses).await
     }
 
     /// Finds the selected tasks that can be removed, for [`Queue::prune_many`]. Nothing is written.
@@ -40,9 +40,12 @@ impl Queue {
     /// As [`Queue::select`]. [`Error::Argument`] if a task that is given by id or name has not ended.
     pub async fn removable(&self, selection: &Selection) -> Result<Removable, Error> {
         let mut removable = Removable::default();
-        let selected = self.select_labelled(&selection.with_earlier_tries()).await?;
+        let selected = self.select_labelled(&selection.with_earlier_tries().with_turns()).await?;
         let mut named = HashSet::new();
-        for Selected { task, label, is_named, of_batch, is_admitted, passed_over } in selected {
+        for Selected {
+            task, label, is_named, of_batch, is_admitted, passed_over, turn_of, ..
+        } in selected
+        {
             let has_ended = task.state().is_some_and(Status::is_terminal);
             let reason = if !has_ended && is_named {
                 let given = format!("removed while it is {} ({label})", task.status);
@@ -58,14 +61,17 @@ impl Queue {
             } else if task.schedule_id.is_some() {
                 LeftOutReason::Scheduled
             } else {
-                named.extend((is_named || of_batch.is_some()).then(|| task.id.clone()));
+                named.extend(
+                    (is_named || of_batch.is_some() || turn_of.is_some()).then(|| task.id.clone()),
+                );
                 removable.task_ids.push(task.id);
                 continue;
             };
             removable.skipped.push(LeftOut::new(label, reason));
         }
         let named = selection.words.is_some().then_some(named);
-        self.without_needed(removable, self.spared_by(selection).await?, named).await
+        self.without_needed(removable, self.spared_by(selection).await?, named, &selection.statuses)
+            .await
     }
 
     /// The tasks that a prune leaves because they wait for a reply. One that names statuses leaves none.
@@ -100,6 +106,7 @@ impl Queue {
         mut found: Removable,
         spared: BTreeSet<String>,
         named: Option<HashSet<String>>,
+        statuses: &[Status],
     ) -> Result<Removable, Error> {
         if found.task_ids.is_empty() {
             return Ok(found);
@@ -107,6 +114,13 @@ impl Queue {
         let needs = self.read(needs()).await?;
         let mut held = self.held(found.task_ids.clone()).await?;
         held.extend(spared.into_iter().map(|id| (id, LeftOutReason::AwaitsReply)));
+        // A prune that lists statuses asks for those tasks, but `keep_failed` only narrows a plain one.
+        let others = [Status::Completed, Status::Cancelled].iter().all(|it| statuses.contains(it));
+        if named.is_none() && (statuses.is_empty() || others) {
+            for id in self.open_work(found.task_ids.clone()).await? {
+                held.entry(id).or_insert(LeftOutReason::StillOpen);
+            }
+        }
         let mut going: HashSet<&String> =
             found.task_ids.iter().filter(|id| !held.contains_key(*id)).collect();
         let compared = self.compared(&found.task_ids, named.as_ref()).await?;

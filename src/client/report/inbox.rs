@@ -13,7 +13,7 @@ use crate::store::ops::{Section, retried_among, trees_with_open_replies, unanswe
 
 /// The tasks whose place in a report does not follow from their status and their time.
 #[derive(Default)]
-pub(super) struct Placement {
+pub(in crate::client) struct Placement {
     /// Tasks of the period.
     pub moved: Vec<(String, Section)>,
     /// How many of the period's done tasks are in a merged branch.
@@ -24,7 +24,11 @@ pub(super) struct Placement {
 }
 
 impl Queue {
-    pub(super) async fn placement(&self, inbox: &Inbox, since: f64) -> Result<Placement, Error> {
+    pub(in crate::client) async fn placement(
+        &self,
+        inbox: &Inbox,
+        since: f64,
+    ) -> Result<Placement, Error> {
         let ids = inbox.entries.iter().map(|entry| entry.stored.task.id.clone());
         let retried = self.read(retried_among(ids.collect())).await?;
         let replied = self.read(trees_with_open_replies()).await?;

@@ -4,6 +4,7 @@ mod parameters;
 mod placeholder;
 mod progress;
 mod refusal;
+mod row_key;
 mod shell;
 mod template;
 mod values;
@@ -14,6 +15,7 @@ pub(crate) use placeholder::Columns;
 pub(crate) use progress::seconds_left;
 pub use progress::{Batch, BatchCounts};
 pub use refusal::BatchRefusal;
+pub(crate) use row_key::{RowKey, loosely};
 pub(crate) use shell::Tracer;
 pub(crate) use template::{Role, Template, Templates};
 pub use values::{parse_values, values_warning};
@@ -25,6 +27,9 @@ pub const MAX_BATCH_TASKS: usize = 100_000;
 /// The maximum size of the values of one row, in bytes. Checking a task copies them several times.
 #[doc(hidden)]
 pub const MAX_ROW_BYTES: usize = 4 << 20;
+
+/// How long after its latest append a batch without tasks remembers its rows, in seconds.
+pub(crate) const APPEND_MEMORY: f64 = 365.0 * 86_400.0;
 
 /// The names of the limits of batches begin with this.
 const LIMIT_PREFIX: &str = "batch:";

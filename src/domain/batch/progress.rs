@@ -56,6 +56,8 @@ pub struct BatchCounts {
     pub attention: usize,
     /// Failed or timed out.
     pub failed: usize,
+    /// Those of the failed tasks whose agents are waiting for a reply.
+    pub questions: usize,
     /// Cancelled.
     pub cancelled: usize,
     /// Expired before they started.
@@ -93,8 +95,13 @@ impl BatchCounts {
         found.map_or(Status::Completed, |(_, status)| status)
     }
 
-    fn problems(&self) -> [(usize, &'static str); 3] {
-        [(self.failed, "failed"), (self.cancelled, "cancelled"), (self.skipped, "skipped")]
+    fn problems(&self) -> [(usize, &'static str); 4] {
+        [
+            (self.questions, "waiting for a reply"),
+            (self.failed.saturating_sub(self.questions), "failed"),
+            (self.cancelled, "cancelled"),
+            (self.skipped, "skipped"),
+        ]
     }
 
     /// Such as `58 completed, 2 failed`.
@@ -122,6 +129,14 @@ impl Batch {
     /// See [`BatchCounts::status`].
     pub fn status(&self) -> Status {
         self.counts.status()
+    }
+
+    /// The status for people. It is `question` if all its failed tasks are waiting for a reply.
+    pub fn status_in_words(&self) -> &'static str {
+        match self.status() {
+            Status::Failed if self.counts.questions == self.counts.failed => "question",
+            status => status.as_str(),
+        }
     }
 
     /// Whether all of its tasks have ended.

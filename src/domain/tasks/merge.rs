@@ -3,8 +3,12 @@
 //! A task with the option `merge` is followed by a *merge*, a task of the kind [`KIND`]. A merge that fails is followed by a
 //! *repair*, a reply in the task's session, and that by another merge. Each is stored with the outcome of the one before.
 
+mod next;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+pub(crate) use next::{Ended, Next, next_step};
 
 use crate::domain::compat::stored_text;
 use crate::domain::text::fnv::fnv;
@@ -13,7 +17,7 @@ use crate::domain::text::words::plural;
 
 /// No custom kind can have this name. The capability of the option `merge` keeps it from older workers.
 pub(crate) const KIND: &str = "leasehold:merge";
-pub(crate) const MAX_REPAIRS: u32 = 2;
+
 pub(crate) const MERGED_PREFIX: &str = "leasehold-merged/";
 /// Begins the name of the limit that admits one repair at a time for a branch.
 pub(crate) const REPAIR_LIMIT: &str = "leasehold:repair:";
@@ -38,6 +42,9 @@ pub(crate) struct MergeRequest {
     /// The same, one by one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub accepted_reasons: Vec<String>,
+    /// Whether the check of the merge replaces that of the task.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_new_check: bool,
     pub repairs: u32,
     /// The reason for the latest repair, such as `conflicts with todo.1 in a.py`.
     pub obstacle: String,
@@ -127,6 +134,18 @@ pub(crate) struct Work {
     /// The last commit of the merged branch that held it. Later work may have changed the same lines, so after a squash only
     /// this commit shows that the user has it.
     pub merged_tip: Option<String>,
+    /// Only read for a merge.
+    #[serde(skip)]
+    pub description: Description,
+}
+
+/// What the commit of a result says.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Description {
+    pub title: String,
+    /// The subject that its agent has proposed.
+    pub subject: Option<String>,
+    pub answer: String,
 }
 
 /// A commit that the merged branch moves to if it passes.
@@ -145,6 +164,12 @@ pub(crate) struct Candidate {
     /// The ids of the tasks that `start` holds, and of those that `commit` does.
     pub held_before: Vec<String>,
     pub held: Vec<String>,
+    /// Those of them whose check was replaced.
+    pub unchecked: Vec<String>,
+    /// Whether the merged branch cannot take in its base, and must start afresh first.
+    pub is_stale: bool,
+    /// For a revert, what to do if later work needs this work.
+    pub advice: String,
     /// Why the checks are not quite those of the tasks.
     pub doubts: Vec<String>,
     /// Whether an agent has worked on it since a user last asked for its merge.
@@ -195,7 +220,7 @@ pub(crate) enum Verdict {
     Refused(String),
     /// The merge waits, because moving the branch would change a checkout.
     CheckedOut(String),
-    /// The merge starts again, because somebody else has moved the branch.
+    /// The merge starts again, because the branch has moved or started afresh.
     Moved(String),
 }
 
@@ -254,6 +279,9 @@ pub struct TaskResult {
     pub problem: Option<String>,
     #[serde(skip)]
     pub(crate) has_revert: bool,
+    /// Whether it was in the merged branch, and the user may have taken it.
+    #[serde(skip)]
+    pub(crate) was_merged: bool,
 }
 
 impl TaskResult {

@@ -31,6 +31,8 @@ pub struct TaskOptions {
     pub no_prepare: bool,
     /// Whether the result goes to the merged branch of its base.
     pub merge: bool,
+    /// Whether it gets there as one ordinary commit, without the commits of its own branch.
+    pub squash: bool,
     /// Patterns that find results in the output, each as `NAME=REGEX`.
     pub metric: Vec<String>,
     /// The name of the only host whose workers may run the task.
@@ -80,6 +82,7 @@ impl TaskOptions {
             resumes: _,
             no_prepare: _,
             merge: _,
+            squash: _,
             merge_repository: _,
             repair: _,
             source: _,
@@ -124,6 +127,7 @@ impl TaskOptions {
             resumes: _,
             no_prepare: _,
             merge: _,
+            squash: _,
             merge_repository: _,
             repair: _,
             source: _,
@@ -152,6 +156,7 @@ impl TaskOptions {
             resumes: self.resumes,
             no_prepare: self.no_prepare,
             merge: self.merge,
+            squash: self.squash,
             merge_repository: self.merge_repository,
             repair: self.repair,
             source: self.source,

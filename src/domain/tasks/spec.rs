@@ -109,6 +109,8 @@ pub struct Spec {
     pub no_prepare: Option<bool>,
     /// Merge the worktree's result into the branch leasehold-merged/BASE, if the checks pass there.
     pub merge: Option<bool>,
+    /// Merge it as one ordinary commit, without the commits of its own branch.
+    pub squash: Option<bool>,
     /// Environment variables. Their values are never shown, and all but a few harmless ones are erased when the task ends.
     pub env: Option<BTreeMap<String, String>>,
     /// The standard input of the task.
@@ -473,6 +475,7 @@ impl TaskOptions {
             network: spec.network.clone().or(self.network),
             no_prepare: spec.no_prepare.unwrap_or(self.no_prepare),
             merge: spec.merge.unwrap_or(self.merge),
+            squash: spec.squash.unwrap_or(self.squash),
             metric: with_metrics(self.metric, spec.metric.iter().flat_map(Words::to_vec).collect()),
             on_host: spec.on_host.clone().or(self.on_host).filter(|name| name != "*"),
             output_file: spec.output_file.clone().or(self.output_file),

@@ -127,10 +127,25 @@ pub struct Worktree {
     /// [import](crate::Queue::import_branches), which may give it another name.
     pub remote: Option<String>,
     pub(crate) imported: Option<Imported>,
+    /// Where its diff starts, if the branch has taken in later commits of its base.
+    pub(crate) diff_base: Option<String>,
+    pub(crate) place: BranchPlace,
     pub(crate) attempt: i32,
     /// The id of the first task that used the tree. Its replies share it.
     pub(crate) tree_id: String,
     pub(crate) host_id: String,
+}
+
+/// Where the reader finds a task's branch.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum BranchPlace {
+    Here,
+    /// In another repository than the reader's.
+    Elsewhere,
+    /// In a repository of this other host.
+    OnHost(String),
+    /// It was deleted, and its name may belong to other work by now.
+    Gone,
 }
 
 /// The latest import of a task's branch.
@@ -142,6 +157,19 @@ pub(crate) struct Imported {
 }
 
 impl Worktree {
+    /// Where a reader finds the work: `leasehold/login`, `leasehold/login in /srv/app`, `commit 7bcd8a5e01` or `not imported`.
+    /// Nothing if the task changed nothing. See [`Queue::located_worktrees`](crate::Queue::located_worktrees).
+    pub fn branch_in_words(&self) -> Option<String> {
+        let branch = self.branch.as_ref()?;
+        Some(match &self.place {
+            _ if self.awaits_import() => "not imported".into(),
+            BranchPlace::Here => branch.clone(),
+            BranchPlace::Elsewhere => format!("{branch} in {}", self.repository),
+            BranchPlace::OnHost(host) => format!("{branch} on {host}"),
+            BranchPlace::Gone => format!("commit {:.10}", self.head),
+        })
+    }
+
     /// Whether it has work in a worker's clone that its submitter has not imported.
     pub fn awaits_import(&self) -> bool {
         self.remote.is_some() && self.head != self.base && !self.is_imported()

@@ -29,6 +29,16 @@ pub(crate) fn media_of(answer: &dyn std::any::Any) -> &'static str {
     if is_batch { BATCH_MEDIA } else { "application/json" }
 }
 
+impl OrBatch<super::Task> {
+    pub(crate) fn warning(mut self, warnings: Vec<String>) -> Self {
+        match &mut self {
+            OrBatch::Task(task) => task.warnings.extend(warnings),
+            OrBatch::Batch(batch) => batch.warnings.extend(warnings),
+        }
+        self
+    }
+}
+
 impl<T> From<ShownBatch> for OrBatch<T> {
     fn from(batch: ShownBatch) -> OrBatch<T> {
         OrBatch::Batch(Box::new(batch))
@@ -69,7 +79,7 @@ pub(crate) struct ShownBatch {
     pub submitted_at: Option<Time>,
     /// When its end was recorded, which is a moment after the end of its last task.
     pub ended_at: Option<Time>,
-    /// How many of its tasks this request has changed, cancelled or retried.
+    /// How many of its tasks this request has appended, changed, cancelled or retried.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub affected: Option<usize>,
     /// Only the response to a submit, a wait or a change has them.

@@ -19,8 +19,12 @@ use crate::view::merges::{Decision, Merges};
 impl Web {
     /// Cancels the task with this id, or asks its worker to stop it. The warnings name its dependents, and another submitter.
     pub(crate) async fn cancel(&self, id: &str) -> Answer<Task> {
-        let selection = Selection::of([self.queue.task(id).await?.id]);
-        let report = self.queue.cancel_many(&selection, &actor(&self.queue)).await?;
+        self.cancel_as(&self.queue.task(id).await?.id, id).await
+    }
+
+    /// `word` is the id of the task, or its name for all turns of its work.
+    async fn cancel_as(&self, word: &str, id: &str) -> Answer<Task> {
+        let report = self.queue.cancel_many(&Selection::of([word]), &actor(&self.queue)).await?;
         match report.left_out.first().map(|left| &left.reason) {
             None => Ok(Task { warnings: report.warnings(), ..self.shown_one(id).await? }),
             Some(LeftOutReason::Ended(status)) => {
@@ -34,10 +38,16 @@ impl Web {
 
     /// As [`Web::cancel`], for the task or the batch that a word names.
     pub(crate) async fn cancel_named(self: &Arc<Web>, word: &str) -> Answer<OrBatch<Task>> {
-        Ok(match self.queue.lookup(word).await? {
-            Found::Task(task) => OrBatch::Task(self.cancel(&task.id).await?),
+        let warnings = self.name_warnings(word).await?;
+        let answer = match self.queue.lookup(word).await? {
+            Found::Task(task) => OrBatch::Task(self.cancel_as(word, &task.id).await?),
             Found::Batch(batch) => self.cancel_batch(*batch).await?.into(),
-        })
+        };
+        Ok(answer.warning(warnings))
+    }
+
+    pub(crate) async fn name_warnings(&self, word: &str) -> Answer<Vec<String>> {
+        Ok(self.queue.name_warnings(&Selection::of([word])).await?)
     }
 
     /// Retries the task or the batch with this id or name. The warnings name the tasks that were left out.
@@ -47,14 +57,14 @@ impl Web {
         key: Option<String>,
         form: RetryForm,
     ) -> Answer<OrBatch<Task>> {
-        let statuses = form.statuses()?;
+        let (statuses, warnings) = (form.statuses()?, self.name_warnings(word).await?);
         let task = match self.queue.lookup(word).await? {
             Found::Task(task) if statuses.is_empty() => task,
             Found::Task(_) => {
                 return Err(Problem::invalid("statuses applies only to a batch: leave it out"));
             }
             Found::Batch(batch) if key.is_none() => {
-                return Ok(self.retry_batch(*batch, form).await?.into());
+                return Ok(OrBatch::from(self.retry_batch(*batch, form).await?).warning(warnings));
             }
             Found::Batch(batch) => {
                 let detail =
@@ -68,7 +78,7 @@ impl Web {
         options.key = key;
         let mut report = self.queue.retry_many(&Selection::of([word]), &options).await?;
         report.warnings.extend(resume_hint(&report));
-        Ok(OrBatch::Task(self.shown_queued(report.into_queued(word)?).await?))
+        Ok(OrBatch::Task(self.shown_queued(report.into_queued(word)?).await?).warning(warnings))
     }
 
     /// Why the Retry button of each of these tasks would be refused, by its id.
@@ -157,12 +167,11 @@ pub(super) async fn discard_batch(input: Input<Nothing, MergeForm>) -> Answer<Me
 }
 
 pub(super) async fn reply(input: Input<Nothing, ReplyForm>) -> Answer<Task> {
-    let to = input.web.find(&input.name).await?;
     let new = NewTry { key: input.key()?, env: input.body.env, ..NewTry::default() };
     input
         .web
         .reply(
-            &to,
+            &input.name,
             &input.body.text,
             &new,
             (input.body.check, input.body.setup, input.body.network, input.body.merge),

@@ -25,13 +25,17 @@ enum Steering {
 impl Web {
     /// Changes the task or the batch that a word names.
     async fn steer(self: &Arc<Web>, word: &str, how: Steering) -> Answer<OrBatch<Task>> {
+        let of_name = self.name_warnings(word).await?;
         let task = match self.queue.lookup(word).await? {
             Found::Task(task) => task,
-            Found::Batch(batch) => return Ok(self.steer_batch(*batch, how).await?.into()),
+            Found::Batch(batch) => {
+                return Ok(OrBatch::from(self.steer_batch(*batch, how).await?).warning(of_name));
+            }
         };
         let ChangeReport { mut left_out, warnings, .. } = self.changed(&task.id, how).await?;
         match left_out.pop().map(|left| left.reason) {
-            None => Ok(OrBatch::Task(Task { warnings, ..self.shown_one(&task.id).await? })),
+            None => Ok(OrBatch::Task(Task { warnings, ..self.shown_one(&task.id).await? })
+                .warning(of_name)),
             Some(reason @ LeftOutReason::Ended(_)) => {
                 Err(Problem::new(409, "has_ended", format!("the task has {reason}")))
             }

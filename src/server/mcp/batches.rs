@@ -58,7 +58,9 @@ impl Mcp {
         let build = move |spec, warnings: &mut Vec<String>| mcp.task(spec, trace, warnings);
         let shown = self.web.submit_batch(arguments.to_string(), build).await?;
         let found = self.web.why_batch(&self.web.queue.batch(&shown.id).await?).await?;
-        Ok(batch_line(&shown) + &lack_in(&found))
+        let text =
+            if shown.affected.is_some() { changed("added", &shown) } else { batch_line(&shown) };
+        Ok(text + &lack_in(&found))
     }
 
     /// A batch that has ended without completing is an error of the tool.

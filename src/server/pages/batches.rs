@@ -107,7 +107,7 @@ pub(super) async fn list(web: Data<Web>, request: HttpRequest) -> HttpResponse {
 pub(super) fn line(batch: &Batch, reason: Option<&str>) -> Markup {
     html! {
         div.batch {
-            (mark(batch.status().as_str()))
+            (mark(batch.status_in_words()))
             div.what {
                 a href={ "/batches/" (batch.id) } { b { (harmless(&batch.name)) } } " "
                 code.soft { (harmless(&shortened(&batch.description, MAX_VALUE))) }
@@ -188,7 +188,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
 }
 
 fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &Reader) -> Markup {
-    let (counts, status) = (&batch.counts, batch.status().as_str());
+    let (counts, status) = (&batch.counts, batch.status_in_words());
     html! {
         div.head data-part="head" {
             div {
@@ -284,7 +284,7 @@ fn row(
             @if let Some(task) = task {
                 th scope="row" { a href={ "/tasks/" (task.id) } { (name) } }
                 td {
-                    span.state { (task_mark(task)) (words(if task.interrupted { "interrupted" } else { shown_status(task) })) }
+                    span.state { (task_mark(task)) (words(if task.interrupted { "interrupted" } else if task.status_in_words != task.status { "question" } else { shown_status(task) })) }
                     @if let Some(reason) = task.reason.as_ref().filter(|_| task.is_over()) { small { (harmless(&shortened(reason, MAX_VALUE))) } }
                 }
             } @else {

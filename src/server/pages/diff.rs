@@ -38,11 +38,13 @@ pub(super) struct Shown {
 pub(super) async fn read(web: &Web, detail: &TaskDetail) -> Answer<Shown> {
     let Some(tree) = &detail.worktree else { return Ok(Shown::default()) };
     let mut missing = Vec::new();
+    let live = web.changes(&detail.task, Some(MAX_BYTES));
+    if let Ok(Ok(changes)) = tokio::time::timeout(GIT_TIMEOUT, live).await
+        && (changes.git_error.is_none() || !tree.is_committed)
+    {
+        return Ok(Shown { notes: notes(&changes, &detail.task), diff: Some(changes.diff) });
+    }
     if !tree.is_committed {
-        let live = web.changes(&detail.task, Some(MAX_BYTES));
-        if let Ok(Ok(changes)) = tokio::time::timeout(GIT_TIMEOUT, live).await {
-            return Ok(Shown { notes: notes(&changes, &detail.task), diff: Some(changes.diff) });
-        }
         missing.push(format!("uncommitted work in {} on {} is not shown", tree.path, tree.host));
     }
     Ok(Shown { diff: web.queue.diff(&tree.task_id).await?, notes: missing })
@@ -58,7 +60,7 @@ pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, shown: &Shown) -> M
     html! {
         section.card.branch data-part="branch" data-settling[is_settling] {
             h2 {
-                @match &tree.branch {
+                @match &tree.branch_in_words {
                     Some(branch) => { "Branch " code { (harmless(branch)) } },
                     None if tree.is_committed => "No changes",
                     None if has_ended => "No branch",

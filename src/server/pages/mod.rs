@@ -361,7 +361,8 @@ fn row(
     let last = task.reason.as_deref().filter(|_| !task.is_running()).or(last);
     let last = if task.interrupted { Some(AFTER_INTERRUPTION) } else { last };
     let last = with_retried(task.retried, last.map(str::to_owned));
-    let last = change.into_iter().chain(last).collect::<Vec<_>>().join(" · ");
+    let cost = task.total_cost.and_then(|cost| cost.in_words());
+    let last = change.into_iter().chain(cost).chain(last).collect::<Vec<_>>().join(" · ");
     let changed = seconds_of(task.changed_at.or(task.submitted_at));
     html! {
         div.row {
@@ -370,11 +371,11 @@ fn row(
                 a href={ "/tasks/" (task.id) } {
                     @match &task.name {
                         Some(name) => b { (harmless(name)) },
-                        None => code.title { (harmless(&task.command)) },
+                        None => code.title { (harmless(&task.purpose)) },
                     }
                 }
                 @if let Some(by) = task.foreign_submitter() { span.by { (submitter_link(by)) } }
-                @if task.name.is_some() { code { (harmless(&task.command)) } }
+                @if task.name.is_some() { code { (harmless(&task.purpose)) } }
                 span.last { (harmless(&last)) }
             }
             span.soft.where {

@@ -187,6 +187,7 @@ fn result(task: &ReportedTask) -> Markup {
     let (output, mut problem) = (task.further_output(), task.problem());
     let is_only_asking = task.needs_reply() && task.result.iter().all(|it| it.problem.is_none());
     let body = html! {
+        @if let Some(title) = &task.title { " " (harmless(title)) }
         @if let Some(verb) = problem.take_if(|_| is_only_asking) { " " span.asks { (verb) } }
         " " span.soft.num { (facts.join(" · ")) }
         @if let Some(command) = task.unnamed_command() { p.soft { code { (harmless(command)) } } }
@@ -195,7 +196,7 @@ fn result(task: &ReportedTask) -> Markup {
         @if let Some(answer) = &task.answer { p.answer { (excerpt(answer, task.needs_reply())) } }
         @if let Some(tree) = &task.worktree {
             p.soft {
-                @if let Some(branch) = &tree.branch { code { (harmless(branch)) } " " }
+                @if let Some(branch) = tree.branch_in_words() { code { (harmless(branch)) } " " }
                 span.num.change { (tree.change_in_words()) }
             }
         }

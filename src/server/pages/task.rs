@@ -59,7 +59,7 @@ pub(super) async fn page(
             .task
             .name
             .clone()
-            .unwrap_or_else(|| whole.task.command.chars().take(60).collect());
+            .unwrap_or_else(|| whole.task.purpose.chars().take(60).collect());
         let main =
             main(&web, &detail, &whole, &title, attempt, &Round::of(&request), reader).await?;
         Ok(Page { main, title })
@@ -92,6 +92,9 @@ async fn main(
         div.head data-part="head" {
             div {
                 h1 { (harmless(title)) span.pill.{ "is-" (shown_status(task)) }.asks[asks(task)] { (task_mark(task)) (state(task, run)) } }
+                @if let Some(title) = &task.title {
+                    p { (harmless(title)) @if let Some(cost) = task.total_cost.and_then(|cost| cost.in_words()) { span.soft { " · " (cost) } } }
+                }
                 @if let Some(reason) = task.reason.as_ref().filter(|_| !task.is_running() && !asks(task)) {
                     p.{ (if mark_of(&task.status) == "bad" { "problem" } else { "soft" }) } { (harmless(reason)) }
                 }
@@ -160,6 +163,7 @@ fn state(task: &Task, run: &Run) -> String {
     match (task.status.as_str(), task.seconds) {
         _ if task.interrupted => "interrupted".into(),
         _ if asks(task) && !task.retried => words("question").into(),
+        _ if asks(task) => "answered".into(),
         ("retry_wait", _) if is_parked => "parked".into(),
         ("running", Some(seconds)) => format!("running for {}", length(seconds)),
         (status, _) if task.is_over() && task.attempts > 1 => {

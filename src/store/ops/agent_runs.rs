@@ -5,7 +5,6 @@ use super::change::{Made, PlainChange};
 use super::conversations::Conversation;
 use super::error_streaks::end_streak;
 use super::limits::close;
-use super::lineage::NOT_RETRIED;
 use super::outcomes::Finish;
 use super::output_chunks::LastOutput;
 use super::results::Sequel;
@@ -14,7 +13,6 @@ use super::tasks::{AttemptCost, list_attempts, lost_leases};
 use crate::domain::ending::Cost;
 use crate::domain::json::Map;
 use crate::domain::limit::UNTIL_OPENED;
-use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
@@ -37,6 +35,8 @@ pub(crate) struct AgentRun {
     pub check_output: Option<String>,
     /// Not 0 if the attempt has cost more than it has reported.
     pub is_cut_short: i32,
+    /// What the agent proposes for its commit.
+    pub subject: Option<String>,
 }
 
 impl AgentRun {
@@ -105,6 +105,7 @@ impl Operation for FinishWith {
         let (Some(_), Some(report)) = (status, &self.1) else { return Ok(status) };
         let run = AgentRun {
             answer: fit_optional(conn, report.run.answer.as_deref())?,
+            subject: fit_optional(conn, report.run.subject.as_deref())?,
             check_output: fit_optional(conn, report.run.check_output.as_deref())?,
             ..report.run.clone()
         };
@@ -216,21 +217,6 @@ pub fn needing_attention(since: f64, limit: u32) -> impl Query<Output = Vec<Stri
             .filter(Condition(NOT_DISCARDED))
             .order(dsl::updated_at.desc())
             .limit(limit.into())
-            .load(conn)
-    })
-}
-
-/// Lists the ids of the tasks that wait for a reply.
-pub(crate) fn unanswered() -> impl Query<Output = Vec<String>> {
-    query("find the tasks that need a reply", |conn| {
-        use schedule_runs::dsl;
-        let codes = [ReasonCode::AGENT_QUESTION, ReasonCode::AGENT_BLOCKED].map(ReasonCode::as_str);
-        dsl::schedule_runs
-            .select(dsl::id)
-            .filter(Condition("status = 'failed' AND status NOT IN ('queued', 'running')"))
-            .filter(dsl::status_reason_code.eq_any(codes))
-            .filter(Condition(NOT_RETRIED))
-            .filter(Condition(NOT_DISCARDED))
             .load(conn)
     })
 }

@@ -50,7 +50,7 @@ impl Operation for FindLinks {
     type Output = Result<Vec<After>, Missing>;
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        self.find(conn, &vec![None])
+        self.find(conn, &Preference { submitters: vec![None], ..Preference::default() })
     }
 }
 

@@ -18,7 +18,7 @@ use crate::domain::words::prefix;
 use crate::store::engine::{AnyConn, Query, lock_keys, on};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_results::dsl;
-use crate::store::schema::schedule_runs;
+use crate::store::schema::{leasehold_batch_tasks as members, schedule_runs};
 
 /// Gives a task its row in `leasehold_results`, unless it was removed.
 pub(super) fn add_row(conn: &mut AnyConn, task_id: &str) -> QueryResult<()> {
@@ -55,6 +55,8 @@ pub(super) fn join_merge(
     }
     let trees = worktrees_of(vec![request.task.clone()]).run(conn)?.into_iter();
     for tree in worktrees_in(conn, Some(&Vec::from_iter(trees.map(|tree| tree.tree_id))))? {
+        let member = members::table.filter(members::task_id.eq(&tree.task_id));
+        diesel::update(member).set(members::discarded_id.eq(None::<String>)).execute(conn)?;
         let row = dsl::leasehold_results.find(tree.task_id);
         diesel::update(row).set(dsl::discarded_at.eq(None::<f64>)).execute(conn)?;
     }

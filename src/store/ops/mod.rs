@@ -26,6 +26,7 @@ mod listing;
 mod merges;
 mod missed_runs;
 mod names;
+mod namesakes;
 mod needed;
 mod neighbours;
 mod new_notification;
@@ -38,6 +39,7 @@ mod overview;
 mod pause_token;
 mod pauses;
 mod prune;
+mod questions;
 mod quotas;
 mod removed_costs;
 mod report;
@@ -58,6 +60,7 @@ mod transitions;
 mod turns;
 mod unbatched;
 mod waking;
+mod work_items;
 mod workers;
 mod worktrees;
 
@@ -70,7 +73,7 @@ use super::engine::{AnyConn, Evidence};
 
 pub use crate::store::fragments::{Position, START};
 
-pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith, unanswered};
+pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith};
 pub use agent_runs::{AgentResult, agent_result, list_partial_costs, needing_attention};
 pub(crate) use announcements::{
     Announce, BeginAnnouncing, Drained, News, changed_limits, drained, new_failures,
@@ -78,10 +81,11 @@ pub(crate) use announcements::{
 };
 pub(crate) use awaited::awaited_tasks;
 pub(crate) use batches::{
-    BatchName, BatchRow, BatchedTask, Common, EndBatch, HaltBatch, Member, SubmitBatch,
-    batch_beginning_with, batch_members, batch_names, batch_notification, count_stored_members,
-    due_batches, earlier_tries, find_batch_row, members_among, members_needing_attention,
-    read_batch, recent_batches, waiting_members,
+    AppendBatch, BatchName, BatchRow, BatchedTask, Common, EndBatch, ForgetBatches, HaltBatch,
+    Member, PlacedBatch, SubmitBatch, batch_beginning_with, batch_members, batch_names,
+    batch_notification, count_stored_members, due_batches, earlier_tries, find_batch_row,
+    members_among, members_needing_attention, read_batch, recent_batches, similar_batches,
+    waiting_members,
 };
 pub(crate) use bundles::{RecordImport, StoreBundle, find_bundle, unused_bundles};
 pub use cancelling::{Cancel, Cancelled};
@@ -122,6 +126,7 @@ pub(crate) use listing::{
 };
 pub(crate) use missed_runs::missed_spans;
 pub(crate) use names::{NamesOf, names_beginning_with};
+pub(crate) use namesakes::{Called, Namesake, Preference, called, namesakes, preferred_batch};
 pub(crate) use needed::{DirectoryUser, Needs, directory_user, needs};
 pub(crate) use neighbours::{Side, neighbours};
 pub(crate) use obstacles::{HostReport, ReportHost, host_reports, siblings, traits_of};
@@ -144,6 +149,7 @@ pub use overview::{
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
 pub(crate) use prune::resize_cache;
 pub use prune::{Prune, Pruned, ended_tasks, restart_log, settled_notifications, whole_history};
+pub(crate) use questions::unanswered;
 pub(crate) use quotas::{RecordUsage, SetQuota, list_quotas};
 pub(crate) use removed_costs::list_removed_costs;
 pub(crate) use report::{
@@ -167,9 +173,7 @@ pub(crate) use studio::LinkInvocation;
 pub use studio::{BeginInvocation, has_invocations};
 pub(crate) use submits::insert_together;
 pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
-pub(crate) use submitters::{
-    Called, Preference, called, newest_of, preferred_batch, submitters_of,
-};
+pub(crate) use submitters::{newest_of, submitters_of};
 pub(crate) use task_pauses::{PauseTasks, task_pauses};
 pub(crate) use task_results::{having_results, members_with_results, results_of};
 pub(crate) use tasks::recent_settings;
@@ -183,6 +187,7 @@ pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};
 pub(crate) use turns::{Grouped, grouped_tasks, running_elsewhere, still_queued};
 pub(crate) use unbatched::{Unbatched, unbatched_ids};
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
+pub(crate) use work_items::{description_of, turns_of, work_items};
 pub use workers::{
     ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_builds,
     list_reports, read_clock,

@@ -1,8 +1,10 @@
 //! Stores new notifications, and builds the document of a task that has ended.
 
 use super::tasks::{starts_of, stored_settings};
+use super::work_items::work_items;
 use super::worktrees::worktrees_of;
 use crate::domain::dispatch::DispatchStatus;
+
 use crate::domain::notification::{EndedTask, LATER, TaskFacts, dedup_key, kind_for, task_ended};
 use crate::domain::worktree::TARGET;
 use crate::store::columns::JsonText;
@@ -98,6 +100,17 @@ pub(crate) fn leave_notification(
     notification.insert(conn)
 }
 
+/// Adds the cost of the last attempt to the notification that this transition has just left, if there is one.
+pub(super) fn add_cost(conn: &mut AnyConn, task_id: &str, transition_id: &str) -> QueryResult<()> {
+    let row = dispatch_outbox::table.find(transition_id);
+    if row.count().get_result::<i64>(conn)? > 0
+        && let Some(document) = task_document(conn, task_id, transition_id)?
+    {
+        diesel::update(row).set(dispatch_outbox::payload.eq(JsonText(document))).execute(conn)?;
+    }
+    Ok(())
+}
+
 /// Builds the document of an ended task for the notification `event`. Returns nothing if the task was removed.
 pub(super) fn task_document(
     conn: &mut AnyConn,
@@ -123,6 +136,12 @@ pub(super) fn task_document(
         summary: ended.status_reason_summary.clone().unwrap_or_default(),
         ..TaskFacts::default()
     };
+    if stored_settings(conn, task_id)?.is_some_and(|settings| settings.agent.is_some())
+        && let Some(item) =
+            work_items(vec![task_id.into()]).run(conn)?.remove(task_id).filter(|item| item.is_agent)
+    {
+        (facts.title, facts.total_usd) = (Some(item.title.clone()), item.spent.usd);
+    }
     if ended.lease_attempts > 0 {
         facts.started_at = starts_of(vec![task_id.to_owned()]).run(conn)?.remove(task_id);
         if ended.execution_target.as_deref() == Some(TARGET) {

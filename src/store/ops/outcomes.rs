@@ -2,6 +2,7 @@
 
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, WORKER, swap};
 use super::limits::close;
+use super::new_notification::add_cost;
 use super::steps::{failed_step, forget_steps};
 use super::tasks::{
     AttemptEnd, NextTry, count_lost_lease, locked_status, lost_leases, requested_cancel,
@@ -204,6 +205,9 @@ impl Operation for Finish {
         };
         if let (Some(_), Some(end)) = (status, &end) {
             self.store_end(conn, end)?;
+            if end.usage.cost.is_some() {
+                add_cost(conn, &self.attempt.task_id, &self.transition_id)?;
+            }
         }
         Ok(status)
     }

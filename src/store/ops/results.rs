@@ -179,7 +179,7 @@ pub(crate) fn stored_results(
                     head: tree.head.clone(),
                     branch: tree.branch.clone(),
                     merged_tip: links.0.get(&tree.task_id).and_then(|link| link.merged_tip.clone()),
-                    earlier: Vec::new(),
+                    ..Work::default()
                 };
                 let earlier = trees.iter().filter(|it| it.head != tree.head).map(work_of).collect();
                 results.push(StoredResult {
@@ -237,6 +237,9 @@ impl Operation for Discard {
     fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
         self.task_ids.iter().try_for_each(|id| {
             add_row(conn, id)?;
+            diesel::update(members::table.filter(members::task_id.eq(id)))
+                .set(members::discarded_id.eq(id))
+                .execute(conn)?;
             let row = (dsl::discarded_at.eq(self.at), dsl::merged_tip.eq(None::<String>));
             diesel::update(dsl::leasehold_results.find(id)).set(row).execute(conn).map(drop)
         })

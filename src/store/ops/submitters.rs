@@ -9,7 +9,6 @@ use diesel::dsl::sql;
 use diesel::query_builder::{AstPass, QueryFragment};
 use diesel::sql_types::{Bool, Nullable, Text};
 
-use super::batches::{BatchName, batch_called};
 use super::on_host::OnHost;
 use crate::domain::erased::Sort;
 use crate::domain::host_name::HostName;
@@ -18,14 +17,12 @@ use crate::domain::submitter::SubmitterFilter;
 use crate::store::engine::{AnyConn, MultiBackend, Query, on, query};
 use crate::store::fragments::{Before, Condition, Kept, LISTED, Position, SETTLED, expression};
 use crate::store::prelude::*;
-use crate::store::schema::{
-    leasehold_batches, leasehold_submitters, leasehold_tasks, schedule_runs,
-};
+use crate::store::schema::{leasehold_submitters, leasehold_tasks, schedule_runs};
 use crate::store::sets::Ids;
 
 /// [`SubmitterFilter::matches`] as SQL.
 #[derive(Debug, Clone)]
-struct Matches {
+pub(super) struct Matches {
     filter: SubmitterFilter,
     /// The range of `NAME@HOST`. LIKE would ignore the letter case on SQLite.
     hosts: (String, String),
@@ -34,7 +31,7 @@ struct Matches {
 }
 
 impl Matches {
-    fn new(filter: &SubmitterFilter, column: &'static str) -> Matches {
+    pub(super) fn new(filter: &SubmitterFilter, column: &'static str) -> Matches {
         let hosts = (format!("{}@", filter.name), format!("{}A", filter.name));
         Matches { filter: filter.clone(), hosts, column }
     }
@@ -68,7 +65,7 @@ impl QueryFragment<MultiBackend> for Matches {
 
 expression!(Bool: Matches);
 
-const OF_ROW: &str = "submitter";
+pub(super) const OF_ROW: &str = "submitter";
 pub(super) const OF_RUN: &str =
     "coalesce((SELECT submitter FROM leasehold_tasks WHERE task_id = schedule_runs.id),
   (SELECT submitter FROM leasehold_submitters WHERE submitted_at = schedule_runs.created_at))";
@@ -190,79 +187,4 @@ pub(crate) fn newest_of(
         found.truncate(limit as usize);
         Ok(found)
     })
-}
-
-/// Whose tasks a name refers to. The first entry that has the name wins, and `None` stands for all submitters.
-pub(crate) type Preference = Vec<Option<SubmitterFilter>>;
-
-/// What a name refers to.
-#[derive(Debug)]
-pub(crate) enum Called {
-    Task(String),
-    Batch(BatchName),
-}
-
-/// Finds the batch with this id, or the newest task or batch with this name.
-pub(crate) fn called(word: String, preference: Preference) -> impl Query<Output = Option<Called>> {
-    query("look up a name", move |conn| {
-        let any_batch = batch_called(word.clone()).run(conn)?;
-        for filter in &preference {
-            use leasehold_tasks::dsl;
-            let matches = filter.as_ref().map(|filter| Matches::new(filter, OF_ROW));
-            let batch = narrowed(conn, any_batch.as_ref(), &word, matches.clone())?;
-            let mut tasks = dsl::leasehold_tasks
-                .select((dsl::task_id, dsl::named_at))
-                .filter(dsl::name.eq(&word))
-                .order(dsl::named_at.desc())
-                .into_boxed();
-            if let Some(matches) = matches {
-                tasks = tasks.filter(matches);
-            }
-            let task: Option<(String, Option<f64>)> = tasks.first(conn).optional()?;
-            let named_at = task.as_ref().and_then(|(_, at)| *at).unwrap_or(f64::NEG_INFINITY);
-            let batch = batch.filter(|batch| batch.created_at >= named_at).map(Called::Batch);
-            if let Some(found) = batch.or(task.map(|(id, _)| Called::Task(id))) {
-                return Ok(Some(found));
-            }
-        }
-        Ok(None)
-    })
-}
-
-/// As [`called`], for batches alone.
-pub(crate) fn preferred_batch(
-    word: String,
-    preference: Preference,
-) -> impl Query<Output = Option<BatchName>> {
-    query("look up the name of a batch", move |conn| {
-        let any_batch = batch_called(word.clone()).run(conn)?;
-        for filter in &preference {
-            let matches = filter.as_ref().map(|filter| Matches::new(filter, OF_ROW));
-            if let Some(batch) = narrowed(conn, any_batch.as_ref(), &word, matches)? {
-                return Ok(Some(batch));
-            }
-        }
-        Ok(None)
-    })
-}
-
-/// The newest matching batch with the name of `found`. An id means its batch, whatever the submitter.
-fn narrowed(
-    conn: &mut AnyConn,
-    found: Option<&BatchName>,
-    word: &str,
-    matches: Option<Matches>,
-) -> QueryResult<Option<BatchName>> {
-    use leasehold_batches::dsl;
-    match (found, matches) {
-        (Some(batch), Some(matches)) if batch.id != word => {
-            let named = dsl::leasehold_batches.filter(dsl::name.eq(word)).filter(matches);
-            named
-                .select(BatchName::as_select())
-                .order(dsl::created_at.desc())
-                .first(conn)
-                .optional()
-        }
-        _ => Ok(found.cloned()),
-    }
 }

@@ -10,7 +10,7 @@ use crate::domain::erased::Sort;
 use crate::domain::json;
 use crate::domain::remote::Bundle;
 use crate::domain::status::Status;
-use crate::domain::worktree::{Diff, DiffStat, Imported, TARGET, TreeState, Worktree};
+use crate::domain::worktree::{BranchPlace, Diff, DiffStat, Imported, TARGET, TreeState, Worktree};
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
@@ -44,6 +44,7 @@ struct Row {
     kept_bytes: Option<i64>,
     updated_at: f64,
     remote: Option<String>,
+    diff_base: Option<String>,
     #[diesel(skip_insertion, skip_update)]
     imported_head: Option<String>,
     #[diesel(skip_insertion, skip_update)]
@@ -81,6 +82,8 @@ impl From<Row> for Worktree {
             kept_reason: row.kept_reason,
             kept_bytes: row.kept_bytes.map(i64::cast_unsigned),
             remote: row.remote,
+            diff_base: row.diff_base,
+            place: BranchPlace::Here,
             imported,
         }
     }
@@ -109,6 +112,7 @@ impl Row {
             kept_bytes: tree.kept_bytes.map(u64::cast_signed),
             updated_at,
             remote: tree.remote,
+            diff_base: tree.diff_base,
             imported_head: None,
             imported_branch: None,
             imported_host: None,

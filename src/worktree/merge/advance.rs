@@ -21,14 +21,14 @@ impl Tree {
         Ok(fs::create_dir_all(self.directory())?)
     }
 
-    /// Names the scripts of a check that the work of a candidate edits.
+    /// Names the scripts of a check that differ between two commits.
     pub(crate) fn edited_scripts(
         &self,
-        candidate: &Candidate,
+        [start, commit]: [&str; 2],
         check: &str,
         subdirectory: &str,
     ) -> Result<Option<String>> {
-        let (repository, Candidate { start, commit, .. }) = (Repository::of(self)?, candidate);
+        let repository = Repository::of(self)?;
         let changed = between(&repository.git, start, commit, 0)?.files;
         let read = |file: &Path| {
             [start, commit].map(|version| {
@@ -44,11 +44,8 @@ impl Tree {
         let Candidate { request, commit, old, .. } = candidate;
         let _repository = self.lock_repository();
         let (repository, name) = (Repository::of(self)?, request.merged_branch());
-        if let Some(why) = repository.checked_out(&name) {
-            return Ok(Verdict::CheckedOut(why));
-        }
-        if repository.branches.get(&name).map(|branch| &branch.tip) != old.as_ref() {
-            return Ok(Verdict::Moved(format!("{name} has moved during the check")));
+        if let Some(verdict) = repository.hindrance(candidate) {
+            return Ok(verdict);
         }
         // The reflog gets no entry for a branch that stays.
         let commit = match old.as_ref() == Some(commit) {
@@ -59,13 +56,31 @@ impl Tree {
             )?,
             false => commit.clone(),
         };
-        let (reference, message) = (format!("refs/heads/{name}"), format!("{CHECKED}{checked}"));
-        // A git that was killed leaves this file.
-        let _ = fs::remove_file(repository.common_dir.join(format!("{reference}.lock")));
-        let update = ["update-ref", "--no-deref", "--create-reflog", "-m", &message, &reference];
-        repository.git.run(update.into_iter().chain([&commit, old.as_deref().unwrap_or("")]))?;
+        repository.move_merged(candidate, Some(&commit), &checked)?;
         let action = if request.is_revert { "reverted in" } else { "merged into" };
         Ok(Verdict::Done(format!("{action} {name}; {checked}")))
+    }
+
+    /// Sets the merged branch aside, and replaces it by a commit that has passed. Without one, the branch is deleted.
+    pub(crate) fn start_afresh(
+        &self,
+        candidate: &Candidate,
+        commit: Option<&str>,
+        checked: &Checked,
+        now: f64,
+    ) -> Result<Verdict> {
+        let _repository = self.lock_repository();
+        let (repository, Candidate { request, old, .. }) = (Repository::of(self)?, candidate);
+        if let Some(verdict) = repository.hindrance(candidate) {
+            return Ok(verdict);
+        }
+        let kept =
+            repository.keep_aside(&request.base_branch, old.as_deref().unwrap_or_default(), now)?;
+        repository.move_merged(candidate, commit, &checked.text())?;
+        Ok(Verdict::Moved(format!(
+            "{} has started afresh; the old one is {kept}",
+            request.merged_branch()
+        )))
     }
 
     /// Leaves the worker the result of a merge.
@@ -74,5 +89,33 @@ impl Tree {
             candidate.verdict = Some(verdict);
         }
         self.save()
+    }
+}
+
+impl Repository {
+    /// Why the merged branch must not move now.
+    fn hindrance(&self, candidate: &Candidate) -> Option<Verdict> {
+        let name = candidate.request.merged_branch();
+        let has_moved =
+            self.branches.get(&name).map(|branch| &branch.tip) != candidate.old.as_ref();
+        let moved = has_moved.then(|| Verdict::Moved(format!("{name} has moved during the check")));
+        self.checked_out(&name).map(Verdict::CheckedOut).or(moved)
+    }
+
+    fn move_merged(
+        &self,
+        candidate: &Candidate,
+        commit: Option<&str>,
+        checked: &str,
+    ) -> Result<()> {
+        let reference = format!("refs/heads/{}", candidate.request.merged_branch());
+        // A git that was killed leaves this file.
+        let _ = fs::remove_file(self.common_dir.join(format!("{reference}.lock")));
+        let update =
+            ["update-ref", "--no-deref", "--create-reflog", "-m", &format!("{CHECKED}{checked}")];
+        let change = commit.map_or(["-d", &reference], |commit| [&reference, commit]);
+        self.git
+            .run([&update[..], &change, &[candidate.old.as_deref().unwrap_or("")]].concat())
+            .map(drop)
     }
 }

@@ -1,12 +1,12 @@
-//! Builds the commit that a merge or a revert proposes for the merged branch.
+//! Builds the commit that a merge proposes for the merged branch.
 
-use super::ledger::{BASE, Entry, REVERT, Target, trailer};
+use super::ledger::{BASE, Entry, Target, UNCHECKED, entries_in, trailer};
 use super::repository::{Merged, Repository};
 use super::standing::in_files;
-use crate::domain::compat::stored_text::MERGE_SUBJECT;
-use crate::domain::merge::{Candidate, Checked, MergeRequest, Verdict, Work, merged_branch};
-use crate::worktree::Result;
+use crate::domain::merge::{Candidate, Checked, MergeRequest, Verdict, Work};
+use crate::domain::title::{TASK_TRAILER, commit_message};
 use crate::worktree::diff::fork_point;
+use crate::worktree::{Result, WorktreeError};
 
 /// A task that the work builds on, through `--base-task`.
 #[derive(Debug, Clone)]
@@ -33,6 +33,7 @@ impl Repository {
         work: &Work,
         foundations: &[Foundation],
         is_idle: bool,
+        squashes: bool,
     ) -> Result<Candidate> {
         let mut target = self.target(&request.base_branch)?;
         let (name, checked) = (request.merged_branch(), self.checked(&target)?);
@@ -48,10 +49,11 @@ impl Repository {
             request,
             ..Candidate::default()
         };
+        candidate.work.description.subject = self.subject_of(work);
         let verdict = match self.objection(&target.base_branch) {
             Some((why, advice)) => Some(Verdict::Refused(format!("{why}; {advice}"))),
             None if candidate.request.is_revert => self.take_out(&mut candidate, &mut target)?,
-            None => self.put_in(&mut candidate, &mut target, foundations)?,
+            None => self.put_in(&mut candidate, &mut target, foundations, squashes)?,
         };
         let is_unchanged = target.tip.as_ref() == Some(&candidate.commit);
         let done =
@@ -61,6 +63,9 @@ impl Repository {
             .or_else(|| self.checked_out(&name).map(Verdict::CheckedOut));
         if candidate.verdict.is_none() || is_unchanged {
             candidate.held = target.task_ids();
+            candidate.held.extend(candidate.is_stale.then(|| work.task_id.clone()));
+            let unchecked = target.entries.iter().filter(|entry| entry.is_unchecked);
+            candidate.unchecked = unchecked.map(|entry| entry.work.task_id.clone()).collect();
         }
         Ok(candidate)
     }
@@ -70,6 +75,7 @@ impl Repository {
         candidate: &mut Candidate,
         target: &mut Target,
         foundations: &[Foundation],
+        squashes: bool,
     ) -> Result<Option<Verdict>> {
         if candidate.request.is_restored {
             candidate.work.head = self.restore(&candidate.work)?;
@@ -83,9 +89,9 @@ impl Repository {
         if self.is_taken(target, work, request.is_restored)? {
             return Ok(Some(Verdict::Done(format!("already in {}", target.base_branch))));
         }
-        let start = match self.with_base(target)? {
-            Ok(start) => start,
-            Err(why) => return refused(why),
+        let Some(start) = self.with_base(target)? else {
+            candidate.is_stale = true;
+            return Ok(None);
         };
         if target.held(&work.tree_id).is_some_and(|held| held.head == work.head) {
             (candidate.start, candidate.commit) = (start.clone(), start);
@@ -110,127 +116,119 @@ impl Repository {
                 in_files(&markers)
             ))));
         }
-        let works =
-            Vec::from_iter(brought.into_iter().rev().map(|it| it.work).chain([work.clone()]));
-        let trailers: String = works.iter().map(trailer).collect();
-        let message = format!("{MERGE_SUBJECT}{}\n\n{trailers}{BASE}{}", work.name, target.base);
-        let parents = [start.as_str(), &work.head];
-        let parents = if has_history { &parents[..] } else { &parents[..1] };
-        let commit = self.commit(&merged.files, parents, &message)?;
-        let change = [start.clone(), commit.clone()];
-        target.entries.extend(works.into_iter().map(|work| Entry { work, change: change.clone() }));
+        let has_parent = has_history
+            && !squashes
+            && request.repairs == 0
+            && !self.has_edited_merge(&start, &work.head)?;
+        let (mut commit, mut works) = (start.clone(), Vec::new());
+        for Foundation { mut work, .. } in brought.into_iter().rev() {
+            work.description.subject = self.subject_of(&work);
+            let part = self.merge(Some(&work.base), [&commit, &work.head])?;
+            works.push(work);
+            // One that conflicts by itself shares the next commit.
+            if part.is_clean && works.len() == 1 {
+                commit = self.commit_result(
+                    target,
+                    &commit,
+                    &part.files,
+                    std::mem::take(&mut works),
+                    has_parent,
+                    false,
+                )?;
+            }
+        }
+        works.push(work.clone());
+        let commit = self.commit_result(
+            target,
+            &commit,
+            &merged.files,
+            works,
+            has_parent,
+            request.has_new_check,
+        )?;
         (candidate.start, candidate.commit) = (start, commit);
         Ok(None)
     }
 
-    /// The base's new commits stay out, so that a discard can end a conflict with them.
-    fn take_out(&self, candidate: &mut Candidate, target: &mut Target) -> Result<Option<Verdict>> {
-        let (work, name) = (&candidate.work, candidate.request.merged_branch());
-        let Some(tip) = target.tip.clone().filter(|_| target.held(&work.tree_id).is_some()) else {
-            let taken = format!("{} has it by now; revert it there", target.base_branch);
-            return Ok(Some(match self.is_taken(target, work, false)? {
-                true => Verdict::Refused(taken),
-                false => Verdict::Done(format!("not in {name}")),
-            }));
-        };
-        let merged = self.without(target, &tip, &[&work.tree_id])?;
-        if !merged.is_clean {
-            let words = self.conflict_in_words(target, work, &merged.conflicts())?;
-            return Ok(Some(Verdict::Refused(format!(
-                "its revert {words}; discard that first, or undo the work on {name} yourself"
-            ))));
-        }
-        let message = format!("Revert {}\n\n{REVERT}{}", work.name, work.tree_id);
-        let files = self.settle_shared(target, &tip, &work.tree_id, merged.files)?;
-        let commit = self.commit(&files, &[&self.with_trailers(target, &tip)?], &message)?;
-        target.entries.retain(|entry| entry.work.tree_id != work.tree_id);
-        (candidate.start, candidate.commit) = (tip, commit);
-        Ok(None)
-    }
-
-    /// Reverts the work of these sessions, newest first, up to the first conflict.
-    fn without(&self, target: &Target, tip: &str, tree_ids: &[&String]) -> Result<Merged> {
-        let mut merged = Merged { files: self.files_of(tip)?, is_clean: true, stages: Vec::new() };
-        for Entry { work, change: [before, after] } in target.entries.iter().rev() {
-            if merged.is_clean && tree_ids.contains(&&work.tree_id) {
-                merged = self.apply(&merged.files, after, before)?;
-            }
-        }
-        Ok(merged)
-    }
-
-    /// Corrects a revert for changes that several tasks have made. Only the first one's merge commit has them, and they must stay
-    /// until the last one goes.
-    fn settle_shared(
+    /// Commits a result on `onto`. Returns the commit.
+    fn commit_result(
         &self,
-        target: &Target,
-        tip: &str,
-        tree_id: &str,
-        mut files: String,
+        target: &mut Target,
+        onto: &str,
+        files: &str,
+        works: Vec<Work>,
+        has_parent: bool,
+        is_unchecked: bool,
     ) -> Result<String> {
-        let (own, others): (Vec<_>, Vec<_>) = target.works().partition(|it| it.tree_id == tree_id);
-        let mut changes: Vec<_> = own.iter().map(|work| [&work.head, &work.base]).collect();
-        for Work { base, head, .. } in others {
-            changes
-                .extend(self.has_content(tip, base, head).unwrap_or(false).then_some([base, head]));
+        let Some(work @ Work { description, task_id, .. }) = works.last() else {
+            return Ok(onto.into());
+        };
+        let trailers: String = works.iter().map(trailer).collect();
+        let trailers = format!(
+            "{TASK_TRAILER}{task_id}\n{trailers}{BASE}{}\n{}",
+            target.base,
+            if is_unchecked { UNCHECKED } else { "" }
+        );
+        let subject = description.subject.as_ref().unwrap_or(&description.title);
+        let parents = [onto, &work.head];
+        let message = commit_message(subject, &description.answer, &trailers);
+        let commit = self.commit(files, &parents[..=usize::from(has_parent)], &message)?;
+        let change = [onto.to_owned(), commit.clone()];
+        target.entries.extend(
+            works.into_iter().map(|work| Entry { change: change.clone(), ..Entry::of(work) }),
+        );
+        Ok(commit)
+    }
+
+    /// The subject that its agent has proposed, or else that of the only commit in its first version, if the task made that itself.
+    fn subject_of(&self, work: &Work) -> Option<String> {
+        if work.description.subject.is_some() {
+            return work.description.subject.clone();
         }
-        for [from, to] in changes {
-            let merged = self.apply(&files, from, to)?;
-            if merged.is_clean {
-                files = merged.files;
+        let Work { base, head, .. } =
+            work.earlier.iter().find(|it| it.base != it.head).unwrap_or(work);
+        let log = self.log(head, [base, base]).ok()?;
+        let is_single = log.split_terminator('\0').count() == 1 && !log.contains(TASK_TRAILER);
+        log.lines().nth(1).filter(|_| is_single).map(Into::into)
+    }
+
+    /// Whether a merge commit that `head` would bring has content of its own. A rebase would drop that.
+    fn has_edited_merge(&self, onto: &str, head: &str) -> Result<bool> {
+        for line in
+            self.ask(&["log", "--merges", "--format=%T %P", head, "--not", onto, "--"])?.lines()
+        {
+            let [files, ours, theirs] = Vec::from_iter(line.split(' '))[..] else {
+                return Ok(true);
+            };
+            if !self.merge(None, [ours, theirs]).is_ok_and(|it| it.is_clean && it.files == files) {
+                return Ok(true);
             }
         }
-        Ok(files)
+        Ok(false)
     }
 
-    fn with_trailers(&self, target: &Target, tip: &str) -> Result<String> {
-        match &*target.lost_trailers {
-            "" => Ok(tip.into()),
-            lost => self.commit(
-                &self.files_of(tip)?,
-                &[tip],
-                &format!("List the merged tasks\n\n{lost}"),
-            ),
+    /// The change that brings back reverted work. If the user has amended the revert, that is the work itself.
+    fn undoing(&self, revert: &str, work: &Work) -> Result<[String; 2]> {
+        let before = format!("{revert}^");
+        let mut others = self.changed(revert, &before, &[])?;
+        for Work { base, head, .. } in work.earlier.iter().chain([work]) {
+            others = &others - &self.changed(base, head, &[]).unwrap_or_default();
         }
+        Ok(if others.is_empty() {
+            [revert.into(), before]
+        } else {
+            [work.base.clone(), work.head.clone()]
+        })
     }
 
-    /// Returns the merged branch with the base's new commits, or describes their conflict.
-    pub(super) fn with_base(&self, target: &mut Target) -> Result<Result<String, String>> {
-        let Target { base, base_branch, mut lost_base, tip, .. } = target.clone();
-        let Some(tip) = tip else { return Ok(Ok(base)) };
-        let (tip, name) = (self.with_trailers(target, &tip)?, merged_branch(&base_branch));
-        if lost_base.is_none() && self.git.is_ancestor(&base, &tip)? {
-            return Ok(Ok(tip));
-        }
-        let mut merged = self.merge(lost_base.as_deref(), [&tip, &base])?;
-        let conflicts = merged.conflicts();
-        // The user may have picked a result, and edited, moved or reverted it since.
-        let is_picked = |work: &&Work| {
-            self.holds_work(&base, work).unwrap_or(false)
-                && self.git.is_ancestor(&work.head, &base).is_ok_and(|is_merged| !is_merged)
-                && !(merged.is_clean
-                    && self.has_content(&base, &work.base, &work.head).unwrap_or(true))
-        };
-        let picked: Vec<String> =
-            target.works().filter(is_picked).map(|it| it.tree_id.clone()).collect();
-        let rest = self.without(target, &tip, &Vec::from_iter(&picked))?;
-        if rest.is_clean && !picked.is_empty() {
-            let fork = lost_base.get_or_insert(fork_point(&self.git, &base, &tip)?);
-            merged = self.merge(Some(fork), [&rest.files, &base])?;
-            target.entries.retain(|it| !(merged.is_clean && picked.contains(&it.work.tree_id)));
-        }
-        if !merged.is_clean {
-            let words = self.conflict_in_words(target, &Work::default(), &conflicts)?;
-            return Ok(Err(format!(
-                "a new commit of {base_branch} {words}; merge {name} yourself, or delete it if you have done so, or discard that work"
-            )));
-        }
-        let trailers: String = target.entries.iter().map(|entry| trailer(&entry.work)).collect();
-        let (parents, message): (&[&str], _) = match lost_base {
-            Some(_) => (&[&base], format!("Rebuild {name} on {base_branch}\n\n{trailers}")),
-            None => (&[&tip, &base], format!("{MERGE_SUBJECT}{base_branch} into {name}\n\n")),
-        };
-        self.commit(&merged.files, parents, &format!("{message}{BASE}{base}")).map(Ok)
+    /// The changes of earlier versions that a repair has built on, if `onto` has lost them since.
+    fn lost_versions(&self, work: &Work, onto: &str) -> Result<Vec<[String; 2]>> {
+        let mut entries = entries_in(&self.log(&work.base, [onto, onto])?).0;
+        entries.retain(|entry| entry.work.tree_id == work.tree_id);
+        let is_lost = entries
+            .last()
+            .is_some_and(|last| self.holds_work(onto, &last.work).is_ok_and(|is_held| !is_held));
+        Ok(entries.into_iter().filter(|_| is_lost).map(|entry| entry.change).collect())
     }
 
     /// Applies work to `onto`. For its agent, the work is the first side of a conflict.
@@ -248,6 +246,13 @@ impl Repository {
         };
         let (mut from, mut brought) = (work.base.clone(), Vec::new());
         for foundation in foundations.iter().filter(|it| it.work.branch.is_some()) {
+            // After both were taken out, the work comes back alone.
+            if foundation.is_discarded
+                && self.revert_of(&foundation.work, onto)?.is_some()
+                && self.version_in(work.earlier.first().unwrap_or(work), onto)?.is_some()
+            {
+                break;
+            }
             // It may have got replies and repairs since the work started.
             let head = fork_point(git, &foundation.work.head, &work.head)?;
             let base = fork_point(git, &foundation.work.base, &head)?;
@@ -261,6 +266,10 @@ impl Repository {
             }
             brought.push(Foundation { work: part, ..foundation.clone() });
         }
+        // git would skip commits that are in the history, although their content was reverted.
+        let revert = self.revert_of(work, onto)?;
+        let mut restored =
+            Vec::from_iter(revert.as_ref().map(|it| self.undoing(it, work)).transpose()?);
         let mut is_rewritten = false;
         if let Some(held) = target.held(&work.tree_id) {
             // After an amend, a merge would keep what the user has removed.
@@ -268,6 +277,22 @@ impl Repository {
             if git.is_ancestor(&from, &held.head)? {
                 from.clone_from(&held.head);
             }
+        } else if restored.iter().any(|[_, after]| *after == work.head) {
+            from.clone_from(&work.head);
+        } else if let Some(earlier) = self.version_in(work, onto)? {
+            let is_between = |id| {
+                Ok::<_, WorktreeError>(
+                    git.is_ancestor(&from, id)? && git.is_ancestor(id, &work.head)?,
+                )
+            };
+            if brought.is_empty()
+                && is_between(&earlier.head).unwrap_or(false)
+                && (revert.is_some() || !self.lacks(onto, &earlier))
+            {
+                from = earlier.head;
+            }
+        } else if revert.is_none() && !work.earlier.is_empty() {
+            restored = self.lost_versions(work, onto)?;
         }
         // A repair has moved its base, but its history still has the earlier ones.
         for earlier in work
@@ -279,12 +304,10 @@ impl Repository {
             is_rewritten |= git.is_ancestor(earlier, &work.head).unwrap_or(false)
                 && !git.is_ancestor(earlier, onto)?;
         }
-        // git would skip commits that are in the history, although their content was reverted.
-        let revert = self.revert_of(work, onto)?;
-        let restored = revert.map(|it| merge(Some(&it), onto, &format!("{it}^"))).transpose()?;
+
         let has_history = match git.is_ancestor(&work.head, onto)? {
             _ if is_rewritten && !git.is_ancestor(onto, &work.head)? => false,
-            true => restored.is_some(),
+            true => revert.is_some(),
             false => {
                 git.is_ancestor(&from, onto)?
                     // The user has rebased it, or merged `onto` into it.
@@ -292,15 +315,21 @@ impl Repository {
                     || git.is_ancestor(onto, &work.head)? && !git.is_ancestor(onto, &from)?
             }
         };
-        let onto = match &restored {
-            Some(restored) => self.commit(&restored.files, &[onto], "Restore")?,
-            None => onto.into(),
-        };
-        let mut merged = merge((!has_history).then_some(&from), &onto, &work.head)?;
-        if let Some(restored) = restored {
-            merged.is_clean &= restored.is_clean;
-            merged.stages.extend(restored.stages);
+        let (mut onto, mut parts) = (onto.to_owned(), Vec::new());
+        for [before, after] in &restored {
+            let part = merge(Some(before), &onto, after)?;
+            onto = self.commit(&part.files, &[&onto], "Restore")?;
+            parts.push(part);
         }
-        Ok(Combined { merged, has_history: has_history && !is_rewritten, brought })
+        let mut merged = merge((!has_history).then_some(&from), &onto, &work.head)?;
+        for part in parts {
+            merged.is_clean &= part.is_clean;
+            merged.stages.extend(part.stages);
+        }
+        Ok(Combined {
+            merged,
+            has_history: has_history && !is_rewritten && restored.is_empty(),
+            brought,
+        })
     }
 }

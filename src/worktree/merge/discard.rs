@@ -1,4 +1,4 @@
-//! Deletes the branch of a task, and keeps its commit for a while.
+//! Deletes the branch of a task, and keeps the commits of deleted branches for a while.
 
 use super::repository::Repository;
 use crate::domain::merge::Work;
@@ -7,6 +7,8 @@ use crate::worktree::{Result, WorktreeError, listed};
 
 /// The references below it are named `TIME/TREE`.
 const DISCARDED: &str = "refs/leasehold/discarded/";
+/// Merged branches that have started afresh, as `TIME/BASE`.
+const SET_ASIDE: &str = "refs/leasehold/set-aside/";
 const RECOVERABLE_SECONDS: f64 = 30.0 * 86400.0;
 
 /// Keeps an unfinished repair, which must not be on the task's branch.
@@ -39,13 +41,47 @@ impl Repository {
             ])?;
         }
         git.run(["update-ref", "--no-deref", "-d", &draft_reference(&work.tree_id)])?;
-        for name in git.text(["for-each-ref", "--format=%(refname)", DISCARDED])?.lines() {
-            let at = name.rsplit('/').nth(1).and_then(|at| at.parse::<f64>().ok());
-            if at.is_some_and(|at| at + RECOVERABLE_SECONDS < now) {
-                git.run(["update-ref", "--no-deref", "-d", name])?;
-            }
-        }
+        self.expire(DISCARDED, now)?;
         Ok((branch.map(|(name, _)| name.clone()), commit))
+    }
+
+    /// The references below `prefix` with their times, oldest first.
+    fn kept(&self, prefix: &str, containing: Option<&str>) -> Result<Vec<(f64, String)>> {
+        let filter = containing.into_iter().flat_map(|commit| ["--contains", commit]);
+        let names = self
+            .git
+            .text(["for-each-ref", "--format=%(refname)", prefix].into_iter().chain(filter))?;
+        let dated = |name: &str| {
+            Some((name.strip_prefix(prefix)?.split('/').next()?.parse().ok()?, name.into()))
+        };
+        Ok(names.lines().filter_map(dated).collect())
+    }
+
+    fn expire(&self, prefix: &str, now: f64) -> Result<()> {
+        let mut old =
+            self.kept(prefix, None)?.into_iter().filter(|(at, _)| at + RECOVERABLE_SECONDS < now);
+        old.try_for_each(|(_, name)| {
+            self.git.run(["update-ref", "--no-deref", "-d", &name]).map(drop)
+        })
+    }
+
+    /// Keeps the tip of a merged branch, and returns the name of its reference.
+    pub(super) fn keep_aside(&self, base_branch: &str, tip: &str, now: f64) -> Result<String> {
+        self.expire(SET_ASIDE, now)?;
+        let at = self.kept(SET_ASIDE, None)?.pop().map_or(now, |(last, _)| now.max(last + 1.0));
+        let name = format!("{SET_ASIDE}{:.0}/{base_branch}", at.ceil());
+        self.git.run(["update-ref", "--no-deref", &name, tip]).map(|_| name)
+    }
+
+    /// The earlier merged branches of a base, each with its time and its reference. Oldest first.
+    pub(crate) fn set_aside(
+        &self,
+        base_branch: &str,
+        containing: Option<&str>,
+    ) -> Vec<(f64, String)> {
+        let mut kept = self.kept(SET_ASIDE, containing).unwrap_or_default();
+        kept.retain(|(at, name)| *name == format!("{SET_ASIDE}{at:.0}/{base_branch}"));
+        kept
     }
 
     /// Names the branches of other tasks that have built on the work, or have merged it in a repair.

@@ -1,16 +1,21 @@
 //! Reads the list of merged tasks from the commit trailers of a merged branch.
 
+use std::rc::Rc;
+
 use super::repository::Repository;
 use crate::domain::compat::stored_text::MERGE_SUBJECT;
 use crate::domain::merge::{Checked, Work, merged_branch};
+use crate::domain::title::TASK_TRAILER;
 use crate::domain::worktree::DiffStat;
 use crate::worktree::Result;
-use crate::worktree::diff::between;
+use crate::worktree::diff::{between, fork_point};
 
-const MERGE: &str = "Leasehold-Merge: ";
+pub(super) const MERGE: &str = "Leasehold-Merge: ";
 pub(super) const REVERT: &str = "Leasehold-Revert: ";
 /// The last commit of the base branch that was taken in.
 pub(super) const BASE: &str = "Leasehold-Base: ";
+/// Marks a result whose check was replaced, so that later merges do not run it.
+pub(super) const UNCHECKED: &str = "Leasehold-Check: replaced";
 /// Begins the reflog's message for a tip. The result of its checks follows.
 pub(super) const CHECKED: &str = "leasehold: ";
 
@@ -35,6 +40,9 @@ pub(super) struct Entry {
     pub work: Work,
     /// The commits before and after its change.
     pub change: [String; 2],
+    /// The commit with its trailer, unless that was lost.
+    pub commit: Option<String>,
+    pub is_unchecked: bool,
 }
 
 pub(super) fn trailer(Work { name, tree_id, task_id, base, head, .. }: &Work) -> String {
@@ -56,20 +64,28 @@ fn work_of(line: &str) -> Option<Work> {
 
 impl Entry {
     /// For work that has no merge commit of its own.
-    fn of(work: Work) -> Entry {
-        Entry { change: [work.base.clone(), work.head.clone()], work }
+    pub fn of(work: Work) -> Entry {
+        Entry {
+            change: [work.base.clone(), work.head.clone()],
+            work,
+            commit: None,
+            is_unchecked: false,
+        }
     }
 }
 
 /// The merged entries and the reverted ones in a log.
-fn entries_in(commits: &str) -> (Vec<Entry>, Vec<Entry>) {
+pub(super) fn entries_in(commits: &str) -> (Vec<Entry>, Vec<Entry>) {
     let (mut merged, mut reverted) = (Vec::<Entry>::new(), Vec::new());
     for (commit, message) in commits.split('\0').filter_map(|text| text.split_once('\n')) {
         for tree_id in message.lines().filter_map(|line| line.strip_prefix(REVERT)) {
             reverted.extend(merged.extract_if(.., |entry| entry.work.tree_id == tree_id));
         }
         let mut entries: Vec<Entry> = message.lines().filter_map(work_of).map(Entry::of).collect();
-        if let ([only], true) = (&mut entries[..], message.starts_with(MERGE_SUBJECT)) {
+        entries.iter_mut().for_each(|entry| entry.commit = Some(commit.into()));
+        let is_result = message.contains(TASK_TRAILER) || message.starts_with(MERGE_SUBJECT);
+        if let ([only], true) = (&mut entries[..], is_result) {
+            only.is_unchecked = message.contains(UNCHECKED);
             only.change = [format!("{commit}^"), commit.into()];
         }
         merged.extend(entries);
@@ -116,20 +132,7 @@ impl Repository {
         let Some(tip) = self.branches.get(&merged_branch(base_branch)).map(|it| &it.tip) else {
             return Ok(target);
         };
-        let log = |tip: &str, start: &str| {
-            self.ask(&[
-                "log",
-                "-z",
-                "--first-parent",
-                "--reverse",
-                "--format=%H%n%B",
-                tip,
-                "--not",
-                &base,
-                start,
-                "--",
-            ])
-        };
+        let log = |tip: &str, start: &str| self.log(tip, [&base, start]);
         let mut commits = log(tip, &base)?;
         let built_on = commits.lines().rev().find_map(|line| line.strip_prefix(BASE));
         let built_on =
@@ -162,6 +165,11 @@ impl Repository {
             target.lost_trailers = lost.iter().map(|entry| trailer(&entry.work)).collect();
             target.entries.extend(lost.into_iter().map(|entry| Entry::of(entry.work)));
         }
+        if target.lost_base.is_none()
+            && target.entries.iter().any(|it| self.was_rebased(&target, it))
+        {
+            target.lost_base = Some(fork_point(&self.git, &base, tip)?);
+        }
         // A later commit may have undone a result, such as a revert by hand.
         let history = self.history(&base, tip)?;
         let is_edited_again = |file: &String| history.get(file).is_none_or(|edits| edits.len() > 1);
@@ -173,6 +181,39 @@ impl Repository {
         let undone: Vec<String> = undone.map(|work| work.tree_id.clone()).collect();
         target.entries.retain(|entry| !undone.contains(&entry.work.tree_id));
         Ok(Target { tip: Some(tip.clone()), ..target })
+    }
+
+    /// The id and the message of each commit on the first-parent line of `tip` that `others` lack. Oldest first.
+    pub(super) fn log(&self, tip: &str, others: [&str; 2]) -> Result<Rc<str>> {
+        let log = ["log", "-z", "--first-parent", "--reverse", "--format=%H%n%B", tip, "--not"];
+        self.ask(&[&log[..], &others, &["--"]].concat())
+    }
+
+    /// Whether the base branch had the commit of an entry until a rebase. Only its reflog tells a dropped commit from a new one.
+    pub(super) fn was_rebased(
+        &self,
+        Target { base, base_branch, .. }: &Target,
+        entry: &Entry,
+    ) -> bool {
+        let reference = format!("refs/heads/{base_branch}");
+        let log = self
+            .ask(&["log", "--walk-reflogs", "-100", "--format=%H %gs", &reference, "--"])
+            .unwrap_or_default();
+        let rebases =
+            log.lines().zip(log.lines().skip(1)).filter(|(new, _)| new.contains(" (finish): "));
+        let tips = Vec::from_iter(rebases.filter_map(|(_, old)| old.split(' ').next()));
+        let lost = || self.ask(&[&["rev-list"], &tips[..], &["--not", base, "--"]].concat());
+        !tips.is_empty()
+            && entry.commit.as_ref().is_some_and(|id| lost().is_ok_and(|lost| lost.contains(id)))
+    }
+
+    /// The entries that the work had in the last merged branch that held it.
+    pub(super) fn last_entries(&self, Work { merged_tip, base, tree_id, .. }: &Work) -> Vec<Entry> {
+        let log = merged_tip
+            .as_ref()
+            .and_then(|tip| self.log(tip, [base, base]).ok())
+            .unwrap_or_default();
+        entries_in(&log).0.into_iter().filter(|entry| entry.work.tree_id == *tree_id).collect()
     }
 
     /// The latest commit of a merged branch whose content the base has got since it was last taken in.
@@ -224,7 +265,9 @@ impl Repository {
         } else if self.git.is_ancestor(base, tip)? {
             None
         } else if self.can_merge && !self.merge(None, [base, tip])?.is_clean {
-            Some(format!("it conflicts with new commits of {base_branch}"))
+            Some(format!(
+                "it conflicts with new commits of {base_branch}, so rebuild it with `leasehold merge TASK`"
+            ))
         } else {
             Some(format!("it lacks new commits of {base_branch}"))
         };
@@ -232,21 +275,32 @@ impl Repository {
         Ok((self.checked(target)?, stat, warning))
     }
 
+    /// The commits with our trailers that `commit` has got since the work began. Newest first.
+    fn trailers_since(&self, work: &Work, commit: &str) -> Result<Rc<str>> {
+        let log =
+            ["log", "-z", "--topo-order", "--format=%H%n%B", "--grep", MERGE, "--grep", REVERT];
+        self.ask(&[&log[..], &[&format!("{}..{commit}", work.base), "--"]].concat())
+    }
+
+    /// The latest version of the work that the history of `commit` names. Trailers survive a rebase and an amend, and git's
+    /// message of a squash quotes them.
+    pub(super) fn version_in(&self, work: &Work, commit: &str) -> Result<Option<Work>> {
+        let log = self.trailers_since(work, commit)?;
+        let own = |text: &str| {
+            text.lines()
+                .filter_map(|line| work_of(line.trim()))
+                .find(|it| it.tree_id == work.tree_id)
+        };
+        let latest = log.split('\0').find_map(|text| Some((own(text)?, text)));
+        // A squash that also quotes its revert may never have had it.
+        Ok(latest
+            .filter(|(_, text)| !text.contains(&format!("{REVERT}{}", work.tree_id)))
+            .map(|(version, _)| version))
+    }
+
     /// The commit that has taken work out of the history of `commit`, unless a later one has merged it again.
     pub(super) fn revert_of(&self, work: &Work, commit: &str) -> Result<Option<String>> {
-        let range = format!("{}..{commit}", work.base);
-        let log = self.ask(&[
-            "log",
-            "-z",
-            "--topo-order",
-            "--format=%H%n%B",
-            "--grep",
-            MERGE,
-            "--grep",
-            REVERT,
-            &range,
-            "--",
-        ])?;
+        let log = self.trailers_since(work, commit)?;
         let latest = log.split('\0').find(|text| text.contains(&work.tree_id));
         // The message of a squash may quote both.
         Ok(latest

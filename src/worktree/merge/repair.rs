@@ -9,6 +9,7 @@ use super::candidate::Foundation;
 use super::discard::draft_reference;
 use super::repository::{Repository, path_of};
 use crate::domain::merge::Work;
+use crate::domain::title::TASK_TRAILER;
 use crate::process::temp_file::OwnedFile;
 use crate::worktree::stage::Snapshot;
 use crate::worktree::tree::{Merging, Tree};
@@ -33,9 +34,7 @@ impl Tree {
         let (mut target, record) = (repository.target(base_branch)?, &self.record);
         let onto = match drafted.clone() {
             Some(onto) => onto,
-            None => {
-                repository.with_base(&mut target)?.ok().or(target.tip.clone()).unwrap_or_default()
-            }
+            None => repository.with_base(&mut target)?.or(target.tip.clone()).unwrap_or_default(),
         };
         let work = Work {
             name: "this task".into(),
@@ -124,7 +123,7 @@ impl Tree {
     }
 
     /// Ends the merge of an attempt whose files are in `commit`. Returns the new tip of the task's branch.
-    pub(in crate::worktree) fn end_repair(&mut self, commit: String) -> Result<String> {
+    pub(in crate::worktree) fn end_repair(&mut self, mut commit: String) -> Result<String> {
         let Some(merging) = self.record.merging.clone() else { return Ok(commit) };
         let (repository, head) = (Repository::of(self)?, self.record.head.clone());
         let (git, onto) = (self.git()?, &merging.onto);
@@ -142,6 +141,19 @@ impl Tree {
             }
             if commit != head {
                 self.drop_draft()?;
+            }
+            let files = repository.files_of(&commit)?;
+            if is_merged
+                && merging.conflicts.is_empty()
+                && files != merging.files
+                && !git.is_ancestor(onto, &head)?
+            {
+                // A rebase repeats a conflict, but would drop this repair with its merge commit.
+                let message =
+                    format!("Merge other results\n\n{TASK_TRAILER}{}", self.record.task_id);
+                let merge = repository.commit(&merging.files, &[&head, onto], &message)?;
+                commit = repository.commit(&files, &[&merge], &self.record.message(""))?;
+                git.run(["update-ref", "--no-deref", "HEAD", &commit])?;
             }
             commit
         } else {

@@ -91,12 +91,12 @@ impl Repository {
         Ok(repository)
     }
 
-    pub(super) fn of(tree: &Tree) -> Result<Repository> {
+    pub(crate) fn of(tree: &Tree) -> Result<Repository> {
         let record = &tree.record;
         Repository::new(tree.repository_git(), record.common_dir.clone(), &record.repository)
     }
 
-    fn new(git: Git, common_dir: PathBuf, checkout: &str) -> Result<Repository> {
+    pub(super) fn new(git: Git, common_dir: PathBuf, checkout: &str) -> Result<Repository> {
         let mut git = git
             .variable("GIT_NO_LAZY_FETCH", "1")
             .setting("core.attributesFile", &format!("{checkout}/.gitattributes"))

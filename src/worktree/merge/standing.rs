@@ -18,11 +18,28 @@ pub(crate) struct Standing {
     pub has_branch: bool,
     /// Such as `conflicts with main in a.py`.
     pub conflict: Option<String>,
+    /// Whether the user has taken open work, and reverted it.
+    pub is_reverted: bool,
+    /// Whether its branch has moved since its task ended.
+    pub is_extended: bool,
+    /// The reference of the old merged branch, if open work was left out when that started afresh.
+    pub set_aside: Option<String>,
 }
 
 impl Standing {
-    pub const UNKNOWN: Standing =
-        Standing { state: ResultState::Unknown, rank: None, has_branch: false, conflict: None };
+    pub const UNKNOWN: Standing = Standing {
+        state: ResultState::Unknown,
+        rank: None,
+        has_branch: false,
+        conflict: None,
+        is_reverted: false,
+        is_extended: false,
+        set_aside: None,
+    };
+
+    pub fn is_open(&self) -> bool {
+        matches!(self.state, ResultState::Open | ResultState::Conflicting)
+    }
 }
 
 impl Repository {
@@ -34,7 +51,7 @@ impl Repository {
         is_recent: bool,
     ) -> Result<Standing> {
         let (held, has_branch) = (target.held(&work.tree_id), self.branch_of(work)?.is_some());
-        let (work, mut conflict) = (self.extended(work)?, None);
+        let (recorded, work, mut conflict) = (&work.head, self.extended(work)?, None);
         let may_be_taken = has_branch || (is_recent || held.is_some()) && self.has(&work.head)?;
         let state = if may_be_taken && self.is_taken(target, &work, false)? {
             ResultState::Taken
@@ -47,7 +64,17 @@ impl Repository {
             ResultState::Deleted
         };
         let rank = target.entries.iter().rposition(|entry| entry.work.tree_id == work.tree_id);
-        Ok(Standing { state, rank, has_branch, conflict })
+        let is_extended = work.head != *recorded;
+        let mut standing =
+            Standing { state, rank, has_branch, conflict, is_extended, ..Standing::UNKNOWN };
+        if let Some(tip) = work.merged_tip.as_ref().filter(|_| standing.is_open() && held.is_none())
+        {
+            standing.is_reverted = self.holds_work(&target.base, &work)?
+                || self.last_entries(&work).iter().any(|entry| self.was_rebased(target, entry));
+            standing.set_aside =
+                self.set_aside(&target.base_branch, Some(tip)).pop().map(|(_, name)| name);
+        }
+        Ok(standing)
     }
 
     /// The tip of the base branch, if that has the work. Without a base that git can compare, a reply continues its branch.
@@ -83,13 +110,20 @@ impl Repository {
         if *base == work.base || held.is_some_and(|held| held.head != work.head) {
             return Ok(false);
         }
+        if self.has_picked(target, work)?
+            && !self.lacks(base, work)
+            && !self.changed(&work.base, &work.head, &[])?.is_empty()
+        {
+            return Ok(true);
+        }
         if was_discarded || held.is_some() || self.revert_of(work, base)?.is_some() {
             return Ok(!self.changed(&work.base, &work.head, &[])?.is_empty()
                 && self.has_content(base, &work.base, &work.head)?);
         }
         // Any branch has an empty change.
         if self.changed(&work.base, &work.head, &[])?.is_empty() {
-            return self.git.is_ancestor(&work.head, base);
+            return Ok(self.git.is_ancestor(&work.head, base)?
+                || self.version_in(work, base)?.is_some_and(|named| named.head == work.head));
         }
         Ok(self.holds_work(base, work)? && !self.lacks(base, work))
     }
@@ -111,7 +145,15 @@ impl Repository {
     fn conflict(&self, target: &Target, work: &Work) -> Result<Option<String>> {
         let others = [&target.base].into_iter().chain(&target.tip);
         for other in others.filter(|other| self.can_merge && **other != work.base) {
-            let merged = self.merge(self.fork(other, work)?.as_deref(), [other, &work.head])?;
+            // A squash has the content of earlier versions and of base tasks, without their commits.
+            let from = match self.version_in(work, other)?.filter(|it| !self.lacks(other, it)) {
+                Some(earlier) if !self.git.is_ancestor(other, &work.head)? => Some(earlier.head),
+                _ => match self.fork(other, work)? {
+                    None if self.holds(other, None, &work.base)? => Some(work.base.clone()),
+                    fork => fork,
+                },
+            };
+            let merged = self.merge(from.as_deref(), [other, &work.head])?;
             if !merged.is_clean {
                 return self.conflict_in_words(target, work, &merged.conflicts()).map(Some);
             }

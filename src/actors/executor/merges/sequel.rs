@@ -1,4 +1,4 @@
-//! Decides what follows a task, a merge or a repair.
+//! Prepares what [follows](next_step) a task, a merge or a repair.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::domain::compat::stored_text;
 use crate::domain::ending::{Ending, storable};
 use crate::domain::grounds::Unmet;
 use crate::domain::harmless::Terminal;
-use crate::domain::merge::{Candidate, MAX_REPAIRS, MergeRequest, Verdict};
+use crate::domain::merge::{Candidate, Ended, MergeRequest, Next, Verdict, Work, next_step};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::Attempt;
 use crate::domain::secret::masked;
@@ -66,25 +66,22 @@ async fn after_task(
         is_restored: false,
         ..old
     });
-    let (code, next, limit) = if ending.status == Status::Completed {
-        let request = repaired.unwrap_or_else(|| (&result).into());
-        if !request.accepts(&ending.reason.grounds().attention) {
-            return Some(Sequel { limit: request.limit, is_held_back: true, ..Sequel::default() });
+    let (request, grounds) =
+        (repaired.unwrap_or_else(|| (&result).into()), ending.reason.grounds());
+    let output = report.and_then(|report| report.run.check_output.as_deref()).map(masked);
+    let ended = match (ending.status, &grounds.unmet) {
+        (Status::Completed, _) => Ended::Work { attention: &grounds.attention },
+        (_, Some(unmet)) => Ended::Check { has_markers: matches!(unmet, Unmet::Markers(_)) },
+        (_, None) => Ended::Check { has_markers: stored_text::has_markers(output.as_ref()?) },
+    };
+    let (limit, running) = (request.limit.clone(), task.settings.clone());
+    let (code, next) = match next_step(&request, ended) {
+        Next::Merge(request) => (ending.reason.code, task.into_merge(&request)),
+        Next::Repair(request) => {
+            (ReasonCode::CONTRACT_UNMET, task.into_repair(request, running, &output?)?)
         }
-        (ending.reason.code, task.into_merge(&request), request.limit)
-    } else {
-        let mut request = repaired.filter(|request| request.repairs < MAX_REPAIRS)?;
-        let output = masked(report?.run.check_output.as_ref()?);
-        let has_markers = match ending.reason.grounds().unmet {
-            Some(unmet) => matches!(unmet, Unmet::Markers(_)),
-            None => stored_text::has_markers(&output),
-        };
-        if !has_markers {
-            request.obstacle = format!("fails together with {}", request.merged_branch());
-        }
-        request.repairs += 1;
-        let (limit, running) = (request.limit.clone(), task.settings.clone());
-        (ReasonCode::CONTRACT_UNMET, task.into_repair(request, running, &output)?, limit)
+        Next::HoldBack => return Some(Sequel { limit, is_held_back: true, ..Sequel::default() }),
+        _ => return None,
     };
     let submit = services.queue().checked_step(next);
     let submit = submit
@@ -112,9 +109,10 @@ async fn after_merge(
             error_detail: Some(why.into()),
         })
     };
-    *outcome = match verdict {
+    let has_agent = has_free_session(services, work).await;
+    *outcome = match next_step(request, Ended::Merge { verdict, has_agent }) {
         // Once the branch has moved, a cancel or a kill has come too late.
-        Verdict::Done(_) => {
+        Next::Finish => {
             sequel.merged = Some((candidate.commit.clone(), candidate.held.clone()));
             let mut warnings = record.warnings.clone();
             if request.is_revert {
@@ -136,13 +134,14 @@ async fn after_merge(
             Outcome::Ended(ending.needing_attention(warnings))
         }
         _ if !matches!(outcome, Outcome::Ended(_)) => return None,
-        Verdict::CheckedOut(_) | Verdict::Moved(_) => {
-            sequel.closes = matches!(verdict, Verdict::CheckedOut(_)).then(|| words.clone());
+        Next::Merge(_) | Next::HoldBack => return None,
+        Next::Repeat { waits } => {
+            sequel.closes = waits.then(|| words.clone());
             Outcome::Requeued(Reason::new(ReasonCode::START_FAILED, words))
         }
-        Verdict::Refused(_) => failed(&words),
-        Verdict::Conflict(_) | Verdict::CheckFailed(_) => {
-            let repair = repair(services, attempt, candidate, verdict).await;
+        Next::Stop(why) => failed(&storable(&why)),
+        Next::Repair(next) => {
+            let repair = repair(services, attempt, next, verdict).await;
             let repair = repair.map(|task| services.queue().checked_step(task)).transpose();
             let repair =
                 repair.inspect_err(|error| warn!(%error, "cannot queue a repair")).ok().flatten();
@@ -156,20 +155,21 @@ async fn after_merge(
     Some(sequel)
 }
 
-/// Returns `None` without a session, after the last repair, and if the user has replied meanwhile.
+/// Whether the work has a session, in which the user has not replied meanwhile.
+async fn has_free_session(services: &Services, work: &Work) -> bool {
+    services.read(|| find_conversation(work.tree_id.clone())).await.is_some()
+        && !services.read(|| has_open_reply(work.tree_id.clone())).await
+        && result_of(services, &work.tree_id)
+            .await
+            .is_some_and(|it| it.work.task_id == work.task_id)
+}
+
 async fn repair(
     services: &Arc<Services>,
     attempt: &Attempt,
-    Candidate { request, work, .. }: &Candidate,
+    request: MergeRequest,
     verdict: &Verdict,
 ) -> Option<NewTask> {
-    services.read(|| find_conversation(work.tree_id.clone())).await?;
-    if request.repairs >= MAX_REPAIRS
-        || services.read(|| has_open_reply(work.tree_id.clone())).await
-        || result_of(services, &work.tree_id).await?.work.task_id != work.task_id
-    {
-        return None;
-    }
     let (shared, of) = (Arc::clone(services), attempt.clone());
     let read = move || {
         let directory = shared.find(&of)?;
@@ -184,12 +184,7 @@ async fn repair(
         _ => String::new(),
     };
     let running = read_task(services, &attempt.task_id).await?.settings;
-    let request = MergeRequest {
-        repairs: request.repairs + 1,
-        obstacle: verdict.words().into(),
-        ..request.clone()
-    };
-    read_task(services, &work.task_id).await?.into_repair(
+    read_task(services, &request.task).await?.into_repair(
         request,
         running,
         &storable(&masked(&output)),

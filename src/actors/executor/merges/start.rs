@@ -14,8 +14,8 @@ use crate::launch::merge_check::MergeCheck;
 use crate::off_thread::off_thread;
 use crate::report::phrases::attention_of;
 use crate::store::ops::{
-    StoredResult, find_settings, find_task, foundations, has_open_reply, stored_results,
-    worktrees_of,
+    StoredResult, description_of, find_settings, find_task, foundations, has_open_reply,
+    stored_results, worktrees_of,
 };
 use crate::worktree::{Foundation, Repository, Session, WorktreeError};
 
@@ -102,16 +102,22 @@ pub(in crate::actors::executor) async fn plan(
         return Err(gone("has got a reply meanwhile"));
     }
     let merged_tip = latest.merged_tip.filter(|_| is_latest);
-    let work =
+    let mut work =
         Work { task_id: tree.task_id, base: tree.base, head: tree.head, merged_tip, ..latest };
-    let (foundations, checkout) =
-        (foundations_of(services, &work.task_id).await, tree.repository.clone());
+    let mut foundations = foundations_of(services, &work.task_id).await;
+    for work in foundations.iter_mut().map(|it| &mut it.work).chain([&mut work]) {
+        let merged = work.earlier.iter().rfind(|it| it.merged_tip.is_some()).map(|it| &it.task_id);
+        work.description =
+            services.read(|| description_of(work.task_id.clone(), merged.cloned())).await;
+    }
+    let (checkout, squashes) = (tree.repository.clone(), settings.options().squash);
     let build = move || {
         Repository::open(&checkout, path.as_deref())?.candidate(
             request,
             &work,
             &foundations,
             is_idle,
+            squashes,
         )
     };
     let candidate = off_thread(build).await.map_err(WorktreeError::from).flatten();
@@ -151,9 +157,9 @@ async fn checks(
 ) -> Vec<MergeCheck> {
     // Each with the erased variables that it lacks.
     let mut checks: Vec<(MergeCheck, Vec<String>)> = Vec::new();
-    for id in &candidate.held {
+    for id in candidate.held.iter().filter(|id| !candidate.unchecked.contains(id)) {
         let stored = services.read(|| find_settings(id.clone())).await;
-        let Some(settings) = stored.and_then(|stored| stored.settings.ok()) else {
+        let Some(mut settings) = stored.and_then(|stored| stored.settings.ok()) else {
             candidate
                 .doubts
                 .push(format!("the check of task {} is not in this store", short_id(id)));
@@ -163,6 +169,9 @@ async fn checks(
         own.permitted &=
             settings.permitted || !settings.is_confined() || candidate.request.accepted.is_some();
         let request = &candidate.request;
+        if request.has_new_check && *id == request.task {
+            settings.contract.clone_from(&own.contract);
+        }
         candidate.is_unreviewed |= *id == request.task
             && settings.access().is_some()
             && (request.accepted.is_none() || request.repairs > 0);
@@ -172,6 +181,7 @@ async fn checks(
         else {
             continue;
         };
+        check.task_ids.push(id.clone());
         for (name, value) in settings.kept_variables().filter(|_| *id != request.task) {
             if own.env.get(name) != Some(value) {
                 check.place.env.insert(name.clone(), value.clone());
@@ -189,6 +199,7 @@ async fn checks(
         match checks.iter_mut().find(|(known, _)| known.is_same(&check)) {
             Some((known, lacks)) => {
                 known.has_passed |= check.has_passed;
+                known.task_ids.push(id.clone());
                 known.check.timeout = known.check.timeout.max(check.check.timeout);
                 lacks.retain(|name| erased.contains(name));
             }

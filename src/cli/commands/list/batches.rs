@@ -13,7 +13,7 @@ use crate::cli::output::text::{self, Column};
 
 const COLUMNS: &[Column<Batch>] = &[
     ("ID", |batch| format!("{:.8}", batch.id)),
-    ("STATUS", |batch| batch.status().to_string()),
+    ("STATUS", |batch| batch.status_in_words().into()),
     ("NAME", |batch| batch.name.clone()),
     (SUBMITTER, |batch| text::or_none(batch.submitter.as_ref())),
     ("COMMAND", |batch| batch.description.clone()),

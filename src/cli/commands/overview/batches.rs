@@ -28,6 +28,9 @@ pub(super) fn section(seen: &BatchOverview, locks: Option<&LockDir>) -> String {
             Status::Running => ("●", Colour::Cyan),
             Status::Queued => ("○", Colour::Yellow),
             Status::Completed => ("✓", Colour::Green),
+            Status::Failed if state.batch.counts.questions == state.batch.counts.failed => {
+                ("?", Colour::Yellow)
+            }
             Status::Failed => ("✗", Colour::Red),
             _ => ("–", Colour::Dim),
         };

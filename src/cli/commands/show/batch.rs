@@ -64,7 +64,7 @@ pub(super) async fn show(
     };
     let facts = lines([
         ("batch", Some(batch.name.clone())),
-        ("status", Some(batch.status().to_string())),
+        ("status", Some(batch.status_in_words().into())),
         ("progress", Some(batch.progress()).filter(|_| !batch.has_ended())),
         ("tasks", Some(batch.counts.outcomes())),
         ("waiting", why),
@@ -99,7 +99,10 @@ pub(super) async fn show(
         next.iter().map(|(command, purpose)| harmless(&format!("`{command}` {purpose}"))).collect();
     let paragraphs = [
         facts,
-        block("failures", Some(&first(&failures, batch.counts.failed))),
+        block(
+            if batch.counts.questions > 0 { "needs you" } else { "failures" },
+            Some(&first(&failures, batch.counts.failed)),
+        ),
         block("attention", Some(&first(&attention, batch.counts.attention))),
         block("next", Some(&next.join("\n"))),
     ];

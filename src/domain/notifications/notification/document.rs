@@ -28,6 +28,9 @@ const REASON_CHARS: usize = 400;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TaskFacts {
     pub name: Option<String>,
+    /// The title of a coding agent's work, and the price of all its turns.
+    pub title: Option<String>,
+    pub total_usd: Option<f64>,
     /// The summary of its last transition, which may quote its output.
     pub summary: String,
     /// When its last attempt started, in Unix seconds.
@@ -40,17 +43,28 @@ pub(crate) fn task_ended(event: &str, task: &EndedTask<'_>, facts: &TaskFacts) -
     #[derive(Serialize)]
     struct Added<'a> {
         name: Option<&'a str>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        title: Option<&'a str>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        total_cost_usd: Option<f64>,
         needs_attention: bool,
         branch: Option<&'a str>,
         diffstat: Option<DiffStat>,
     }
     let released = payload(event, task);
     let Ok(Value::Object(mut fields)) = json::parse(&released) else { return released };
-    let title = title_of(facts.name.as_deref(), task.task_id, task.status);
+    let asks = [ReasonCode::AGENT_QUESTION, ReasonCode::AGENT_BLOCKED]
+        .iter()
+        .any(|code| code.as_str() == task.reason_code);
+    let end = if asks { "needs a reply" } else { &ended_in_words(task.status) };
+    let work = facts.title.as_ref().map(|title| format!(" ({title})")).unwrap_or_default();
+    let title = format!("{}{work} {end}", name_of(facts.name.as_deref(), task.task_id));
     let text = sentence(&title, task, facts);
     let worktree = facts.worktree.as_ref();
     let added = Value::of(&Added {
         name: facts.name.as_deref(),
+        title: facts.title.as_deref(),
+        total_cost_usd: facts.total_usd,
         needs_attention: is_failure(task.status)
             || task.status == Status::Completed.as_str() && attention(&facts.summary).is_some()
             || worktree.is_some_and(|tree| !tree.is_committed),
@@ -69,9 +83,8 @@ fn is_failure(status: &str) -> bool {
     matches!(Status::parse(status), Some(Status::Failed | Status::TimedOut))
 }
 
-fn title_of(name: Option<&str>, task_id: &str, status: &str) -> String {
-    let unnamed = || format!("Task {}", short_id(task_id));
-    format!("{} {}", name.map_or_else(unnamed, |name| shortened(name, 100)), ended_in_words(status))
+fn name_of(name: Option<&str>, task_id: &str) -> String {
+    name.map_or_else(|| format!("Task {}", short_id(task_id)), |name| shortened(name, 100))
 }
 
 fn sentence(title: &str, task: &EndedTask<'_>, facts: &TaskFacts) -> String {
@@ -89,7 +102,8 @@ fn sentence(title: &str, task: &EndedTask<'_>, facts: &TaskFacts) -> String {
         text += &format!(": {}", shortened(&masked(&reason), REASON_CHARS));
     }
     text.push('.');
-    match facts.worktree.as_ref().map(|tree| (tree.is_committed, &tree.branch, tree.stat)) {
+    match facts.worktree.as_ref().map(|tree| (tree.is_committed, tree.branch_in_words(), tree.stat))
+    {
         Some((false, ..)) => text += " Its work is not committed.",
         Some((true, None, _)) => text += " No changes.",
         Some((true, Some(branch), DiffStat { files, insertions, deletions })) => {
@@ -98,6 +112,7 @@ fn sentence(title: &str, task: &EndedTask<'_>, facts: &TaskFacts) -> String {
         }
         None => {}
     }
+    text.extend(facts.total_usd.map(|usd| format!(" Cost so far: ${usd:.2}.")));
     text
 }
 
@@ -130,8 +145,15 @@ fn reason(task: &EndedTask<'_>, summary: &str) -> Option<String> {
     })
 }
 
-/// The document about a batch whose last task has ended. `failures` are the names of its first failed tasks.
-pub(crate) fn batch_ended(event: &str, at: f64, batch: &Batch, failures: &[String]) -> String {
+/// The document about a batch whose last task has ended. `failures` are the names of its first failed tasks, and `works` the
+/// latest work of its agents.
+pub(crate) fn batch_ended(
+    event: &str,
+    at: f64,
+    batch: &Batch,
+    failures: &[String],
+    works: &[TaskFacts],
+) -> String {
     #[derive(Serialize)]
     struct Data<'a> {
         batch_id: &'a str,
@@ -145,6 +167,7 @@ pub(crate) fn batch_ended(event: &str, at: f64, batch: &Batch, failures: &[Strin
     let (counts, status) = (batch.counts, batch.status());
     let end = match status {
         _ if batch.is_halted => "halted",
+        Status::Failed if counts.questions == counts.failed => "needs a reply",
         Status::Failed => "ended with failures",
         Status::Completed => "completed",
         _ => "ended",
@@ -155,7 +178,13 @@ pub(crate) fn batch_ended(event: &str, at: f64, batch: &Batch, failures: &[Strin
     if !failures.is_empty() {
         let more = counts.failed.saturating_sub(failures.len());
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-        text += &format!(" Failed: {}{more}.", failures.join(", "));
+        let what = if counts.questions > 0 { "See" } else { "Failed:" };
+        text += &format!(" {what} {}{more}.", failures.join(", "));
+    }
+    for TaskFacts { name, title, total_usd, .. } in works {
+        let parts =
+            name.iter().chain(title).cloned().chain(total_usd.map(|usd| format!("${usd:.2}")));
+        text += &format!("\n{}", Vec::from_iter(parts).join(" · "));
     }
     let data = Data {
         batch_id: &batch.id,
@@ -267,7 +296,8 @@ impl Message {
         let data = &document["data"];
         let status = data["status"].as_str();
         let id = data["task_id"].as_str().or(data["run_id"].as_str()).unwrap_or_default();
-        let fallback = title_of(None, id, status.unwrap_or_default());
+        let fallback =
+            format!("{} {}", name_of(None, id), ended_in_words(status.unwrap_or_default()));
         Message {
             title: neutralized(document["title"].as_str().unwrap_or(&fallback)),
             text: neutralized(document["text"].as_str().unwrap_or(&format!("{fallback}."))),
@@ -344,6 +374,8 @@ mod tests {
                 kept_bytes: None,
                 remote: None,
                 imported: None,
+                diff_base: None,
+                place: crate::domain::tasks::worktree::BranchPlace::Here,
                 attempt: 1,
                 tree_id: String::new(),
                 host_id: String::new(),

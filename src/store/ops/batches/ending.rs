@@ -10,9 +10,9 @@ use diesel::sql_types::Text;
 use super::cancels::{begun_cancel, cancel_reason, finish_cancel};
 use super::conditions::{DUE, FAILURES, MUST_HALT};
 use super::reading::{BatchRow, batch_members, batch_row, described, has_status, slots_of};
-use crate::domain::batch::task_name;
+use crate::domain::batch::{Batch, task_name};
 use crate::domain::dispatch::DispatchStatus;
-use crate::domain::notification::{MESSAGE, Notify, batch_ended};
+use crate::domain::notification::{MESSAGE, Notify, TaskFacts, batch_ended};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
@@ -26,6 +26,7 @@ use crate::store::ops::new_notification::NewNotification;
 use crate::store::ops::outbox::remove_notifications;
 use crate::store::ops::pause_token::set_paused;
 use crate::store::ops::tasks::locked_statuses;
+use crate::store::ops::work_items::work_items;
 use crate::store::prelude::*;
 use crate::store::schema::{
     dispatch_outbox, leasehold_batch_cancels, leasehold_batch_tasks as members,
@@ -156,7 +157,7 @@ impl Operation for EndBatch {
         let row = locked(conn, &self.id)?;
         finish_cancel(conn, &self.id)?;
         let Some(row) = row.filter(|row| row.ended_at.is_none()) else { return Ok(()) };
-        let batch = described(conn, row.clone(), self.at)?;
+        let mut batch = described(conn, row.clone(), self.at)?;
         if !batch.has_ended() {
             return Ok(());
         }
@@ -177,6 +178,8 @@ impl Operation for EndBatch {
 
         let notify = row.notify.and_then(|text| serde_json::from_str::<Notify>(&text.0).ok());
         let Some(notify) = notify else { return Ok(()) };
+        // The notification says how long the batch took.
+        batch.created_at = appended_at(conn, &self.id)?.unwrap_or(batch.created_at);
         let failed = batch_members(self.id.clone(), FAILED.into(), 0, NAMED_FAILURES).run(conn)?;
         let failed: Vec<_> =
             failed.iter().map(|task| task_name(&batch.name, task.number)).collect();
@@ -184,7 +187,13 @@ impl Operation for EndBatch {
             id: &self.notification_id,
             kind: MESSAGE,
             to: &notify.to,
-            document: batch_ended(&self.notification_id, self.at, &batch, &failed),
+            document: batch_ended(
+                &self.notification_id,
+                self.at,
+                &batch,
+                &failed,
+                &latest_work(conn, &batch)?,
+            ),
             key: notification_key(&self.id, row.reopened),
             task_id: None,
             attempts: notify.attempts,
@@ -193,6 +202,21 @@ impl Operation for EndBatch {
         };
         notification.insert(conn)
     }
+}
+
+/// The titles and costs of the last rows, if agents did them.
+fn latest_work(conn: &mut AnyConn, batch: &Batch) -> QueryResult<Vec<TaskFacts>> {
+    let after =
+        i32::try_from(batch.counts.total.saturating_sub(NAMED_FAILURES as usize)).unwrap_or(0);
+    let members = batch_members(batch.id.clone(), Vec::new(), after, NAMED_FAILURES).run(conn)?;
+    let items = work_items(members.iter().map(|it| it.task_id.clone()).collect()).run(conn)?;
+    let facts = members.iter().filter_map(|member| {
+        let item = items.get(&member.task_id).filter(|item| item.is_agent)?;
+        item.prompts.last().filter(|last| last.created_at >= batch.created_at)?;
+        let (name, title) = (Some(task_name(&batch.name, member.number)), Some(item.title.clone()));
+        Some(TaskFacts { name, title, total_usd: item.spent.usd, ..TaskFacts::default() })
+    });
+    Ok(facts.collect())
 }
 
 /// Does for a batch what the trigger `leasehold_dependents_wake` does for a task.
@@ -264,11 +288,40 @@ pub(in crate::store::ops) fn reopen(
     on!(conn, c => tasks.bind::<Text, _>(id).execute(c).map(drop))
 }
 
-/// Removes the ended batches of these removed tasks, if none of their tasks is left.
+/// Removes the ended batches of these removed tasks, if none of their tasks is left and nobody appends to them.
 pub(in crate::store::ops) fn forget_emptied(
     conn: &mut AnyConn,
     task_ids: &[String],
 ) -> QueryResult<()> {
+    let of_tasks = members::table.filter(members::task_id.eq_any(task_ids));
+    let ids = of_tasks.select(members::batch_id).load(conn)?;
+    forget(conn, ids, f64::NEG_INFINITY)
+}
+
+/// Removes the ended batches without tasks whose latest append was before this time, in Unix seconds.
+#[derive(Debug, Clone)]
+pub(crate) struct ForgetBatches {
+    pub before: f64,
+}
+
+impl Operation for ForgetBatches {
+    const NAME: &'static str = "forget the rows of old batches";
+    type Output = ();
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        let ids = batches::table
+            .filter(batches::appended_at.lt(self.before))
+            .select(batches::id)
+            .load(conn)?;
+        forget(conn, ids, self.before)
+    }
+}
+
+fn appended_at(conn: &mut AnyConn, id: &str) -> QueryResult<Option<f64>> {
+    batches::table.find(id).select(batches::appended_at).first(conn)
+}
+
+fn forget(conn: &mut AnyConn, mut ids: Vec<String>, before: f64) -> QueryResult<()> {
     // From the last task, since the first ones are removed first.
     const LAST_STORED: &str = "SELECT m.task_id AS id FROM leasehold_batch_tasks AS m WHERE m.batch_id = $1
   AND EXISTS (SELECT 1 FROM schedule_runs AS r WHERE r.id = m.task_id) ORDER BY m.number DESC LIMIT 1";
@@ -277,15 +330,13 @@ pub(in crate::store::ops) fn forget_emptied(
         #[diesel(sql_type = Text, column_name = id)]
         _id: String,
     }
-    let of_tasks = members::table.filter(members::task_id.eq_any(task_ids));
-    let mut ids: Vec<String> = of_tasks.select(members::batch_id).load(conn)?;
     ids.sort_unstable();
     ids.dedup();
     for id in ids {
         let Some(row) = locked(conn, &id)?.filter(|row| row.ended_at.is_some()) else { continue };
         let stored: Vec<Stored> =
             on!(&mut *conn, c => diesel::sql_query(LAST_STORED).bind::<Text, _>(&id).load(c))?;
-        if !stored.is_empty() {
+        if !stored.is_empty() || appended_at(conn, &id)? >= Some(before) {
             continue;
         }
         diesel::delete(members::table.filter(members::batch_id.eq(&id))).execute(conn)?;

@@ -3,15 +3,18 @@
 //! A trigger copies the statuses. There are no counters, so workers do not compete for one row, and any program may end a task. A
 //! task that waits for a batch has one dependency, on the batch's id.
 
+mod appending;
 mod cancels;
 mod conditions;
 mod ending;
 mod reading;
+mod similar;
 mod storing;
 
+pub(crate) use appending::AppendBatch;
 pub(super) use cancels::{begin_cancel, cancel_reason};
 pub(super) use conditions::{DUE, halted_limits};
-pub(crate) use ending::{EndBatch, HaltBatch, batch_notification, due_batches};
+pub(crate) use ending::{EndBatch, ForgetBatches, HaltBatch, batch_notification, due_batches};
 pub(super) use ending::{
     end_of_batch, forget_emptied, locked as locked_batch, reopen, replace_tasks,
 };
@@ -21,4 +24,5 @@ pub(crate) use reading::{
     read_batch, recent_batches, waiting_members,
 };
 pub(super) use reading::{batch_row, batch_statuses, has_status};
+pub(crate) use similar::{PlacedBatch, similar_batches};
 pub(crate) use storing::{BatchedTask, Common, SubmitBatch};

@@ -13,6 +13,7 @@ use crate::store::engine::{AnyConn, Query, at_one_moment, query};
 use crate::store::fragments::{
     Condition, IDS_PER_STATEMENT, Kept, LAST, NEEDS_ATTENTION, NOT_DISCARDED,
 };
+use crate::store::ops::questions::unanswered;
 use crate::store::ops::tasks::{starts_of, tasks_with_ids};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
@@ -43,6 +44,7 @@ pub(crate) struct Member {
     pub task_id: String,
     pub status: String,
     pub parameters: JsonText,
+    pub discarded_id: Option<String>,
 }
 
 /// Finds the batch with this id, or else the newest with this name.
@@ -141,6 +143,9 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
     if counts.completed > 0 {
         counts.attention = members_needing_attention(row.id.clone()).run(conn)?.len();
     }
+    if counts.failed > 0 {
+        counts.questions = asking_members(conn, &row.id)?.len();
+    }
     let pause = exists(leasehold_task_pauses::table.find(&row.id));
     let is_paused = !counts.status().is_terminal() && diesel::select(pause).get_result(conn)?;
     let slots = match row.limit_name.as_ref().filter(|_| row.ended_at.is_none()) {
@@ -166,6 +171,13 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         id: row.id,
         name: row.name,
     })
+}
+
+/// The tasks of a batch whose agents are waiting for a reply.
+pub(super) fn asking_members(conn: &mut AnyConn, id: &str) -> QueryResult<Vec<Member>> {
+    let (mut found, _) = members_among(unanswered().run(conn)?).run(conn)?;
+    found.retain(|member| member.batch_id == id);
+    Ok(found)
 }
 
 pub(super) fn slots_of(conn: &mut AnyConn, limit: &str) -> QueryResult<Option<i32>> {

@@ -8,6 +8,7 @@ use diesel::sql_types::{Binary, Double, Nullable, Text};
 
 use super::reading::BatchRow;
 use crate::domain::batch::task_name;
+use crate::store::encoding::fit;
 use crate::store::engine::{AnyConn, Evidence, on, with_large_cache};
 use crate::store::fragments::Kept;
 use crate::store::ops::Operation;
@@ -57,6 +58,10 @@ impl BatchedTask {
 #[derive(Debug, Clone)]
 pub(crate) struct SubmitBatch {
     pub batch: BatchRow,
+    /// The root of its checkout. Empty outside a repository.
+    pub repository: String,
+    /// How many rows the batch has already.
+    pub offset: usize,
     /// The first task, without its ids. The others have its kind, times, input and dependencies.
     pub first: Arc<Submit>,
     pub tasks: Arc<Vec<BatchedTask>>,
@@ -83,7 +88,11 @@ impl Operation for SubmitBatch {
         {
             return Ok(if stored == *hash { Submitted::Again(id) } else { Submitted::Taken(id) });
         }
-        let row = (batch, leasehold_batches::submitter.eq(&self.first.settings.submitter));
+        let row = (
+            batch,
+            leasehold_batches::submitter.eq(&self.first.settings.submitter),
+            leasehold_batches::repository.eq(fit(conn, &self.repository)?),
+        );
         on!(&mut *conn, c => diesel::insert_into(leasehold_batches::table).values(row).execute(c))?;
         if let Some(name) = batch.limit_name.clone() {
             SetLimit { name, slots: batch.max_parallel, only_missing: false }.run(conn)?;
@@ -119,7 +128,7 @@ impl<'a> Chunk<'a> {
 }
 
 impl SubmitBatch {
-    fn insert_tasks(&self, conn: &mut AnyConn) -> QueryResult<()> {
+    pub(super) fn insert_tasks(&self, conn: &mut AnyConn) -> QueryResult<()> {
         let mut offset = 0;
         while let Some(chunk) = Chunk::at(&self.tasks, offset) {
             match conn {
@@ -153,7 +162,7 @@ SELECT 0, 0, ?1, ?2, ?2, ?3, ?4, ?5 || (?6 + key), value ->> 0, coalesce(value -
             "INSERT INTO leasehold_batch_tasks (batch_id, number, task_id, status, parameters)
 SELECT ?1, ?2 + key, value ->> 0, 'queued', value ->> 1 FROM json_each(?3)";
         let Submit { spec, settings, stdin, at, .. } = &*self.first;
-        let (common, first_number) = (chunk.common, chunk.offset as i64 + 1);
+        let (common, first_number) = (chunk.common, (self.offset + chunk.offset) as i64 + 1);
         let rows = || chunk.tasks.iter();
         let args: indexmap::IndexMap<_, _> = rows().map(|task| (&task.id, &task.args)).collect();
         let runs = sql_query(RUNS)
@@ -221,7 +230,7 @@ SELECT $20, number, id, 'queued', parameters::json FROM new";
             .bind::<Array<Text>, _>(column!(|task| &*task.parameters))
             .bind::<Array<Nullable<Text>>, _>(column!(|task| chunk.own_settings(task)))
             .bind::<Array<Nullable<Text>>, _>(column!(|task| task.variables.as_deref()))
-            .bind::<BigInt, _>(chunk.offset as i64)
+            .bind::<BigInt, _>((self.offset + chunk.offset) as i64)
             .bind::<Text, _>(&spec.action_kind)
             .bind::<Double, _>(at)
             .bind::<Double, _>(common.queued_at)

@@ -1,0 +1,62 @@
+//! What makes two rows of a batch the same.
+
+use crate::domain::tasks::title::without_bullet;
+
+/// The column of plain lines and Markdown items.
+const LINE: &str = "line";
+
+/// The places of the columns that identify a row, each with whether it holds prose.
+pub(crate) struct RowKey(Vec<(usize, bool)>);
+
+impl RowKey {
+    /// Returns `None` if `columns` lacks one of the `wanted` ones.
+    pub fn new(wanted: &[String], columns: &[String], is_prompt: bool) -> Option<RowKey> {
+        let place = |name: &String| {
+            Some((columns.iter().position(|it| it == name)?, is_prompt || name == LINE))
+        };
+        wanted.iter().map(place).collect::<Option<_>>().map(RowKey)
+    }
+
+    pub fn of(&self, row: &[impl AsRef<str>]) -> Vec<String> {
+        let part =
+            |&(place, is_prose): &(usize, bool)| match row.get(place).map_or("", AsRef::as_ref) {
+                value if !is_prose => value.to_owned(),
+                value if without_bullet(value) == value.trim() => value.trim().to_owned(),
+                item => {
+                    Vec::from_iter(item.lines().map(without_bullet).flat_map(str::split_whitespace))
+                        .join(" ")
+                }
+            };
+        self.0.iter().map(part).collect()
+    }
+}
+
+/// A key without what a spreadsheet or an editor may change: the form of numbers, punctuation and letter case.
+pub(crate) fn loosely(key: &[String]) -> Vec<String> {
+    let part = |value: &String| match value.parse::<f64>() {
+        Ok(number) => number.to_string(),
+        Err(_) => value.to_lowercase().replace(|c: char| !c.is_alphanumeric(), ""),
+    };
+    key.iter().map(part).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_words_of_a_markdown_item_count() {
+        let key = |column: &str, value| {
+            RowKey::new(&[column.into()], &[column.into()], false).unwrap().of(&[value])
+        };
+        for item in ["* Add  a b ", "12. [x] Add\n    a b", "[ ] Add\u{a0}a\n  - [x] b", "Add a b"]
+        {
+            assert_eq!(key(LINE, item), key(LINE, "- [ ] Add a\r\n  - [ ] b"), "{item}");
+        }
+        for (column, one, other) in
+            [(LINE, "-1", "1"), (LINE, "a  b.txt", "a b.txt"), ("file", "1. a", "2. a")]
+        {
+            assert_ne!(key(column, one), key(column, other));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! The change of a branch that a merge would bring: without the commits that it has taken in from its base.
+
+use std::path::Path;
+
+use super::ledger::Target;
+use super::repository::Repository;
+use crate::domain::merge::{Work, merged_branch};
+use crate::domain::title::TASK_TRAILER;
+use crate::domain::worktree::Worktree;
+use crate::worktree::Result;
+use crate::worktree::diff::{RawDiff, compare, fork_point, since};
+use crate::worktree::git::Git;
+use crate::worktree::stage::Snapshot;
+use crate::worktree::tree::{Record, Stage};
+
+/// The changes in the tree of a running task. Nothing if the tree is not on this host, or not ready.
+pub(crate) fn live_diff(worktree: &Worktree, limit: usize) -> Result<Option<RawDiff>> {
+    let path = Path::new(&worktree.path);
+    let is_current =
+        |record: &Record| record.task_id == worktree.task_id && record.stage == Stage::Ready;
+    let Some(record) = Record::read(path)?.filter(is_current) else { return Ok(None) };
+    let Snapshot { git, files, .. } = &Snapshot::take(path, &record)?;
+    compare(git, &record.diff_start(git), files, limit).map(Some)
+}
+
+impl Record {
+    /// The commit with which the files in the tree of `git` are compared.
+    pub(in crate::worktree) fn diff_start(&self, git: &Git) -> String {
+        let onto = self.merging.as_ref().map(|merging| merging.onto.clone());
+        onto.or_else(|| self.find_diff_base(git, &self.head, "HEAD"))
+            .or_else(|| fork_point(git, &self.base, "HEAD").ok())
+            .unwrap_or_else(|| self.base.clone())
+    }
+
+    /// As [`Repository::diff_base`], for an attempt that went from `before` to `head`.
+    pub(in crate::worktree) fn find_diff_base(
+        &self,
+        git: &Git,
+        before: &str,
+        head: &str,
+    ) -> Option<String> {
+        let begun = if head == "HEAD" { git.resolve("MERGE_HEAD").ok()? } else { None };
+        let heads = Vec::from_iter([head].into_iter().chain(begun.as_deref()));
+        // Most branches have only the commit of this task.
+        let own = format!("--grep={TASK_TRAILER}{}", self.task_id);
+        let others =
+            [&["rev-list", "-1", "--invert-grep", &own], &heads[..], &["--not", &self.base, "--"]];
+        git.text(others.concat()).ok().filter(|found| !found.is_empty())?;
+        let repository =
+            Repository::new(git.clone(), self.common_dir.clone(), &self.repository).ok()?;
+        let known = Work {
+            base: self.base.clone(),
+            head: before.into(),
+            branch: self.branch.clone(),
+            ..Work::default()
+        };
+        repository.diff_base(&known, &heads, [&self.base_branch, &self.base_name]).ok()?
+    }
+}
+
+impl Repository {
+    /// The diff of unmerged work as its branch is now, and the tip of that branch.
+    pub(crate) fn open_diff(
+        &self,
+        target: &Target,
+        work: &Work,
+        base_name: &str,
+        limit: usize,
+    ) -> Result<(RawDiff, String)> {
+        let Work { base, head, .. } = self.remainder(target, &self.extended(work)?);
+        let known = Work { base, ..work.clone() };
+        let start = self.diff_base(&known, &[&head], [&target.base_branch, base_name])?;
+        Ok((since(&self.git, &known.base, start.as_ref(), &head, limit)?, head))
+    }
+
+    /// The base of work, with what `heads` have taken in from the base branch, a base task or the merged branch. `None` if
+    /// they have taken in nothing. `known` is an earlier version of the work.
+    fn diff_base(&self, known: &Work, heads: &[&str], bases: [&str; 2]) -> Result<Option<String>> {
+        let (git, merged) = (&self.git, merged_branch(bases[0]));
+        let first = fork_point(git, &known.base, heads[0])?;
+        let mut start = first.clone();
+        for name in
+            bases.into_iter().chain([&*merged]).filter(|name| known.branch.as_deref() != Some(name))
+        {
+            let Some(tip) = self.branches.get(name).map(|branch| branch.tip.as_str()) else {
+                continue;
+            };
+            let shared = self.ask(&[&["merge-base", tip], heads].concat())?;
+            if shared.is_empty() || git.is_ancestor(&shared, &start)? {
+                continue;
+            }
+            // Its own commits count until the user has their content.
+            let own =
+                self.ask(&["rev-list", "--first-parent", &known.head, "--not", &known.base, "--"])?;
+            let part = Work { head: shared.to_string(), ..known.clone() };
+            if own.contains(&*shared) && (name == merged || self.lacks(tip, &part)) {
+                continue;
+            }
+            if git.is_ancestor(&start, &shared)? {
+                start = part.head;
+            } else if self.can_merge {
+                let sides = [start.as_str(), &shared];
+                start = self.commit(&self.merge(None, sides)?.files, &sides, "Base of a diff")?;
+            }
+        }
+        Ok(Some(start).filter(|start| *start != first))
+    }
+}
