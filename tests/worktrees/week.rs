@@ -12,6 +12,8 @@ use super::merging::KEEP_BOTH;
 use super::support::{MERGED, Repo};
 
 const CHECK: &str = "git log -1 --format=%T >>~/passed";
+/// Both sides of a conflict may include a line that one of them has removed.
+const DROP_REMOVED: &str = "for n in $(grep '[0-9]' a); do test -e f$n || sed -i /^$n$/d a; done";
 
 struct Dice(TestRunner);
 
@@ -184,7 +186,7 @@ fn play(seed: u64) {
         let mut projects = ["squash", "no-squash"].map(|name| {
             let (repo, [main, merged, discarded]) = (Repo::named(bench, name), Default::default());
             repo.with_identity();
-            repo.repairs_with(KEEP_BOTH);
+            repo.repairs_with(&format!("{KEEP_BOTH}; {DROP_REMOVED}"));
             repo.sh("git branch upstream");
             Project { repo, name, items: 0, main, merged, discarded, pruned: Vec::new() }
         });

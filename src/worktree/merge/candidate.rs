@@ -248,8 +248,7 @@ impl Repository {
         for foundation in foundations.iter().filter(|it| it.work.branch.is_some()) {
             // After both were taken out, the work comes back alone.
             if foundation.is_discarded
-                && self.revert_of(&foundation.work, onto)?.is_some()
-                && self.version_in(work.earlier.first().unwrap_or(work), onto)?.is_some()
+                && [&foundation.work, work].iter().all(|it| self.was_taken_out(target, it))
             {
                 break;
             }

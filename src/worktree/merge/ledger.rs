@@ -244,6 +244,14 @@ impl Repository {
             .collect())
     }
 
+    /// Whether a discard has ever reverted the work. A merged branch that became empty has that only in its reflog.
+    pub(super) fn was_taken_out(&self, target: &Target, work: &Work) -> bool {
+        let reference = format!("refs/heads/{}", merged_branch(&target.base_branch));
+        let trailer = format!("--grep={REVERT}{}", work.tree_id);
+        self.ask(&["log", "--walk-reflogs", "-1", "--format=%H", &trailer, &reference, "--"])
+            .is_ok_and(|found| !found.is_empty())
+    }
+
     /// The result of the checks at the tip of a merged branch. `None` if somebody else has moved it there.
     pub(super) fn checked(&self, target: &Target) -> Result<Option<Checked>> {
         let Some(tip) = &target.tip else { return Ok(None) };
