@@ -115,7 +115,7 @@ fn fill(raw: &mut Raw) {
         numbers.replace("{count}", "1000")
     ));
     raw.run(&format!(
-        "INSERT INTO leasehold_batch_tasks
+        "INSERT INTO leasehold_batch_tasks (batch_id, number, task_id, status, parameters)
          {} SELECT 'batch-' || (n % 1000 + 1), n, 'member-' || n, CASE WHEN n % 1000 < 10 THEN 'queued' ELSE 'completed' END, '[]'
          FROM numbers",
         numbers.replace("{count}", "20000")

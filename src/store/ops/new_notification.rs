@@ -4,6 +4,7 @@ use super::tasks::{starts_of, stored_settings};
 use super::work_items::work_items;
 use super::worktrees::worktrees_of;
 use crate::domain::dispatch::DispatchStatus;
+use crate::domain::settings::TaskSettings;
 
 use crate::domain::notification::{EndedTask, LATER, TaskFacts, dedup_key, kind_for, task_ended};
 use crate::domain::worktree::TARGET;
@@ -130,13 +131,18 @@ pub(super) fn task_document(
         // lionagi's own worker stores no `ended_at`.
         ended_at: ended.ended_at.or(ended.updated_at).unwrap_or(ended.created_at),
     };
-    let name = leasehold_tasks::table.find(task_id).select(leasehold_tasks::name);
+    let own = leasehold_tasks::table
+        .find(task_id)
+        .select((leasehold_tasks::name, leasehold_tasks::settings));
+    let (name, settings): (Option<String>, Option<JsonText>) =
+        own.first(conn).optional()?.unwrap_or_default();
+    let settings = settings.and_then(|text| TaskSettings::parse(&text.0).ok());
     let mut facts = TaskFacts {
-        name: name.first::<Option<String>>(conn).optional()?.flatten(),
+        name,
         summary: ended.status_reason_summary.clone().unwrap_or_default(),
         ..TaskFacts::default()
     };
-    if stored_settings(conn, task_id)?.is_some_and(|settings| settings.agent.is_some())
+    if settings.is_some_and(|settings| settings.agent.is_some())
         && let Some(item) =
             work_items(vec![task_id.into()]).run(conn)?.remove(task_id).filter(|item| item.is_agent)
     {

@@ -330,7 +330,7 @@ mod tests {
 
     fn login(summary: &str) -> TaskFacts {
         let (name, summary) = (Some("login".into()), summary.into());
-        TaskFacts { name, summary, started_at: Some(20.0), worktree: None }
+        TaskFacts { name, summary, started_at: Some(20.0), ..TaskFacts::default() }
     }
 
     #[test]
