@@ -2,7 +2,7 @@
 
 mod batch;
 mod markdown;
-mod merged;
+pub(crate) mod merged;
 pub(crate) mod period;
 pub mod phrases;
 mod task;
@@ -16,7 +16,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 pub use batch::ReportedBatch;
-pub use merged::{MergedBranch, SetAsideBranch};
+pub use merged::MergedBranch;
+use merged::SetAsideBranch;
 pub(crate) use task::MAX_ANSWER_CHARS;
 pub use task::{CheckResult, ReportedBranch, ReportedTask};
 pub use text::{TextStyle, Tone};

@@ -12,8 +12,8 @@ use crate::domain::status::Status;
 use crate::domain::worktree::{DiffStat, TARGET, Worktree};
 use crate::error::Error;
 use crate::off_thread::off_thread;
+use crate::report::merged::{MergedBranch, SetAsideBranch};
 use crate::report::phrases::{attention_of, outcome_of};
-use crate::report::{MergedBranch, SetAsideBranch};
 use crate::store::ops::{
     StoredResult, last_merges, merged_members, merges_among, stored_results, worktrees_of,
 };
