@@ -128,9 +128,9 @@ fn the_last_task_may_end_while_no_worker_runs() {
 fn a_worker_that_is_stopped_during_the_last_task_stores_the_report() {
     on_sqlite(|bench| {
         let receiver = Receiver::start();
-        let id = bench.submit_script(&[], "until [ -e go ]; do sleep 0.1; done");
+        bench.submit_script(&[], ">started; until [ -e go ]; do sleep 0.1; done");
         let mut stopped = worker(bench, &receiver, &[]).ready();
-        bench.until_status(&id, "running");
+        until(|| check(bench.file("started").exists(), "the task has not started"));
         stopped.signal(Signal::TERM);
         until(|| check(stopped.log().contains("shutting down"), stopped.log()));
         std::fs::write(bench.file("go"), "").unwrap();
