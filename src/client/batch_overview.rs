@@ -12,7 +12,7 @@ use crate::domain::why::Finding;
 use crate::domain::why::limits::of_limits;
 use crate::error::Error;
 use crate::store::Run;
-use crate::store::ops::{Unbatched, unanswered, unbatched_ids};
+use crate::store::ops::{Unbatched, unanswered_since, unbatched_ids};
 
 /// The result of [`Queue::overview_with_batches`]. The counts of tasks stop at [`MOST_COUNTED`].
 #[derive(Debug, Clone)]
@@ -107,10 +107,12 @@ impl Queue {
         })
     }
 
+    /// Failures that are too many to count are not searched.
     async fn recent_questions(&self, failed_count: usize) -> Result<usize, Error> {
-        let ids = if failed_count > 0 { self.read(unanswered()).await? } else { Vec::new() };
-        let (tasks, since) = (self.tasks_by_id(ids).await?, Some(self.window_start()));
-        Ok(tasks.iter().filter(|task| task.updated_at >= since).count().min(failed_count))
+        if failed_count == 0 || failed_count >= MOST_COUNTED as usize {
+            return Ok(0);
+        }
+        Ok(self.read(unanswered_since(self.window_start())).await?.len().min(failed_count))
     }
 
     /// Returns the first waiting task of a batch. Queued tasks come before those that wait for a time or a dependency.

@@ -149,7 +149,7 @@ pub use overview::{
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
 pub(crate) use prune::resize_cache;
 pub use prune::{Prune, Pruned, ended_tasks, restart_log, settled_notifications, whole_history};
-pub(crate) use questions::unanswered;
+pub(crate) use questions::{unanswered, unanswered_since};
 pub(crate) use quotas::{RecordUsage, SetQuota, list_quotas};
 pub(crate) use removed_costs::list_removed_costs;
 pub(crate) use report::{

@@ -9,12 +9,18 @@ use crate::store::schema::schedule_runs;
 
 /// Lists the ids of the tasks that wait for a reply.
 pub(crate) fn unanswered() -> impl Query<Output = Vec<String>> {
-    query("find the tasks that need a reply", |conn| {
+    unanswered_since(f64::MIN)
+}
+
+/// As [`unanswered`], but it reads only the failures since this time, in Unix seconds.
+pub(crate) fn unanswered_since(since: f64) -> impl Query<Output = Vec<String>> {
+    query("find the tasks that need a reply", move |conn| {
         use schedule_runs::dsl;
         let codes = [ReasonCode::AGENT_QUESTION, ReasonCode::AGENT_BLOCKED].map(ReasonCode::as_str);
         dsl::schedule_runs
             .select(dsl::id)
             .filter(Condition("status = 'failed' AND status NOT IN ('queued', 'running')"))
+            .filter(dsl::updated_at.ge(since))
             .filter(dsl::status_reason_code.eq_any(codes))
             .filter(Condition(NOT_RETRIED))
             .filter(Condition(NOT_DISCARDED))

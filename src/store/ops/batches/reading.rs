@@ -13,7 +13,7 @@ use crate::store::engine::{AnyConn, Query, at_one_moment, query};
 use crate::store::fragments::{
     Condition, IDS_PER_STATEMENT, Kept, LAST, NEEDS_ATTENTION, NOT_DISCARDED,
 };
-use crate::store::ops::questions::unanswered;
+use crate::store::ops::questions::unanswered_since;
 use crate::store::ops::tasks::{starts_of, tasks_with_ids};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
@@ -144,7 +144,7 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         counts.attention = members_needing_attention(row.id.clone()).run(conn)?.len();
     }
     if counts.failed > 0 {
-        counts.questions = asking_members(conn, &row.id)?.len();
+        counts.questions = count_questions(conn, &row.id, row.created_at)?;
     }
     let pause = exists(leasehold_task_pauses::table.find(&row.id));
     let is_paused = !counts.status().is_terminal() && diesel::select(pause).get_result(conn)?;
@@ -173,11 +173,10 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
     })
 }
 
-/// The tasks of a batch whose agents are waiting for a reply.
-pub(super) fn asking_members(conn: &mut AnyConn, id: &str) -> QueryResult<Vec<Member>> {
-    let (mut found, _) = members_among(unanswered().run(conn)?).run(conn)?;
-    found.retain(|member| member.batch_id == id);
-    Ok(found)
+fn count_questions(conn: &mut AnyConn, id: &str, created_at: f64) -> QueryResult<usize> {
+    // The margin allows for the clocks of other hosts.
+    let (found, _) = members_among(unanswered_since(created_at - 3600.0).run(conn)?).run(conn)?;
+    Ok(found.iter().filter(|member| member.batch_id == id).count())
 }
 
 pub(super) fn slots_of(conn: &mut AnyConn, limit: &str) -> QueryResult<Option<i32>> {
