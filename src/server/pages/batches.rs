@@ -19,7 +19,7 @@ use super::post::Fields;
 use super::selecting::{self, Action};
 use super::{
     Page, Reader, answer, button, button_unless, graph, length, mark, moment, refusal, see_other,
-    shown_status, task_mark, words,
+    state_of, task_mark, words,
 };
 use crate::server::access::Scope;
 use crate::server::answers::{Task, Time};
@@ -78,6 +78,14 @@ impl Tab {
         tab.ok_or_else(|| Problem::invalid(format!("unknown status: choose {known}")))
     }
 
+    fn title(&self, counts: &BatchCounts) -> &'static str {
+        match counts.questions {
+            count if count == 0 || !self.statuses.contains(&Status::Failed) => self.title,
+            count if count == counts.failed => "Questions",
+            _ => "Failures and questions",
+        }
+    }
+
     pub(super) fn url(&self, batch_id: &str) -> String {
         View { status: self.key, ..View::default() }.url(batch_id)
     }
@@ -125,7 +133,8 @@ pub(super) fn line(batch: &Batch, reason: Option<&str>) -> Markup {
 fn bar(counts: &BatchCounts) -> Markup {
     let parts = [
         ("good", counts.completed),
-        ("bad", counts.failed),
+        ("bad", counts.failed.saturating_sub(counts.questions)),
+        ("asks", counts.questions),
         ("off", counts.cancelled + counts.skipped),
         ("run", counts.running),
     ];
@@ -166,7 +175,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
             nav.tabs aria-label="Status" data-part="tabs" data-scroll {
                 @for other in TABS.iter().filter(|other| other.key == tab.key || (other.count)(&batch.counts) > 0) {
                     a href=(View { status: other.key, after: 0, ..view }.url(&batch.id)) aria-current=[(other.key == tab.key).then_some("page")] {
-                        (other.title) " " span.num { ((other.count)(&batch.counts)) }
+                        (other.title(&batch.counts)) " " span.num { ((other.count)(&batch.counts)) }
                     }
                 }
             }
@@ -203,7 +212,7 @@ fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &
                     @if batch.is_paused { (button("Resume", &format!("/batches/{}/resume", batch.id), None)) }
                     @else if counts.waiting > 0 { (button("Pause", &format!("/batches/{}/pause", batch.id), None)) }
                     @if has_branches { (button_unless("Merge", &format!("/batches/{}/merge", batch.id), no_merge)) }
-                    @if counts.failed > 0 || batch.is_halted { (Action::Retry.button("Retry failures")) }
+                    @if counts.failed > counts.questions || batch.is_halted { (Action::Retry.button("Retry failures")) }
                     @if batch.has_ended() { (Action::Remove.button("Remove the batch")) }
                     @else { (Action::Cancel.button("Cancel the rest")) }
                 }
@@ -284,7 +293,7 @@ fn row(
             @if let Some(task) = task {
                 th scope="row" { a href={ "/tasks/" (task.id) } { (name) } }
                 td {
-                    span.state { (task_mark(task)) (words(if task.interrupted { "interrupted" } else if task.status_in_words != task.status { "question" } else { shown_status(task) })) }
+                    span.state { (task_mark(task)) (words(state_of(task))) }
                     @if let Some(reason) = task.reason.as_ref().filter(|_| task.is_over()) { small { (harmless(&shortened(reason, MAX_VALUE))) } }
                 }
             } @else {

@@ -290,14 +290,19 @@ fn mark(status: &str) -> Markup {
 }
 
 fn task_mark(task: &Task) -> Markup {
+    mark(state_of(task))
+}
+
+/// The status, or the word that replaces it in a list.
+fn state_of(task: &Task) -> &str {
     let is_asking =
         task.agent_outcome.is_some_and(|outcome| outcome.needs_reply()) && !task.retried;
     if task.interrupted {
-        mark("interrupted")
+        "interrupted"
     } else if is_asking {
-        mark("question")
+        "question"
     } else {
-        mark(shown_status(task))
+        shown_status(task)
     }
 }
 

@@ -164,7 +164,11 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
                 section data-part="ended" {
                     h2 { "Ended " span {
                         "newest first"
-                        @for (group, count, words) in [(TaskGroup::Failed, all.failed_count - all.question_count, "failed without a retry or reply"), (TaskGroup::Failed, all.question_count, "with a question"), (TaskGroup::Attention, warned, "with a warning")] {
+                        @for (group, count, words) in [
+                            (TaskGroup::Failed, all.failed_count - all.question_count, "failed without a retry or reply"),
+                            (TaskGroup::Failed, all.question_count, "with a question"),
+                            (TaskGroup::Attention, warned, "with a warning"),
+                        ] {
                             @if count > 0 { " · " a href=(group_url(group)) { (number(count)) " " (words) } }
                         }
                     } }
