@@ -183,9 +183,10 @@ impl Report {
     pub fn footnotes(&self) -> Vec<String> {
         let has_bound = self.quotas.iter().any(|quota| quota.is_bounded());
         let bounds = "Running attempts can overshoot a limit's bounds, and a subscription's dollars are notional: see `leasehold limit list`.";
-        let set_aside = self.set_aside_branches.iter().map(|SetAsideBranch { repository, branch, reference }| {
-format!("{branch} in {repository} no longer fitted its base, and has started afresh. The old one is {reference}.")
-});
+        let set_aside = self.set_aside_branches.iter().map(|old| {
+            let SetAsideBranch { repository, branch, reference } = old;
+            format!("{branch} in {repository} no longer fitted its base, and has started afresh. The old one is {reference}.")
+        });
         set_aside
             .chain(self.superseded_in_words())
             .chain(has_bound.then(|| bounds.into()))

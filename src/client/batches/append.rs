@@ -13,7 +13,6 @@ use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::words::plural;
 use crate::error::Error;
-
 use crate::store::ops::{
     AppendBatch, BatchRow, Member, PlacedBatch, batch_members, discarded, similar_batches,
     unanswered,
@@ -97,7 +96,8 @@ impl Appended {
             plural(self.repeated, "repeated row")
         );
         let alike = TaskRef::list(&self.lookalikes).map(|names| format!(
-"some new rows differ from {names} only in notation or in an unused column; cancel them if they are the same, and see --append-by"));
+            "some new rows differ from {names} only in notation or in an unused column; cancel them if they are the same, and see --append-by"
+        ));
         named.chain((self.repeated > 0).then_some(repeated)).chain(alike).collect()
     }
 }

@@ -14,7 +14,6 @@ use crate::domain::merge::{MergeRequest, ResultState};
 use crate::domain::redrive::NewTry;
 use crate::domain::spec::Spec;
 use crate::domain::status::Status;
-
 use crate::error::Error;
 use crate::report::phrases::attention_of;
 use crate::store::Run;

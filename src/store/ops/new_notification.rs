@@ -4,9 +4,8 @@ use super::tasks::{starts_of, stored_settings};
 use super::work_items::work_items;
 use super::worktrees::worktrees_of;
 use crate::domain::dispatch::DispatchStatus;
-use crate::domain::settings::TaskSettings;
-
 use crate::domain::notification::{EndedTask, LATER, TaskFacts, dedup_key, kind_for, task_ended};
+use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::TARGET;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on};
