@@ -177,6 +177,7 @@ class Report(TypedDict):
     done: list[dict[str, Any]]
     still_open: list[dict[str, Any]]
     merged_branches: list[dict[str, Any]]
+    set_aside_branches: list[dict[str, Any]]
     cancelled: list[dict[str, Any]]
     running: list[dict[str, Any]]
     waiting: list[dict[str, Any]]
