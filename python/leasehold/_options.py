@@ -37,7 +37,6 @@ class ReplyFields(TypedDict, total=False):
     setup: Command | None
     network: bool | Iterable[str] | None
     merge: bool | None
-    squash: bool | None
 
 
 # `as` is a keyword.
@@ -57,6 +56,7 @@ class _Changeable(ReplyFields, _AddressSpace, total=False):
     gpus: int | None
     on_host: str | None
     no_prepare: bool | None
+    squash: bool | None
     timeout: Duration | None
     idle_timeout: Duration | None
     grace: Duration | None
