@@ -97,7 +97,7 @@ impl Queue {
         }
         let has_ended =
             |selected: &Selected| selected.task.state().is_some_and(Status::is_terminal);
-        // A name has not ended while another turn of its work goes on.
+        // Named work counts as unfinished until all of its turns have ended.
         let going_on: HashSet<String> =
             tasks.iter().filter(|it| !has_ended(it)).filter_map(|it| it.turn_of.clone()).collect();
         tasks.retain(|it| {

@@ -17,7 +17,7 @@ const MAX_TASKS: i64 = 1000;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Preference {
-    /// The first that has the name wins. `None` stands for all submitters.
+    /// Tried in order, until one has a match. `None` stands for all submitters.
     pub submitters: Vec<Option<SubmitterFilter>>,
     pub here: Checkouts,
 }
@@ -28,7 +28,7 @@ pub(crate) enum Called {
     Batch(BatchName),
 }
 
-/// A task or a batch that has some name.
+/// A task or a batch that matches a name.
 #[derive(Debug)]
 pub(crate) struct Namesake {
     pub called: Called,
@@ -77,7 +77,7 @@ pub(crate) fn preferred_batch(
     })
 }
 
-/// Lists what has this name. The name means the first.
+/// Lists the tasks and batches with this name, best match first.
 pub(crate) fn namesakes(
     word: String,
     preference: Preference,

@@ -4,7 +4,7 @@ use super::{MergeRequest, Verdict};
 
 const MAX_REPAIRS: u32 = 2;
 
-/// What has just ended.
+/// The step of the merge queue that has just ended.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Ended<'a> {
     /// A task or a repair has completed, with these reasons for attention.
