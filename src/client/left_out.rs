@@ -195,8 +195,10 @@ impl fmt::Display for LeftOutReason {
                 "its branch is not imported; import it with `leasehold wait TASK` in your repository, or discard it",
             ),
             Self::OtherRepository(path) => write!(f, "queued in {path}; run the command there"),
-Self::StillOpen => f.write_str("still open; merge or discard the work, or remove it by name"),
-Self::Started => f.write_str("already running"),
+            Self::StillOpen => {
+                f.write_str("still open; merge or discard the work, or remove it by name")
+            }
+            Self::Started => f.write_str("already running"),
             Self::Expired => {
                 f.write_str("its expiry has passed; retry it by itself to run it anyway")
             }

@@ -88,10 +88,11 @@ impl Merges {
         });
         let discarded = report.discarded.iter().map(|gone| {
             let (task, branch, commit) = (&gone.task, gone.branch.clone(), gone.commit.clone());
+            let place = gone.other_repository.as_ref().map(|path| format!("-C {} ", quoted(path)));
             let message = match (&branch, &commit) {
                 (Some(branch), Some(commit)) => format!(
                     "{task}: deleted {branch}; for 30 days, `git {}branch {} {commit:.12}` restores it",
-String::from_iter(gone.other_repository.iter().map(|path| format!("-C {} ", quoted(path)))),
+                    place.unwrap_or_default(),
                     quoted(branch)
                 ),
                 (Some(branch), None) => format!("{task}: deleted {branch}"),
