@@ -2,7 +2,7 @@
 
 use std::process::Stdio;
 
-use super::support::{COMMIT, Repo, assert_has, in_repo, in_repo_on_engines};
+use super::support::{COMMIT, MERGED, Repo, assert_has, in_repo, in_repo_on_engines};
 
 fn append<'a>(each: &'a str, rest: &[&'a str]) -> Vec<&'a str> {
     [&["add", "--name", "b", "--append", "--each", each], rest].concat()
@@ -65,6 +65,25 @@ fn another_template_or_other_columns_are_refused_unless_one_column_names_the_row
             serde_json::json!({"id": "2", "v": "b"})
         );
         assert_has(repo.says(0, &append("4.md", &["echo {line}"])), "nothing was added");
+    });
+}
+
+#[test]
+fn a_renamed_project_keeps_its_rows_and_another_one_does_not_get_them() {
+    in_repo(|repo| {
+        let evening =
+            |repo: &Repo<'_>, each| repo.says(0, &append(each, &["--merge", "touch {n}"]));
+        evening(repo, "n=1");
+        repo.work();
+        repo.sh(&format!("git merge -q {MERGED}"));
+        repo.run(&["discard", "--merged"]);
+        repo.run(&["prune"]);
+        let moved = Repo { bench: repo.bench, root: repo.bench.file("moved") };
+        std::fs::rename(&repo.root, &moved.root).unwrap();
+        assert_has(evening(&Repo::named(repo.bench, "other"), "n=1"), "1 added as b.1");
+        let said = evening(&moved, "n=1,2");
+        assert_has(&said, "1 added as b.2; 1 was queued before");
+        assert_has(&said, "leasehold relocate --moved");
     });
 }
 

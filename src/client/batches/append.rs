@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::path::Path;
 
 use super::NewBatch;
+use super::moved::Moved;
 use crate::client::{Queue, TaskRef};
 use crate::domain::batch::{BatchRefusal, MAX_BATCH_TASKS, Parameters, RowKey, loosely, task_name};
 use crate::domain::checkouts::{Checkouts, Home};
@@ -37,6 +38,7 @@ pub struct Appended {
     pub repeated: usize,
     /// The earlier rows from which a new one differs only in notation, or in a column that the template does not use.
     pub lookalikes: Vec<TaskRef>,
+    moved: Option<Moved>,
 }
 
 /// A row that an append has not queued again.
@@ -98,7 +100,8 @@ impl Appended {
         let alike = TaskRef::list(&self.lookalikes).map(|names| format!(
             "some new rows differ from {names} only in notation or in an unused column; cancel them if they are the same, and see --append-by"
         ));
-        named.chain((self.repeated > 0).then_some(repeated)).chain(alike).collect()
+        let moved = self.moved.as_ref().map(Moved::warning);
+        named.chain((self.repeated > 0).then_some(repeated)).chain(alike).chain(moved).collect()
     }
 }
 
@@ -218,7 +221,8 @@ impl Queue {
         scope: &Checkouts,
     ) -> Result<Choice, Error> {
         let (name, given) = (batch.name_for_append()?, &batch.parameters);
-        let similar = self.read(similar_batches(name.clone(), None)).await?;
+        let mut similar = self.read(similar_batches(name.clone(), None)).await?;
+        let moved = self.follow_move(&mut similar, scope).await?;
         let own = Vec::from_iter(self.preference().submitters.into_iter().flatten());
         let is_own = |it: &PlacedBatch| {
             own.is_empty() || own.iter().any(|own| own.matches(it.submitter.as_deref()))
@@ -255,7 +259,7 @@ impl Queue {
             }
         }
         let (mut appended, mut seen, mut places) =
-            (Appended { id, name, ..Appended::default() }, HashSet::new(), Vec::new());
+            (Appended { id, name, moved, ..Appended::default() }, HashSet::new(), Vec::new());
         for place in 0..given.count() {
             let key = key.of(&given.row(place));
             match (known.remove(&key), seen.insert(key)) {

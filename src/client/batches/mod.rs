@@ -2,6 +2,7 @@
 
 mod append;
 mod dry_run;
+mod moved;
 mod new_batch;
 mod output_files;
 mod patches;

@@ -1,5 +1,6 @@
 //! Reads the list of merged tasks from the commit trailers of a merged branch.
 
+use std::collections::HashSet;
 use std::rc::Rc;
 
 use super::repository::Repository;
@@ -281,6 +282,14 @@ impl Repository {
         };
         let stat = between(&self.git, base, tip, 0)?.decoded().stat;
         Ok((self.checked(target)?, stat, warning))
+    }
+
+    /// The ids of the tasks that have a commit on any reference, since this Unix time.
+    pub(crate) fn committed_tasks(&self, since: f64) -> Result<HashSet<String>> {
+        let (since, grep) = (format!("--max-age={since:.0}"), format!("--grep={TASK_TRAILER}"));
+        let log = self.ask(&["log", "--all", "--format=%B", &since, &grep, "--"])?;
+        let ids = log.lines().filter_map(|line| line.trim().strip_prefix(TASK_TRAILER));
+        Ok(ids.map(Into::into).collect())
     }
 
     /// The commits with our trailers that `commit` has got since the work began. Newest first.
