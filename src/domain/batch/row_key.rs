@@ -1,5 +1,7 @@
 //! What makes two rows of a batch the same.
 
+use unicode_normalization::UnicodeNormalization;
+
 use crate::domain::tasks::title::without_bullet;
 
 /// The column of plain lines and Markdown items.
@@ -18,24 +20,28 @@ impl RowKey {
     }
 
     pub fn of(&self, row: &[impl AsRef<str>]) -> Vec<String> {
-        let part =
-            |&(place, is_prose): &(usize, bool)| match row.get(place).map_or("", AsRef::as_ref) {
-                value if !is_prose => value.to_owned(),
-                value if without_bullet(value) == value.trim() => value.trim().to_owned(),
-                item => {
-                    Vec::from_iter(item.lines().map(without_bullet).flat_map(str::split_whitespace))
-                        .join(" ")
-                }
-            };
+        let part = |&(place, is_prose): &(usize, bool)| {
+            let value = row.get(place).map_or("", AsRef::as_ref);
+            if is_prose { words_of(value) } else { value.to_owned() }
+        };
         self.0.iter().map(part).collect()
     }
 }
 
-/// A key without what a spreadsheet or an editor may change: the form of numbers, punctuation and letter case.
+/// A plain line may be the name of a file, so only a Markdown item loses its spacing and the encoding of its accents.
+fn words_of(value: &str) -> String {
+    if without_bullet(value) == value.trim() {
+        return value.trim().to_owned();
+    }
+    let words = value.lines().map(without_bullet).flat_map(str::split_whitespace);
+    Vec::from_iter(words).join(" ").nfc().collect()
+}
+
+/// A key without what a spreadsheet or an editor may change: the form of numbers and accents, punctuation and letter case.
 pub(crate) fn loosely(key: &[String]) -> Vec<String> {
     let part = |value: &String| match value.parse::<f64>() {
         Ok(number) => number.to_string(),
-        Err(_) => value.to_lowercase().replace(|c: char| !c.is_alphanumeric(), ""),
+        Err(_) => value.to_lowercase().nfc().filter(|c| c.is_alphanumeric()).collect(),
     };
     key.iter().map(part).collect()
 }
@@ -53,6 +59,8 @@ mod tests {
         {
             assert_eq!(key(LINE, item), key(LINE, "- [ ] Add a\r\n  - [ ] b"), "{item}");
         }
+        assert_eq!(key(LINE, "- cafe\u{301}"), key(LINE, "* caf\u{e9}"));
+        assert_eq!(loosely(&key("file", "cafe\u{301}")), loosely(&key("file", "Caf\u{e9}")));
         for (column, one, other) in
             [(LINE, "-1", "1"), (LINE, "a  b.txt", "a b.txt"), ("file", "1. a", "2. a")]
         {
