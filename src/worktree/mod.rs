@@ -78,7 +78,7 @@ pub(crate) enum WorktreeError {
 type Result<T, E = WorktreeError> = std::result::Result<T, E>;
 
 /// Such as `a, b, c and 2 more`. Nothing without items.
-fn listed(items: impl IntoIterator<Item: ToString>) -> Option<String> {
+pub(crate) fn listed(items: impl IntoIterator<Item: ToString>) -> Option<String> {
     const MAX_NAMED: usize = 3;
     let mut names = items.into_iter().map(|item| item.to_string());
     let named = names.by_ref().take(MAX_NAMED).collect::<Vec<_>>().join(", ");

@@ -95,13 +95,13 @@ impl Trees {
         (record.problem, record.kept, record.base_branch) = (None, None, request.base_branch);
         (record.candidate, record.merging) = (candidate, None);
         record.warnings.clear();
-        if let Some(Session { work, base_branch, is_discarded: false, .. }) = &session
+        if let Some(Session { work, base_branch, is_discarded: false, is_repair, .. }) = &session
             && work.task_id != tree.record.task_id
             && (is_detached || !tree.is_ready())
         {
             match continuation {
                 Some(continuation) => tree.continue_from(work, continuation)?,
-                None => tree.restart_if_taken(base_branch, work)?,
+                None => tree.restart_if_taken(base_branch, work, *is_repair)?,
             }
         }
         let has_uncommitted = tree.is_ready() && !is_detached;

@@ -153,7 +153,8 @@ fn the_diff_of_open_work_is_what_a_merge_would_bring() {
 #[test]
 fn what_the_user_has_left_out_while_taking_work_does_not_come_back() {
     for (taking, state, offered) in [
-        ("git merge -q --squash $0; git rm -qf notes; git commit -qm all", "taken", 1),
+        ("git merge -q --squash $0; git rm -qf notes; git commit -qm all", "open", 1),
+        ("git merge -q --squash $0; git rm -qf notes; git commit -q --no-edit", "taken", 1),
         ("git merge -q $0; git rebase -q --onto HEAD~1 HEAD~0 main", "open", 1),
         ("git cherry-pick $0", "taken", 2),
         ("git merge -q $0; git reset -q --hard HEAD~2", "merged", 3),
@@ -168,6 +169,121 @@ fn what_the_user_has_left_out_while_taking_work_does_not_come_back() {
             assert_eq!((repo.state("y"), count), (state.into(), offered.to_string()), "{taking}");
         });
     }
+}
+
+/// Adds a module, notes and one line of `a`, and removes `sub/b`.
+const FEATURE: &str =
+    "seq -f tax%g 6 >tax; seq -f note%g 30 >notes; echo price >>a; git rm -q sub/b";
+
+#[test]
+fn the_rest_of_a_partly_taken_result_is_merged_only_on_request() {
+    for (flag, edit, rest) in [
+        ("--squash", "git checkout -q HEAD -- a", "a"),
+        ("--no-squash", "git checkout -q HEAD -- sub/b", "sub/b"),
+        ("--squash", "git rm -qf notes", "notes"),
+        ("--no-squash", "git rm -qf tax", "tax"),
+        (
+            "--squash",
+            "git reset -q --hard; git show leasehold/x:tax >vat; git add vat",
+            "a, notes, sub/b and 1 more",
+        ),
+    ] {
+        in_repo(|repo| {
+            repo.with_identity();
+            repo.complete("x", &["--merge", flag], FEATURE);
+            repo.sh(&format!("git merge -q --squash {MERGED}; {edit}; git commit -qm own"));
+            let problem = format!("main has a part of it, and differs in {rest};");
+            assert_has(repo.problem("x"), &problem);
+            repo.run(&["discard", "--merged"]);
+            repo.complete("next", &["--merge", flag], "touch next");
+            assert_eq!(repo.changes(MERGED), "A next", "{edit}");
+            assert_has(repo.problem("x"), &problem);
+            let diff = repo.run(&["diff", "x", "--name-only"]);
+            repo.run(&["merge", "x"]);
+            repo.work();
+            assert_eq!(repo.sh(&format!("git diff --name-only {MERGED}^ {MERGED}")), diff);
+            repo.sh(&format!(
+                "git merge -q {MERGED}; git diff --quiet leasehold/x -- a sub tax notes"
+            ));
+            assert_eq!(repo.state("x"), "taken");
+        });
+    }
+}
+
+#[test]
+fn a_reply_starts_from_what_the_user_has_made_of_the_work() {
+    for taking in [
+        "git merge -q --squash $0; sed -i 3,6s/tax/vat/ tax; git commit -qam own",
+        "git merge -q $0; git revert --no-edit HEAD",
+    ] {
+        in_repo(|repo| {
+            repo.with_identity();
+            repo.agent("x", &["--merge", "--squash"], "seq -f tax%g 6 >tax");
+            repo.sh(&taking.replace("$0", MERGED));
+            repo.run(&["reply", "x", "git diff --quiet main && echo more >>tax"]);
+            repo.work();
+            let added = repo.sh(&format!("git diff main {MERGED} | grep '^[-+][a-z]'"));
+            assert_eq!((&*added, repo.agent_runs()), ("+more", 2), "{taking}");
+        });
+    }
+}
+
+#[test]
+fn a_repair_keeps_the_rest_that_the_user_has_asked_for() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.agent("x", &["--merge"], "seq -f tax%g 6 >tax; echo rest >rest");
+        repo.sh("git checkout leasehold/x tax; sed -i 6s/tax/vat/ tax; git commit -qam own");
+        repo.repairs_with(KEEP_BOTH);
+        repo.run(&["merge", "x"]);
+        repo.work();
+        assert_eq!(
+            (repo.state("x"), repo.changes(MERGED)),
+            ("merged".into(), "A rest M tax".into())
+        );
+    });
+}
+
+#[test]
+fn common_lines_do_not_take_a_result_and_its_discard_leaves_them() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.sh("seq -f license%g 9 >header; git add .; git commit -qm header");
+        repo.complete("x", &["--merge"], "(cat header; seq -f x%g 4) >x; echo requests >>a");
+        repo.complete("y", &["--merge", "--squash"], "seq -f shared%g 4 >y");
+        repo.complete("z", &["--merge"], "seq -f shared%g 5 >z");
+        repo.sh("cp header own; echo requests >>a; git add .; git commit -qm own");
+        repo.sh(&format!("git cherry-pick {MERGED}^"));
+        assert_eq!(["x", "y", "z"].map(|name| repo.state(name)), ["merged", "taken", "merged"]);
+    });
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.complete("x", &["--merge"], "seq -f x%g 4 >x; echo requests >>a");
+        repo.sh("echo requests >>a; git commit -qam own");
+        repo.complete("next", &["--merge"], "touch next");
+        assert_eq!(repo.changes(MERGED), "A next A x");
+        repo.run(&["discard", "x"]);
+        repo.work();
+        assert_eq!(repo.changes(MERGED), "A next");
+    });
+}
+
+#[test]
+fn a_repair_that_an_earlier_release_left_in_a_merge_commit_becomes_an_ordinary_commit() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.complete("x", &["--merge"], "echo x >x");
+        repo.sh(&format!(
+            "git switch -q --detach {MERGED}; echo glue >glue; git add glue
+             git commit -q --amend -m 'Merge x' -m \"$(git log -1 --format=%B | grep -e -Merge: -e -Base:)\"
+             git update-ref -m 'leasehold: not checked' refs/heads/{MERGED} HEAD; git switch -q main"
+        ));
+        assert_has(repo.run(&["report", "--json"]), "a rebase would drop a repair");
+        repo.run(&["merge", "x"]);
+        repo.work();
+        repo.sh(&format!("git commit -q --allow-empty -m other; git rebase -q main {MERGED}^0"));
+        assert_eq!(repo.sh("cat x glue"), "x\nglue");
+    });
 }
 
 #[test]

@@ -18,7 +18,7 @@ use crate::store::ops::{
     StoredResult, last_merges, merged_members, merges_among, stored_results, worktrees_of,
 };
 use crate::store::{Run, StoreUrl};
-use crate::worktree::{Repository, Standing};
+use crate::worktree::{Repository, Standing, listed};
 
 /// The result of one session.
 #[derive(Debug, Clone)]
@@ -146,6 +146,17 @@ impl Queue {
             };
             let is_empty = stored.tree.stat.files == 0 && last.is_some_and(Run::is_merge);
             let problem = match (state, last) {
+                (ResultState::Open | ResultState::Conflicting, last)
+                    if let Some(rest) = standing.rest.as_ref().and_then(listed)
+                        && last.is_none_or(|it| {
+                            it.is_merge() && it.state() == Some(Status::Completed)
+                        }) =>
+                {
+                    Some(format!(
+                        "{} has a part of it, and differs in {rest}; discard it, or merge it again for the rest",
+                        stored.base_branch
+                    ))
+                }
                 (ResultState::Open, _) if is_empty && standing.rank.is_none() => None,
                 (
                     ResultState::Open | ResultState::Conflicting | ResultState::Unknown,
@@ -173,7 +184,9 @@ impl Queue {
                 repairs: u32::try_from(stored.repair_ids.len()).unwrap_or(u32::MAX),
                 problem: problem.as_deref().map(masked),
                 has_revert: is_unwanted(&stored),
-                was_merged: standing.is_reverted || standing.set_aside.is_some(),
+                was_merged: standing.is_reverted
+                    || standing.set_aside.is_some()
+                    || standing.rest.is_some(),
             };
             entries.push(Entry { stored, standing, result });
         }
@@ -264,7 +277,7 @@ fn is_unwanted(result: &StoredResult) -> bool {
     })
 }
 
-/// Returns the standings by the id of the tree, with the size of work that was changed by hand, and an inbox without entries.
+/// Returns the standings by the id of the tree, with the size of work that was changed or partly taken by hand, and an inbox without entries.
 /// Those that git cannot tell are missing. This blocks.
 fn ask_git(
     results: &[(StoredResult, bool)],
@@ -315,7 +328,7 @@ fn ask_git(
                     .extend(standing.rank.filter(|_| is_newer).map(|_| result.work.name.clone()));
                 let diff =
                     || repository.open_diff(&target, &result.work, &result.tree.base_name, 0).ok();
-                let stat = (is_newer && standing.is_extended)
+                let stat = (is_newer && standing.is_extended || standing.rest.is_some())
                     .then(diff)
                     .flatten()
                     .map(|(diff, _)| diff.decoded().stat);

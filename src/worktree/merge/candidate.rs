@@ -193,7 +193,7 @@ impl Repository {
     }
 
     /// Whether a merge commit that `head` would bring has content of its own. A rebase would drop that.
-    fn has_edited_merge(&self, onto: &str, head: &str) -> Result<bool> {
+    pub(super) fn has_edited_merge(&self, onto: &str, head: &str) -> Result<bool> {
         for line in
             self.ask(&["log", "--merges", "--format=%T %P", head, "--not", onto, "--"])?.lines()
         {

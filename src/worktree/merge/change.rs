@@ -67,7 +67,14 @@ impl Repository {
         base_name: &str,
         limit: usize,
     ) -> Result<(RawDiff, String)> {
-        let Work { base, head, .. } = self.remainder(target, &self.extended(work)?);
+        let whole = self.extended(work)?;
+        let Work { base, head, .. } = self.remainder(target, &whole);
+        if self.is_partly_taken(target, &whole) {
+            let rest = self.merge(Some(&base), [&target.base, &head])?;
+            if rest.is_clean {
+                return Ok((compare(&self.git, &target.base, &rest.files, limit)?, head));
+            }
+        }
         let known = Work { base, ..work.clone() };
         let start = self.diff_base(&known, &[&head], [&target.base_branch, base_name])?;
         Ok((since(&self.git, &known.base, start.as_ref(), &head, limit)?, head))

@@ -121,7 +121,7 @@ impl Repository {
         Ok(shared.or(own.contains(base).then_some(base)).map(Into::into))
     }
 
-    fn merge_base(&self, one: &str, other: &str) -> Result<Option<Rc<str>>> {
+    pub(super) fn merge_base(&self, one: &str, other: &str) -> Result<Option<Rc<str>>> {
         Ok(Some(self.ask(&["merge-base", one, other])?).filter(|id| !id.is_empty()))
     }
 
@@ -139,16 +139,7 @@ impl Repository {
             return Ok(files.is_empty());
         }
         let history = self.history(fork, tip)?;
-        // A user may leave out a new file, such as an agent's notes.
-        let optional = match fidelity {
-            Fidelity::Corrected => {
-                self.changed(from.unwrap_or(fork), head, &["--diff-filter=A"])?
-            }
-            Fidelity::Intact => BTreeSet::new(),
-        };
-        let files =
-            files.iter().filter(|file| history.contains_key(*file) || !optional.contains(*file));
-        let edits: Option<Vec<_>> = files.map(|file| history.get(file)).collect();
+        let edits: Option<Vec<_>> = files.iter().map(|file| history.get(file)).collect();
         let edits = edits.unwrap_or_default();
         // Before this commit, some of the files were unchanged.
         let first = edits.iter().filter_map(|commits| commits.first()).max();

@@ -44,6 +44,8 @@ pub(super) struct Entry {
     /// The commit with its trailer, unless that was lost.
     pub commit: Option<String>,
     pub is_unchecked: bool,
+    /// Whether a release before 0.8.0 has made its commit.
+    pub is_legacy: bool,
 }
 
 pub(super) fn trailer(Work { name, tree_id, task_id, base, head, .. }: &Work) -> String {
@@ -71,6 +73,7 @@ impl Entry {
             work,
             commit: None,
             is_unchecked: false,
+            is_legacy: false,
         }
     }
 }
@@ -87,6 +90,7 @@ pub(super) fn entries_in(commits: &str) -> (Vec<Entry>, Vec<Entry>) {
         let is_result = message.contains(TASK_TRAILER) || message.starts_with(MERGE_SUBJECT);
         if let ([only], true) = (&mut entries[..], is_result) {
             only.is_unchecked = message.contains(UNCHECKED);
+            only.is_legacy = !message.contains(TASK_TRAILER);
             only.change = [format!("{commit}^"), commit.into()];
         }
         merged.extend(entries);
@@ -209,12 +213,19 @@ impl Repository {
     }
 
     /// The entries that the work had in the last merged branch that held it.
-    pub(super) fn last_entries(&self, Work { merged_tip, base, tree_id, .. }: &Work) -> Vec<Entry> {
+    pub(super) fn last_entries(&self, work: &Work) -> Vec<Entry> {
+        let mut entries = self.last_offered(work);
+        entries.retain(|entry| entry.work.tree_id == work.tree_id);
+        entries
+    }
+
+    /// All entries of that branch since the work began.
+    pub(super) fn last_offered(&self, Work { merged_tip, base, .. }: &Work) -> Vec<Entry> {
         let log = merged_tip
             .as_ref()
             .and_then(|tip| self.log(tip, [base, base]).ok())
             .unwrap_or_default();
-        entries_in(&log).0.into_iter().filter(|entry| entry.work.tree_id == *tree_id).collect()
+        entries_in(&log).0
     }
 
     /// The latest commit of a merged branch whose content the base has got since it was last taken in.
@@ -245,6 +256,14 @@ impl Repository {
             .collect())
     }
 
+    /// Whether a merged branch has content only in a merge commit, as earlier releases left their repairs.
+    pub(super) fn has_legacy_repair(&self, target: &Target) -> bool {
+        let legacy = target.entries.iter().filter(|entry| entry.is_legacy);
+        legacy
+            .map(|entry| &entry.change)
+            .any(|[before, after]| self.has_edited_merge(before, after).unwrap_or(false))
+    }
+
     /// Whether a discard has ever reverted the work. A merged branch that became empty has that only in its reflog.
     pub(super) fn was_taken_out(&self, target: &Target, work: &Work) -> bool {
         let reference = format!("refs/heads/{}", merged_branch(&target.base_branch));
@@ -267,15 +286,18 @@ impl Repository {
     ) -> Result<(Option<Checked>, DiffStat, Option<String>)> {
         let Target { base, base_branch, .. } = target;
         let tip = target.tip.as_ref().unwrap_or(base);
-        let warning = if target.lost_base.is_some() {
-            Some(format!(
-                "{base_branch} was rewritten or has a part of it, so rebuild it first with `leasehold merge TASK`"
-            ))
+        let rebuild = "so rebuild it first with `leasehold merge TASK`";
+        let warning = if target.lost_base.is_some()
+            || target.works().any(|work| self.is_partly_taken(target, work))
+        {
+            Some(format!("{base_branch} was rewritten or has a part of it, {rebuild}"))
+        } else if self.has_legacy_repair(target) {
+            Some(format!("a rebase would drop a repair of an earlier release, {rebuild}"))
         } else if self.git.is_ancestor(base, tip)? {
             None
         } else if self.can_merge && !self.merge(None, [base, tip])?.is_clean {
             Some(format!(
-                "it conflicts with new commits of {base_branch}, so rebuild it with `leasehold merge TASK`"
+                "it conflicts with new commits of {base_branch}; discard what you have taken, and rebuild it with `leasehold merge TASK`"
             ))
         } else {
             Some(format!("it lacks new commits of {base_branch}"))

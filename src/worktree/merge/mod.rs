@@ -10,6 +10,7 @@ mod change;
 mod content;
 mod discard;
 mod ledger;
+mod part;
 mod repair;
 mod replay;
 mod repository;

@@ -34,6 +34,9 @@ impl Repository {
         let Target { base, base_branch, mut lost_base, tip, .. } = target.clone();
         let Some(tip) = tip else { return Ok(Some(base)) };
         let (tip, name) = (self.with_trailers(target, &tip)?, merged_branch(&base_branch));
+        if lost_base.is_none() && self.has_legacy_repair(target) {
+            lost_base = Some(fork_point(&self.git, &base, &tip)?);
+        }
         if lost_base.is_none() && self.git.is_ancestor(&base, &tip)? {
             return Ok(Some(tip));
         }
@@ -87,9 +90,11 @@ impl Repository {
         }
     }
 
-    /// The ids of the work in a merged branch that the user has taken.
+    /// The ids of the work in a merged branch that the user has taken, or taken a part of.
     pub(crate) fn picked(&self, target: &Target) -> Vec<String> {
-        let picked = target.works().filter(|work| self.has_picked(target, work).unwrap_or(false));
+        let picked = target.works().filter(|work| {
+            self.has_picked(target, work).unwrap_or(false) || self.has_part(target, work)
+        });
         picked.map(|work| work.tree_id.clone()).collect()
     }
 

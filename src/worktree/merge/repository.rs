@@ -10,6 +10,7 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::part::Edits;
 use crate::domain::merge::{Work, merged_branch};
 use crate::worktree::branch::owns;
 use crate::worktree::commit::with_identity;
@@ -32,6 +33,7 @@ pub(crate) struct Repository {
     /// The answers of [`Repository::ask`], by its arguments.
     known: RefCell<HashMap<String, Rc<str>>>,
     pub(super) histories: RefCell<HashMap<String, Rc<History>>>,
+    pub(super) edits: RefCell<HashMap<String, Rc<Edits>>>,
     author: OnceCell<Git>,
     /// Receives the objects of a reader.
     scratch: Option<PathBuf>,
@@ -129,6 +131,7 @@ impl Repository {
             common_dir,
             known: RefCell::default(),
             histories: RefCell::default(),
+            edits: RefCell::default(),
             author: OnceCell::new(),
             scratch: None,
         })

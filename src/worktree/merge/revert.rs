@@ -7,6 +7,7 @@ use super::repository::{Merged, Repository};
 use crate::domain::merge::{Candidate, Verdict, Work};
 use crate::domain::title::commit_message;
 use crate::domain::words::{at_most, short_id};
+use crate::worktree::diff::fork_point;
 use crate::worktree::{Result, listed};
 
 impl Repository {
@@ -52,12 +53,26 @@ impl Repository {
         tree_ids: &[&String],
     ) -> Result<Merged> {
         let mut merged = Merged { files: self.files_of(tip)?, is_clean: true, stages: Vec::new() };
-        for Entry { work, change: [before, after], .. } in target.entries.iter().rev() {
+        for Entry { work, change, .. } in target.entries.iter().rev() {
             if merged.is_clean && tree_ids.contains(&&work.tree_id) {
-                merged = self.apply_closely(&merged.files, after, before)?;
+                let [before, after] = self.beyond_base(target, tip, change.each_ref())?;
+                merged = self.apply_closely(&merged.files, &after, &before)?;
             }
         }
         Ok(merged)
+    }
+
+    /// What a change adds to the base as `tip` has taken it in. A revert must leave the lines that the user has committed too.
+    fn beyond_base(&self, target: &Target, tip: &str, change: [&String; 2]) -> Result<[String; 2]> {
+        let (base, [before, after]) = (fork_point(&self.git, &target.base, tip)?, change);
+        let with_base = |side: &str| {
+            let merged = self.merge(None, [side, &base]).ok().filter(|it| it.is_clean)?;
+            self.commit(&merged.files, &[side, &base], "With the base").ok()
+        };
+        let is_behind =
+            !self.git.is_ancestor(&base, before)? && !self.git.is_ancestor(after, &base)?;
+        let sides = is_behind.then(|| with_base(before).zip(with_base(after))).flatten();
+        Ok(sides.map_or_else(|| change.map(Clone::clone), Into::into))
     }
 
     /// Corrects a revert for changes that several tasks have made. Only the first one's merge commit has them, and they must stay
@@ -70,13 +85,17 @@ impl Repository {
         mut files: String,
     ) -> Result<String> {
         let (own, others): (Vec<_>, Vec<_>) = target.works().partition(|it| it.tree_id == tree_id);
-        let mut changes: Vec<_> = own.iter().map(|work| [&work.head, &work.base]).collect();
+        let mut changes = Vec::new();
+        for Work { base, head, .. } in own {
+            let [base, head] = self.beyond_base(target, tip, [base, head])?;
+            changes.push([head, base]);
+        }
         for Work { base, head, .. } in others {
-            changes
-                .extend(self.has_content(tip, base, head).unwrap_or(false).then_some([base, head]));
+            let is_held = self.has_content(tip, base, head).unwrap_or(false);
+            changes.extend(is_held.then(|| [base.clone(), head.clone()]));
         }
         for [from, to] in changes {
-            let merged = self.apply(&files, from, to)?;
+            let merged = self.apply(&files, &from, &to)?;
             if merged.is_clean {
                 files = merged.files;
             }
@@ -106,7 +125,7 @@ impl Repository {
         let ids = Vec::from_iter(later.iter().map(|it| short_id(&it.task_id))).join(" ");
         Ok(match listed(later.iter().map(|it| &it.name)) {
             Some(names) => format!(
-                "take out {names} too with `leasehold discard {:.8} {ids}`, and then bring that back with `leasehold merge {ids}`",
+                "take out {names} too with `leasehold discard {:.8} {ids}` and `leasehold wait {ids}`, and then bring that back with `leasehold merge {ids}`",
                 work.task_id
             ),
             None => "undo the work on the merged branch yourself".into(),

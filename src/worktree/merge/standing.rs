@@ -20,6 +20,8 @@ pub(crate) struct Standing {
     pub conflict: Option<String>,
     /// Whether the user has taken open work, and reverted it.
     pub is_reverted: bool,
+    /// If the user has taken only a part of open work, or another version, the files in which the base differs from it.
+    pub rest: Option<BTreeSet<String>>,
     /// Whether its branch has moved since its task ended.
     pub is_extended: bool,
     /// The reference of the old merged branch, if open work was left out when that started afresh.
@@ -33,6 +35,7 @@ impl Standing {
         has_branch: false,
         conflict: None,
         is_reverted: false,
+        rest: None,
         is_extended: false,
         set_aside: None,
     };
@@ -53,7 +56,11 @@ impl Repository {
         let (held, has_branch) = (target.held(&work.tree_id), self.branch_of(work)?.is_some());
         let (recorded, work, mut conflict) = (&work.head, self.extended(work)?, None);
         let may_be_taken = has_branch || (is_recent || held.is_some()) && self.has(&work.head)?;
-        let state = if may_be_taken && self.is_taken(target, &work, false)? {
+        let is_taken = may_be_taken && self.is_taken(target, &work, false)?;
+        let is_part = may_be_taken && !is_taken && self.is_partly_taken(target, &work);
+        // The next merge drops it.
+        let held = held.filter(|_| !is_part);
+        let state = if is_taken {
             ResultState::Taken
         } else if held.is_some_and(|held| held.head == work.head || !has_branch) {
             ResultState::Merged
@@ -64,10 +71,14 @@ impl Repository {
             ResultState::Deleted
         };
         let rank = target.entries.iter().rposition(|entry| entry.work.tree_id == work.tree_id);
-        let is_extended = work.head != *recorded;
+        let (rank, is_extended) = (rank.filter(|_| !is_part), work.head != *recorded);
         let mut standing =
             Standing { state, rank, has_branch, conflict, is_extended, ..Standing::UNKNOWN };
-        if let Some(tip) = work.merged_tip.as_ref().filter(|_| standing.is_open() && held.is_none())
+        if is_part && standing.is_open() {
+            let rest = self.merge(Some(&work.base), [&target.base, &work.head])?;
+            standing.rest = Some(self.changed(&target.base, &rest.files, &[])?);
+        } else if let Some(tip) =
+            work.merged_tip.as_ref().filter(|_| standing.is_open() && held.is_none())
         {
             standing.is_reverted = self.holds_work(&target.base, &work)?
                 || self.last_entries(&work).iter().any(|entry| self.was_rebased(target, entry));
@@ -77,10 +88,28 @@ impl Repository {
         Ok(standing)
     }
 
+    /// Whether the user has taken a part of this version of the work, and has not corrected or squashed all of it.
+    pub(super) fn is_partly_taken(&self, target: &Target, work: &Work) -> bool {
+        self.can_merge
+            && target.held(&work.tree_id).is_none_or(|held| held.head == work.head)
+            && self.has_part(target, work)
+            && !self.is_taken(target, work, false).unwrap_or(true)
+    }
+
     /// The tip of the base branch, if that has the work. Without a base that git can compare, a reply continues its branch.
-    fn tip_with(&self, base_branch: &str, work: &Work) -> Option<String> {
-        let is_taken = |target: &Target| self.is_taken(target, work, false).unwrap_or(false);
-        Some(self.target(base_branch).ok().filter(is_taken)?.base)
+    ///
+    /// A reply also leaves behind what the user has left out or reverted. A repair does not, since the user has asked for that.
+    fn tip_with(&self, base_branch: &str, work: &Work, is_repair: bool) -> Option<String> {
+        let target = self.target(base_branch).ok()?;
+        let was_reverted = || {
+            target.held(&work.tree_id).is_none()
+                && self.holds_work(&target.base, work).unwrap_or(false)
+        };
+        let is_done = self.is_taken(&target, work, false).unwrap_or(false)
+            || !is_repair
+                && work.merged_tip.is_some()
+                && (self.is_partly_taken(&target, work) || was_reverted());
+        is_done.then_some(target.base)
     }
 
     /// Where a reply to imported work would start in this repository, if that is not the end of the work.
@@ -90,7 +119,7 @@ impl Repository {
         imported: &Work,
     ) -> Result<Option<Continuation>> {
         let work = self.extended(imported)?;
-        let (base, head) = match self.tip_with(base_branch, &work) {
+        let (base, head) = match self.tip_with(base_branch, &work, false) {
             Some(tip) => (tip.clone(), tip),
             None if work.head == imported.head => return Ok(None),
             None => (work.base, work.head),
@@ -137,7 +166,8 @@ impl Repository {
                 && ![&work.base, &work.head].contains(&&it.head)
                 && target.base != work.base
                 && is_ancestor(&it.head, &work.head)
-                && self.holds_work(&target.base, it).unwrap_or(false)
+                && (self.holds_work(&target.base, it).unwrap_or(false)
+                    || it.merged_tip.is_some() && self.is_partly_taken(target, it))
         });
         Work { base: taken.map_or(&work.base, |it| &it.head).clone(), ..work.clone() }
     }
@@ -189,6 +219,7 @@ impl Tree {
         &mut self,
         base_branch: &str,
         earlier: &Work,
+        is_repair: bool,
     ) -> Result<()> {
         if earlier.branch.is_none() || earlier.head != self.record.head {
             return Ok(());
@@ -196,7 +227,7 @@ impl Tree {
         let _repository = self.lock_repository();
         let repository = Repository::of(self)?;
         let work = repository.extended(earlier)?;
-        let Some(base) = repository.tip_with(base_branch, &work) else { return Ok(()) };
+        let Some(base) = repository.tip_with(base_branch, &work, is_repair) else { return Ok(()) };
         self.record.base_name = base_branch.into();
         self.move_to(&repository, &work, base.clone(), base)
     }
