@@ -120,6 +120,7 @@ class RetryFields(TypedDict, total=False):
     env: Mapping[str, Argument] | None
     statuses: Iterable[str] | None
     resume: bool | None
+    update_base: bool | None
     timeout: Duration | None
     next: bool | None
 

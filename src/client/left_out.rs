@@ -184,7 +184,7 @@ impl fmt::Display for LeftOutReason {
             Self::NeededForRetry(task) => {
                 write!(f, "needed for a retry of {task}; remove them together, or by name")
             }
-            Self::AwaitsReply => f.write_str("waiting for a reply; --status failed removes it"),
+            Self::AwaitsReply => f.write_str("waiting for a reply; answer or discard it"),
             Self::InMergedBranch(name) => write!(f, "it is in {name}, which you have not merged"),
             Self::NotMergedYet => f.write_str("its merge has not completed; merge or discard it"),
             Self::Discarded => f.write_str("it was discarded; name it to retry it anyway"),

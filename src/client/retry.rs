@@ -1,5 +1,6 @@
 //! Retrying ended tasks.
 
+mod base;
 mod resume;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
@@ -15,7 +16,9 @@ use super::copy::{check_retryable, copy_of};
 use super::environment::{Queued, Renewed};
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
+use super::worktrees::Origins;
 use super::{Draft, NewTask, Queue};
+use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::batch::Columns;
 use crate::domain::pruning::Pruning;
 use crate::domain::reason::ReasonCode;
@@ -59,6 +62,8 @@ pub struct RetryOptions {
     pub trust_values: bool,
     /// Whether the selected tasks continue their work: they keep their task directory, and begin with their retry command.
     pub resume: bool,
+    /// Whether the worktrees of the selected tasks start from the current tip of their base, instead of its old commit.
+    pub update_base: bool,
     /// The state directory of this host. With it, the report knows which tasks have left a task directory.
     pub state_dir: Option<PathBuf>,
     /// Environment variables for the new tasks. The store erases their values when a task ends. Repeating the old value of a
@@ -164,6 +169,7 @@ struct Retrying<'a> {
     /// The variables of the options that only repeat the erased value of a selected task.
     restated: BTreeSet<String>,
     checkpoints: Checkpoints,
+    origins: Origins,
     /// The new command.
     patches: Option<Patches>,
     /// The submit time of the copies that run next. A later one would overtake the earlier ones.
@@ -215,6 +221,7 @@ impl Queue {
     /// * Tasks that are given by id or name are all retried, or none is.
     /// * A status or a pattern selects only the latest retry of a task. Completed tasks need [`Selection::status`].
     /// * A batch selects its failures, and the tasks that were cancelled because of failures. Others need a status too.
+    /// * So does an agent's question, which a retry would only ask again.
     /// * An unchanged task needs no allow-list here. The worker applies its own.
     ///
     /// # Errors
@@ -252,6 +259,7 @@ impl Queue {
             batches: BTreeSet::new(),
             restated: BTreeSet::new(),
             checkpoints: self.checkpoints(options).await?,
+            origins: Origins::default(),
             patches: options.command.clone().map(|words| {
                 let command = Some(Words::Many(words));
                 let trust_values = options.trust_values.then_some(true);
@@ -348,6 +356,10 @@ impl Queue {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Unfinished));
             } else if is_completed && selection.statuses.is_empty() {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Ended(Status::Completed)));
+            } else if selection.statuses.is_empty()
+                && task.agent_outcome() == Some(AgentOutcome::Question)
+            {
+                report.skipped.push(LeftOut::new(label, LeftOutReason::AwaitsReply));
             } else if of_batch.is_some()
                 && selection.statuses.is_empty()
                 && let Some(status) = task.state().filter(|_| !is_failure(&task))
@@ -404,6 +416,7 @@ impl Queue {
             restated,
             report,
             checkpoints,
+            origins,
             patches,
             began_at,
             ..
@@ -452,7 +465,13 @@ impl Queue {
                     true => self.resumed(&candidate, options, checkpoints).await?,
                     false => None,
                 };
-                let changes = |mut new: NewTask| {
+                let changes = async |mut new: NewTask| {
+                    match options.update_base {
+                        true => new = self.with_updated_base(new, origins).await?,
+                        false => {
+                            report.warnings.extend(base::old_base_warning(&new, origins).await)
+                        }
+                    }
                     new.settings.timeout = options.timeout.or(new.settings.timeout);
                     if resumes.is_some() {
                         new.settings.set_resumed(resumes);
@@ -527,7 +546,7 @@ impl Queue {
     async fn copy(
         &self,
         Candidate { task, stored, when: old, .. }: Candidate,
-        changes: Option<impl FnOnce(NewTask) -> Result<NewTask, Error>>,
+        changes: Option<impl AsyncFnOnce(NewTask) -> Result<NewTask, Error>>,
         env: BTreeMap<String, String>,
         options: &RetryOptions,
         renewed: &mut Renewed,
@@ -560,7 +579,7 @@ impl Queue {
             }
         };
         if let Some(changes) = changes {
-            new = changes(new)?;
+            new = changes(new).await?;
         }
         let mut submit = match is_selected && options.changes_what_runs() {
             true => self.shared.checked_among(new, &mut renewed.rechecks)?,

@@ -113,6 +113,9 @@ pub(crate) struct RetryForm {
     /// Continue from the checkpoint: keep the task directory, and begin with the retry command.
     #[serde(default)]
     pub resume: bool,
+    /// Start the worktree from the current tip of its base branch, not from the old commit.
+    #[serde(default)]
+    pub update_base: bool,
     /// A new timeout.
     pub timeout: Option<Seconds>,
     /// Start before all tasks that are waiting now.

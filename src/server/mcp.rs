@@ -95,6 +95,9 @@ struct Retry {
     /// Continue from the checkpoint in the task directory.
     #[serde(default)]
     resume: bool,
+    /// Start the worktree from the current tip of its base branch.
+    #[serde(default)]
+    update_base: bool,
     /// A new timeout.
     timeout: Option<Seconds>,
 }
@@ -371,9 +374,15 @@ impl Mcp {
             }
             "retry" => {
                 self.need(Scope::Operate)?;
-                let Retry { task, statuses, resume, timeout } = read(arguments)?;
-                let form =
-                    RetryForm { statuses, env: Default::default(), resume, timeout, next: false };
+                let Retry { task, statuses, resume, update_base, timeout } = read(arguments)?;
+                let form = RetryForm {
+                    statuses,
+                    env: Default::default(),
+                    resume,
+                    update_base,
+                    timeout,
+                    next: false,
+                };
                 match self.web.retry(&task, None, form).await? {
                     OrBatch::Task(task) => line(&task),
                     OrBatch::Batch(batch) => changed("retried", &batch),

@@ -108,6 +108,23 @@ fn a_task_builds_on_the_branch_of_its_base_task() {
 }
 
 #[test]
+fn a_retry_keeps_its_old_base_with_a_warning_unless_that_is_updated() {
+    in_repo(|repo| {
+        repo.agent("t", &[], "cp a seen");
+        assert!(!repo.says(0, &["retry", "t"]).contains("--update-base"));
+        repo.work();
+        repo.sh(&format!("echo mended >a; {COMMIT} -am mend; git switch -qc other HEAD^"));
+        for (flags, seen) in [(&[][..], "a"), (&["--update-base"], "mended")] {
+            let said = repo.says(0, &[&["retry", "t"], flags].concat());
+            assert_eq!(said.contains("without the new commits of main"), flags.is_empty());
+            repo.work();
+            let branch = repo.show("t")["branch"].clone();
+            assert_eq!(repo.sh(&format!("git show {branch}:seen")), seen);
+        }
+    });
+}
+
+#[test]
 fn a_base_task_is_followed_through_its_retry_and_survives_clean() {
     in_repo_on_engines(|repo| {
         repo.add("first", &[], "test -e ~/fixed || { touch broken; false; }; touch one");

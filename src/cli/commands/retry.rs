@@ -56,6 +56,9 @@ pub(crate) struct Retry {
     /// The new task gets the old one's LEASEHOLD_TASK_DIR, on the same host, and begins with its --retry-command.
     #[arg(long)]
     resume: bool,
+    /// Start the worktree from the current tip of its base branch, not from the old commit
+    #[arg(long)]
+    update_base: bool,
     /// A new timeout for the new tasks, such as 8h
     #[arg(long, value_name = "DURATION", value_parser = seconds)]
     timeout: Option<f64>,
@@ -180,7 +183,7 @@ impl Retry {
         (options.resume, options.state_dir) = (self.resume, self.state.directory().ok());
         options.command =
             (!self.words.is_empty()).then(|| self.shell.command_line(&self.words)).transpose()?;
-        options.trust_values = self.trust_values;
+        (options.trust_values, options.update_base) = (self.trust_values, self.update_base);
         options.env = variables(&self.variables)?;
         options.copied = copied(&self.variables).map(Into::into).collect();
         options.caller = Some(caller());

@@ -1,0 +1,42 @@
+//! The commit that the worktree of a retry starts from.
+
+use std::collections::HashSet;
+
+use crate::client::worktrees::{Origins, with_origin};
+use crate::client::{NewTask, Queue};
+use crate::domain::worktree::Origin;
+use crate::error::Error;
+
+/// The old origin of a task, and a copy that starts from the tip of that branch. A reply or a task with a base task has
+/// another start.
+fn from_tip(task: &NewTask) -> Option<(Origin, NewTask)> {
+    let tree = task.settings.worktree.as_ref().filter(|tree| tree.base_task.is_none())?;
+    let old = tree.origin.clone().filter(|_| task.settings.reply_to().is_none())?;
+    let mut new = task.clone();
+    let tree = new.settings.worktree.as_mut()?;
+    (tree.base, tree.origin, tree.is_default) = (Some(old.name.clone()), None, false);
+    Some((old, new))
+}
+
+impl Queue {
+    pub(super) async fn with_updated_base(
+        &self,
+        task: NewTask,
+        origins: &mut Origins,
+    ) -> Result<NewTask, Error> {
+        match from_tip(&task) {
+            Some((_, new)) => self.with_base(new, &HashSet::new(), origins).await,
+            None => Ok(task),
+        }
+    }
+}
+
+/// Warns if an agent would work without the new commits of its base, which may have mended the cause of its failure.
+pub(super) async fn old_base_warning(task: &NewTask, origins: &mut Origins) -> Option<String> {
+    task.settings.agent.as_ref()?;
+    let (Origin { name, commit, .. }, new) = from_tip(task)?;
+    let tip = with_origin(new, origins).await.ok()?.settings.worktree?.origin?.commit;
+    (tip != commit).then(|| format!(
+        "warning: the retry starts from {commit:.7}, without the new commits of {name}; to include them, cancel it and retry with --update-base"
+    ))
+}
