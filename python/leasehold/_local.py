@@ -76,7 +76,9 @@ class _LocalQueue(Queue):
     def _running(self, *, is_current: bool) -> Server:
         with self._lock:
             server = self._server
-            if server is None or not server.is_running() or (is_current and not server.is_current()):
+            # A read needs no current environment, but the directory decides what a name means.
+            is_usable = Server.is_current if is_current else Server.is_here
+            if server is None or not server.is_running() or not is_usable(server):
                 self._log_messages()
                 server = self._server = Server(self._program, self._place)
             return server
@@ -102,7 +104,7 @@ class _LocalQueue(Queue):
 
     def _ask(self, method: str, path: str, body: object = None, key: str | None = None) -> Any:
         answer = super()._ask(method, path, body, key)
-        if method != "GET":
+        if method != "GET" or "?wait=" in path:
             for warning in answer.get("warnings") or ():
                 self._warn(_reworded(warning))
         return answer

@@ -76,6 +76,9 @@ class Server:
     def is_running(self) -> bool:
         return self._process.poll() is None
 
+    def is_here(self) -> bool:
+        return _directory() == self._directory
+
     def is_current(self) -> bool:
         """Whether a new process would have the same directory, environment and configuration."""
         now = (_directory(), current_environment(), _version(self._config))

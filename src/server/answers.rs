@@ -135,7 +135,7 @@ pub(crate) struct Task {
     /// What an ended task with a worktree has left, in a few words.
     #[serde(skip)]
     pub left: Option<String>,
-    /// Warnings, such as a missing sandbox. Only the response that creates the task has them.
+    /// Warnings about this request, such as a missing sandbox, or about a branch that is not imported.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }
@@ -203,8 +203,15 @@ impl Task {
         }
     }
 
-    pub(crate) fn with_worktree(self, task: &Run, tree: Option<&Worktree>) -> Task {
+    pub(crate) fn with_worktree(mut self, task: &Run, tree: Option<&Worktree>) -> Task {
         let branch = tree.and_then(|tree| tree.branch.clone());
+        let import = tree.filter(|tree| task.has_ended() && tree.awaits_import()).map(|_| {
+            format!(
+                "its branch is not imported; run `leasehold wait {:.8}` in your repository",
+                task.id
+            )
+        });
+        self.warnings.extend(import);
         Task { branch, left: tree.and_then(|tree| left_by(task, tree)), ..self }
     }
 }

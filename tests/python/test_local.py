@@ -59,6 +59,17 @@ class LocalTest(FreshHome):
         queue.discard(task)
         self.assertEqual(queue.wait(task, 60)["result"]["state"], "discarded")
 
+    def test_a_name_is_read_in_the_current_repository(self) -> None:
+        queue, ids = leasehold.local(start_worker=False), {}
+        for name in ("shop", "blog"):
+            output("git", "init", "-qb", "main", str(self.place / name))
+            os.chdir(self.place / name)
+            output("git", "-c", "user.name=a", "-c", "user.email=a@b", "commit", "--allow-empty", "-m", "First")
+            ids[name] = queue.submit("true", worktree=True, name="login")["id"]
+        for name, expected in ids.items():
+            os.chdir(self.place / name)
+            self.assertEqual(queue.get("login")["id"], expected)
+
     def test_a_relative_path_is_not_looked_up_in_path(self) -> None:
         Path("true").write_text("#!/bin/sh\nexit 3\n")
         Path("true").chmod(0o755)
