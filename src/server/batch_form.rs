@@ -63,6 +63,16 @@ impl BatchForm {
         })
     }
 
+    /// The name of the batch, if the form appends no rows. A list with nothing left to do is no mistake there.
+    pub(crate) fn empty_append(text: &str) -> Option<String> {
+        let form: serde_json::Value = serde_json::from_str(text).ok()?;
+        let is_empty = |list: &serde_json::Value| list.as_array().is_some_and(Vec::is_empty);
+        let mut lists = form["each"].as_object().into_iter().flat_map(|grid| grid.values());
+        let has_no_rows = is_empty(&form["each"]) || lists.any(is_empty);
+        let appends = form["append"] == true || form["append_by"].is_string();
+        form["name"].as_str().filter(|_| appends && has_no_rows).map(Into::into)
+    }
+
     /// `build` turns the spec of the template into a task, with the defaults of the interface.
     pub(crate) fn into_batch(
         mut self,

@@ -49,7 +49,14 @@ impl Web {
     ) -> Answer<ShownBatch> {
         self.in_bulk(|web| async move {
             let mut warnings = Vec::new();
-            let form = BatchForm::from_json(&json)?;
+            let form = match BatchForm::from_json(&json) {
+                Ok(form) => form,
+                Err(problem) => {
+                    let Some(name) = BatchForm::empty_append(&json) else { return Err(problem) };
+                    let batch = web.queue.batch(&name).await.map_err(|_| problem)?;
+                    return Ok(ShownBatch { affected: Some(0), ..batch.into() });
+                }
+            };
             let (appends, by) = (form.appends, form.append_by.clone());
             let (mut batch, limited) =
                 web.checked_batch(form, |spec| build(spec, &mut warnings))?;
@@ -257,7 +264,9 @@ impl Web {
             let mut warnings = std::mem::take(&mut report.warnings);
             warnings.truncate(MAX_LEFT_OUT);
             warnings.extend(super::api::resume_hint(&report));
-            let named = report.left_out.iter().take(MAX_LEFT_OUT);
+            let asking =
+                report.skipped.iter().filter(|it| matches!(it.reason, LeftOutReason::AwaitsReply));
+            let named = report.left_out.iter().take(MAX_LEFT_OUT).chain(asking.take(MAX_LEFT_OUT));
             warnings.extend(named.map(|task| format!("not retried: {task}")));
             let more = report.left_out.len().saturating_sub(MAX_LEFT_OUT);
             warnings.extend((more > 0).then(|| format!("not retried: {more} more tasks")));

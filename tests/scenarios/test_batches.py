@@ -57,6 +57,7 @@ class Batches(Scenario):
                 fields = {"name": f"grows{number}", "command": ["echo", "{n}", "{v}"]}
                 submit_batch(via, each={"n": [1], "v": ["a"]}, append=True, **fields)
                 submit_batch(via, each={"n": [2, 1], "v": ["b"]}, append_by="n", **fields)
+                submit_batch(via, each={"n": [], "v": ["c"]}, append=True, **fields)
                 self.assertEqual(self.counts(f"grows{number}")["total"], 2)
                 self.assertEqual(self.http.log(f"grows{number}.2"), "2 b\n")
                 refused = self.rejected(submit_batch, via, command=["true"], each={"n": [1]}, append=True)

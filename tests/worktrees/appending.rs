@@ -65,6 +65,8 @@ fn another_template_or_other_columns_are_refused_unless_one_column_names_the_row
             serde_json::json!({"id": "2", "v": "b"})
         );
         assert_has(repo.says(0, &append("4.md", &["echo {line}"])), "nothing was added");
+        let lines = ["add", "--name", "c", "--append", "--each", "lines:4.md", "echo {line}"];
+        assert_has(repo.says(0, &lines), "queued although ticked: c.1");
     });
 }
 

@@ -12,12 +12,14 @@ use crate::domain::checkouts::{Checkouts, Home};
 use crate::domain::notation::excerpt;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
+use crate::domain::title::is_ticked;
 use crate::domain::words::plural;
 use crate::error::Error;
 use crate::store::ops::{
     AppendBatch, BatchRow, Member, PlacedBatch, batch_members, discarded, similar_batches,
     unanswered,
 };
+use crate::worktree::listed;
 
 /// How many earlier batches are searched for finished work.
 const MAX_COMPARED: usize = 20;
@@ -38,6 +40,8 @@ pub struct Appended {
     pub repeated: usize,
     /// The earlier rows from which a new one differs only in notation, or in a column that the template does not use.
     pub lookalikes: Vec<TaskRef>,
+    /// The names of the new tasks whose rows are ticked items. Only the command line reads a list, and leaves those out.
+    ticked: Vec<String>,
     moved: Option<Moved>,
 }
 
@@ -77,8 +81,7 @@ impl Appended {
 
     /// Names the given rows that have no result, and were not queued again.
     pub fn warnings(&self) -> Vec<String> {
-        const RETRY: &str =
-            "`leasehold retry TASK` runs one again, and after a prune so does changing its row";
+        const RETRY: &str = "`leasehold retry TASK` runs one again, with --update-base on today's code, and after a prune so does changing its row";
         let mut groups: BTreeMap<_, Vec<&TaskRef>> = BTreeMap::new();
         for row in &self.known {
             let group = match row.status {
@@ -100,8 +103,15 @@ impl Appended {
         let alike = TaskRef::list(&self.lookalikes).map(|names| format!(
             "some new rows differ from {names} only in notation or in an unused column; cancel them if they are the same, and see --append-by"
         ));
-        let moved = self.moved.as_ref().map(Moved::warning);
-        named.chain((self.repeated > 0).then_some(repeated)).chain(alike).chain(moved).collect()
+        let ticked = listed(&self.ticked)
+            .map(|names| format!("queued although ticked: {names}; cancel what is done"));
+        let others = [
+            (self.repeated > 0).then_some(repeated),
+            alike,
+            ticked,
+            self.moved.as_ref().map(Moved::warning),
+        ];
+        named.chain(others.into_iter().flatten()).collect()
     }
 }
 
@@ -273,6 +283,11 @@ impl Queue {
             return Err(BatchRefusal::TooMany(total as u128).into());
         }
         appended.added = offset + 1..total + 1;
+        for (place, number) in places.iter().zip(appended.added.clone()) {
+            if given.row(*place).into_iter().any(is_ticked) {
+                appended.ticked.push(task_name(&appended.name, number));
+            }
+        }
         match earlier {
             Some(row) if by.is_none() && total > offset => {
                 appended.lookalikes = self.lookalikes(batch, &places, row, known).await?

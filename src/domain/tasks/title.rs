@@ -42,6 +42,12 @@ pub(crate) fn without_bullet(line: &str) -> &str {
     after(text, &["[ ]", "[]", "[x]", "[X]", "[-]"]).unwrap_or(text)
 }
 
+/// Whether a text begins with the ticked box of a Markdown item.
+pub(crate) fn is_ticked(text: &str) -> bool {
+    let marks = text.trim().strip_suffix(without_bullet(text));
+    marks.is_some_and(|marks| marks.contains(['x', 'X']))
+}
+
 fn subject(line: &str) -> String {
     at_most(&masked(line).replace(char::is_control, " "), MAX_SUBJECT_CHARS)
 }
