@@ -128,7 +128,11 @@ impl Queue {
             let full = with_slots.then(|| full_workers(&view, &around, slots_of)).flatten();
             let last_start = failed_start(task).filter(|_| hosts.is_empty());
             let others = [held_gpus(task), last_start, full].into_iter().flatten().chain(hosts);
-            let found = with_quotas(explain(&view, &around), &view, &around, &quotas);
+            let mut found = with_quotas(explain(&view, &around), &view, &around, &quotas);
+            for ended in found.iter_mut().filter(|it| it.check == "ended" && task.needs_reply()) {
+                ended.what =
+                    "its agent has asked for a reply; run `leasehold show` to read why".into();
+            }
             pauses.remove(&task.id).into_iter().chain(lost).chain(found).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())

@@ -54,6 +54,8 @@ pub(crate) struct ShownBatch {
     pub name: String,
     /// running or queued while it has such tasks. Then the first of failed, cancelled, skipped and completed that a task has.
     pub status: &'static str,
+    #[serde(skip)]
+    pub status_in_words: &'static str,
     /// Always true. A task lacks this field.
     #[schemars(extend("const" = true))]
     pub is_batch: bool,
@@ -98,10 +100,12 @@ impl From<Batch> for ShownBatch {
             failed,
             cancelled,
             skipped,
+            questions,
             ..
         } = batch.counts;
         ShownBatch {
             status: batch.status().as_str(),
+            status_in_words: batch.status_in_words(),
             progress: batch.progress(),
             id: batch.id,
             name: batch.name,
@@ -116,6 +120,7 @@ impl From<Batch> for ShownBatch {
                 completed,
                 attention,
                 failed,
+                questions,
                 cancelled,
                 skipped,
             },
@@ -146,6 +151,8 @@ pub(crate) struct Counts {
     pub attention: usize,
     /// Failed or timed out.
     pub failed: usize,
+    /// Those of the failed tasks that are waiting for a reply.
+    pub questions: usize,
     pub cancelled: usize,
     pub skipped: usize,
 }

@@ -39,7 +39,7 @@ work as in Python. Pass a value as a string to keep its exact digits. wait, stat
 
 /// A batch in one line, and its warnings.
 fn batch_line(batch: &ShownBatch) -> String {
-    let ShownBatch { name, status, progress, command, .. } = batch;
+    let ShownBatch { name, status_in_words: status, progress, command, .. } = batch;
     let mut text = format!("batch {name} {status}: {progress} | {command:.200}");
     text.extend(batch.warnings.iter().map(|warning| format!("\nwarning: {warning}")));
     text
