@@ -291,8 +291,11 @@ impl Queue {
     ) -> Result<(), Error> {
         (report.merged_branches, report.set_aside_branches) = (inbox.branches, inbox.set_aside);
         let here = self.checkouts();
+        let is_ambiguous =
+            here.is_ambiguous(report.merged_branches.iter().map(|it| &it.repository));
         for branch in &mut report.merged_branches {
-            branch.is_elsewhere = here.excludes(&Home::Root(branch.repository.clone()));
+            branch.is_elsewhere =
+                is_ambiguous || here.excludes(&Home::Root(branch.repository.clone()));
         }
         let entries = inbox.entries.iter().filter(|entry| entry.stored.work.branch.is_some());
         let entries: HashMap<&String, &Entry> =

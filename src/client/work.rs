@@ -14,7 +14,8 @@ use crate::error::Error;
 use crate::report::phrases::command_of;
 use crate::store::Run;
 use crate::store::ops::{
-    Called, Namesake, called, namesakes, settings_of, trees_with_open_replies, turns_of, work_items,
+    Called, Namesake, called, namesakes, retried_among, settings_of, trees_with_open_replies,
+    turns_of, work_items,
 };
 use crate::worktree::checkouts_of;
 
@@ -139,6 +140,22 @@ impl Queue {
         );
         let turns = self.read(turns_of(ids.clone())).await?;
         Ok(ids.iter().flat_map(|id| turns.of(id)).cloned().collect())
+    }
+
+    /// Finds those of the tasks that open work continues in a turn which is not among them. They hold its title and its cost.
+    pub(super) async fn earlier_turns_of_open_work(
+        &self,
+        ids: &[String],
+    ) -> Result<Vec<String>, Error> {
+        let (all, turns) = (HashSet::<_>::from_iter(ids), self.read(turns_of(ids.to_vec())).await?);
+        let is_split = |id: &&String| turns.of(id).skip(1).any(|turn| !all.contains(turn));
+        let earlier =
+            self.read(retried_among(ids.iter().filter(is_split).cloned().collect())).await?;
+        if earlier.is_empty() {
+            return Ok(Vec::new());
+        }
+        let open = self.open_work(earlier.iter().cloned().collect()).await?;
+        Ok(earlier.intersection(&open).cloned().collect())
     }
 
     /// Finds those of the tasks whose names mean other work, so that a command needs their ids.

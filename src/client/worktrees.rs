@@ -102,11 +102,12 @@ impl Queue {
             return Ok(trees);
         }
         let here = self.checkouts();
+        let is_ambiguous = here.is_ambiguous(trees.values().map(|tree| &tree.repository));
         for tree in trees.values_mut() {
             if !self.is_here(tree) && !tree.awaits_import() {
                 tree.place =
                     BranchPlace::OnHost(tree.imported_host().unwrap_or(&tree.host).clone());
-            } else if here.excludes(&Home::Root(tree.repository.clone())) {
+            } else if is_ambiguous || here.excludes(&Home::Root(tree.repository.clone())) {
                 tree.place = BranchPlace::Elsewhere;
             }
         }

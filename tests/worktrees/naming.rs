@@ -109,6 +109,32 @@ fn open_work_keeps_its_turns_its_title_and_its_cost_through_a_prune() {
 }
 
 #[test]
+fn a_question_is_neither_retried_with_its_batch_nor_pruned_from_under_its_reply() {
+    in_repo(|repo| {
+        repo.run(&["agent", "claude", "-n", "t", "--each", "n=1", &format!("{ASK} # {{n}}")]);
+        repo.work();
+        let title = repo.show("t.1")["title"].clone();
+        assert_has(repo.run(&["why", "t.1"]), "has asked for a reply");
+        assert_has(repo.says(0, &["retry", "t"]), "t.1: waiting for a reply");
+        repo.run(&["reply", "t.1", "touch t"]);
+        repo.work();
+        assert_has(repo.says(0, &["prune", "--status", "failed"]), "still open");
+        assert_eq!((&repo.show("t.1")["title"], repo.bench.runs().len()), (&title, 2));
+    });
+}
+
+#[test]
+fn a_reader_outside_the_repositories_sees_which_one_has_each_branch() {
+    in_repo(|repo| {
+        let report = || exits(0, repo.program(&["report"]).current_dir(repo.bench.file(""))).0;
+        repo.complete("t", &[], "touch t");
+        assert!(!report().contains("leasehold/t in "));
+        Repo::named(repo.bench, "other").complete("t", &[], "touch t");
+        assert_eq!(report().matches("leasehold/t in").count(), 2);
+    });
+}
+
+#[test]
 fn a_branch_whose_name_other_work_has_got_is_shown_as_its_commit() {
     in_repo(|repo| {
         let monday = repo.complete("t", &[], "touch monday");

@@ -120,6 +120,10 @@ impl Queue {
             for id in self.open_work(found.task_ids.clone()).await? {
                 held.entry(id).or_insert(LeftOutReason::StillOpen);
             }
+        } else if named.is_none() {
+            for id in self.earlier_turns_of_open_work(&found.task_ids).await? {
+                held.entry(id).or_insert(LeftOutReason::StillOpen);
+            }
         }
         let mut going: HashSet<&String> =
             found.task_ids.iter().filter(|id| !held.contains_key(*id)).collect();

@@ -45,6 +45,11 @@ impl Checkouts {
         }
     }
 
+    /// Whether a reader who is in no repository, such as that of a page or a notification, gets branches of several.
+    pub fn is_ambiguous<'a>(&self, mut roots: impl Iterator<Item = &'a String>) -> bool {
+        self.0.is_empty() && roots.next().is_some_and(|first| roots.any(|root| root != first))
+    }
+
     /// Whether these belong to a repository, and `home` does not belong to it.
     pub fn excludes(&self, home: &Home) -> bool {
         !self.0.is_empty() && !self.has(home)
