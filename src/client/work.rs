@@ -188,8 +188,12 @@ impl Queue {
                 if self.named_among(word, || preference.clone()).await.is_err() {
                     continue;
                 }
+                let moved = match Path::new(path).exists() {
+                    true => "",
+                    false => "; if that has moved here, run `leasehold relocate --moved OLD NEW`",
+                };
                 warnings.push(format!(
-                    "this repository has no {word}, so it means {} in {path}",
+                    "this repository has no {word}, so it means {} in {path}{moved}",
                     self.described(taken).await?
                 ));
             }

@@ -22,7 +22,7 @@ fn names_batches_and_patterns_mean_the_current_repository() {
         repo.run(&["discard", "todo"]);
         repo.work();
         assert_eq!((repo.branches(), other.branches()), (String::new(), before));
-        assert_has(repo.says(1, &["discard", "todo.4"]), "no task matches");
+        assert_has(repo.says(1, &["discard", "todo.4"]), "only another repository has it");
         other.sh("git merge -q leasehold-merged/main");
         assert_has(repo.says(0, &["discard", "--merged"]), "run the command there");
         other.add("only", &[], "true");

@@ -53,6 +53,9 @@ pub(crate) async fn batches(queue: &Queue, words: &[String]) -> Result<Vec<Batch
 pub(crate) async fn missing(queue: &Queue, word: &str) -> Failure {
     let names = queue.newest_names(SUGGESTED).await.unwrap_or_default();
     let hint = match nearest(word, names.iter().map(String::as_str)) {
+        Some(name) if name == word => {
+            "only another repository has it; if that has moved here, run `leasehold relocate --moved OLD NEW`".into()
+        }
         Some(name) => format!("did you mean {name}?"),
         None => "see `leasehold list`".into(),
     };
