@@ -6,7 +6,7 @@ mod agents;
 mod api;
 mod batches;
 mod bounds;
-mod client;
+pub(crate) mod client;
 mod counts;
 mod edits;
 mod live;

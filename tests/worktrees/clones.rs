@@ -5,6 +5,7 @@ use testkit::hosts::among_hosts;
 use testkit::polling::{check, until};
 
 use super::support::{COMMIT, Repo, assert_has, exits};
+use crate::serve::client::Server;
 
 /// Runs a test in a repository whose first commit is pushed to `~/git/shop.git`, and whose second one, with the file `local`, is not.
 fn on_laptop(test: impl Fn(&Repo<'_>) + Sync) {
@@ -56,6 +57,8 @@ fn unpushed_work_goes_out_and_the_branch_comes_back() {
         assert_eq!(repo.state("fix"), "not_imported");
         assert_has(repo.run(&["report"]), "`leasehold wait fix`");
         assert_has(repo.says(0, &["clean"]), "its branch is not imported");
+        let task = Server::start(repo.bench, &[]).get("/tasks/fix");
+        assert_has(task["warnings"][0].as_str().unwrap(), "run `leasehold wait");
 
         assert_has(repo.says(0, &["wait", "fix"]), "imported leasehold/fix-2 from server");
         assert_eq!(repo.changes("leasehold/fix"), "", "the user's own branch stays");
