@@ -97,7 +97,10 @@ impl Queue {
     ) -> Result<Queued, Error> {
         let Some(asking) = self.asking(to, task.settings.reply_to(), new.key.as_ref()).await?
         else {
-            return self.submit_reply(task, caller).await;
+            let rest = self.rest_warning(to).await?;
+            let mut queued = self.submit_reply(task, caller).await?;
+            queued.warnings.extend(rest);
+            return Ok(queued);
         };
         self.send_continuation(&mut task.settings).await?;
         let mut draft = Draft::of(self.stored_task(&asking).await?);

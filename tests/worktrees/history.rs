@@ -192,7 +192,7 @@ fn the_rest_of_a_partly_taken_result_is_merged_only_on_request() {
             repo.with_identity();
             repo.complete("x", &["--merge", flag], FEATURE);
             repo.sh(&format!("git merge -q --squash {MERGED}; {edit}; git commit -qm own"));
-            let problem = format!("main has a part of it, and differs in {rest};");
+            let problem = format!("main has some of its lines, and differs in {rest};");
             assert_has(repo.problem("x"), &problem);
             repo.run(&["discard", "--merged"]);
             repo.complete("next", &["--merge", flag], "touch next");
@@ -220,7 +220,11 @@ fn a_reply_starts_from_what_the_user_has_made_of_the_work() {
             repo.with_identity();
             repo.agent("x", &["--merge", "--squash"], "seq -f tax%g 6 >tax");
             repo.sh(&taking.replace("$0", MERGED));
-            repo.run(&["reply", "x", "git diff --quiet main && echo more >>tax"]);
+            let said = repo.says(0, &["reply", "x", "git diff --quiet main && echo more >>tax"]);
+            assert_eq!(
+                said.contains("drops what you have not taken of tax"),
+                !taking.contains("revert")
+            );
             repo.work();
             let added = repo.sh(&format!("git diff main {MERGED} | grep '^[-+][a-z]'"));
             assert_eq!((&*added, repo.agent_runs()), ("+more", 2), "{taking}");
@@ -245,17 +249,75 @@ fn a_repair_keeps_the_rest_that_the_user_has_asked_for() {
 }
 
 #[test]
-fn common_lines_do_not_take_a_result_and_its_discard_leaves_them() {
+fn only_a_small_correction_counts_as_taking_everything() {
+    for (edit, state) in [
+        ("sed -i 3s/tax/vat/ tax", "taken"),
+        ("sed -i 3,4s/tax/vat/ tax", "conflicting"),
+        ("sed -i /^last$/d list", "open"),
+    ] {
+        in_repo(|repo| {
+            repo.with_identity();
+            repo.sh("seq 20 >list; git add .; git commit -qm list");
+            let work = "seq -f tax%g 9 >tax; sed -i 1ifirst list; echo last >>list";
+            repo.complete("x", &["--merge", "--squash"], work);
+            repo.sh(&format!("git merge -q --squash {MERGED}; {edit}; git commit -qam own"));
+            assert_eq!(repo.state("x"), state, "{edit}");
+        });
+    }
+}
+
+#[test]
+fn the_rest_is_discarded_or_merged_beside_other_results_without_a_repair() {
+    for (verb, changes) in [("discard", "M a A y"), ("merge", "M a A junk A y")] {
+        in_repo(|repo| {
+            repo.with_identity();
+            repo.complete("x", &["--merge"], "seq -f x%g 4 >x; echo junk >junk; echo fixed >>a");
+            repo.sh("git checkout -q leasehold/x x a; git commit -qm own");
+            assert_has(repo.problem("x"), "differs in junk;");
+            let later = || repo.complete("y", &["--merge"], "touch y; echo added >>a");
+            (verb == "merge").then(later);
+            repo.run(&[verb, "x"]);
+            repo.work();
+            if verb == "discard" {
+                assert_eq!(
+                    (repo.changes(MERGED), repo.state("x")),
+                    (String::new(), "discarded".into())
+                );
+                later();
+            }
+            assert_eq!(repo.changes(MERGED), changes);
+        });
+    }
+}
+
+#[test]
+fn similar_work_on_the_base_takes_no_result() {
     in_repo(|repo| {
         repo.with_identity();
-        repo.sh("seq -f license%g 9 >header; git add .; git commit -qm header");
-        repo.complete("x", &["--merge"], "(cat header; seq -f x%g 4) >x; echo requests >>a");
-        repo.complete("y", &["--merge", "--squash"], "seq -f shared%g 4 >y");
-        repo.complete("z", &["--merge"], "seq -f shared%g 5 >z");
-        repo.sh("cp header own; echo requests >>a; git add .; git commit -qm own");
-        repo.sh(&format!("git cherry-pick {MERGED}^"));
-        assert_eq!(["x", "y", "z"].map(|name| repo.state(name)), ["merged", "taken", "merged"]);
+        repo.sh("seq -f license%g 20 >header; git add .; git commit -qm header");
+        let results = [
+            ("header", "(cat header; seq -f x%g 4) >x"),
+            ("imports", "(seq -f import%g 3; seq -f test%g 2) >test_a"),
+            ("lock", "seq -f package%g 30 >uv.lock; echo fetch >fetch"),
+            ("ignored", "seq -f cache%g 2 >>.gitignore; seq -f option%g 2 >rc"),
+            ("sibling", "seq -f shared%g 5 >z"),
+        ];
+        for (name, work) in results {
+            repo.add(name, &["--merge"], work);
+        }
+        repo.work();
+        repo.complete("picked", &["--merge", "--squash"], "seq -f shared%g 4 >y");
+        repo.sh(&format!(
+            "cp header own; (seq -f import%g 3; echo other) >test_b; seq -f package%g 30 >uv.lock; seq -f cache%g 2 >>.gitignore
+             git add .; git commit -qm own; git cherry-pick {MERGED}"
+        ));
+        assert_eq!(results.map(|(name, _)| repo.state(name)), ["merged"; 5]);
+        assert_eq!(repo.state("picked"), "taken");
     });
+}
+
+#[test]
+fn a_discard_leaves_the_lines_that_the_base_has_too() {
     in_repo(|repo| {
         repo.with_identity();
         repo.complete("x", &["--merge"], "seq -f x%g 4 >x; echo requests >>a");

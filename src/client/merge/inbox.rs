@@ -77,6 +77,21 @@ impl Queue {
         Ok(merges)
     }
 
+    /// Warns if a reply will start from the base, without the part of the work that the user has not taken.
+    pub(in crate::client) async fn rest_warning(
+        &self,
+        task: &Run,
+    ) -> Result<Option<String>, Error> {
+        let entry = self.inbox_of(vec![self.source_of(task).await?]).await?.pop();
+        Ok(entry.and_then(|Entry { stored, standing, .. }| {
+            let (base, rest) = (stored.base_branch, listed(standing.rest?)?);
+            Some(format!(
+                "the reply starts from {base}, and drops what you have not taken of {rest}; that stays in commit {:.10}",
+                stored.work.head
+            ))
+        }))
+    }
+
     /// Whether the merge queue has stopped at this task, and the user has merged the work by hand.
     async fn is_overtaken(&self, last: &Run) -> Result<bool, Error> {
         let is_settled =
@@ -153,7 +168,7 @@ impl Queue {
                         }) =>
                 {
                     Some(format!(
-                        "{} has a part of it, and differs in {rest}; discard it, or merge it again for the rest",
+                        "{} has some of its lines, and differs in {rest}; merge it again for the rest, or discard it if you have taken what you want",
                         stored.base_branch
                     ))
                 }
@@ -277,8 +292,8 @@ fn is_unwanted(result: &StoredResult) -> bool {
     })
 }
 
-/// Returns the standings by the id of the tree, with the size of work that was changed or partly taken by hand, and an inbox without entries.
-/// Those that git cannot tell are missing. This blocks.
+/// Returns the standings by the id of the tree, with the size of work that was changed or partly taken by hand, and an inbox
+/// without entries. Those that git cannot tell are missing. This blocks.
 fn ask_git(
     results: &[(StoredResult, bool)],
     since: f64,
@@ -315,7 +330,8 @@ fn ask_git(
             if let Some(standing) =
                 standing.filter(|it| *is_here || it.state != ResultState::Deleted)
             {
-                let is_untaken = standing.rank.is_some() && standing.state != ResultState::Taken;
+                let rank = standing.rank.filter(|_| standing.rest.is_none());
+                let is_untaken = rank.is_some() && standing.state != ResultState::Taken;
                 task_ids.extend(is_untaken.then(|| result.task.id.clone()));
                 if standing.rank.is_some() && is_unwanted(result) {
                     unwanted.push(format!(
@@ -325,7 +341,7 @@ fn ask_git(
                 }
                 let is_newer = standing.is_open();
                 earlier_versions
-                    .extend(standing.rank.filter(|_| is_newer).map(|_| result.work.name.clone()));
+                    .extend(rank.filter(|_| is_newer).map(|_| result.work.name.clone()));
                 let diff =
                     || repository.open_diff(&target, &result.work, &result.tree.base_name, 0).ok();
                 let stat = (is_newer && standing.is_extended || standing.rest.is_some())

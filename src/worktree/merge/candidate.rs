@@ -89,6 +89,7 @@ impl Repository {
         if self.is_taken(target, work, request.is_restored)? {
             return Ok(Some(Verdict::Done(format!("already in {}", target.base_branch))));
         }
+        let rest = self.rest(target, work)?.filter(|it| it.is_clean && foundations.is_empty());
         let Some(start) = self.with_base(target)? else {
             candidate.is_stale = true;
             return Ok(None);
@@ -97,8 +98,15 @@ impl Repository {
             (candidate.start, candidate.commit) = (start.clone(), start);
             return Ok(None);
         }
-        let Combined { merged, has_history, brought } =
-            self.combine(target, &start, work, foundations, false)?;
+        let Combined { merged, has_history, brought } = match rest {
+            // The part that the base has could conflict with later results beside it.
+            Some(rest) => Combined {
+                merged: self.merge(Some(&target.base), [&start, &rest.files])?,
+                has_history: false,
+                brought: Vec::new(),
+            },
+            None => self.combine(target, &start, work, foundations, false)?,
+        };
         let discarded = brought.iter().find(|it| it.is_discarded).map(|it| (it, "was discarded"));
         let doubtful =
             brought.iter().find(|it| it.needs_attention).map(|it| (it, "needs attention"));

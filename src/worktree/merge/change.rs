@@ -69,11 +69,8 @@ impl Repository {
     ) -> Result<(RawDiff, String)> {
         let whole = self.extended(work)?;
         let Work { base, head, .. } = self.remainder(target, &whole);
-        if self.is_partly_taken(target, &whole) {
-            let rest = self.merge(Some(&base), [&target.base, &head])?;
-            if rest.is_clean {
-                return Ok((compare(&self.git, &target.base, &rest.files, limit)?, head));
-            }
+        if let Some(rest) = self.rest(target, &whole)?.filter(|rest| rest.is_clean) {
+            return Ok((compare(&self.git, &target.base, &rest.files, limit)?, head));
         }
         let known = Work { base, ..work.clone() };
         let start = self.diff_base(&known, &[&head], [&target.base_branch, base_name])?;

@@ -15,7 +15,8 @@ const MAX_SQUASHES: usize = 20;
 #[derive(Clone, Copy, PartialEq)]
 enum Fidelity {
     Intact,
-    /// Most of its lines. Only for work that the merged branch has offered, which its user may correct while taking it.
+    /// All but one line or a tenth, and nothing else that would still apply. Only for work that the merged branch has offered,
+    /// which its user may correct while taking it.
     Corrected,
 }
 
@@ -83,7 +84,7 @@ impl Repository {
             || self.has_corrected(tip, &self.last_entries(work)))
     }
 
-    /// Whether `tip` has got most of each of these commits of a merged branch.
+    /// Whether `tip` has got nearly all of each of these commits of a merged branch.
     fn has_corrected(&self, tip: &str, entries: &[Entry]) -> bool {
         !entries.is_empty()
             && entries.iter().all(|Entry { change: [before, after], .. }| {
@@ -180,17 +181,16 @@ impl Repository {
         }
         let lines = |path: &String| self.lines_in(commit, from, head, path);
         let is_resolved = |it: Lines| it.added > 0 && it.kept == it.added && !it.has_removed;
-        if self
-            .only_conflicts(commit, from, head)?
-            .is_some_and(|conflicts| conflicts.iter().map(lines).all(is_resolved))
-        {
+        let Some(conflicts) = self.only_conflicts(commit, from, head)? else { return Ok(false) };
+        if conflicts.iter().map(lines).all(is_resolved) {
             return Ok(true);
         }
         let files = self.changed(from, head, &[])?;
         let all = files.iter().filter(|_| fidelity == Fidelity::Corrected).map(lines);
         let (kept, added) =
             all.fold((0, 0), |(kept, added), it| (kept + it.kept, added + it.added));
-        Ok(2 * kept > added)
+        // Two tests may share all but their name and their assertion.
+        Ok(kept >= 4 && added - kept <= (added / 10).max(1))
     }
 
     /// The files in which a change conflicts with `commit`, if it would add nothing to the others.

@@ -9,6 +9,7 @@ mod candidate;
 mod change;
 mod content;
 mod discard;
+mod edits;
 mod ledger;
 mod part;
 mod repair;

@@ -10,7 +10,7 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::part::Edits;
+use super::edits::Edits;
 use crate::domain::merge::{Work, merged_branch};
 use crate::worktree::branch::owns;
 use crate::worktree::commit::with_identity;

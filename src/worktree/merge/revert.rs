@@ -25,6 +25,15 @@ impl Repository {
                 false => Verdict::Done(format!("not in {name}")),
             }));
         };
+        // A revert could conflict with later results that the user has taken too. Taking in the base drops them all.
+        if self.is_partly_taken(target, work) {
+            candidate.advice = self.way_through(target, work, None)?;
+            match self.with_base(target)? {
+                Some(commit) => (candidate.start, candidate.commit) = (tip, commit),
+                None => candidate.is_stale = true,
+            }
+            return Ok(None);
+        }
         let merged = self.without(target, &tip, &[&work.tree_id])?;
         if !merged.is_clean {
             let words = self.conflict_in_words(target, work, &merged.conflicts())?;

@@ -57,9 +57,9 @@ impl Repository {
         let (recorded, work, mut conflict) = (&work.head, self.extended(work)?, None);
         let may_be_taken = has_branch || (is_recent || held.is_some()) && self.has(&work.head)?;
         let is_taken = may_be_taken && self.is_taken(target, &work, false)?;
-        let is_part = may_be_taken && !is_taken && self.is_partly_taken(target, &work);
+        let rest = if may_be_taken && !is_taken { self.rest(target, &work)? } else { None };
         // The next merge drops it.
-        let held = held.filter(|_| !is_part);
+        let held = held.filter(|_| rest.is_none());
         let state = if is_taken {
             ResultState::Taken
         } else if held.is_some_and(|held| held.head == work.head || !has_branch) {
@@ -71,11 +71,10 @@ impl Repository {
             ResultState::Deleted
         };
         let rank = target.entries.iter().rposition(|entry| entry.work.tree_id == work.tree_id);
-        let (rank, is_extended) = (rank.filter(|_| !is_part), work.head != *recorded);
+        let is_extended = work.head != *recorded;
         let mut standing =
             Standing { state, rank, has_branch, conflict, is_extended, ..Standing::UNKNOWN };
-        if is_part && standing.is_open() {
-            let rest = self.merge(Some(&work.base), [&target.base, &work.head])?;
+        if let Some(rest) = rest.filter(|_| standing.is_open()) {
             standing.rest = Some(self.changed(&target.base, &rest.files, &[])?);
         } else if let Some(tip) =
             work.merged_tip.as_ref().filter(|_| standing.is_open() && held.is_none())
@@ -86,14 +85,6 @@ impl Repository {
                 self.set_aside(&target.base_branch, Some(tip)).pop().map(|(_, name)| name);
         }
         Ok(standing)
-    }
-
-    /// Whether the user has taken a part of this version of the work, and has not corrected or squashed all of it.
-    pub(super) fn is_partly_taken(&self, target: &Target, work: &Work) -> bool {
-        self.can_merge
-            && target.held(&work.tree_id).is_none_or(|held| held.head == work.head)
-            && self.has_part(target, work)
-            && !self.is_taken(target, work, false).unwrap_or(true)
     }
 
     /// The tip of the base branch, if that has the work. Without a base that git can compare, a reply continues its branch.
