@@ -55,7 +55,8 @@ mod tests {
         let key = |column: &str, value| {
             RowKey::new(&[column.into()], &[column.into()], false).unwrap().of(&[value])
         };
-        for item in ["* Add  a b ", "12. [x] Add\n    a b", "[ ] Add\u{a0}a\n  - [x] b", "Add a b"]
+        for item in
+            ["* Add  a b ", "12. [x] Add\n    a b", "[\u{a0}] Add\u{a0}a\n  - [x] b", "Add a b"]
         {
             assert_eq!(key(LINE, item), key(LINE, "- [ ] Add a\r\n  - [ ] b"), "{item}");
         }

@@ -39,7 +39,7 @@ pub(crate) fn without_bullet(line: &str) -> &str {
     let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
     let bullets: &[&str] = if rest == line { &["-", "*", "+"] } else { &[".", ")"] };
     let text = after(rest, bullets).unwrap_or(line);
-    after(text, &["[ ]", "[]", "[x]", "[X]", "[-]"]).unwrap_or(text)
+    after(text, &["[ ]", "[\u{a0}]", "[]", "[x]", "[X]", "[-]"]).unwrap_or(text)
 }
 
 /// Whether a text begins with the ticked box of a Markdown item.
