@@ -81,7 +81,7 @@ impl Appended {
 
     /// Names the given rows that have no result, and were not queued again.
     pub fn warnings(&self) -> Vec<String> {
-        const RETRY: &str = "`leasehold retry TASK` runs one again, with --update-base on today's code, and after a prune so does changing its row";
+        const RETRY: &str = "`leasehold retry TASK` runs one again (add --update-base for today's commits); after a prune, change its row";
         let mut groups: BTreeMap<_, Vec<&TaskRef>> = BTreeMap::new();
         for row in &self.known {
             let group = match row.status {
