@@ -97,7 +97,7 @@ impl Queue {
     ) -> Result<Queued, Error> {
         let Some(asking) = self.asking(to, task.settings.reply_to(), new.key.as_ref()).await?
         else {
-            let rest = self.rest_warning(to).await?;
+            let rest = Box::pin(self.rest_warning(to)).await?;
             let mut queued = self.submit_reply(task, caller).await?;
             queued.warnings.extend(rest);
             return Ok(queued);

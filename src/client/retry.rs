@@ -267,7 +267,8 @@ impl Queue {
             }),
             began_at: self.shared.clock.now(),
         };
-        let done = self.retry_all(named, matched, &mut run).await;
+        // Each caller would copy this large future on its stack.
+        let done = Box::pin(self.retry_all(named, matched, &mut run)).await;
         self.release_renewed(&mut run).await;
         done?;
         run.report.settle();
@@ -467,10 +468,10 @@ impl Queue {
                 };
                 let changes = async |mut new: NewTask| {
                     match options.update_base {
-                        true => new = self.with_updated_base(new, origins).await?,
-                        false => {
-                            report.warnings.extend(base::old_base_warning(&new, origins).await)
-                        }
+                        true => new = Box::pin(self.with_updated_base(new, origins)).await?,
+                        false => report
+                            .warnings
+                            .extend(Box::pin(base::old_base_warning(&new, origins)).await),
                     }
                     new.settings.timeout = options.timeout.or(new.settings.timeout);
                     if resumes.is_some() {

@@ -748,7 +748,8 @@ impl ServerHandler for Mcp {
             CallToolResult::error(vec![ContentBlock::text(problem.detail)]).into()
         };
         let mcp = self.clone();
-        let call = async move { mcp.call(&request.name, arguments, &context, deadline).await };
+        let call =
+            async move { Box::pin(mcp.call(&request.name, arguments, &context, deadline)).await };
         Ok(deadline.call(is_read_only, call).await.unwrap_or_else(refused))
     }
 

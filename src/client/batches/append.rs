@@ -232,7 +232,7 @@ impl Queue {
     ) -> Result<Choice, Error> {
         let (name, given) = (batch.name_for_append()?, &batch.parameters);
         let mut similar = self.read(similar_batches(name.clone(), None)).await?;
-        let moved = self.follow_move(&mut similar, scope).await?;
+        let moved = Box::pin(self.follow_move(&mut similar, scope)).await?;
         let own = Vec::from_iter(self.preference().submitters.into_iter().flatten());
         let is_own = |it: &PlacedBatch| {
             own.is_empty() || own.iter().any(|own| own.matches(it.submitter.as_deref()))
