@@ -76,7 +76,7 @@ class _LocalQueue(Queue):
     def _running(self, *, is_current: bool) -> Server:
         with self._lock:
             server = self._server
-            # A read needs no current environment, but the directory decides what a name means.
+            # Reads can use an outdated environment, but names are resolved in the current directory.
             is_usable = Server.is_current if is_current else Server.is_here
             if server is None or not server.is_running() or not is_usable(server):
                 self._log_messages()

@@ -221,7 +221,7 @@ impl Queue {
     /// * Tasks that are given by id or name are all retried, or none is.
     /// * A status or a pattern selects only the latest retry of a task. Completed tasks need [`Selection::status`].
     /// * A batch selects its failures, and the tasks that were cancelled because of failures. Others need a status too.
-    /// * So does an agent's question, which a retry would only ask again.
+    /// * A batch or a pattern skips questions unless a status is given, since the agent would only ask again.
     /// * An unchanged task needs no allow-list here. The worker applies its own.
     ///
     /// # Errors
@@ -267,7 +267,7 @@ impl Queue {
             }),
             began_at: self.shared.clock.now(),
         };
-        // Each caller would copy this large future on its stack.
+        // Boxed because this future is large enough to overflow the stack in debug builds.
         let done = Box::pin(self.retry_all(named, matched, &mut run)).await;
         self.release_renewed(&mut run).await;
         done?;

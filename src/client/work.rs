@@ -142,7 +142,8 @@ impl Queue {
         Ok(ids.iter().flat_map(|id| turns.of(id)).cloned().collect())
     }
 
-    /// Finds those of the tasks that open work continues in a turn which is not among them. They hold its title and its cost.
+    /// Finds the tasks in `ids` that are earlier turns of open work with a turn outside `ids`. Removing them would lose the
+    /// title and the cost of that work.
     pub(super) async fn earlier_turns_of_open_work(
         &self,
         ids: &[String],

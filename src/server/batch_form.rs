@@ -63,7 +63,7 @@ impl BatchForm {
         })
     }
 
-    /// The name of the batch, if the form appends no rows. A list with nothing left to do is no mistake there.
+    /// Returns the batch's name if the request is an append without rows. That is valid: the list may have no open items.
     pub(crate) fn empty_append(text: &str) -> Option<String> {
         let form: serde_json::Value = serde_json::from_str(text).ok()?;
         let is_empty = |list: &serde_json::Value| list.as_array().is_some_and(Vec::is_empty);

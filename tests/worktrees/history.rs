@@ -275,7 +275,9 @@ fn the_rest_is_discarded_or_merged_beside_other_results_without_a_repair() {
             repo.sh("git checkout -q leasehold/x x a; git commit -qm own");
             assert_has(repo.problem("x"), "differs in junk;");
             let later = || repo.complete("y", &["--merge"], "touch y; echo added >>a");
-            (verb == "merge").then(later);
+            if verb == "merge" {
+                later();
+            }
             repo.run(&[verb, "x"]);
             repo.work();
             if verb == "discard" {

@@ -2,17 +2,16 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::Range;
-use std::path::Path;
 
 use super::NewBatch;
-use super::moved::Moved;
+use super::moved::{Moved, is_gone};
 use crate::client::{Queue, TaskRef};
 use crate::domain::batch::{BatchRefusal, MAX_BATCH_TASKS, Parameters, RowKey, loosely, task_name};
 use crate::domain::checkouts::{Checkouts, Home};
 use crate::domain::notation::excerpt;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
-use crate::domain::title::is_ticked;
+use crate::domain::title::has_ticked_box;
 use crate::domain::words::plural;
 use crate::error::Error;
 use crate::store::ops::{
@@ -40,7 +39,7 @@ pub struct Appended {
     pub repeated: usize,
     /// The earlier rows from which a new one differs only in notation, or in a column that the template does not use.
     pub lookalikes: Vec<TaskRef>,
-    /// The names of the new tasks whose rows are ticked items. Only the command line reads a list, and leaves those out.
+    /// The names of the new tasks whose rows are ticked off. The CLI skips such items in a list, but other clients may send them.
     ticked: Vec<String>,
     moved: Option<Moved>,
 }
@@ -202,13 +201,11 @@ impl Queue {
         let (similar, scope, mut done) =
             (self.read(similar).await?, self.scope_of(batch).await, Vec::new());
         // The project may have moved, and the items of a list are the same work under a reworded prompt.
-        let is_gone = |it: &PlacedBatch| {
-            it.home.as_ref().is_some_and(|home| !Path::new(home.path()).exists())
-        };
+        let may_have_moved = |it: &PlacedBatch| it.home.as_ref().is_some_and(is_gone);
         let is_same = |it: &PlacedBatch| {
             it.row.id != id
                 && (batch.has_template_of(&it.row) || columns == ["line"])
-                && (is_in(it, &scope) || self.url().file().is_some() && is_gone(it))
+                && (is_in(it, &scope) || self.url().file().is_some() && may_have_moved(it))
         };
         for PlacedBatch { row, .. } in similar.into_iter().filter(is_same).take(MAX_COMPARED) {
             let Some(key) = RowKey::new(columns, &columns_of(&row), true) else { continue };
@@ -284,7 +281,7 @@ impl Queue {
         }
         appended.added = offset + 1..total + 1;
         for (place, number) in places.iter().zip(appended.added.clone()) {
-            if given.row(*place).into_iter().any(is_ticked) {
+            if given.row(*place).into_iter().any(has_ticked_box) {
                 appended.ticked.push(task_name(&appended.name, number));
             }
         }

@@ -9,7 +9,7 @@ use crate::domain::describe::quoted;
 use crate::error::Error;
 use crate::store::ops::{PlacedBatch, batch_members};
 
-/// Commits have whole seconds, and may come from a host with another clock.
+/// Allows for commits from a host whose clock is behind, in seconds.
 const CLOCK_MARGIN: f64 = 86_400.0;
 
 #[derive(Debug, Clone)]
@@ -27,15 +27,19 @@ impl Moved {
     }
 }
 
+pub(super) fn is_gone(home: &Home) -> bool {
+    !Path::new(home.path()).exists()
+}
+
 impl Queue {
-    /// Places in `scope` those of the batches whose project has moved there. Nothing is stored.
+    /// Updates the home of each batch whose project has moved to `scope`. The store is not changed.
     pub(super) async fn follow_move(
         &self,
         batches: &mut [PlacedBatch],
         scope: &Checkouts,
     ) -> Result<Option<Moved>, Error> {
-        let is_gone = |home: &Home| scope.excludes(home) && !Path::new(home.path()).exists();
-        let lost = batches.iter_mut().filter(|it| it.home.as_ref().is_some_and(is_gone));
+        let is_lost = |home: &Home| scope.excludes(home) && is_gone(home);
+        let lost = batches.iter_mut().filter(|it| it.home.as_ref().is_some_and(is_lost));
         let lost = Vec::from_iter(lost);
         let Some(first) = lost.iter().map(|it| it.row.created_at).reduce(f64::min) else {
             return Ok(None);

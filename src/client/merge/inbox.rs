@@ -77,7 +77,7 @@ impl Queue {
         Ok(merges)
     }
 
-    /// Warns if a reply will start from the base, without the part of the work that the user has not taken.
+    /// Warns that a reply to partly taken work will drop the rest.
     pub(in crate::client) async fn rest_warning(
         &self,
         task: &Run,

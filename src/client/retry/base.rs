@@ -7,8 +7,8 @@ use crate::client::{NewTask, Queue};
 use crate::domain::worktree::Origin;
 use crate::error::Error;
 
-/// The old origin of a task, and a copy that starts from the tip of that branch. A reply or a task with a base task has
-/// another start.
+/// Returns the task's origin, and a copy of the task that starts from the tip of that branch. `None` for replies and tasks with
+/// a base task, which start from other work.
 fn from_tip(task: &NewTask) -> Option<(Origin, NewTask)> {
     let tree = task.settings.worktree.as_ref().filter(|tree| tree.base_task.is_none())?;
     let old = tree.origin.clone().filter(|_| task.settings.reply_to().is_none())?;
@@ -31,7 +31,7 @@ impl Queue {
     }
 }
 
-/// Warns if an agent would work without the new commits of its base, which may have mended the cause of its failure.
+/// Warns if an agent's retry lacks new commits of its base branch, which may contain the fix that it needs.
 pub(super) async fn old_base_warning(task: &NewTask, origins: &mut Origins) -> Option<String> {
     task.settings.agent.as_ref()?;
     let (Origin { name, commit, .. }, new) = from_tip(task)?;

@@ -28,7 +28,7 @@ impl RowKey {
     }
 }
 
-/// A plain line may be the name of a file, so only a Markdown item loses its spacing and the encoding of its accents.
+/// Normalizes whitespace and Unicode in a Markdown item. A plain line is only trimmed, since it may be a file name.
 fn words_of(value: &str) -> String {
     if without_bullet(value) == value.trim() {
         return value.trim().to_owned();

@@ -45,7 +45,7 @@ impl Checkouts {
         }
     }
 
-    /// Whether a reader who is in no repository, such as that of a page or a notification, gets branches of several.
+    /// Whether branch names need their repository: `roots` has several, and there is no current one, as in a notification.
     pub fn is_ambiguous<'a>(&self, mut roots: impl Iterator<Item = &'a String>) -> bool {
         self.0.is_empty() && roots.next().is_some_and(|first| roots.any(|root| root != first))
     }

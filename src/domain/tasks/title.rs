@@ -43,7 +43,7 @@ pub(crate) fn without_bullet(line: &str) -> &str {
 }
 
 /// Whether a text begins with the ticked box of a Markdown item.
-pub(crate) fn is_ticked(text: &str) -> bool {
+pub(crate) fn has_ticked_box(text: &str) -> bool {
     let marks = text.trim().strip_suffix(without_bullet(text));
     marks.is_some_and(|marks| marks.contains(['x', 'X']))
 }

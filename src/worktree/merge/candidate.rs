@@ -99,7 +99,7 @@ impl Repository {
             return Ok(None);
         }
         let Combined { merged, has_history, brought } = match rest {
-            // The part that the base has could conflict with later results beside it.
+            // Apply only the rest. The part that is already in the base could conflict with later results.
             Some(rest) => Combined {
                 merged: self.merge(Some(&target.base), [&start, &rest.files])?,
                 has_history: false,

@@ -15,8 +15,8 @@ const MAX_SQUASHES: usize = 20;
 #[derive(Clone, Copy, PartialEq)]
 enum Fidelity {
     Intact,
-    /// All but one line or a tenth, and nothing else that would still apply. Only for work that the merged branch has offered,
-    /// which its user may correct while taking it.
+    /// One line or a tenth of the lines may differ, but no hunk may be missing. This allows for small fixes in a squash, and
+    /// applies only to work that was in the merged branch.
     Corrected,
 }
 
@@ -84,7 +84,7 @@ impl Repository {
             || self.has_corrected(tip, &self.last_entries(work)))
     }
 
-    /// Whether `tip` has got nearly all of each of these commits of a merged branch.
+    /// Whether `tip` has each of these commits of a merged branch, apart from small corrections.
     fn has_corrected(&self, tip: &str, entries: &[Entry]) -> bool {
         !entries.is_empty()
             && entries.iter().all(|Entry { change: [before, after], .. }| {
@@ -189,7 +189,7 @@ impl Repository {
         let all = files.iter().filter(|_| fidelity == Fidelity::Corrected).map(lines);
         let (kept, added) =
             all.fold((0, 0), |(kept, added), it| (kept + it.kept, added + it.added));
-        // Two tests may share all but their name and their assertion.
+        // Keep this strict: two unrelated tests may differ only in their name and one assertion.
         Ok(kept >= 4 && added - kept <= (added / 10).max(1))
     }
 

@@ -1,13 +1,13 @@
-//! The lines of a patch without their places, for finding a change in another one.
+//! Compares patches as sets of lines, ignoring their order and position.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use crate::worktree::disposable::LOCK_FILES;
 
-/// Lines become arguments of `git grep`.
+/// Longer lines are truncated, since they are passed to `git grep` as arguments.
 const MAX_LINE_CHARS: usize = 120;
 
-/// The added and the removed lines of each file, with their sign, by the header of its patch.
+/// Maps each file's `diff --git` header to its changed lines, which keep their `+` or `-`.
 #[derive(Clone, Default)]
 pub(super) struct Edits(HashMap<String, HashSet<String>>);
 
@@ -28,8 +28,8 @@ impl Edits {
         edits
     }
 
-    /// Leaves out what anybody's change may have: the entries of a lock file, and the old version of an edited line.
-    pub fn telling(mut self) -> Edits {
+    /// Drops lock files, and the removed lines of files that also gain lines. Unrelated changes often share those.
+    pub fn distinctive(mut self) -> Edits {
         self.0.retain(|name, _| !LOCK_FILES.iter().any(|file| name.ends_with(file)));
         for lines in self.0.values_mut().filter(|it| it.iter().any(|line| line.starts_with('+'))) {
             lines.retain(|line| line.starts_with('+'));
@@ -37,7 +37,7 @@ impl Edits {
         self
     }
 
-    /// The added lines of each file that `other` has nearly whole, under any name.
+    /// Finds files that `other` has copied or renamed: one of its files adds at least 80% of the same lines. Returns those lines.
     fn copied_to<'a>(&'a self, other: &'a Edits) -> Vec<&'a String> {
         let mut copied = Vec::new();
         for (own, lines) in
@@ -51,15 +51,16 @@ impl Edits {
         copied
     }
 
-    /// The lines that `other` has in the same file.
+    /// The lines that both patches change in the same file.
     fn shared_with<'a>(&'a self, other: &'a Edits) -> Vec<&'a String> {
         let shared =
             self.0.iter().filter_map(|(name, own)| Some(own.intersection(other.0.get(name)?)));
         shared.flatten().collect()
     }
 
-    /// A result that conflicts leaves the merged branch in any case, so a weaker trace is enough there.
-    pub fn has_trace_in(&self, other: &Edits, conflicts: impl Fn() -> bool) -> bool {
+    /// Whether `other` overlaps enough to be a partial copy. The threshold is lower if they conflict, because the result has to
+    /// leave the merged branch anyway.
+    pub fn overlaps(&self, other: &Edits, conflicts: impl Fn() -> bool) -> bool {
         let total: usize = self.0.values().map(HashSet::len).sum();
         let shared = self.shared_with(other).len();
         2 * shared > total
@@ -71,7 +72,7 @@ impl Edits {
         self.0.values().flatten()
     }
 
-    /// The texts of the added lines that count as a trace in `other`, sorted.
+    /// The added lines that overlap with `other`, without their `+`.
     pub fn additions_in<'a>(&'a self, other: &'a Edits) -> BTreeSet<&'a str> {
         let found = self.copied_to(other).into_iter().chain(self.shared_with(other));
         found.filter_map(|line| line.strip_prefix('+')).collect()

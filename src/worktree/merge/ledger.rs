@@ -44,7 +44,7 @@ pub(super) struct Entry {
     /// The commit with its trailer, unless that was lost.
     pub commit: Option<String>,
     pub is_unchecked: bool,
-    /// Whether a release before 0.8.0 has made its commit.
+    /// Whether a release before 0.8.0 created the commit.
     pub is_legacy: bool,
 }
 
@@ -219,7 +219,7 @@ impl Repository {
         entries
     }
 
-    /// All entries of that branch since the work began.
+    /// As [`Repository::last_entries`], including the entries of other work.
     pub(super) fn last_offered(&self, Work { merged_tip, base, .. }: &Work) -> Vec<Entry> {
         let log = merged_tip
             .as_ref()
@@ -256,7 +256,7 @@ impl Repository {
             .collect())
     }
 
-    /// Whether a merged branch has content only in a merge commit, as earlier releases left their repairs.
+    /// Whether the merged branch has a repair from before 0.8.0. Those exist only in merge commits, which a rebase drops.
     pub(super) fn has_legacy_repair(&self, target: &Target) -> bool {
         let legacy = target.entries.iter().filter(|entry| entry.is_legacy);
         legacy
@@ -306,7 +306,7 @@ impl Repository {
         Ok((self.checked(target)?, stat, warning))
     }
 
-    /// The ids of the tasks that have a commit on any reference, since this Unix time.
+    /// The task ids in the trailers of all commits since this Unix time, on any branch.
     pub(crate) fn committed_tasks(&self, since: f64) -> Result<HashSet<String>> {
         let (since, grep) = (format!("--max-age={since:.0}"), format!("--grep={TASK_TRAILER}"));
         let log = self.ask(&["log", "--all", "--format=%B", &since, &grep, "--"])?;

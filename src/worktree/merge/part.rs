@@ -1,8 +1,8 @@
-//! Notices that the user has taken a part of a result by hand, or another version of it.
+//! Detects results that the user has applied by hand, in part or with large edits.
 //!
-//! Such a squash has neither our trailers nor the whole change. Its trace is in the lines that only the result had. Whether the
-//! rest was rejected or postponed is unknown, so it is merged only on request. A small part goes unnoticed, since independent work
-//! shares a few lines too: the result then stays on offer.
+//! Such a commit has no trailers and does not match the result's diff, so we look for lines that only the result had. We cannot tell
+//! whether the user rejected the rest or postponed it, so it is merged only on request. A few matching lines are not enough, because
+//! unrelated work shares some too. In that case the result stays in the merged branch.
 
 use std::collections::HashSet;
 use std::rc::Rc;
@@ -13,14 +13,14 @@ use super::repository::{Merged, Repository};
 use crate::domain::merge::Work;
 use crate::worktree::Result;
 
-/// How much of the newest commits of a base is read.
+/// Limits on how much of the base branch's recent history is read.
 const MAX_COMMITS: &str = "--max-count=200";
 const MAX_PATCH_BYTES: usize = 8 << 20;
-/// How many lines one `git grep` gets.
+/// The maximum number of patterns for `git grep`.
 const MAX_SEARCHED: usize = 200;
 
 impl Repository {
-    /// Whether the user has taken a part of this version of the work, and has not corrected or squashed all of it.
+    /// Whether the base has a part of this version of the work, but not enough to count as taken.
     pub(super) fn is_partly_taken(&self, target: &Target, work: &Work) -> bool {
         self.can_merge
             && target.held(&work.tree_id).is_none_or(|held| held.head == work.head)
@@ -28,14 +28,14 @@ impl Repository {
             && !self.is_taken(target, work, false).unwrap_or(true)
     }
 
-    /// The base with the rest of the work, if the user has taken a part.
+    /// Merges the rest of partly taken work into the base. `None` for other work.
     pub(super) fn rest(&self, target: &Target, work: &Work) -> Result<Option<Merged>> {
         let apply =
             || self.merge(Some(&self.remainder(target, work).base), [&target.base, &work.head]);
         self.is_partly_taken(target, work).then(apply).transpose()
     }
 
-    /// Whether the base has got lines of the work since a merged branch offered it, but no commit with all of it.
+    /// Whether commits that the merged branch has not yet taken in overlap with the work, without containing all of it.
     pub(super) fn has_part(&self, target: &Target, work: &Work) -> bool {
         let (tip, offered) = match target.held(&work.tree_id) {
             Some(_) => (&target.tip, target.entries.clone()),
@@ -46,22 +46,27 @@ impl Repository {
         let Some(fork) = fork.filter(|fork| **fork != **base) else { return false };
         let (own, others): (Vec<_>, Vec<_>) =
             offered.iter().partition(|entry| entry.work.tree_id == work.tree_id);
-        own.iter().any(|entry| self.has_trace([&fork, base], entry, &others).unwrap_or(false))
+        own.iter().any(|entry| self.has_overlap([&fork, base], entry, &others).unwrap_or(false))
     }
 
-    fn has_trace(&self, [fork, base]: [&str; 2], entry: &Entry, others: &[&Entry]) -> Result<bool> {
+    fn has_overlap(
+        &self,
+        [fork, base]: [&str; 2],
+        entry: &Entry,
+        others: &[&Entry],
+    ) -> Result<bool> {
         let edits_of =
             |Entry { change: [before, after], .. }: &Entry| self.edits(&["diff", before, after]);
         let ([before, after], mut own) =
-            (&entry.change, Edits::clone(&*edits_of(entry)?).telling());
-        // Commit by commit, so that a later revert hides nothing.
+            (&entry.change, Edits::clone(&*edits_of(entry)?).distinctive());
+        // Read each commit rather than the net diff, which would miss lines that were reverted later.
         let range = format!("{fork}..{base}");
         let gained = self.edits(&["log", "--first-parent", "--format=", MAX_COMMITS, &range])?;
         let conflicts = || self.apply(base, before, after).is_ok_and(|it| !it.is_clean);
-        if !own.has_trace_in(&gained, conflicts) || self.holds(base, Some(before), after)? {
+        if !own.overlaps(&gained, conflicts) || self.holds(base, Some(before), after)? {
             return Ok(false);
         }
-        // The base may have these from another result, or from its own files, like the header of a license.
+        // Ignore lines that could have come from another result or an existing file, such as a license header.
         let mut common = HashSet::new();
         for other in others {
             common.extend(edits_of(other)?.lines().cloned());
@@ -74,10 +79,10 @@ impl Repository {
             common.extend(known.lines().map(|text| format!("+{text}")));
         }
         own.remove(&common);
-        Ok(own.has_trace_in(&gained, conflicts))
+        Ok(own.overlaps(&gained, conflicts))
     }
 
-    /// The results of one night need the same patches, so each is read once.
+    /// Parses the patch that a git command prints. Cached, because many results need the same one.
     fn edits(&self, command: &[&str]) -> Result<Rc<Edits>> {
         let key = command.join(" ");
         if let Some(known) = self.edits.borrow().get(&key) {

@@ -25,7 +25,7 @@ impl Repository {
                 false => Verdict::Done(format!("not in {name}")),
             }));
         };
-        // A revert could conflict with later results that the user has taken too. Taking in the base drops them all.
+        // Rebuild on the base instead of reverting, which could conflict with later results that the user has also taken.
         if self.is_partly_taken(target, work) {
             candidate.advice = self.way_through(target, work, None)?;
             match self.with_base(target)? {
@@ -71,7 +71,7 @@ impl Repository {
         Ok(merged)
     }
 
-    /// What a change adds to the base as `tip` has taken it in. A revert must leave the lines that the user has committed too.
+    /// Merges the base into both sides of a change, so that reverting it keeps the lines that the user has also committed.
     fn beyond_base(&self, target: &Target, tip: &str, change: [&String; 2]) -> Result<[String; 2]> {
         let (base, [before, after]) = (fork_point(&self.git, &target.base, tip)?, change);
         let with_base = |side: &str| {

@@ -20,7 +20,7 @@ pub(crate) struct Standing {
     pub conflict: Option<String>,
     /// Whether the user has taken open work, and reverted it.
     pub is_reverted: bool,
-    /// If the user has taken only a part of open work, or another version, the files in which the base differs from it.
+    /// For partly taken work, the files that merging the rest would change.
     pub rest: Option<BTreeSet<String>>,
     /// Whether its branch has moved since its task ended.
     pub is_extended: bool,
@@ -58,7 +58,7 @@ impl Repository {
         let may_be_taken = has_branch || (is_recent || held.is_some()) && self.has(&work.head)?;
         let is_taken = may_be_taken && self.is_taken(target, &work, false)?;
         let rest = if may_be_taken && !is_taken { self.rest(target, &work)? } else { None };
-        // The next merge drops it.
+        // Partly taken work does not count as merged, since the next merge drops it from the branch.
         let held = held.filter(|_| rest.is_none());
         let state = if is_taken {
             ResultState::Taken
@@ -89,7 +89,8 @@ impl Repository {
 
     /// The tip of the base branch, if that has the work. Without a base that git can compare, a reply continues its branch.
     ///
-    /// A reply also leaves behind what the user has left out or reverted. A repair does not, since the user has asked for that.
+    /// A reply also starts from the base if the user took only a part, or reverted the work. A repair does not, because the user
+    /// has asked to merge that work.
     fn tip_with(&self, base_branch: &str, work: &Work, is_repair: bool) -> Option<String> {
         let target = self.target(base_branch).ok()?;
         let was_reverted = || {
