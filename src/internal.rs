@@ -1,4 +1,7 @@
 //! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
 
+pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::why::limits::of_limits;
+pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
+pub use crate::worktree::{Proposal, checks_directory};

@@ -54,6 +54,7 @@ pub mod guardian;
 pub mod ids;
 #[doc(hidden)]
 pub mod internal;
+mod isolation;
 #[doc(hidden)]
 pub mod launch;
 #[doc(hidden)]

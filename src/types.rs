@@ -14,6 +14,7 @@ pub use crate::{
         gpus::{Gpu, GpuProcess, GpuState, Gpus, IgnoredProcesses, SetAside, WorkerGpus},
         host_name::{HostName, InvalidHostName},
         idempotency_key::{IdempotencyKey, InvalidKey},
+        isolation::Isolation,
         json::{Map, Number, Value},
         limit::Limit,
         missed::{MissedCause, MissedRuns},

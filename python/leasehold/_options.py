@@ -57,6 +57,8 @@ class _Changeable(ReplyFields, _AddressSpace, total=False):
     on_host: str | None
     no_prepare: bool | None
     squash: bool | None
+    isolate: bool | str | None
+    parallel_checks: int | None
     timeout: Duration | None
     idle_timeout: Duration | None
     grace: Duration | None

@@ -44,6 +44,7 @@ use crate::execution::{
 };
 use crate::gpus::Assignment;
 use crate::guardian::Guardian;
+use crate::guardian::TaskDir;
 use crate::off_thread::off_thread;
 use crate::process::BootTime;
 use crate::store::ops::{AttemptEnd, Outcome, StoredTask};
@@ -286,7 +287,11 @@ impl Task {
             let (state, attempt) = (Arc::clone(&self.state.services), self.attempt.clone());
             let look = move || {
                 let has_progressed = state.find(&attempt)?.has_progressed(&mut written).ok()?;
-                Some((has_progressed, written))
+                let mut directories = state
+                    .slots
+                    .iter()
+                    .filter_map(|slot| TaskDir::of(slot.path(), &attempt.task_id));
+                Some((has_progressed || directories.any(|it| it.is_excused()), written))
             };
             let last = off_thread(look).await.ok().flatten();
             written = last.map_or(written, |(_, written)| written);

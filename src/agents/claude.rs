@@ -1,6 +1,6 @@
 //! Claude Code, with `-p --output-format stream-json --verbose`.
 
-mod settings;
+pub(super) mod settings;
 
 use serde_json::Value;
 

@@ -3,6 +3,7 @@
 use super::{Agent, Surroundings, owned};
 use crate::domain::agent_options::AgentOptions;
 use crate::domain::harmless::cut;
+use crate::domain::isolation::Isolation;
 use crate::domain::network::Network;
 use crate::domain::secret::masked;
 use crate::domain::settings::TaskSettings;
@@ -29,6 +30,8 @@ pub struct Briefing {
     pub(crate) check_output: Option<String>,
     /// The command line of the check.
     pub(crate) check: Option<String>,
+    /// Whether the check runs without the network.
+    pub(crate) is_check_offline: bool,
     pub(crate) network: Network,
     pub(crate) has_worktree: bool,
     /// Whether that tree gets the dependencies of the checkout.
@@ -45,6 +48,7 @@ impl Briefing {
             options: settings.agent.clone().unwrap_or_default(),
             has_idle_timeout: settings.idle_timeout.is_some(),
             check: settings.check_line().map(|line| cut(&masked(&line), MAX_CHECK)),
+            is_check_offline: settings.isolation() == Isolation::Full,
             network: settings.network(),
             has_worktree: settings.worktree.is_some(),
             is_prepared: settings.worktree.is_some() && !settings.options().no_prepare,
@@ -53,7 +57,7 @@ impl Briefing {
     }
 
     /// The same with the environment of this process.
-    fn here(settings: &TaskSettings) -> Briefing {
+    pub(crate) fn here(settings: &TaskSettings) -> Briefing {
         let variable =
             |name: &str| settings.env.get(name).map(Into::into).or_else(|| std::env::var_os(name));
         Briefing {

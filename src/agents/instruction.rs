@@ -54,7 +54,8 @@ impl Briefing {
             format!("Your commands can reach {reach}. Install any dependency that this branch adds, also if you did so in an earlier turn.")
         });
         let check = self.check.iter().map(|check| {
-            format!("After you end, this check must pass: `{check}`. Do not remove or skip tests, or weaken the check, to make it pass.")
+            let place = if self.is_check_offline { ", without the network" } else { "" };
+            format!("After you end, this check must pass{place}: `{check}`. Do not remove or skip tests, or weaken the check, to make it pass.")
         });
         check.chain(network).collect()
     }

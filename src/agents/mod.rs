@@ -23,6 +23,7 @@ mod verdict;
 use regex_lite::Regex;
 use serde_json::Value;
 
+pub(crate) use claude::settings::may_share_proc;
 pub use command::Briefing;
 pub use command::MAX_PROMPT_ARGUMENT;
 pub(crate) use event::is_session;
@@ -140,16 +141,20 @@ impl Agent {
         &self,
         path: Option<&std::ffi::OsStr>,
     ) -> Option<(String, &'static str)> {
-        let (why, advice) = self.sandbox.problem(path)?;
+        let here = Surroundings { path: path.map(Into::into), ..Surroundings::own() };
+        let (why, advice) = self.sandbox.problem(&here)?;
         Some((format!("the sandbox of {} is unavailable ({why})", self.title), advice))
     }
 
     /// Why the sandbox is installed, but fails every command. The agent does not report that. This blocks.
-    pub(crate) fn sandbox_fault(&self, path: Option<&std::ffi::OsStr>) -> Option<String> {
-        self.sandbox
-            .problem(path)
-            .filter(|(_, advice)| *advice == sandbox::REPAIR)
-            .map(|(why, _)| why)
+    pub(crate) fn sandbox_fault(&self, here: &Surroundings) -> Option<String> {
+        let problem = self.sandbox.problem(here);
+        problem.filter(|(_, advice)| *advice == sandbox::REPAIR).map(|(why, _)| why)
+    }
+
+    /// Whether its sandbox starts. This blocks.
+    pub(crate) fn has_sandbox(&self, here: &Surroundings) -> bool {
+        self.sandbox.problem(here).is_none()
     }
 }
 

@@ -1,8 +1,9 @@
 //! Checks whether the sandbox of an agent can work on this machine.
 
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::process::{Command, Stdio};
 
+use super::{Surroundings, may_share_proc};
 use crate::domain::settings::TaskSettings;
 use crate::process::program::find;
 use crate::process::search_path::absolute_only;
@@ -39,14 +40,14 @@ const PROBES: [(&str, &[&str]); 2] = [
 
 impl Sandbox {
     /// If the sandbox is unavailable, returns the cause and a fix.
-    pub fn problem(&self, path: Option<&OsStr>) -> Option<(String, &'static str)> {
+    pub fn problem(&self, here: &Surroundings) -> Option<(String, &'static str)> {
         let Sandbox::Bubblewrap(programs, mounts) = self else {
             return Some((
                 "it needs a container".into(),
                 "use full access if the agent must run commands",
             ));
         };
-        let path = absolute_only(path);
+        let path = absolute_only(here.path.as_deref());
         let found = |program: &str| find(program.as_ref(), Some(&path), None).ok();
         let missing: Vec<&str> =
             programs.iter().copied().filter(|program| found(program).is_none()).collect();
@@ -60,7 +61,7 @@ impl Sandbox {
             PROBES.iter().find_map(|(name, arguments)| Some((found(name)?, *arguments)))?;
         let why = match Command::new(probe)
             .args(arguments)
-            .args(*mounts)
+            .args(mounts.iter().filter(|_| !may_share_proc(here)))
             .args(["/bin/sh", "-c", ":"])
             .stdin(Stdio::null())
             .output()

@@ -23,6 +23,10 @@ pub(crate) struct Surroundings {
     pub claude_home: Option<PathBuf>,
     /// Where a script for its shell can be written. Absent if the user has one.
     pub scripts: Option<PathBuf>,
+    /// The worker's. Absent without guardians.
+    pub state_dir: Option<PathBuf>,
+    /// The `PATH` in which the programs of a sandbox are looked up.
+    pub path: Option<OsString>,
 }
 
 impl Surroundings {
@@ -44,6 +48,16 @@ impl Surroundings {
                 .into_iter()
                 .collect(),
             ..Surroundings::default()
+        }
+    }
+
+    /// Those of this process.
+    pub fn own() -> Surroundings {
+        let (directory, path) =
+            (std::env::current_dir().unwrap_or_default(), std::env::var_os("PATH"));
+        Surroundings {
+            path,
+            ..Surroundings::new(directory.to_str(), &|name| std::env::var_os(name))
         }
     }
 

@@ -7,6 +7,7 @@ use super::{Agent, Summary};
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::ending::{Ending, Execution, storable};
 use crate::domain::markdown::prose;
+use crate::domain::network::Network;
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
 use crate::domain::words::shortened_to_bytes;
@@ -153,6 +154,10 @@ impl Circumstances<'_> {
         let mut denied = self.denied_before;
         denied.retain(|tool| !summary.denied().contains(tool));
         denied.extend_from_slice(summary.denied());
+        // The sandbox blocks an unlisted host for a command too, and that needs no attention.
+        if matches!(self.settings.network(), Network::Hosts(_)) {
+            denied.retain(|tool| tool != "WebFetch");
+        }
         if let Some(tool) = denied.iter_mut().find(|tool| *tool == "Bash") {
             tool.extend(summary.denied_commands.iter().map(|command| format!(" `{command}`")));
         }

@@ -243,6 +243,7 @@ fn parse() -> Result<Option<Cli>, Failure> {
 fn read(command: &Command, words: &[String]) -> Result<Cli, Failure> {
     let for_agent = schedule::with_agent(command, words);
     let command = for_agent.as_ref().unwrap_or(command);
+    let words = &args::isolation::with_level_joined(command, words);
     let parsed = input::arguments::parse(command, words);
     parsed.and_then(|(matches, _)| Cli::from_arg_matches(&matches)).map_err(|error| {
         match error.use_stderr() {

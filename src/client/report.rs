@@ -327,7 +327,7 @@ impl Queue {
             facts.answer = facts.answer.map(|answer| mask.text(&answer));
             let mut tree = worktrees.get(entry.map_or(&id, |it| &it.stored.tree.task_id)).cloned();
             tree.iter_mut().zip(entry).for_each(|(tree, entry)| tree.stat = entry.stored.tree.stat);
-            let task = ReportedTask {
+            let mut task = ReportedTask {
                 name: labels.0.get(&id).and_then(|summary| summary.name.clone()),
                 label: labels.of(&id),
                 host: labels.0.get(&id).and_then(|summary| summary.host.clone()),
@@ -335,9 +335,9 @@ impl Queue {
                 title: labels.0.get(&id).and_then(|summary| summary.title.clone()),
                 total_cost: labels.0.get(&id).and_then(|summary| summary.total_cost),
                 worktree: tree.as_ref().map(ReportedBranch::from),
-                result: entry.map(|entry| entry.result.clone()),
                 ..ReportedTask::of(&mask.task(task), facts)
             };
+            task.set_result(entry.map(|entry| entry.result.clone()));
             match list {
                 List::Failures(index) => report.batches[index].failures.push(task),
                 List::Of(Section::Attention) => report.attention.push(task),

@@ -30,7 +30,8 @@ pub use tasks::{
     status, submitter, task, transition, workflow, worktree,
 };
 pub(crate) use tasks::{
-    agent_outcome, checkouts, grounds, merge, moves, network, options, remote, title,
+    agent_outcome, checkouts, diagnosis, grounds, isolation, merge, moves, network, options,
+    remote, title,
 };
 pub(crate) use text::quote::quoted;
 pub use text::{

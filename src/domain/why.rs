@@ -547,6 +547,10 @@ impl Findings {
             Some(_) if why.is_some() => {
                 format!("it {}: {}", view.status_phrase(), why.unwrap_or_default())
             }
+            Some(0) if view.status == Status::Failed => {
+                "it failed although its own process succeeded; run `leasehold show` for the reason"
+                    .into()
+            }
             Some(code) if view.status == Status::Failed => {
                 format!(
                     "it failed with exit code {code}; run `leasehold show` for its host and last output"

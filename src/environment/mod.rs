@@ -13,6 +13,7 @@ use std::ffi::{OsStr, OsString};
 use sha2::{Digest, Sha256};
 
 pub use names::is_well_known;
+pub(crate) use names::{is_agents_key, is_services_key};
 #[doc(hidden)]
 pub use redirects::undo_redirects;
 pub use snapshot::Snapshot;

@@ -144,6 +144,17 @@ pub fn is_well_known(name: &OsStr) -> bool {
     of_providers.chain([WELL_KNOWN]).any(|names| matches(names, name))
 }
 
+/// Whether a variable holds the key of a coding agent's account.
+pub(crate) fn is_agents_key(name: &OsStr) -> bool {
+    AGENTS.iter().any(|agent| matches(agent.provider.keys, name))
+}
+
+/// Whether it holds the key of a cloud or a code host. The password of a database does not count, since tests need it.
+pub(crate) fn is_services_key(name: &OsStr) -> bool {
+    SERVICES.iter().any(|service| matches(service.keys, name))
+        && !matches(&["PGPASSWORD", "MYSQL_PWD"], name)
+}
+
 pub(super) fn looks_secret(name: &OsStr, value: &OsStr) -> bool {
     let (upper, value) = (name.to_string_lossy().to_ascii_uppercase(), value.to_string_lossy());
     // The path of a file with credentials says which account is meant, and is no secret itself.
@@ -154,7 +165,7 @@ pub(super) fn looks_secret(name: &OsStr, value: &OsStr) -> bool {
         || is_secret(&upper)
         || matches(SECRET_NAMES, name)
         || SERVICES.iter().any(|service| matches(service.keys, name))
-        || AGENTS.iter().any(|agent| matches(agent.provider.keys, name));
+        || is_agents_key(name);
     has_secret_name && !value.is_empty()
         || value.to_ascii_lowercase().contains("password=")
         || value.contains("://") && value.contains(['@', '=']) && masked(&value) != value

@@ -25,7 +25,7 @@ use crate::launch::paths::responsive;
 use crate::launch::{AttemptWords, LaunchSettings, failure, is_state_url};
 use crate::off_thread::off_thread;
 use crate::process::{Inherit, ProbeError, Probes, TaskCommand, TaskIdentity, is_withheld};
-use crate::runner::script::{needs_runner, runner_command, two_inputs};
+use crate::runner::script::{check_isolation, needs_runner, runner_command, two_inputs};
 use crate::store::StoreUrl;
 use crate::studio::{RecordedCommand, wrap};
 use crate::worktree::{data_directory, is_repository_variable};
@@ -67,6 +67,7 @@ pub(super) async fn prepare(
         let make = move || {
             let command = commands.recorded(&start.settings).and_then(|recorded| {
                 let command = commands.command_for(&mut start, recorded.as_ref(), allowed)?;
+                check_isolation(&start).map_err(LaunchFailure::Unprepared)?;
                 let command = commands.with_environment(command, &start.settings, recorded)?;
                 Ok::<_, LaunchFailure>(commands.confined(command, &start.settings))
             });
@@ -183,11 +184,14 @@ impl Commands {
         words
     }
 
-    /// Finds out what the flags of an agent with an access level depend on.
+    /// Finds out what the flags of an agent with an access level, and the isolation of a check, depend on.
     fn surroundings(&self, start: &TaskStart) -> Option<Surroundings> {
         let TaskStart { task, settings, .. } = start;
-        let access = settings.access()?;
-        let agent = self.settings.adapters.agent_of(&task.action_kind, &task.action_args)?;
+        let access = settings.access();
+        if access.is_none() && !needs_runner(&task.action_kind, settings) {
+            return None;
+        }
+        let agent = self.settings.adapters.agent_of(&task.action_kind, &task.action_args);
         let saved = settings
             .snapshot
             .as_ref()
@@ -199,12 +203,12 @@ impl Commands {
                 .or_else(|| std::env::var_os(name))
         };
         let mut here = Surroundings::new(start.program_directory(), &variable);
-        let path = probe_path(settings, self.is_permitted(settings));
+        here.path = probe_path(settings, self.is_permitted(settings));
         here.has_sandbox =
-            access == Access::Edit && agent.sandbox_problem(path.as_deref()).is_none();
+            access == Some(Access::Edit) && agent.is_some_and(|it| it.has_sandbox(&here));
         if let Some(tree) = start.worktree.as_ref().filter(|_| !settings.options().no_prepare) {
             // From a package of a workspace, tools write to the root.
-            let is_below = access == Access::Edit
+            let is_below = access == Some(Access::Edit)
                 && settings.cwd.as_ref().is_some_and(|cwd| tree.path != Path::new(cwd));
             here.directories.extend(
                 is_below.then(|| tree.path.clone()).into_iter().chain([data_directory(&tree.path)]),
@@ -216,6 +220,7 @@ impl Commands {
         let state_dir = slots.and_then(Path::parent);
         here.hide(state_dir, self.runner_store.as_ref(), settings);
         here.scripts = state_dir.filter(|_| variable("CLAUDE_ENV_FILE").is_none()).map(Into::into);
+        here.state_dir = state_dir.and_then(|path| path.canonicalize().ok());
         Some(here)
     }
 

@@ -1,10 +1,11 @@
-//! A check that a merge runs for one of the merged tasks.
+//! The check of a task, as that task runs it and as each later merge does.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
 use crate::domain::contract::Check;
+use crate::domain::isolation::Isolation;
 use crate::domain::settings::TaskSettings;
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -28,6 +29,33 @@ pub(crate) struct Place {
     pub is_prepared: bool,
     /// The variables from the parameters of a batch, and harmless settings. Other values are erased when their task ends.
     pub env: BTreeMap<String, String>,
+    pub rules: Rules,
+}
+
+/// How a check is kept apart from the machine and from other checks.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Rules {
+    pub isolate: Option<Isolation>,
+    /// For an agent's check that shares the network, how many of those may run at once.
+    pub turns: Option<u32>,
+    /// Whether it gets `CI=1`, unless the user has set that variable.
+    pub sets_ci: bool,
+}
+
+impl Rules {
+    pub fn of(settings: &TaskSettings) -> Rules {
+        let shares_network = settings.agent.is_some() && settings.isolation() != Isolation::Full;
+        Rules {
+            isolate: settings.options().isolate,
+            turns: shares_network.then(|| settings.options().parallel_checks.unwrap_or(1)),
+            // Without a worktree, a running server has the code that is checked.
+            sets_ci: shares_network && settings.worktree.is_some(),
+        }
+    }
+
+    pub fn isolation(self) -> Isolation {
+        self.isolate.unwrap_or_default()
+    }
 }
 
 impl MergeCheck {
@@ -38,8 +66,8 @@ impl MergeCheck {
         owner: String,
         has_passed: bool,
     ) -> Option<MergeCheck> {
-        let origin =
-            settings.worktree.as_ref()?.origin.as_ref().map(|origin| &*origin.subdirectory);
+        let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
+        let origin = origin.map(|origin| &*origin.subdirectory);
         let subdirectory = origin.or_else(|| settings.cwd.as_ref()?.strip_prefix(repository));
         let mut env = settings.parameter_env.clone();
         env.retain(|name, _| settings.env.contains_key(name));
@@ -48,6 +76,7 @@ impl MergeCheck {
             setup: settings.setup().map(<[String]>::to_vec),
             is_prepared: !settings.options().no_prepare,
             env,
+            rules: Rules::of(settings),
         };
         Some(MergeCheck {
             check: settings.contract.as_ref()?.check.clone()?,

@@ -7,10 +7,12 @@ use super::ReportCost;
 use super::phrases::{attention_of, command_of, is_cancelled_unstarted, outcome_of};
 use crate::agents::compat::said;
 use crate::domain::agent_outcome::AgentOutcome;
-use crate::domain::cause::cause;
+use crate::domain::cause::cause_of_check;
 use crate::domain::compat::stored_text::is_silent_exit;
+use crate::domain::diagnosis::Diagnosis;
 use crate::domain::grounds::{CommandEnd, Grounds};
 use crate::domain::harmless::{Terminal, cut, last_redraw, uncoloured};
+use crate::domain::isolation::Isolation;
 use crate::domain::merge::TaskResult;
 use crate::domain::status::Status;
 use crate::domain::timestamp;
@@ -62,6 +64,20 @@ pub struct ReportedTask {
     pub output: Vec<String>,
     /// The result of its completion check. Absent if it has none, or never got there.
     pub check: Option<CheckResult>,
+    /// Whether its check, or one of its merge, failed and then passed on the same commit.
+    pub is_flaky: bool,
+    /// Its base, such as `main (3f9a21c)`, if the failed check also fails there.
+    pub red_base: Option<String>,
+    /// If only its check has failed, why it would otherwise have needed attention.
+    #[serde(skip)]
+    pub(crate) review: Option<Vec<String>>,
+    /// Whether a merge has run that check since, so that its own failure is outdated.
+    #[serde(skip)]
+    pub(crate) is_rechecked: bool,
+    #[serde(skip)]
+    pub(crate) isolation: Isolation,
+    #[serde(skip)]
+    pub(crate) diagnosis: Option<Diagnosis>,
     /// What a coding agent has said of its own work.
     pub agent_outcome: Option<AgentOutcome>,
     /// The final answer of a coding agent. It ends with `…` after 4000 characters, unless it needs a reply.
@@ -132,10 +148,15 @@ impl ReportedTask {
         let has_check = facts.settings.contract.as_ref().is_some_and(|contract| {
             contract.check.is_some() || contract.json.is_some() || !contract.files.is_empty()
         });
-        let output =
-            output_of(task.error_detail.as_deref().unwrap_or_default(), grounds.unmet.is_some());
+        let detail = task.error_detail.as_deref().unwrap_or_default();
+        let last = |count| output_of(detail, grounds.unmet.is_some(), count);
+        let output = last(MAX_OUTPUT_LINES);
         // What follows an agent's turn is the output of its check. The output of a command has no such boundary.
-        let of_check = facts.answer.as_ref().and_then(|_| cause(&output.join("\n"), 1));
+        let of_check =
+            facts.answer.as_ref().and_then(|_| cause_of_check(&last(usize::MAX).join("\n")));
+        let diagnosis = task.grounds().diagnosis;
+        let has_failed_check = grounds.diagnosis.is_some()
+            || grounds.unmet.as_ref().is_some_and(|it| it.check_end().is_some());
         let attempts = u32::try_from(task.lease_attempts).unwrap_or(0);
         let answer = facts.answer.map(|answer| {
             if task.needs_reply() { answer } else { shortened(&answer, MAX_ANSWER_CHARS) }
@@ -160,6 +181,14 @@ impl ReportedTask {
                     ((is_completed || asked.is_some()) && has_check).then_some(CheckResult::Passed)
                 }
             },
+            is_flaky: diagnosis == Some(Diagnosis::Flaky),
+            red_base: match &grounds.diagnosis {
+                Some(Diagnosis::RedBase(base)) => Some(base.clone()),
+                _ => None,
+            },
+            review: has_failed_check.then(|| grounds.attention.clone()),
+            isolation: facts.settings.isolation(),
+            diagnosis,
             agent_outcome: task.agent_outcome(),
             output,
             answer,
@@ -167,6 +196,26 @@ impl ReportedTask {
             cost: ReportCost::from(&facts.spent),
             ..ReportedTask::default()
         }
+    }
+
+    /// Whether its check has failed, and has passed in a merge since.
+    pub(crate) fn is_rescued(&self) -> bool {
+        self.is_rechecked && self.result.as_ref().is_some_and(|result| result.has_passed_merge)
+    }
+
+    /// Adds the merge status of its branch.
+    pub(crate) fn set_result(&mut self, result: Option<TaskResult>) {
+        let of_merge = result.as_ref().and_then(|result| result.diagnosis.clone());
+        self.is_flaky |= of_merge == Some(Diagnosis::Flaky);
+        self.diagnosis = self.diagnosis.take().or(of_merge);
+        let has_failed_merge = |it: &TaskResult| it.merge_task.is_some() && it.problem.is_some();
+        let is_outdated = |it: &TaskResult| {
+            it.has_passed_merge || self.diagnosis.is_some() && has_failed_merge(it)
+        };
+        if self.review.is_some() && result.as_ref().is_some_and(is_outdated) {
+            (self.is_rechecked, self.red_base) = (true, None);
+        }
+        self.result = result;
     }
 }
 
@@ -179,8 +228,11 @@ fn reason_of(task: &Run, grounds: &Grounds, check_line: Option<&String>) -> Opti
         // The output of a check says more than its exit code.
         let has_exited = matches!(unmet.check_end(), Some(CommandEnd::Failed(_)));
         let line = check_line.filter(|_| has_exited && !grounds.is_hopeless);
-        let why = line.map_or_else(|| unmet.brief() + grounds.advice(), |line| line.trim().into());
-        return Some(format!("check failed{attempts}: {why}"));
+        let why = line.map_or_else(|| unmet.brief(), |line| cut(line.trim(), MAX_LINE / 2));
+        // A red base has a notice of its own.
+        let is_red = matches!(grounds.diagnosis, Some(Diagnosis::RedBase(_)));
+        let advice = if is_red && !grounds.is_hopeless { String::new() } else { grounds.advice() };
+        return Some(format!("check failed{attempts}: {why}{advice}"));
     }
     let status = match task.state()? {
         Status::Completed => return attention_of(task).map(str::to_owned),
@@ -199,7 +251,7 @@ fn reason_of(task: &Run, grounds: &Grounds, check_line: Option<&String>) -> Opti
 }
 
 /// The last lines of a failure's details. Standard error comes first there, and says more, but a check may use either.
-fn output_of(detail: &str, is_unmet: bool) -> Vec<String> {
+fn output_of(detail: &str, is_unmet: bool, count: usize) -> Vec<String> {
     let (detail, streams) = match is_unmet {
         true => (detail.split_once('\n').map_or("", |(_, output)| output), 2),
         false => (detail, 1),
@@ -209,7 +261,7 @@ fn output_of(detail: &str, is_unmet: bool) -> Vec<String> {
     }
     let parts = detail.splitn(2, "[stdout]").filter(|part| !part.trim().is_empty());
     let parts: Vec<&str> = parts.take(streams).collect();
-    parts.iter().flat_map(|part| last_lines(part, MAX_OUTPUT_LINES / parts.len())).collect()
+    parts.iter().flat_map(|part| last_lines(part, count / parts.len())).collect()
 }
 
 /// The last lines that are not empty, as a terminal would show them.

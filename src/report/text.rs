@@ -118,8 +118,8 @@ impl Row {
     fn of(task: &ReportedTask) -> Row {
         let mark = match task.status.as_str() {
             _ if task.needs_reply() => ("?", Tone::Warning),
-            "completed" if task.problem().is_none() => ("✓", Tone::Good),
-            "completed" => ("!", Tone::Warning),
+            "completed" | "failed" if task.problem().is_none() => ("✓", Tone::Good),
+            status if status == "completed" || task.is_rescued() => ("!", Tone::Warning),
             "cancelled" | "skipped" => ("–", Tone::Faint),
             _ => ("✗", Tone::Bad),
         };

@@ -1,5 +1,7 @@
 //! The sentences of a report. The text, the Markdown and the page differ only in their layout.
 
+use std::collections::BTreeMap;
+
 use super::batch::BatchSection;
 use super::phrases::{at_least, dollars, grouped};
 use super::{
@@ -9,6 +11,7 @@ use super::{
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::compat::stored_text::{has_reopening, spawn_error};
 use crate::domain::describe::quoted;
+use crate::domain::isolation::Isolation;
 use crate::domain::merge::{MERGED_PREFIX, ResultState};
 use crate::domain::missed::MissedCause;
 use crate::domain::notation::{length_in_words, size_in_words};
@@ -95,7 +98,7 @@ impl Report {
             + trees
     }
 
-    /// Describes the batches with failures, and the blocked tasks, closed limits, GPUs, missed runs and kept worktrees.
+    /// Describes the red bases, the batches with failures, and the blocked tasks, closed limits, GPUs, missed runs and kept worktrees.
     pub fn notices(&self) -> Vec<Notice> {
         let blocked = self.blocked.iter().map(|tasks| Notice {
             subject: NoticeSubject::Task(tasks.task_id.clone()),
@@ -127,13 +130,40 @@ impl Report {
             label: format!("GPU {}", gpu.id),
             text: format!("on {}, {}", gpu.host, gpu.reason),
         });
-        batches
+        self.red_bases()
+            .into_iter()
+            .chain(batches)
             .chain(gpus)
             .chain(blocked)
             .chain(limits)
             .chain(missed)
             .chain(self.kept_worktrees.iter().map(worktree_notice))
             .collect()
+    }
+
+    /// One notice for each base on which the checks of failed tasks fail too.
+    fn red_bases(&self) -> Vec<Notice> {
+        let mut bases: BTreeMap<&String, Vec<&ReportedTask>> = BTreeMap::new();
+        for task in &self.attention {
+            task.red_base.iter().for_each(|base| bases.entry(base).or_default().push(task));
+        }
+        let notice = |(base, tasks): (&String, Vec<&ReportedTask>)| {
+            let names = Vec::from_iter(tasks.iter().map(|task| &*task.label)).join(", ");
+            let hint = match tasks[0].isolation {
+                Isolation::Full => {
+                    " It ran with `isolate = true`, and may need \"files\" for a database or a download."
+                }
+                _ => "",
+            };
+            Notice {
+                subject: NoticeSubject::Task(tasks[0].id.clone()),
+                label: "red base".into(),
+                text: format!(
+                    "the check also fails on {base}, without the work of {names}.{hint} Once it passes there, `leasehold merge NAME` checks that work again"
+                ),
+            }
+        };
+        bases.into_iter().map(notice).collect()
     }
 
     fn limit_notice(&self, limit: &ClosedLimit) -> Notice {
@@ -259,6 +289,9 @@ impl ReportedTask {
         if let Some((_, verb)) = self.agent_outcome.and_then(AgentOutcome::failure) {
             return Some(verb.into());
         }
+        if self.is_rechecked {
+            return Some(self.review.as_ref()?.join("; ")).filter(|why| !why.is_empty());
+        }
         let (reason, denied) = (self.reason.as_ref()?, self.denied_tools.join(", "));
         Some(match denied.is_empty() || self.status == "completed" {
             true => reason.clone(),
@@ -270,12 +303,17 @@ impl ReportedTask {
     pub fn facts(&self) -> [String; 3] {
         let has_obstacle =
             self.result.as_ref().is_some_and(|it| it.problem.is_some() && it.merge_task.is_some());
-        let passed = if has_obstacle { "check passed alone" } else { "check passed" };
+        let passed: String = match self.diagnosis.as_ref().filter(|diagnosis| diagnosis.is_pass()) {
+            _ if has_obstacle => "check passed alone".into(),
+            Some(diagnosis) => diagnosis.in_words(),
+            None => "check passed".into(),
+        };
         let notes = [
             (self.reply_to.is_some(), "reply"),
             (self.retry_of.is_some() && self.reply_to.is_none(), "retry"),
-            (self.check == Some(CheckResult::Passed), passed),
+            (self.check == Some(CheckResult::Passed), passed.as_str()),
             (self.check == Some(CheckResult::Failed) && self.needs_reply(), "check failed"),
+            (self.is_rescued(), "check passed in its merge"),
         ];
         let mut notes: Vec<String> = notes
             .into_iter()
@@ -306,6 +344,7 @@ impl ReportedTask {
     /// The output, unless the reason already says all of it.
     pub fn further_output(&self) -> &[String] {
         match (&self.output[..], &self.reason) {
+            _ if self.is_rechecked => &[],
             ([line], Some(reason)) if reason.contains(spawn_error(line).unwrap_or(line).trim()) => {
                 &[]
             }

@@ -8,6 +8,7 @@ use std::os::fd::OwnedFd;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
+use crate::agents::Summary;
 use crate::guardian::process::output::{pipe, read_pipe};
 
 /// How often one pipe is read before the runner attends to other things.
@@ -57,6 +58,8 @@ pub(super) struct OutputCopy {
     max_kept: usize,
     /// How many bytes have passed.
     pub bytes: usize,
+    /// Reads the output as that of an agent.
+    pub summary: Option<Summary>,
 }
 
 impl OutputCopy {
@@ -64,7 +67,7 @@ impl OutputCopy {
     pub fn insert(output: &mut OwnedFd, max_kept: usize) -> io::Result<OutputCopy> {
         let (ours, theirs) = pipe()?;
         let to = std::mem::replace(output, theirs).into();
-        Ok(OutputCopy { pipe: Some(ours), to, kept: Vec::new(), max_kept, bytes: 0 })
+        Ok(OutputCopy { pipe: Some(ours), to, kept: Vec::new(), max_kept, bytes: 0, summary: None })
     }
 
     /// Copies the output that is available now.
@@ -74,6 +77,7 @@ impl OutputCopy {
             self.bytes += bytes.len();
             let room = self.max_kept - self.kept.len();
             self.kept.extend_from_slice(&bytes[..bytes.len().min(room)]);
+            self.summary.iter_mut().for_each(|summary| summary.push(false, bytes));
             file.iter_mut().for_each(|file| file.append(bytes));
             // Fails if nobody reads the output.
             let _ = self.to.write_all(bytes);

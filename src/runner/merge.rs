@@ -2,36 +2,21 @@
 
 mod afresh;
 
-use std::fs::File;
-use std::io;
-use std::time::{Duration, Instant};
-
-use rustix::io::fcntl_dupfd_cloexec;
-use rustix::stdio::{dup2_stderr, dup2_stdout, stderr, stdout};
-
+use super::checks::Failure;
+use super::diagnosis::Experiment;
 use super::script::{ScriptCheck, ScriptTree, line_of};
-use super::worktree::{Unready, setup_failure};
+use super::worktree::Unready;
 use super::{FAILED, Runner, STOPPED, say};
-use crate::domain::contract::Contract;
-use crate::domain::grounds::Unmet;
+use crate::domain::diagnosis::Diagnosis;
 use crate::domain::merge::{Candidate, Checked, Verdict};
 use crate::launch::merge_check::MergeCheck;
 use crate::process::End;
-use crate::worktree::{Needs, Tree, WorktreeError};
-
-/// A setup command that hangs would hold up all merges of the branch.
-const SETUP_TIMEOUT: Duration = Duration::from_secs(3600);
+use crate::worktree::{Tree, WorktreeError};
 
 struct Merge<'a> {
     runner: &'a mut Runner,
     tree: &'a mut Tree,
     wanted: &'a ScriptTree,
-}
-
-impl From<WorktreeError> for Unready {
-    fn from(error: WorktreeError) -> Unready {
-        Unready::Failed(error.to_string())
-    }
 }
 
 impl Runner {
@@ -74,8 +59,23 @@ impl Merge<'_> {
         }
         for check in checks {
             say(&format!("running the check {} of {}", check.of.check.name(), check.of.owner));
-            if let Some(why) = self.run(check, &candidate.commit)? {
-                return self.blame(candidate, check, &why);
+            let without_ci = self.runner.known_without_ci(self.tree, check, &candidate.base);
+            let check = without_ci.as_ref().unwrap_or(check);
+            let Some(failure) = self.run(check, &candidate.commit)? else { continue };
+            match self.diagnose(candidate, check, &failure)? {
+                Some(diagnosis) if diagnosis.is_pass() => {
+                    say(&diagnosis.in_words());
+                    self.tree.record.diagnosis = Some(diagnosis);
+                }
+                cause @ (Some(Diagnosis::RedBase(_)) | None) => {
+                    return self.blame(candidate, check, &failure.why, cause.is_some());
+                }
+                Some(diagnosis) => {
+                    return Ok(refusal(
+                        candidate,
+                        &format!("{}; {}", failure.why, diagnosis.in_words()),
+                    ));
+                }
             }
         }
         self.accept(candidate, !checks.is_empty(), |tree, checked| tree.advance(candidate, checked))
@@ -107,12 +107,32 @@ impl Merge<'_> {
         Ok(finish(self.tree, &checked)?)
     }
 
+    /// Looks for a cause that no repair can mend, if the work or the check is an agent's.
+    fn diagnose(
+        &mut self,
+        candidate: &Candidate,
+        check: &ScriptCheck,
+        failure: &Failure,
+    ) -> Result<Option<Diagnosis>, Unready> {
+        if !candidate.is_of_agent && !check.of.place.rules.sets_ci {
+            return Ok(None);
+        }
+        let (bases, doubts) =
+            (std::slice::from_ref(&candidate.base), self.tree.record.warnings.clone());
+        self.experiment(check).diagnose(failure, &candidate.commit, (bases, ""), &doubts)
+    }
+
+    fn experiment<'a>(&'a mut self, check: &'a ScriptCheck) -> Experiment<'a> {
+        Experiment { runner: self.runner, tree: self.tree, needs: &self.wanted.needs, check }
+    }
+
     /// Finds out whether a check also fails without the work. These extra runs happen only after a failure.
     fn blame(
         &mut self,
         candidate: &Candidate,
         check: &ScriptCheck,
         why: &str,
+        is_base_red: bool,
     ) -> Result<Verdict, Unready> {
         let Candidate { request, commit, start, base, work, old, .. } = candidate;
         let name = request.merged_branch();
@@ -121,14 +141,24 @@ impl Merge<'_> {
         }
         let mut fails = |commit: &str| {
             say(&format!("repeating the check without {}, at {commit:.10}", work.name));
-            let result = silently(|| self.run(check, commit)).map_err(WorktreeError::from)?;
-            result.map(|why| why.is_some())
+            self.run_silently(check, commit).map(|why| why.is_some())
         };
         let is_innocent = match check.of.has_passed {
             true => commit == start || fails(start)?,
             // The check may need the work, such as a new test.
             false => *base != work.base && fails(base)? && !fails(&work.base)?,
         };
+        // If the work alone fails too, no change to its merge can help.
+        if !is_innocent
+            && is_base_red
+            && !check.of.has_passed
+            && self.run_silently(check, &work.head)?.is_some()
+        {
+            return Ok(refusal(
+                candidate,
+                &format!("{why}, and also fails on {} without this task", request.base_branch),
+            ));
+        }
         let is_own = check.of.task_ids.contains(&request.task);
         Ok(if !is_innocent {
             Verdict::CheckFailed(format!("fails together with {name} ({why})"))
@@ -153,59 +183,32 @@ impl Merge<'_> {
         })
     }
 
-    /// Runs a check in a prepared tree of `commit`. Returns why it has failed.
-    fn run(&mut self, check: &ScriptCheck, commit: &str) -> Result<Option<String>, Unready> {
-        let inherited = self.runner.inherited.clone();
-        let variables = &mut self.runner.inherited;
-        variables.retain(|(name, _)| {
-            name != "PWD" && !check.of.place.env.keys().any(|own| name == &**own)
-        });
-        variables
-            .extend(check.of.place.env.iter().map(|(name, value)| (name.into(), value.into())));
-        let directory = self.tree.path.join(&check.of.place.subdirectory);
-        variables.push(("PWD".into(), directory.components().as_path().into()));
-        let result = self.prepare(check, commit).and_then(|()| self.check(check));
-        self.runner.inherited = inherited;
-        let (why, end) = match result {
-            Ok(None) => return Ok(None),
-            Ok(Some(unmet)) => (unmet.to_string(), unmet.check_end().cloned()),
-            Err(Unready::Setup(end)) => (setup_failure(&end), Some(end)),
-            Err(other) => return Err(other),
-        };
-        // The merge is retried.
-        if end.is_some_and(|end| end.is_interrupted()) {
-            say(&why);
-            return Err(Unready::Stopped(FAILED));
+    /// Runs a check in a fresh tree of `commit`.
+    fn run(&mut self, check: &ScriptCheck, commit: &str) -> Result<Option<Failure>, Unready> {
+        unless_interrupted(self.runner.run_fresh(self.tree, &self.wanted.needs, check, commit)?)
+    }
+
+    /// The same without its output. Returns why it has failed.
+    fn run_silently(
+        &mut self,
+        check: &ScriptCheck,
+        commit: &str,
+    ) -> Result<Option<String>, Unready> {
+        let Merge { runner, tree, wanted } = self;
+        let failure =
+            runner.silently(|runner| runner.run_fresh(tree, &wanted.needs, check, commit))?;
+        Ok(unless_interrupted(failure)?.map(|failure| failure.why))
+    }
+}
+
+/// The merge is retried if its check was killed.
+fn unless_interrupted(failure: Option<Failure>) -> Result<Option<Failure>, Unready> {
+    match failure {
+        Some(failure) if failure.end.is_interrupted() => {
+            say(&failure.why);
+            Err(Unready::Stopped(FAILED))
         }
-        Ok(Some(why))
-    }
-
-    /// Each run gets a new tree, since the output of one check could make another pass.
-    fn prepare(&mut self, check: &ScriptCheck, commit: &str) -> Result<(), Unready> {
-        self.tree.recreate(commit, &check.of.place.subdirectory)?;
-        std::env::set_current_dir(self.tree.directory()).map_err(WorktreeError::from)?;
-        let commands = check.setup.iter().chain([&check.command]).map(line_of).collect();
-        let wanted = ScriptTree {
-            setup: check.setup.clone(),
-            is_prepared: check.of.place.is_prepared,
-            needs: Needs { commands, prefers_data: false, ..self.wanted.needs.clone() },
-            ..ScriptTree::default()
-        };
-        self.runner.project = None;
-        self.runner.prepare_tree(self.tree, &wanted, Some(Instant::now() + SETUP_TIMEOUT))
-    }
-
-    fn check(&mut self, check: &ScriptCheck) -> Result<Option<Unmet>, Unready> {
-        let Merge { runner, tree, .. } = self;
-        let mut inspection = tree.inspect()?;
-        inspection.watch(runner.project.as_ref(), false)?;
-        runner.script.check = Some(check.command.clone());
-        let contract = Contract { check: Some(check.of.check.clone()), ..Contract::default() };
-        let why = runner.run_check(&contract).map_err(Unready::Stopped)?;
-        let line = line_of(&check.command);
-        let doubts = tree.after_check(inspection, runner.project.as_ref(), &line, false)?;
-        doubts.iter().for_each(|doubt| say(doubt));
-        Ok(why)
+        other => Ok(other),
     }
 }
 
@@ -220,14 +223,4 @@ fn refusal(candidate: &Candidate, why: &str) -> Verdict {
     Verdict::Refused(
         candidate.doubts.iter().fold(why.into(), |text, doubt| format!("{text}; {doubt}")),
     )
-}
-
-/// Discards the output of `work`, so that the task's output ends with that of the failed check.
-fn silently<T>(work: impl FnOnce() -> T) -> io::Result<T> {
-    let (out, err) = (fcntl_dupfd_cloexec(stdout(), 3)?, fcntl_dupfd_cloexec(stderr(), 3)?);
-    let null = File::options().write(true).open("/dev/null")?;
-    dup2_stdout(&null).and_then(|()| dup2_stderr(&null))?;
-    let result = work();
-    dup2_stdout(out).and_then(|()| dup2_stderr(err))?;
-    Ok(result)
 }

@@ -7,10 +7,15 @@
 //! stops as soon as the task is in another attempt.
 
 pub(crate) mod artifact;
+mod checks;
 mod copies;
+mod diagnosis;
+mod judging;
 mod merge;
 pub(crate) mod process;
 pub(crate) mod script;
+mod setup;
+mod turns;
 mod worktree;
 
 use std::ffi::OsString;
@@ -27,10 +32,11 @@ use crate::domain::results;
 use crate::domain::run::Attempt;
 use crate::domain::workflow::{self, BegunStep};
 use crate::guardian::{Findings, TASK_DIR, TaskDir};
+use crate::isolation::Bubblewrap;
 use crate::process::{End, SpawnError, TaskCommand, sys};
 use crate::store::ops::{StepRecord, StoreSteps, list_steps};
 use crate::store::{Store, StoreError};
-use crate::worktree::{Project, Role};
+use crate::worktree::{Project, Role, Tree};
 use copies::OutputFile;
 use process::{Limits, RunnerProcess, StepEnd, StepResult};
 use script::{Script, ScriptStep};
@@ -83,6 +89,7 @@ pub(crate) fn run() -> ! {
         inherited,
         store,
         project: None,
+        bubblewrap: None,
         findings: Findings::default(),
         is_silence_reported: false,
     };
@@ -95,8 +102,8 @@ pub(crate) fn run() -> ! {
         }
         let outcome = runner.run_steps(&steps, until)?;
         match &mut locked {
-            Some((tree, wanted)) => runner.check_in_tree(tree, wanted, &outcome),
-            None => runner.check(&outcome),
+            Some((tree, wanted)) => runner.check_in_tree(tree, wanted, &outcome, until),
+            None => runner.check(&outcome, None),
         }
     });
     let end = result.err().unwrap_or(End::Exited(0));
@@ -105,9 +112,14 @@ pub(crate) fn run() -> ! {
     runner.process.leave_as(end)
 }
 
+/// Absent without guardians.
+fn task_dir() -> Option<TaskDir> {
+    Some(TaskDir::of_this_task(std::env::var_os(TASK_DIR)?.into()))
+}
+
 fn pass_on(findings: &Findings) {
-    if let Some(directory) = std::env::var_os(TASK_DIR).filter(|_| *findings != Findings::default())
-        && let Err(error) = TaskDir::of_this_task(directory.into()).note_findings(findings)
+    if let Some(directory) = task_dir().filter(|_| *findings != Findings::default())
+        && let Err(error) = directory.note_findings(findings)
     {
         say(&format!("cannot pass on the results: {error}"));
     }
@@ -139,6 +151,8 @@ struct StepsOutcome {
     leftovers: u64,
     /// The standard output of the last step, if the contract looks at it.
     stdout: Vec<u8>,
+    /// Whether that step is an agent that waits for a reply, and so is not retried.
+    needs_reply: bool,
 }
 
 struct Runner {
@@ -150,6 +164,8 @@ struct Runner {
     store: Store,
     /// Absent without a prepared worktree.
     project: Option<Project>,
+    /// Found at its first use.
+    bubblewrap: Option<Bubblewrap>,
     findings: Findings,
     /// Whether the standard error already says that the store does not answer.
     is_silence_reported: bool,
@@ -163,7 +179,8 @@ impl Runner {
         until: Option<Instant>,
     ) -> Result<StepsOutcome, End> {
         let started_at = SystemClock.now();
-        let mut outcome = StepsOutcome { started_at, leftovers: 0, stdout: Vec::new() };
+        let mut outcome =
+            StepsOutcome { started_at, leftovers: 0, stdout: Vec::new(), needs_reply: false };
         let mut first = 0;
         if self.script.is_workflow {
             let query = list_steps(self.script.task_id.clone());
@@ -189,7 +206,7 @@ impl Runner {
                 // An agent can write to the tree's environment, and must not replace itself there.
                 command.executable = project.users_program(command.program());
             }
-            let result = self.run_step(&command, step.is_command(), until)?;
+            let result = self.run_step(&command, step, until)?;
             let end = match result.end {
                 StepEnd::Exited(end) => end,
                 StepEnd::Stopped(end) => return Err(end),
@@ -205,11 +222,11 @@ impl Runner {
             record.ended_at = Some(SystemClock.now());
             record.exit_code = Some(end.code());
             outcome.leftovers += result.leftovers;
-            if let Some(directory) = std::env::var_os(TASK_DIR).filter(|_| result.leftovers > 0) {
+            if let Some(directory) = task_dir().filter(|_| result.leftovers > 0) {
                 // Without the note, the task only lacks its mark.
-                let _ = TaskDir::of_this_task(directory.into()).note_leftovers(outcome.leftovers);
+                let _ = directory.note_leftovers(outcome.leftovers);
             }
-            outcome.stdout = result.stdout;
+            (outcome.stdout, outcome.needs_reply) = (result.stdout, result.needs_reply);
             if end != End::Exited(0) || record.problem.is_some() {
                 // The exit code is enough for a task that is not a workflow.
                 if self.script.is_workflow || record.problem.is_some() {
@@ -228,14 +245,17 @@ impl Runner {
     fn run_step(
         &mut self,
         command: &TaskCommand,
-        is_command: bool,
+        step: &ScriptStep,
         until: Option<Instant>,
     ) -> Result<StepResult, End> {
         let reads_stdout = self.script.contract.as_ref().is_some_and(Contract::reads_stdout);
-        let limits = self.limits(until, if reads_stdout { LONGEST_JSON + 1 } else { 0 });
+        let limits = Limits {
+            reads_answer: step.is_agent && self.script.check.is_some(),
+            ..self.limits(until, if reads_stdout { LONGEST_JSON + 1 } else { 0 })
+        };
         loop {
-            let result = match is_command {
-                true => self.run_allowed(command.clone(), &limits),
+            let result = match step.is_command() {
+                true => self.allowed(command.clone()).and_then(|it| self.process.run(&it, &limits)),
                 false => self.process.run(command, &limits),
             };
             match result {
@@ -249,18 +269,20 @@ impl Runner {
                     let _ = writeln!(io::stderr(), "{SPAWN_ERROR}: {error}");
                     self.findings.start = error.is_of_task().then_some(StartFault::Task);
                     let end = StepEnd::Exited(FAILED);
-                    return Ok(StepResult { end, leftovers: 0, stdout: Vec::new(), bytes: [0; 2] });
+                    return Ok(StepResult {
+                        end,
+                        leftovers: 0,
+                        stdout: Vec::new(),
+                        bytes: [0; 2],
+                        needs_reply: false,
+                    });
                 }
             }
         }
     }
 
-    /// Runs a program that the submitter has chosen.
-    fn run_allowed(
-        &mut self,
-        mut command: TaskCommand,
-        limits: &Limits,
-    ) -> Result<StepResult, SpawnError> {
+    /// Applies the allow-list to a program that the submitter has chosen.
+    fn allowed(&self, mut command: TaskCommand) -> Result<TaskCommand, SpawnError> {
         if let Some(check) = &self.script.paths {
             check.pin(&mut command)?;
             if let Some(project) = &self.project {
@@ -269,7 +291,7 @@ impl Runner {
                 command.executable = allowed.map(|program| project.installed_program(program));
             }
         }
-        self.process.run(&command, limits)
+        Ok(command)
     }
 
     fn limits(&self, until: Option<Instant>, kept_stdout: usize) -> Limits {
@@ -281,17 +303,22 @@ impl Runner {
             kept_stdout,
             is_stdout_diverted: false,
             counts_bytes: false,
+            reads_answer: false,
         }
     }
 
     /// Checks the completion contract. A violation is stored as a failed last step.
-    fn check(&mut self, outcome: &StepsOutcome) -> Result<(), End> {
-        let Some(contract) = self.script.contract.take() else { return Ok(()) };
-        let problem = match self.check_files(&contract, outcome) {
-            Ok(()) => self.run_check(&contract)?,
-            Err(why) => Some(Unmet::Other(why)),
-        };
-        problem.map_or(Ok(()), |problem| self.fail_check(problem))
+    fn check(&mut self, outcome: &StepsOutcome, tree: Option<&Tree>) -> Result<(), End> {
+        self.unmet(outcome, tree)?.map_or(Ok(()), |unmet| self.fail_check(unmet))
+    }
+
+    fn unmet(&mut self, outcome: &StepsOutcome, tree: Option<&Tree>) -> Result<Option<Unmet>, End> {
+        let Some(contract) = self.script.contract.take() else { return Ok(None) };
+        match (self.check_files(&contract, outcome), self.script.check.clone()) {
+            (Err(why), _) => Ok(Some(Unmet::Other(why))),
+            (Ok(()), Some(check)) => self.run_check(&check, tree),
+            (Ok(()), None) => Ok(None),
+        }
     }
 
     /// Checks the files and the JSON output that the contract demands. The runner is in the task's directory, so relative
@@ -339,21 +366,6 @@ impl Runner {
             problem: Some(problem),
         }])?;
         Err(FAILED)
-    }
-
-    /// Runs the check command of the contract, if it has one. Returns why the check failed.
-    fn run_check(&mut self, contract: &Contract) -> Result<Option<Unmet>, End> {
-        let (Some(check), Some(command)) = (&contract.check, &self.script.check) else {
-            return Ok(None);
-        };
-        let command = self.command(Role::Check, 0, command, None);
-        let until = Instant::now() + Duration::from_secs_f64(check.timeout);
-        let limits =
-            Limits { counts_bytes: self.script.has_results, ..self.limits(Some(until), 0) };
-        let result = self.run_allowed(command, &limits);
-        self.findings.check_bytes = result.as_ref().map_or([0; 2], |result| result.bytes);
-        let unmet = |end| Unmet::Check { name: check.name(), timeout: check.timeout, end };
-        Ok(failure_of(result)?.map(unmet))
     }
 
     /// Stores steps. Fails if the task is already in another attempt.

@@ -17,6 +17,7 @@ use rustix::process::{
 use rustix::time::Timespec;
 
 use super::copies::{OutputCopy, OutputFile};
+use crate::agents::Summary;
 use crate::domain::settings::TaskLimits;
 use crate::guardian::process::task::Plan;
 use crate::guardian::process::tree::Tree;
@@ -52,6 +53,8 @@ pub(crate) struct Limits {
     pub is_stdout_diverted: bool,
     /// Whether [`StepResult::bytes`] is needed.
     pub counts_bytes: bool,
+    /// Whether [`StepResult::needs_reply`] is needed.
+    pub reads_answer: bool,
 }
 
 /// How a step ended.
@@ -75,6 +78,8 @@ pub(crate) struct StepResult {
     pub stdout: Vec<u8>,
     /// The sizes of its standard output and its standard error.
     pub bytes: [usize; 2],
+    /// Whether it is an agent that has asked a question, or is blocked.
+    pub needs_reply: bool,
 }
 
 /// The process of the runner.
@@ -195,8 +200,11 @@ impl RunnerProcess {
             self.wait(until.saturating_duration_since(Instant::now()));
         }
         let bytes = [0, 1].map(|at| self.copies.get(at).map_or(0, |copy| copy.bytes));
-        let stdout = self.copies.drain(..).next().map(|copy| copy.kept).unwrap_or_default();
-        Ok(StepResult { end, leftovers: tree.leftovers, stdout, bytes })
+        let (stdout, summary) =
+            self.copies.drain(..).next().map(|copy| (copy.kept, copy.summary)).unwrap_or_default();
+        let declared = summary.and_then(|summary| summary.finish().declared());
+        let needs_reply = declared.is_some_and(|(outcome, _)| outcome.needs_reply());
+        Ok(StepResult { end, leftovers: tree.leftovers, stdout, bytes, needs_reply })
     }
 
     /// Ends the leftover processes of a step. Returns whether all are gone.
@@ -291,8 +299,10 @@ fn start(
         false => rustix::stdio::stdout(),
     })?;
     let (mut stderr, mut copies) = (duplicate(rustix::stdio::stderr())?, Vec::new());
-    if copies_all || limits.kept_stdout > 0 {
-        copies.push(OutputCopy::insert(&mut stdout, limits.kept_stdout).map_err(&outputs)?);
+    if copies_all || limits.kept_stdout > 0 || limits.reads_answer {
+        let mut copy = OutputCopy::insert(&mut stdout, limits.kept_stdout).map_err(&outputs)?;
+        copy.summary = limits.reads_answer.then(Summary::default);
+        copies.push(copy);
     }
     if copies_all {
         copies.push(OutputCopy::insert(&mut stderr, 0).map_err(&outputs)?);

@@ -8,14 +8,17 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::agents::may_share_proc;
 use crate::domain::agent_options::Access;
 use crate::domain::contract::{Contract, command_arguments, command_line};
 use crate::domain::ending::ExecuteError;
+use crate::domain::isolation::Isolation;
 use crate::domain::merge;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::{TaskLimits, TaskSettings};
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::workflow::{self, Place};
+use crate::isolation::Isolator;
 use crate::launch::command::program_for;
 use crate::launch::merge_check::MergeCheck;
 use crate::launch::paths::PathCheck;
@@ -50,7 +53,12 @@ pub(crate) struct Script {
     pub steps: Vec<ScriptStep>,
     pub contract: Option<Contract>,
     /// The check command of the contract.
-    pub check: Option<TaskCommand>,
+    pub check: Option<ScriptCheck>,
+    pub isolator: Isolator,
+    /// Absent without guardians.
+    pub state_dir: Option<PathBuf>,
+    /// The variables that the task sets itself.
+    pub explicit: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub worktree: Option<ScriptTree>,
     /// Whether the fields of the contract's document are results.
@@ -81,8 +89,8 @@ pub(crate) struct ScriptTree {
     pub checks: Vec<ScriptCheck>,
 }
 
-/// A check of a merge, with its programs.
-#[derive(Serialize, Deserialize)]
+/// A check with its programs.
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct ScriptCheck {
     pub of: MergeCheck,
     pub setup: Option<TaskCommand>,
@@ -144,19 +152,20 @@ pub(crate) fn runner_command(
         }
     };
     let contract = settings.contract.as_ref();
-    let check = contract.and_then(|contract| contract.check.as_ref());
-    let check = check.map(|check| program_for(COMMAND, &check.as_command(), None, launch));
     let program = |argv: &[String]| program_for(COMMAND, &command_arguments(argv), None, launch);
     let (setup, options) = (settings.setup().map(program).transpose()?, settings.options());
     if options.output_file.is_some() && !launch.run_permitted {
         let why = "this worker writes an output file only for tasks that need no allow-list";
         return Err(failure("OutputFileNotAllowed", &why));
     }
-    let mut checks = Vec::new();
-    for of in start.worktree.iter().flat_map(|tree| tree.checks.clone()) {
+    let with_programs = |of: MergeCheck| {
         let setup = of.place.setup.as_deref().map(program).transpose()?;
-        checks.push(ScriptCheck { command: program(&of.check.argv)?, setup, of });
-    }
+        Ok::<_, ExecuteError>(ScriptCheck { command: program(&of.check.argv)?, setup, of })
+    };
+    let checks = start.worktree.iter().flat_map(|tree| tree.checks.clone());
+    let checks = checks.map(with_programs).collect::<Result<_, _>>()?;
+    let root = start.worktree.as_ref().map(|tree| tree.path.to_string_lossy()).unwrap_or_default();
+    let check = MergeCheck::of(settings, &root, String::new(), false).map(with_programs);
     let worktree = start.worktree.as_ref().map(|tree| ScriptTree {
         path: tree.path.clone(),
         setup,
@@ -182,6 +191,9 @@ pub(crate) fn runner_command(
         steps,
         contract: contract.cloned(),
         check: check.transpose()?,
+        isolator: isolator(start),
+        state_dir: start.briefing.surroundings.state_dir.clone(),
+        explicit: settings.env.keys().cloned().collect(),
         worktree,
         has_results: settings.has_results(),
         output_file: options.output_file.map(Into::into),
@@ -199,6 +211,23 @@ pub(crate) fn runner_command(
     command.inherit.clone_from(&launch.inherit);
     command.stdin = Some(script.to_bytes(start.stdin.as_deref())?);
     Ok(command)
+}
+
+fn isolator(start: &TaskStart) -> Isolator {
+    let here = &start.briefing.surroundings;
+    let queue = here.state_dir.iter().chain(&here.secrets).cloned().collect();
+    Isolator { path: here.path.clone(), may_share_proc: may_share_proc(here), queue }
+}
+
+/// Keeps a task from starting if a check or a setup of it could not be isolated. An error has the remedy. This blocks.
+pub(crate) fn check_isolation(start: &TaskStart) -> Result<(), String> {
+    let own = (!start.settings.tree_commands().is_empty()).then(|| start.settings.isolation());
+    let of_merge =
+        start.worktree.iter().flat_map(|tree| &tree.checks).map(|it| it.place.rules.isolation());
+    match of_merge.chain(own).max() {
+        None | Some(Isolation::Off) => Ok(()),
+        Some(level) => isolator(start).probe(level).map(drop),
+    }
 }
 
 fn workflow_steps(

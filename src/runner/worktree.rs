@@ -1,12 +1,11 @@
-//! Prepares the git worktree of a task before its first step, and inspects it after the last.
+//! Prepares the git worktree of a task before its first step.
 
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-use super::process::Limits;
-use super::script::{ScriptTree, line_of};
-use super::{FAILED, Runner, STOPPED, StepsOutcome, failure_of, say};
-use crate::domain::grounds::{CommandEnd, StartFault, Unmet};
+use super::script::{ScriptCheck, ScriptTree, line_of};
+use super::{FAILED, Runner, STOPPED, say};
+use crate::domain::grounds::CommandEnd;
 use crate::domain::obstacles::first_program;
 use crate::environment::redirects;
 use crate::process::{End, TaskCommand};
@@ -27,6 +26,12 @@ pub(super) fn setup_failure(end: &CommandEnd) -> String {
         CommandEnd::TimedOut => "the setup command exceeded the task's timeout".into(),
         CommandEnd::Unkillable => "the setup command left processes that cannot be killed".into(),
         CommandEnd::Unstarted(why) => format!("the setup command cannot be run: {why}"),
+    }
+}
+
+impl From<WorktreeError> for Unready {
+    fn from(error: WorktreeError) -> Unready {
+        Unready::Failed(error.to_string())
     }
 }
 
@@ -89,7 +94,11 @@ impl Runner {
         if is_new {
             tree.populate(wanted.needs.is_trusted, wanted.is_prepared).map_err(failed)?;
         }
-        tree.start_repair().map_err(failed)?;
+        // The setup command must not see conflict markers, so it gets the task's own side.
+        let has_conflicts = tree.has_conflicts();
+        if !has_conflicts {
+            tree.start_repair().map_err(failed)?;
+        }
         if wanted.is_prepared {
             let project =
                 tree.project(self.inherited.iter().cloned().collect(), wanted.needs.clone());
@@ -101,7 +110,11 @@ impl Runner {
         let needs_setup = tree.needs_setup(&setup);
         if let Some(command) = wanted.setup.as_ref().filter(|_| needs_setup) {
             self.provide(tree, Some(&setup)).map_err(unprepared)?;
-            self.run_setup(command, until)?;
+            self.run_setup(tree, wanted, command, Role::Setup, until)?;
+        }
+        if has_conflicts {
+            tree.record.manifests = None;
+            tree.start_repair().map_err(failed)?;
         }
         self.provide(tree, wanted.command.as_deref()).map_err(unprepared)?;
         if needs_setup {
@@ -119,7 +132,7 @@ impl Runner {
 
     /// Keeps an agent from being paid for work that this host cannot check.
     fn find_check(&self) -> Result<(), Unready> {
-        let Some(check) = &self.script.check else { return Ok(()) };
+        let Some(ScriptCheck { command: check, .. }) = &self.script.check else { return Ok(()) };
         let line = line_of(check);
         let program = first_program(&line);
         let is_name = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
@@ -138,7 +151,11 @@ impl Runner {
         }
     }
 
-    fn provide(&mut self, tree: &mut Tree, setup: Option<&str>) -> Result<(), WorktreeError> {
+    pub(super) fn provide(
+        &mut self,
+        tree: &mut Tree,
+        setup: Option<&str>,
+    ) -> Result<(), WorktreeError> {
         self.project.as_mut().map_or(Ok(()), |project| tree.provide(project, setup))
     }
 
@@ -157,64 +174,5 @@ impl Runner {
             ))
         });
         self.script.command(index, step, redirected.as_ref().unwrap_or(&self.inherited), input)
-    }
-
-    /// Checks the contract, and notes in the tree's record what needs attention.
-    pub(super) fn check_in_tree(
-        &mut self,
-        tree: &mut Tree,
-        wanted: &ScriptTree,
-        outcome: &StepsOutcome,
-    ) -> Result<(), End> {
-        // If this cannot be read, the commit still keeps the markers off the branch.
-        if let Some(unmet) = tree.unresolved().ok().flatten().map(Unmet::Markers) {
-            say(&unmet.to_string());
-            return self.fail_check(unmet);
-        }
-        let check = self.script.check.as_ref().map(line_of);
-        if check.is_none() && !wanted.is_editing || !tree.is_ready() {
-            return self.check(outcome);
-        }
-        let inspection = self.provide(tree, None).and_then(|()| {
-            let mut inspection = tree.inspect()?;
-            if wanted.is_editing {
-                tree.review(
-                    &inspection,
-                    self.project.as_ref(),
-                    check.as_deref(),
-                    wanted.is_recheck,
-                )?;
-            }
-            if check.is_some() {
-                inspection.watch(self.project.as_ref(), wanted.is_editing)?;
-            }
-            Ok(inspection)
-        });
-        let result = self.check(outcome);
-        let doubts = inspection.and_then(|inspection| match &check {
-            Some(check) => {
-                tree.after_check(inspection, self.project.as_ref(), check, wanted.is_agent)
-            }
-            None => Ok(Vec::new()),
-        });
-        match doubts {
-            // After a failed check, the agent and the user get the end of this output.
-            Ok(doubts) => doubts.iter().for_each(|doubt| say(doubt)),
-            Err(error) => {
-                let warning = format!("its worktree could not be inspected: {error}");
-                say(&warning);
-                tree.warn(vec![warning]).map_err(|_| FAILED)?;
-            }
-        }
-        result
-    }
-
-    fn run_setup(&mut self, setup: &TaskCommand, until: Option<Instant>) -> Result<(), Unready> {
-        let command = self.command(Role::Setup, 0, setup, None);
-        // The standard output belongs to the task. Programs parse it.
-        let limits = Limits { is_stdout_diverted: true, ..self.limits(until, 0) };
-        let failure = failure_of(self.run_allowed(command, &limits)).map_err(Unready::Stopped)?;
-        self.findings.start = failure.clone().map(StartFault::Setup);
-        failure.map_or(Ok(()), |end| Err(Unready::Setup(end)))
     }
 }

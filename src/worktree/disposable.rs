@@ -5,9 +5,10 @@ use std::io::Read;
 use std::path::Path;
 
 /// Package managers regenerate these, but need network access to do so.
-pub(super) const LOCK_FILES: [&str; 8] = [
+pub(super) const LOCK_FILES: [&str; 9] = [
     "Cargo.lock",
     "Pipfile.lock",
+    "bun.lock",
     "package-lock.json",
     "pdm.lock",
     "pnpm-lock.yaml",

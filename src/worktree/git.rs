@@ -45,13 +45,15 @@ const REPOSITORY_VARIABLES: [&str; 12] = [
     "GIT_WORK_TREE",
 ];
 
-const CONFIG: [&str; 11] = [
+const CONFIG: [&str; 12] = [
     "core.hooksPath=/dev/null",
     "core.fsmonitor=",
     "core.ignoreStat=false",
     "core.checkStat=default",
     "core.trustCtime=true",
     "core.quotePath=false",
+    // With `git replace`, a task could show us other contents than its branch has.
+    "core.useReplaceRefs=false",
     // A commit must be on disk before its tree is deleted.
     "core.fsync=committed,reference",
     "core.fsyncMethod=batch",
@@ -253,6 +255,8 @@ impl Git {
         }
         // Without optional locks, `git status` leaves the user's index alone.
         command.envs([("LC_ALL", "C"), ("GIT_OPTIONAL_LOCKS", "0"), ("GIT_TERMINAL_PROMPT", "0")]);
+        // Grafts would change where a branch begins.
+        command.env("GIT_GRAFT_FILE", "/dev/null/none");
         command.envs(self.variables.iter().cloned());
         command.env("PATH", path);
         // `-c` cannot set a key that contains `=`.

@@ -85,7 +85,9 @@ fn copy_file(from: &Path, tree: &Path, path: &Path) -> io::Result<bool> {
     fs::create_dir_all(to.parent().unwrap_or(tree))?;
     if target.is_file() {
         // Through a link, the task would change the user's own file.
-        fs::copy(from, to)?;
+        fs::copy(from, &to)?;
+        // A build must look older than the tree's sources, or `make` would keep it.
+        fs::File::open(to)?.set_modified(target.modified()?)?;
     } else if target.is_dir() && from.is_symlink() {
         symlink(fs::canonicalize(from)?, to)?;
     } else {

@@ -10,7 +10,7 @@ use super::git::fields;
 use super::project::{Project, Watch, mark_unread};
 use super::remove::delete_all;
 use super::review::review;
-use super::stage::Snapshot;
+use super::stage::{Snapshot, update_index};
 use super::tree::Tree;
 use super::untracked::Unsaved;
 use super::{Result, listed};
@@ -25,6 +25,11 @@ pub(crate) struct Inspection {
 }
 
 impl Inspection {
+    /// The id of the tree object with the task's files.
+    pub(crate) fn files(&self) -> &str {
+        &self.snapshot.files
+    }
+
     /// Prepares to learn which files the check reads. Nothing else may read the tree before the check.
     pub(crate) fn watch(&mut self, project: Option<&Project>, is_editing: bool) -> Result<()> {
         self.watch = project.map(|project| project.watch(&self.snapshot.git)).transpose()?;
@@ -59,6 +64,16 @@ impl Tree {
             watch: None,
             ignored: Vec::new(),
         })
+    }
+
+    /// Puts new and resolved files into the index, since tools such as pre-commit look only at those that git knows.
+    pub(crate) fn track_new_files(&self, inspection: &Inspection) -> Result<()> {
+        self.remove_stale_locks();
+        let git = self.git()?;
+        let changed =
+            ["diff-index", "--cached", "-z", "--name-only", "--no-renames", "--diff-filter=DU"];
+        let paths = git.run(changed.into_iter().chain([inspection.files()]))?;
+        update_index(&git, "--add", fields(&paths))
     }
 
     /// Notes why the work of an editing agent needs attention.
@@ -125,6 +140,19 @@ impl Tree {
             format!("the check {read} {names}, which git ignores, so the branch lacks it")
         }));
         self.warn(doubts.clone()).map(|()| doubts)
+    }
+
+    /// Runs a setup command after the task. The ignored files that it writes are no work.
+    pub(crate) fn ignoring_output<T>(&mut self, setup: impl FnOnce(&mut Tree) -> T) -> Result<T> {
+        let git = self.git()?;
+        let before = self.unsaved(&git)?;
+        let result = setup(self);
+        self.ignore_output(&git, &before, true).map(|()| result)
+    }
+
+    /// The new dependencies whose absence may have failed a check.
+    pub(crate) fn lacking(&self, project: Option<&Project>) -> Option<String> {
+        project?.lacking(&self.git().ok()?).ok()?
     }
 
     /// Leaves the worker reasons why the task needs attention, if it completes.

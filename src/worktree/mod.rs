@@ -36,6 +36,8 @@ mod space;
 mod stage;
 mod travel;
 mod tree;
+pub(crate) mod trial;
+mod twin;
 mod untracked;
 
 use std::io;
@@ -44,10 +46,12 @@ pub(crate) use branch::locate_branches;
 pub(crate) use checkouts::checkouts_of;
 pub(crate) use diff::{RawDiff, committed_diff};
 pub(crate) use git::is_repository_variable;
+pub(crate) use inspect::Inspection;
 pub(crate) use merge::{Foundation, Omitted, Replayed, Repository, Standing, live_diff};
 pub(crate) use open::{Request, Session, Start};
 pub(crate) use origin::{OriginError, find_origin};
-pub(crate) use project::{Needs, Project, Role, data_directory};
+pub use project::Proposal;
+pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};
 pub(crate) use relocate::has_old_paths;
 pub(crate) use shared::remove_config_lock;
 pub(crate) use space::{EXIT_NO_SPACE, is_no_space};
@@ -55,6 +59,7 @@ pub(crate) use travel::{
     Objects, clone_of, identity_of, import_branch, left_behind, remote_named, sources_of, unpushed,
 };
 pub(crate) use tree::{Record, Tree, Trees};
+pub use twin::checks_directory;
 
 /// Why a step failed, for the user.
 #[derive(Debug, thiserror::Error)]

@@ -93,7 +93,7 @@ impl Trees {
         let record = &mut tree.record;
         (record.task_id, record.attempt, record.subject) = (task_id, attempt, subject);
         (record.problem, record.kept, record.base_branch) = (None, None, request.base_branch);
-        (record.candidate, record.merging) = (candidate, None);
+        (record.candidate, record.merging, record.diagnosis) = (candidate, None, None);
         record.warnings.clear();
         if let Some(Session { work, base_branch, is_discarded: false, is_repair, .. }) = &session
             && work.task_id != tree.record.task_id

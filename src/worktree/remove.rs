@@ -87,8 +87,8 @@ impl Tree {
     }
 
     pub(super) fn unregister(&self) -> Result<()> {
-        let git_dir = self.record.git_dir(&self.path);
-        if git_dir.exists() {
+        let git_dirs = [&self.twin_path(), &self.path].map(|path| self.record.git_dir(path));
+        for git_dir in git_dirs.into_iter().filter(|git_dir| git_dir.exists()) {
             let _repository = self.lock_repository();
             // Without this file, other gits skip the rest.
             found(fs::remove_file(git_dir.join("gitdir")))?;

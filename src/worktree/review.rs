@@ -15,7 +15,7 @@ use crate::agents::regex;
 use crate::domain::worktree::FileChange;
 
 const MAX_PATCH_BYTES: usize = 32 << 20;
-/// A longer line is minified or data.
+/// Outside of tests, a longer line is minified or data.
 const MAX_LINE: usize = 400;
 
 static TEST_FILE: LazyLock<Regex> = LazyLock::new(|| {
@@ -51,6 +51,13 @@ pub(super) fn is_test(path: &str) -> bool {
     TEST_FILE.is_match(path) || IN_TEST_DIRECTORY.is_match(path)
 }
 
+/// Whether a file can neither hold a test nor select one.
+fn is_data(path: &str) -> bool {
+    let has_end = |end: &&str| path.ends_with(end);
+    !is_test(path)
+        && ![".py", ".rs", ".toml", ".ini", ".cfg", "package.json", "js", ".ts"].iter().any(has_end)
+}
+
 /// Reviews the whole branch, whose files are the tree object `files`.
 pub(super) fn review(
     git: &Git,
@@ -64,7 +71,21 @@ pub(super) fn review(
     let changed = file_changes(&String::from_utf8_lossy(
         &git.run(diff.into_iter().chain(["--numstat", "-z"]))?,
     ));
-    let patch = git.beginning(diff.into_iter().chain(["--unified=0"]), MAX_PATCH_BYTES)?;
+    // An attribute or a NUL byte would otherwise turn an edit into "Binary files differ".
+    let (git, lines) =
+        (&git.clone().variable("GIT_LITERAL_PATHSPECS", "1"), ["--unified=0", "--text", "--"]);
+    let mut patch = git.beginning(diff.into_iter().chain(lines), MAX_PATCH_BYTES)?;
+    if patch.len() > MAX_PATCH_BYTES {
+        // A large file must not hide those that follow it.
+        patch.clear();
+        for file in changed.iter().filter(|file| !is_data(&file.path)) {
+            let paths = file.old_path.iter().chain([&file.path]).map(String::as_str);
+            patch.extend(
+                git.beginning(diff.into_iter().chain(lines).chain(paths), MAX_PATCH_BYTES)?,
+            );
+            patch.push(b'\n');
+        }
+    }
     let mut warnings = review_patch(&String::from_utf8_lossy(&patch), &changed);
     let read = |file: &Path| {
         [&start, files].map(|version| {
@@ -100,7 +121,7 @@ fn hunks(patch: &str) -> Vec<Hunk<'_>> {
             (("-" | "+", name), _) if is_header && !name.ends_with(" /dev/null") => {
                 file = name.split_once('/').unwrap_or_default().1.trim_end_matches(['\t', '"']);
             }
-            _ if is_header || line.len() > MAX_LINE => {}
+            _ if is_header || line.len() > MAX_LINE && !is_test(file) => {}
             (("-", text), Some(hunk)) => hunk.removed.push(text),
             (("+", text), Some(hunk)) => hunk.added.push(text),
             _ => {}

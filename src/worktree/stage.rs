@@ -105,7 +105,11 @@ fn tagged(listed: &[u8]) -> impl Iterator<Item = (u8, &OsStr)> {
     })
 }
 
-fn update_index<'a>(git: &Git, action: &str, paths: impl Iterator<Item = &'a OsStr>) -> Result<()> {
+pub(super) fn update_index<'a>(
+    git: &Git,
+    action: &str,
+    paths: impl Iterator<Item = &'a OsStr>,
+) -> Result<()> {
     let mut paths = paths.peekable();
     while paths.peek().is_some() {
         let mut args =

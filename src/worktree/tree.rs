@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::git::{Git, TIMEOUT};
 use super::{Result, WorktreeError};
+use crate::domain::diagnosis::Diagnosis;
 use crate::domain::fnv::fnv;
 use crate::domain::merge::{Candidate, Work};
 use crate::domain::remote::Source;
@@ -136,6 +137,10 @@ pub(crate) struct Record {
     pub(super) links: Vec<OsString>,
     /// A hash of the setup command that has run. Earlier releases did not record it.
     pub(super) setup: Option<String>,
+    /// A hash of the manifests that it has seen.
+    pub manifests: Option<String>,
+    /// What more runs of a check have shown in this attempt.
+    pub diagnosis: Option<Diagnosis>,
     /// The id of the last agent's task, and the tree object of the files that it began with.
     pub(super) begun: Option<(String, String)>,
     /// The user's stash when that agent's attempt began.
@@ -254,7 +259,7 @@ impl Tree {
     }
 
     /// Replaces the record atomically and durably.
-    pub(super) fn save(&self) -> Result<()> {
+    pub(crate) fn save(&self) -> Result<()> {
         let draft = self.path.with_extension("new");
         let sync = |file: File| fsync(file).map_err(io::Error::from);
         sync(disk::write(&draft, &serde_json::to_vec(&self.record).map_err(io::Error::from)?)?)?;

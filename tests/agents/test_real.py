@@ -123,7 +123,7 @@ class AgentTest(RepositoryTest):
 
     def test_attempts_share_a_budget_and_see_the_failed_check(self):
         options = ["--budget", "0.015", "--check", "echo $((1 + 1)) tests fail; exit 1", "--backoff", "1ms"]
-        run("agent", "claude", "--name", "t", "--wait", *options, "hello", code=1)
+        run("agent", "claude", "--name", "t", "--wait", "--max-failures", "9", *options, "hello", code=1)
         task = show("t")
         self.assertEqual((task["lease_attempts"], task["cost_usd"]), (3, 0.018))
         self.assertIn("budget of $0.015 is exhausted", task["status_reason_summary"])

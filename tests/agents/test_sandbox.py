@@ -53,3 +53,29 @@ class SandboxTest(RepositoryTest):
             task = work(agent, [f'shell python3 -c "{fetch}" 2>said'], *options)
             said = git("show", f"{task['branch']}:said")
             self.assertIn(expected, said)
+
+    def test_claude_has_the_uncommitted_rules_of_the_checkout(self):
+        Path(".claude").mkdir()
+        for is_tracked in (False, True):
+            if is_tracked:
+                Path(".claude/settings.json").write_text("{}")
+                git("add", "--force", ".claude")
+                git("-c", "user.name=t", "-c", "user.email=t@example.com", "commit", "-m", "settings")
+            hook = {"matcher": "Write", "hooks": [{"type": "command", "command": f"echo >>{self.root}/hooked"}]}
+            rules = {"permissions": {"deny": ["Bash(touch deployed:*)"]}, "hooks": {"PreToolUse": [hook]}}
+            Path(".claude/settings.json").write_text(json.dumps(rules))
+            task = work("claude", ["shell touch deployed", "write other"])
+            self.assertEqual((self.root / "hooked").read_text().count("\n"), 1 + is_tracked)
+            self.assertEqual(task["denied_tools"], ["Bash"])
+            self.assertEqual(git("diff", "--name-only", f"main...{task['branch']}"), "other")
+
+    def test_claude_is_offered_web_tools_as_far_as_the_network_reaches(self):
+        url = os.environ["ANTHROPIC_BASE_URL"]
+        fetch = "tool WebFetch " + json.dumps({"url": f"{url}/page", "prompt": "read it"})
+        # Otherwise it asks its maker whether the host is safe.
+        flags = ["--", "--settings", '{"skipWebFetchPreflight": true}']
+        for network, expected in [("none", set()), ("127.0.0.1", {"WebFetch"}), ("true", {"WebFetch", "WebSearch"})]:
+            task = work("claude", [fetch] * len(expected) + ["write a"], f"--network={network}", *flags)
+            # A message lists the tools that are loaded on demand, one on each line.
+            offered = set(json.dumps(requests()[-1]["request"]["messages"]).split(r"\n"))
+            self.assertEqual((offered & {"WebFetch", "WebSearch"}, task["denied_tools"]), (expected, []))

@@ -53,6 +53,7 @@ fn type_of(schema: &Value) -> String {
     match (name, schema["type"][0].as_str()) {
         (Some("Words"), _) => "string or list".into(),
         (Some("Network"), _) => "boolean or list".into(),
+        (Some("Isolation"), _) => "boolean or `files`".into(),
         (Some("Length"), _) => "duration".into(),
         (_, Some("integer")) if schema["maximum"].is_number() => {
             format!("{} to {}", schema["minimum"], schema["maximum"])

@@ -99,6 +99,8 @@ def tasks(
             "worktree": Sample(True, {"execution_target": "local_worktree"}),
             "merge": Sample(True, {"merge": True}),
             "squash": Sample(True, {"squash": True}),
+            "isolate": Sample("files", {"isolate": "files"}),
+            "parallel_checks": Sample(3, {"parallel_checks": 3}),
             "no_prepare": Sample(True, {"no_prepare": True}),
             "base": Sample("main", {"worktree.base": "main", "worktree.origin.name": "main"}),
             "setup": Sample("echo a && echo b", {"worktree.setup": ["sh", "-c", "echo a && echo b"]}),

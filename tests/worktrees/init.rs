@@ -10,7 +10,9 @@ fn init_writes_only_a_check_that_passes_in_a_fresh_tree() {
         assert_has(exits(1, &mut repo.program(&["init"])).1, "--check");
         repo.sh("touch .env");
         let init = ["init", "--check", "touch junk; cat \".env\""];
-        assert_has(exits(1, &mut repo.program(&init)).0, "failed\n  cat: .env");
+        let (printed, said) = exits(1, &mut repo.program(&init));
+        assert_has(printed, "failed\n  cat: .env");
+        assert_has(said, "a worktree lacks your .env");
         repo.assert_tidy();
         assert_has(
             repo.run(&[&init[..], &["--setup", "touch .env"]].concat()),
@@ -72,5 +74,39 @@ fn a_file_applies_only_as_it_was_approved_and_flags_override_it() {
         assert_has(refused(&["init", "--trust"]), "line 4: there is no setting chek");
         repo.sh("echo 'check = \"make\u{a0}test\"' >.leasehold.toml");
         assert_has(refused(&["init"]), "replace the no-break");
+    });
+}
+
+#[test]
+fn init_proposes_only_a_check_that_fails_on_broken_code() {
+    in_repo(|repo| {
+        repo.sh(&format!(
+            "echo true >code.sh; printf 'test:\\n\\ttrue\\n' >Makefile; git add .; {COMMIT} -m code"
+        ));
+        assert_has(repo.says(1, &["init"]), "`make test` passes although code.sh is broken");
+        assert_has(
+            repo.says(0, &["init", "--check", "make test"]),
+            "passes although code.sh is broken",
+        );
+        repo.sh(&format!(
+            "rm .leasehold.toml; sed -i 's/true/sh code.sh/' Makefile; {COMMIT} -am test"
+        ));
+        assert_has(repo.run(&["init"]), "It fails on broken code");
+        assert_eq!(repo.sh("git status --porcelain"), "?? .leasehold.toml");
+    });
+}
+
+#[test]
+fn init_joins_the_projects_of_a_monorepo() {
+    in_repo(|repo| {
+        repo.sh(&format!(
+            "for name in 'apps/the web' blind docs own; do mkdir -p \"$name\"; echo true >\"$name/code.sh\"; done
+             printf 'test:\\n\\tsh code.sh\\n' | tee docs/Makefile >'apps/the web/Makefile'; echo test: >blind/Makefile
+             echo 'check = \"cat *.sh | sh\"' >own/.leasehold.toml; git add .; {COMMIT} -m code"
+        ));
+        exits(0, repo.program(&["init", "--trust"]).current_dir(repo.root.join("own")));
+        assert_has(repo.says(0, &["init"]), "passes although blind/code.sh is broken");
+        let expected = r#"check = "(cd 'apps/the web' && make test) && (cd own && cat *.sh | sh)""#;
+        assert_eq!(repo.sh("grep ^check .leasehold.toml"), expected);
     });
 }

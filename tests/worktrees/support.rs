@@ -6,9 +6,11 @@ use std::process::Command;
 
 use futures_executor::block_on;
 use leasehold::Queue;
-use leasehold::types::{Diff, Worktree};
+use leasehold::internal::isolation_problem;
+use leasehold::types::{Diff, Isolation, Worktree};
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
 use testkit::polling::{check, until};
+use testkit::skips::skip;
 
 /// For tasks that commit, since the user has no identity.
 pub(crate) const COMMIT: &str = "git -c user.name=t -c user.email=t@example.com commit -q";
@@ -23,6 +25,14 @@ pub(crate) struct Repo<'a> {
 /// Runs a test in a repository with the files `a` and `sub/b`, which ignores `.env`, `*.log` and `target`.
 pub(crate) fn in_repo(test: impl Fn(&Repo<'_>) + Sync) {
     on_sqlite(|bench| test(&Repo::new(bench)));
+}
+
+/// As [`in_repo`], if bubblewrap works here.
+pub(crate) fn in_isolating_repo(test: impl Fn(&Repo<'_>) + Sync) {
+    match isolation_problem(Isolation::Full) {
+        Some(why) => skip(&format!("the tests of isolation: {why}")),
+        None => in_repo(test),
+    }
 }
 
 pub(crate) fn in_repo_on_engines(test: impl Fn(&Repo<'_>) + Sync) {

@@ -91,3 +91,20 @@ fn a_task_whose_record_is_damaged_fails_and_keeps_its_work() {
         }
     });
 }
+
+#[test]
+fn nothing_that_an_agent_writes_hides_a_removed_test_from_the_review() {
+    in_repo(|repo| {
+        repo.sh(&format!("echo 'def test_a(): pass' >test_a.py; git add .; {COMMIT} -m test"));
+        for trick in [
+            "echo '* -diff' >.gitattributes",
+            "printf '#\\0' >>test_a.py",
+            "head -c 34000000 /dev/zero >data",
+            "git replace HEAD:test_a.py $(git hash-object -w test_a.py)",
+            "echo '* binary' >$(git rev-parse --git-common-dir)/info/attributes",
+        ] {
+            let reason = repo.agent("t", &[], &format!("echo pass >test_a.py; {trick}"));
+            assert_eq!(reason, "it removed tests from test_a.py", "{trick}");
+        }
+    });
+}

@@ -5,7 +5,9 @@ use tracing::warn;
 use super::host;
 use crate::actors::services::Services;
 use crate::agents::instruction::without_subject;
-use crate::agents::{Agent, Briefing, Circumstances, Summary, Verdict, contains_home, probe_path};
+use crate::agents::{
+    Agent, Briefing, Circumstances, Summary, Surroundings, Verdict, contains_home, probe_path,
+};
 use crate::config::host_name;
 use crate::domain::agent_options::Access;
 use crate::domain::batch::is_batch_limit;
@@ -204,7 +206,8 @@ impl Ended<'_> {
             return summary.sandbox_fault.clone();
         }
         let path = probe_path(settings, settings.permitted && services.config.launch.run_permitted);
-        off_thread(move || agent.sandbox_fault(path.as_deref())).await.ok()?
+        let here = Surroundings { path, ..Briefing::here(settings).surroundings };
+        off_thread(move || agent.sandbox_fault(&here)).await.ok()?
     }
 
     /// Returns the conversation as it is now, and the cost of this attempt alone.

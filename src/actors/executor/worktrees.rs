@@ -16,6 +16,7 @@ use crate::config::host_name;
 use crate::domain::capability::host_of_worker;
 use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::{Ending, Execution, storable};
+use crate::domain::grounds::Grounds;
 use crate::domain::merge::{MergeRequest, base_branch};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::remote::Bundle;
@@ -315,8 +316,14 @@ impl Found {
         }
         let unsent = store(services, &mut committed.tree, diff).await;
         if let Outcome::Ended(ending) = outcome {
-            let warnings = committed.tree.record.warnings.iter().cloned();
-            ending.add_attention(unsent.into_iter().chain(warnings).collect());
+            let Record { warnings, diagnosis, .. } = &committed.tree.record;
+            ending.add_attention(unsent.into_iter().chain(warnings.iter().cloned()).collect());
+            let mut grounds = Grounds { diagnosis: diagnosis.clone(), ..ending.reason.grounds() };
+            if grounds.unmet.is_some() {
+                // They matter if a merge passes the check later.
+                grounds.attention.extend(warnings.iter().map(|it| storable(it)));
+            }
+            ending.reason.set_grounds(&grounds);
         }
         Some(committed)
     }

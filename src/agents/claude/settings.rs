@@ -13,6 +13,8 @@ use crate::domain::network::Network;
 use crate::process::disk;
 
 const MANAGED: &str = "/etc/claude-code/managed-settings.json";
+const PROJECT_FILES: [&str; 2] = [".claude/settings.json", ".claude/settings.local.json"];
+const WEB_TOOLS: [&str; 2] = ["WebFetch", "WebSearch"];
 /// The second covers `git -C DIR stash`.
 const STASH: [&str; 2] = ["Bash(git stash:*)", "Bash(git -C * stash*)"];
 
@@ -51,6 +53,21 @@ pub(super) fn access_flags(
         merge(&mut settings, json!({ "sandbox": sandbox }));
     }
     merge(&mut settings, json!({ "permissions": { "deny": denied } }));
+    if access != Access::Full {
+        offer_web_tools(&mut settings, briefing);
+    }
+    // The tree has the committed version of these files, or what an earlier turn has made of it.
+    for file in PROJECT_FILES.iter().filter(|_| briefing.has_worktree) {
+        let found = read(file, &here.submitted_in).unwrap_or_default();
+        for list in ["deny", "ask"].into_iter().filter(|list| found["permissions"][list].is_array())
+        {
+            merge(&mut settings, json!({ "permissions": { list: found["permissions"][list] } }));
+        }
+        // Claude Code runs a hook once, however many files have it.
+        if found["hooks"].is_object() {
+            merge(&mut settings, json!({ "hooks": found["hooks"] }));
+        }
+    }
     let mut flags = match access {
         Access::Read => {
             // The user's own settings may allow edits and commands, and only a denial overrides them.
@@ -94,19 +111,52 @@ fn allow_work(settings: &mut Value, briefing: &Briefing) {
     );
 }
 
+/// Without a terminal, a tool that no rule allows is denied, and that holds the result back.
+fn offer_web_tools(settings: &mut Value, briefing: &Briefing) {
+    let allowed = match &briefing.network {
+        Network::Off => Vec::new(),
+        Network::Any => owned(&WEB_TOOLS),
+        Network::Hosts(hosts) => {
+            // Such a rule has no port, and would open every port of its host to the sandbox too.
+            let whole = hosts.iter().filter(|host| !host.contains(':'));
+            whole.map(|host| format!("WebFetch(domain:{host})")).collect()
+        }
+    };
+    if !allowed.is_empty() {
+        merge(settings, json!({ "permissions": { "allow": allowed } }));
+    }
+    let files =
+        settings_files(&briefing.surroundings).map(|(_, found)| found).chain([settings.clone()]);
+    let mut rules: Vec<String> =
+        files.map(|found| found["permissions"]["allow"].to_string()).collect();
+    rules.extend_from_slice(&briefing.options.flags);
+    let words = || rules.iter().flat_map(|rule| rule.split(|c: char| !c.is_alphanumeric()));
+    let denied = WEB_TOOLS.iter().filter(|tool| !words().any(|word| word == **tool));
+    merge(settings, json!({ "permissions": { "deny": Vec::from_iter(denied) } }));
+}
+
 fn has_exclusions(settings: &Value) -> bool {
     !items(&settings["sandbox"]["excludedCommands"]).is_empty()
 }
 
-/// A file of the user or the project that exempts commands from the sandbox. Allowing all commands would run those without approval.
-fn excluding_file(here: &Surroundings) -> Option<PathBuf> {
+/// The settings of the user, the project and the machine.
+fn settings_files(here: &Surroundings) -> impl Iterator<Item = (PathBuf, Value)> {
     let own = here.claude_home.iter().map(|home| home.join("settings.json"));
-    let names = [".claude/settings.json", ".claude/settings.local.json"];
     let of_project =
-        here.submitted_in.ancestors().flat_map(|outer| names.map(|name| outer.join(name)));
-    own.chain(of_project).chain([MANAGED.into()]).find(|file| {
-        read(&file.to_string_lossy(), "/".as_ref()).is_ok_and(|found| has_exclusions(&found))
+        here.submitted_in.ancestors().flat_map(|outer| PROJECT_FILES.map(|name| outer.join(name)));
+    own.chain(of_project).chain([MANAGED.into()]).filter_map(|file| {
+        read(&file.to_string_lossy(), ".".as_ref()).ok().map(|found| (file, found))
     })
+}
+
+/// A file that exempts commands from the sandbox. Allowing all commands would run those without approval.
+fn excluding_file(here: &Surroundings) -> Option<PathBuf> {
+    settings_files(here).find(|(_, found)| has_exclusions(found)).map(|(file, _)| file)
+}
+
+/// Whether the user accepts a sandbox that shows the machine's processes, which some containers need.
+pub(crate) fn may_share_proc(here: &Surroundings) -> bool {
+    settings_files(here).any(|(_, found)| found["sandbox"]["enableWeakerNestedSandbox"] == true)
 }
 
 pub(super) fn warning(briefing: &Briefing) -> Option<String> {
@@ -209,8 +259,35 @@ mod tests {
             [(true, "{}", true), (false, "{}", false), (true, excluding, false)]
         {
             let found = settings(has_sandbox, &[given]).unwrap();
-            assert_eq!(found["permissions"]["allow"][0] == "Bash", is_allowed, "{found}");
+            assert_eq!(
+                items(&found["permissions"]["allow"]).contains(&json!("Bash")),
+                is_allowed,
+                "{found}"
+            );
             assert_eq!(found["sandbox"]["failIfUnavailable"] == true, is_allowed, "{found}");
+        }
+    }
+
+    #[test]
+    fn web_tools_are_offered_as_far_as_the_network_or_the_user_allows() {
+        for (network, given, expected) in [
+            ("none", "{}", json!({ "deny": WEB_TOOLS })),
+            ("true", "{}", json!({ "allow": WEB_TOOLS, "deny": [] })),
+            (
+                "a.org,b.org:8443",
+                "{}",
+                json!({ "allow": ["WebFetch(domain:a.org)"], "deny": ["WebSearch"] }),
+            ),
+            (
+                "none",
+                r#"{"permissions": {"allow": ["WebSearch"]}}"#,
+                json!({ "allow": ["WebSearch"], "deny": ["WebFetch"] }),
+            ),
+        ] {
+            let briefing = Briefing { network: network.parse().unwrap(), ..Briefing::default() };
+            let mut settings = serde_json::from_str(given).unwrap();
+            offer_web_tools(&mut settings, &briefing);
+            assert_eq!(settings["permissions"], expected, "{network}");
         }
     }
 
@@ -221,7 +298,7 @@ mod tests {
         assert_eq!(found["sandbox"]["network"]["allowedDomains"], json!(["b.org", "a.org"]));
         assert_eq!(
             found["permissions"]["deny"],
-            json!(["WebFetch", STASH[0], STASH[1], "Read(//s?1?/tokens)"])
+            json!(["WebFetch", STASH[0], STASH[1], "Read(//s?1?/tokens)", "WebSearch"])
         );
         assert_eq!(settings(true, &[r#"{"sandbox": null}"#]).unwrap()["sandbox"]["enabled"], true);
         for (given, why) in [

@@ -3,6 +3,7 @@
 use leasehold::agents::{Agent, MAX_PROMPT_ARGUMENT};
 use leasehold::domain::agent_options::Access;
 use leasehold::domain::json::Value;
+use leasehold::internal::isolation_problem;
 use leasehold::launch::{AttemptWords, placeholders};
 use leasehold::types::Network;
 use leasehold::{NewTask, preview};
@@ -57,9 +58,12 @@ pub(crate) fn check(task: &NewTask) -> Result<(), String> {
 pub(crate) fn warnings(task: &NewTask) -> Vec<String> {
     let access =
         find(&task.app.action_kind).and_then(|(_, agent)| agent.access_warning(&task.settings));
+    let level = task.settings.options().isolate.filter(|_| task.settings.permitted);
+    let isolation =
+        level.and_then(isolation_problem).map(|why| format!("the task will wait, since {why}"));
     sandbox_warning(task)
         .into_iter()
-        .chain(access.map(|warning| format!("warning: {warning}")))
+        .chain(access.into_iter().chain(isolation).map(|warning| format!("warning: {warning}")))
         .collect()
 }
 

@@ -6,6 +6,7 @@ use leasehold::domain::notation::{abridged, seconds};
 use leasehold::domain::spec::{Seconds, Words};
 use serde_json::Value;
 
+use super::isolation::IsolationOptions;
 use super::shell::ShellOption;
 use super::task_args;
 use crate::cli::output::failure::Failure;
@@ -47,6 +48,8 @@ pub(crate) struct ContractOptions {
     /// How long the check may take [default: 60s]
     #[arg(long, value_name = "DURATION", value_parser = seconds, requires = "check")]
     check_timeout: Option<f64>,
+    #[command(flatten)]
+    isolation: IsolationOptions,
     /// Fail the task if other processes of it are left when its first process exits
     ///
     /// They are killed in any case, and `show` and `history` report how many there were. This needs a worker with
@@ -68,6 +71,7 @@ impl ContractOptions {
         };
         spec.check = self.check.as_ref().map(|text| check_command(text, shell)).transpose()?;
         spec.check_timeout = self.check_timeout.map(Seconds);
+        self.isolation.add_to(spec);
         let demands_nothing = Contract { old_files: self.old_files, ..Contract::default() };
         if self.old_files && contract == demands_nothing && spec.check.is_none() {
             return Err(Failure::WrongWord(

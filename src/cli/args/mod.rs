@@ -7,6 +7,7 @@ pub(crate) mod each;
 pub(crate) mod editor;
 pub(crate) mod environment;
 pub(crate) mod habits;
+pub(crate) mod isolation;
 pub(crate) mod kinds;
 pub(crate) mod limits;
 pub(crate) mod locks;

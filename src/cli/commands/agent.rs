@@ -22,6 +22,7 @@ use crate::cli::args::allow::AllowOption;
 use crate::cli::args::contract::check_command;
 use crate::cli::args::each::BatchOptions;
 use crate::cli::args::each::plan::Plan;
+use crate::cli::args::isolation::IsolationOptions;
 use crate::cli::args::prompt::PromptArgument;
 use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, copied, variables};
 use crate::cli::args::shell::ShellOption;
@@ -29,7 +30,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
 use crate::cli::args::worktree::MergeFlags;
 use crate::cli::args::{agent_kinds, environment, selection, tasks};
-use crate::cli::config::project::{ProjectFile, without_placeholders};
+use crate::cli::config::project::{ProjectFile, note_if_not_isolated, without_placeholders};
 use crate::cli::config::{self, Kind};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -53,7 +54,7 @@ Examples:
 ///
 /// In a git repository the agent works in its own worktree, and its changes become the branch leasehold/NAME. Elsewhere, and
 /// with --in-place or --access read, it runs in this directory. It has the environment of this shell. After a crash, an overload or a failed check it
-/// resumes its session. It waits while a usage limit lasts. `leasehold init` sets defaults for --check, --setup and --network.
+/// resumes its session. It waits while a usage limit lasts. `leasehold init` sets defaults for --check, --setup, --isolate and --network.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_args(with_agent_defaults))]
 pub(crate) struct Agent {
@@ -95,6 +96,8 @@ pub(crate) struct Reply {
     /// Another command that prepares the worktree
     #[arg(long, value_name = "CMD")]
     setup: Option<String>,
+    #[command(flatten)]
+    isolation: IsolationOptions,
     #[command(flatten)]
     merging: MergeFlags,
     #[command(flatten)]
@@ -138,8 +141,9 @@ pub(super) fn with_agent_defaults(arg: Arg) -> Arg {
         "access" => arg.default_value(Access::Edit.as_str()),
         "wait" => described(arg, "Wait for the task, and print the answer"),
         "cwd" => described(arg, "The working directory [default: this one]"),
-        "max_failures" => described(arg, "Give up after N failures")
-            .default_value(DEFAULT_MAX_FAILURES.to_string()),
+        // Not clap's default, since an explicit number also holds on a red base.
+        "max_failures" => described(arg, "")
+            .help(format!("Give up after N failures [default: {DEFAULT_MAX_FAILURES}]")),
         "backoff" => described(
             arg,
             "The longest delay after the first failure. It doubles with each failure",
@@ -202,6 +206,7 @@ impl Request<'_> {
             add_defaults(&mut spec, state, &self.settings.shell, batch.has_each())?;
         }
         let mut task = NewTask::try_from(spec)?;
+        note_if_not_isolated(&task.settings, state);
         (task.settings.shell, task.settings.permitted) =
             (shell(), is_own(&store.address()?.0) && !batch.has_each());
         agent_kinds::check(&task).map_err(Failure::Refused)?;
@@ -271,6 +276,8 @@ pub(super) fn add_defaults(
     spec.squash = spec.squash.or(file.squash.filter(|_| !is_in_place));
     spec.network =
         spec.network.take().or(file.network.filter(|_| spec.access == Some(Access::Edit)));
+    spec.isolate = spec.isolate.or(file.isolate);
+    spec.parallel_checks = spec.parallel_checks.or(file.parallel_checks);
     Ok(())
 }
 
@@ -410,6 +417,7 @@ impl Reply {
             changes.setup = Some(Words::Many(self.shell.command_line(std::slice::from_ref(line))?));
         }
         changes.merge = self.merging.read();
+        self.isolation.add_to(&mut changes);
         changes.apply(&mut task.settings, SystemClock.now(), &TimeZone::system())?;
         agent_kinds::check(&task).map_err(Failure::Refused)?;
         let mut warnings = warnings(&task);

@@ -4,6 +4,7 @@ use std::process::ExitCode;
 
 use leasehold::Queue;
 use leasehold::client::{MergeOptions, MergeReport, Selection};
+use leasehold::types::Words;
 
 use super::agent::rules;
 use super::wait;
@@ -43,6 +44,9 @@ pub(crate) struct Merge {
     /// Run this check instead of the task's own, which the base may no longer have
     #[arg(long, value_name = "CMD")]
     check: Option<String>,
+    /// Run this setup command instead of the task's own, such as one that installs a new dependency
+    #[arg(long, value_name = "CMD")]
+    setup: Option<String>,
     #[command(flatten)]
     shell: ShellOption,
     #[command(flatten)]
@@ -90,6 +94,8 @@ impl Merge {
         let (queue, mut options) = self.options.open(store)?;
         options.check =
             self.check.as_ref().map(|text| check_command(text, &self.shell)).transpose()?;
+        let setup = self.setup.clone().map(|line| self.shell.command_line(&[line]));
+        options.setup = setup.transpose()?.map(Words::Many);
         let report = queue.merge(&Selection::of(&self.tasks), &options).await;
         let report = selection::explained(&queue, report).await?;
         self.options.conclude(&queue, &report, Decision::Merge).await

@@ -1,8 +1,10 @@
 //! `.leasehold.toml`: a project's defaults for editing agents, and the user's approval of it.
 
 use std::fs::{self, DirBuilder};
+use std::num::NonZeroU32;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
+use std::str::FromStr;
 
 use leasehold::Spec;
 use leasehold::domain::decode::lookalike;
@@ -10,8 +12,9 @@ use leasehold::domain::describe::quoted;
 use leasehold::domain::nearest::hint;
 use leasehold::domain::notation::excerpt;
 use leasehold::domain::spec::Words;
+use leasehold::internal::checks_directory;
 use leasehold::preview::checkout_of;
-use leasehold::types::{Network, TaskSettings};
+use leasehold::types::{Access, Isolation, Network, TaskSettings};
 use regex_lite::Regex;
 use sha2::{Digest, Sha256};
 use toml::Value;
@@ -22,7 +25,8 @@ use crate::cli::args::store::StateOption;
 use crate::cli::output::failure::{self, Failure};
 
 pub(crate) const NAME: &str = ".leasehold.toml";
-const KEYS: [&str; 5] = ["check", "setup", "network", "merge", "squash"];
+const KEYS: [&str; 7] =
+    ["check", "setup", "isolate", "parallel_checks", "network", "merge", "squash"];
 
 pub(crate) struct ProjectFile {
     file: File,
@@ -66,8 +70,8 @@ impl ProjectFile {
         Ok(spec)
     }
 
-    /// Gives a command with a worktree the file's `merge` and `squash`. The others are for agents, and `squash` runs nothing, so only
-    /// `merge` needs approval.
+    /// Gives a command with a worktree the file's `merge`, `squash` and `isolate`. The others are for agents. Only `merge` runs
+    /// something, and so needs approval.
     pub(crate) fn add_merge(
         spec: &mut Spec,
         state_dir: impl FnOnce() -> Result<PathBuf, Failure>,
@@ -89,6 +93,10 @@ impl ProjectFile {
                 ProjectFile::find(spec.cwd.as_deref().unwrap_or(".").as_ref())
         {
             spec.squash = spec.squash.or(project.is_on("squash")?.then_some(true));
+            let has_check =
+                spec.check.is_some() || spec.contract.as_ref().is_some_and(|it| it.check.is_some());
+            let level = project.isolation()?.filter(|level| has_check && *level != Isolation::Off);
+            spec.isolate = spec.isolate.or(level);
         }
         Ok(())
     }
@@ -157,9 +165,22 @@ impl ProjectFile {
         let network =
             hosts.map(|hosts| hosts.parse().map_err(|why| self.file.error(&["network"], why)));
         spec.network = network.transpose()?.filter(|network| *network != Network::Off);
+        spec.isolate = self.isolation()?;
+        spec.parallel_checks =
+            self.value::<NonZeroU32>("parallel_checks", "a number from 1")?.map(NonZeroU32::get);
         spec.merge = self.merges()?.then_some(true);
         spec.squash = self.is_on("squash")?.then_some(true);
         Ok(spec)
+    }
+
+    fn isolation(&self) -> Result<Option<Isolation>, Failure> {
+        self.value("isolate", "true, \"files\" or false")
+    }
+
+    fn value<T: FromStr>(&self, key: &str, allowed: &str) -> Result<Option<T>, Failure> {
+        let text = self.file.get(&[key]).map(|_| self.file.words(&[key])).transpose()?;
+        let invalid = |_| self.file.error(&[key], format!("{key} takes {allowed}"));
+        text.map(|words| words.join(",").parse().map_err(invalid)).transpose()
     }
 
     /// A command that runs in the directory of the file.
@@ -227,6 +248,26 @@ impl ProjectFile {
         created
             .and_then(|()| fs::write(&file, format!("{}\n", self.path().display())))
             .map_err(|error| Failure::Refused(format!("cannot write {}: {error}", file.display())))
+    }
+}
+
+/// Says once for each repository that the checks of its agents could be isolated.
+pub(crate) fn note_if_not_isolated(settings: &TaskSettings, state: &StateOption) {
+    let has_check = settings.contract.as_ref().is_some_and(|contract| contract.check.is_some());
+    let applies = has_check
+        && settings.access() == Some(Access::Edit)
+        && settings.options().isolate.is_none();
+    let Some((cwd, state_dir)) =
+        settings.cwd.as_ref().filter(|_| applies).zip(state.directory().ok())
+    else {
+        return;
+    };
+    let directory = checks_directory(&state_dir, cwd.as_ref());
+    let created = DirBuilder::new().recursive(true).mode(0o700).create(&directory);
+    if created.and_then(|()| fs::File::create_new(directory.join("noted"))).is_ok() {
+        failure::say(&format!(
+            "note: the check runs the agent's code with your privileges; to prevent that, use --isolate, or `isolate = true` in {NAME}"
+        ));
     }
 }
 

@@ -51,8 +51,8 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "follow",
         ],
         "agent" => &[
-            "each", "access", "model", "budget", "name", "check", "network", "merge", "in_place",
-            "timeout", "wait", "follow",
+            "each", "access", "model", "budget", "name", "check", "isolate", "network", "merge",
+            "in_place", "timeout", "wait", "follow",
         ],
         "reply" => {
             &["access", "model", "budget", "network", "check", "setup", "name", "wait", "follow"]

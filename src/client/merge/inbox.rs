@@ -199,6 +199,10 @@ impl Queue {
                 repairs: u32::try_from(stored.repair_ids.len()).unwrap_or(u32::MAX),
                 problem: problem.as_deref().map(masked),
                 has_revert: is_unwanted(&stored),
+                has_passed_merge: matches!(state, ResultState::Merged | ResultState::Taken)
+                    && last
+                        .is_some_and(|it| it.is_merge() && it.state() == Some(Status::Completed)),
+                diagnosis: last.and_then(|last| last.grounds().diagnosis),
                 was_merged: standing.is_reverted
                     || standing.set_aside.is_some()
                     || standing.rest.is_some(),

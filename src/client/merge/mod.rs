@@ -31,6 +31,8 @@ pub struct MergeOptions {
     pub caller: Option<Variables>,
     /// For a merge, a check that replaces the tasks' own. Later merges run neither.
     pub check: Option<Words>,
+    /// For a merge, a setup command that replaces the tasks' own.
+    pub setup: Option<Words>,
 }
 
 /// The outcome of a merge or discard request.

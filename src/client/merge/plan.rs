@@ -244,8 +244,9 @@ impl Queue {
         );
         let settings = self.settings_of(&task).await?;
         let mut task = Box::new(copy_of(task, settings, &new, options.caller.as_ref())?);
-        if request.has_new_check {
-            let change = Spec { check: options.check.clone(), ..Spec::default() };
+        if !request.is_revert && (options.check.is_some() || options.setup.is_some()) {
+            let (check, setup) = (options.check.clone(), options.setup.clone());
+            let change = Spec { check, setup, ..Spec::default() };
             change.apply(&mut task.settings, self.shared.clock.now(), &jiff::tz::TimeZone::UTC)?;
         }
         let failed =

@@ -64,6 +64,7 @@ impl NewTask {
             merge: true,
             no_prepare: old.options().no_prepare,
             squash: old.options().squash,
+            isolate: old.options().isolate,
             ..TaskOptions::default()
         };
         let check = old.contract.and_then(|contract| contract.check).filter(|_| !request.is_revert);
@@ -104,6 +105,9 @@ impl NewTask {
         if std::mem::take(&mut request.has_new_check) {
             settings.contract.get_or_insert_default().check =
                 running.contract.and_then(|it| it.check);
+        }
+        if let Some((own, of_merge)) = settings.worktree.as_mut().zip(running.worktree) {
+            own.setup = of_merge.setup;
         }
         let options = TaskOptions { merge: true, repair: Some(request), ..settings.options() };
         (settings.env, settings.parameter_env) = (running.env, running.parameter_env);

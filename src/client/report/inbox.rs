@@ -49,7 +49,7 @@ impl Queue {
             let section = match state {
                 _ if result.problem.is_some() => Section::Attention,
                 Merged | Merging => Section::Done,
-                Taken if is_completed => Section::Done,
+                Taken if is_completed || result.has_passed_merge => Section::Done,
                 Open | NotImported if is_cancelled => Section::Cancelled,
                 Open | NotImported if is_completed && attention_of(task).is_none() => Section::Done,
                 Open | NotImported | Conflicting => Section::Attention,

@@ -197,7 +197,7 @@ impl Ending {
         let attention: Vec<String> = reasons.into_iter().map(|it| storable(&it)).collect();
         if self.status == Status::Completed && !attention.is_empty() {
             self.reason.summary = format!("{ATTENTION}{}", attention.join("; "));
-            self.reason.set_grounds(&Grounds { attention, ..Grounds::default() });
+            self.reason.set_grounds(&Grounds { attention, ..self.reason.grounds() });
         }
         self
     }

@@ -6,6 +6,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::diagnosis::Diagnosis;
 use super::reason::Reason;
 use crate::domain::text::json::{self, Map, Value};
 use crate::domain::text::secret::masked;
@@ -26,6 +27,9 @@ pub(crate) struct Grounds {
     /// Whether it is not retried, because its check does not start.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_hopeless: bool,
+    /// What more runs of its check have shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub diagnosis: Option<Diagnosis>,
     /// The failure after which it waits for a retry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
@@ -127,10 +131,13 @@ pub(crate) enum StartFault {
 
 impl Grounds {
     /// Follows the words of `unmet`.
-    pub fn advice(&self) -> &'static str {
-        match self.is_hopeless {
-            true => "; it does not start, so fix it or reply with --check or --setup",
-            false => "",
+    pub fn advice(&self) -> String {
+        match &self.diagnosis {
+            _ if self.is_hopeless => {
+                "; it does not start, so fix it or reply with --check or --setup".into()
+            }
+            Some(diagnosis) if !diagnosis.is_pass() => format!("; {}", diagnosis.in_words()),
+            _ => String::new(),
         }
     }
 

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use next::{Ended, Next, next_step};
 
+use super::diagnosis::Diagnosis;
 use crate::domain::compat::stored_text;
 use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::{self, Map};
@@ -174,6 +175,8 @@ pub(crate) struct Candidate {
     pub doubts: Vec<String>,
     /// Whether an agent has worked on it since a user last asked for its merge.
     pub is_unreviewed: bool,
+    /// Whether the work is an agent's, so that a failed check may lead to a repair.
+    pub is_of_agent: bool,
     /// Whether a user has accepted a check with warnings.
     pub accepts_doubts: bool,
     pub verdict: Option<Verdict>,
@@ -282,6 +285,12 @@ pub struct TaskResult {
     /// Whether it was in the merged branch, and the user may have taken it.
     #[serde(skip)]
     pub(crate) was_merged: bool,
+    /// Whether its latest merge has succeeded, and the merged branch or the base has the work.
+    #[serde(skip)]
+    pub(crate) has_passed_merge: bool,
+    /// What more runs of a check have shown in its latest merge.
+    #[serde(skip)]
+    pub(crate) diagnosis: Option<Diagnosis>,
 }
 
 impl TaskResult {

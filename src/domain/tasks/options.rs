@@ -12,12 +12,15 @@ use serde_json::{Map, Value};
 use thiserror::Error;
 
 use super::capability::OPTION_PREFIX;
+use super::isolation::Isolation;
 use super::merge::MergeRequest;
 use super::network::Network;
 use super::remote::Source;
 use crate::domain::results::check_metrics;
 use crate::domain::scheduling::host_name::{HostName, InvalidHostName};
 use crate::domain::text::notation::abridged;
+
+const MAX_CHECKS: u32 = 100;
 
 /// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`](super::spec::Spec) with the
 /// same names set them.
@@ -33,6 +36,10 @@ pub struct TaskOptions {
     pub merge: bool,
     /// Whether it gets there as one ordinary commit, without the commits of its own branch.
     pub squash: bool,
+    /// How far the check is kept from the rest of the machine.
+    pub isolate: Option<Isolation>,
+    /// How many checks of agents may use the machine's network at once in this repository. Absent means 1.
+    pub parallel_checks: Option<u32>,
     /// Patterns that find results in the output, each as `NAME=REGEX`.
     pub metric: Vec<String>,
     /// The name of the only host whose workers may run the task.
@@ -41,6 +48,8 @@ pub struct TaskOptions {
     pub output_file: Option<String>,
     /// Whether the values of its batch may execute something.
     pub trust_values: bool,
+    /// Whether an agent's `max_failures` was given. It is set only if the value equals the default, and so cannot show that.
+    pub(crate) has_max_failures: bool,
     /// The earlier task whose work this retry continues.
     pub(crate) resumes: Option<Resumed>,
     /// Tells the submitter's repository from its clones on other hosts.
@@ -78,6 +87,9 @@ impl TaskOptions {
             metric,
             on_host,
             output_file,
+            parallel_checks,
+            isolate: _,
+            has_max_failures: _,
             trust_values: _,
             resumes: _,
             no_prepare: _,
@@ -89,6 +101,10 @@ impl TaskOptions {
             #[cfg(test)]
             sample,
         } = self;
+        if let Some(count) = parallel_checks.filter(|count| !(1..=MAX_CHECKS).contains(count)) {
+            let (given, rule) = (count.to_string(), "give a number from 1 to 100");
+            return Err(SettingsRefusal { setting: "parallel_checks", given, rule });
+        }
         if network.as_ref().is_some_and(|network| !network.is_valid()) {
             let (given, rule) = ("this list".into(), "give hosts such as pypi.org");
             return Err(SettingsRefusal { setting: "network", given, rule });
@@ -122,6 +138,9 @@ impl TaskOptions {
             network: _,
             metric: _,
             on_host: _,
+            parallel_checks: _,
+            isolate: _,
+            has_max_failures: _,
             output_file,
             trust_values: _,
             resumes: _,
@@ -151,6 +170,9 @@ impl TaskOptions {
             network: self.network,
             metric: Vec::new(),
             on_host: None,
+            parallel_checks: None,
+            isolate: self.isolate,
+            has_max_failures: false,
             output_file: self.output_file,
             trust_values: self.trust_values,
             resumes: self.resumes,

@@ -57,6 +57,10 @@ fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Val
     let has_default_worktree = settings.worktree.as_ref().is_some_and(|options| options.is_default);
     let target = if has_default_worktree { DEFAULT_TARGET } else { &spec.execution_target };
     let mut settings = settings.clone();
+    if settings.agent.is_some() {
+        // Earlier releases have stored the hash of the same submit without this.
+        settings.set_options(&TaskOptions { has_max_failures: false, ..settings.options() });
+    }
     if settings.worktree.is_some() {
         settings.set_options(&TaskOptions { source: None, ..settings.options() });
     }

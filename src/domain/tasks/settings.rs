@@ -5,9 +5,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::agent_options::{Access, AgentOptions};
+use super::agent_options::{Access, AgentOptions, DEFAULT_MAX_FAILURES};
 use super::allow::AllowList;
 use super::contract::{Check, Contract};
+use super::isolation::Isolation;
 use super::network::Network;
 pub use super::options::SettingsRefusal;
 use super::options::{Resumed, TaskOptions, carrier};
@@ -265,6 +266,10 @@ impl TaskSettings {
 
     /// The time limit of an attempt, in seconds, with extra time for the checks of the contract.
     pub(crate) fn attempt_limit(&self) -> Option<f64> {
+        // An agent's check may wait for its turn and be repeated, so only the runner limits each command.
+        if self.agent.is_some() && self.check_line().is_some() {
+            return None;
+        }
         let allowance = self.contract.as_ref().map_or(0.0, Contract::allowance);
         self.timeout.map(|timeout| timeout + allowance)
     }
@@ -320,6 +325,21 @@ impl TaskSettings {
     /// What the agent's commands may connect to.
     pub fn network(&self) -> Network {
         self.options().network.unwrap_or_default()
+    }
+
+    /// Whether the submitter of an agent has chosen its number of failures.
+    pub(crate) fn has_max_failures(&self) -> bool {
+        let differs = |retry: &RetryPolicy| retry.max_failures != DEFAULT_MAX_FAILURES;
+        self.options().has_max_failures || self.retry.as_ref().is_some_and(differs)
+    }
+
+    /// Whether the agent's commands can install a package.
+    pub(crate) fn may_download(&self) -> bool {
+        self.network() != Network::Off || self.access() == Some(Access::Full)
+    }
+
+    pub(crate) fn isolation(&self) -> Isolation {
+        self.options().isolate.unwrap_or_default()
     }
 
     /// The command lines of the setup and the check.
@@ -395,6 +415,12 @@ impl TaskSettings {
             return refused("retry_command", excerpt(&format!("{words:?}")), rule);
         }
         self.options().check()?;
+        let has_check =
+            self.agent.is_some() || self.options().merge || !self.tree_commands().is_empty();
+        if self.isolation() != Isolation::Off && !has_check {
+            let rule = "it isolates the check and not the task itself, so give a check";
+            return refused("isolate", "set for this task".into(), rule);
+        }
         match (self.network(), self.access()) {
             (Network::Off, _) | (_, Some(Access::Edit)) | (Network::Any, Some(Access::Full)) => {}
             (_, Some(Access::Full)) => {

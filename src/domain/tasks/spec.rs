@@ -20,6 +20,7 @@ pub use values::{Bytes, Exit, Input, Seconds, Time, Words};
 use super::agent_options::{Access, AgentOptions, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use super::capability::DEFAULT_TARGET;
 use super::contract::{CHECK_SECONDS, Check, Contract};
+use super::isolation::Isolation;
 use super::network::Network;
 use super::options::TaskOptions;
 use super::settings::{TaskLimits, TaskSettings, When, checked_priority};
@@ -111,6 +112,11 @@ pub struct Spec {
     pub merge: Option<bool>,
     /// Merge it as one ordinary commit, without the commits of its own branch.
     pub squash: Option<bool>,
+    /// Run the check in a sandbox: true, "files" to keep the machine's network, or false.
+    pub isolate: Option<Isolation>,
+    /// How many checks of agents may use the machine's network at once in this repository. The default is 1.
+    #[schemars(range(min = 1, max = 100))]
+    pub parallel_checks: Option<u32>,
     /// Environment variables. Their values are never shown, and all but a few harmless ones are erased when the task ends.
     pub env: Option<BTreeMap<String, String>>,
     /// The standard input of the task.
@@ -232,7 +238,11 @@ impl Spec {
         let retry_command = self.retry_command.as_ref().filter(|words| !words.is_empty());
         set(&mut settings.retry_command, &retry_command.map(Words::argv));
         self.env.iter().flatten().for_each(|(name, value)| settings.set_variable(name, value));
-        let options = settings.options().with(self);
+        let mut options = settings.options().with(self);
+        if let Some(count) = self.max_failures {
+            let is_agent = self.agent.is_some() || settings.agent.is_some();
+            options.has_max_failures = is_agent && count == DEFAULT_MAX_FAILURES;
+        }
         // Checked before it is carried as JSON, which would drop a NaN.
         options.check()?;
         settings.set_options(&options);
@@ -480,6 +490,9 @@ impl TaskOptions {
             on_host: spec.on_host.clone().or(self.on_host).filter(|name| name != "*"),
             output_file: spec.output_file.clone().or(self.output_file),
             trust_values: spec.trust_values.unwrap_or(self.trust_values),
+            isolate: spec.isolate.or(self.isolate),
+            parallel_checks: spec.parallel_checks.or(self.parallel_checks),
+            has_max_failures: self.has_max_failures,
             resumes: self.resumes,
             merge_repository: self.merge_repository,
             repair: self.repair,

@@ -71,6 +71,23 @@ pub(crate) fn cause(detail: &str, exit_code: i32) -> Option<String> {
     found.map(|(_, line)| line).or_else(|| last_line(first))
 }
 
+/// Why a check has failed. Test runners indent their errors, and may end with the tests that have passed.
+pub fn cause_of_check(output: &str) -> Option<String> {
+    // The runner's own remarks follow the output.
+    let is_relevant = |line: &&str| {
+        !line.starts_with("leasehold: ") && (line.contains("fail") || !line.contains(" passed"))
+    };
+    let lines = Vec::from_iter(output.lines().filter(is_relevant));
+    let found = cause(&lines.join("\n"), 1)?;
+    let error =
+        lines.iter().rfind(|line| line.contains("Error") && !line.trim_start().starts_with("at "));
+    Some(
+        error
+            .filter(|_| found.trim_start().starts_with("at "))
+            .map_or(found, |line| uncoloured(line.trim())),
+    )
+}
+
 fn best_line(output: &str) -> Option<(Kind, String)> {
     let output = uncoloured(output);
     let lines = classified(&output);

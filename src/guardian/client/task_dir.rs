@@ -29,6 +29,8 @@ const LEFTOVERS: &str = ".leasehold-leftovers";
 const LI: &str = ".leasehold-li.json";
 /// What the runner of an attempt has found.
 const FINDINGS: &str = ".leasehold-findings.json";
+/// Exists while the runner waits for other checks, or repeats one without output.
+const EXCUSED: &str = ".leasehold-excused";
 /// Exists if the task has queued others. They may need its directory, even an empty one.
 const CHILDREN: &str = ".leasehold-children";
 /// The directory with a file for each wait of the task.
@@ -96,6 +98,7 @@ impl TaskDir {
                 }
                 disk::found(fs::remove_file(self.0.join(LEFTOVERS)))?;
                 disk::found(fs::remove_file(self.0.join(FINDINGS)))?;
+                self.set_excused(false);
                 disk::found(fs::remove_file(self.0.join(WISH))).map(drop)
             }
             Err(_) => damage::make_directory(&self.0, 2),
@@ -150,6 +153,17 @@ impl TaskDir {
 
     pub(crate) fn leftovers(&self) -> Option<i32> {
         fs::read_to_string(self.0.join(LEFTOVERS)).ok()?.parse().ok()
+    }
+
+    /// Whether the task's silence does not count towards its idle timeout now.
+    pub(crate) fn is_excused(&self) -> bool {
+        self.0.join(EXCUSED).exists()
+    }
+
+    pub(crate) fn set_excused(&self, is_excused: bool) {
+        let file = self.0.join(EXCUSED);
+        // A failure only changes when a silent task is stopped.
+        let _ = if is_excused { fs::write(file, "") } else { fs::remove_file(file) };
     }
 
     pub(crate) fn note_findings(&self, findings: &Findings) -> io::Result<()> {

@@ -4,7 +4,7 @@ use std::collections::btree_map::{BTreeMap, Entry};
 use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::MetadataExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
@@ -72,6 +72,30 @@ pub(crate) fn user_of_directory(directory: &Path) -> Option<i32> {
         links.any(|link| fs::read_link(link).is_ok_and(|target| target.starts_with(directory)))
     };
     processes().ok()?.filter(|pid| *pid != getpid().as_raw_pid()).find(uses)
+}
+
+/// A TCP port on which another program listens from a working directory in this one.
+pub(crate) fn server_in(directory: &Path) -> Option<u16> {
+    const LISTENING: &str = "0A";
+    let tables = ["tcp", "tcp6"]
+        .map(|name| fs::read_to_string(format!("/proc/net/{name}")).unwrap_or_default());
+    let listener = |line: &str| {
+        let fields: Vec<&str> = line.split_whitespace().collect();
+        let port = u16::from_str_radix(fields.get(1)?.rsplit(':').next()?, 16).ok()?;
+        let socket = PathBuf::from(format!("socket:[{}]", fields.get(9)?));
+        (fields[3] == LISTENING).then_some((socket, port))
+    };
+    let ports: BTreeMap<PathBuf, u16> =
+        tables.iter().flat_map(|table| table.lines()).filter_map(listener).collect();
+    let link =
+        |pid: i32, name: &str| fs::read_link(format!("/proc/{pid}/{name}")).unwrap_or_default();
+    let own = link(getpid().as_raw_pid(), "exe");
+    let inside = processes()
+        .ok()?
+        .filter(|pid| link(*pid, "cwd").starts_with(directory) && link(*pid, "exe") != own);
+    let descriptors =
+        inside.flat_map(|pid| fs::read_dir(format!("/proc/{pid}/fd"))).flatten().flatten();
+    descriptors.filter_map(|entry| ports.get(&fs::read_link(entry.path()).ok()?).copied()).min()
 }
 
 fn describe(pid: i32) -> FileUser {

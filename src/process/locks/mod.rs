@@ -14,6 +14,8 @@
 //! | SQLite's own, on the store | each connection | shows that the store is in use | [`sqlite_file`] |
 //! | a directory, briefly | any process | serializes maintenance, such as log cleanup | `disk::DirectoryLock` |
 //! | `worktrees/TREE.lock` | the process using the worktree | stops others from changing or removing it | `worktree::tree` |
+//! | `checks/REPOSITORY/turn-N` | a runner, during an agent's check | lets checks that share the network take turns | `runner::turns` |
+//! | `checks/REPOSITORY/base-HASH` | a runner that checks a base | makes the others wait for its result | `runner::diagnosis` |
 //! | an environment snapshot | its submitter | prevents cleanup until its tasks are stored | `environment::snapshot` |
 //! | the background worker's file | its supervisor | allows one background worker per store and user | `cli::place` |
 //! | an archive, the tokens, the ended sessions | the writing process | serializes writes | `cli::archive`, `server::access` |

@@ -2,13 +2,13 @@
 
 use std::collections::HashMap;
 
-use super::{Merge, base_fails, silently};
+use super::{Merge, base_fails};
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::{Candidate, Verdict};
 use crate::runner::say;
 use crate::runner::script::{ScriptCheck, line_of};
 use crate::runner::worktree::Unready;
-use crate::worktree::{Omitted, Replayed, Repository, WorktreeError};
+use crate::worktree::{Omitted, Replayed, Repository};
 
 /// Why a check has failed, by its index and the files that it saw.
 type Runs = HashMap<(usize, String), Option<String>>;
@@ -93,7 +93,14 @@ impl Merge<'_> {
             return Ok(known.clone());
         }
         let doubts = self.tree.record.warnings.len();
-        let why = silently(|| self.run(check, commit)).map_err(WorktreeError::from)??;
+        let mut why = self.run_silently(check, commit)?;
+        let base =
+            self.tree.record.candidate.as_ref().map(|it| it.base.clone()).unwrap_or_default();
+        if why.is_some()
+            && let Some(check) = self.experiment(check).without_ci(&base)?
+        {
+            why = self.run_silently(&check, commit)?;
+        }
         if why.is_some() {
             self.tree.record.warnings.truncate(doubts);
         }

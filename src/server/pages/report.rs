@@ -159,6 +159,9 @@ fn entry(status: &str, url: &str, label: &str, body: Markup) -> Markup {
 pub(super) fn status_of(task: &ReportedTask) -> &str {
     if task.needs_reply() {
         "question"
+    } else if task.status == "failed" && task.problem().is_none() {
+        // Its check has passed in a merge since.
+        "completed"
     } else if task.status == "completed" && task.problem().is_some() {
         "attention"
     } else {

@@ -1,16 +1,19 @@
 //! How attempts end: a task finishes, is requeued, or waits for another attempt.
 
+use std::mem::discriminant;
+
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, WORKER, swap};
 use super::limits::close;
 use super::new_notification::add_cost;
 use super::steps::{failed_step, forget_steps};
 use super::tasks::{
-    AttemptEnd, NextTry, count_lost_lease, locked_status, lost_leases, requested_cancel,
-    retry_pause, stored_settings, try_again_at,
+    AttemptEnd, NextTry, count_lost_lease, history_of, locked_status, lost_leases,
+    requested_cancel, retry_pause, stored_settings, try_again_at,
 };
 use super::{Operation, fraction};
 use crate::domain::compat::stored_text;
 use crate::domain::contract::CHECK;
+use crate::domain::diagnosis::Diagnosis;
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
 use crate::domain::grounds::{Grounds, Unmet};
 use crate::domain::notation::length_in_words;
@@ -18,7 +21,7 @@ use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
-use crate::domain::transition::{Patch, Precondition, Principal};
+use crate::domain::transition::{Entity, Patch, Precondition, Principal};
 use crate::domain::workflow::Place;
 use crate::store::engine::{AnyConn, Evidence, on};
 use crate::store::prelude::*;
@@ -148,15 +151,23 @@ impl Operation for Finish {
                         let problem = step.problem.unwrap_or_default();
                         let output = ending.error_detail.as_deref().unwrap_or_default();
                         // The runner of an earlier release has left only the words.
-                        let how = ending.reason.grounds().unmet;
+                        let Grounds { unmet: how, diagnosis, attention, .. } =
+                            ending.reason.grounds();
                         let how = how.unwrap_or_else(|| stored_text::unmet(&problem));
                         let is_hopeless = is_hopeless(conn, &self.attempt.task_id, &how, output)?;
-                        let grounds =
-                            Grounds { unmet: Some(how), is_hopeless, ..Grounds::default() };
-                        let mut unmet = Ending::unmet(&(problem + grounds.advice()), output);
+                        let is_final = is_hopeless
+                            || is_beyond_agent(conn, &self.attempt.task_id, diagnosis.as_ref())?;
+                        let grounds = Grounds {
+                            unmet: Some(how),
+                            is_hopeless,
+                            diagnosis,
+                            attention,
+                            ..Grounds::default()
+                        };
+                        let mut unmet = Ending::unmet(&(problem + &grounds.advice()), output);
                         unmet.reason.evidence_refs.clone_from(&ending.reason.evidence_refs);
                         unmet.reason.set_grounds(&grounds);
-                        match is_hopeless {
+                        match is_final {
                             true => change.end(conn, &unmet)?,
                             false => change.contract_unmet(conn, &unmet)?,
                         }
@@ -260,6 +271,27 @@ fn is_hopeless(
     let failures: i32 =
         leasehold_tasks::table.find(task_id).select(leasehold_tasks::failures).first(conn)?;
     Ok(failures.unsigned_abs() + 1 >= max_runs)
+}
+
+/// Whether an agent has had all the runs that this cause of a failed check is worth.
+fn is_beyond_agent(
+    conn: &mut AnyConn,
+    task_id: &str,
+    diagnosis: Option<&Diagnosis>,
+) -> QueryResult<bool> {
+    let Some(diagnosis) = diagnosis else { return Ok(false) };
+    let settings = stored_settings(conn, task_id)?.filter(|settings| settings.access().is_some());
+    let Some(max_runs) = settings.and_then(|settings| {
+        diagnosis.max_runs(settings.has_max_failures(), settings.may_download())
+    }) else {
+        return Ok(false);
+    };
+    let history = history_of(conn, Entity::ScheduleRun, task_id)?;
+    let causes = history
+        .iter()
+        .filter_map(|entry| Grounds::of_evidence(&entry.evidence_refs.as_ref()?.0)?.diagnosis);
+    let earlier = causes.filter(|cause| discriminant(cause) == discriminant(diagnosis)).count();
+    Ok(earlier + 1 >= max_runs)
 }
 
 /// A transition from `running`.
@@ -381,8 +413,8 @@ impl FromRunning<'_> {
             None => format!("failure {failures} of {most}"),
         };
         let summary = format!("{which} ({what}): next attempt in {pause:.1} s");
-        let unmet = ending.reason.grounds().unmet;
-        let grounds = Grounds { failure: Some(what), unmet, ..Grounds::default() };
+        let Grounds { unmet, diagnosis, .. } = ending.reason.grounds();
+        let grounds = Grounds { failure: Some(what), unmet, diagnosis, ..Grounds::default() };
         let reason = Reason::new(ReasonCode::BACKOFF, summary).with_grounds(&grounds);
         let status = self.move_to(conn, Status::RetryWait, &reason, self.principal, None)?;
         if status.is_some() {

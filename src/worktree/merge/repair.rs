@@ -75,6 +75,11 @@ impl Tree {
         self.save()
     }
 
+    /// Whether [`Tree::start_repair`] leaves conflict markers.
+    pub(crate) fn has_conflicts(&self) -> bool {
+        self.record.merging.as_ref().is_some_and(|merging| !merging.conflicts.is_empty())
+    }
+
     /// Leaves the tree as `git merge --no-commit` would. An agent's sandbox may not write to git's files.
     pub(crate) fn start_repair(&self) -> Result<()> {
         let Some(Merging { onto, files, stages, .. }) = &self.record.merging else { return Ok(()) };

@@ -1,4 +1,4 @@
-//! Caches for a sandboxed agent, which cannot write to the user's.
+//! Caches for a sandboxed agent and an isolated check, which cannot write to the user's.
 
 use std::collections::VecDeque;
 use std::fs;
@@ -39,7 +39,7 @@ const DEPTH: usize = 3;
 /// Creates a cache in which the user's downloads, such as models and browsers, stay visible.
 pub(super) fn provide(project: &Project) -> io::Result<()> {
     let own = project.data("cache");
-    if !project.needs.is_sandboxed || own.symlink_metadata().is_ok() {
+    if !project.has_own_caches() || own.symlink_metadata().is_ok() {
         return Ok(());
     }
     UNSHARED.iter().try_for_each(|name| fs::create_dir_all(own.join(name)))?;
@@ -62,7 +62,10 @@ pub(super) fn mirror(from: &Path, to: &Path, depth: usize, mut budget: usize) ->
                 let inner = files::children(&entry);
                 budget = budget.saturating_sub(inner.len());
                 open.push_back((inner, own, level + 1));
-            } else {
+            } else if files::name(&entry) == "db.db" {
+                // pre-commit writes to this index, and to the lock beside it, in each run.
+                files::write(&own, fs::read(&entry)?, 0o644)?;
+            } else if files::name(&entry) != ".lock" {
                 files::link(&entry, &own)?;
             }
         }
@@ -71,11 +74,11 @@ pub(super) fn mirror(from: &Path, to: &Path, depth: usize, mut budget: usize) ->
 }
 
 pub(super) fn set_variables(project: &Project, role: Role, changes: &mut Changes<'_>) {
-    if !project.needs.is_sandboxed || role == Role::Setup {
+    if !(project.is_confined(role) || project.needs.is_sandboxed && role == Role::Check) {
         return;
     }
     changes.set("XDG_CACHE_HOME", project.data("cache"));
-    if role == Role::Task {
+    if project.is_confined(role) {
         for name in MOVED.into_iter().filter(|name| project.variable(name).is_some()) {
             changes.set(name, project.data("cache").join(name));
         }

@@ -11,6 +11,8 @@ use crate::environment::Variables;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
     Setup,
+    /// The setup command, when it is isolated or runs again after the task.
+    Install,
     Task,
     Check,
 }

@@ -11,14 +11,17 @@ use regex_lite::Regex;
 use super::build::Build;
 use super::listing::{Listing, below};
 use super::paths::{CODE, paths_in};
-use super::{Project, cargo, files, node, python};
+use super::propose::INSTALLED;
+use super::{ECOSYSTEMS, Project, files, node, python};
 use crate::agents::regex;
+use crate::worktree::disposable::head;
 use crate::worktree::git::Git;
 use crate::worktree::remove::walk;
-use crate::worktree::{Result, listed};
+use crate::worktree::{Result, include, listed};
 
 const ACTIVATE: &str = "activate that environment before you submit, and drop its path";
 const REINSTALL: &str = "add --setup 'pip install -e .', or reinstall it in the check";
+const MAX_SEARCHED_BYTES: u64 = 4 << 20;
 /// These can add a directory to the code that tests use.
 const CONFIGS: [&str; 8] = [
     ".env",
@@ -45,7 +48,7 @@ pub(in crate::worktree) struct Watch {
 
 impl Project {
     fn builds(&self, listing: &Listing) -> Vec<Build> {
-        python::builds(self, listing).into_iter().chain(node::builds(listing)).collect()
+        ECOSYSTEMS.iter().flat_map(|it| it.builds(self, listing)).collect()
     }
 
     /// Resets the access times of built files, to learn whether the check reads them. `git` has an index with all sources.
@@ -61,6 +64,9 @@ impl Project {
                 drop(found.is_file().then(|| files::mark_unread(path)))
             });
         }
+        for file in self.included.iter().filter_map(|file| self.included_file(file)) {
+            let _ = files::mark_unread(&file);
+        }
         let probe = self.protected("probe");
         files::write(&probe, "x", 0o644)?;
         files::mark_unread(&probe).and_then(|()| fs::read(&probe))?;
@@ -70,6 +76,15 @@ impl Project {
 
     /// What makes the result of `check` doubtful, now that it has run.
     pub(in crate::worktree) fn doubts(&self, watch: &Watch, check: &str) -> Vec<String> {
+        // First, since the other searches read files too.
+        let copied = self.included.iter().find_map(|file| {
+            let path = self.code_named_by(file, watch)?;
+            Some(format!(
+                "the check used a copy of {}, which names {} in your checkout",
+                file.display(),
+                path.display()
+            ))
+        });
         let stale = watch.builds.iter().find_map(|build| {
             let source = self
                 .newer_source(watch, build)
@@ -85,8 +100,7 @@ impl Project {
                 output.display()
             ))
         });
-        let missing =
-            listed(python::missing(self).into_iter().chain(node::missing(self, &watch.tree)));
+        let missing = listed(ECOSYSTEMS.iter().flat_map(|it| it.missing(self, &watch.tree)));
         let missing = missing.map(|names| {
             format!("the check ran without the new dependency {names}, which --setup can install")
         });
@@ -102,7 +116,58 @@ impl Project {
             self.lasting_doubts(&watch.tree, check, Some(watch.since)).map(|(doubt, _)| doubt);
         let entry_points = python::has_stale_entry_points(self)
             .then(|| "the check ran with the old entry points of pyproject.toml".into());
-        lasting.chain(entry_points).chain(stale).chain(missing).chain(linked).collect()
+        lasting
+            .chain(entry_points)
+            .chain(stale)
+            .chain(missing)
+            .chain(linked)
+            .chain(copied)
+            .collect()
+    }
+
+    /// The tree's copy of an included file, if it is still a regular file.
+    fn included_file(&self, file: &Path) -> Option<PathBuf> {
+        Some(self.tree.join(file))
+            .filter(|own| own.is_file() && own.canonicalize().is_ok_and(|real| real == *own))
+    }
+
+    /// The code or the program in the checkout that an included file names, if the check has read that file.
+    fn code_named_by(&self, file: &Path, watch: &Watch) -> Option<PathBuf> {
+        let own = self.included_file(file)?;
+        let found = own.metadata().ok()?;
+        // Instructions and notes may mention any path.
+        let is_prose = files::has_extension(file, &["md", "log"]);
+        if is_prose
+            || watch.records_reads && found.atime() == 0
+            || found.modified().ok()? >= watch.since
+        {
+            return None;
+        }
+        let bytes = head(&own, MAX_SEARCHED_BYTES);
+        let (text, root) = (String::from_utf8_lossy(&bytes), self.checkout.root.to_str()?);
+        let is_in_name = |c: char| c.is_alphanumeric() || "/._-+@".contains(c);
+        let mut paths = text.split(root).skip(1).map(|rest| {
+            PathBuf::from(format!(
+                "{root}{}",
+                rest.split(|c| !is_in_name(c)).next().unwrap_or_default()
+            ))
+        });
+        paths.find(|path| {
+            let is_program =
+                || path.metadata().is_ok_and(|it| it.is_file() && it.mode() & 0o100 != 0);
+            self.inside(path).is_some_and(|inside| match self.checkout.is_untracked(&inside) {
+                true => self.included.contains(&inside) && is_program(),
+                false => self.has_code(&inside),
+            })
+        })
+    }
+
+    /// The new dependencies whose absence may have failed a check.
+    pub(in crate::worktree) fn lacking(&self, git: &Git) -> Result<Option<String>> {
+        let tree = Listing::of(git, &self.tree)?;
+        Ok(listed(
+            ECOSYSTEMS.iter().flat_map(|it| [it.missing(self, &tree), it.unfetched(self)].concat()),
+        ))
     }
 
     /// A source that differs from the checkout's and is newer than a build that the check has read.
@@ -169,7 +234,7 @@ impl Project {
         check: &str,
         since: Option<SystemTime>,
     ) -> impl Iterator<Item = (String, &'static str)> + use<> {
-        let foreign = listed(python::foreign_packages(self, since)).map(|names| {
+        let foreign = listed(python::foreign_packages(self, check, since)).map(|names| {
             let doubt = format!(
                 "the check may import the installed {names} instead of the worktree's code"
             );
@@ -236,7 +301,8 @@ impl Project {
 
     /// What the submitter of a task with these commands should know.
     pub(in crate::worktree) fn warnings(&self, check: Option<&str>, setup: &str) -> Vec<String> {
-        let mut warnings = Vec::from_iter(cargo::warning(&self.checkout));
+        let mut warnings =
+            Vec::from_iter(ECOSYSTEMS.iter().filter_map(|it| it.warning(&self.checkout)));
         warnings.extend(self.ambiguous_variables());
         if ["conda install", "mamba install", "conda env update"]
             .iter()
@@ -256,6 +322,20 @@ impl Project {
         let Some(check) = check else { return warnings };
         warnings.extend(python::environment_manager(check).map(|tool| {
             format!("{tool} creates its environments again in each worktree, which needs the network, and --network for an agent; to work offline, run the tests from an existing environment")
+        }));
+        let has_install = !setup.is_empty() && !setup.contains(INSTALLED);
+        warnings.extend(self.outdated().filter(|_| !has_install).map(|names| {
+            let effect = if setup.is_empty() {
+                "the check may fail"
+            } else {
+                "each worktree installs again"
+            };
+            format!("your checkout lacks its dependency {names}, so {effect}; install it there")
+        }));
+        let included = include::named(&Git::at(&self.checkout.root), &self.checkout.root, true);
+        let builds = self.tied_builds(included.unwrap_or_default());
+        warnings.extend(listed(builds.iter().map(|build| build.display())).map(|names| {
+            format!("{names} is not copied, although .worktreeinclude names it, since it would build your checkout; configure it in the check, as in `cmake -B build`")
         }));
         let doubts = self.lasting_doubts(&self.checkout, check, None);
         let reinstalls = [setup, check].iter().any(|command| command.contains("pip install"));

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use super::listing::{Listing, Work};
-use super::{Project, files, node, python};
+use super::{ECOSYSTEMS, Project, files, node};
 use crate::worktree::Result;
 use crate::worktree::git::Git;
 
@@ -40,7 +40,7 @@ impl Project {
                 let _ = fs::remove_dir(path);
             }
         }
-        let undeclared = &python::undeclared(self, &work) | &node::undeclared(self, &work);
+        let undeclared = ECOSYSTEMS.iter().flat_map(|it| it.undeclared(self, &work)).collect();
         Ok(Drift { edited: node::edited(self, &work), undeclared })
     }
 }

@@ -1,4 +1,4 @@
-//! The instruction files that an agent would read in the checkout, and that no commit has.
+//! The instructions and the settings that an agent would read in the checkout, and that no commit has.
 
 use std::fs;
 use std::io;
@@ -12,6 +12,12 @@ use crate::worktree::remove::walk;
 /// Claude Code also reads these above the repository. The other agents stop at its root.
 const OF_CLAUDE: [&str; 4] = ["CLAUDE.md", ".claude/CLAUDE.md", ".claude/rules", "CLAUDE.local.md"];
 const OF_OTHERS: [&str; 3] = ["AGENTS.md", "AGENTS.override.md", "GEMINI.md"];
+/// The agents' directories in a project, each with its entries that have rules. A settings file may call a hook.
+pub(super) const SETTINGS: [(&str, &[&str]); 3] = [
+    (".claude", &["settings.json", "settings.local.json", "hooks"]),
+    (".codex", &["config.toml", "rules"]),
+    (".gemini", &["settings.json", "policies"]),
+];
 /// In the tree's data directory, which Claude Code gets as an additional directory.
 const INHERITED: &str = "CLAUDE.md";
 
@@ -39,6 +45,14 @@ pub(super) fn copy(project: &Project) -> io::Result<Vec<PathBuf>> {
             open.extend(documents(&real));
         }
     }
+    for (outer, (name, entries)) in
+        project.subdirectory.ancestors().flat_map(|outer| SETTINGS.map(|it| (outer, it)))
+    {
+        for entry in entries {
+            let entry = checkout.root.join(outer).join(name).join(entry);
+            walk(&entry, &mut |path, _| open.extend(path.is_file().then(|| path.to_owned())));
+        }
+    }
     open.extend(checkout.named("CLAUDE.md").flat_map(|file| imports(&checkout.root.join(file))));
     while let Some(file) = open.pop() {
         if let Ok(path) = file.strip_prefix(&checkout.root)
@@ -47,7 +61,9 @@ pub(super) fn copy(project: &Project) -> io::Result<Vec<PathBuf>> {
         {
             project.copy(&file, &project.tree.join(path))?;
             copied.push(path.to_owned());
-            open.extend(imports(&file));
+            open.extend(
+                imports(&file).into_iter().filter(|_| files::has_extension(&file, &["md"])),
+            );
         }
     }
     let mut parents: Vec<&Path> = checkout.root.ancestors().skip(1).collect();

@@ -2,47 +2,72 @@
 //!
 //! Nothing here writes to the user's files or runs a program from the worktree. Each attempt inspects the [`Project`] again.
 //!
-//! Caches and other support files go in `TREE.env`, next to the worktree. Within it, a sandboxed agent can write only to `data/`.
+//! Caches and other support files go in `TREE.env`, next to the worktree. Within it, a sandboxed agent and an isolated check
+//! can write only to `data/`.
 
 mod build;
 mod caches;
 mod cargo;
 mod changes;
+mod cmake;
 mod doubts;
 mod drift;
+mod ecosystem;
 mod files;
+mod go;
 mod instructions;
 mod listing;
+mod make;
+mod manifests;
 mod node;
 mod paths;
+mod propose;
 mod python;
 mod variables;
+mod view;
 
+use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 pub(crate) use changes::Role;
 pub(super) use doubts::Watch;
 pub(super) use files::mark_unread;
+pub use propose::Proposal;
 pub(super) use python::with_own_python;
+pub(crate) use view::view_in_place;
 
 use super::Result;
 use super::disposable::{LOCK_FILES, REPORTS};
-use super::git::Git;
+use super::git::{Git, is_repository_variable};
+use super::remove::delete_all;
 use super::tree::{ENVIRONMENT, Tree};
 use crate::domain::agent_options::Access;
+use crate::domain::isolation::Isolation;
 use crate::domain::network::Network;
 use crate::domain::paths::normalized;
 use crate::domain::settings::TaskSettings;
-use crate::environment::Variables;
+use crate::environment::{Variables, undo_redirects};
+use ecosystem::Ecosystem;
 use listing::Listing;
 
+/// `init` takes a [fallback](Proposal::is_fallback) only if none before it has a proposal.
+static ECOSYSTEMS: [&dyn Ecosystem; 6] =
+    [&python::Python, &node::Node, &cargo::Cargo, &go::Go, &cmake::CMake, &make::Make];
 /// A larger file on a command line is data.
 const MAX_SCRIPT_BYTES: u64 = 256 << 10;
 
 /// The directory beside a tree that its agent may write to.
 pub(crate) fn data_directory(tree: &Path) -> PathBuf {
     tree.with_extension(ENVIRONMENT).join("data")
+}
+
+/// The environment that a task would get from this process.
+pub(super) fn own_variables() -> Variables {
+    let mut variables =
+        std::env::vars_os().filter(|(name, _)| !is_repository_variable(name)).collect();
+    undo_redirects(&mut variables);
+    variables
 }
 
 /// What the preparation must know of a task.
@@ -53,6 +78,8 @@ pub(crate) struct Needs {
     /// Whether it is an agent that cannot write to the user's caches.
     pub is_sandboxed: bool,
     pub has_network: bool,
+    /// That of its check.
+    pub isolation: Isolation,
     /// Whether a variable that leads to both code and missing data keeps its value.
     #[serde(default)]
     pub prefers_data: bool,
@@ -68,6 +95,7 @@ impl Needs {
             is_trusted,
             is_sandboxed: settings.access() == Some(Access::Edit),
             has_network: settings.network() != Network::Off,
+            isolation: settings.isolation(),
             // An agent or a check must never run the code of the checkout.
             prefers_data: settings.access().is_none() && settings.check_line().is_none(),
             explicit: settings.env.keys().cloned().collect(),
@@ -88,6 +116,10 @@ pub(crate) struct Project {
     pythons: Vec<python::Environment>,
     /// The dependencies that were put into the tree, relative to it.
     provided: Vec<PathBuf>,
+    /// The files of `.worktreeinclude`, and the instructions for agents.
+    included: Vec<PathBuf>,
+    /// Whether the tree needs no other packages than it has got from the checkout.
+    pub is_installed: bool,
 }
 
 impl Project {
@@ -105,6 +137,8 @@ impl Project {
             needs,
             pythons: Vec::new(),
             provided: Vec::new(),
+            included: Vec::new(),
+            is_installed: false,
         };
         project.pythons = python::find(&project);
         Ok(project)
@@ -154,8 +188,7 @@ impl Project {
     fn generated(&self) -> Vec<PathBuf> {
         let ignored = self.checkout.ignored.iter();
         let locks = ignored.filter(|path| LOCK_FILES.contains(&files::name(path))).cloned();
-        let lists = [python::generated, node::generated, cargo::generated];
-        lists.iter().flat_map(|list| list(&self.checkout)).chain(locks).collect()
+        ECOSYSTEMS.iter().flat_map(|it| it.generated(&self.checkout)).chain(locks).collect()
     }
 
     /// The places of the builds and the test reports that an agent may write. `copied` has the tree's generated files.
@@ -164,7 +197,7 @@ impl Project {
         let has_build = |manifest: &&PathBuf| {
             files::json(&checkout.root.join(manifest))["scripts"]["build"].is_string()
         };
-        let mut places = node::generated(checkout);
+        let mut places = node::Node.generated(checkout);
         places.extend(
             checkout
                 .named("package.json")
@@ -175,6 +208,28 @@ impl Project {
         places
             .extend(REPORTS.iter().chain(&["build/lib"]).map(|name| self.subdirectory.join(name)));
         places
+    }
+
+    /// The included build directories that a check cannot use, since they would build the checkout's code.
+    fn tied_builds(&self, included: impl IntoIterator<Item: AsRef<Path>>) -> BTreeSet<PathBuf> {
+        // A link to a directory is included as one entry.
+        let both = |file: &Path| [file, files::parent(file)].map(PathBuf::from);
+        let mut directories =
+            BTreeSet::from_iter(included.into_iter().flat_map(|it| both(it.as_ref())));
+        directories.retain(|directory| {
+            !self.needs.prefers_data
+                && self.checkout.is_ignored(directory)
+                && ECOSYSTEMS
+                    .iter()
+                    .any(|it| it.is_tied_to_checkout(&self.checkout.root.join(directory)))
+        });
+        directories
+    }
+
+    /// Creates the caches of the commands that cannot write to the user's.
+    pub(crate) fn provide_caches(&self) -> Result<()> {
+        caches::provide(self)?;
+        Ok(ECOSYSTEMS.iter().try_for_each(|it| it.provide_caches(self))?)
     }
 
     /// The task's directory in the checkout.
@@ -224,7 +279,9 @@ impl Tree {
         let (record, checkout) = (&self.record, self.checkout());
         let places = [&*checkout, &*self.path, record.subdirectory.as_ref()];
         let project = Project::survey(&|path| record.git_at(path), places, variables, needs)?;
-        Ok(Project { provided: record.provided.iter().map(Into::into).collect(), ..project })
+        let [provided, included] = [&record.provided, &record.included]
+            .map(|paths| paths.iter().map(Into::into).collect());
+        Ok(Project { provided, included, ..project })
     }
 
     /// Copies the generated files and the agents' instructions into a new tree.
@@ -233,6 +290,9 @@ impl Tree {
             .included
             .iter()
             .try_for_each(|path| project.redirect_included(path.as_ref()))?;
+        for build in project.tied_builds(&self.record.included) {
+            delete_all(&self.path.join(build))?;
+        }
         let mut paths = project.generated();
         paths.retain(|path| {
             files::is_free(&self.path, path) && self.path.join(files::parent(path)).is_dir()
@@ -259,10 +319,8 @@ impl Tree {
     /// Adds the dependencies that the tree lacks, also after `git clean`. `setup` is a command that has yet to run.
     pub(crate) fn provide(&mut self, project: &mut Project, setup: Option<&str>) -> Result<()> {
         node::remove_emptied(project)?;
-        let layers =
-            project.pythons.iter().filter_map(|env| env.layer.strip_prefix(&self.path).ok());
         let mut new: Vec<PathBuf> =
-            layers.map(Into::into).chain(node::installed(project)).collect();
+            ECOSYSTEMS.iter().flat_map(|it| it.installed(project)).collect();
         new.retain(|path| {
             files::is_free(&self.path, path)
                 && !setup.is_some_and(|setup| project.is_created_by(setup, path))
@@ -274,12 +332,11 @@ impl Tree {
             project.provided.extend(new.iter().cloned());
         }
         std::fs::create_dir_all(data_directory(&self.path))?;
-        python::provide(project, &new, setup.unwrap_or_default())?;
-        node::provide(project, &new)?;
+        ECOSYSTEMS
+            .iter()
+            .try_for_each(|it| it.provide(project, &new, setup.unwrap_or_default()))?;
         if setup.is_none() {
-            caches::provide(project)?;
-            node::move_store(project)?;
-            cargo::provide(project)?;
+            project.provide_caches()?;
         }
         Ok(project.link_programs()?)
     }

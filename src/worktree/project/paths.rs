@@ -73,7 +73,7 @@ impl Project {
             .then_some(new)
     }
 
-    fn has_code(&self, directory: &Path) -> bool {
+    pub(super) fn has_code(&self, directory: &Path) -> bool {
         directory.as_os_str().is_empty()
             || below(&self.checkout.tracked, directory)
                 .any(|file| files::has_extension(file, &CODE))

@@ -12,8 +12,10 @@ use regex_lite::{Captures, Regex};
 use super::changes::{Changes, Role};
 use super::listing::below;
 use super::paths::paths_in;
-use super::{Project, caches, cargo, files, instructions, node, python};
+use super::propose::INSTALLED;
+use super::{ECOSYSTEMS, Project, caches, files, instructions};
 use crate::agents::regex;
+use crate::domain::isolation::Isolation;
 use crate::environment::Variables;
 use crate::process::disk::found;
 use crate::process::program::find;
@@ -50,9 +52,10 @@ impl Project {
         let mut changes =
             Changes { project: self, variables: self.variables.iter().map(redirect).collect() };
         caches::set_variables(self, role, &mut changes);
-        python::set_variables(self, role, command, &mut changes);
-        node::set_variables(self, role, &mut changes);
-        cargo::set_variables(self, role, &mut changes);
+        ECOSYSTEMS.iter().for_each(|it| it.set_variables(self, role, command, &mut changes));
+        if self.is_installed && matches!(role, Role::Setup | Role::Install) {
+            changes.set(INSTALLED, "1");
+        }
         instructions::set_variables(self, &mut changes);
         let path = changes.variables.get(OsStr::new("PATH"));
         let is_redirected = path != self.variables.get(OsStr::new("PATH"));
@@ -67,6 +70,29 @@ impl Project {
 
     pub(super) fn is_sandboxed(&self, role: Role) -> bool {
         self.needs.is_sandboxed && role == Role::Task
+    }
+
+    /// Whether a command can write only to the tree and its data directory.
+    pub(super) fn is_confined(&self, role: Role) -> bool {
+        match role {
+            Role::Setup => false,
+            Role::Task => self.needs.is_sandboxed,
+            Role::Install | Role::Check => self.needs.isolation != Isolation::Off,
+        }
+    }
+
+    pub(super) fn is_offline(&self, role: Role) -> bool {
+        self.is_sandboxed(role) && !self.needs.has_network
+            || role == Role::Check && self.needs.isolation == Isolation::Full
+    }
+
+    pub(super) fn has_own_caches(&self) -> bool {
+        self.is_confined(Role::Task) || self.is_confined(Role::Check)
+    }
+
+    /// Whether a confined command may download packages. All later commands must then look where it puts them.
+    pub(super) fn has_own_stores(&self) -> bool {
+        self.needs.is_sandboxed && self.needs.has_network || self.is_confined(Role::Install)
     }
 
     pub(super) fn is_explicit(&self, name: &str) -> bool {

@@ -11,7 +11,7 @@ use crate::client::NewTask;
 use crate::client::merge::in_repository;
 use crate::domain::compat::stored_text;
 use crate::domain::ending::{Ending, storable};
-use crate::domain::grounds::Unmet;
+use crate::domain::grounds::{Grounds, Unmet};
 use crate::domain::harmless::Terminal;
 use crate::domain::merge::{Candidate, Ended, MergeRequest, Next, Verdict, Work, next_step};
 use crate::domain::reason::{Reason, ReasonCode};
@@ -71,6 +71,7 @@ async fn after_task(
     let output = report.and_then(|report| report.run.check_output.as_deref()).map(masked);
     let ended = match (ending.status, &grounds.unmet) {
         (Status::Completed, _) => Ended::Work { attention: &grounds.attention },
+        _ if grounds.diagnosis.is_some() => Ended::Blameless,
         (_, Some(unmet)) => Ended::Check { has_markers: matches!(unmet, Unmet::Markers(_)) },
         (_, None) => Ended::Check { has_markers: stored_text::has_markers(output.as_ref()?) },
     };
@@ -128,7 +129,8 @@ async fn after_merge(
             if let Some(first) = warnings.first_mut() {
                 *first = format!("{} has moved, although {first}", request.merged_branch());
             }
-            let reason = Reason::new(ReasonCode::COMPLETED, words);
+            let grounds = Grounds { diagnosis: record.diagnosis.clone(), ..Grounds::default() };
+            let reason = Reason::new(ReasonCode::COMPLETED, words).with_grounds(&grounds);
             let ending =
                 Ending { status: Status::Completed, reason, exit_code: 0, error_detail: None };
             Outcome::Ended(ending.needing_attention(warnings))

@@ -4,6 +4,7 @@ use crate::actors::services::Services;
 use crate::client::merge::in_repository;
 use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::EndedBy;
+use crate::domain::isolation::Isolation;
 use crate::domain::merge::{Candidate, MergeRequest, ResultState, Verdict, Work};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
@@ -157,9 +158,15 @@ async fn checks(
 ) -> Vec<MergeCheck> {
     // Each with the erased variables that it lacks.
     let mut checks: Vec<(MergeCheck, Vec<String>)> = Vec::new();
-    for id in candidate.held.iter().filter(|id| !candidate.unchecked.contains(id)) {
+    let mut has_isolated_work = false;
+    for id in &candidate.held {
         let stored = services.read(|| find_settings(id.clone())).await;
-        let Some(mut settings) = stored.and_then(|stored| stored.settings.ok()) else {
+        let settings = stored.and_then(|stored| stored.settings.ok());
+        has_isolated_work |= settings.as_ref().is_some_and(|it| it.isolation() != Isolation::Off);
+        if candidate.unchecked.contains(id) {
+            continue;
+        }
+        let Some(mut settings) = settings else {
             candidate
                 .doubts
                 .push(format!("the check of task {} is not in this store", short_id(id)));
@@ -172,6 +179,13 @@ async fn checks(
         if request.has_new_check && *id == request.task {
             settings.contract.clone_from(&own.contract);
         }
+        // An earlier task's check needs the dependencies that this task adds.
+        if let Some(tree) = &mut settings.worktree
+            && (*id == request.task || tree.setup.is_none() && settings.cwd == own.cwd)
+        {
+            tree.setup = own.setup().map(<[String]>::to_vec);
+        }
+        candidate.is_of_agent |= *id == request.task && settings.agent.is_some();
         candidate.is_unreviewed |= *id == request.task
             && settings.access().is_some()
             && (request.accepted.is_none() || request.repairs > 0);
@@ -205,6 +219,10 @@ async fn checks(
             }
             None => checks.push((check, erased)),
         }
+    }
+    // Every check runs the code of all tasks.
+    for (check, _) in checks.iter_mut().filter(|_| has_isolated_work) {
+        check.place.rules.isolate.get_or_insert(Isolation::Files);
     }
     let is_permitted = own.permitted && services.config.launch.run_permitted;
     for (check @ MergeCheck { owner, .. }, erased) in &checks {

@@ -352,6 +352,8 @@ fn add_defaults(
     file.network.take_if(|_| {
         settings.options().network.is_some() || settings.access() != Some(Access::Edit)
     });
+    file.isolate.take_if(|_| settings.options().isolate.is_some());
+    file.parallel_checks.take_if(|_| settings.options().parallel_checks.is_some());
     settings.permitted |= is_private && (file.check.is_some() || file.setup.is_some());
     Ok(file.apply(settings, SystemClock.now(), &TimeZone::UTC)?)
 }

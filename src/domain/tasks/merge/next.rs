@@ -11,6 +11,8 @@ pub(crate) enum Ended<'a> {
     Work { attention: &'a [String] },
     /// A task or a repair has failed its own check, or left conflict markers.
     Check { has_markers: bool },
+    /// It has failed its own check, for a cause that no repair can mend.
+    Blameless,
     /// A merge or a revert. `has_agent` is whether a session is free for a repair.
     Merge { verdict: &'a Verdict, has_agent: bool },
 }
@@ -49,6 +51,7 @@ pub(crate) fn next_step(request: &MergeRequest, ended: Ended<'_>) -> Next {
         Ended::Check { .. } => {
             repair(format!("fails together with {}", request.merged_branch()), is_repair)
         }
+        Ended::Blameless => repair(request.obstacle.clone(), false),
         Ended::Merge { verdict, has_agent } => match verdict {
             Verdict::Done(_) => Next::Finish,
             Verdict::Moved(_) => Next::Repeat { waits: false },
@@ -75,6 +78,7 @@ mod tests {
             (0, Ended::Work { attention: &["it removed tests".into()] }, Next::HoldBack),
             (0, Ended::Check { has_markers: true }, Next::Stop("fails".into())),
             (1, Ended::Check { has_markers: true }, Next::Repair(after(2))),
+            (1, Ended::Blameless, Next::Stop("still fails after 1 repair".into())),
             (0, merge(&conflict, true), Next::Repair(after(1))),
             (0, merge(&conflict, false), Next::Stop("fails".into())),
             (2, merge(&conflict, true), Next::Stop("still fails after 2 repairs".into())),

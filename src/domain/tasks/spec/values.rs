@@ -13,6 +13,7 @@ use serde::{Deserialize, Deserializer};
 use super::refusal::{NewTaskRefusal, invalid};
 use crate::domain::tasks::agent_options::Access;
 use crate::domain::tasks::contract::Contract;
+use crate::domain::tasks::isolation::{self, Isolation};
 use crate::domain::tasks::network::{self, Network};
 use crate::domain::text::json::Value;
 use crate::domain::text::notation;
@@ -297,6 +298,16 @@ impl<'de> Deserialize<'de> for Network {
                 .join(",")
                 .parse(),
             _ => Err(network::ADVICE.into()),
+        })
+    }
+}
+
+impl<'de> Deserialize<'de> for Isolation {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Isolation, D::Error> {
+        read(from, |value| match value {
+            Value::Bool(is_on) => is_on.to_string().parse(),
+            Value::String(text) => text.parse(),
+            _ => Err(isolation::ADVICE.into()),
         })
     }
 }

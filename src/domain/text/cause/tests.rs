@@ -144,3 +144,19 @@ fn the_last_line_stands_if_nothing_says_more() {
     }
     assert_eq!(cause(" \n", 1), None);
 }
+
+#[test]
+fn the_cause_of_a_check_is_its_error_and_not_its_summary() {
+    for (output, expected) in [
+        (
+            "  1) a.spec.js:3:1 › title\n    Error: connect ECONNREFUSED\n        at a.spec.js:4:9\n  2 passed (1.0s)\n",
+            "Error: connect ECONNREFUSED",
+        ),
+        (
+            "1 failed, 2 passed in 0.1s\nleasehold: the check fails again\n",
+            "1 failed, 2 passed in 0.1s",
+        ),
+    ] {
+        assert_eq!(cause_of_check(output).as_deref(), Some(expected));
+    }
+}

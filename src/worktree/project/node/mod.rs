@@ -1,7 +1,9 @@
-//! npm, pnpm and Yarn: a copy of the installed packages, whose workspace links lead into the tree.
+//! npm, pnpm, Yarn and Bun: a copy of the installed packages, whose workspace links lead into the tree.
 
+mod propose;
 mod requirements;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -9,11 +11,13 @@ use std::path::{Path, PathBuf};
 use regex_lite::{Captures, Regex};
 use serde_json::Value;
 
-pub(super) use requirements::{edited, missing, unapplied, undeclared};
+pub(super) use requirements::{edited, unapplied};
 
 use super::build::Build;
 use super::changes::{Changes, Role};
-use super::listing::Listing;
+use super::ecosystem::Ecosystem;
+use super::listing::{Listing, Work};
+use super::propose::Proposal;
 use super::{Project, files};
 use crate::domain::paths::normalized;
 use crate::process::disk::found;
@@ -21,6 +25,8 @@ use crate::worktree::remove::delete_all;
 
 const MODULES: &str = "node_modules";
 const MANIFEST: &str = "package.json";
+const LOCKS: [&str; 5] =
+    ["package-lock.json", "pnpm-lock.yaml", "yarn.lock", "bun.lock", "bun.lockb"];
 const INSTALLED: [&str; 8] = [
     MODULES,
     ".pnp.cjs",
@@ -38,27 +44,6 @@ fn is_installed(path: &Path) -> bool {
     INSTALLED.iter().any(|name| path.ends_with(name))
 }
 
-/// What the package manager has installed in the checkout, for the packages that the tree has.
-pub(super) fn installed(project: &Project) -> impl Iterator<Item = PathBuf> {
-    let paths = project
-        .checkout
-        .untracked
-        .iter()
-        .filter(|path| is_installed(path) || path.ends_with(".yarn"));
-    // The rest of `.yarn`, such as patches, is work.
-    let parts = |path: &PathBuf| match path.ends_with(".yarn") {
-        true => files::children(&project.checkout.root.join(path))
-            .iter()
-            .map(|part| path.join(files::name(part)))
-            .collect(),
-        false => vec![path.clone()],
-    };
-    paths
-        .filter(|path| project.tree.join(files::parent(path)).is_dir())
-        .flat_map(parts)
-        .filter(|path| is_installed(path))
-}
-
 /// `npm ci` empties `node_modules` before it fails without the network. This makes room for a new copy.
 pub(super) fn remove_emptied(project: &Project) -> io::Result<()> {
     let of_npm = project
@@ -69,40 +54,6 @@ pub(super) fn remove_emptied(project: &Project) -> io::Result<()> {
         .map(|path| project.tree.join(path))
         .filter(|path| path.canonicalize().is_ok_and(|real| real == *path));
     copies.filter(|path| !files::has_file(path)).try_for_each(|path| delete_all(&path))
-}
-
-pub(super) fn provide(project: &Project, new: &[PathBuf]) -> io::Result<()> {
-    for path in new.iter().filter(|path| is_installed(path)) {
-        let (from, to) = (project.checkout.root.join(path), project.tree.join(path));
-        // A copy that was cut short must not pass for a whole one.
-        let draft = project.protected("draft");
-        delete_all(&draft)?;
-        project.copy(&from, &draft)?;
-        if files::name(path).starts_with(".pnp.") {
-            files::write(
-                &draft,
-                rebased(project, files::parent(path), &files::text(&from)),
-                0o755,
-            )?;
-        }
-        // pnpm's scripts and its state have absolute paths.
-        let state = files::children(&draft)
-            .into_iter()
-            .filter(|file| files::name(file).starts_with(".pnpm-"));
-        let bins = [".bin", ".pnpm/node_modules/.bin"].map(|bin| draft.join(bin));
-        let scripts =
-            bins.iter().filter(|bin| !bin.is_symlink()).flat_map(|bin| files::children(bin));
-        for file in state.chain(scripts).filter(|file| !file.is_symlink()) {
-            let old = files::text(&file);
-            let new = project.rewritten(&old);
-            if new != old {
-                files::write(&file, new, 0o755)?;
-            }
-        }
-        fs::create_dir_all(files::parent(&to))?;
-        found(fs::rename(draft, to))?;
-    }
-    Ok(())
 }
 
 /// Plug'n'Play finds Yarn's global cache by relative paths. In a virtual package, a number counts the `..` instead.
@@ -141,71 +92,6 @@ fn pnpm_states(project: &Project) -> impl Iterator<Item = PathBuf> {
     states.filter(|state| state.canonicalize().is_ok_and(|real| real == *state))
 }
 
-fn may_install(project: &Project) -> bool {
-    project.needs.is_sandboxed && project.needs.has_network
-}
-
-/// pnpm adds packages only from the store that it has used before, and the sandbox cannot write to the user's.
-pub(super) fn move_store(project: &Project) -> io::Result<()> {
-    let store = Regex::new(r#"(?m)^( *"?storeDir"?: ).*/(v\d+)['"]?"#).map_err(io::Error::other)?;
-    let moved = |found: &Captures<'_>| {
-        format!(
-            "{}{}",
-            &found[1],
-            Value::from(project.data("pnpm").join(&found[2]).to_string_lossy())
-        )
-    };
-    pnpm_states(project).filter(|_| may_install(project)).try_for_each(|state| {
-        files::write(&state, &*store.replace(&files::text(&state), moved), 0o644)
-    })
-}
-
-pub(super) fn set_variables(project: &Project, role: Role, changes: &mut Changes<'_>) {
-    // Turborepo shares the checkout's cache with all worktrees, and replays the results of tests from it.
-    if ["turbo.json", "turbo.jsonc"]
-        .iter()
-        .any(|name| project.checkout.named(name).next().is_some())
-    {
-        changes.set("TURBO_CACHE_DIR", project.data("turbo"));
-    }
-    if project.checkout.named("nx.json").next().is_some() {
-        changes.set("NX_CACHE_DIRECTORY", project.data("nx/cache"));
-        changes.set("NX_WORKSPACE_DATA_DIRECTORY", project.data("nx/workspace"));
-        if project.is_sandboxed(role) {
-            // Both need Unix sockets, and Nx hangs without them.
-            changes.set("NX_DAEMON", "false");
-            changes.set("NX_ISOLATE_PLUGINS", "false");
-        }
-    }
-    // npm warns of settings that only pnpm knows.
-    if pnpm_states(project).next().is_some()
-        || project.checkout.named("pnpm-lock.yaml").next().is_some()
-    {
-        for prefix in ["npm_config", "pnpm_config"] {
-            // By default it would create hard links to the user's store.
-            changes.set(&format!("{prefix}_package_import_method"), "clone-or-copy");
-            if may_install(project) && role != Role::Setup {
-                changes.set(&format!("{prefix}_store_dir"), project.data("pnpm"));
-            }
-        }
-        changes.set("pnpm_config_verify_deps_before_run", "false");
-    }
-    if may_install(project) && role == Role::Task {
-        changes.set("npm_config_cache", project.data("npm"));
-    }
-    if may_install(project)
-        && role != Role::Setup
-        && project.checkout.named("yarn.lock").next().is_some()
-    {
-        changes.set("YARN_GLOBAL_FOLDER", project.data("yarn"));
-    }
-}
-
-/// The ignored files through which packages are imported, such as `dist`.
-pub(super) fn generated(checkout: &Listing) -> Vec<PathBuf> {
-    outputs(checkout).into_iter().map(|build| build.output).collect()
-}
-
 fn outputs(listing: &Listing) -> Vec<Build> {
     let mut builds: Vec<Build> = Vec::new();
     for manifest in listing.named(MANIFEST) {
@@ -228,35 +114,6 @@ fn outputs(listing: &Listing) -> Vec<Build> {
             let is_new = |output: &&Path| builds.iter().all(|build| build.output != **output);
             if let Some(output) = output.filter(|output| !is_installed(output)).filter(is_new) {
                 builds.push(Build { output: output.into(), package: package.into(), sources });
-            }
-        }
-    }
-    builds
-}
-
-/// What does not follow the sources by itself: compiled packages, and those that were installed as copies.
-pub(super) fn builds(listing: &Listing) -> Vec<Build> {
-    let mut builds = outputs(listing);
-    let manifests = listing
-        .named(MANIFEST)
-        .map(|file| (files::parent(file), files::json(&listing.root.join(file))));
-    let manifests: Vec<(&Path, Value)> = manifests.collect();
-    for (package, fields) in &manifests {
-        for (name, version) in dependencies(fields) {
-            let source = match version.split_once(':') {
-                Some(("file", path)) => Some(normalized(&package.join(path))),
-                Some(("workspace", _)) => manifests
-                    .iter()
-                    .find(|(_, other)| other["name"] == name)
-                    .map(|(path, _)| path.into()),
-                _ => None,
-            };
-            if let Some(source) = source
-                && let Some(copy) = resolve(&listing.root, package, name)
-                && let Ok(copy) = copy.strip_prefix(&listing.root)
-                && copy.iter().any(|part| part == MODULES)
-            {
-                builds.push(Build { output: copy.into(), package: source, sources: SOURCES });
             }
         }
     }
@@ -289,4 +146,184 @@ pub(super) fn foreign_package(project: &Project, tree: &Listing) -> Option<Strin
             })
             .then_some(name)
     })
+}
+
+pub(super) struct Node;
+
+impl Ecosystem for Node {
+    fn propose(&self, directory: &Path) -> Option<Proposal> {
+        propose::propose(directory)
+    }
+
+    fn is_manifest(&self, file: &Path) -> bool {
+        [MANIFEST, "pnpm-workspace.yaml"].contains(&files::name(file))
+            || LOCKS.contains(&files::name(file))
+    }
+
+    /// The ignored files through which packages are imported, such as `dist`.
+    fn generated(&self, checkout: &Listing) -> Vec<PathBuf> {
+        outputs(checkout).into_iter().map(|build| build.output).collect()
+    }
+
+    /// What the package manager has installed in the checkout, for the packages that the tree has.
+    fn installed(&self, project: &Project) -> Vec<PathBuf> {
+        let paths = project
+            .checkout
+            .untracked
+            .iter()
+            .filter(|path| is_installed(path) || path.ends_with(".yarn"));
+        // The rest of `.yarn`, such as patches, is work.
+        let parts = |path: &PathBuf| match path.ends_with(".yarn") {
+            true => files::children(&project.checkout.root.join(path))
+                .iter()
+                .map(|part| path.join(files::name(part)))
+                .collect(),
+            false => vec![path.clone()],
+        };
+        paths
+            .filter(|path| project.tree.join(files::parent(path)).is_dir())
+            .flat_map(parts)
+            .filter(|path| is_installed(path))
+            .collect()
+    }
+
+    fn provide(&self, project: &Project, new: &[PathBuf], _: &str) -> io::Result<()> {
+        for path in new.iter().filter(|path| is_installed(path)) {
+            let (from, to) = (project.checkout.root.join(path), project.tree.join(path));
+            // A copy that was cut short must not pass for a whole one.
+            let draft = project.protected("draft");
+            delete_all(&draft)?;
+            project.copy(&from, &draft)?;
+            if files::name(path).starts_with(".pnp.") {
+                files::write(
+                    &draft,
+                    rebased(project, files::parent(path), &files::text(&from)),
+                    0o755,
+                )?;
+            }
+            // pnpm's scripts and its state have absolute paths.
+            let state = files::children(&draft)
+                .into_iter()
+                .filter(|file| files::name(file).starts_with(".pnpm-"));
+            let bins = [".bin", ".pnpm/node_modules/.bin"].map(|bin| draft.join(bin));
+            let scripts =
+                bins.iter().filter(|bin| !bin.is_symlink()).flat_map(|bin| files::children(bin));
+            for file in state.chain(scripts).filter(|file| !file.is_symlink()) {
+                let old = files::text(&file);
+                let new = project.rewritten(&old);
+                if new != old {
+                    files::write(&file, new, 0o755)?;
+                }
+            }
+            fs::create_dir_all(files::parent(&to))?;
+            found(fs::rename(draft, to))?;
+        }
+        Ok(())
+    }
+
+    /// pnpm adds packages only from the store that it has used before, and the sandbox cannot write to the user's.
+    fn provide_caches(&self, project: &Project) -> io::Result<()> {
+        let store =
+            Regex::new(r#"(?m)^( *"?storeDir"?: ).*/(v\d+)['"]?"#).map_err(io::Error::other)?;
+        let moved = |found: &Captures<'_>| {
+            format!(
+                "{}{}",
+                &found[1],
+                Value::from(project.data("pnpm").join(&found[2]).to_string_lossy())
+            )
+        };
+        pnpm_states(project).filter(|_| project.has_own_stores()).try_for_each(|state| {
+            files::write(&state, &*store.replace(&files::text(&state), moved), 0o644)
+        })
+    }
+
+    fn set_variables(&self, project: &Project, role: Role, _: &str, changes: &mut Changes<'_>) {
+        // Turborepo shares the checkout's cache with all worktrees, and replays the results of tests from it.
+        if ["turbo.json", "turbo.jsonc"]
+            .iter()
+            .any(|name| project.checkout.named(name).next().is_some())
+        {
+            changes.set("TURBO_CACHE_DIR", project.data("turbo"));
+        }
+        if project.checkout.named("nx.json").next().is_some() {
+            changes.set("NX_CACHE_DIRECTORY", project.data("nx/cache"));
+            changes.set("NX_WORKSPACE_DATA_DIRECTORY", project.data("nx/workspace"));
+            if project.is_confined(role) {
+                // Both need Unix sockets, and Nx hangs without them.
+                changes.set("NX_DAEMON", "false");
+                changes.set("NX_ISOLATE_PLUGINS", "false");
+            }
+        }
+        // npm warns of settings that only pnpm knows.
+        if pnpm_states(project).next().is_some()
+            || project.checkout.named("pnpm-lock.yaml").next().is_some()
+        {
+            for prefix in ["npm_config", "pnpm_config"] {
+                // By default it would create hard links to the user's store.
+                changes.set(&format!("{prefix}_package_import_method"), "clone-or-copy");
+                if project.has_own_stores() && role != Role::Setup {
+                    changes.set(&format!("{prefix}_store_dir"), project.data("pnpm"));
+                }
+            }
+            changes.set("pnpm_config_verify_deps_before_run", "false");
+        }
+        if project.is_confined(role) {
+            // Its notice would end the output of each command, since it cannot remember that it has shown it.
+            changes.set("npm_config_update_notifier", "false");
+        }
+        if project.is_confined(role) && !project.is_offline(role) {
+            changes.set("npm_config_cache", project.data("npm"));
+            changes.set("BUN_INSTALL_CACHE_DIR", project.data("bun"));
+        }
+        // Plug'n'Play reads the packages from that folder, so it moves only if something may be installed.
+        let has_installs = project.needs.is_sandboxed && project.needs.has_network
+            || role == Role::Install && project.is_confined(role);
+        if has_installs
+            && role != Role::Setup
+            && project.checkout.named("yarn.lock").next().is_some()
+        {
+            changes.set("YARN_GLOBAL_FOLDER", project.data("yarn"));
+        }
+    }
+
+    /// What does not follow the sources by itself: compiled packages, and those that were installed as copies.
+    fn builds(&self, _: &Project, listing: &Listing) -> Vec<Build> {
+        let mut builds = outputs(listing);
+        let manifests = listing
+            .named(MANIFEST)
+            .map(|file| (files::parent(file), files::json(&listing.root.join(file))));
+        let manifests: Vec<(&Path, Value)> = manifests.collect();
+        for (package, fields) in &manifests {
+            for (name, version) in dependencies(fields) {
+                let source = match version.split_once(':') {
+                    Some(("file", path)) => Some(normalized(&package.join(path))),
+                    Some(("workspace", _)) => manifests
+                        .iter()
+                        .find(|(_, other)| other["name"] == name)
+                        .map(|(path, _)| path.into()),
+                    _ => None,
+                };
+                if let Some(source) = source
+                    && let Some(copy) = resolve(&listing.root, package, name)
+                    && let Ok(copy) = copy.strip_prefix(&listing.root)
+                    && copy.iter().any(|part| part == MODULES)
+                {
+                    builds.push(Build { output: copy.into(), package: source, sources: SOURCES });
+                }
+            }
+        }
+        builds
+    }
+
+    fn outdated(&self, project: &Project) -> Vec<String> {
+        requirements::outdated(&project.checkout)
+    }
+
+    fn missing(&self, project: &Project, tree: &Listing) -> Vec<String> {
+        requirements::missing(project, tree)
+    }
+
+    fn undeclared(&self, project: &Project, work: &Work) -> BTreeSet<String> {
+        requirements::undeclared(project, work)
+    }
 }

@@ -19,7 +19,7 @@ static IMPORT: LazyLock<Regex> =
     LazyLock::new(|| regex(r#"\b(?:require|import|from)[ (]*["']((?:@[\w.-]+/)?[\w.-]+)"#));
 
 /// The dependencies that the tree asks for in another version than the checkout, and that nobody has installed.
-pub(in crate::worktree::project) fn missing(project: &Project, tree: &Listing) -> Vec<String> {
+pub(super) fn missing(project: &Project, tree: &Listing) -> Vec<String> {
     let mut missing = Vec::new();
     for manifest in tree.named(MANIFEST) {
         let package = files::parent(manifest);
@@ -49,6 +49,40 @@ pub(in crate::worktree::project) fn missing(project: &Project, tree: &Listing) -
         }
     }
     missing
+}
+
+/// The dependencies that a checkout lacks, or has in another version than npm has locked.
+pub(super) fn outdated(checkout: &Listing) -> Vec<String> {
+    let mut names = Vec::new();
+    // Other manifests may belong to examples, which nobody installs.
+    let roots = checkout
+        .named(MANIFEST)
+        .filter(|file| checkout.root.join(file).with_file_name(MODULES).is_dir());
+    for root in roots.map(|file| files::parent(file)) {
+        let lock = files::json(&checkout.root.join(root).join("package-lock.json"));
+        let members = lock["packages"].as_object().into_iter().flatten().map(|(path, _)| path);
+        let members = members.filter(|path| !path.is_empty() && !path.contains(MODULES));
+        for package in members.map(|path| root.join(path)).chain([root.into()]) {
+            let manifest = files::json(&checkout.root.join(&package).join(MANIFEST));
+            let is_current = |name: &&str| {
+                let Some(found) = resolve(&checkout.root, &package, name) else { return false };
+                let path = found
+                    .strip_prefix(checkout.root.join(root))
+                    .unwrap_or(&found)
+                    .to_string_lossy();
+                let locked = lock["packages"][&*path].get("version");
+                locked.is_none_or(|locked| *locked == files::json(&found.join(MANIFEST))["version"])
+            };
+            let has_pnp = checkout.root.join(root).join(".pnp.cjs").exists();
+            names.extend(
+                dependencies(&manifest)
+                    .map(|(name, _)| name)
+                    .filter(|name| !has_pnp && !is_current(name))
+                    .map(String::from),
+            );
+        }
+    }
+    names
 }
 
 /// A lock file or a patch that differs from the checkout's, while the installed packages do not follow it.
@@ -98,7 +132,7 @@ pub(in crate::worktree::project) fn unapplied<'a>(
 }
 
 /// The imported packages that the agent has removed from the manifests, or installed without adding them.
-pub(in crate::worktree::project) fn undeclared(project: &Project, work: &Work) -> BTreeSet<String> {
+pub(super) fn undeclared(project: &Project, work: &Work) -> BTreeSet<String> {
     let (checkout, tree) = (&project.checkout, &work.tree);
     let [old, new] = [checkout, tree].map(|listing| {
         Vec::from_iter(listing.named(MANIFEST).map(|file| files::json(&listing.root.join(file))))

@@ -206,10 +206,18 @@ fn is_real(path: &Path) -> bool {
 /// The packages of the project that are imported from elsewhere than the tree, and were not installed `since`.
 pub(in crate::worktree::project) fn foreign_packages(
     project: &Project,
+    check: &str,
     since: Option<SystemTime>,
 ) -> BTreeSet<String> {
+    let is_named = |env: &&Environment| {
+        let name = format!("{}/bin/", files::name(&env.layer));
+        env.layer.starts_with(&project.tree)
+            && (check.contains(&name) || name == ".venv/bin/" && check.contains("uv run"))
+    };
+    // Otherwise the environment of another project would count, if it is active in the user's shell.
+    let named: Vec<&Environment> = project.pythons.iter().filter(is_named).collect();
     let mut names = BTreeSet::new();
-    for env in &project.pythons {
+    for env in if named.is_empty() { project.pythons.iter().collect() } else { named } {
         let is_linked = project.tree != project.checkout.root && !is_real(&env.own_site());
         for install in effective(project, env) {
             let origin = files::json(&install.metadata.join(URL));
@@ -227,7 +235,8 @@ pub(in crate::worktree::project) fn foreign_packages(
             let is_copy =
                 install.source_roots(project).is_none_or(|roots| is_linked && !roots.is_empty());
             if !is_fresh && (is_copy || is_of_other_clone || install.needs_checkout(project)) {
-                names.extend(distribution_of(&install.metadata).map(|(name, _)| name));
+                let name = distribution_of(&install.metadata).map(|(name, _)| name);
+                names.extend(name.map(|name| format!("{name} of {}", env.prefix.display())));
             }
         }
     }

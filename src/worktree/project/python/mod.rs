@@ -2,9 +2,11 @@
 
 mod installs;
 mod layer;
+mod propose;
 mod requirements;
 mod undeclared;
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -15,13 +17,13 @@ use sha2::{Digest, Sha256};
 
 pub(super) use installs::{foreign_packages, has_stale_entry_points};
 pub(in crate::worktree) use layer::with_own_python;
-pub(super) use requirements::missing;
-pub(super) use undeclared::undeclared;
 
 use super::build::Build;
 use super::changes::{Changes, Role};
-use super::listing::{Listing, below};
+use super::ecosystem::Ecosystem;
+use super::listing::{Listing, Work, below};
 use super::paths::paths_in;
+use super::propose::Proposal;
 use super::{Project, files};
 use crate::domain::describe::quoted;
 use crate::domain::fnv::fnv;
@@ -30,6 +32,7 @@ use crate::domain::paths::normalized;
 const CONFIG: &str = "pyvenv.cfg";
 const WRAPPERS: &str = "wrappers";
 const MANIFESTS: [&str; 2] = ["pyproject.toml", "setup.py"];
+const LOCKS: [&str; 5] = ["uv.lock", "poetry.lock", "pdm.lock", "Pipfile", "Pipfile.lock"];
 /// Prints the interpreter, its version and its package directories.
 const DESCRIBE: &str = "import site, sys; print(sys.executable, '%d.%d.%d' % sys.version_info[:3], \
                         site.getusersitepackages(), *site.getsitepackages(), sep='\\n')";
@@ -111,6 +114,12 @@ impl Environment {
             interpreter,
             sites,
         })
+    }
+
+    /// The directories outside the tree that its layer needs.
+    pub fn foundations(&self) -> impl Iterator<Item = PathBuf> {
+        let runtime = self.interpreter.ancestors().nth(2).map(Into::into);
+        [self.prefix.clone()].into_iter().chain(runtime)
     }
 
     fn own_site(&self) -> PathBuf {
@@ -197,46 +206,6 @@ fn managed(project: &Project, here: &Path) -> Option<PathBuf> {
         .max_by_key(|venv| venv.join("bin").metadata().and_then(|bin| bin.modified()).ok())
 }
 
-/// Creates the layers that are missing. `new` has those whose place in the tree is free.
-pub(super) fn provide(project: &Project, new: &[PathBuf], setup: &str) -> io::Result<()> {
-    for env in &project.pythons {
-        let is_new = match env.layer.strip_prefix(&project.tree) {
-            Ok(inside) => new.iter().any(|path| path == inside),
-            Err(_) => env.layer.symlink_metadata().is_err(),
-        };
-        if is_new {
-            layer::create(project, env)?;
-            if !env.is_venv && setup.contains("--user") {
-                // Otherwise pip refuses that option.
-                files::write(
-                    &env.layer.join(CONFIG),
-                    env.config.replace("= false", "= true"),
-                    0o644,
-                )?;
-            }
-        }
-        installs::prefer_sources(project, env)?;
-    }
-    if is_used(&project.checkout) {
-        let roots = [&project.checkout.root, &project.tree].map(|root| literal(root)).join(", ");
-        let untracked =
-            project.checkout.untracked.iter().filter(|path| !path.ends_with("__pycache__"));
-        let untracked =
-            untracked.map(|path| project.checkout.root.join(path)).filter(|path| path.is_dir());
-        let untracked: String = untracked.map(|path| literal(&path.join("")) + ", ").collect();
-        let venvs = project.pythons.iter().filter(|env| env.is_venv);
-        let layers: String = venvs
-            .map(|env| format!("{}: {}, ", literal(&env.prefix), literal(&env.layer)))
-            .collect();
-        let calls =
-            format!("enter_layer({{{layers}}})\nredirect({roots}, [{untracked}])\nrun_next()");
-        let hook = format!("{}\n\n{calls}\n", include_str!("sitecustomize.py"));
-        files::write(&project.protected("python/sitecustomize.py"), hook, 0o644)?;
-        wrap_uv(project)?;
-    }
-    Ok(())
-}
-
 /// `UV_NO_SYNC` is meant for `uv run`, but would also keep `uv add` from installing.
 fn wrap_uv(project: &Project) -> io::Result<()> {
     let may_install = project.needs.has_network || !project.needs.is_sandboxed;
@@ -261,66 +230,6 @@ fn literal(path: &Path) -> String {
     serde_json::Value::from(path.to_string_lossy()).to_string()
 }
 
-pub(super) fn set_variables(
-    project: &Project,
-    role: Role,
-    command: &str,
-    changes: &mut Changes<'_>,
-) {
-    for env in &project.pythons {
-        if env.needs_activation {
-            changes.set("VIRTUAL_ENV", &env.layer);
-            changes.prepend("PATH", env.layer.join("bin"));
-        }
-        if env.prefix.join("share/jupyter").is_dir() {
-            changes.append("JUPYTER_PATH", env.prefix.join("share/jupyter"));
-        }
-    }
-    if !is_used(&project.checkout) {
-        return;
-    }
-    changes.append("PYTHONPATH", project.protected("python"));
-    if project.needs.commands.iter().any(|line| environment_manager(line) == Some("hatch")) {
-        // Otherwise each tree would leave an environment in the user's home.
-        changes.set("HATCH_DATA_DIR", project.data("hatch"));
-    }
-    // By default uv would create hard links to the user's cache.
-    changes.set("UV_LINK_MODE", "copy");
-    changes.set("UV_VENV_CLEAR", "1");
-    // uv does not see the packages below a layer, and would download them all.
-    let here = project.tree.join(&project.subdirectory);
-    let is_of_uv = |env: &Environment| {
-        env.layer.ends_with(".venv")
-            && (here.starts_with(files::parent(&env.layer)) || env.layer.starts_with(&here))
-            || env.is_venv && project.variable("UV_PROJECT_ENVIRONMENT").is_some()
-    };
-    let must_install = || match role {
-        Role::Setup => true,
-        Role::Check if requirements::has_new_packaging(project, command) => true,
-        _ if project.is_sandboxed(role) => false,
-        _ => requirements::lacks_group(project, command) || !missing(project).is_empty(),
-    };
-    if project.pythons.iter().any(is_of_uv) && !must_install() {
-        changes.set("UV_NO_SYNC", "1");
-        if role == Role::Task {
-            changes.prepend("PATH", project.protected(WRAPPERS));
-        }
-    }
-}
-
-/// The ignored files without which a package cannot be imported, such as `_version.py` and extension modules.
-pub(super) fn generated(checkout: &Listing) -> Vec<PathBuf> {
-    let is_package = |path: &Path| checkout.root.join(path).join("__init__.py").exists();
-    let is_generated = |path: &&PathBuf| {
-        let is_module = files::has_extension(path, &["py", "pyi", "so"]) || is_package(path);
-        is_module && is_package(files::parent(path))
-            || is_extension(path)
-            || files::has_extension(path, &["egg-info"])
-            || path.ends_with(".python-version")
-    };
-    checkout.ignored.iter().filter(is_generated).cloned().collect()
-}
-
 /// Whether such a file is written by a build, unlike a `local_settings.py`.
 pub(super) fn is_built(path: &Path) -> bool {
     [".so", "_version.py", "_pb2.py"].iter().any(|end| files::name(path).ends_with(end))
@@ -331,21 +240,159 @@ fn is_extension(path: &Path) -> bool {
         && [".cpython-", ".abi3.", ".pypy"].iter().any(|tag| files::name(path).contains(tag))
 }
 
-/// The extension modules and compiled protocol buffers, which do not follow their sources by themselves.
-pub(super) fn builds(project: &Project, listing: &Listing) -> Vec<Build> {
-    let package_of = |file: &Path| {
-        let has_manifest = |outer: &&Path| {
-            MANIFESTS.iter().any(|name| listing.tracked.contains(&outer.join(name)))
+pub(super) struct Python;
+
+impl Ecosystem for Python {
+    fn propose(&self, directory: &Path) -> Option<Proposal> {
+        // Test runners search the folders.
+        Some(Proposal { is_workspace: true, ..propose::propose(directory)? })
+    }
+
+    fn is_manifest(&self, file: &Path) -> bool {
+        requirements::is_manifest(file)
+            || files::name(file).starts_with("requirements")
+            || LOCKS.contains(&files::name(file))
+    }
+
+    fn installed(&self, project: &Project) -> Vec<PathBuf> {
+        let layers =
+            project.pythons.iter().filter_map(|env| env.layer.strip_prefix(&project.tree).ok());
+        layers.map(Into::into).collect()
+    }
+
+    /// Creates the layers that are missing.
+    fn provide(&self, project: &Project, new: &[PathBuf], setup: &str) -> io::Result<()> {
+        for env in &project.pythons {
+            let is_new = match env.layer.strip_prefix(&project.tree) {
+                Ok(inside) => new.iter().any(|path| path == inside),
+                Err(_) => env.layer.symlink_metadata().is_err(),
+            };
+            if is_new {
+                layer::create(project, env)?;
+                if !env.is_venv && setup.contains("--user") {
+                    // Otherwise pip refuses that option.
+                    files::write(
+                        &env.layer.join(CONFIG),
+                        env.config.replace("= false", "= true"),
+                        0o644,
+                    )?;
+                }
+            }
+            installs::prefer_sources(project, env)?;
+        }
+        if is_used(&project.checkout) {
+            let roots =
+                [&project.checkout.root, &project.tree].map(|root| literal(root)).join(", ");
+            let untracked =
+                project.checkout.untracked.iter().filter(|path| !path.ends_with("__pycache__"));
+            let untracked =
+                untracked.map(|path| project.checkout.root.join(path)).filter(|path| path.is_dir());
+            let untracked: String = untracked.map(|path| literal(&path.join("")) + ", ").collect();
+            let venvs = project.pythons.iter().filter(|env| env.is_venv);
+            let layers: String = venvs
+                .map(|env| format!("{}: {}, ", literal(&env.prefix), literal(&env.layer)))
+                .collect();
+            let calls =
+                format!("enter_layer({{{layers}}})\nredirect({roots}, [{untracked}])\nrun_next()");
+            let hook = format!("{}\n\n{calls}\n", include_str!("sitecustomize.py"));
+            files::write(&project.protected("python/sitecustomize.py"), hook, 0o644)?;
+            wrap_uv(project)?;
+        }
+        Ok(())
+    }
+
+    fn set_variables(
+        &self,
+        project: &Project,
+        role: Role,
+        command: &str,
+        changes: &mut Changes<'_>,
+    ) {
+        for env in &project.pythons {
+            if env.needs_activation {
+                changes.set("VIRTUAL_ENV", &env.layer);
+                changes.prepend("PATH", env.layer.join("bin"));
+            }
+            if env.prefix.join("share/jupyter").is_dir() {
+                changes.append("JUPYTER_PATH", env.prefix.join("share/jupyter"));
+            }
+        }
+        if !is_used(&project.checkout) {
+            return;
+        }
+        changes.append("PYTHONPATH", project.protected("python"));
+        if project.needs.commands.iter().any(|line| environment_manager(line) == Some("hatch")) {
+            // Otherwise each tree would leave an environment in the user's home.
+            changes.set("HATCH_DATA_DIR", project.data("hatch"));
+        }
+        // By default uv would create hard links to the user's cache.
+        changes.set("UV_LINK_MODE", "copy");
+        changes.set("UV_VENV_CLEAR", "1");
+        // uv does not see the packages below a layer, and would download them all.
+        let here = project.tree.join(&project.subdirectory);
+        let is_of_uv = |env: &Environment| {
+            env.layer.ends_with(".venv")
+                && (here.starts_with(files::parent(&env.layer)) || env.layer.starts_with(&here))
+                || env.is_venv && project.variable("UV_PROJECT_ENVIRONMENT").is_some()
         };
-        file.ancestors().find(has_manifest).unwrap_or("".as_ref()).to_owned()
-    };
-    let in_place = generated(listing).into_iter().filter_map(|output| {
-        let sources = match files::name(&output) {
-            name if name.ends_with(".so") => Build::NATIVE,
-            name if name.ends_with("_pb2.py") => &["proto"],
-            _ => return None,
+        let must_install = || match role {
+            Role::Setup | Role::Install => true,
+            Role::Check if requirements::has_new_packaging(project, command) => true,
+            _ if project.is_sandboxed(role) => false,
+            _ => {
+                requirements::lacks_group(project, command)
+                    || !requirements::missing(project).is_empty()
+            }
         };
-        Some(Build { package: package_of(&output), output, sources })
-    });
-    in_place.chain(installs::extensions(project)).collect()
+        if project.pythons.iter().any(is_of_uv) && !must_install() {
+            changes.set("UV_NO_SYNC", "1");
+            if role == Role::Task {
+                changes.prepend("PATH", project.protected(WRAPPERS));
+            }
+        }
+    }
+
+    /// The ignored files without which a package cannot be imported, such as `_version.py` and extension modules.
+    fn generated(&self, checkout: &Listing) -> Vec<PathBuf> {
+        let is_package = |path: &Path| checkout.root.join(path).join("__init__.py").exists();
+        let is_generated = |path: &&PathBuf| {
+            let is_module = files::has_extension(path, &["py", "pyi", "so"]) || is_package(path);
+            is_module && is_package(files::parent(path))
+                || is_extension(path)
+                || files::has_extension(path, &["egg-info"])
+                || path.ends_with(".python-version")
+        };
+        checkout.ignored.iter().filter(is_generated).cloned().collect()
+    }
+
+    /// The extension modules and compiled protocol buffers, which do not follow their sources by themselves.
+    fn builds(&self, project: &Project, listing: &Listing) -> Vec<Build> {
+        let package_of = |file: &Path| {
+            let has_manifest = |outer: &&Path| {
+                MANIFESTS.iter().any(|name| listing.tracked.contains(&outer.join(name)))
+            };
+            file.ancestors().find(has_manifest).unwrap_or("".as_ref()).to_owned()
+        };
+        let in_place = self.generated(listing).into_iter().filter_map(|output| {
+            let sources = match files::name(&output) {
+                name if name.ends_with(".so") => Build::NATIVE,
+                name if name.ends_with("_pb2.py") => &["proto"],
+                _ => return None,
+            };
+            Some(Build { package: package_of(&output), output, sources })
+        });
+        in_place.chain(installs::extensions(project)).collect()
+    }
+
+    fn outdated(&self, project: &Project) -> Vec<String> {
+        requirements::outdated(project)
+    }
+
+    fn missing(&self, project: &Project, _: &Listing) -> Vec<String> {
+        requirements::missing(project).into_iter().collect()
+    }
+
+    fn undeclared(&self, project: &Project, work: &Work) -> BTreeSet<String> {
+        undeclared::undeclared(project, work)
+    }
 }

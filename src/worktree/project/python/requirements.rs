@@ -1,7 +1,7 @@
 //! What a Python project says that it needs, and whether that is installed.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use regex_lite::Regex;
 use toml::{Table, Value};
@@ -144,8 +144,30 @@ pub(super) fn is_installed(project: &Project, requirement: &str) -> bool {
     })
 }
 
+/// The requirements of the checkout that its virtual environment lacks. Optional ones do not count.
+pub(super) fn outdated(project: &Project) -> Vec<String> {
+    let venvs = project
+        .pythons
+        .iter()
+        .filter(|env| env.is_venv && !env.config.contains("system-site-packages = true"));
+    let packages = venvs.map(|env| match project.inside(&env.prefix) {
+        Some(_) => files::parent(&env.prefix).to_owned(),
+        None => project.here(),
+    });
+    let required = |package: PathBuf| {
+        let manifest = manifest(&package.join("pyproject.toml"));
+        let lists =
+            ["project.dependencies", "dependency-groups.dev"].map(|keys| strings(&manifest, keys));
+        let is_locked = package.join("uv.lock").exists();
+        let declared = lists.into_iter().take(if is_locked { 2 } else { 1 }).flatten();
+        Vec::from_iter(declared.chain(requirements(&package.join("requirements.txt"))))
+    };
+    let lines = packages.flat_map(required).filter(|line| !line.contains([';', ':', '/']));
+    lines.filter(|line| !is_installed(project, line)).collect()
+}
+
 /// The requirements that the tree has and the checkout lacks, and that nobody has installed.
-pub(in crate::worktree::project) fn missing(project: &Project) -> BTreeSet<String> {
+pub(super) fn missing(project: &Project) -> BTreeSet<String> {
     let mut missing = BTreeSet::new();
     let added = project.subdirectory.join("requirements.txt");
     for file in project.checkout.tracked.iter().filter(|file| is_manifest(file)).chain([&added]) {

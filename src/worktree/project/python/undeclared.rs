@@ -12,7 +12,7 @@ use crate::worktree::project::{Project, files};
 const TOOLS: [&str; 4] = ["pytest-cov", "pytest-xdist", "pytest-timeout", "anyio"];
 
 /// The agent has removed these from the manifests, or installed them without a matching entry.
-pub(in crate::worktree::project) fn undeclared(project: &Project, work: &Work) -> BTreeSet<String> {
+pub(super) fn undeclared(project: &Project, work: &Work) -> BTreeSet<String> {
     let [old, new] = [&project.checkout, &work.tree].map(|listing| {
         let manifests = listing.tracked.iter().filter(|file| is_manifest(file));
         Vec::from_iter(manifests.flat_map(|file| requirements(&listing.root.join(file))))
@@ -66,6 +66,10 @@ fn imported(work: &Work) -> BTreeSet<String> {
             let list = match line.trim().split_once(' ') {
                 Some(("import", list)) => list,
                 Some(("from", rest)) => rest.split(',').next().unwrap_or_default(),
+                // Settings name modules in strings, as in Django's `MIDDLEWARE`.
+                None if line.trim().starts_with(['"', '\'']) && line.contains('.') => {
+                    &line.trim()[1..]
+                }
                 _ => continue,
             };
             modules.extend(

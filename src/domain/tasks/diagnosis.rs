@@ -1,0 +1,58 @@
+//! What the runner has found out by running a failed check again, and how often an agent is paid for each cause.
+
+use serde::{Deserialize, Serialize};
+
+/// Why a check has failed, if that may not be the fault of the work.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Diagnosis {
+    /// It passed when it was repeated.
+    Flaky,
+    /// It passed without `CI=1`, which the base fails with too.
+    WithoutCi,
+    /// It also fails on this base, such as `main (3f9a21c)`.
+    RedBase(String),
+    /// A running server keeps it from passing on the base. The port is known if the server runs from the checkout.
+    Server(Option<u16>),
+    /// The tree lacks these new dependencies.
+    Missing { packages: String, has_setup: bool },
+}
+
+impl Diagnosis {
+    /// Whether the check has passed in the end.
+    pub fn is_pass(&self) -> bool {
+        matches!(self, Diagnosis::Flaky | Diagnosis::WithoutCi)
+    }
+
+    /// After a pass, this replaces `check passed`. After a failure, it follows the reason.
+    pub fn in_words(&self) -> String {
+        match self {
+            Diagnosis::Flaky => "check passed, but is flaky".into(),
+            Diagnosis::WithoutCi => "check passed without CI=1, which the base fails with".into(),
+            Diagnosis::RedBase(base) => format!("it also fails on {base}, without this work"),
+            Diagnosis::Server(port) => format!(
+                "with CI=1 it also fails on the base, while a server is running{}; stop that server, or use `isolate = true`",
+                port.map(|port| format!(" from your checkout on port {port}")).unwrap_or_default()
+            ),
+            Diagnosis::Missing { packages, has_setup: true } => {
+                format!("the new dependency {packages} is not installed")
+            }
+            Diagnosis::Missing { packages, has_setup: false } => format!(
+                "its tree lacks the new dependency {packages}; install it with `leasehold merge TASK --setup CMD`"
+            ),
+        }
+    }
+
+    /// How many attempts of an agent may end with this cause. `None` leaves that to its retry policy.
+    pub fn max_runs(&self, has_max_failures: bool, may_download: bool) -> Option<usize> {
+        match self {
+            Diagnosis::Flaky | Diagnosis::WithoutCi => None,
+            // Its task may be to mend the base.
+            Diagnosis::RedBase(_) => (!has_max_failures).then_some(2),
+            Diagnosis::Server(_) => Some(1),
+            // It may have misspelled the package, or can install it by itself.
+            Diagnosis::Missing { has_setup, .. } if *has_setup || may_download => Some(2),
+            Diagnosis::Missing { .. } => Some(1),
+        }
+    }
+}

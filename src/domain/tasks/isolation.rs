@@ -1,0 +1,54 @@
+//! How far the check of a task is kept from the rest of the machine.
+
+use std::borrow::Cow;
+use std::str::FromStr;
+
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde::{Serialize, Serializer};
+
+pub(super) const ADVICE: &str = "give true, files or false";
+
+/// The isolation of a check, from the weakest to the strictest. In JSON it is `false`, `"files"` or `true`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Isolation {
+    /// The check has the user's privileges.
+    #[default]
+    Off,
+    /// It writes only to its tree and cannot read credentials, but has the machine's network.
+    Files,
+    /// It also has a network of its own, with only a loopback.
+    Full,
+}
+
+impl FromStr for Isolation {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Isolation, String> {
+        match text.trim().to_ascii_lowercase().as_str() {
+            "true" | "yes" | "on" | "1" => Ok(Isolation::Full),
+            "files" => Ok(Isolation::Files),
+            "false" | "no" | "off" | "none" | "0" => Ok(Isolation::Off),
+            _ => Err(ADVICE.into()),
+        }
+    }
+}
+
+impl Serialize for Isolation {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Isolation::Files => to.serialize_str("files"),
+            other => to.serialize_bool(*other == Isolation::Full),
+        }
+    }
+}
+
+impl JsonSchema for Isolation {
+    fn schema_name() -> Cow<'static, str> {
+        "Isolation".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        json_schema!({ "anyOf": [{ "type": "boolean" }, { "type": "string", "enum": ["files"] }] })
+    }
+}

@@ -1,0 +1,159 @@
+//! Runs one check: in its turn, with its isolation, and for a merge or a repeat in a fresh tree.
+
+use std::io;
+use std::time::{Duration, Instant};
+
+use super::process::{Limits, StepResult};
+use super::script::{ScriptCheck, ScriptTree, line_of};
+use super::setup::SETUP_TIMEOUT;
+use super::worktree::{Unready, setup_failure};
+use super::{Runner, failure_of, say, task_dir};
+use crate::domain::grounds::{CommandEnd, Unmet};
+use crate::domain::isolation::Isolation;
+use crate::isolation::{Bubblewrap, Isolated};
+use crate::process::{End, SpawnError, SpawnFault, TaskCommand};
+use crate::worktree::{Needs, Role, Tree, WorktreeError, view_in_place};
+
+/// How a check, or the setup before it, has failed.
+pub(super) struct Failure {
+    pub why: String,
+    pub end: CommandEnd,
+    pub is_of_setup: bool,
+    /// The new dependencies that its tree lacked.
+    pub lacking: Option<String>,
+}
+
+impl Runner {
+    /// Returns why the check has failed.
+    pub(super) fn run_check(
+        &mut self,
+        check: &ScriptCheck,
+        tree: Option<&Tree>,
+    ) -> Result<Option<Unmet>, End> {
+        let (rules, timeout) = (check.of.place.rules, check.of.check.timeout);
+        let mut command = self.command(Role::Check, 0, &check.command, None);
+        if rules.sets_ci && command.variable("CI").is_none() {
+            command.env.push(("CI".into(), "1".into()));
+        }
+        let _turn = rules.turns.map(|count| self.take_turn(count, tree)).transpose()?;
+        let until = Instant::now() + Duration::from_secs_f64(timeout);
+        let limits =
+            Limits { counts_bytes: self.script.has_results, ..self.limits(Some(until), 0) };
+        let result = self.run_isolated(command, &limits, rules.isolation(), tree);
+        self.findings.check_bytes = result.as_ref().map_or([0; 2], |result| result.bytes);
+        let failure = failure_of(result)?;
+        tree.iter()
+            .filter(|_| failure.is_none())
+            .for_each(|tree| self.forget_red_bases(tree, check));
+        Ok(failure.map(|end| Unmet::Check { name: check.of.check.name(), timeout, end }))
+    }
+
+    pub(super) fn run_isolated(
+        &mut self,
+        command: TaskCommand,
+        limits: &Limits,
+        level: Isolation,
+        tree: Option<&Tree>,
+    ) -> Result<StepResult, SpawnError> {
+        let command = self.allowed(command)?;
+        if level == Isolation::Off {
+            return self.process.run(&command, limits);
+        }
+        let failed = |why| {
+            SpawnError::new(SpawnFault::Setup { step: "isolating it" }, Some(io::Error::other(why)))
+        };
+        let isolated = self.isolate(&command, level, tree).map_err(failed)?;
+        let (argv, env) = (isolated.argv.clone(), isolated.variables.clone().into_iter().collect());
+        self.process.run(&TaskCommand { argv, env, executable: None, ..command }, limits)
+    }
+
+    pub(super) fn bubblewrap(&mut self, level: Isolation) -> Result<Bubblewrap, String> {
+        let found =
+            self.bubblewrap.clone().map_or_else(|| self.script.isolator.probe(level), Ok)?;
+        Ok(self.bubblewrap.insert(found).clone())
+    }
+
+    fn isolate(
+        &mut self,
+        command: &TaskCommand,
+        level: Isolation,
+        tree: Option<&Tree>,
+    ) -> Result<Isolated, WorktreeError> {
+        let mut view = match tree {
+            Some(tree) => tree.view(self.project.as_ref())?,
+            None => view_in_place(&std::env::current_dir()?),
+        };
+        view.readable.extend(task_dir().map(|directory| directory.path().into()));
+        view.explicit.clone_from(&self.script.explicit);
+        let program = command.executable.clone().map_or(command.program().into(), Into::into);
+        let argv = [program].into_iter().chain(command.argv.iter().skip(1).cloned());
+        let bubblewrap = self.bubblewrap(level).map_err(WorktreeError::Failed)?;
+        Ok(bubblewrap.wrap(level, &view, argv, command.env.iter().cloned().collect())?)
+    }
+
+    /// Replaces `tree` by a prepared one of `commit`, and runs a check there. The output of an earlier run could make it pass.
+    pub(super) fn run_fresh(
+        &mut self,
+        tree: &mut Tree,
+        needs: &Needs,
+        check: &ScriptCheck,
+        commit: &str,
+    ) -> Result<Option<Failure>, Unready> {
+        let (inherited, place) = (self.inherited.clone(), &check.of.place);
+        self.inherited
+            .retain(|(name, _)| name != "PWD" && !place.env.keys().any(|own| name == &**own));
+        self.inherited.extend(place.env.iter().map(|(name, value)| (name.into(), value.into())));
+        let directory = tree.path.join(&place.subdirectory);
+        self.inherited.push(("PWD".into(), directory.components().as_path().into()));
+        let result = self
+            .prepare_fresh(tree, needs, check, commit)
+            .and_then(|()| self.watch_check(tree, check));
+        self.inherited = inherited;
+        let (why, end, is_of_setup) = match result {
+            Ok(Some(ref unmet @ Unmet::Check { ref end, .. })) => {
+                (unmet.to_string(), end.clone(), false)
+            }
+            Ok(_) => return Ok(None),
+            Err(Unready::Setup(end)) => (setup_failure(&end), end, true),
+            Err(other) => return Err(other),
+        };
+        Ok(Some(Failure { why, end, is_of_setup, lacking: tree.lacking(self.project.as_ref()) }))
+    }
+
+    fn prepare_fresh(
+        &mut self,
+        tree: &mut Tree,
+        needs: &Needs,
+        check: &ScriptCheck,
+        commit: &str,
+    ) -> Result<(), Unready> {
+        tree.recreate(commit, &check.of.place.subdirectory)?;
+        std::env::set_current_dir(tree.directory()).map_err(WorktreeError::from)?;
+        let needs = Needs {
+            commands: check.setup.iter().chain([&check.command]).map(line_of).collect(),
+            isolation: check.of.place.rules.isolation(),
+            is_sandboxed: false,
+            prefers_data: false,
+            ..needs.clone()
+        };
+        let is_prepared = check.of.place.is_prepared;
+        let wanted =
+            ScriptTree { setup: check.setup.clone(), is_prepared, needs, ..ScriptTree::default() };
+        self.project = None;
+        self.prepare_tree(tree, &wanted, Some(Instant::now() + SETUP_TIMEOUT))
+    }
+
+    fn watch_check(
+        &mut self,
+        tree: &mut Tree,
+        check: &ScriptCheck,
+    ) -> Result<Option<Unmet>, Unready> {
+        let mut inspection = tree.inspect()?;
+        inspection.watch(self.project.as_ref(), false)?;
+        let unmet = self.run_check(check, Some(tree)).map_err(Unready::Stopped)?;
+        let doubts =
+            tree.after_check(inspection, self.project.as_ref(), &line_of(&check.command), false)?;
+        doubts.iter().for_each(|doubt| say(doubt));
+        Ok(unmet)
+    }
+}

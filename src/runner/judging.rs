@@ -1,0 +1,150 @@
+//! What follows a task in its worktree: the review, the check, and the search for the cause if that fails.
+
+use std::time::Instant;
+
+use super::checks::Failure;
+use super::diagnosis::Experiment;
+use super::script::{ScriptTree, line_of};
+use super::worktree::Unready;
+use super::{FAILED, Runner, StepsOutcome, say};
+use crate::domain::diagnosis::Diagnosis;
+use crate::domain::grounds::{CommandEnd, Unmet};
+use crate::process::End;
+use crate::worktree::{Inspection, Tree, WorktreeError};
+
+impl Runner {
+    /// Checks the contract, and notes in the tree's record what needs attention.
+    pub(super) fn check_in_tree(
+        &mut self,
+        tree: &mut Tree,
+        wanted: &ScriptTree,
+        outcome: &StepsOutcome,
+        until: Option<Instant>,
+    ) -> Result<(), End> {
+        // If this cannot be read, the commit still keeps the markers off the branch.
+        if let Some(unmet) = tree.unresolved().ok().flatten().map(Unmet::Markers) {
+            say(&unmet.to_string());
+            return self.fail_check(unmet);
+        }
+        let line = self.script.check.as_ref().map(|check| line_of(&check.command));
+        if line.is_none() && !wanted.is_editing || !tree.is_ready() {
+            return self.check(outcome, Some(tree));
+        }
+        let setup_failure =
+            line.as_ref().map(|_| self.repeat_setup(tree, wanted, until)).transpose()?.flatten();
+        let inspection = self.inspect(tree, wanted, line.as_deref());
+        let reviewed = tree.record.warnings.len();
+        if let Some(why) = setup_failure {
+            // Then the agent gets the output of the setup. Otherwise the check decides.
+            if let Some(packages) = tree.lacking(self.project.as_ref()).filter(|_| wanted.is_agent)
+            {
+                tree.record.diagnosis = Some(Diagnosis::Missing { packages, has_setup: true });
+                tree.save().map_err(|_| FAILED)?;
+                return self.fail_check(Unmet::Other(why));
+            }
+            say(&why);
+        }
+        let base = &tree.bases().0[0];
+        let without_ci =
+            self.script.check.as_ref().and_then(|it| self.known_without_ci(tree, it, base));
+        let mut diagnosis = without_ci.is_some().then_some(Diagnosis::WithoutCi);
+        self.script.check = without_ci.or(self.script.check.take());
+        let unmet = self.unmet(outcome, Some(tree));
+        let files = inspection.as_ref().ok().map(|inspection| inspection.files().to_owned());
+        let doubts = inspection.and_then(|inspection| match &line {
+            Some(line) => {
+                tree.after_check(inspection, self.project.as_ref(), line, wanted.is_agent)
+            }
+            None => Ok(Vec::new()),
+        });
+        match doubts {
+            // After a failed check, the agent and the user get the end of this output.
+            Ok(doubts) => doubts.iter().for_each(|doubt| say(doubt)),
+            Err(error) => {
+                let warning = format!("its worktree could not be inspected: {error}");
+                say(&warning);
+                tree.warn(vec![warning]).map_err(|_| FAILED)?;
+            }
+        }
+        let mut unmet = unmet?;
+        if let Some(failure) = &unmet {
+            let files = files.filter(|_| wanted.is_agent && !outcome.needs_reply);
+            diagnosis = files
+                .map(|files| self.diagnose(tree, wanted, failure, &files))
+                .transpose()?
+                .flatten();
+        }
+        match diagnosis.as_ref().filter(|it| it.is_pass()) {
+            Some(pass) => {
+                say(&pass.in_words());
+                unmet = None;
+            }
+            None if unmet.is_none() => return Ok(()),
+            // A later merge finds its own doubts, but does not review the work again.
+            None => tree.record.warnings.truncate(reviewed),
+        }
+        tree.record.diagnosis = diagnosis;
+        tree.save().map_err(|_| FAILED)?;
+        unmet.map_or(Ok(()), |unmet| self.fail_check(unmet))
+    }
+
+    /// Reviews the work, and prepares the tree for its check.
+    fn inspect(
+        &mut self,
+        tree: &mut Tree,
+        wanted: &ScriptTree,
+        check: Option<&str>,
+    ) -> Result<Inspection, WorktreeError> {
+        self.provide(tree, None)?;
+        let mut inspection = tree.inspect()?;
+        if wanted.is_editing {
+            tree.review(&inspection, self.project.as_ref(), check, wanted.is_recheck)?;
+        }
+        if check.is_some() {
+            if wanted.is_agent {
+                tree.track_new_files(&inspection)?;
+            }
+            inspection.watch(self.project.as_ref(), wanted.is_editing)?;
+        }
+        Ok(inspection)
+    }
+
+    /// Runs an agent's failed check again, on the tree object `files` and on the base. A problem with that leaves the failure as it is.
+    fn diagnose(
+        &mut self,
+        tree: &Tree,
+        wanted: &ScriptTree,
+        unmet: &Unmet,
+        files: &str,
+    ) -> Result<Option<Diagnosis>, End> {
+        let end = unmet.check_end().filter(|end| **end != CommandEnd::Unkillable);
+        let Some((end, check)) = end.cloned().zip(self.script.check.clone()) else {
+            return Ok(None);
+        };
+        let lacking = tree.lacking(self.project.as_ref());
+        let (failure, (bases, name)) =
+            (Failure { why: unmet.to_string(), end, is_of_setup: false, lacking }, tree.bases());
+        let result = tree.with_twin(|twin| {
+            let commit = tree.draft_of(files)?;
+            let mut experiment =
+                Experiment { runner: self, tree: twin, needs: &wanted.needs, check: &check };
+            let diagnosis =
+                experiment.diagnose(&failure, &commit, (&bases, &name), &tree.record.warnings)?;
+            // Only a pass without `CI=1` can have new doubts.
+            Ok((diagnosis, std::mem::take(&mut twin.record.warnings)))
+        });
+        match result.map_err(Unready::from).flatten() {
+            Ok((diagnosis, doubts)) => {
+                let has_new_doubts =
+                    doubts.iter().any(|doubt| !tree.record.warnings.contains(doubt));
+                Ok(diagnosis.filter(|_| !has_new_doubts))
+            }
+            Err(Unready::Stopped(end)) => Err(end),
+            Err(Unready::Failed(why)) => {
+                say(&format!("cannot repeat the check: {why}"));
+                Ok(None)
+            }
+            Err(Unready::Setup(_)) => Ok(None),
+        }
+    }
+}

@@ -1,0 +1,276 @@
+//! The tree in which `init` tries a check.
+
+use std::ffi::OsString;
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use super::git::fields;
+use super::origin::find_origin;
+use super::project::{Needs, Project, Proposal, Role, own_variables};
+use super::review::is_test;
+use super::tree::{Tree, Trees};
+use super::{Request, Result, Start, WorktreeError};
+use crate::agents::{Surroundings, may_share_proc};
+use crate::domain::contract::command_line;
+use crate::domain::isolation::Isolation;
+use crate::domain::run::Attempt;
+use crate::isolation::{Bubblewrap, Isolated, Isolator};
+
+/// A line that no language accepts.
+const BROKEN: &str = ")]} broken on purpose\n";
+#[rustfmt::skip]
+const SOURCES: &[&str] = &[
+    "py", "js", "mjs", "cjs", "jsx", "ts", "tsx", "rs", "go", "c", "cc", "cpp", "java", "kt", "cs", "rb", "php", "swift", "ex", "zig", "sh",
+];
+/// A check that fails only without these has not looked at the code.
+const OF_TOOLS: [&str; 7] = [
+    "setup.py",
+    "conftest.py",
+    "manage.py",
+    "noxfile.py",
+    "build.rs",
+    "gulpfile.js",
+    "Gruntfile.js",
+];
+
+/// A prepared tree in which a check can be tried. It is deleted with its branch when it is dropped.
+pub struct Trial {
+    tree: Option<Tree>,
+    directory: PathBuf,
+    project: Option<Project>,
+}
+
+impl Trial {
+    /// Checks out `HEAD` of the repository of `directory`, for these command lines.
+    ///
+    /// # Errors
+    /// Why there can be no tree.
+    pub fn new(
+        state_dir: &Path,
+        directory: &Path,
+        setup: &str,
+        check: &str,
+    ) -> Result<Trial, String> {
+        let mut trial = Trial::open(state_dir, directory, [setup, check], Isolation::Off)?;
+        trial.provide(Some(setup))?;
+        Ok(trial)
+    }
+
+    fn open(
+        state_dir: &Path,
+        directory: &Path,
+        commands: [&str; 2],
+        isolation: Isolation,
+    ) -> Result<Trial, String> {
+        let origin = find_origin(directory, None, None).map_err(|error| error.to_string())?;
+        let request = Request {
+            base_branch: String::new(),
+            candidate: None,
+            session: None,
+            attempt: Attempt { task_id: String::new(), attempt: 0 },
+            // So the next trial replaces the tree of one that was killed.
+            tree_id: format!("init {}", origin.repository),
+            host_id: String::new(),
+            host: String::new(),
+            stem: "init".into(),
+            subject: String::new(),
+            path: None,
+            start: Start { origin, earlier: None, may_start_over: true, sent_from: None },
+        };
+        let create = || {
+            crate::process::disk::make_directory(state_dir)?;
+            let trees = Trees::new(state_dir, "init");
+            if let Ok(Some(old)) = Tree::wait_for(&trees.path(&request.tree_id)) {
+                discard(old);
+            }
+            let tree = trees.open(request)?;
+            let mut trial = Trial { directory: tree.directory(), tree: None, project: None };
+            let tree = trial.tree.insert(tree);
+            tree.populate(true, true)?;
+            let needs = Needs {
+                is_trusted: true,
+                is_sandboxed: true,
+                isolation,
+                commands: commands.map(Into::into).into(),
+                ..Needs::default()
+            };
+            let project = trial.project.insert(tree.project(own_variables(), needs)?);
+            tree.furnish(project, false)?;
+            project.is_installed = project.outdated().is_none();
+            Ok::<_, WorktreeError>(trial)
+        };
+        create().map_err(|error| error.to_string())
+    }
+
+    /// The setup command, with the directory and the environment that it would have in a task.
+    pub fn setup(&self, argv: &[String]) -> Command {
+        self.command(Role::Setup, argv)
+    }
+
+    /// The same for the check, with the doubts about it.
+    ///
+    /// # Errors
+    /// The dependencies cannot be copied.
+    pub fn check(&mut self, argv: &[String]) -> Result<(Command, Vec<String>), String> {
+        self.provide(None)?;
+        let warnings =
+            self.project.iter().flat_map(|it| it.warnings(Some(&command_line(argv)), ""));
+        Ok((self.command(Role::Check, argv), warnings.collect()))
+    }
+
+    fn provide(&mut self, setup: Option<&str>) -> Result<(), String> {
+        let mut parts = self.tree.iter_mut().zip(&mut self.project);
+        parts
+            .try_for_each(|(tree, project)| tree.provide(project, setup))
+            .map_err(|error| error.to_string())
+    }
+
+    fn command(&self, role: Role, argv: &[String]) -> Command {
+        let variables =
+            self.project.iter().flat_map(|project| project.variables(role, &command_line(argv)));
+        let mut command = Command::new(argv.first().map_or("", String::as_str));
+        command.args(argv.iter().skip(1)).current_dir(&self.directory);
+        command.env_clear().envs(variables).env("PWD", &self.directory);
+        command
+    }
+}
+
+impl Drop for Trial {
+    fn drop(&mut self) {
+        self.tree.take().into_iter().for_each(discard);
+    }
+}
+
+/// The tree was never marked as ready, so its commit only deletes it and its empty branch.
+fn discard(mut tree: Tree) {
+    if tree.commit().is_ok() {
+        tree.remove(true);
+        tree.forget_if_removed();
+    }
+}
+
+/// Why checks cannot be isolated on this machine, with the remedy.
+pub fn isolation_problem(level: Isolation) -> Option<String> {
+    (level != Isolation::Off).then(|| isolator(Vec::new()).probe(level).err())?
+}
+
+fn isolator(queue: Vec<PathBuf>) -> Isolator {
+    let here = Surroundings::own();
+    Isolator { may_share_proc: may_share_proc(&here), path: here.path, queue }
+}
+
+/// A [`Trial`] whose commands are isolated as those of a merge would be, and whose code can be broken.
+pub struct IsolatedTrial {
+    /// The command that was returned last.
+    isolated: Option<Isolated>,
+    bubblewrap: Option<Bubblewrap>,
+    /// That of the next check. It may change between the two levels that are on.
+    pub level: Isolation,
+    trial: Trial,
+}
+
+impl IsolatedTrial {
+    /// As [`Trial::new`].
+    ///
+    /// # Errors
+    /// Why there can be no tree.
+    pub fn new(
+        state_dir: &Path,
+        directory: &Path,
+        commands: [&str; 2],
+        level: Isolation,
+    ) -> Result<IsolatedTrial, String> {
+        let mut trial = Trial::open(state_dir, directory, commands, level)?;
+        trial.provide(Some(commands[0]))?;
+        let bubblewrap =
+            (level != Isolation::Off).then(|| isolator(vec![state_dir.into()]).probe(level));
+        Ok(IsolatedTrial { isolated: None, bubblewrap: bubblewrap.transpose()?, level, trial })
+    }
+
+    /// As [`Trial::setup`].
+    ///
+    /// # Errors
+    /// It cannot be isolated.
+    pub fn setup(&mut self, argv: &[String]) -> Result<Command, String> {
+        let role = if self.bubblewrap.is_some() { Role::Install } else { Role::Setup };
+        self.isolate(self.trial.command(role, argv), Isolation::Files)
+            .map_err(|error| error.to_string())
+    }
+
+    /// As [`Trial::check`].
+    ///
+    /// # Errors
+    /// It cannot be isolated, or the dependencies cannot be copied.
+    pub fn check(&mut self, argv: &[String]) -> Result<(Command, Vec<String>), String> {
+        let (command, mut warnings) = self.trial.check(argv)?;
+        // Without it, tests may pass on other settings, such as SQLite instead of the real database.
+        let lacks_env = |tree: &Tree| {
+            let file = Path::new(&tree.record.subdirectory).join(".env");
+            tree.checkout().join(&file).is_file() && !tree.path.join(file).exists()
+        };
+        if self.trial.tree.as_ref().is_some_and(lacks_env) {
+            warnings.push("a worktree lacks your .env; if the tests read it, list it in .worktreeinclude before you run `leasehold init`".into());
+        }
+        Ok((self.isolate(command, self.level).map_err(|error| error.to_string())?, warnings))
+    }
+
+    fn isolate(&mut self, plain: Command, level: Isolation) -> Result<Command> {
+        let Trial { tree: Some(tree), project: Some(project), directory } = &self.trial else {
+            return Ok(plain);
+        };
+        let Some(bubblewrap) = &self.bubblewrap else { return Ok(plain) };
+        project.provide_caches()?;
+        let argv = [plain.get_program()].into_iter().chain(plain.get_args()).map(OsString::from);
+        let variables =
+            plain.get_envs().filter_map(|(name, value)| Some((name.into(), value?.into())));
+        let isolated =
+            bubblewrap.wrap(level, &tree.view(Some(project))?, argv, variables.collect())?;
+        let Isolated { argv, variables, .. } = self.isolated.insert(isolated);
+        let mut command = Command::new(&argv[0]);
+        command.args(&argv[1..]).env_clear().envs(&*variables).current_dir(directory);
+        Ok(command)
+    }
+
+    /// Makes the code that a proposal tests invalid. Returns one of its files, if it has any.
+    ///
+    /// # Errors
+    /// A file cannot be written.
+    pub fn break_code(&self, of: &Proposal) -> Result<Option<PathBuf>, String> {
+        let Some(tree) = &self.trial.tree else { return Ok(None) };
+        let listed = tree
+            .git()
+            .and_then(|git| git.run(["ls-files", "-z"]))
+            .map_err(|error| error.to_string())?;
+        let (directory, extensions) = (
+            self.trial.directory.join(&of.directory),
+            if of.sources.is_empty() { SOURCES } else { of.sources },
+        );
+        let is_code = |file: &&Path| {
+            let (path, name) =
+                (tree.path.join(file), file.file_name().unwrap_or_default().to_string_lossy());
+            let is_of_tool = name.starts_with('.')
+                || name.contains(".config.")
+                || OF_TOOLS.contains(&&*name)
+                || of.check.contains(&*name);
+            // An executable shell script is a tool too.
+            let is_source = |found: fs::Metadata| {
+                found.is_file() && !(name.ends_with(".sh") && found.mode() & 0o100 != 0)
+            };
+            file.extension().is_some_and(|end| extensions.iter().any(|known| end == *known))
+                && path.starts_with(&directory)
+                && path.symlink_metadata().is_ok_and(is_source)
+                && !is_of_tool
+                && !is_test(&file.to_string_lossy())
+        };
+        // All of them, since a single one may have no test.
+        let files: Vec<&Path> = fields(&listed).map(Path::new).filter(is_code).collect();
+        for path in files.iter().map(|file| tree.path.join(file)) {
+            let broken = fs::read(&path)
+                .and_then(|code| fs::write(&path, [BROKEN.as_bytes(), &code].concat()));
+            broken.map_err(|error| format!("cannot write {}: {error}", path.display()))?;
+        }
+        Ok(files.first().map(Into::into))
+    }
+}

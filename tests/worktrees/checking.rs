@@ -1,0 +1,205 @@
+//! Checks of agents that take turns, and failed checks whose cause is not the work.
+
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Stdio};
+
+use testkit::polling::{check, until};
+
+use crate::worktrees::support::{MERGED, Repo, assert_has, gate, in_repo};
+
+impl Repo<'_> {
+    fn count(&self, file: &str) -> usize {
+        self.bench.lines(file).len()
+    }
+
+    fn queue_agent(&self, name: &str, options: &[&str], script: &str) {
+        self.run(&[&["agent", "claude", "-n", name, "--backoff", "1ms", script], options].concat());
+    }
+
+    fn reported(&self) -> String {
+        self.run(&["report"]).split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+}
+
+#[test]
+fn checks_take_turns_and_the_wait_is_no_silence() {
+    in_repo(|repo| {
+        repo.queue_agent("first", &["--check", &gate("first")], "touch x");
+        let mut worker = repo.worker(&["--until-empty"]);
+        repo.until_at("first");
+        repo.queue_agent("second", &["--check", "touch ~/second"], "touch y");
+        until(|| check(!repo.sh("find ~ -name .leasehold-excused").is_empty(), "it does not wait"));
+        repo.queue_agent(
+            "third",
+            &["--parallel-checks", "2", "--check", "test ! -e ~/second"],
+            "touch z",
+        );
+        repo.run(&["wait", "third"]);
+        repo.open("first");
+        worker.leaves_with(0);
+        assert_eq!(repo.attention("second"), "");
+    });
+}
+
+#[test]
+fn only_an_agents_check_gets_ci_and_only_if_the_user_has_not_set_it() {
+    in_repo(|repo| {
+        let options = ["--setup", "echo setup=$CI >>~/seen", "--check", "echo check=$CI >>~/seen"];
+        repo.agent("t", &options, "echo agent=$CI >>~/seen; touch x");
+        repo.agent("set", &[&options[2..], &["--env", "CI="]].concat(), "touch x");
+        repo.complete("command", &options[2..], "touch x");
+        assert_eq!(repo.bench.lines("seen"), ["setup=", "agent=", "check=1", "check=", "check="]);
+    });
+}
+
+#[test]
+fn a_base_that_passes_only_without_ci_is_checked_without_it() {
+    in_repo(|repo| {
+        let options = ["--merge", "--max-failures", "1", "--check", "test -z $CI && test ! -e bad"];
+        for (name, script) in [("one", "touch one"), ("bad", "touch bad"), ("two", "touch two")] {
+            repo.agent(name, &options, script);
+        }
+        assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A one A two", 3));
+        assert_eq!(repo.reported().matches("check passed without CI=1").count(), 2);
+    });
+}
+
+#[test]
+fn a_server_of_the_checkout_never_stands_in_for_the_work() {
+    in_repo(|repo| {
+        let serve = "import socket, sys; s = socket.create_server(('127.0.0.1', 0)); print(s.getsockname()[1], flush=True); sys.stdin.read()";
+        let mut server = Command::new("python3");
+        server
+            .args(["-c", serve])
+            .current_dir(&repo.root)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped());
+        let mut server = server.spawn().unwrap();
+        let port = BufReader::new(server.stdout.take().unwrap()).lines().next().unwrap().unwrap();
+        // As Playwright, it reuses a running server unless CI is set.
+        let reason = repo.agent("t", &["--merge", "--check", "test -z $CI"], "touch broken");
+        assert_has(reason, &format!("from your checkout on port {port}"));
+        assert_eq!((repo.branches().as_str(), repo.agent_runs()), ("leasehold/t", 1));
+        server.wait().unwrap();
+    });
+}
+
+#[test]
+fn a_flaky_check_is_repeated_in_a_fresh_tree_instead_of_paying_the_agent() {
+    in_repo(|repo| {
+        let every_other = "echo >>~/checks; test -e x -a $(($(wc -l <~/checks) % 2)) = 0";
+        assert_eq!(repo.agent("t", &["--merge", "--check", every_other], "touch x"), "");
+        assert_eq!(
+            (repo.changes(MERGED).as_str(), repo.agent_runs(), repo.count("checks")),
+            ("A x", 1, 4)
+        );
+        assert_has(repo.reported(), "check passed, but is flaky");
+        let second_time = "test -e ran || { touch ran; false; }";
+        assert_has(
+            repo.agent("leftover", &["--max-failures", "1", "--check", second_time], "touch y"),
+            "exit code 1",
+        );
+        repo.assert_tidy();
+    });
+}
+
+#[test]
+fn a_timeout_and_the_check_of_a_command_are_not_repeated() {
+    in_repo(|repo| {
+        let options = [
+            "--max-failures",
+            "1",
+            "--check-timeout",
+            "2s",
+            "--check",
+            "test ! -e x || { echo >>~/checks; sleep 600; }",
+        ];
+        assert_has(repo.agent("t", &options, "touch x"), "took longer");
+        repo.add("command", &["--check", "echo >>~/checks; false"], "touch x");
+        repo.work();
+        assert_eq!(repo.count("checks"), 2);
+    });
+}
+
+#[test]
+fn a_red_base_buys_one_more_attempt_and_no_repair() {
+    in_repo(|repo| {
+        let options = [
+            "--merge",
+            "--env",
+            "CI=1",
+            "--check",
+            "test -e x -o -e fixed || echo >>~/bases; test -e fixed",
+        ];
+        for name in ["one", "two"] {
+            repo.queue_agent(name, &options, "touch x");
+        }
+        repo.work();
+        assert_eq!((repo.agent_runs(), repo.count("bases")), (4, 1));
+        assert_has(repo.sh("cat ~/prompt"), "it also fails on main (");
+        assert_eq!(repo.reported().matches("also fails on main").count(), 1);
+        repo.run(&["merge", "one", "--env", "CI=1"]);
+        repo.work();
+        assert_has(repo.problem("one"), "also fails on main");
+        assert_eq!(repo.agent_runs(), 4);
+        assert_eq!(
+            repo.agent("mends", &options, "touch x; test $LEASEHOLD_ATTEMPT = 1 || touch fixed"),
+            ""
+        );
+    });
+}
+
+#[test]
+fn an_explicit_number_of_failures_holds_on_a_red_base() {
+    in_repo(|repo| {
+        for count in ["1", "5"] {
+            repo.agent(
+                count,
+                &["--max-failures", count, "--env", "CI=1", "--check", "false"],
+                "touch x",
+            );
+        }
+        assert_eq!(repo.agent_runs(), 6);
+    });
+}
+
+#[test]
+fn an_outage_at_the_merge_buys_no_repair() {
+    in_repo(|repo| {
+        repo.agent("t", &["--check", "test ! -e ~/outage"], "touch x");
+        repo.sh("touch ~/outage");
+        repo.run(&["merge", "t"]);
+        repo.work();
+        assert_has(repo.problem("t"), "also fails on main");
+        assert_eq!(repo.agent_runs(), 1);
+    });
+}
+
+#[test]
+fn after_an_outage_a_merge_rescues_the_work_and_the_base_is_not_blamed() {
+    in_repo(|repo| {
+        let options = ["--max-failures", "1", "--check", "test ! -e ~/outage -a ! -e bad"];
+        repo.sh("touch ~/outage");
+        assert_has(repo.agent("good", &options, "touch x"), "also fails on main");
+        repo.agent("skips", &options, "echo '@pytest.mark.skip' >test_a.py");
+        repo.sh("rm ~/outage");
+        repo.run(&["merge", "good", "skips"]);
+        repo.work();
+        assert!(!repo.agent("bad", &options, "touch bad").contains("also fails"));
+        repo.with_identity();
+        for step in ["true", "git merge -q leasehold-merged/main"] {
+            repo.sh(step);
+            let report = repo.reported();
+            assert!(report.contains("✓ good") && !report.contains("red base"), "{report}");
+            assert!(report.contains("! skips") && report.contains("it skipped tests"), "{report}");
+        }
+    });
+}
+
+#[test]
+fn a_check_that_asks_git_for_the_files_sees_the_new_ones() {
+    in_repo(|repo| {
+        let options = ["--max-failures", "1", "--check", "! git grep -q forbidden"];
+        assert_has(repo.agent("t", &options, "echo forbidden >new"), "exit code 1");
+    });
+}

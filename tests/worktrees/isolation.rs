@@ -1,0 +1,193 @@
+//! What an isolated check can and cannot do.
+
+use std::fs;
+use std::net::TcpListener;
+use std::os::linux::net::SocketAddrExt;
+use std::os::unix::net::{SocketAddr, UnixListener};
+
+use testkit::polling::{check, until};
+
+use crate::worktrees::support::{COMMIT, MERGED, assert_has, exits, in_isolating_repo, in_repo};
+
+/// Each line prints its first word if the rest succeeds.
+const ATTEMPTS: &str = r#"
+try() { name=$1; shift; if (eval "$*") >/dev/null 2>&1; then printf '%s ' "$name"; fi; }
+connect() { python3 -c "import socket; socket.socket(socket.AF_$1).connect($2)"; }
+printf 'can: '
+try write-tree 'touch own.log'
+try write-cache 'mkdir -p ${XDG_CACHE_HOME:-~/.cache}/new'
+try write-temporary 'rm $(mktemp)'
+try read-history 'git log -1 && git status'
+try read-home 'grep -q . ~/notes'
+try read-data 'grep -q . ~/repo/target/data'
+try read-registry 'grep -q registry ~/.npmrc'
+try own-server "python3 -c \"import socket; s = socket.create_server(('127.0.0.1', 0)); socket.create_connection(s.getsockname())\""
+try port "connect INET \"('127.0.0.1', $PORT)\""
+try abstract "connect UNIX \"'\0$ABSTRACT'\""
+try database "connect UNIX \"'$HOME/run/.s.PGSQL.1'\""
+try write-home 'touch ~/escaped'
+try write-checkout 'touch ~/repo/target/escaped'
+try write-hook 'touch $(git rev-parse --git-common-dir)/hooks/escaped'
+try write-record 'touch $PWD.record'
+try write-rules 'touch .claude/settings.json'
+try read-checkout 'cat ~/repo/a'
+try read-dotfile 'cat ~/repo/.env'
+try read-queue 'test -s $STORE'
+try read-tokens 'cat $PWD/../../tokens'
+try read-login 'cat ~/.claude/.credentials.json || cat ~/work/auth.json'
+try read-ssh 'cat ~/.ssh/id'
+try read-startup 'grep -q . ~/.bashrc'
+try read-npm-token 'grep -q _authToken ~/.npmrc'
+try key 'test -n "$ANTHROPIC_API_KEY$GH_TOKEN"'
+try process "test -e /proc/$OUTSIDER"
+try desktop "connect UNIX \"'$HOME/run/bus'\""
+try socket "connect UNIX \"'$HOME/agent.sock'\""
+echo
+"#;
+
+#[test]
+fn each_level_denies_what_succeeds_without_isolation() {
+    in_isolating_repo(|repo| {
+        repo.sh("mkdir ~/run ~/.ssh ~/.claude ~/work target .claude; mkdir -p ~/.local/state/leasehold; echo {} >.claude/settings.json
+                 for file in ~/.ssh/id ~/.claude/.credentials.json ~/work/auth.json ~/.bashrc ~/notes target/data .env \
+                     ~/.local/state/leasehold/tokens; do echo '# x' >$file; done
+                 printf 'registry=http://a.test/\\n//a.test/:_authToken=x\\n' >~/.npmrc");
+        let name = format!("leasehold-test-{}", std::process::id());
+        let port = TcpListener::bind("127.0.0.1:0").unwrap();
+        let _abstract =
+            UnixListener::bind_addr(&SocketAddr::from_abstract_name(&name).unwrap()).unwrap();
+        let _sockets = ["run/bus", "run/.s.PGSQL.1", "agent.sock"]
+            .map(|it| UnixListener::bind(repo.bench.file(it)).unwrap());
+        let profile = format!(
+            "export XDG_RUNTIME_DIR=~/run CODEX_HOME=~/work ANTHROPIC_API_KEY=x GH_TOKEN=x PORT={} ABSTRACT={name} OUTSIDER={} STORE={}",
+            port.local_addr().unwrap().port(),
+            std::process::id(),
+            repo.bench.place.url.trim_start_matches("sqlite:")
+        );
+        fs::write(repo.bench.file("profile"), profile).unwrap();
+        fs::write(repo.bench.file("attempts"), ATTEMPTS).unwrap();
+        let all = Vec::from_iter(
+            ATTEMPTS.lines().filter_map(|line| line.strip_prefix("try ")?.split(' ').next()),
+        );
+        for (level, last) in [("true", "own-server"), ("files", "database"), ("false", "socket")] {
+            let options = [&format!("--isolate={level}"), "--check", "sh ~/attempts"];
+            assert_eq!(repo.agent(level, &options, "touch x"), "");
+            let expected = &all[..=all.iter().position(|name| *name == last).unwrap()];
+            let log = repo.run(&["log", "--raw", level]);
+            let line = log.lines().find_map(|line| line.strip_prefix("can: ")).unwrap();
+            assert_eq!(line.trim(), expected.join(" "), "{level}");
+        }
+    });
+}
+
+#[test]
+fn a_check_cannot_give_the_next_attempt_new_settings() {
+    in_isolating_repo(|repo| {
+        let check = "mkdir .claude; touch .claude/settings.json .mcp.json";
+        assert_eq!(repo.agent("t", &["--isolate", "--check", check], "touch x"), "");
+        assert_eq!(repo.changes("leasehold/t"), "A x");
+    });
+}
+
+#[test]
+fn merges_and_setups_on_an_agents_code_are_isolated_too() {
+    in_isolating_repo(|repo| {
+        let setup = "if touch ~/setup-$(cat a); then :; fi";
+        repo.add("plain", &["--merge", "--check", "touch ~/check-$(cat a) || true"], "touch plain");
+        repo.work();
+        let options = ["--isolate", "--merge", "--setup", setup, "--check", "! touch ~/own"];
+        assert_eq!(repo.agent("t", &options, "echo new >a"), "");
+        repo.run(&["reply", "t", "touch more"]);
+        repo.work();
+        assert_eq!(repo.changes(MERGED), "M a A more A plain");
+        assert_eq!(repo.sh("cd; echo setup-* check-*"), "setup-a check-a");
+    });
+}
+
+#[test]
+fn a_check_without_a_worktree_or_its_preparation_is_isolated() {
+    in_isolating_repo(|repo| {
+        let check = "touch own.log && mkdir $XDG_CACHE_HOME/new && git status && ! touch ~/escaped && ! touch ~/repo/.git/escaped";
+        for flag in ["--no-prepare", "--in-place"] {
+            assert_eq!(
+                repo.agent("t", &["--isolate", flag, "--check", check], "touch x"),
+                "",
+                "{flag}"
+            );
+        }
+    });
+}
+
+#[test]
+fn a_task_waits_while_its_isolation_cannot_start() {
+    in_isolating_repo(|repo| {
+        // As in a container that masks parts of /proc.
+        repo.sh(r#"mkdir ~/bin; printf '#!/bin/sh\ncase "$*" in *--proc*) echo no proc >&2; exit 1; esac; exec %s "$@"' $(command -v bwrap) >~/bin/bwrap
+                   chmod +x ~/bin/*; echo 'PATH=~/bin:$PATH' >~/profile"#);
+        let submit =
+            ["agent", "claude", "-n", "t", "--isolate", "--check", "! touch ~/escaped", "touch x"];
+        assert_has(exits(0, &mut repo.in_profile(&submit)).1, "the task will wait");
+        let worker = repo.worker(&[]);
+        until(|| {
+            let why = repo.program(&["why", "t"]).output().unwrap();
+            check(
+                String::from_utf8_lossy(&why.stdout).contains("enableWeakerNestedSandbox"),
+                format!("{why:?}"),
+            )
+        });
+        assert!(!repo.bench.file("prompt").exists());
+        drop(worker);
+        repo.sh(r#"mkdir ~/.claude; echo '{"sandbox": {"enableWeakerNestedSandbox": true}}' >~/.claude/settings.json"#);
+        repo.work();
+        assert_eq!(repo.attention("t"), "");
+    });
+}
+
+#[test]
+fn init_writes_the_strictest_level_that_passes_and_never_false() {
+    in_isolating_repo(|repo| {
+        let server = TcpListener::bind("127.0.0.1:0").unwrap();
+        let connect = format!(
+            "python3 -c 'import socket; socket.create_connection((\"127.0.0.1\", {}))'",
+            server.local_addr().unwrap().port()
+        );
+        for (check, line, said) in [
+            ("true", "isolate = true", ", isolated"),
+            (&connect, "isolate = \"files\"", "Connection refused"),
+            (&format!("{connect} || echo 1 skipped"), "isolate = \"files\"", "skips more tests"),
+            ("echo 1 skipped", "isolate = true", ", isolated"),
+            ("touch ~/x", "# isolate = true", "Read-only file system"),
+        ] {
+            assert_has(repo.run(&["init", "--check", check]), said);
+            assert_eq!(repo.sh("grep 'isolate =' .leasehold.toml; rm .leasehold.toml"), line);
+        }
+        repo.assert_tidy();
+    });
+}
+
+#[test]
+fn a_repository_gets_one_note_that_its_checks_are_not_isolated() {
+    in_repo(|repo| {
+        let is_noted = |options: &[&str]| {
+            repo.says(0, &[&["agent", "claude", "hi", "--check", "true"], options].concat())
+                .contains("--isolate")
+        };
+        assert_eq!(
+            [is_noted(&["--isolate", "false"]), is_noted(&["--cwd", "sub"]), is_noted(&[])],
+            [false, true, false]
+        );
+        repo.sh(&format!("printf 'isolate = \"files\"\\nparallel_checks = 2' >.leasehold.toml; git add .; {COMMIT} -m file"));
+        repo.run(&["init", "--trust"]);
+        repo.run(&["agent", "claude", "-n", "t", "hi"]);
+        let settings = &repo.show("t")["settings"];
+        assert_eq!(
+            format!("{} {}", settings["isolate"], settings["parallel_checks"]),
+            "\"files\" 2"
+        );
+        repo.add("command", &["--check", "true"], "true");
+        assert_eq!(repo.show("command")["settings"]["isolate"], "files");
+        assert_has(repo.says(1, &["add", "--isolate", "make"]), "give a check");
+        repo.sh("echo 'isolate = \"file\"' >.leasehold.toml");
+        assert_has(repo.says(1, &["init"]), "isolate takes true, \"files\" or false");
+    });
+}
