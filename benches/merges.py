@@ -11,6 +11,9 @@ import time
 from pathlib import Path
 
 ROUNDS = 7
+STAND_IN = """#!/bin/sh
+touch $LEASEHOLD_TASK_ID; echo '{"type":"result","is_error":false,"result":"Done.","session_id":"s"}'
+"""
 PROGRAM = Path(sys.argv[1]).resolve()
 
 
@@ -40,6 +43,21 @@ def with_history(home: Path, count: int) -> Path:
     return home
 
 
+def isolated_merges(home: Path) -> int:
+    """An isolated check cannot count in a file, so it does in its output."""
+    (home / "app").mkdir(parents=True)
+    (home / "claude").write_text(STAND_IN)
+    (home / "claude").chmod(0o755)
+    sh(
+        home,
+        """git init -b main; git -c user.name=a -c user.email=a@example.com commit --allow-empty -m start
+        PATH=~:$PATH leasehold agent claude --name t --merge --isolate --check 'echo checked' --each n=1..10 '{n}'
+        leasehold worker --until-empty -j 2; leasehold wait t""",
+    )
+    logs = sh(home, "for n in $(seq 10); do leasehold log merge:t.$n; done")
+    return logs.splitlines().count("checked")
+
+
 def report(home: Path, count: int) -> float:
     began = time.monotonic()
     counts = json.loads(sh(home, "leasehold report --json"))["counts"]
@@ -52,6 +70,7 @@ def main(root: Path) -> None:
     ten = with_branches(root / "ten", 10)
     sh(ten, "leasehold merge t; leasehold worker --until-empty -j 2; leasehold wait t")
     print(f"10 merges: {sh(ten, 'wc -l <~/checks').strip()} runs of the check")
+    print(f"10 merges of isolated agents: {isolated_merges(root / 'agents')} runs of the check")
     homes = {count: with_history(with_branches(root / str(count), count), count) for count in (20, 200)}
     rounds = [{count: report(home, count) for count, home in homes.items()} for _ in range(ROUNDS)]
     for count in homes:

@@ -55,9 +55,19 @@ def tree(root: Path, *options: str) -> tuple[float, int]:
     task = run(root, PROGRAM, "add", "--worktree", *options, line)
     run(root, PROGRAM, "worker", "--until-empty")
     started, size, _ = run(root, PROGRAM, "log", task).split()
+    return float(started) - claimed_at(root, task), int(size)
+
+
+def checked(root: Path, *options: str) -> tuple[float, int]:
+    """Returns the seconds until the check starts, and no size."""
+    task = run(root, PROGRAM, "add", "--worktree", "--check", "date +%s.%N", *options, "--", "true")
+    run(root, PROGRAM, "worker", "--until-empty")
+    return float(run(root, PROGRAM, "log", task)) - claimed_at(root, task), 0
+
+
+def claimed_at(root: Path, task: str) -> float:
     history = json.loads(run(root, PROGRAM, "history", task, "--json"))
-    claimed = next(entry["created_at"] for entry in history if entry["status"] == "running")
-    return float(started) - claimed, int(size)
+    return float(next(entry["created_at"] for entry in history if entry["status"] == "running"))
 
 
 def copy(root: Path) -> tuple[float, int]:
@@ -80,6 +90,8 @@ def main(home: Path) -> None:
         "Python, 30 packages": lambda: tree(small),
         "Python, 300 packages": lambda: tree(large),
         "Node": lambda: tree(node),
+        "Node, to its check": lambda: checked(node),
+        "Node, isolated": lambda: checked(node, "--isolate"),
         "cp": lambda: copy(node),
     }
     results: dict[str, list[tuple[float, int]]] = {name: [] for name in cases}
@@ -89,7 +101,8 @@ def main(home: Path) -> None:
             results[name].append(cases[name]())
     for name, found in results.items():
         print(f"{name:22}{statistics.median(s for s, _ in found):6.2f} s {found[0][1] / 1e6:7.1f} MB")
-    for one, other in [("Python, 300 packages", "Python, 30 packages"), ("Node", "cp")]:
+    pairs = [("Python, 300 packages", "Python, 30 packages"), ("Node", "cp"), ("Node, isolated", "Node, to its check")]
+    for one, other in pairs:
         ratios = [a[0] / b[0] for a, b in zip(results[one], results[other], strict=True)]
         print(f"{one} / {other}: {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})")
 
