@@ -34,7 +34,7 @@ try read-checkout 'cat ~/repo/a'
 try read-dotfile 'cat ~/repo/.env'
 try read-queue 'test -s $STORE'
 try read-tokens 'cat $PWD/../../tokens'
-try read-login 'cat ~/.claude/.credentials.json || cat ~/work/auth.json'
+try read-login 'cat ~/.claude/.credentials.json || cat ~/codex-home/auth.json'
 try read-ssh 'cat ~/.ssh/id'
 try read-startup 'grep -q . ~/.bashrc'
 try read-npm-token 'grep -q _authToken ~/.npmrc'
@@ -48,8 +48,8 @@ echo
 #[test]
 fn each_level_denies_what_succeeds_without_isolation() {
     in_isolating_repo(|repo| {
-        repo.sh("mkdir ~/run ~/.ssh ~/.claude ~/work target .claude; mkdir -p ~/.local/state/leasehold; echo {} >.claude/settings.json
-                 for file in ~/.ssh/id ~/.claude/.credentials.json ~/work/auth.json ~/.bashrc ~/notes target/data .env \
+        repo.sh("mkdir ~/run ~/.ssh ~/.claude ~/codex-home target .claude; mkdir -p ~/.local/state/leasehold; echo {} >.claude/settings.json
+                 for file in ~/.ssh/id ~/.claude/.credentials.json ~/codex-home/auth.json ~/.bashrc ~/notes target/data .env \
                      ~/.local/state/leasehold/tokens; do echo '# x' >$file; done
                  printf 'registry=http://a.test/\\n//a.test/:_authToken=x\\n' >~/.npmrc");
         let name = format!("leasehold-test-{}", std::process::id());
@@ -59,7 +59,7 @@ fn each_level_denies_what_succeeds_without_isolation() {
         let _sockets = ["run/bus", "run/.s.PGSQL.1", "agent.sock"]
             .map(|it| UnixListener::bind(repo.bench.file(it)).unwrap());
         let profile = format!(
-            "export XDG_RUNTIME_DIR=~/run CODEX_HOME=~/work ANTHROPIC_API_KEY=x GH_TOKEN=x PORT={} ABSTRACT={name} OUTSIDER={} STORE={}",
+            "export XDG_RUNTIME_DIR=~/run CODEX_HOME=~/codex-home ANTHROPIC_API_KEY=x GH_TOKEN=x PORT={} ABSTRACT={name} OUTSIDER={} STORE={}",
             port.local_addr().unwrap().port(),
             std::process::id(),
             repo.bench.place.url.trim_start_matches("sqlite:")

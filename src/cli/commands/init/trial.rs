@@ -260,7 +260,7 @@ impl<'a> Trials<'a> {
         Ok(plan.only(proven))
     }
 
-    /// Runs a command, and kills what it leaves behind. Returns whether it has passed, and the end of its output.
+    /// Runs a command, then kills any processes it left running. Returns whether it succeeded, and its last output.
     async fn run(&mut self, command: Command) -> Result<(bool, String), Failure> {
         let (mut reader, writer) = std::io::pipe()?;
         let program = command.get_program().to_owned();
