@@ -9,7 +9,7 @@ use regex_lite::Regex;
 use super::changes::{Changes, Role};
 use super::ecosystem::Ecosystem;
 use super::listing::Listing;
-use super::propose::{Proposal, text};
+use super::propose::{INSTALLED, Proposal, text};
 use super::{Project, caches, files};
 use crate::domain::isolation::Isolation;
 use crate::domain::paths::normalized;
@@ -51,10 +51,15 @@ impl Ecosystem for Cargo {
     fn propose(&self, directory: &Path) -> Option<Proposal> {
         let manifest = Some(text(directory, "Cargo.toml")).filter(|text| !text.is_empty())?;
         let is_workspace = manifest.contains("[workspace]");
-        let check = if is_workspace { "cargo test --workspace" } else { "cargo test" };
+        let all = if is_workspace { " --workspace" } else { "" };
+        // Only Cargo knows which crates of the lock file this platform needs.
+        let setup = format!(
+            "test ${INSTALLED} && cargo tree{all} --offline >/dev/null 2>&1 || cargo fetch"
+        );
         Some(Proposal {
             is_workspace,
-            ..Proposal::new("Rust project", check, &["rs"]).installed_by("cargo fetch")
+            setup: Some(setup),
+            ..Proposal::new("Rust project", &format!("cargo test{all}"), &["rs"])
         })
     }
 
