@@ -38,6 +38,8 @@ pub struct Briefing {
     pub(crate) is_prepared: bool,
     /// Whether this is a reply to a failed check, which another check or setup alone may repair.
     pub(crate) follows_failed_check: bool,
+    /// Whether a shutdown has ended the previous attempt.
+    pub(crate) follows_shutdown: bool,
     pub(crate) surroundings: Surroundings,
 }
 

@@ -32,6 +32,7 @@ pub(crate) use lines::is_heartbeat;
 pub use reset::{UsageLimit, end_of_limit};
 pub(crate) use sandbox::probe_path;
 pub use summary::Summary;
+pub(crate) use summary::Turn;
 pub(crate) use surroundings::Surroundings;
 pub use transcript::Transcript;
 pub(crate) use verdict::{Circumstances, Verdict};

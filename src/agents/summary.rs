@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
 
 use super::Agent;
 use super::event::{Cause, Event, Failure};
@@ -55,6 +56,25 @@ pub struct Summary {
     pub(crate) weekly_usage: Option<WeeklyUsage>,
     has_ended: bool,
     tail: VecDeque<String>,
+}
+
+/// What a completed turn has reported, without its cost.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Turn {
+    session: Option<String>,
+    answer: Option<String>,
+    denied: Vec<String>,
+    denied_commands: Vec<String>,
+    sandbox_fault: Option<String>,
+    has_run_command: bool,
+}
+
+impl Turn {
+    /// Whether the agent has asked a question, or is blocked.
+    pub fn needs_reply(&self) -> bool {
+        let declared = self.answer.as_deref().and_then(super::instruction::declared);
+        declared.is_some_and(|(outcome, _)| outcome.needs_reply())
+    }
 }
 
 impl Summary {
@@ -172,6 +192,25 @@ impl Summary {
         if self.denied.len() < MAX_DENIED && !tool.is_empty() && !self.denied.contains(&tool) {
             self.denied.push(tool);
         }
+    }
+
+    pub(crate) fn into_turn(self) -> Option<Turn> {
+        self.has_finished().then_some(Turn {
+            session: self.session,
+            answer: self.answer,
+            denied: self.denied,
+            denied_commands: self.denied_commands,
+            sandbox_fault: self.sandbox_fault,
+            has_run_command: self.has_run_command,
+        })
+    }
+
+    /// Adds an earlier attempt's turn to an output that has only its check.
+    pub(crate) fn after(self, turn: Turn) -> Summary {
+        let Turn { session, answer, denied, denied_commands, sandbox_fault, has_run_command } =
+            turn;
+        let own = Summary { has_ended: true, tail: self.tail, ..Summary::new(self.agent) };
+        Summary { session, answer, denied, denied_commands, sandbox_fault, has_run_command, ..own }
     }
 
     /// The session that a later attempt can resume.

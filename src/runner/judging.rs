@@ -7,6 +7,7 @@ use super::diagnosis::Experiment;
 use super::script::{ScriptTree, line_of};
 use super::worktree::Unready;
 use super::{FAILED, Runner, StepsOutcome, say};
+use crate::agents::Turn;
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::grounds::{CommandEnd, Unmet};
 use crate::process::End;
@@ -68,7 +69,9 @@ impl Runner {
         }
         let mut unmet = unmet?;
         if let Some(failure) = &unmet {
-            let files = files.filter(|_| wanted.is_agent && !outcome.needs_reply);
+            // An agent that waits for a reply is not retried.
+            let needs_reply = outcome.turn.as_ref().is_some_and(Turn::needs_reply);
+            let files = files.filter(|_| wanted.is_agent && !needs_reply);
             diagnosis = files
                 .map(|files| self.diagnose(tree, wanted, failure, &files))
                 .transpose()?

@@ -10,6 +10,7 @@ pub(crate) mod artifact;
 mod checks;
 mod copies;
 mod diagnosis;
+mod interruption;
 mod judging;
 mod merge;
 pub(crate) mod process;
@@ -23,6 +24,9 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use serde::{Deserialize, Serialize};
+
+use crate::agents::Turn;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::contract::{CHECK, Contract, ExpectedFile, leftovers_in_words};
@@ -100,11 +104,13 @@ pub(crate) fn run() -> ! {
         {
             return runner.merge(tree, wanted, &candidate);
         }
-        let outcome = runner.run_steps(&steps, until)?;
-        match &mut locked {
+        let outcome =
+            runner.unchecked_work().map_or_else(|| runner.run_steps(&steps, until), Ok)?;
+        let result = match &mut locked {
             Some((tree, wanted)) => runner.check_in_tree(tree, wanted, &outcome, until),
             None => runner.check(&outcome, None),
-        }
+        };
+        result.inspect_err(|_| runner.note_unchecked_work(outcome))
     });
     let end = result.err().unwrap_or(End::Exited(0));
     let warning = runner.process.output_file.take().and_then(|file| file.problem);
@@ -144,6 +150,7 @@ fn failure_of(result: Result<StepResult, SpawnError>) -> Result<Option<CommandEn
 }
 
 /// The result of all steps, for the completion contract.
+#[derive(Serialize, Deserialize)]
 struct StepsOutcome {
     /// When the first step started, in Unix seconds. An earlier attempt may have run it.
     started_at: f64,
@@ -151,8 +158,8 @@ struct StepsOutcome {
     leftovers: u64,
     /// The standard output of the last step, if the contract looks at it.
     stdout: Vec<u8>,
-    /// Whether that step is an agent that waits for a reply, and so is not retried.
-    needs_reply: bool,
+    /// Present if that step is an agent with a check.
+    turn: Option<Turn>,
 }
 
 struct Runner {
@@ -179,8 +186,7 @@ impl Runner {
         until: Option<Instant>,
     ) -> Result<StepsOutcome, End> {
         let started_at = SystemClock.now();
-        let mut outcome =
-            StepsOutcome { started_at, leftovers: 0, stdout: Vec::new(), needs_reply: false };
+        let mut outcome = StepsOutcome { started_at, leftovers: 0, stdout: Vec::new(), turn: None };
         let mut first = 0;
         if self.script.is_workflow {
             let query = list_steps(self.script.task_id.clone());
@@ -226,7 +232,7 @@ impl Runner {
                 // Without the note, the task only lacks its mark.
                 let _ = directory.note_leftovers(outcome.leftovers);
             }
-            (outcome.stdout, outcome.needs_reply) = (result.stdout, result.needs_reply);
+            (outcome.stdout, outcome.turn) = (result.stdout, result.turn);
             if end != End::Exited(0) || record.problem.is_some() {
                 // The exit code is enough for a task that is not a workflow.
                 if self.script.is_workflow || record.problem.is_some() {
@@ -274,7 +280,7 @@ impl Runner {
                         leftovers: 0,
                         stdout: Vec::new(),
                         bytes: [0; 2],
-                        needs_reply: false,
+                        turn: None,
                     });
                 }
             }

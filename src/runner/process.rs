@@ -17,7 +17,7 @@ use rustix::process::{
 use rustix::time::Timespec;
 
 use super::copies::{OutputCopy, OutputFile};
-use crate::agents::Summary;
+use crate::agents::{Summary, Turn};
 use crate::domain::settings::TaskLimits;
 use crate::guardian::process::task::Plan;
 use crate::guardian::process::tree::Tree;
@@ -53,7 +53,7 @@ pub(crate) struct Limits {
     pub is_stdout_diverted: bool,
     /// Whether [`StepResult::bytes`] is needed.
     pub counts_bytes: bool,
-    /// Whether [`StepResult::needs_reply`] is needed.
+    /// Whether [`StepResult::turn`] is needed.
     pub reads_answer: bool,
 }
 
@@ -78,8 +78,8 @@ pub(crate) struct StepResult {
     pub stdout: Vec<u8>,
     /// The sizes of its standard output and its standard error.
     pub bytes: [usize; 2],
-    /// Whether it is an agent that has asked a question, or is blocked.
-    pub needs_reply: bool,
+    /// Present if it is an agent that has completed its turn.
+    pub turn: Option<Turn>,
 }
 
 /// The process of the runner.
@@ -202,9 +202,8 @@ impl RunnerProcess {
         let bytes = [0, 1].map(|at| self.copies.get(at).map_or(0, |copy| copy.bytes));
         let (stdout, summary) =
             self.copies.drain(..).next().map(|copy| (copy.kept, copy.summary)).unwrap_or_default();
-        let declared = summary.and_then(|summary| summary.finish().declared());
-        let needs_reply = declared.is_some_and(|(outcome, _)| outcome.needs_reply());
-        Ok(StepResult { end, leftovers: tree.leftovers, stdout, bytes, needs_reply })
+        let turn = summary.and_then(|summary| summary.finish().into_turn());
+        Ok(StepResult { end, leftovers: tree.leftovers, stdout, bytes, turn })
     }
 
     /// Ends the leftover processes of a step. Returns whether all are gone.

@@ -12,7 +12,9 @@ use crate::agents::may_share_proc;
 use crate::domain::agent_options::Access;
 use crate::domain::contract::{Contract, command_arguments, command_line};
 use crate::domain::ending::ExecuteError;
+use crate::domain::fnv::fnv;
 use crate::domain::isolation::Isolation;
+use crate::domain::json;
 use crate::domain::merge;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::{TaskLimits, TaskSettings};
@@ -44,6 +46,10 @@ pub(crate) struct Script {
     pub variables: Vec<(OsString, OsString)>,
     pub task_id: String,
     pub attempt: i32,
+    /// A hash of the task's id and arguments.
+    pub request: u64,
+    /// Whether a shutdown has ended the previous attempt of an agent.
+    pub follows_shutdown: bool,
     /// Whether the steps are stored. Then the next attempt continues at the first step that is not done.
     pub is_workflow: bool,
     pub limits: TaskLimits,
@@ -183,6 +189,8 @@ pub(crate) fn runner_command(
         variables: connection_variables().collect(),
         task_id: task.id.clone(),
         attempt: task.lease_attempts,
+        request: fnv(format!("{}{}", task.id, json::dumps(&task.action_args)).as_bytes()) as u64,
+        follows_shutdown: start.briefing.follows_shutdown,
         is_workflow,
         limits: settings.limits.unwrap_or_default(),
         // With a contract, the runner enforces the timeout. So the time for the checks does not count.

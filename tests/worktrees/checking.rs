@@ -3,6 +3,7 @@
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
+use rustix::process::Signal;
 use testkit::polling::{check, until};
 
 use crate::worktrees::support::{MERGED, Repo, assert_has, gate, in_repo};
@@ -201,5 +202,41 @@ fn a_check_that_asks_git_for_the_files_sees_the_new_ones() {
     in_repo(|repo| {
         let options = ["--max-failures", "1", "--check", "! git grep -q forbidden"];
         assert_has(repo.agent("t", &options, "echo forbidden >new"), "exit code 1");
+    });
+}
+
+#[test]
+fn a_shutdown_during_the_check_does_not_run_the_agent_again() {
+    in_repo(|repo| {
+        let stop_in_check = |name: &str| {
+            let mut worker = repo.worker(&["--drain", "0s"]);
+            repo.until_at(name);
+            worker.signal(Signal::TERM);
+            worker.leaves_with(0);
+            repo.sh(&format!("rm ~/{name}"));
+        };
+        let script = "touch x; echo It is done. >~/answer-$LEASEHOLD_TASK_ID";
+        repo.queue_agent("done", &["--merge", "--check", &gate("done")], script);
+        stop_in_check("done");
+        stop_in_check("done");
+        repo.open("done");
+        repo.work();
+        assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A x", 1));
+        assert_eq!(repo.show("done")["answer"], "It is done.");
+
+        let check = format!("test ! -e y || {{ {}; echo the cause; test -e z; }}", gate("red"));
+        repo.queue_agent("red", &["--check", &check], "test ! -e y || touch z; touch y");
+        stop_in_check("red");
+        repo.open("red");
+        repo.work();
+        assert_eq!((repo.attention("red").as_str(), repo.agent_runs()), ("", 3));
+        assert_has(repo.sh("cat ~/prompt"), "the cause");
+
+        repo.queue_agent("edited", &["--check", &gate("edited")], "touch old");
+        stop_in_check("edited");
+        repo.run(&["edit", "edited", "--prompt", "touch new"]);
+        repo.open("edited");
+        repo.work();
+        assert_eq!(repo.changes("leasehold/edited"), "A new A old");
     });
 }

@@ -73,6 +73,9 @@ pub(super) async fn brief(
         *budget = left;
     }
     let history = services.read(|| task_history(task.id.clone())).await;
+    let previous = history.iter().rfind(|entry| ends_attempt(entry));
+    briefing.follows_shutdown =
+        previous.is_some_and(|entry| entry.reason_code == ReasonCode::SHUTDOWN.as_str());
     if let Some((reason, has_failed_check)) = history.iter().rev().find_map(retry_reason) {
         briefing.retry_reason = Some(reason);
         briefing.check_output = has_failed_check.then(|| earlier.check_output.unwrap_or_default());
@@ -80,12 +83,16 @@ pub(super) async fn brief(
     Ok(briefing)
 }
 
+fn ends_attempt(entry: &HistoryEntry) -> bool {
+    entry.previous_status.as_deref() == Some(Status::Running.as_str())
+}
+
 /// Why an attempt ended and whether it missed its contract, unless it never got to the work.
 fn retry_reason(entry: &HistoryEntry) -> Option<(String, bool)> {
     let is_idle = [ReasonCode::START_FAILED, ReasonCode::SESSION_LOST]
         .map(ReasonCode::as_str)
         .contains(&&*entry.reason_code);
-    if is_idle || entry.previous_status.as_deref() != Some(Status::Running.as_str()) {
+    if is_idle || !ends_attempt(entry) {
         return None;
     }
     if entry.reason_code == ReasonCode::ACCOUNT.as_str() {

@@ -262,6 +262,7 @@ impl Seen {
             return Seen::default();
         };
         let task_dir = TaskDir::of(slot, &attempt.task_id);
+        let earlier_turn = task_dir.as_ref().and_then(|dir| dir.findings()?.earlier_turn);
         let (wish, leftovers, li) = task_dir
             .map(|dir| (dir.wish(), dir.leftovers(), dir.li_report(attempt.attempt)))
             .unwrap_or_default();
@@ -284,6 +285,7 @@ impl Seen {
         let whole =
             (agent.is_some() || session.is_some()).then(|| dir.summary(agent).ok()).flatten();
         let summary = whole.unwrap_or_else(|| Summary::of(agent, &stdout, &stderr));
+        let summary = earlier_turn.into_iter().fold(summary, Summary::after);
         let written_at = written_at.duration_since(UNIX_EPOCH).ok();
         let written_at = written_at.map(|since| since.as_secs_f64());
         // Starting over is free only if the next attempt will see the loss too. Otherwise it would never end.

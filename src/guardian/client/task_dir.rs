@@ -6,11 +6,12 @@ use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tracing::warn;
 
 use super::names::directory_name;
-use crate::agents::{UsageLimit, is_session, li};
+use crate::agents::{Turn, UsageLimit, is_session, li};
 use crate::domain::grounds::{StartFault, Unmet};
 use crate::domain::json::Map;
 use crate::process::{damage, disk};
@@ -29,6 +30,8 @@ const LEFTOVERS: &str = ".leasehold-leftovers";
 const LI: &str = ".leasehold-li.json";
 /// What the runner of an attempt has found.
 const FINDINGS: &str = ".leasehold-findings.json";
+/// The work of an agent whose check was interrupted.
+const UNCHECKED: &str = ".leasehold-unchecked.json";
 /// Exists while the runner waits for other checks, or repeats one without output.
 const EXCUSED: &str = ".leasehold-excused";
 /// Exists if the task has queued others. They may need its directory, even an empty one.
@@ -57,6 +60,8 @@ pub(crate) struct Findings {
     pub check_bytes: [usize; 2],
     pub unmet: Option<Unmet>,
     pub start: Option<StartFault>,
+    /// The agent's turn in an earlier attempt, if this one has run only the check.
+    pub earlier_turn: Option<Turn>,
 }
 
 impl TaskDir {
@@ -174,6 +179,14 @@ impl TaskDir {
         serde_json::from_slice(&fs::read(self.0.join(FINDINGS)).ok()?).ok()
     }
 
+    pub(crate) fn note_unchecked(&self, work: &impl Serialize) -> io::Result<()> {
+        fs::write(self.0.join(UNCHECKED), serde_json::to_vec(work)?)
+    }
+
+    pub(crate) fn unchecked<T: DeserializeOwned>(&self) -> Option<T> {
+        serde_json::from_slice(&fs::read(self.0.join(UNCHECKED)).ok()?).ok()
+    }
+
     /// Stores the session for the next attempt, in case the logs are gone by then.
     pub(crate) fn remember(&self, session: Option<&str>) -> io::Result<()> {
         fs::write(self.0.join(SESSION), session.unwrap_or_default())
@@ -194,7 +207,7 @@ impl TaskDir {
         if fs::remove_dir(&self.0).is_ok() {
             return;
         }
-        for name in [WISH, SESSION, LEFTOVERS, LI, FINDINGS] {
+        for name in [WISH, SESSION, LEFTOVERS, LI, FINDINGS, UNCHECKED] {
             let _ = fs::remove_file(self.0.join(name));
         }
         let _ = fs::remove_dir_all(self.0.join(WAITS));
