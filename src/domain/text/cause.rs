@@ -78,7 +78,15 @@ pub fn cause_of_check(output: &str) -> Option<String> {
         !line.starts_with("leasehold: ") && (line.contains("fail") || !line.contains(" passed"))
     };
     let lines = Vec::from_iter(output.lines().filter(is_relevant));
+    // TAP and Go end with a summary that names no test.
+    let mut trimmed = lines.iter().map(|line| line.trim());
+    if let Some(test) =
+        trimmed.rfind(|line| line.starts_with("not ok ") || line.starts_with("--- FAIL: "))
+    {
+        return Some(uncoloured(test));
+    }
     let found = cause(&lines.join("\n"), 1)?;
+    let found = found.trim_end_matches([' ', '─']).to_owned();
     let error =
         lines.iter().rfind(|line| line.contains("Error") && !line.trim_start().starts_with("at "));
     Some(

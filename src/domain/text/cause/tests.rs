@@ -156,6 +156,8 @@ fn the_cause_of_a_check_is_its_error_and_not_its_summary() {
             "1 failed, 2 passed in 0.1s\nleasehold: the check fails again\n",
             "1 failed, 2 passed in 0.1s",
         ),
+        ("not ok 1 - sums\n  ---\n# fail 1\n# duration_ms 6.8\n", "not ok 1 - sums"),
+        ("--- FAIL: TestSum (0.00s)\n    a_test.go:5: got 3\nFAIL\n", "--- FAIL: TestSum (0.00s)"),
     ] {
         assert_eq!(cause_of_check(output).as_deref(), Some(expected));
     }
