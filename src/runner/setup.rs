@@ -9,7 +9,7 @@ use super::{Runner, failure_of, say};
 use crate::domain::grounds::StartFault;
 use crate::domain::isolation::Isolation;
 use crate::process::{End, TaskCommand};
-use crate::worktree::{Role, Tree};
+use crate::worktree::{Project, Role, Tree};
 
 /// For a setup command outside the task's own time. One that hangs would hold up all merges of the branch.
 pub(super) const SETUP_TIMEOUT: Duration = Duration::from_secs(3600);
@@ -85,6 +85,7 @@ impl Runner {
         }
         self.findings.start = failure.clone().map(StartFault::Setup);
         failure.map_or(Ok(()), |end| Err(Unready::Setup(end)))?;
+        self.project.iter().try_for_each(Project::after_install)?;
         tree.record.manifests = Some(tree.manifests(None)?.hash);
         Ok(())
     }

@@ -133,3 +133,17 @@ fn go_and_pre_commit_find_the_users_caches_and_can_write_to_their_own() {
         assert_eq!(repo.sh("git show leasehold/t:x"), "users");
     });
 }
+
+#[test]
+fn the_name_of_the_tree_stays_out_of_the_lock_file() {
+    in_repo(|repo| {
+        let install = r#"echo "{\"name\": \"${PWD##*/}\"}" >package-lock.json"#;
+        repo.sh(&format!("{install}; git add .; {COMMIT} -m lock"));
+        repo.complete("setup", &["--setup", install], "touch x");
+        repo.agent("agent", &[], &format!("{install}; touch x"));
+        assert_eq!(
+            ["setup", "agent"].map(|name| repo.changes(&format!("leasehold/{name}"))),
+            ["A x"; 2]
+        );
+    });
+}

@@ -41,6 +41,11 @@ pub(super) trait Ecosystem: Sync {
         Ok(())
     }
 
+    /// Takes the name of the tree out of the files that an install has written.
+    fn after_install(&self, project: &Project) -> io::Result<()> {
+        Ok(())
+    }
+
     /// Creates the caches of commands that cannot write to the user's.
     fn provide_caches(&self, project: &Project) -> io::Result<()> {
         Ok(())

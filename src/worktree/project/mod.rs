@@ -226,6 +226,10 @@ impl Project {
         directories
     }
 
+    pub(crate) fn after_install(&self) -> Result<()> {
+        Ok(ECOSYSTEMS.iter().try_for_each(|it| it.after_install(self))?)
+    }
+
     /// Creates the caches of the commands that cannot write to the user's.
     pub(crate) fn provide_caches(&self) -> Result<()> {
         caches::provide(self)?;
@@ -336,6 +340,8 @@ impl Tree {
             .iter()
             .try_for_each(|it| it.provide(project, &new, setup.unwrap_or_default()))?;
         if setup.is_none() {
+            // The task may have run an install.
+            project.after_install()?;
             project.provide_caches()?;
         }
         Ok(project.link_programs()?)

@@ -221,6 +221,19 @@ impl Ecosystem for Node {
         Ok(())
     }
 
+    /// npm names a project after its directory if the manifest has no name.
+    fn after_install(&self, project: &Project) -> io::Result<()> {
+        let [own, users] = [&project.tree, &project.checkout.root].map(|root| root.join(LOCKS[0]));
+        let field = |name: &str| format!("\"name\": {}", Value::from(name));
+        let (text, wrong) = (files::text(&own), field(files::name(&project.tree)));
+        if own.is_symlink() || !text.contains(&wrong) {
+            return Ok(());
+        }
+        let lock = files::json(&users);
+        let name = lock["name"].as_str().unwrap_or(files::name(&project.checkout.root));
+        files::write(&own, text.replace(&wrong, &field(name)), 0o644)
+    }
+
     /// pnpm adds packages only from the store that it has used before, and the sandbox cannot write to the user's.
     fn provide_caches(&self, project: &Project) -> io::Result<()> {
         let store =
