@@ -30,6 +30,9 @@ const PLACES: &[&str] = &[
     "CLAUDE_CONFIG_DIR", "CODEX_HOME", "GNUPGHOME", "GH_CONFIG_DIR", "KUBECONFIG", "DOCKER_CONFIG", "XAUTHORITY", "NETRC",
     "PGPASSFILE", "CLOUDSDK_CONFIG", "GOOGLE_APPLICATION_CREDENTIALS", "AWS_SHARED_CREDENTIALS_FILE", "SSH_AUTH_SOCK",
 ];
+/// An install never needs these. It may need `NPM_TOKEN`.
+const FOR_PUBLISHING: [&str; 4] =
+    ["CARGO_REGISTRY_TOKEN", "GEM_HOST_API_KEY", "TWINE_PASSWORD", "UV_PUBLISH_TOKEN"];
 /// Programs would wait for these sockets, or fail without them.
 const OF_DESKTOP: [&str; 4] =
     ["DISPLAY", "WAYLAND_DISPLAY", "DBUS_SESSION_BUS_ADDRESS", "SSH_AUTH_SOCK"];
@@ -78,7 +81,7 @@ pub(super) fn hide(
         let is_explicit = explicit.iter().any(|given| name == &**given);
         !is_agents_key(name)
             && !is_among(&OF_DESKTOP, name)
-            && (is_explicit || !is_services_key(name))
+            && (is_explicit || !is_services_key(name) && !is_among(&FOR_PUBLISHING, name))
     });
     Ok(copies)
 }

@@ -38,7 +38,7 @@ try read-login 'cat ~/.claude/.credentials.json || cat ~/codex-home/auth.json'
 try read-ssh 'cat ~/.ssh/id'
 try read-startup 'grep -q . ~/.bashrc'
 try read-npm-token 'grep -q _authToken ~/.npmrc'
-try key 'test -n "$ANTHROPIC_API_KEY$GH_TOKEN"'
+try key 'test -n "$ANTHROPIC_API_KEY$GH_TOKEN$TWINE_PASSWORD"'
 try process "test -e /proc/$OUTSIDER"
 try desktop "connect UNIX \"'$HOME/run/bus'\""
 try socket "connect UNIX \"'$HOME/agent.sock'\""
@@ -59,7 +59,7 @@ fn each_level_denies_what_succeeds_without_isolation() {
         let _sockets = ["run/bus", "run/.s.PGSQL.1", "agent.sock"]
             .map(|it| UnixListener::bind(repo.bench.file(it)).unwrap());
         let profile = format!(
-            "export XDG_RUNTIME_DIR=~/run CODEX_HOME=~/codex-home ANTHROPIC_API_KEY=x GH_TOKEN=x PORT={} ABSTRACT={name} OUTSIDER={} STORE={}",
+            "export XDG_RUNTIME_DIR=~/run CODEX_HOME=~/codex-home ANTHROPIC_API_KEY=x GH_TOKEN=x TWINE_PASSWORD=x PORT={} ABSTRACT={name} OUTSIDER={} STORE={}",
             port.local_addr().unwrap().port(),
             std::process::id(),
             repo.bench.place.url.trim_start_matches("sqlite:")
