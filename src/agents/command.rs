@@ -1,6 +1,6 @@
 //! Adds a task's options, and the session to resume, to the command of its kind.
 
-use super::{Agent, Surroundings, owned};
+use super::{Agent, Surroundings, Unchecked, owned};
 use crate::domain::agent_options::AgentOptions;
 use crate::domain::harmless::cut;
 use crate::domain::isolation::Isolation;
@@ -38,8 +38,8 @@ pub struct Briefing {
     pub(crate) is_prepared: bool,
     /// Whether this is a reply to a failed check, which another check or setup alone may repair.
     pub(crate) follows_failed_check: bool,
-    /// Whether a shutdown has ended the previous attempt.
-    pub(crate) follows_shutdown: bool,
+    /// Present if only the check has to run.
+    pub(crate) unchecked: Option<Unchecked>,
     pub(crate) surroundings: Surroundings,
 }
 

@@ -18,6 +18,7 @@ mod sandbox;
 mod summary;
 mod surroundings;
 mod transcript;
+mod turn;
 mod verdict;
 
 use regex_lite::Regex;
@@ -32,9 +33,9 @@ pub(crate) use lines::is_heartbeat;
 pub use reset::{UsageLimit, end_of_limit};
 pub(crate) use sandbox::probe_path;
 pub use summary::Summary;
-pub(crate) use summary::Turn;
 pub(crate) use surroundings::Surroundings;
 pub use transcript::Transcript;
+pub(crate) use turn::{Turn, Unchecked};
 pub(crate) use verdict::{Circumstances, Verdict};
 
 use crate::domain::agent_options::Access;

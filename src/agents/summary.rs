@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use jiff::tz::TimeZone;
-use serde::{Deserialize, Serialize};
 
 use super::Agent;
 use super::event::{Cause, Event, Failure};
 use super::lines::{Lines, candidates, events};
 use super::reset::{JUST_OVER, UsageLimit, end_of_limit};
+use super::turn::Turn;
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::ending::Cost;
 use crate::domain::quota::WeeklyUsage;
@@ -56,25 +56,6 @@ pub struct Summary {
     pub(crate) weekly_usage: Option<WeeklyUsage>,
     has_ended: bool,
     tail: VecDeque<String>,
-}
-
-/// What a completed turn has reported, without its cost.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Turn {
-    session: Option<String>,
-    answer: Option<String>,
-    denied: Vec<String>,
-    denied_commands: Vec<String>,
-    sandbox_fault: Option<String>,
-    has_run_command: bool,
-}
-
-impl Turn {
-    /// Whether the agent has asked a question, or is blocked.
-    pub fn needs_reply(&self) -> bool {
-        let declared = self.answer.as_deref().and_then(super::instruction::declared);
-        declared.is_some_and(|(outcome, _)| outcome.needs_reply())
-    }
 }
 
 impl Summary {
@@ -196,6 +177,7 @@ impl Summary {
 
     pub(crate) fn into_turn(self) -> Option<Turn> {
         self.has_finished().then_some(Turn {
+            needs_reply: self.declared().is_some_and(|(outcome, _)| outcome.needs_reply()),
             session: self.session,
             answer: self.answer,
             denied: self.denied,
@@ -207,8 +189,9 @@ impl Summary {
 
     /// Adds an earlier attempt's turn to an output that has only its check.
     pub(crate) fn after(self, turn: Turn) -> Summary {
-        let Turn { session, answer, denied, denied_commands, sandbox_fault, has_run_command } =
-            turn;
+        let Turn {
+            session, answer, denied, denied_commands, sandbox_fault, has_run_command, ..
+        } = turn;
         let own = Summary { has_ended: true, tail: self.tail, ..Summary::new(self.agent) };
         Summary { session, answer, denied, denied_commands, sandbox_fault, has_run_command, ..own }
     }

@@ -7,7 +7,6 @@ use super::diagnosis::Experiment;
 use super::script::{ScriptTree, line_of};
 use super::worktree::Unready;
 use super::{FAILED, Runner, StepsOutcome, say};
-use crate::agents::Turn;
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::grounds::{CommandEnd, Unmet};
 use crate::process::End;
@@ -52,8 +51,13 @@ impl Runner {
         self.script.check = without_ci.or(self.script.check.take());
         let unmet = self.unmet(outcome, Some(tree));
         let files = inspection.as_ref().ok().map(|inspection| inspection.files().to_owned());
+        let is_cut_short = unmet.as_ref().map_or(true, |unmet| {
+            let end = unmet.as_ref().and_then(Unmet::check_end);
+            end.is_some_and(|end| end.is_interrupted() || *end == CommandEnd::TimedOut)
+        });
         let doubts = inspection.and_then(|inspection| match &line {
             Some(line) => {
+                tree.end_check(&inspection, is_cut_short)?;
                 tree.after_check(inspection, self.project.as_ref(), line, wanted.is_agent)
             }
             None => Ok(Vec::new()),
@@ -70,7 +74,7 @@ impl Runner {
         let mut unmet = unmet?;
         if let Some(failure) = &unmet {
             // An agent that waits for a reply is not retried.
-            let needs_reply = outcome.turn.as_ref().is_some_and(Turn::needs_reply);
+            let needs_reply = outcome.turn.as_ref().is_some_and(|turn| turn.needs_reply);
             let files = files.filter(|_| wanted.is_agent && !needs_reply);
             diagnosis = files
                 .map(|files| self.diagnose(tree, wanted, failure, &files))
@@ -105,7 +109,7 @@ impl Runner {
         }
         if check.is_some() {
             if wanted.is_agent {
-                tree.track_new_files(&inspection)?;
+                tree.begin_check(&inspection)?;
             }
             inspection.watch(self.project.as_ref(), wanted.is_editing)?;
         }

@@ -24,8 +24,6 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use serde::{Deserialize, Serialize};
-
 use crate::agents::Turn;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::compat::stored_text::SPAWN_ERROR;
@@ -150,7 +148,6 @@ fn failure_of(result: Result<StepResult, SpawnError>) -> Result<Option<CommandEn
 }
 
 /// The result of all steps, for the completion contract.
-#[derive(Serialize, Deserialize)]
 struct StepsOutcome {
     /// When the first step started, in Unix seconds. An earlier attempt may have run it.
     started_at: f64,

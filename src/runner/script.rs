@@ -8,13 +8,11 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::agents::may_share_proc;
+use crate::agents::{Unchecked, may_share_proc};
 use crate::domain::agent_options::Access;
 use crate::domain::contract::{Contract, command_arguments, command_line};
 use crate::domain::ending::ExecuteError;
-use crate::domain::fnv::fnv;
 use crate::domain::isolation::Isolation;
-use crate::domain::json;
 use crate::domain::merge;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::{TaskLimits, TaskSettings};
@@ -46,10 +44,10 @@ pub(crate) struct Script {
     pub variables: Vec<(OsString, OsString)>,
     pub task_id: String,
     pub attempt: i32,
-    /// A hash of the task's id and arguments.
+    /// See [`ClaimedTask::request`].
     pub request: u64,
-    /// Whether a shutdown has ended the previous attempt of an agent.
-    pub follows_shutdown: bool,
+    /// Present if only the check has to run.
+    pub unchecked: Option<Unchecked>,
     /// Whether the steps are stored. Then the next attempt continues at the first step that is not done.
     pub is_workflow: bool,
     pub limits: TaskLimits,
@@ -189,8 +187,8 @@ pub(crate) fn runner_command(
         variables: connection_variables().collect(),
         task_id: task.id.clone(),
         attempt: task.lease_attempts,
-        request: fnv(format!("{}{}", task.id, json::dumps(&task.action_args)).as_bytes()) as u64,
-        follows_shutdown: start.briefing.follows_shutdown,
+        request: task.request(),
+        unchecked: start.briefing.unchecked.clone(),
         is_workflow,
         limits: settings.limits.unwrap_or_default(),
         // With a contract, the runner enforces the timeout. So the time for the checks does not count.

@@ -72,6 +72,7 @@ impl Tree {
     /// A merge that the task has begun gets its other parents too.
     fn commit_files(&mut self) -> Result<String> {
         self.remove_stale_locks();
+        self.undo_check();
         let git = self.git()?;
         let Staged { mount_points, links, .. } = stage(&git, &self.path, &self.record)?;
         for mount_point in mount_points {

@@ -101,14 +101,29 @@ pub(super) fn is_build_output(path: &Path) -> bool {
         || ends(&[".py", ".pyi", "/py.typed"]) && text.contains("/build/lib/")
 }
 
+fn has_part(path: &Path, beginnings: &[&str]) -> bool {
+    let text = format!("/{}", path.display());
+    beginnings.iter().any(|start| text.contains(&format!("/{start}")))
+}
+
+/// Whether a file that a check has created is a test report.
+pub(super) fn is_report(path: &Path) -> bool {
+    let is_named =
+        |path: &Path| has_part(path, &["cover", "junit", "report", "test-re", "playwright-re"]);
+    let has_format = [".xml", ".html", ".json", ".out", ".log"]
+        .iter()
+        .any(|end| path.to_string_lossy().ends_with(end));
+    REPORTS.iter().any(|name| path.ends_with(name))
+        || has_format && path.iter().next().is_some_and(|top| is_named(top.as_ref()))
+}
+
 /// Whether a path has the name of a build or a test report. A task's own results may have such a name too.
 pub(super) fn is_generated(path: &Path) -> bool {
-    let text = path.to_string_lossy();
     is_build_output(path)
-        || [".log", ".xml", ".html", ".info", ".tap"].iter().any(|end| text.ends_with(end))
-        || ["cover", "test-re", "build/"]
+        || [".log", ".xml", ".html", ".info", ".tap"]
             .iter()
-            .any(|start| text.starts_with(start) || text.contains(&format!("/{start}")))
+            .any(|end| path.to_string_lossy().ends_with(end))
+        || has_part(path, &["cover", "test-re", "build/"])
 }
 
 /// The beginning of a regular file.

@@ -5,13 +5,13 @@ use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use super::disposable::{REPORTS, is_cache};
+use super::disposable::{is_cache, is_report};
 use super::git::fields;
 use super::project::{Project, Watch, mark_unread};
 use super::remove::delete_all;
 use super::review::review;
 use super::stage::{Snapshot, update_index};
-use super::tree::Tree;
+use super::tree::{Record, Tree};
 use super::untracked::Unsaved;
 use super::{Result, listed};
 
@@ -66,14 +66,48 @@ impl Tree {
         })
     }
 
-    /// Puts new and resolved files into the index, since tools such as pre-commit look only at those that git knows.
-    pub(crate) fn track_new_files(&self, inspection: &Inspection) -> Result<()> {
+    /// Notes the agent's files. Puts new and resolved ones into the index, since tools such as pre-commit look only at those that
+    /// git knows.
+    pub(crate) fn begin_check(&mut self, inspection: &Inspection) -> Result<()> {
+        self.record.in_check = Some(inspection.files().into());
+        self.save()?;
         self.remove_stale_locks();
         let git = self.git()?;
         let changed =
             ["diff-index", "--cached", "-z", "--name-only", "--no-renames", "--diff-filter=DU"];
         let paths = git.run(changed.into_iter().chain([inspection.files()]))?;
         update_index(&git, "--add", fields(&paths))
+    }
+
+    /// A check that was cut short has not cleaned up. This deletes its ignored files, and [`Tree::undo_check`] does the rest.
+    pub(crate) fn end_check(&mut self, inspection: &Inspection, is_cut_short: bool) -> Result<()> {
+        if self.record.in_check.is_none() {
+            return Ok(());
+        }
+        if !is_cut_short {
+            self.record.in_check = None;
+            return self.save();
+        }
+        let now = self.unsaved(&inspection.snapshot.git)?;
+        let old: HashSet<&Path> = inspection.unsaved.files().collect();
+        // A file of the preparation is listed too, once the check has changed it. The record was saved just before the check.
+        let began = Record::file(&self.path).metadata()?.modified()?;
+        let is_new = |file: &Path| {
+            file.metadata().and_then(|found| found.created()).is_ok_and(|at| at >= began)
+        };
+        for file in now.files().filter(|file| !old.contains(file) && is_new(file)) {
+            let _ = fs::remove_file(file);
+        }
+        Ok(())
+    }
+
+    /// Brings back the agent's files if their check was cut short. If that fails, they stay as they are.
+    pub(super) fn undo_check(&mut self) {
+        if let Some(files) = self.record.in_check.take().filter(|_| self.is_ready())
+            && let Ok(now) = Snapshot::take(&self.path, &self.record)
+        {
+            let _ = now.git.run(["read-tree", "--reset", "-u", "--no-recurse-submodules", &files]);
+        }
     }
 
     /// Notes why the work of an editing agent needs attention.
@@ -127,9 +161,9 @@ impl Tree {
             fields(&new).filter(|file| !old.contains(file)).map(Path::new).collect();
         new.retain(|file| {
             let mut parts = file.ancestors().filter(|part| part.file_name().is_some());
-            let is_report = is_agent && REPORTS.iter().any(|name| file.ends_with(name));
             !self.record.is_provided(file)
-                && (is_report || parts.any(|part| is_cache(&self.path.join(part))))
+                && (is_agent && is_report(file)
+                    || parts.any(|part| is_cache(&self.path.join(part))))
         });
         for file in new {
             let _ = fs::remove_file(self.path.join(file));

@@ -90,6 +90,7 @@ impl Trees {
             // The user may have worked in a kept tree, or a lost attempt on its merge.
             tree.commit()?;
         }
+        tree.undo_check();
         let record = &mut tree.record;
         (record.task_id, record.attempt, record.subject) = (task_id, attempt, subject);
         (record.problem, record.kept, record.base_branch) = (None, None, request.base_branch);

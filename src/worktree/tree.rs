@@ -141,6 +141,8 @@ pub(crate) struct Record {
     pub manifests: Option<String>,
     /// What more runs of a check have shown in this attempt.
     pub diagnosis: Option<Diagnosis>,
+    /// The tree object of an agent's files, until their check has ended by itself.
+    pub(super) in_check: Option<String>,
     /// The id of the last agent's task, and the tree object of the files that it began with.
     pub(super) begun: Option<(String, String)>,
     /// The user's stash when that agent's attempt began.

@@ -6,12 +6,14 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use super::disposable::is_disposable;
 use super::git::fields;
 use super::origin::find_origin;
 use super::project::{Needs, Project, Proposal, Role, own_variables};
 use super::review::is_test;
+use super::stage::Snapshot;
 use super::tree::{Tree, Trees};
-use super::{Request, Result, Start, WorktreeError};
+use super::{Request, Result, Start, WorktreeError, listed};
 use crate::agents::{Surroundings, may_share_proc};
 use crate::domain::contract::command_line;
 use crate::domain::isolation::Isolation;
@@ -231,6 +233,22 @@ impl IsolatedTrial {
         let mut command = Command::new(&argv[0]);
         command.args(&argv[1..]).env_clear().envs(&*variables).current_dir(directory);
         Ok(command)
+    }
+
+    /// Names the files that the commands have left, and that each result would commit.
+    pub fn leftovers(&self) -> Option<String> {
+        let tree = self.trial.tree.as_ref()?;
+        let new = Snapshot::take(&tree.path, &tree.record).ok()?;
+        let added = new
+            .git
+            .run(["diff-index", "--cached", "-z", "--name-only", "--diff-filter=A", "HEAD"])
+            .ok()?;
+        let is_kept = |file: &&Path| {
+            !file
+                .ancestors()
+                .any(|part| part.file_name().is_some() && is_disposable(&tree.path.join(part)))
+        };
+        listed(fields(&added).map(Path::new).filter(is_kept).map(Path::display))
     }
 
     /// Makes the code that a proposal tests invalid. Returns one of its files, if it has any.

@@ -216,13 +216,18 @@ fn a_shutdown_during_the_check_does_not_run_the_agent_again() {
             repo.sh(&format!("rm ~/{name}"));
         };
         let script = "touch x; echo It is done. >~/answer-$LEASEHOLD_TASK_ID";
-        repo.queue_agent("done", &["--merge", "--check", &gate("done")], script);
+        let messy = format!(
+            "set -Ce; : >scratch; : >scratch.log; mv a sub/a; {}; mv sub/a a; rm scratch scratch.log",
+            gate("done")
+        );
+        repo.queue_agent("done", &["--merge", "--budget", "0.01", "--check", &messy], script);
         stop_in_check("done");
         stop_in_check("done");
         repo.open("done");
         repo.work();
         assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A x", 1));
         assert_eq!(repo.show("done")["answer"], "It is done.");
+        assert!(!repo.reported().contains("flaky"));
 
         let check = format!("test ! -e y || {{ {}; echo the cause; test -e z; }}", gate("red"));
         repo.queue_agent("red", &["--check", &check], "test ! -e y || touch z; touch y");
@@ -238,5 +243,20 @@ fn a_shutdown_during_the_check_does_not_run_the_agent_again() {
         repo.open("edited");
         repo.work();
         assert_eq!(repo.changes("leasehold/edited"), "A new A old");
+    });
+}
+
+#[test]
+fn the_files_of_a_check_that_times_out_and_test_reports_are_not_work() {
+    in_repo(|repo| {
+        let hangs = "test ! -e x || { touch scratch; echo >>a; sleep 600; }";
+        repo.agent(
+            "t",
+            &["--max-failures", "1", "--check-timeout", "2s", "--check", hangs],
+            "touch x",
+        );
+        assert_eq!(repo.changes("leasehold/t"), "A x");
+        repo.agent("reports", &["--check", "touch report.xml schema.json"], "touch junit.xml");
+        assert_eq!(repo.changes("leasehold/reports"), "A junit.xml A schema.json");
     });
 }

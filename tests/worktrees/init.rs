@@ -93,6 +93,9 @@ fn init_proposes_only_a_check_that_fails_on_broken_code() {
         ));
         assert_has(repo.run(&["init"]), "It fails on broken code");
         assert_eq!(repo.sh("git status --porcelain"), "?? .leasehold.toml");
+        repo.sh("rm .leasehold.toml");
+        let messy = "sh code.sh && touch out.db ignored.log .coverage";
+        assert_has(repo.says(0, &["init", "--check", messy]), "the commands leave out.db, which");
     });
 }
 

@@ -6,7 +6,8 @@ use super::host;
 use crate::actors::services::Services;
 use crate::agents::instruction::without_subject;
 use crate::agents::{
-    Agent, Briefing, Circumstances, Summary, Surroundings, Verdict, contains_home, probe_path,
+    Agent, Briefing, Circumstances, Summary, Surroundings, Unchecked, Verdict, contains_home,
+    probe_path,
 };
 use crate::config::host_name;
 use crate::domain::agent_options::Access;
@@ -23,6 +24,7 @@ use crate::domain::run::{Attempt, ClaimedTask};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::execution::LaunchFailure;
+use crate::guardian::TaskDir;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
     AgentReport, AgentRun, AttemptEnd, Conversation, Outcome, agent_result, find_conversation,
@@ -64,6 +66,11 @@ pub(super) async fn brief(
     if task.lease_attempts == 1 {
         return Ok(briefing);
     }
+    let history = services.read(|| task_history(task.id.clone())).await;
+    briefing.unchecked = unchecked(services, task, &history).await;
+    if briefing.unchecked.is_some() {
+        return Ok(briefing);
+    }
     let earlier = services.read(|| agent_result(task.id.clone())).await;
     if let Some(budget) = &mut briefing.options.budget {
         let left = rounded_usd(*budget - usd(earlier.cost));
@@ -72,15 +79,25 @@ pub(super) async fn brief(
         }
         *budget = left;
     }
-    let history = services.read(|| task_history(task.id.clone())).await;
-    let previous = history.iter().rfind(|entry| ends_attempt(entry));
-    briefing.follows_shutdown =
-        previous.is_some_and(|entry| entry.reason_code == ReasonCode::SHUTDOWN.as_str());
     if let Some((reason, has_failed_check)) = history.iter().rev().find_map(retry_reason) {
         briefing.retry_reason = Some(reason);
         briefing.check_output = has_failed_check.then(|| earlier.check_output.unwrap_or_default());
     }
     Ok(briefing)
+}
+
+/// The finished work of the previous attempt, if a shutdown has ended that. After any other end, the agent may have something to mend.
+async fn unchecked(
+    services: &Services,
+    task: &ClaimedTask,
+    history: &[HistoryEntry],
+) -> Option<Unchecked> {
+    let previous = history.iter().rfind(|entry| ends_attempt(entry))?;
+    let slot =
+        services.slots.first().filter(|_| previous.reason_code == ReasonCode::SHUTDOWN.as_str())?;
+    let directory = TaskDir::of(slot.path(), &task.id)?;
+    let work = off_thread(move || directory.unchecked()).await.ok()??;
+    (work.request == task.request() && work.attempt + 1 == task.lease_attempts).then_some(work)
 }
 
 fn ends_attempt(entry: &HistoryEntry) -> bool {

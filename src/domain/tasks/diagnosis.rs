@@ -35,7 +35,9 @@ impl Diagnosis {
                 port.map(|port| format!(" from your checkout on port {port}")).unwrap_or_default()
             ),
             Diagnosis::Missing { packages, has_setup: true } => {
-                format!("the new dependency {packages} is not installed")
+                format!(
+                    "the new dependency {packages} is not installed; if its registry was down, `leasehold merge TASK` tries again"
+                )
             }
             Diagnosis::Missing { packages, has_setup: false } => format!(
                 "its tree lacks the new dependency {packages}; install it with `leasehold merge TASK --setup CMD`"

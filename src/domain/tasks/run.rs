@@ -4,6 +4,7 @@ use super::ending::ExecuteError;
 use super::programs::Programs;
 use crate::domain::scheduling::limit;
 use crate::domain::scheduling::queue_time::QueueTime;
+use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::{self, Map, Value};
 
 /// One attempt of a task. Each claim begins a new attempt.
@@ -108,6 +109,11 @@ impl ClaimedTask {
     /// The attempt that this claim began.
     pub fn attempt(&self) -> Attempt {
         Attempt { task_id: self.id.clone(), attempt: self.lease_attempts }
+    }
+
+    /// A hash of its id and its arguments, which the user may edit between two attempts.
+    pub(crate) fn request(&self) -> u64 {
+        fnv(format!("{}{}", self.id, json::dumps(&self.action_args)).as_bytes()) as u64
     }
 }
 

@@ -6,12 +6,11 @@ use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tracing::warn;
 
 use super::names::directory_name;
-use crate::agents::{Turn, UsageLimit, is_session, li};
+use crate::agents::{Turn, Unchecked, UsageLimit, is_session, li};
 use crate::domain::grounds::{StartFault, Unmet};
 use crate::domain::json::Map;
 use crate::process::{damage, disk};
@@ -179,11 +178,11 @@ impl TaskDir {
         serde_json::from_slice(&fs::read(self.0.join(FINDINGS)).ok()?).ok()
     }
 
-    pub(crate) fn note_unchecked(&self, work: &impl Serialize) -> io::Result<()> {
+    pub(crate) fn note_unchecked(&self, work: &Unchecked) -> io::Result<()> {
         fs::write(self.0.join(UNCHECKED), serde_json::to_vec(work)?)
     }
 
-    pub(crate) fn unchecked<T: DeserializeOwned>(&self) -> Option<T> {
+    pub(crate) fn unchecked(&self) -> Option<Unchecked> {
         serde_json::from_slice(&fs::read(self.0.join(UNCHECKED)).ok()?).ok()
     }
 

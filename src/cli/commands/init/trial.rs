@@ -221,7 +221,8 @@ impl<'a> Trials<'a> {
         {
             return Ok(Err(Miss { why: fails("the setup"), output, warnings: Vec::new() }));
         }
-        let ((command, warnings), began) = (trial.check(&check).map_err(no_tree)?, Instant::now());
+        let ((command, mut warnings), began) =
+            (trial.check(&check).map_err(no_tree)?, Instant::now());
         let (has_passed, output) = self.run(command).await?;
         let why = match has_passed {
             _ if output.contains("\nRan 0 tests") => {
@@ -229,6 +230,9 @@ impl<'a> Trials<'a> {
             }
             true => {
                 let (seconds, skipped) = (began.elapsed().as_secs_f64(), skipped(&output));
+                warnings.extend(trial.leftovers().map(|names| {
+                    format!("the commands leave {names}, which agents would commit and conflict in; add that to .gitignore")
+                }));
                 return Ok(Ok(Pass { trial, seconds, skipped, warnings }));
             }
             false => fails("the check"),

@@ -1,0 +1,28 @@
+//! The part of an agent's output that a later attempt needs if it runs only the check.
+
+use serde::{Deserialize, Serialize};
+
+/// What a completed turn has reported, without its cost.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Turn {
+    pub(super) session: Option<String>,
+    pub(super) answer: Option<String>,
+    pub(super) denied: Vec<String>,
+    pub(super) denied_commands: Vec<String>,
+    pub(super) sandbox_fault: Option<String>,
+    pub(super) has_run_command: bool,
+    /// Whether the agent has asked a question, or is blocked.
+    pub needs_reply: bool,
+}
+
+/// A turn whose check was interrupted, with what its contract looks at.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Unchecked {
+    /// See [`ClaimedTask::request`](crate::domain::run::ClaimedTask::request).
+    pub request: u64,
+    pub attempt: i32,
+    pub turn: Turn,
+    pub started_at: f64,
+    pub leftovers: u64,
+    pub stdout: Vec<u8>,
+}
