@@ -18,6 +18,7 @@ pub(crate) use mounts::View;
 
 use crate::domain::isolation::Isolation;
 use crate::environment::Variables;
+use crate::process::disk::is_real;
 use crate::process::program::find;
 use crate::process::search_path::absolute_only;
 use crate::process::temp_file::OwnedFile;
@@ -147,9 +148,7 @@ impl Bubblewrap {
 
 impl Drop for Isolated {
     fn drop(&mut self) {
-        for path in
-            self.forbidden.iter().filter(|path| mounts::is_real(path.parent().unwrap_or(path)))
-        {
+        for path in self.forbidden.iter().filter(|path| is_real(path.parent().unwrap_or(path))) {
             // Most of them do not exist.
             let _ = fs::remove_file(path).or_else(|_| fs::remove_dir_all(path));
         }

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use crate::domain::isolation::Isolation;
 use crate::environment::Variables;
+use crate::process::disk::{children, is_real};
 
 /// These hold the sockets and the temporary files of other programs.
 const PRIVATE: [&str; 4] = ["/tmp", "/var/tmp", "/dev/shm", "/run"];
@@ -50,15 +51,6 @@ pub(super) enum Mount {
 
 pub(super) struct Mounts(BTreeMap<PathBuf, Mount>);
 
-/// Whether a path exists and has no link in it. A task could make a link lead to something hidden.
-pub(super) fn is_real(path: &Path) -> bool {
-    path.canonicalize().is_ok_and(|real| real == path)
-}
-
-pub(super) fn children(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
-    fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path())
-}
-
 pub(super) fn has_name(path: &Path, beginnings: &[&str]) -> bool {
     let name = path.file_name().unwrap_or_default().as_encoded_bytes();
     beginnings.iter().any(|start| name.starts_with(start.as_bytes()))
@@ -85,7 +77,7 @@ impl Mounts {
         for path in children("/run".as_ref()) {
             mounts.0.extend(fs::read_link(&path).ok().map(|target| (path, Mount::Link(target))));
         }
-        let devices = children("/dev".as_ref()).filter(|path| has_name(path, &GPUS));
+        let devices = children("/dev".as_ref()).into_iter().filter(|path| has_name(path, &GPUS));
         mounts.0.extend(devices.map(|path| (path, Mount::Device)));
         // A home or a toolchain may be in a temporary directory. fnm keeps its links in the runtime directory.
         let search = variables.get(OsStr::new("PATH")).into_iter().flat_map(split_paths);
@@ -168,6 +160,7 @@ impl Mounts {
             }
             let own = Path::new("/tmp/.leasehold").join(default);
             let entries = children(&users)
+                .into_iter()
                 .filter(|path| self.is_visible(&path.canonicalize().unwrap_or_default()));
             let links =
                 entries.filter_map(|path| Some((own.join(path.file_name()?), Mount::Link(path))));

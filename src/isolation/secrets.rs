@@ -4,8 +4,9 @@ use std::ffi::OsStr;
 use std::fs;
 use std::io;
 
-use super::mounts::{Mount, Mounts, children, has_name, home_in, path_in};
+use super::mounts::{Mount, Mounts, has_name, home_in, path_in};
 use crate::environment::{Variables, is_agents_key, is_services_key};
+use crate::process::disk::children;
 use crate::process::temp_file::OwnedFile;
 
 /// The beginnings of names in the home directory, so that `.claude-work` and `.zshrc.local` count too. Keys are usually exported

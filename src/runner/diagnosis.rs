@@ -1,5 +1,6 @@
 //! Finds out by experiment whether a failed check is the fault of the work, before an agent is paid to mend it.
 
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -19,6 +20,7 @@ use crate::domain::fnv::fnv;
 use crate::domain::grounds::CommandEnd;
 use crate::domain::isolation::Isolation;
 use crate::launch::merge_check::{Place, Rules};
+use crate::process::disk::children;
 use crate::process::file_users::server_in;
 use crate::worktree::{Needs, Tree, WorktreeError};
 
@@ -252,10 +254,8 @@ fn remembered(file: &Path) -> Option<Base> {
 }
 
 fn results_in(directory: &Path, prefix: String) -> impl Iterator<Item = PathBuf> + use<> {
-    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
-    entries
-        .filter(move |entry| entry.file_name().to_string_lossy().starts_with(&prefix))
-        .map(|entry| entry.path())
+    let has_prefix = move |name: &OsStr| name.to_string_lossy().starts_with(&prefix);
+    children(directory).into_iter().filter(move |path| path.file_name().is_some_and(&has_prefix))
 }
 
 fn without_output<T>(work: impl FnOnce() -> T) -> io::Result<T> {

@@ -1,15 +1,17 @@
 //! Helpers for files and directories.
 
-use std::fs::{DirBuilder, File, OpenOptions};
+use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io::{self, Write};
 use std::os::fd::AsFd;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use rustix::fs::{CWD, FlockOperation, RenameFlags, flock, renameat_with, statvfs};
 use rustix::io::Errno;
+
+use crate::domain::erased::Sort;
 
 /// Makes a directory and its missing parents, for this user only.
 pub(crate) fn make_directory(path: &Path) -> io::Result<()> {
@@ -22,6 +24,19 @@ pub(crate) fn write(path: &Path, contents: &[u8]) -> io::Result<File> {
     let mut file = options.write(true).create(true).truncate(true).mode(0o600).open(path)?;
     file.write_all(contents)?;
     Ok(file)
+}
+
+/// The entries of a directory in order, if it can be read.
+pub(crate) fn children(directory: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
+    paths.sort_with(|one, other| one.as_os_str().cmp(other.as_os_str()));
+    paths
+}
+
+/// Whether a path exists and has no link in it. A task could make a link lead to files that are not its own.
+pub(crate) fn is_real(path: &Path) -> bool {
+    path.canonicalize().is_ok_and(|real| real == path)
 }
 
 /// Returns nothing if the file or directory does not exist.
@@ -55,7 +70,7 @@ pub(crate) fn rename_new(from: &Path, to: &Path) -> io::Result<()> {
     match renameat_with(CWD, from, CWD, to, RenameFlags::NOREPLACE) {
         // NFS lacks the flag.
         Err(Errno::INVAL | Errno::NOSYS) if to.try_exists()? => Err(Errno::EXIST.into()),
-        Err(Errno::INVAL | Errno::NOSYS) => std::fs::rename(from, to),
+        Err(Errno::INVAL | Errno::NOSYS) => fs::rename(from, to),
         renamed => Ok(renamed?),
     }
 }

@@ -14,6 +14,7 @@ use super::paths::{CODE, paths_in};
 use super::propose::INSTALLED;
 use super::{ECOSYSTEMS, Project, files, node, python};
 use crate::agents::regex;
+use crate::process::disk::is_real;
 use crate::worktree::disposable::head;
 use crate::worktree::git::Git;
 use crate::worktree::remove::walk;
@@ -127,8 +128,7 @@ impl Project {
 
     /// The tree's copy of an included file, if it is still a regular file.
     fn included_file(&self, file: &Path) -> Option<PathBuf> {
-        Some(self.tree.join(file))
-            .filter(|own| own.is_file() && own.canonicalize().is_ok_and(|real| real == *own))
+        Some(self.tree.join(file)).filter(|own| own.is_file() && is_real(own))
     }
 
     /// The code or the program in the checkout that an included file names, if the check has read that file.

@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::Project;
-use crate::domain::erased::Sort;
 use crate::domain::paths::normalized;
+pub(super) use crate::process::disk::children;
 use crate::process::disk::found;
 
 /// Larger files are no manifests or scripts.
@@ -47,14 +47,6 @@ pub(super) fn has_file(path: &Path) -> bool {
 
 pub(super) fn json(path: &Path) -> serde_json::Value {
     serde_json::from_str(text(path).trim_start_matches('\u{feff}')).unwrap_or_default()
-}
-
-/// The entries of a directory in order, if it can be read.
-pub(super) fn children(directory: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
-    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
-    paths.sort_with(|one, other| one.as_os_str().cmp(other.as_os_str()));
-    paths
 }
 
 /// Whether `path` can be created in `tree`, and not through a link that leads elsewhere.

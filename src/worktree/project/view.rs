@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use super::instructions::SETTINGS;
 use super::listing::Listing;
 use super::{Project, data_directory, files};
+use crate::domain::erased::Sort;
 use crate::isolation::View;
 use crate::worktree::Result;
 use crate::worktree::disposable::is_cache;
@@ -63,7 +64,7 @@ impl Tree {
                 || path.is_symlink() && project.is_some_and(|it| it.leads_to_code(path));
             !is_private && name != "__pycache__" && !leads_to_code()
         });
-        untracked.sort_by_cached_key(|path| (!path.is_dir(), path.iter().count()));
+        untracked.sort_on_cached(|path| (!path.is_dir(), path.iter().count()));
         untracked.truncate(MAX_UNTRACKED);
         let pythons = project.iter().flat_map(|it| &it.pythons).flat_map(|env| env.foundations());
         // The checkout may be one of the user's own worktrees.

@@ -20,7 +20,7 @@ use super::listing::{Listing, Work};
 use super::propose::Proposal;
 use super::{Project, files};
 use crate::domain::paths::normalized;
-use crate::process::disk::found;
+use crate::process::disk::{found, is_real};
 use crate::worktree::remove::delete_all;
 
 const MODULES: &str = "node_modules";
@@ -50,9 +50,7 @@ pub(super) fn remove_emptied(project: &Project) -> io::Result<()> {
         .provided
         .iter()
         .filter(|path| project.checkout.root.join(path).join(".package-lock.json").exists());
-    let copies = of_npm
-        .map(|path| project.tree.join(path))
-        .filter(|path| path.canonicalize().is_ok_and(|real| real == *path));
+    let copies = of_npm.map(|path| project.tree.join(path)).filter(|path| is_real(path));
     copies.filter(|path| !files::has_file(path)).try_for_each(|path| delete_all(&path))
 }
 
@@ -89,7 +87,7 @@ fn pnpm_states(project: &Project) -> impl Iterator<Item = PathBuf> {
     let states =
         project.checkout.named(MANIFEST).map(|manifest| manifest.with_file_name(PNPM_STATE));
     let states = states.map(|state| project.tree.join(state));
-    states.filter(|state| state.canonicalize().is_ok_and(|real| real == *state))
+    states.filter(|state| is_real(state))
 }
 
 fn outputs(listing: &Listing) -> Vec<Build> {

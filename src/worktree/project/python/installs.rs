@@ -10,6 +10,7 @@ use toml::Value;
 
 use super::requirements::{distribution_of, manifest, project_name, select};
 use super::{Environment, literal};
+use crate::process::disk::is_real;
 use crate::worktree::project::build::Build;
 use crate::worktree::project::listing::below;
 use crate::worktree::project::paths::paths_in;
@@ -198,11 +199,6 @@ pub(super) fn prefer_sources(project: &Project, env: &Environment) -> io::Result
     files::write(&own.join(SOURCES), roots.flatten().map(line).collect::<String>(), 0o644)
 }
 
-/// A command may have replaced a layer by a link to the user's environment.
-fn is_real(path: &Path) -> bool {
-    path.canonicalize().is_ok_and(|real| real == path)
-}
-
 /// The packages of the project that are imported from elsewhere than the tree, and were not installed `since`.
 pub(in crate::worktree::project) fn foreign_packages(
     project: &Project,
@@ -218,6 +214,7 @@ pub(in crate::worktree::project) fn foreign_packages(
     let named: Vec<&Environment> = project.pythons.iter().filter(is_named).collect();
     let mut names = BTreeSet::new();
     for env in if named.is_empty() { project.pythons.iter().collect() } else { named } {
+        // A command may have replaced a layer by a link to the user's environment.
         let is_linked = project.tree != project.checkout.root && !is_real(&env.own_site());
         for install in effective(project, env) {
             let origin = files::json(&install.metadata.join(URL));
