@@ -3,5 +3,7 @@
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::why::limits::of_limits;
+pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
+pub use crate::process::login::lasting;
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{Proposal, checks_directory};

@@ -11,9 +11,11 @@
 //! All of them but the DbActor run on one thread and share the [`State`](state::State): what runs, what is being adopted,
 //! whether the worker is stopping. So a message only says that there is something to do. No two actors wait for each other.
 //!
-//! Each module here is an actor with its helpers below it, except `state`, `services` and `recovery`, which several share.
+//! Each module here is an actor with its helpers below it, except `state`, `services` and `recovery`, which several share,
+//! and `awake`, which the supervisor runs.
 //! A handler does little: it calls a pure function of [`domain`](crate::domain) or one operation of the store.
 
+mod awake;
 pub(crate) mod claim;
 pub(crate) mod db;
 pub(crate) mod executor;

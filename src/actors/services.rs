@@ -55,6 +55,8 @@ pub(crate) struct Due {
     pub news: Notify,
     pub renewal: Notify,
     pub lease_check: Notify,
+    /// A tick has ended, so there may be work to stay awake for.
+    pub ticked: Notify,
 }
 
 impl Due {
@@ -114,6 +116,7 @@ pub(crate) struct Services {
     pub is_store_shared: bool,
     /// Whether this worker claims with [kept leases](crate::domain::kept_lease).
     pub keeps_leases: bool,
+    pub keep_awake: bool,
     pub test_hook: Option<ActorTestHook>,
     /// Where the directories of attempts are: this worker's slot, then those that dead workers left. Empty without guardians.
     pub slots: Vec<Slot>,

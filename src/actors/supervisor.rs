@@ -14,6 +14,7 @@ use actix::{
 use tokio::sync::oneshot;
 use tracing::{Instrument, error, info, warn};
 
+use super::awake::keep_awake;
 use super::claim::ClaimActor;
 use super::db::DbActor;
 use super::executor::finish_without_executor;
@@ -217,6 +218,9 @@ impl Actor for SupervisorActor {
         if state.services.is_store_shared {
             let sharing = share_output(Rc::clone(state));
             actix::spawn(sharing.instrument(state.span.clone()));
+        }
+        if state.services.keep_awake {
+            actix::spawn(keep_awake(Rc::clone(state)).instrument(state.span.clone()));
         }
         actix::spawn(remove_old_logs(Rc::clone(state)).instrument(state.span.clone()));
     }

@@ -48,6 +48,7 @@ impl WorkerActor {
                 Ok(ticked) => debug!(?ticked, "tick"),
                 Err(error) => warn!(%error, "tick"),
             }
+            actor.steps.state.services.due.ticked.notify_one();
             for waiter in waiters {
                 let _ = waiter.send(result.clone());
             }

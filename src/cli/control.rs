@@ -11,6 +11,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::place::{LOOK_EVERY, Place, READY};
 use super::supervisor::{BACKGROUND, SUPERVISED, WAITING};
+use crate::cli::args::environment::caller;
 use crate::cli::args::store::{StoreOption, home};
 use crate::cli::args::web::ADDRESS;
 use crate::cli::output::failure::{self, Failure};
@@ -137,7 +138,7 @@ pub(crate) fn start_with(
     variables: Vec<(&str, String)>,
 ) -> Result<ExitCode, Failure> {
     let mut worker = Command::new(env::current_exe()?);
-    worker.envs(variables);
+    worker.envs(caller()).envs(variables);
     worker.arg("worker").arg(BACKGROUND).args(options);
     worker.envs(store.environment()?).envs(libpq::variables());
     let mut supervisor =

@@ -9,10 +9,12 @@ mod config;
 mod control;
 mod full_disk;
 mod input;
+mod logind;
 mod output;
 mod place;
 mod signals;
 mod supervisor;
+mod unattended;
 mod watch;
 mod web;
 
@@ -282,7 +284,9 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         Verb::Serve(verb) => return boxed(|| verb.run(store)).await,
         Verb::Stop(verb) => return boxed(|| async { verb.run(store, &configured()?).await }).await,
         Verb::Restart(verb) => return verb.run(store, &configured()?),
-        Verb::Doctor(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Doctor(verb) => {
+            return boxed(|| async { verb.run(store, &configured()?).await }).await;
+        }
         Verb::Verify(verb) => return boxed(|| verb.run(store)).await,
         Verb::Retry(verb) => return boxed(|| verb.run(store)).await,
         Verb::Overview(verb) => boxed(|| verb.run(store)).await,

@@ -6,6 +6,7 @@ mod names;
 pub(crate) mod redirects;
 mod services;
 mod snapshot;
+pub(crate) mod vanished;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};

@@ -40,7 +40,7 @@ impl Launcher for ChildLauncher {
     fn launch(&self, start: TaskStart, mut orders: Orders) -> Launched {
         let (commands, canary) = (Arc::clone(&self.commands), self.live_canary());
         Box::pin(async move {
-            let (start, command) = prepare(start, commands, &orders).await?;
+            let (start, command, _) = prepare(start, commands, &orders).await?;
             refuse_limits(&start.settings, "a child of the worker")?;
             let mut running = Running::start(command, start.locks).await.map_err(|error| {
                 match error.is_resource_exhausted() {

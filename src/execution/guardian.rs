@@ -93,7 +93,7 @@ impl Launcher for GuardianLauncher {
                 .settings
                 .adapters
                 .agent_of(&start.task.action_kind, &start.task.action_args);
-            let (start, command) = prepare(start, commands, &orders).await?;
+            let (start, command, notes) = prepare(start, commands, &orders).await?;
             let TaskStart { task, settings, grace, locks, .. } = start;
             let mut command = command;
             let task_dir = TaskDir::of(&slot, &task.id);
@@ -123,6 +123,7 @@ impl Launcher for GuardianLauncher {
                     discard(dir);
                     return Err(no_directory(&error));
                 }
+                dir.note_environment(&notes);
                 let inherited = std::mem::take(&mut spec.inherited);
                 let begun = Begun::with(&server, &dir, &spec, inherited, true, idle);
                 // The guardian holds the locks now. A copy here would still hold them after the task if this worker is

@@ -5,6 +5,8 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use tracing::warn;
+
 use super::{LaunchFailure, Orders, TaskStart};
 use crate::agents::{Surroundings, probe_path};
 use crate::domain::agent_options::Access;
@@ -18,6 +20,7 @@ use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::{paths, workflow};
+use crate::environment::vanished::replace_vanished;
 use crate::environment::{ASSIGNED_GPUS, Environment, Variables, beside};
 use crate::guardian::AttemptDir;
 use crate::launch::command::command_in;
@@ -48,7 +51,7 @@ pub(crate) struct Commands {
     pub is_private: bool,
 }
 
-/// Makes the command of a task. A file system that hangs delays only this task.
+/// Makes the command of a task, with notes about its environment. A file system that hangs delays only this task.
 ///
 /// # Errors
 /// The task cannot start, or was stopped first.
@@ -56,7 +59,7 @@ pub(super) async fn prepare(
     mut start: TaskStart,
     commands: Arc<Commands>,
     orders: &Orders,
-) -> Result<(TaskStart, TaskCommand), LaunchFailure> {
+) -> Result<(TaskStart, TaskCommand, Vec<String>), LaunchFailure> {
     let probes = Arc::clone(&commands.probes);
     let prepared = async move {
         if commands.needs_li(&start.task) {
@@ -68,8 +71,9 @@ pub(super) async fn prepare(
             let command = commands.recorded(&start.settings).and_then(|recorded| {
                 let command = commands.command_for(&mut start, recorded.as_ref(), allowed)?;
                 check_isolation(&start).map_err(LaunchFailure::Unprepared)?;
-                let command = commands.with_environment(command, &start.settings, recorded)?;
-                Ok::<_, LaunchFailure>(commands.confined(command, &start.settings))
+                let mut command = commands.with_environment(command, &start.settings, recorded)?;
+                let notes = replace_vanished(&mut command, &start.settings.env);
+                Ok::<_, LaunchFailure>((commands.confined(command, &start.settings), notes))
             });
             (start, command)
         };
@@ -77,13 +81,14 @@ pub(super) async fn prepare(
             true => off_thread(make).await.map_err(ProbeError::System)?,
             false => make(),
         };
-        let command = command?;
+        let (command, notes) = command?;
+        notes.iter().for_each(|note| warn!("{note}"));
         probes.reach(&command).await?;
         // A runner that looks at a file on a dead mount could not be killed.
         for file in start.settings.contract.iter().flat_map(Contract::paths) {
             probes.touch(&command.cwd.as_deref().unwrap_or(Path::new("/")).join(file)).await?;
         }
-        Ok((start, command))
+        Ok((start, command, notes))
     };
     let mut stop = orders.stop.clone();
     let stopped = async {

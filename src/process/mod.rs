@@ -6,7 +6,7 @@
 //! | `locks/` | the locks of this machine, with a table of all of them |
 //! | `files/` | disks that may be full, damaged, remote or unresponsive |
 //!
-//! The files beside them ask the kernel about clocks, cgroups and other processes. Callers name each module without its folder.
+//! The files beside them ask the kernel about clocks, cgroups, logins and other processes. Callers name each module without its folder.
 //!
 //! Nothing here knows a database, a lease or an actor.
 
@@ -14,7 +14,9 @@ pub(crate) mod boot_time;
 pub mod cgroup;
 pub(crate) mod children;
 mod files;
+pub(crate) mod inhibitor;
 mod locks;
+pub(crate) mod login;
 pub mod peer;
 pub(crate) mod shutdown;
 pub mod signals;

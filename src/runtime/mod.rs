@@ -93,6 +93,8 @@ pub struct RuntimeOptions {
     pub repositories: Repositories,
     /// Whether a free slot goes to the submitter with the fewest running tasks, instead of to the oldest task.
     pub fair: bool,
+    /// Whether the worker holds a sleep inhibitor while tasks are running, or due within 12 hours.
+    pub keep_awake: bool,
 }
 
 /// How long a drop of [`Runtime`] waits. The actors give up earlier, unless they hang.
@@ -170,7 +172,7 @@ impl Runtime {
     fn assemble(
         mut config: RuntimeConfig,
         outside: Outside,
-        RuntimeOptions { receiver, ignored_gpu_processes, repositories, fair }: RuntimeOptions,
+        RuntimeOptions { receiver, ignored_gpu_processes, repositories, fair, keep_awake }: RuntimeOptions,
     ) -> Result<Runtime, Error> {
         config.check()?;
         config.launch.run_permitted &= config.store.check_private().is_ok();
@@ -266,6 +268,7 @@ impl Runtime {
             slots: supervised.slots,
             trees: supervised.trees,
             repositories,
+            keep_awake,
             obstacles: Mutex::default(),
             probes,
             retention: supervised.retention,

@@ -41,7 +41,8 @@ impl Desk {
         let path =
             format!("{}:{program}:{}", self.file("bin").display(), std::env::var("PATH").unwrap());
         let mut shell = Command::new("sh");
-        shell.env_clear().env("PATH", path).env("HOME", self.0.path()).env("EDITOR", "true");
+        shell.env_clear().envs([testkit::places::NO_LOGIND]);
+        shell.env("PATH", path).env("HOME", self.0.path()).env("EDITOR", "true");
         shell.env("LEASEHOLD_LOCK_DIR", self.file("locks")).current_dir(self.file("project"));
         shell.stdin(Stdio::null()).args(["-ec", script]);
         shell

@@ -92,6 +92,7 @@ fn check_examples(name: &str, page: &str) {
         .arg("script")
         .current_dir(dir.path())
         .env_clear()
+        .envs([testkit::places::NO_LOGIND])
         .env("PATH", path)
         .env("HOME", dir.path())
         .env("USER", "me")

@@ -4,6 +4,7 @@ use leasehold::Queue;
 use leasehold::domain::gpus::VISIBLE_DEVICES;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::environment::{Environment, Snapshot, Variables, is_well_known};
+use leasehold::internal::lasting;
 use leasehold::store::StoreUrl;
 
 use super::store::{StateOption, variable};
@@ -12,9 +13,9 @@ use crate::cli::output::failure::{self, Failure};
 
 const VARIABLE: &str = "LEASEHOLD_SAVE_ENV";
 
-/// The variables of this process.
+/// The variables of this process, with paths that outlast its login.
 pub(crate) fn caller() -> Variables {
-    std::env::vars_os().collect()
+    std::env::vars_os().map(|(name, value)| (name, lasting(value))).collect()
 }
 
 /// Returns the environment to save for a task. On a shared store, warns about the variables that it cannot get.

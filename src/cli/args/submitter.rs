@@ -13,6 +13,7 @@ use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::task::SubmitRefusal;
 use leasehold::domain::worktree::WorktreeOptions;
 use leasehold::guardian::TaskDir;
+use leasehold::internal::lasting;
 use leasehold::launch::paths::admit;
 use leasehold::process::{SpawnFault, check_program};
 use leasehold::store::StoreUrl;
@@ -152,7 +153,8 @@ pub(crate) fn in_directory(file: &Path) -> bool {
 
 /// What a command needs of this shell to run as it would here.
 pub(crate) fn shell() -> BTreeMap<String, String> {
-    let value = |name: &str| Some((name.to_owned(), env::var(name).ok()?));
+    let value =
+        |name: &str| Some((name.to_owned(), lasting(env::var_os(name)?).into_string().ok()?));
     SHELL.into_iter().filter_map(value).collect()
 }
 

@@ -30,7 +30,7 @@ use crate::cli::output::{systemd, usage};
 
 const GPUS: &str = "LEASEHOLD_GPUS";
 const IGNORE_GPU_PROCESSES: &str = "LEASEHOLD_IGNORE_GPU_PROCESSES";
-const REPOSITORIES: &str = "LEASEHOLD_REPOSITORIES";
+pub(crate) const REPOSITORIES: &str = "LEASEHOLD_REPOSITORIES";
 
 const ABOUT_SIGNALS: &str = "\
 After the first SIGINT or SIGTERM the worker stops claiming tasks, and running tasks have the --drain period to finish. \
@@ -84,6 +84,9 @@ pub(crate) struct WorkerOptions {
     /// for a turn. The tasks of one submitter keep their order.
     #[arg(long, value_name = "BOOL", action = clap::ArgAction::Set, num_args = 0..=1, default_value = "false", default_missing_value = "true", hide_possible_values = true)]
     pub(crate) fair: bool,
+    /// Keep the machine from sleeping while tasks are running, or due within 12 hours
+    #[arg(long, value_name = "BOOL", action = clap::ArgAction::Set, num_args = 0..=1, default_value = "true", default_missing_value = "true", hide_possible_values = true)]
+    pub(crate) keep_awake: bool,
     /// The GPUs for tasks: 0,1, UUIDs, all or none
     ///
     /// Indexes are those of nvidia-smi. [env: LEASEHOLD_GPUS] [default: CUDA_VISIBLE_DEVICES if it is set, else all that

@@ -19,7 +19,7 @@ use crate::cli::control::{
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{out, text};
 use crate::cli::place::Place;
-use crate::cli::web;
+use crate::cli::{unattended, web};
 
 /// Start a worker in the background
 ///
@@ -146,6 +146,7 @@ fn restart(
     }
     let code = start_with(place, store, options, variables)?;
     notes.iter().try_for_each(|note| out::print(&format!("{note}\n")))?;
+    unattended::warn(unattended::checks(command, place.worker()?));
     Ok(code)
 }
 

@@ -8,12 +8,15 @@ mod store;
 
 use std::process::ExitCode;
 
+use clap::Command;
 use leasehold::agents::AGENTS;
 use leasehold::store::StoreUrl;
+use rustix::process::Pid;
 
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{out, text};
+use crate::cli::unattended;
 use crate::view::harmless::harmless;
 use finding::{Finding, PROBLEM, failed, finding, warning};
 use machine::{disk, kernel, li, sandbox, service, state_directory, tasks};
@@ -41,8 +44,12 @@ pub(crate) struct Doctor {
 }
 
 impl Doctor {
-    pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
-        let findings = self.findings(store).await;
+    pub(crate) async fn run(
+        &self,
+        store: &StoreOption,
+        command: &Command,
+    ) -> Result<ExitCode, Failure> {
+        let findings = self.findings(store, command).await;
         match self.json {
             true => {
                 let earlier = compat::earlier_checks(&findings, store, &self.state);
@@ -54,7 +61,7 @@ impl Doctor {
         Ok(if is_bad { ExitCode::FAILURE } else { ExitCode::SUCCESS })
     }
 
-    async fn findings(&self, store: &StoreOption) -> Vec<Finding> {
+    async fn findings(&self, store: &StoreOption, command: &Command) -> Vec<Finding> {
         let (mut findings, mut places, mut store_id) = (Vec::new(), Vec::new(), None);
         match store.address() {
             Ok((url, _)) => {
@@ -86,6 +93,10 @@ impl Doctor {
         let worker = workers.first().map_or_else(|| "self".to_owned(), ToString::to_string);
         findings.push(finding("kernel", kernel(&worker)));
         findings.push(finding("service", service(&worker).await));
+        let process = workers.first().and_then(|pid| Pid::from_raw(pid.cast_signed()));
+        for (check, verdict) in unattended::checks(command, process) {
+            findings.push(finding(check, verdict.map_err(|(what, todo)| warning(what, todo))));
+        }
         findings.push(finding("li", li()));
         findings
             .extend(AGENTS.iter().filter_map(|agent| Some(finding(agent.name, sandbox(agent)?))));

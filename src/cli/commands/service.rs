@@ -9,7 +9,7 @@ use std::fs::{self, DirBuilder, OpenOptions, Permissions};
 use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode, Output};
+use std::process::{ExitCode, Output};
 
 use rustix::process::{Pid, Signal, getuid, kill_process, test_kill_process};
 
@@ -20,9 +20,11 @@ use crate::cli::args::store::{StoreOption, home};
 use crate::cli::args::worker::WorkerOptions;
 use crate::cli::carry_over::GivenOptions;
 use crate::cli::control::{self, without, worker_options};
+use crate::cli::logind::{lingers, run};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::place::{LOOK_EVERY, Place};
+use crate::cli::unattended;
 use environment::{other_database, places_in, settings, variables};
 use unit::Unit;
 
@@ -183,7 +185,14 @@ impl Install {
         if !self.system && getuid().is_root() {
             answer += "it runs as root; with --system it runs as the user leasehold\n";
         }
-        out::print(&answer)
+        out::print(&answer)?;
+        // The answer covers a logout. What logind allows root says nothing about the system's worker.
+        if !self.system {
+            let mut checks = unattended::checks(command, main_process(false)?);
+            checks.retain(|(name, _)| *name != unattended::LOGOUT);
+            unattended::warn(checks);
+        }
+        Ok(())
     }
 
     fn unit(&self, program: &Path, environment: &Path) -> String {
@@ -315,11 +324,6 @@ fn linger() -> &'static str {
     }
 }
 
-fn lingers() -> bool {
-    let name = run("id", &["-un"]).map(|name| String::from_utf8_lossy(&name.stdout).into_owned());
-    Path::new("/var/lib/systemd/linger").join(name.unwrap_or_default().trim()).is_file()
-}
-
 /// Makes the user of the machine's worker, who must be able to run the program.
 fn make_user(program: &Path) -> Result<(), Failure> {
     if !run("id", &[USER])?.status.success() {
@@ -410,19 +414,6 @@ fn reach(is_system: bool) -> Result<(), Failure> {
 
 fn systemctl(is_system: bool, words: &[&str]) -> Result<(), Failure> {
     succeeded("systemctl", run("systemctl", &[&[manager(is_system)], words].concat())?)
-}
-
-fn run(program: &str, words: &[&str]) -> Result<Output, Failure> {
-    let mut command = Command::new(program);
-    // After `su`, PATH may lack these directories, and XDG_RUNTIME_DIR may be missing.
-    let path = env::var("PATH").unwrap_or_else(|_| "/usr/bin:/bin".into());
-    command.env("PATH", format!("{path}:/usr/sbin:/sbin"));
-    let runtime = format!("/run/user/{}", getuid().as_raw());
-    if env::var_os("XDG_RUNTIME_DIR").is_none() && Path::new(&runtime).exists() {
-        command.env("XDG_RUNTIME_DIR", runtime);
-    }
-    let output = command.args(words).output();
-    output.map_err(|error| Failure::Refused(format!("{program}: {error}")))
 }
 
 fn succeeded(program: &str, output: Output) -> Result<(), Failure> {

@@ -124,6 +124,7 @@ async fn work_on(
     more.ignored_gpu_processes = options.ignored_gpu_processes()?;
     more.repositories = options.repositories()?;
     more.fair = options.fair;
+    more.keep_awake = options.keep_awake;
     let Some(runtime) = start(config, more, parallel, &mut signals).await else {
         info!("stopped before the store was open");
         return Ok(ExitCode::SUCCESS);

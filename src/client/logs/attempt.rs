@@ -184,6 +184,8 @@ impl Opening<'_> {
         }
         if !matches!(start, LogStart::Cursor(_)) {
             log.notes.extend(unwritten.into_iter().map(LogNote::Unwritten).map(LogEntry::Note));
+            let notes = self.dir.environment_notes().into_iter();
+            log.notes.extend(notes.map(LogNote::Environment).map(LogEntry::Note));
         }
         log.notes.extend(self.dir.damage().into_iter().map(LogNote::Damaged).map(LogEntry::Note));
         Ok(log)

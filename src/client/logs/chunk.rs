@@ -118,6 +118,8 @@ pub enum LogNote {
     },
     /// The attempt has ended, and may have written more than the store has.
     Incomplete,
+    /// Something in the task's environment had vanished when the attempt started.
+    Environment(String),
 }
 
 impl fmt::Display for LogNote {
@@ -127,6 +129,7 @@ impl fmt::Display for LogNote {
             LogNote::Truncated => f.write_str("only the end is shown"),
             LogNote::Unwritten(gap) => write!(f, "{gap}"),
             LogNote::Damaged(damage) => f.write_str(damage),
+            LogNote::Environment(note) => f.write_str(note),
             LogNote::Remote { worker } => {
                 write!(f, "the output is on the host of worker {worker}, or is not being kept")
             }

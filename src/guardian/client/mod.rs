@@ -16,6 +16,7 @@ mod leftovers;
 mod logs;
 mod metrics;
 mod names;
+mod notes;
 mod retention;
 mod spec;
 mod start;

@@ -6,6 +6,8 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
+use crate::process::login::temp_dir;
+
 /// A file that is removed when this value is dropped.
 pub(crate) struct OwnedFile(PathBuf);
 
@@ -13,7 +15,7 @@ impl OwnedFile {
     /// Writes a new `leasehold-*.yaml` with mode 0600 in the directory for temporary files. The path
     /// is absolute, because the task may run in another directory.
     pub(crate) fn create(contents: &[u8]) -> io::Result<Self> {
-        let directory = std::path::absolute(std::env::temp_dir())?;
+        let directory = std::path::absolute(temp_dir())?;
         // A random name, so that no other user can create the file first.
         let random = RandomState::new().build_hasher().finish();
         let path = directory.join(format!("leasehold-{random:016x}.yaml"));

@@ -59,6 +59,7 @@ pub(crate) mod timeline;
 mod transitions;
 mod turns;
 mod unbatched;
+mod upcoming;
 mod waking;
 mod work_items;
 mod workers;
@@ -186,6 +187,7 @@ pub(crate) use tasks::{settings_of, tasks_with_ids};
 pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};
 pub(crate) use turns::{Grouped, grouped_tasks, running_elsewhere, still_queued};
 pub(crate) use unbatched::{Unbatched, unbatched_ids};
+pub(crate) use upcoming::has_work_within;
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
 pub(crate) use work_items::{description_of, turns_of, work_items};
 pub use workers::{

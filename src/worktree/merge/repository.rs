@@ -12,6 +12,7 @@ use std::rc::Rc;
 
 use super::edits::Edits;
 use crate::domain::merge::{Work, merged_branch};
+use crate::process::login::temp_dir;
 use crate::worktree::branch::owns;
 use crate::worktree::commit::with_identity;
 use crate::worktree::git::{Git, fields};
@@ -82,7 +83,7 @@ impl Repository {
     pub(crate) fn read(checkout: &str) -> Result<Repository> {
         let mut repository = Repository::open(checkout, None)?;
         let name = format!("leasehold-{:016x}", RandomState::new().build_hasher().finish());
-        let scratch = std::path::absolute(std::env::temp_dir())?.join(name);
+        let scratch = std::path::absolute(temp_dir())?.join(name);
         DirBuilder::new().mode(0o700).create(&scratch)?;
         repository.scratch = Some(scratch.clone());
         fs::create_dir(scratch.join("info"))?;

@@ -33,6 +33,8 @@ use crate::templates;
 
 /// The first time of a manual clock.
 pub const NOW: f64 = 1_700_000_000.25;
+/// Hides this machine's logind, whose answers would change what `start` and `doctor` print.
+pub const NO_LOGIND: (&str, &str) = ("DBUS_SYSTEM_BUS_ADDRESS", "unix:path=/dev/null/none");
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Engine {
@@ -142,6 +144,7 @@ impl Place {
     pub fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(located(program.as_ref()));
         command.env_clear().env("LEASEHOLD_STORE", &self.url).env("HOME", self.dir.path());
+        command.envs([NO_LOGIND]);
         command.envs(std::env::vars_os().filter(|(name, _)| name == STRETCH.0));
         command.current_dir(self.dir.path()).stdin(Stdio::null());
         command

@@ -4,6 +4,7 @@ use std::env;
 use std::ffi::OsString;
 
 use leasehold::domain::gpus::VISIBLE_DEVICES;
+use leasehold::internal::lasting;
 use leasehold::process::libpq;
 use leasehold::store::StoreUrl;
 
@@ -24,7 +25,8 @@ pub(super) fn variables(
 ) -> Result<Vec<(String, OsString)>, Failure> {
     let value = |name| Some((name, env::var_os(name).filter(|value| !value.is_empty())?));
     let of_shell = if is_system { &[][..] } else { &SHELL };
-    let mut own: Vec<_> = VARIABLES.iter().chain(of_shell).copied().filter_map(value).collect();
+    let mut own: Vec<_> = VARIABLES.into_iter().filter_map(value).collect();
+    own.extend(of_shell.iter().copied().filter_map(value).map(|(name, it)| (name, lasting(it))));
     // An empty value counts too: it hides all GPUs.
     let visible = env::var_os(VISIBLE_DEVICES).filter(|_| !is_system);
     own.extend(visible.map(|devices| (VISIBLE_DEVICES, devices)));
