@@ -1,5 +1,7 @@
 //! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
 
+pub use crate::client::billing::{billing_warning, overridden_login};
+pub use crate::client::quotas::set_use_reserve;
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::why::limits::of_limits;

@@ -25,6 +25,7 @@ pub use crate::{
         obstacles::HostObstacle,
         options::TaskOptions,
         pause::{Pause, PauseRefusal, Scope, TaskPause},
+        payer::Payer,
         pruning::{PruneRefusal, Pruning},
         quota::{Quota, QuotaChange, WeeklyUsage},
         reason::{Reason, ReasonCode},

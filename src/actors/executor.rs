@@ -1,9 +1,11 @@
 //! One actor per running task: it starts the task, enforces the kill deadline and stores the outcome.
 
 mod agent;
+mod bounds;
 mod clones;
 mod host;
 mod merges;
+mod outage;
 pub(super) mod outcome;
 mod output;
 mod results;
@@ -84,7 +86,7 @@ struct Task {
     notifies: Cell<bool>,
     /// Whether its end may end a batch.
     is_of_batch: Cell<bool>,
-    /// Whether its failure may halt a batch. The next claim must then wait for its outcome.
+    /// Whether its end may halt a batch or close the limit of an account. The next claim must then wait for its outcome.
     may_halt: Cell<bool>,
     /// Unknown for an adopted task, and before the settings are read.
     belongings: Cell<Belongings>,
@@ -335,7 +337,8 @@ impl Task {
         self.notifies.set(settings.notify.is_some());
         self.is_of_batch.set(settings.batch.is_some());
         let needs = task.required_capabilities.as_deref().unwrap_or_default();
-        self.may_halt.set(limit::used(needs).any(is_batch_limit));
+        let agent = services.config.launch.adapters.agent_of(&task.action_kind, &task.action_args);
+        self.may_halt.set(limit::used(needs).any(|name| agent.is_some() || is_batch_limit(name)));
         self.belongings.set(Belongings::of(&settings, traits));
         if let Some(seconds) = settings.grace {
             self.controls.grace.set(Duration::from_secs_f64(seconds));
@@ -348,6 +351,9 @@ impl Task {
             let program = check.program();
             let why = format!("this worker does not allow the check {program:?}");
             return Err(LaunchFailure::Unprepared(why));
+        }
+        if limit::used(needs).next().is_some() {
+            Box::pin(bounds::admit(services, &task, &settings)).await?;
         }
         let worktree = worktrees::open(services, &task, &mut settings).await?;
         let briefing = match services.config.launch.adapters.is_agent(&task.action_kind) {

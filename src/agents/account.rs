@@ -1,4 +1,4 @@
-//! Recognizes the errors of a provider that concern the account, and so would fail every task.
+//! What an attempt shows of its account, and the errors that concern the account and so would fail every task.
 //!
 //! All agents share the patterns, since a gateway can put any provider behind any agent.
 
@@ -9,6 +9,17 @@ use regex_lite::Regex;
 use super::event::Cause;
 use super::regex;
 use super::reset::is_usage_limit;
+use crate::domain::payer::Payer;
+use crate::domain::quota::WeeklyUsage;
+
+/// What an attempt has shown of its account.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) struct AccountState {
+    pub weekly_usage: Option<WeeklyUsage>,
+    pub payer: Option<Payer>,
+    /// When a quota that is used up resets, in Unix seconds.
+    pub exhausted_until: Option<f64>,
+}
 
 const NO_CREDIT: &[&str] = &[
     "spend(ing)? (limit|cap)",

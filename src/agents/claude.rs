@@ -7,9 +7,10 @@ use serde_json::Value;
 use super::event::{Cause, Event, Failure, cause_of, items, text, token_cost, tokens};
 use super::reset::is_usage_limit;
 use super::sandbox::Sandbox;
-use super::{Agent, Provider, account};
+use super::{Agent, Provider, account, billing};
 use crate::domain::ending::Cost;
 use crate::domain::ending::rounded_usd;
+use crate::domain::payer::Payer;
 use crate::domain::quota::WeeklyUsage;
 
 pub(super) static AGENT: Agent = Agent {
@@ -36,6 +37,7 @@ pub(super) static AGENT: Agent = Agent {
         ],
         others: &["ANTHROPIC_*", "CLAUDE_CODE_OAUTH_*"],
     },
+    billing: billing::claude,
     child_variables: &[
         "AI_AGENT",
         "CLAUDECODE",
@@ -75,7 +77,11 @@ fn parse(line: &Value) -> Option<Vec<Event>> {
     let blocks = items(&line["message"]["content"]);
     let quota = &line["rate_limit_info"];
     Some(match (text(&line["type"]), text(&line["subtype"])) {
-        ("system", "init") => vec![Event::session(&line["session_id"])?],
+        ("system", "init") => {
+            let has_key = !matches!(text(&line["apiKeySource"]), "" | "none" | "oauth");
+            let key = has_key.then_some(Event::Payer(Payer::Key));
+            [Event::session(&line["session_id"])?].into_iter().chain(key).collect()
+        }
         ("system", "permission_denied") => vec![Event::Denied(text(&line["tool_name"]).into())],
         ("system", "api_retry") => {
             let (attempt, max) = (&line["attempt"], &line["max_retries"]);
@@ -90,7 +96,12 @@ fn parse(line: &Value) -> Option<Vec<Event>> {
                 true => Event::QuotaExhausted(quota["resetsAt"].as_f64()),
                 false => Event::QuotaAvailable,
             };
-            [status].into_iter().chain(weekly_usage(quota).map(Event::WeeklyUsage)).collect()
+            // Only a subscription has these events.
+            let payer = match quota["isUsingOverage"] == true {
+                true => Event::ExtraUsage(quota["resetsAt"].as_f64()),
+                false => Event::Payer(Payer::Subscription),
+            };
+            [status, payer].into_iter().chain(weekly_usage(quota).map(Event::WeeklyUsage)).collect()
         }
         // Gemini CLI has an event of the same type.
         ("result", _) if line.get("status").is_none() => result(line),
@@ -119,6 +130,7 @@ fn assistant(line: &Value, block: &Value) -> Option<Event> {
             | "cloud_credential_error",
         ) => Cause::Account,
         Some("billing_error") => Cause::Credit,
+        Some("model_not_found") => Cause::Permanent,
         Some(_) => cause(line, message),
     };
     Some(Event::Error(Failure::new(cause, message)))
@@ -162,7 +174,10 @@ fn result(line: &Value) -> Vec<Event> {
         Event::Finished(line["result"].as_str().map(str::to_owned))
     };
     let spent = of_models(&line["model_usage_since_last_result"]).map(Event::Spent);
-    let events = [Event::session(&line["session_id"]), total(line).map(Event::Total), spent];
+    let is_cloud = |model: &Value| !matches!(text(&model["provider"]), "" | "firstParty");
+    let mut models = line["modelUsage"].as_object().into_iter().flat_map(|all| all.values());
+    let cloud = models.any(is_cloud).then_some(Event::Payer(Payer::Cloud));
+    let events = [Event::session(&line["session_id"]), total(line).map(Event::Total), spent, cloud];
     let commands =
         items(&line["permission_denials"]).iter().map(|denial| &denial["tool_input"]["command"]);
     let commands =
@@ -179,8 +194,10 @@ fn total(line: &Value) -> Option<Cost> {
             sum(usage, &["cache_creation_input_tokens", "cache_read_input_tokens"]);
         Some(cost)
     };
-    let cost = of_models(&line["modelUsage"]).or_else(of_turn)?;
-    Some(Cost { usd: dollars(&line["total_cost_usd"]), ..cost })
+    let usd = dollars(&line["total_cost_usd"]);
+    let of_price = Cost { input_tokens: 0, output_tokens: 0, usd, is_of_session: false };
+    let cost = of_models(&line["modelUsage"]).or_else(of_turn).or(usd.map(|_| of_price))?;
+    Some(Cost { usd, ..cost })
 }
 
 fn of_models(models: &Value) -> Option<Cost> {
@@ -227,6 +244,8 @@ fn plain_error(line: &str) -> Option<Cause> {
         ("Invalid API key ·", Cause::Login),
         ("Credit balance is too low", Cause::Credit),
         ("Prompt is too long", Cause::Permanent),
+        ("issue with the selected model", Cause::Permanent),
+        ("model identifier is invalid", Cause::Permanent),
         ("andbox required but unavailable", Cause::Permanent),
         ("error: unknown option", Cause::Permanent),
         ("error: option '", Cause::Permanent),

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::event::{Cause, Event, Failure, cause_of, items, text, token_cost};
 use super::sandbox::Sandbox;
-use super::{Agent, Briefing, Provider, account, owned};
+use super::{Agent, Briefing, Provider, account, billing, owned};
 use crate::domain::agent_options::Access;
 use crate::domain::network::Network;
 
@@ -17,6 +17,7 @@ pub(super) static AGENT: Agent = Agent {
         endpoints: &["OPENAI_BASE_URL", "OPENAI_API_BASE", "CODEX_HOME"],
         others: &["OPENAI_*"],
     },
+    billing: billing::codex,
     child_variables: &[
         "CODEX_APPLY_PATCH_*",
         "CODEX_CI",
@@ -179,6 +180,10 @@ fn cause(message: &str) -> Option<Cause> {
         ("Quota exceeded. Check your plan", Cause::Credit),
         ("context window", Cause::Permanent),
         ("404 Not Found", Cause::Permanent),
+        ("exceeds the maximum length", Cause::Permanent),
+        ("model is not supported", Cause::Permanent),
+        ("model_not_found", Cause::Permanent),
+        ("unsupported_value", Cause::Permanent),
     ];
     account::problem(message).or_else(|| cause_of(message, PHRASES))
 }

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::domain::ending::Cost;
+use crate::domain::payer::Payer;
 use crate::domain::quota::WeeklyUsage;
 use crate::domain::words::shortened_to_bytes;
 
@@ -53,6 +54,10 @@ pub enum Event {
     Finished(Option<String>),
     /// How much of the account's weekly quota is used.
     WeeklyUsage(WeeklyUsage),
+    /// Who pays for the requests.
+    Payer(Payer),
+    /// The requests are paid extra usage, until this Unix time if it is known.
+    ExtraUsage(Option<f64>),
 }
 
 /// An error of an agent.

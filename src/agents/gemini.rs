@@ -4,13 +4,13 @@ use serde_json::Value;
 
 use super::event::{Cause, Event, Failure, cause_of, text, token_cost};
 use super::sandbox::Sandbox;
-use super::{Agent, Briefing, Provider, account, owned};
+use super::{Agent, Briefing, Provider, account, billing, owned};
 use crate::domain::agent_options::Access;
 
 pub(super) static AGENT: Agent = Agent {
     name: "gemini",
     title: "Gemini CLI",
-    login: "log in by running `gemini` or set GEMINI_API_KEY",
+    login: "set GEMINI_API_KEY, or log in to an organization's account by running `gemini`",
     provider: Provider {
         keys: &["GEMINI_API_KEY", "GOOGLE_API_KEY"],
         endpoints: &[
@@ -21,6 +21,7 @@ pub(super) static AGENT: Agent = Agent {
         ],
         others: &["GEMINI_MODEL"],
     },
+    billing: billing::gemini,
     child_variables: &["GEMINI_CLI", "GEMINI_CLI_IDE_*", "GEMINI_CLI_NO_RELAUNCH"],
     command: &["gemini", "--output-format", "stream-json", "--prompt={prompt}"],
     event_flags: &["--output-format", "stream-json"],
@@ -99,8 +100,12 @@ fn plain_error(line: &str) -> Option<Cause> {
         ("UNAUTHENTICATED", Cause::Login),
         ("must specify the GEMINI_API_KEY", Cause::Login),
         ("Please set an Auth method", Cause::Login),
+        ("no longer supported for Gemini Code Assist", Cause::Login),
         ("not running in a trusted directory", Cause::Permanent),
         ("Unknown argument", Cause::Permanent),
+        ("ModelNotFoundError", Cause::Permanent),
+        ("is not found for API version", Cause::Permanent),
+        ("exceeds the maximum number of tokens", Cause::Permanent),
     ];
     cause_of(line, PHRASES)
 }

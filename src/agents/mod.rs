@@ -3,6 +3,7 @@
 //! Each agent is one file that defines an [`Agent`], listed in [`AGENTS`]. Everything else works on its [`Event`]s.
 
 mod account;
+mod billing;
 mod claude;
 mod codex;
 mod command;
@@ -24,6 +25,8 @@ mod verdict;
 use regex_lite::Regex;
 use serde_json::Value;
 
+pub(crate) use account::AccountState;
+pub(crate) use billing::{Bill, codex_home};
 pub(crate) use claude::settings::may_share_proc;
 pub use command::Briefing;
 pub use command::MAX_PROMPT_ARGUMENT;
@@ -61,6 +64,8 @@ pub struct Agent {
     pub(crate) login: &'static str,
     /// The variables that select its account.
     pub(crate) provider: Provider,
+    /// Predicts who pays.
+    billing: fn(&billing::Start<'_>) -> Bill,
     /// The variables that it sets for the commands it runs. `*` ends a prefix.
     pub(crate) child_variables: &'static [&'static str],
 

@@ -1,4 +1,4 @@
-//! Reads the weekly usage from a session file of Codex, which does not print it.
+//! Reads the state of the account from a session file of Codex, which does not print it.
 
 use std::fs::{self, File};
 use std::io::{Read, Seek, SeekFrom};
@@ -7,6 +7,8 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use serde_json::Value;
 
+use super::account::AccountState;
+use crate::domain::payer::Payer;
 use crate::domain::quota::WeeklyUsage;
 
 /// How much of the file's end is searched.
@@ -14,20 +16,24 @@ const TAIL: u64 = 4 << 20;
 const WEEK_MINUTES: u64 = 7 * 24 * 60;
 
 /// The last reading that was written at or after `since`. A resumed session has older ones too. This blocks.
-pub(crate) fn weekly_usage(
-    codex_home: &Path,
-    session: &str,
-    since: Timestamp,
-) -> Option<WeeklyUsage> {
+pub(crate) fn account(codex_home: &Path, session: &str, since: Timestamp) -> Option<AccountState> {
     let path = find(&codex_home.join("sessions"), &format!("-{session}.jsonl"), 3)?;
     let (mut file, mut tail) = (File::open(path).ok()?, Vec::new());
     file.seek(SeekFrom::Start(file.metadata().ok()?.len().saturating_sub(TAIL))).ok()?;
     file.take(TAIL).read_to_end(&mut tail).ok()?;
     let tail = String::from_utf8_lossy(&tail);
-    tail.lines()
-        .rev()
-        .filter(|line| line.contains("\"used_percent\""))
-        .find_map(|line| reading(line, since))
+    let lines = tail.lines().rev().filter(|line| line.contains("\"rate_limits\""));
+    let mut readings = lines.filter_map(|line| reading(line, since));
+    let last = readings.next()?;
+    // A single response may lack the quota.
+    let found = [last].into_iter().chain(readings).find(|it| it.payer != Some(Payer::Key));
+    let start: Value = serde_json::from_str(tail.lines().next()?).unwrap_or_default();
+    let payer = match start["payload"]["model_provider"].as_str() {
+        Some("oss" | "ollama" | "lmstudio") => None,
+        Some("azure" | "amazon-bedrock") => Some(Payer::Cloud),
+        _ => last.payer,
+    };
+    Some(found.unwrap_or(AccountState { payer, ..last }))
 }
 
 /// Searches the directories `YEAR/MONTH/DAY`, newest first.
@@ -41,32 +47,72 @@ fn find(directory: &Path, suffix: &str, depth: u8) -> Option<PathBuf> {
     })
 }
 
-fn reading(line: &str, since: Timestamp) -> Option<WeeklyUsage> {
+/// Codex names no payer. But only a subscription has windows, and beyond a full one it needs credits.
+fn reading(line: &str, since: Timestamp) -> Option<AccountState> {
     let line: Value = serde_json::from_str(line).ok()?;
-    let limits = &line["payload"]["rate_limits"];
+    let limits = Some(&line["payload"]["rate_limits"]).filter(|limits| limits.is_object())?;
     let is_of_account = limits["limit_id"].as_str().is_none_or(|id| id == "codex");
     if !is_of_account || line["timestamp"].as_str()?.parse::<Timestamp>().ok()? < since {
         return None;
     }
+    let windows =
+        [&limits["secondary"], &limits["primary"]].into_iter().filter(|it| it.is_object());
     let is_week = |window: &&Value| {
         window["window_minutes"].as_u64().is_some_and(|minutes| minutes.abs_diff(WEEK_MINUTES) < 60)
     };
-    let week = [&limits["secondary"], &limits["primary"]].into_iter().find(is_week)?;
-    WeeklyUsage::new(week["used_percent"].as_f64()?, week["resets_at"].as_f64()?)
+    let week = windows.clone().find(is_week).and_then(|week| {
+        WeeklyUsage::new(week["used_percent"].as_f64()?, week["resets_at"].as_f64()?)
+    });
+    let full = windows.clone().filter(|window| window["used_percent"].as_f64() >= Some(100.0));
+    let exhausted_until = full.filter_map(|window| window["resets_at"].as_f64()).reduce(f64::max);
+    let (has_windows, has_credits) =
+        (windows.count() > 0, limits["credits"]["has_credits"] == true);
+    // A refused request has no windows either, and no tokens.
+    if !has_windows && !line["payload"]["info"].is_object() {
+        return None;
+    }
+    let payer = if has_credits && (exhausted_until.is_some() || !has_windows) {
+        Payer::ExtraUsage
+    } else if has_windows || limits["plan_type"].is_string() {
+        Payer::Subscription
+    } else {
+        Payer::Key
+    };
+    Some(AccountState { weekly_usage: week, payer: Some(payer), exhausted_until })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    const LINE: &str = r#"{"timestamp":"2026-12-30T22:00:51.233Z","payload":{"info":{},"rate_limits":{"limit_id":"codex",
+        "primary":{"used_percent":41.0,"window_minutes":10080,"resets_at":9},"credits":{"has_credits":true}}}}"#;
+
+    fn read(line: &str) -> AccountState {
+        reading(line, "2026-12-30T22:00:00Z".parse().unwrap()).unwrap_or_default()
+    }
+
     #[test]
     fn only_a_fresh_reading_of_the_accounts_weekly_quota_counts() {
-        let line = r#"{"timestamp":"2026-12-30T22:00:51.233Z","payload":{"rate_limits":{"limit_id":"codex",
-            "primary":{"used_percent":41.0,"window_minutes":10080,"resets_at":9}}}}"#;
-        let read = |line: &str| reading(line, "2026-12-30T22:00:00Z".parse().unwrap());
-        assert_eq!(read(line), WeeklyUsage::new(41.0, 9.0));
+        assert_eq!(read(LINE).weekly_usage, WeeklyUsage::new(41.0, 9.0));
         for (from, to) in [("T22", "T21"), ("10080", "300"), ("codex", "other"), ("41", "-1")] {
-            assert_eq!(read(&line.replace(from, to)), None, "{to}");
+            assert_eq!(read(&LINE.replace(from, to)).weekly_usage, None, "{to}");
+        }
+    }
+
+    #[test]
+    fn the_windows_and_the_credits_show_the_payer() {
+        let (full, bare) = (LINE.replace("41", "100"), LINE.replace("primary", "other"));
+        for (line, payer, exhausted_until) in [
+            (LINE, Some(Payer::Subscription), None),
+            (&full, Some(Payer::ExtraUsage), Some(9.0)),
+            (&full.replace("true", "false"), Some(Payer::Subscription), Some(9.0)),
+            (&bare, Some(Payer::ExtraUsage), None),
+            (&bare.replace("true", "false"), Some(Payer::Key), None),
+            (&bare.replace("{},", "null,"), None, None),
+        ] {
+            let state = read(line);
+            assert_eq!((state.payer, state.exhausted_until), (payer, exhausted_until), "{line}");
         }
     }
 }

@@ -5,13 +5,15 @@ use std::collections::{BTreeMap, VecDeque};
 use jiff::tz::TimeZone;
 
 use super::Agent;
+use super::account::AccountState;
 use super::event::{Cause, Event, Failure};
 use super::lines::{Lines, candidates, events};
 use super::reset::{JUST_OVER, UsageLimit, end_of_limit};
 use super::turn::Turn;
+use crate::domain::agent_options::AgentOptions;
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::ending::Cost;
-use crate::domain::quota::WeeklyUsage;
+use crate::domain::payer::Payer;
 use crate::domain::secret::masked;
 use crate::domain::words::shortened_to_bytes;
 
@@ -53,7 +55,8 @@ pub struct Summary {
     pub(crate) has_run_command: bool,
     failure: Option<Failure>,
     quota: Option<UsageLimit>,
-    pub(crate) weekly_usage: Option<WeeklyUsage>,
+    pub(crate) account: AccountState,
+    has_output: bool,
     has_ended: bool,
     tail: VecDeque<String>,
 }
@@ -113,6 +116,7 @@ impl Summary {
         ) {
             // The model is answering, so earlier errors did not end the attempt.
             (self.failure, self.quota, self.has_ended) = (None, None, false);
+            self.has_output = true;
         }
         match event {
             Event::Session(id) => {
@@ -143,7 +147,12 @@ impl Summary {
                 self.quota = Some(UsageLimit { until, what: format!("usage limit of {of}") });
             }
             Event::QuotaAvailable => self.quota = None,
-            Event::WeeklyUsage(usage) => self.weekly_usage = Some(usage),
+            Event::WeeklyUsage(usage) => self.account.weekly_usage = Some(usage),
+            Event::Payer(payer) => self.account.payer = self.account.payer.max(Some(payer)),
+            Event::ExtraUsage(until) => {
+                self.account.exhausted_until = until;
+                self.event(Event::Payer(Payer::ExtraUsage));
+            }
             Event::Total(cost) if self.totals.len() < MAX_SESSIONS => {
                 self.totals.insert(self.current_session.clone(), cost);
             }
@@ -219,6 +228,26 @@ impl Summary {
     /// Whether the agent has completed its turn.
     pub fn has_finished(&self) -> bool {
         self.has_ended && self.failure.is_none()
+    }
+
+    /// Whether the model has said or done anything in this attempt, as far as the output shows.
+    pub(crate) fn has_answered(&self) -> bool {
+        self.has_output || self.has_gap || self.spent.is_some_and(|spent| spent.output_tokens > 0)
+    }
+
+    /// The complaint of an agent that has exited before its session, if that names one of the task's own flags or its value.
+    pub(crate) fn refusal(&self, options: Option<&AgentOptions>) -> Option<String> {
+        let words = options.iter().flat_map(|it| &it.flags).flat_map(|flag| flag.split('='));
+        let is_part = |c: char| c.is_alphanumeric() || "-_/".contains(c);
+        let mut words = words.filter(|word| word.starts_with('-') || word.len() > 3);
+        let is_named = |word: &str| {
+            self.tail.iter().any(|line| {
+                line.match_indices(word).any(|(at, _)| {
+                    !line[..at].ends_with(is_part) && !line[at + word.len()..].starts_with(is_part)
+                })
+            })
+        };
+        (self.session.is_none() && words.any(is_named)).then(|| self.tail())
     }
 
     /// Whether the agent has reported that its turn failed.

@@ -103,7 +103,8 @@ impl Circumstances<'_> {
                 if summary.has_finished() { ", and the completion check failed" } else { "" };
             return failed(ReasonCode::NOT_RETRYABLE, &(Verdict::exhausted(budget) + also));
         }
-        let Some(Failure { cause, message }) = failure else {
+        let refusal = || Some(Failure::new(Cause::Permanent, &summary.refusal(options)?));
+        let Some(Failure { cause, message }) = failure.or_else(refusal) else {
             // Events and warnings do not explain a crash or a failed check.
             let detail = if exit_code < 0 { String::new() } else { summary.tail() };
             let has_events = summary.session().is_some();
@@ -121,8 +122,8 @@ impl Circumstances<'_> {
                     _ => "restore the account's access or switch to another account",
                 };
                 Verdict::AccountProblem(storable(&format!(
-                    "{}; {fix}, then {}",
-                    shortened_to_bytes(&message, 200),
+                    "{}; {fix}. A task probes the account after 5 minutes and then hourly; to continue at once {}",
+                    shortened_to_bytes(&message, 160),
                     self.reopening()
                 )))
             }

@@ -1,11 +1,14 @@
 //! Starts, inspects and stops the process of the background worker.
 
 use std::env;
+use std::ffi::OsStr;
 use std::fs;
 use std::io::Read;
+use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
 
+use leasehold::environment::Variables;
 use leasehold::process::libpq;
 use rustix::process::{Pid, Signal, kill_process};
 
@@ -71,9 +74,18 @@ pub(crate) fn options_of(worker: Pid) -> Result<Vec<String>, Failure> {
 
 /// A variable that a worker was started with, and its value.
 pub(crate) fn variable_of(worker: Pid, name: &str) -> Option<(&str, String)> {
-    let environment = fs::read(format!("/proc/{}/environ", worker.as_raw_nonzero())).ok()?;
-    let value = |entry: &str| Some(entry.strip_prefix(name)?.strip_prefix('=')?.to_owned());
-    Some((name, String::from_utf8_lossy(&environment).split('\0').find_map(value)?))
+    Some((name, variables_of(worker).get(OsStr::new(name))?.to_string_lossy().into_owned()))
+}
+
+/// Empty if they cannot be read.
+pub(crate) fn variables_of(worker: Pid) -> Variables {
+    let entries =
+        fs::read(format!("/proc/{}/environ", worker.as_raw_nonzero())).unwrap_or_default();
+    let variable = |entry: &[u8]| {
+        let mut parts = entry.splitn(2, |byte| *byte == b'=').map(OsStr::from_bytes);
+        Some((parts.next()?.into(), parts.next()?.into()))
+    };
+    entries.split(|byte| *byte == 0).filter_map(variable).collect()
 }
 
 /// Whether systemd has started this worker.

@@ -1,18 +1,20 @@
-//! Checks that a worker keeps working when its user leaves, for `start`, `service install` and `doctor`.
+//! Checks that a worker can be left alone, for `start`, `service install` and `doctor`.
 
 use std::fs;
 
 use clap::Command;
-use leasehold::internal::{Inhibitor, has_system_bus};
+use leasehold::agents::{AGENTS, Agent};
+use leasehold::internal::{Inhibitor, has_system_bus, overridden_login};
 use rustix::process::{Pid, getpid};
 
+use super::args::environment::caller;
 use super::args::worker::{REPOSITORIES, WorkerOptions};
-use super::control::{options_of, variable_of};
+use super::control::{options_of, variable_of, variables_of};
 use super::logind::{Logout, logout_of};
 use super::output::failure;
 
 /// What is fine, or else what is wrong and what to do.
-pub(crate) type Verdict = Result<String, (String, &'static str)>;
+pub(crate) type Verdict = Result<String, (String, String)>;
 
 pub(crate) const LOGOUT: &str = "logout";
 
@@ -28,7 +30,17 @@ pub(crate) fn checks(command: &Command, worker: Option<Pid>) -> Vec<(&'static st
         (LOGOUT, has_system_bus().then(|| logout(process))),
         ("ssh-agent", ssh_agent(&options, process)),
     ];
-    all.into_iter().filter_map(|(name, verdict)| Some((name, verdict?))).collect()
+    let bills = AGENTS.iter().map(|agent| ("billing", billing(agent, process)));
+    all.into_iter().chain(bills).filter_map(|(name, verdict)| Some((name, verdict?))).collect()
+}
+
+/// A task gets the variables of its submitter, and those of the worker that it lacks.
+fn billing(agent: &Agent, worker: Pid) -> Option<Verdict> {
+    let of_worker = || {
+        let (what, todo) = overridden_login(agent, &variables_of(worker))?;
+        Some((format!("in the worker, {what}"), todo))
+    };
+    overridden_login(agent, &caller()).or_else(of_worker).map(Err)
 }
 
 /// Prints the checks that have failed.
@@ -50,7 +62,7 @@ fn sleep(options: &WorkerOptions) -> Option<Verdict> {
                 "the machine may sleep while tasks are due, since logind refuses an inhibitor ({why})"
             ),
             "start the worker from a local login, or allow org.freedesktop.login1.inhibit-block-sleep in polkit; \
-             if the machine never sleeps, set keep_awake = false in [worker]",
+             if the machine never sleeps, set keep_awake = false in [worker]".into(),
         )),
     })
 }
@@ -60,11 +72,12 @@ fn logout(process: Pid) -> Verdict {
     let ends = |why| format!("logging out ends the worker and its tasks, since {why}");
     match logout_of(&groups.unwrap_or_default()) {
         None => Ok("the worker outlives a logout".into()),
-        Some(Logout::KillsSession) => {
-            Err((ends("logind has KillUserProcesses=yes"), "run `leasehold service install`"))
-        }
+        Some(Logout::KillsSession) => Err((
+            ends("logind has KillUserProcesses=yes"),
+            "run `leasehold service install`".into(),
+        )),
         Some(Logout::StopsManager) => {
-            Err((ends("lingering is off"), "run `loginctl enable-linger`"))
+            Err((ends("lingering is off"), "run `loginctl enable-linger`".into()))
         }
     }
 }
@@ -84,7 +97,7 @@ fn ssh_agent(options: &WorkerOptions, process: Pid) -> Option<Verdict> {
     (variable("SSH_CONNECTION").is_some() && !is_local && urls.iter().any(is_ssh)).then(|| {
         Err((
             "the worker has a forwarded SSH agent, so it may be unable to fetch its repositories after you log out".into(),
-            "give this machine its own key, and run `env -u SSH_AUTH_SOCK leasehold restart`",
+            "give this machine its own key, and run `env -u SSH_AUTH_SOCK leasehold restart`".into(),
         ))
     })
 }

@@ -2,6 +2,7 @@
 
 use std::ffi::OsStr;
 
+use super::quotas::set_use_reserve;
 use super::{NewTask, Queue};
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::redrive::{NewTry, RedriveRefusal};
@@ -59,6 +60,7 @@ pub(super) fn copy_of(
     if settings.options().resumes.is_some() {
         settings.set_resumed(None);
     }
+    set_use_reserve(settings, false);
     // A harmless value that was copied from a shell is only a fallback.
     let is_outdated = |(name, kept): &(&String, &String)| {
         let value = caller.and_then(|caller| caller.get(OsStr::new(name)));

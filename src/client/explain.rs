@@ -15,8 +15,8 @@ use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::{
-    Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain, full_workers, paused,
-    unprepared_hosts, with_quotas,
+    Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain_with_quotas,
+    full_workers, paused, unprepared_hosts,
 };
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
@@ -79,8 +79,8 @@ impl Queue {
             places: queued().filter_map(place).collect(),
             ..SeeCircumstances::default()
         };
-        let mut circumstances = self.read(query).await?;
-        let quotas = self.close_by_quotas(&mut circumstances.limits).await?;
+        let circumstances = self.read(query).await?;
+        let quotas = self.quotas_and_probes(&circumstances.limits).await?;
         let mut around = self.surroundings(&circumstances);
         let mut needs = queued().filter_map(|task| task.required_capabilities.as_ref());
         if needs.any(|needs| gpus::are_mentioned(&needs.0)) {
@@ -128,7 +128,7 @@ impl Queue {
             let full = with_slots.then(|| full_workers(&view, &around, slots_of)).flatten();
             let last_start = failed_start(task).filter(|_| hosts.is_empty());
             let others = [held_gpus(task), last_start, full].into_iter().flatten().chain(hosts);
-            let mut found = with_quotas(explain(&view, &around), &view, &around, &quotas);
+            let mut found = explain_with_quotas(&view, &around, &quotas, Some(&task.id));
             for ended in found.iter_mut().filter(|it| it.check == "ended" && task.needs_reply()) {
                 ended.what =
                     "its agent has asked for a reply; run `leasehold show` to read why".into();
@@ -199,8 +199,8 @@ impl Queue {
             keys: spec.concurrency_key.iter().cloned().collect(),
             ..SeeCircumstances::default()
         };
-        let mut circumstances = self.read(query).await?;
-        let quotas = self.close_by_quotas(&mut circumstances.limits).await?;
+        let circumstances = self.read(query).await?;
+        let quotas = self.quotas_and_probes(&circumstances.limits).await?;
         let mut around = self.surroundings(&circumstances);
         if settings.gpus.is_some() {
             around.gpus = self.gpus().await?;
@@ -215,7 +215,7 @@ impl Queue {
         view.key = spec.concurrency_key.map(|key| held(key, &circumstances));
         let queued_at = settings.when.place(around.now);
         view.ahead = self.read(count_ahead(queued_at)).await?;
-        Ok(WhatIf::New(with_quotas(explain(&view, &around), &view, &around, &quotas)))
+        Ok(WhatIf::New(explain_with_quotas(&view, &around, &quotas, None)))
     }
 
     pub(super) fn surroundings(&self, seen: &Circumstances) -> Surroundings {

@@ -3,6 +3,7 @@
 use super::Queue;
 use crate::domain::limit::{self, Limit, UNTIL_OPENED};
 use crate::domain::nearest::nearest;
+use crate::domain::standing::Standing;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{CloseLimit, RemoveLimit, SetLimit, list_limits, missing_limit};
 
@@ -14,7 +15,12 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn limits(&self) -> Result<Vec<(Limit, usize)>, Error> {
         let mut limits = self.read(list_limits()).await?;
-        self.close_by_quotas(&mut limits).await?;
+        let quotas = if limits.is_empty() { Vec::new() } else { self.quotas().await? };
+        for (limit, _) in &mut limits {
+            if let Some(quota) = quotas.iter().find(|quota| quota.name == limit.name) {
+                quota.close(limit, Standing::default());
+            }
+        }
         Ok(limits)
     }
 

@@ -2,6 +2,7 @@
 
 mod batch_overview;
 mod batches;
+pub(crate) mod billing;
 mod cancel;
 mod changes;
 mod concurrency;
@@ -34,7 +35,7 @@ mod overview;
 mod paths;
 mod pause;
 mod prune;
-mod quotas;
+pub(crate) mod quotas;
 mod reconnect;
 mod reply;
 mod report;
@@ -99,8 +100,8 @@ pub use crate::guardian::{GapCause, LogGap, LogStream};
 pub use crate::report::merged::SetAsideBranch;
 pub use crate::report::{
     BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, MergedBranch, Notice, NoticeSubject,
-    Report, ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask, RunningTask,
-    SetAsideGpu, TextStyle, Tone, WaitingTasks,
+    PayerCost, Report, ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask,
+    RunningTask, SetAsideGpu, TextStyle, Tone, WaitingTasks,
 };
 pub use crate::store::ops::{
     AttemptCost, Edited, EngineFacts, HeldBack, Paused, Resent, SchemaFacts, Verified,

@@ -1,12 +1,21 @@
 //! Setting and reading the quotas of limits.
 
+use std::collections::HashMap;
+
 use super::Queue;
 use crate::agents::Agent;
 use crate::domain::capability::{OURS, QUOTAS};
 use crate::domain::limit::{Limit, name_problem};
+use crate::domain::options::TaskOptions;
 use crate::domain::quota::{Quota, QuotaChange};
+use crate::domain::settings::TaskSettings;
 use crate::error::{Error, InvalidArgument};
-use crate::store::ops::{SetQuota, list_quotas};
+use crate::store::ops::{SetQuota, list_quotas, next_probes};
+
+/// Lets a task start although the reserve of a limit is reached, or takes that back.
+pub fn set_use_reserve(settings: &mut TaskSettings, use_reserve: bool) {
+    settings.set_options(&TaskOptions { use_reserve, ..settings.options() });
+}
 
 impl Queue {
     /// Lists the limits that have a bound or a known weekly usage, by name. Times are in Unix seconds.
@@ -17,18 +26,23 @@ impl Queue {
         self.read(list_quotas(self.shared.clock.now())).await
     }
 
-    /// Closes the limits that have reached a bound, and returns the quotas.
-    pub(super) async fn close_by_quotas(
+    /// Returns when one task next probes each account whose problem has closed its limit, by the name of that limit. Times are in
+    /// Unix seconds.
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read.
+    pub async fn next_probes(&self) -> Result<HashMap<String, f64>, Error> {
+        self.read(next_probes()).await
+    }
+
+    /// Reads only what these limits can have.
+    pub(super) async fn quotas_and_probes(
         &self,
-        limits: &mut [(Limit, usize)],
-    ) -> Result<Vec<Quota>, Error> {
+        limits: &[(Limit, usize)],
+    ) -> Result<(Vec<Quota>, HashMap<String, f64>), Error> {
         let quotas = if limits.is_empty() { Vec::new() } else { self.quotas().await? };
-        for (limit, _) in limits {
-            if let Some(quota) = quotas.iter().find(|quota| quota.name == limit.name) {
-                quota.close(limit);
-            }
-        }
-        Ok(quotas)
+        let has_probes = limits.iter().any(|(limit, _)| limit.is_closed_for_good());
+        Ok((quotas, if has_probes { self.next_probes().await? } else { HashMap::new() }))
     }
 
     /// Changes the reserve or the spending bound of a limit. A missing limit is created without a maximum. Also check

@@ -19,12 +19,12 @@ use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::domain::timestamp;
-use crate::domain::why::{Finding, HOST, Short};
+use crate::domain::why::{BILLING, Finding, HOST, Short};
 use crate::error::Error;
 use crate::report::phrases::command_of;
 use crate::report::{
-    BlockedTasks, ClosedLimit, KeptWorktree, MAX_ANSWER_CHARS, Report, ReportCost, ReportCounts,
-    ReportedBatch, ReportedBranch, ReportedTask, RunningTask, WaitingTasks, period,
+    BlockedTasks, ClosedLimit, KeptWorktree, MAX_ANSWER_CHARS, Report, ReportCounts, ReportedBatch,
+    ReportedBranch, ReportedTask, RunningTask, WaitingTasks, period,
 };
 use crate::store::Run;
 use crate::store::ops::{
@@ -40,8 +40,9 @@ const MAX_OTHERS: usize = 10;
 const MAX_BATCH_FAILURES: usize = 3;
 const MAX_COMMAND: usize = 500;
 /// The checks that waiting alone does not pass. Closed limits are reported apart.
-const OBSTACLES: [&str; 10] = [
+const OBSTACLES: [&str; 11] = [
     HOST,
+    BILLING,
     "worker",
     "adapter",
     "command",
@@ -154,7 +155,7 @@ impl Queue {
         report.set_aside_gpus = self.gpus_set_aside(since).await?;
         report.quotas = self.quotas().await?;
         report.missed_runs = self.missed_runs(since).await?;
-        report.cost = ReportCost::from(&self.read(spent_since(since, submitter.cloned())).await?);
+        report.set_costs(&self.read(spent_since(since, submitter.cloned())).await?);
         Ok(report.with_headline())
     }
 

@@ -9,7 +9,7 @@ mod turns;
 mod view;
 
 pub(crate) use hosts::missing_host;
-pub(crate) use limits::with_quotas;
+pub(crate) use limits::{BILLING, explain_with_quotas};
 pub use obstacles::UNPREPARED;
 pub(crate) use obstacles::unprepared_hosts;
 pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};

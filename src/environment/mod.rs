@@ -23,6 +23,7 @@ pub(crate) use snapshot::{directory, state_dir_beside};
 use crate::agents::{AGENTS, Provider};
 use crate::domain::fnv::fnv;
 use crate::domain::gpus::VISIBLE_DEVICES;
+use crate::domain::settings::TaskSettings;
 use crate::process::{Inherit, is_withheld};
 use names::{OF_LOADERS, TOOLCHAIN, is_of_calling_agent, is_saved, looks_secret, matches};
 use services::SERVICES;
@@ -255,6 +256,15 @@ pub(crate) fn beside(explicit: &BTreeMap<String, String>, worker: &Inherit) -> O
     let variables = explicit.iter().map(|(name, value)| (name.into(), value.into())).collect();
     Environment { variables, ..Environment::default() }.displace(&mut worker);
     Some(worker)
+}
+
+/// The variables that a task has on a worker with these, as far as they select an account. This reads a file.
+pub(crate) fn of_task(settings: &TaskSettings, worker: Variables) -> Variables {
+    let saved = settings.snapshot.as_ref().and_then(|path| Environment::load(path).ok());
+    let mut variables = saved.unwrap_or_default().over(worker, &settings.env);
+    let own = settings.shell.iter().chain(&settings.env);
+    variables.extend(own.map(|(name, value)| (name.into(), value.into())));
+    variables
 }
 
 /// The hash is short, since it only has to catch an accident.

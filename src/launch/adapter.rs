@@ -202,6 +202,17 @@ impl Adapters {
         self.formats.get(kind).copied().or_else(|| Agent::of_task(kind, args))
     }
 
+    /// The agent that is the program of a task. A wrapper around one may change its environment.
+    pub(crate) fn direct_agent(&self, kind: &str, args: &Map) -> Option<&'static Agent> {
+        match self.methods.get(kind) {
+            Some(RunMethod::Template(command)) => {
+                Agent::named(command.first()?.rsplit('/').next()?)
+            }
+            Some(_) => None,
+            None => Agent::of_task(kind, args),
+        }
+    }
+
     /// Whether `kind` runs an agent with a command that options can be added to.
     pub(crate) fn is_agent(&self, kind: &str) -> bool {
         matches!(self.methods.get(kind), Some(RunMethod::Template(_)))

@@ -11,6 +11,8 @@ mod tests;
 mod text;
 mod wording;
 
+use std::cmp::Reverse;
+
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -24,10 +26,12 @@ pub use text::{TextStyle, Tone};
 pub use wording::{Notice, NoticeSubject};
 
 use crate::domain::ending::rounded_usd;
+use crate::domain::erased::Sort;
 use crate::domain::missed::MissedRuns;
+use crate::domain::payer::Payer;
 use crate::domain::quota::Quota;
 use crate::domain::timestamp;
-use crate::store::ops::Spent;
+use crate::store::ops::{Spent, SpentBy};
 
 /// The problems and results of a period, and the unfinished tasks. Values that look secret are masked.
 ///
@@ -49,6 +53,8 @@ pub struct Report {
     pub counts: ReportCounts,
     /// The cost of all attempts that ended in the period, including those of retried and removed tasks.
     pub cost: ReportCost,
+    /// That cost by who pays it. Attempts without a known payer come last.
+    pub cost_by_payer: Vec<PayerCost>,
     /// Tasks that failed, timed out, expired, lost a dependency, completed with a warning, or cannot be merged. Questions and open branches stay after their period. Those that need a reply come first, then the oldest.
     pub attention: Vec<ReportedTask>,
     /// Waiting tasks that no worker can start.
@@ -120,7 +126,7 @@ pub struct ReportCost {
     pub input_tokens: i64,
     /// The tokens that were written.
     pub output_tokens: i64,
-    /// Whether this is a lower bound: an attempt was killed before it reported, or only some agents report a price.
+    /// Whether this is a lower bound: an attempt ended before it reported, or only some agents report a price.
     pub is_partial: bool,
 }
 
@@ -133,6 +139,16 @@ impl From<&Spent> for ReportCost {
             is_partial: spent.unreported > 0 || spent.usd.is_some() && spent.unpriced > 0,
         }
     }
+}
+
+/// The part of a report's cost that one payer has.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct PayerCost {
+    /// Absent if it is unknown.
+    pub payer: Option<Payer>,
+    /// The dollars of a subscription are notional.
+    pub cost: ReportCost,
 }
 
 /// Waiting tasks that cannot start until somebody acts.
@@ -232,6 +248,17 @@ pub struct WaitingTasks {
 }
 
 impl Report {
+    pub(crate) fn set_costs(&mut self, rows: &[SpentBy]) {
+        let mut total = Spent::default();
+        for SpentBy { payer, spent } in rows {
+            total.include(spent);
+            let payer = payer.as_deref().and_then(Payer::parse);
+            self.cost_by_payer.push(PayerCost { payer, cost: spent.into() });
+        }
+        self.cost_by_payer.sort_on(|part| Reverse(part.payer));
+        self.cost = ReportCost::from(&total);
+    }
+
     /// The report of a store that does not exist yet. Without `since`, it has the default period.
     pub fn empty(since: Option<f64>, now: f64) -> Report {
         let zone = TimeZone::system();
@@ -241,6 +268,7 @@ impl Report {
             until: now,
             counts: ReportCounts::default(),
             cost: ReportCost::default(),
+            cost_by_payer: Vec::new(),
             attention: Vec::new(),
             blocked: Vec::new(),
             closed_limits: Vec::new(),

@@ -122,3 +122,21 @@ fn a_cost_says_when_it_is_a_lower_bound() {
         assert_eq!(ReportCost::from(&spent).in_words().as_deref(), words);
     }
 }
+
+#[test]
+fn the_headline_separates_billed_from_notional_dollars() {
+    let spent = |payer: Option<&str>, usd, input_tokens, unreported| SpentBy {
+        payer: payer.map(Into::into),
+        spent: Spent { usd, input_tokens, unreported, ..Spent::default() },
+    };
+    let mut report = Report::empty(Some(0.0), 0.0);
+    report.set_costs(&[
+        spent(None, Some(0.3), 1, 0),
+        spent(Some("subscription"), Some(3.1), 1, 0),
+        spent(Some("key"), Some(1.2), 1, 1),
+        spent(Some("cloud"), None, 900, 0),
+    ]);
+    let words = "900 tokens billed by a cloud provider, at least $1.20 billed to an API key, $3.10 notional, $0.30 (payer unknown)";
+    assert!(report.clone().with_headline().headline.ends_with(words));
+    assert_eq!((report.cost.usd, report.cost.is_partial), (Some(4.6), true));
+}

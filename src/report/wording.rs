@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use super::batch::BatchSection;
 use super::phrases::{at_least, dollars, grouped};
 use super::{
-    CheckResult, ClosedLimit, KeptWorktree, Report, ReportCost, ReportedBranch, ReportedTask,
-    RunningTask, SetAsideBranch, WaitingTasks,
+    CheckResult, ClosedLimit, KeptWorktree, PayerCost, Report, ReportCost, ReportedBranch,
+    ReportedTask, RunningTask, SetAsideBranch, WaitingTasks,
 };
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::compat::stored_text::{has_reopening, spawn_error};
@@ -15,6 +15,7 @@ use crate::domain::isolation::Isolation;
 use crate::domain::merge::{MERGED_PREFIX, ResultState};
 use crate::domain::missed::MissedCause;
 use crate::domain::notation::{length_in_words, size_in_words};
+use crate::domain::payer::Payer;
 use crate::domain::timestamp;
 use crate::domain::words::{plural, short_id};
 
@@ -71,7 +72,7 @@ impl Report {
                 .filter(|(count, _)| *count > 0)
                 .map(|(count, words)| format!("{count} {words}")),
         );
-        let mut cost = self.cost.in_words().map(|cost| format!(" · {cost}")).unwrap_or_default();
+        let mut cost = self.cost_in_words().map(|cost| format!(" · {cost}")).unwrap_or_default();
         cost.extend(
             self.quotas.iter().map(|quota| format!(" · {}: {}", quota.name, quota.in_words())),
         );
@@ -79,6 +80,26 @@ impl Report {
             headline: format!("Since {}: {}{cost}", self.time(self.since), parts.join(", ")),
             ..self
         }
+    }
+
+    /// Such as `$1.20 billed to an API key, $3.10 notional`.
+    fn cost_in_words(&self) -> Option<String> {
+        if self.cost_by_payer.iter().all(|part| part.payer.is_none()) {
+            return self.cost.in_words();
+        }
+        let words = |PayerCost { payer, cost }: &PayerCost| {
+            let amount = cost.in_words()?;
+            Some(match payer {
+                Some(Payer::Subscription) if cost.usd.is_some() => format!("{amount} notional"),
+                Some(payer) if cost.input_tokens == 0 && cost.usd.is_none() => {
+                    format!("an unknown cost {}", payer.in_words())
+                }
+                Some(payer) => format!("{amount} {}", payer.in_words()),
+                None => format!("{amount} (payer unknown)"),
+            })
+        };
+        let parts = Vec::from_iter(self.cost_by_payer.iter().filter_map(words));
+        (!parts.is_empty()).then(|| parts.join(", "))
     }
 
     /// How many things need attention: ended tasks, reasons that block tasks, closed limits, GPUs, missed schedules and kept worktrees.
@@ -212,13 +233,17 @@ impl Report {
     /// The remarks below the lists.
     pub fn footnotes(&self) -> Vec<String> {
         let has_bound = self.quotas.iter().any(|quota| quota.is_bounded());
-        let bounds = "Running attempts can overshoot a limit's bounds, and a subscription's dollars are notional: see `leasehold limit list`.";
+        let bounds = "Running attempts can overshoot a limit's bounds: see `leasehold limit list`.";
+        let is_notional =
+            |part: &PayerCost| part.payer == Some(Payer::Subscription) && part.cost.usd.is_some();
+        let notional = "Notional dollars are not billed: a subscription covers them.";
         let set_aside = self.set_aside_branches.iter().map(|old| {
             let SetAsideBranch { repository, branch, reference } = old;
             format!("{branch} in {repository} no longer fitted its base, and has started afresh. The old one is {reference}.")
         });
         set_aside
             .chain(self.superseded_in_words())
+            .chain(self.cost_by_payer.iter().any(is_notional).then(|| notional.into()))
             .chain(has_bound.then(|| bounds.into()))
             .collect()
     }

@@ -1,6 +1,8 @@
 //! Warnings about clients' coding agents, and replies to them.
 
+use leasehold::agents::Agent;
 use leasehold::domain::redrive::NewTry;
+use leasehold::internal::billing_warning;
 use leasehold::store::Run;
 use leasehold::types::{Network, Words};
 use leasehold::{Draft, NewTask, Patch};
@@ -17,6 +19,11 @@ impl Web {
     /// Warns of a host without a worker, and of what would limit the agent or its check on this machine.
     pub(super) async fn warnings(&self, task: &NewTask) -> Vec<String> {
         let mut warnings = self.queue.host_warnings([&task.settings]).await.unwrap_or_default();
+        if let Some(owner) = &self.owner
+            && let Some(agent) = Agent::of_task(&task.app.action_kind, &task.app.args)
+        {
+            warnings.extend(billing_warning(&self.queue, agent, task, owner.variables()).await);
+        }
         let has_own_tree = self.owner.is_some() && task.settings.worktree.is_some();
         if task.settings.agent.is_none() && !has_own_tree {
             return warnings;

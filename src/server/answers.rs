@@ -3,6 +3,8 @@
 mod batch;
 
 use jiff::Timestamp;
+use std::collections::BTreeMap;
+
 use leasehold::client::{ReportCost, TaskDetail, TaskResult, TaskSummary};
 use leasehold::domain::event::EventId;
 use leasehold::domain::gpus::WorkerGpus;
@@ -17,7 +19,7 @@ use leasehold::store::{
     EndedAttempt, Event as StoredEvent, HistoryEntry, Run, Schedule as StoredSchedule,
 };
 use leasehold::types::AgentOutcome;
-use leasehold::types::Quota;
+use leasehold::types::{Payer, Quota};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Serialize, Serializer};
 
@@ -328,10 +330,12 @@ pub(crate) struct Attempt {
     pub input_tokens: Option<i64>,
     pub output_tokens: Option<i64>,
     pub cost_usd: Option<f64>,
+    /// Who pays for it, if that is known.
+    pub payer: Option<Payer>,
 }
 
-impl From<EndedAttempt> for Attempt {
-    fn from(ended: EndedAttempt) -> Attempt {
+impl Attempt {
+    pub(crate) fn of(ended: EndedAttempt, payers: &BTreeMap<i32, Payer>) -> Attempt {
         let cpu = ended.user_seconds.zip(ended.system_seconds).map(|(user, system)| user + system);
         Attempt {
             attempt: ended.attempt,
@@ -345,6 +349,7 @@ impl From<EndedAttempt> for Attempt {
             input_tokens: ended.input_tokens,
             output_tokens: ended.output_tokens,
             cost_usd: ended.cost_usd,
+            payer: payers.get(&ended.attempt).copied(),
         }
     }
 }

@@ -225,6 +225,8 @@ tables! {
         slots -> Nullable<Integer>,
         closed_until -> Nullable<Double>,
         reason -> Nullable<Text>,
+        probe_at -> Nullable<Double>,
+        probe_id -> Nullable<Text>,
     }
 
     leasehold_quotas (name) {
@@ -234,6 +236,8 @@ tables! {
         used_percent -> Nullable<Double>,
         resets_at -> Nullable<Double>,
         read_at -> Nullable<Double>,
+        billed_to -> Nullable<Text>,
+        billed_until -> Nullable<Double>,
     }
 
     leasehold_dependencies (task_id, after_id) {
@@ -295,6 +299,7 @@ tables! {
         check_output -> Nullable<Text>,
         is_cut_short -> Integer,
         subject -> Nullable<Text>,
+        payer -> Nullable<Text>,
     }
 
     leasehold_conversations (id) {
@@ -329,6 +334,7 @@ tables! {
         output_tokens -> Nullable<BigInt>,
         cost_usd -> Nullable<Double>,
         needs -> Nullable<Text>,
+        payer -> Nullable<Text>,
     }
 
     leasehold_worktrees (task_id) {

@@ -1,11 +1,14 @@
 //! The JSON fields that `show --json` and the HTTP API share: a task's definition, and the result of a coding agent.
 
+use std::collections::BTreeSet;
+
 use leasehold::AgentResult;
 use leasehold::client::{LinkedTask, TaskDetail};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::json::{Map, Value};
 use leasehold::domain::results::text_of;
 pub(crate) use leasehold::report::phrases::{at_least, dollars, grouped, tokens};
+use leasehold::types::Payer;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -82,8 +85,10 @@ pub(crate) struct Reported {
     pub output_tokens: Option<i64>,
     /// The cost of all attempts, if the agent reports a price.
     pub cost_usd: Option<f64>,
-    /// Whether an attempt was killed before it reported its cost, so that the numbers are a lower bound.
+    /// Whether an attempt ended before it reported its cost, so that the numbers are a lower bound.
     pub is_cost_partial: bool,
+    /// Who pays for its attempts, as far as that is known. Each is listed once.
+    pub payers: BTreeSet<Payer>,
 }
 
 impl From<AgentResult> for Reported {
@@ -96,6 +101,7 @@ impl From<AgentResult> for Reported {
             output_tokens: result.cost.map(|cost| cost.output_tokens),
             cost_usd: result.cost.and_then(|cost| cost.usd),
             is_cost_partial: result.is_cost_partial,
+            payers: result.payers.into_values().collect(),
         }
     }
 }
@@ -111,6 +117,8 @@ impl Reported {
         let tokens = tokens(input, output);
         let cost =
             self.cost_usd.map_or(tokens.clone(), |usd| format!("{} ({tokens})", dollars(usd)));
-        Some(at_least(self.is_cost_partial, cost))
+        let partly = if self.payers.len() > 1 { ", partly " } else { ", " };
+        let payers = self.payers.iter().flat_map(|payer| [partly, payer.in_words()]);
+        Some(at_least(self.is_cost_partial, cost) + &String::from_iter(payers))
     }
 }

@@ -1,5 +1,6 @@
 //! Retries, resumes, budgets and account problems.
 
+use leasehold::clock::{Clock, SystemClock};
 use serde_json::{Value, json};
 use testkit::bench::{Worker, on_engines, on_sqlite};
 use testkit::replay::{call, plan, program};
@@ -11,7 +12,7 @@ const KILLED: &str = "work head -n 2; kill -9 $$";
 #[test]
 fn only_failures_that_may_pass_are_retried_and_the_reason_is_the_agents() {
     for (name, scenario, attempts, reason) in [
-        ("codex", "overload", 5, "Selected model is at capacity"),
+        ("codex", "work sed 's/turn.completed/turn.failed/'; exit 1", 5, "the turn failed"),
         ("codex", "context cat; exit 0", 1, "Codex ran out of room"),
         ("claude", "max-budget", 1, "Reached maximum budget"),
         ("claude", "session-lost", 5, "No conversation found"),
@@ -151,37 +152,81 @@ fn heartbeats_do_not_reset_the_idle_timeout() {
 }
 
 #[test]
-fn the_same_unknown_error_from_three_tasks_in_a_row_closes_the_limit() {
-    const ODD: &str = "overload sed \"s/Selected model/Odd, request req_$$a/\"";
+fn an_unanswered_attempt_is_no_failure_unless_the_submitter_has_chosen_so() {
+    const BROKEN: &str = "work echo 'Error: Cannot find module' >&2; exit 1";
+    const REFUSED: &str = "work echo \"--agent 'nope' not found\" >&2; exit 1";
+    for (name, scenario, options, status, attempts) in [
+        ("codex", "overload", &[][..], "completed", 8),
+        ("claude", "500", &["--final", "2"], "completed", 8),
+        ("claude", BROKEN, &["--", "--agent", "nope"], "completed", 8),
+        ("claude", REFUSED, &["--", "--agent", "nope"], "failed", 1),
+        ("codex", "overload", &["--max-failures", "5"], "failed", 5),
+        ("codex", "overload", &["--final", "1"], "failed", 1),
+    ] {
+        on_sqlite(|bench| {
+            plan(bench, &[scenario; 7]);
+            let id = agent(bench, name, options);
+            work(bench, &[]);
+            let task = bench.run(&id);
+            assert_eq!((&*task.status, task.lease_attempts), (status, attempts), "{options:?}");
+        });
+    }
+}
+
+#[test]
+fn an_outage_keeps_the_output_of_a_failed_check_and_ends_after_twelve_hours() {
     on_engines(|bench| {
-        // A success ends a streak, and so does another error.
-        plan(bench, &[ODD, ODD, "work", ODD, "500", ODD, ODD, ODD]);
-        run(
-            bench,
-            &[
-                "agent",
-                "codex",
-                "-n",
-                "t",
-                "--max-failures",
-                "1",
-                "--max-parallel",
-                "1",
-                "--each",
-                "n=1..9",
-                "{n}",
-            ],
-        );
-        let words = ["worker", "--allow-command", "codex", "-j", "1"];
-        let _worker = Worker::start(program(bench, &words), bench.log_file());
-        let [parked, last] =
-            ["t.8", "t.9"].map(|name| show(bench, name)["id"].as_str().unwrap().to_owned());
-        bench.until_status(&parked, "retry_wait");
-        assert_has(run(bench, &["why", &last]), "3 tasks in a row got the same error: Odd");
-        assert_eq!(show(bench, "t")["counts"]["failed"], 6);
-        run(bench, &["limit", "open", "codex"]);
-        bench.until_status(&parked, "completed");
-        bench.until_status(&last, "completed");
+        plan(bench, &[&["work"], &["overload"; 9][..]].concat());
+        let id = run(bench, &["agent", "claude", "hi", "--check", "echo two tests fail; false"]);
+        let attempt_after = |hours: u32| {
+            let (mut raw, earlier) = (bench.place.raw(), hours * 3600);
+            raw.run(&format!("UPDATE status_transitions SET created_at = created_at - {earlier}"));
+            raw.run("UPDATE leasehold_tasks SET wake_at = 0 WHERE wake_at IS NOT NULL");
+            let words = ["worker", "--allow-command", "claude,sh", "--once"];
+            Worker::start(program(bench, &words), bench.log_file()).leaves_with(0);
+            bench.run(&id).status
+        };
+        assert_eq!([0, 0, 3, 3, 3, 2].map(attempt_after), ["retry_wait"; 6]);
+        assert_has(call(bench, 6), "two tests fail");
+        assert_has(run(bench, &["why", &id]), "the model has not answered: API Error");
+        assert_eq!(attempt_after(1), "failed");
+        assert_has(bench.run(&id).error_detail.unwrap(), "not answered for 12 hours: API Error");
+        bench.assert_consistent();
+    });
+}
+
+#[test]
+fn one_task_probes_a_closed_account_unless_the_user_has_closed_it() {
+    on_engines(|bench| {
+        plan(bench, &["401", "401"]);
+        let tasks = [(); 2].map(|()| agent(bench, "claude", &[]));
+        let attempts = || tasks.each_ref().map(|id| bench.run(id).lease_attempts);
+        let minutes = || {
+            let limits: Value =
+                serde_json::from_str(&run(bench, &["limit", "list", "--json"])).unwrap();
+            limits[0]["probe_at"].as_f64().map(|at| ((at - SystemClock.now()) / 60.0).ceil())
+        };
+        let probe = || {
+            let due = "UPDATE leasehold_limits SET probe_at = 1 WHERE probe_at IS NOT NULL";
+            bench.place.raw().run(due);
+            work(bench, &[]);
+        };
+        work(bench, &[]);
+        assert!(attempts() == [1, 0] && (Some(1.0)..=Some(5.0)).contains(&minutes()));
+        assert_has(run(bench, &["why", &tasks[1]]), "The next probe is");
+        probe();
+        assert!(attempts() == [2, 0] && (Some(55.0)..=Some(60.0)).contains(&minutes()));
+        probe();
+        assert_eq!((attempts(), minutes()), ([3, 1], None));
+        assert_eq!(bench.run(&tasks[1]).status, "completed");
+
+        plan(bench, &["401"; 5]);
+        let id = agent(bench, "claude", &[]);
+        work(bench, &[]);
+        run(bench, &["limit", "close", "claude"]);
+        probe();
+        assert_eq!((bench.run(&id).lease_attempts, minutes()), (1, None));
+        bench.assert_consistent();
     });
 }
 

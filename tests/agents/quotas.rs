@@ -1,15 +1,19 @@
-//! The reserve and the spending bound of a limit.
+//! The reserve and the spending bound of a limit, and who pays.
 
 use std::fs;
 
 use leasehold::clock::{Clock, SystemClock};
+use leasehold::domain::limit::UNTIL_OPENED;
 use leasehold::store::ops::{self, ClaimOutcome};
 use serde_json::{Value, json};
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
 use testkit::replay::{plan, program};
 
-use crate::agents::support::{agent, assert_has, exits, refusal, run, work};
+use crate::agents::support::{agent, assert_has, exits, refusal, run, show, work};
 use crate::store::kit;
+
+/// The recordings were made with a key.
+const LOGIN: &str = "sed s/ANTHROPIC_API_KEY/none/";
 
 fn limit(bench: &Bench) -> Value {
     serde_json::from_str::<Value>(&run(bench, &["limit", "list", "--json"])).unwrap()[0].take()
@@ -66,7 +70,8 @@ fn a_running_task_reports_the_usage_and_its_end_keeps_a_newer_reading() {
             fs::write(bench.file(file), format!("{event}\n")).unwrap();
         };
         let gate = |file| format!("until test -s {file}; do sleep 0.05; done; cat {file}");
-        plan(bench, &[&format!("work cat; {}; {}", gate("low"), gate("end")), "work cat - high"]);
+        let first = format!("work {LOGIN}; {}; {}", gate("low"), gate("end"));
+        plan(bench, &[&first, &format!("work {LOGIN} - high")]);
         report("high", 0.85);
         run(bench, &["limit", "set", "claude", "2", "--reserve", "20%"]);
         let [long, short, held] = [(); 3].map(|()| agent(bench, "claude", &[]));
@@ -94,6 +99,100 @@ fn a_running_task_reports_the_usage_and_its_end_keeps_a_newer_reading() {
         run(bench, &["limit", "set", "claude", "--reserve", "none"]);
         worker.leaves_with(0);
         assert_eq!(bench.run(&held).status, "completed");
+    });
+}
+
+#[test]
+fn a_key_that_wins_over_the_login_is_named_and_holds_only_its_own_tasks() {
+    on_engines(|bench| {
+        plan(bench, &[&*format!("work {LOGIN}"); 3]);
+        fs::create_dir(bench.file(".claude")).unwrap();
+        fs::write(bench.file(".claude/.credentials.json"), r#"{"claudeAiOauth":{}}"#).unwrap();
+        let submit = |name| {
+            let words = ["agent", "claude", "-n", name, "hi", "--env", "ANTHROPIC_API_KEY=dummy"];
+            let home = format!("--env=HOME={}", bench.file("").display());
+            exits(0, program(bench, &words).arg(home)).1
+        };
+        assert_has(submit("a"), "billed to an API key (ANTHROPIC_API_KEY) instead of using your");
+        let doctor =
+            program(bench, &["doctor"]).env("ANTHROPIC_API_KEY", "dummy").output().unwrap();
+        assert_has(String::from_utf8(doctor.stdout).unwrap(), "with `--env ANTHROPIC_API_KEY=`");
+        run(bench, &["limit", "set", "claude", "3", "--reserve", "20%"]);
+        assert_has(submit("b"), "the task will wait");
+        let free = agent(bench, "claude", &[]);
+        work(bench, &[]);
+        assert!(bench.run(&free).status == "completed" && !bench.file("call.2").exists());
+        for words in [&["why", "a"][..], &["history", "b"]] {
+            assert_has(run(bench, words), "`leasehold edit TASK --env ANTHROPIC_API_KEY=`");
+        }
+
+        run(bench, &["edit", "a", "--env", "ANTHROPIC_API_KEY="]);
+        work(bench, &[]);
+        assert_eq!(show(bench, "a")["payers"], json!(["subscription"]));
+        assert_eq!(show(bench, "b")["status"], "queued");
+        run(bench, &["limit", "set", "claude", "--spend", "9"]);
+        work(bench, &[]);
+        assert_eq!(show(bench, "b")["payers"], json!(["key"]));
+        assert_has(run(bench, &["report"]), "$0.018 billed to an API key");
+        bench.assert_consistent();
+    });
+}
+
+#[test]
+fn a_bill_that_only_an_attempt_shows_holds_the_limit() {
+    let resets_at = SystemClock.now().round() + 9000.0;
+    let info = json!({"status": "rejected", "isUsingOverage": true, "resetsAt": resets_at});
+    let event = json!({"type": "rate_limit_event", "rate_limit_info": info});
+    let extra = format!("work echo '{event}'; {LOGIN}");
+    for (scenario, words, until) in [
+        ("work", "billed to an API key", UNTIL_OPENED),
+        (&extra, "billed as extra usage", resets_at),
+    ] {
+        on_engines(|bench| {
+            plan(bench, &[scenario]);
+            run(bench, &["limit", "set", "claude", "3", "--reserve", "20%"]);
+            let [_, held] = [(); 2].map(|()| agent(bench, "claude", &[]));
+            let once = ["worker", "--allow-command", "claude", "--once"];
+            Worker::start(program(bench, &once), bench.log_file()).leaves_with(0);
+            assert_has(run(bench, &["why", &held]), words);
+            assert_eq!(limit(bench)["closed_until"], until);
+            assert_eq!(race(bench, resets_at - 1.0), 0);
+            run(bench, &["clean"]);
+            assert_has(run(bench, &["report"]), &format!("$0.018 {words}"));
+            run(bench, &["limit", "open", "claude"]);
+            assert_eq!(limit(bench)["closed_until"].is_null(), until == UNTIL_OPENED);
+            run(bench, &["limit", "set", "claude", "--spend", "9"]);
+            assert_eq!(limit(bench)["closed_until"], Value::Null);
+        });
+    }
+}
+
+#[test]
+fn only_the_task_that_the_user_names_uses_the_reserve() {
+    on_engines(|bench| {
+        plan(bench, &[&*format!("work {LOGIN}"); 3]);
+        let first = agent(bench, "claude", &[]);
+        work(bench, &[]);
+        run(bench, &["limit", "set", "claude", "3", "--reserve", "20%"]);
+        bench.place.raw().run("UPDATE leasehold_quotas SET used_percent = 90, resets_at = 9e9");
+        let once = || {
+            let words = ["worker", "--allow-command", "claude", "--once"];
+            Worker::start(program(bench, &words), bench.log_file()).leaves_with(0);
+        };
+        let other = agent(bench, "claude", &["--needs", "leasehold:option:use_reserve"]);
+        let passing = run(bench, &["reply", &first, "more", "--use-reserve"]);
+        once();
+        assert_eq!([&other, &passing].map(|id| bench.run(id).status), ["queued", "completed"]);
+
+        let (next, said) = exits(0, &mut program(bench, &["reply", &passing, "more"]));
+        assert_has(said, &format!("`leasehold edit {next} --use-reserve`"));
+        let edit = ["edit", &next, "--use-reserve"];
+        exits(1, program(bench, &edit).env("LEASEHOLD_TASK_ID", &first));
+        run(bench, &edit);
+        once();
+        let retry = run(bench, &["retry", &next]);
+        once();
+        assert_eq!([&next, &retry].map(|id| bench.run(id).status), ["completed", "queued"]);
     });
 }
 

@@ -140,7 +140,9 @@ fn a_store_of_the_previous_format_is_read_without_a_migration() {
     on_engines(|bench| {
         run(bench, &["submit", "claude", "--name", "old", "--arg", "prompt=hi"]);
         work(bench, &[]);
-        for migration in ["2027-01-01-000023_work", "2026-12-25-000007_agents"] {
+        for migration in
+            ["2027-01-02-000024_accounts", "2027-01-01-000023_work", "2026-12-25-000007_agents"]
+        {
             let down = format!(
                 "{}/migrations/{}/{migration}/down.sql",
                 env!("CARGO_MANIFEST_DIR"),

@@ -3,7 +3,7 @@
 import json
 import os
 
-from real import MOCK, RepositoryTest, run
+from real import MOCK, RepositoryTest, requests, run, show
 
 
 class QuotaTest(RepositoryTest):
@@ -25,4 +25,15 @@ class QuotaTest(RepositoryTest):
             run("wait", f"{agent}-first")
             self.assertIn("85% of the week used, and 20% is reserved", run("why", f"{agent}-second"))
         headline = json.loads(run("report", "--json"))["headline"]
-        self.assertRegex(headline, "2 waiting .* claude: 85% of the week used · codex: 85% of the week used$")
+        self.assertRegex(headline, "2 waiting .* notional · claude: 85% of the week used · codex: 85% of the week used$")
+
+    def test_a_key_is_billed_at_most_once_under_a_reserve(self):
+        for agent in "claude", "codex":
+            run("limit", "set", agent, "3", "--reserve", "20%")
+            run("agent", agent, "--name", agent, "--each", "n=1..3", "script: say {n}")
+        run("worker", "--until-empty", "-j", "4")
+        # Only its first attempt shows that a provider in the configuration of Codex takes a key.
+        self.assertEqual([request["key"] for request in requests()], ["Bearer dummy-openai"])
+        self.assertEqual(show("codex.1")["payers"], ["key"])
+        for task in "claude.1", "codex.2":
+            self.assertIn("billed to an API key", run("why", task))

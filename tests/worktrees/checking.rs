@@ -222,9 +222,17 @@ fn a_shutdown_during_the_check_does_not_run_the_agent_again() {
         );
         repo.queue_agent("done", &["--merge", "--budget", "0.01", "--check", &messy], script);
         stop_in_check("done");
+        // The check costs nothing, so no bound holds it.
+        repo.run(&["limit", "set", "claude", "--reserve", "20%"]);
+        repo.bench
+            .place
+            .raw()
+            .run("UPDATE leasehold_quotas SET used_percent = 90, resets_at = 9e9");
+        assert_has(repo.run(&["limit", "list"]), "closed until");
         stop_in_check("done");
         repo.open("done");
         repo.work();
+        repo.run(&["limit", "set", "claude", "--reserve", "none"]);
         assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A x", 1));
         assert_eq!(repo.show("done")["answer"], "It is done.");
         assert!(!repo.reported().contains("flaky"));

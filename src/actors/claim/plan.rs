@@ -11,7 +11,7 @@ use super::Pass;
 use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer, PAGE_ROWS, in_queue_order};
 use crate::domain::erased::Sort;
 use crate::domain::gpus::{self, EXCLUSIVE};
-use crate::domain::limit::{self, Limit};
+use crate::domain::limit;
 use crate::domain::paths;
 use crate::domain::pause::Pauses;
 use crate::domain::ready::{ReadyClass, may_claim};
@@ -19,7 +19,7 @@ use crate::domain::run::QueuedTask;
 use crate::domain::task::WORKFLOW;
 use crate::store::StoreError;
 use crate::store::ops::{
-    Conditions, awaited_tasks, busy_among, find_args, queue_head, ready_classes, ready_tasks,
+    Conditions, Room, awaited_tasks, busy_among, find_args, queue_head, ready_classes, ready_tasks,
 };
 
 /// The maximum number of classes that one pass reads. The next pass continues where it stopped.
@@ -72,22 +72,17 @@ impl Pass {
         let services = &self.state.services;
         let (busy, limits) = services
             .reader
-            .read(busy_among(services.machine.clone(), names, Some(services.clock.now())))
+            .read(busy_among(services.machine.clone(), names, services.clock.now()))
             .await?;
         Ok((busy, self.room(limits)))
     }
 
-    fn room(&mut self, limits: Vec<(Limit, usize)>) -> HashMap<String, usize> {
-        let now = self.state.services.clock.now();
-        let room = limits.into_iter().map(|(limit, used)| (limit.room(used, now), limit.name));
-        let room: HashMap<String, usize> = room.map(|(room, name)| (name, room)).collect();
-        let full: HashSet<String> =
-            room.iter().filter(|(_, room)| **room == 0).map(|(name, _)| name.clone()).collect();
+    fn room(&mut self, Room { free, full }: Room) -> HashMap<String, usize> {
         if !full.is_empty() {
             let offer = Offer::clone(&self.offer);
             self.offer = Rc::new(Offer { full_limits: Some(full), ..offer });
         }
-        room
+        free
     }
 
     /// Returns the tasks that can be claimed, oldest first. Only classes are read in which this worker can claim something.
@@ -206,7 +201,7 @@ impl Pass {
         let names = queued.iter().flat_map(QueuedTask::limits).map(str::to_owned).collect();
         let (busy, limits) = services
             .reader
-            .read(busy_among(services.machine.clone(), Some(names), Some(services.clock.now())))
+            .read(busy_among(services.machine.clone(), Some(names), services.clock.now()))
             .await?;
         let room = self.room(limits);
         self.check_paths(queued.iter().map(|task| (0.0, task.required_capabilities.clone()))).await;

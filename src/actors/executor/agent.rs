@@ -15,13 +15,16 @@ use crate::domain::batch::is_batch_limit;
 use crate::domain::capability::host_of_worker;
 use crate::domain::compat::stored_text;
 use crate::domain::ending::{Cost, Ending, rounded_usd, storable};
+use crate::domain::grounds::Grounds;
 use crate::domain::json::{self, Value};
 use crate::domain::kinds::COMMAND;
 use crate::domain::limit::used;
 use crate::domain::merge::REPAIR_LIMIT;
+use crate::domain::payer::Payer;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, ClaimedTask};
 use crate::domain::settings::TaskSettings;
+use crate::domain::standing::Standing;
 use crate::domain::status::Status;
 use crate::execution::LaunchFailure;
 use crate::guardian::TaskDir;
@@ -71,6 +74,10 @@ pub(super) async fn brief(
     if briefing.unchecked.is_some() {
         return Ok(briefing);
     }
+    if Standing::of(task.required_capabilities.as_deref().unwrap_or_default()).is_check_only {
+        // It has passed the bounds of its limits as an attempt that costs nothing.
+        return Err(LaunchFailure::NotHere("its agent has to run again".into()));
+    }
     let earlier = services.read(|| agent_result(task.id.clone())).await;
     if let Some(budget) = &mut briefing.options.budget {
         let left = rounded_usd(*budget - usd(earlier.cost));
@@ -104,12 +111,17 @@ fn ends_attempt(entry: &HistoryEntry) -> bool {
     entry.previous_status.as_deref() == Some(Status::Running.as_str())
 }
 
+pub(super) fn is_of_outage(entry: &HistoryEntry) -> bool {
+    let grounds = entry.evidence_refs.as_ref().and_then(|it| Grounds::of_evidence(&it.0));
+    grounds.is_some_and(|grounds| grounds.outage.is_some())
+}
+
 /// Why an attempt ended and whether it missed its contract, unless it never got to the work.
 fn retry_reason(entry: &HistoryEntry) -> Option<(String, bool)> {
     let is_idle = [ReasonCode::START_FAILED, ReasonCode::SESSION_LOST]
         .map(ReasonCode::as_str)
         .contains(&&*entry.reason_code);
-    if is_idle || !ends_attempt(entry) {
+    if is_idle || is_of_outage(entry) || !ends_attempt(entry) {
         return None;
     }
     if entry.reason_code == ReasonCode::ACCOUNT.as_str() {
@@ -144,6 +156,7 @@ pub(super) struct Ended<'a> {
     pub has_resumed: bool,
     /// The agent that has failed inside `li`. A step of a flow may use another one than its task.
     pub behind_li: Option<&'static Agent>,
+    pub payer: Option<Payer>,
 }
 
 impl Ended<'_> {
@@ -179,10 +192,16 @@ impl Ended<'_> {
             subject: subject.flatten().as_deref().map(storable),
             denied: JsonText(json::dumps(&summary.denied())),
             check_output: has_failed_check.then(|| storable(&summary.tail())),
-            is_cut_short: summary.is_cut_short().into(),
+            is_cut_short: match summary.is_cut_short() {
+                // A failed turn of Codex reports nothing, but the next one has the total of the session.
+                false if summary.has_failed() && summary.has_answered() && cost.is_none() => {
+                    AgentRun::UNTIL_NEXT_REPORT
+                }
+                is_cut_short => is_cut_short.into(),
+            },
+            payer: self.payer.map(|payer| payer.as_str().into()),
         };
-        let working = summary.has_finished().then(|| self.limits());
-        let mut report = AgentReport { run, conversation, closes: None, working };
+        let mut report = AgentReport { run, conversation, closes: None };
         let Outcome::Ended(ending) = outcome else { return report };
         let (earlier, limits) =
             (services.read(|| agent_result(attempt.task_id.clone())).await, self.limits());

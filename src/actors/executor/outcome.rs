@@ -337,6 +337,7 @@ pub(crate) fn outcome_of(services: &Services, result: &Result<TaskEnd, LaunchFai
             | LaunchFailure::NotHere(what)
             | LaunchFailure::Unprepared(what),
         ) => start_failed(what),
+        Err(LaunchFailure::Billed(why)) => Outcome::Requeued(Reason::new(ReasonCode::ACCOUNT, why)),
         Err(LaunchFailure::Final(why)) => failed(ReasonCode::NOT_RETRYABLE, why),
         Err(LaunchFailure::GuardianLost) => Outcome::Lost { loss: Loss::Guardian, max },
         Err(LaunchFailure::Unkillable(pids)) => unkillable(pids),

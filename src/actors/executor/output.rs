@@ -6,14 +6,15 @@ use std::time::UNIX_EPOCH;
 use jiff::tz::TimeZone;
 use tracing::{info, warn};
 
-use super::agent::Ended;
-use super::host;
+use super::agent::{Ended, is_of_outage};
 use super::usage::Meter;
+use super::{bounds, host, outage};
 use crate::actors::services::Services;
-use crate::agents::{Agent, Cause, Summary, UsageLimit, end_of_limit, li};
+use crate::agents::{AccountState, Agent, Cause, Summary, UsageLimit, end_of_limit, li};
 use crate::config::host_name;
+use crate::domain::capability::CHECK_ONLY;
 use crate::domain::cause::EarlierCause;
-use crate::domain::ending::{EndedBy, Usage, storable};
+use crate::domain::ending::{EndedBy, Usage};
 use crate::domain::json;
 use crate::domain::kinds::need_li;
 use crate::domain::limit::LONGEST_PAUSE;
@@ -26,8 +27,8 @@ use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
 use crate::store::ops::{
-    AgentReport, AgentRun, AttemptEnd, CountProviderError, KeepHome, Outcome, agent_result,
-    find_settings, find_task, task_history,
+    AgentReport, AgentRun, AttemptEnd, KeepHome, Outcome, agent_result, find_settings, find_task,
+    task_history,
 };
 use crate::store::{Lane, StoredOutput};
 
@@ -63,6 +64,7 @@ pub(super) async fn look(
     end: &mut Option<AttemptEnd>,
 ) -> (Outcome, Option<AgentReport>) {
     if end.is_none() && !matches!(outcome, Outcome::Lost { .. }) {
+        Box::pin(outage::mark_unstarted(services, &attempt.task_id, &mut outcome)).await;
         return (outcome, None);
     }
     let mut seen = match is_silent {
@@ -121,10 +123,11 @@ pub(super) async fn look(
         seen.output = ending.error_detail.clone().unwrap_or_default();
         seen.summary = Summary::of(seen.agent, &seen.output, "");
     }
+    let mut account = AccountState::default();
     if seen.is_of_agent() {
-        Meter::new(attempt, &task, settings.clone())
-            .record(services, seen.summary.weekly_usage)
-            .await;
+        let has_succeeded = matches!(outcome, Outcome::Ended(_)) && !has_failed;
+        let meter = Meter::new(services, attempt, &task, settings.clone());
+        account = Box::pin(meter.finish(services, &seen.summary, has_succeeded)).await;
     }
     let can_resume = adapters.can_go_on(&task.action_kind) || settings.retry_command.is_some();
     let ended = Ended {
@@ -135,6 +138,7 @@ pub(super) async fn look(
         summary: &seen.summary,
         has_resumed: can_resume && seen.has_resumed,
         behind_li: seen.li.as_ref().and_then(|li| Agent::named(li.agent.as_deref()?)),
+        payer: account.payer,
     };
     let now = services.clock.now();
     let mut is_for_others = false;
@@ -145,7 +149,7 @@ pub(super) async fn look(
         is_for_others = requeued.is_some();
         outcome = match requeued {
             Some(requeued) => requeued,
-            None => parked(services, &ended, &seen, now).await.unwrap_or(outcome),
+            None => parked(services, &ended, &seen, account, now).await.unwrap_or(outcome),
         };
     }
     let mut report = match seen.is_of_agent() {
@@ -161,9 +165,24 @@ pub(super) async fn look(
             li.explain(ending);
         }
     }
-    if matches!(&outcome, Outcome::Ended(ending) if ending.reason.code == ReasonCode::EXIT_NONZERO)
-    {
-        outcome = parked_for_streak(services, &ended, now).await.unwrap_or(outcome);
+    match &mut outcome {
+        Outcome::Ended(ending) => {
+            // A command or a custom kind may print only text, which does not show whether the model has answered.
+            let is_agent = seen.agent.is_some_and(|agent| {
+                settings.agent.is_some() || agent.name == task.action_kind || seen.session.is_some()
+            });
+            // A script may have done other work. With a limit, it has said that it can wait.
+            let has_events = seen.summary.has_failed() && !ended.limits().is_empty();
+            // The report of `li` has no messages.
+            let cost = end.as_ref().and_then(|end| end.usage.cost).filter(|_| seen.li.is_some());
+            if (is_agent || has_events) && cost.is_none_or(|cost| cost.output_tokens == 0) {
+                outage::mark(ending, &settings, &seen.summary, is_agent);
+            }
+        }
+        Outcome::Requeued(_) if seen.is_unchecked && !ended.limits().is_empty() => {
+            bounds::mark(services, &task.id, CHECK_ONLY, true).await;
+        }
+        _ => {}
     }
     if let Outcome::Ended(ending) = &mut outcome
         && ending.reason.code == ReasonCode::EXIT_NONZERO
@@ -190,12 +209,24 @@ pub(super) async fn look(
 }
 
 /// Decides whether the task waits for the end of a usage limit.
-async fn parked(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -> Option<Outcome> {
+async fn parked(
+    services: &Services,
+    ended: &Ended<'_>,
+    seen: &Seen,
+    account: AccountState,
+    now: f64,
+) -> Option<Outcome> {
     let has_asked = seen.wish.is_some();
     // A time such as `in 2 hours` counts from the moment when the agent wrote it. That moment may be long ago.
     let written_at = seen.written_at.map_or(now, |at| at.min(now));
-    let UsageLimit { until, what } =
-        seen.wish.clone().or_else(|| reached(services, ended, seen, written_at))?;
+    // On a business plan, Codex words a quota that is used up as a lack of credits.
+    let out_of_credits = || {
+        let failure = ended.summary.failure().filter(|failure| failure.cause == Cause::Credit)?;
+        let until = account.exhausted_until.filter(|until| *until > now)?;
+        Some(UsageLimit { until: Some(until), what: failure.message.chars().take(200).collect() })
+    };
+    let wish = seen.wish.clone().or_else(out_of_credits);
+    let UsageLimit { until, what } = wish.or_else(|| reached(services, ended, seen, written_at))?;
     if !has_asked && !may_park(services, ended).await {
         return None;
     }
@@ -206,21 +237,10 @@ async fn parked(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -
     Some(Outcome::Parked { until, why, closes: ended.limits() })
 }
 
-/// Parks the task if other tasks of its account have just had the same error.
-async fn parked_for_streak(services: &Services, ended: &Ended<'_>, at: f64) -> Option<Outcome> {
-    let failure = ended.summary.failure().filter(|failure| failure.cause == Cause::Transient)?;
-    let limits = Some(ended.limits()).filter(|limits| !limits.is_empty())?;
-    let (task_id, message) = (ended.task.id.clone(), storable(&failure.message).replace('\n', " "));
-    let count = CountProviderError { limits, task_id, message, at };
-    let (until, why) = services.writer.write(count, Lane::First).await.ok()??;
-    warn!(until, why, "the provider keeps failing");
-    may_park(services, ended).await.then_some(Outcome::Parked { until, why, closes: Vec::new() })
-}
-
 async fn may_park(services: &Services, ended: &Ended<'_>) -> bool {
     let history = services.read(|| task_history(ended.task.id.clone())).await;
-    history.iter().filter(|entry| entry.reason_code == ReasonCode::PARKED.as_str()).count()
-        < MOST_PARKED
+    let parked = history.iter().filter(|entry| entry.reason_code == ReasonCode::PARKED.as_str());
+    parked.filter(|entry| !is_of_outage(entry)).count() < MOST_PARKED
 }
 
 /// What an ended attempt has left in its directory and in that of its task.
@@ -245,6 +265,8 @@ struct Seen {
     /// The session of a coding agent, with which another attempt can go on.
     session: Option<String>,
     li: Option<li::Report>,
+    /// Whether the agent has finished, and a shutdown has interrupted its check.
+    is_unchecked: bool,
 }
 
 impl Seen {
@@ -263,6 +285,7 @@ impl Seen {
         };
         let task_dir = TaskDir::of(slot, &attempt.task_id);
         let earlier_turn = task_dir.as_ref().and_then(|dir| dir.findings()?.earlier_turn);
+        let unchecked = task_dir.as_ref().and_then(TaskDir::unchecked);
         let (wish, leftovers, li) = task_dir
             .map(|dir| (dir.wish(), dir.leftovers(), dir.li_report(attempt.attempt)))
             .unwrap_or_default();
@@ -304,6 +327,7 @@ impl Seen {
             wish,
             session,
             li,
+            is_unchecked: unchecked.is_some_and(|work| work.attempt == attempt.attempt),
         }
     }
 }
@@ -333,7 +357,7 @@ fn reached(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -> Opt
     let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
     let is_agent = ended.agent.is_some() || words.any(|word| Agent::named(word).is_some());
     summary.usage_limit(is_agent, now, &zone).or_else(|| {
-        // An agent with a limit waits until the user opens that. Scripts and workflows poll the account instead.
+        // An agent with a limit closes that. Scripts and workflows poll the account instead.
         let has_limit = ended.agent.is_some() && !ended.limits().is_empty();
         let failure = summary.failure().filter(|failure| failure.cause.is_of_account())?;
         let what = failure.message.lines().next()?.chars().take(200).collect();

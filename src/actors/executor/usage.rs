@@ -1,4 +1,4 @@
-//! Stores the weekly usage that an agent reports, while it runs and before its outcome frees its slot.
+//! Stores what an agent shows of its account, while it runs and before its outcome frees its slot.
 
 use std::convert::Infallible;
 use std::future::pending;
@@ -8,24 +8,25 @@ use std::time::{Duration, SystemTime};
 use tokio::time::{sleep, timeout};
 use tracing::warn;
 
+use super::bounds::{READ_TIMEOUT, variables};
 use crate::actors::services::Services;
 use crate::actors::services::patience::until_answered;
-use crate::agents::{Agent, Summary, rollout};
+use crate::agents::{AccountState, Agent, Cause, Summary, codex_home, rollout};
 use crate::domain::limit::{LONGEST_PAUSE, used};
-use crate::domain::quota::WeeklyUsage;
+use crate::domain::payer::Payer;
 use crate::domain::run::Attempt;
 use crate::domain::settings::TaskSettings;
-use crate::environment::Environment;
+use crate::environment::Variables;
 use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::off_thread::off_thread;
-use crate::store::ops::{RecordUsage, find_settings, find_task};
+use crate::store::ops::{
+    AccountWorks, Operation, RecordBill, RecordUsage, find_settings, find_task,
+};
 use crate::store::{Lane, Run, StoreError};
 
 /// The time between two polls of a running attempt doubles within these bounds.
 const MIN_INTERVAL: Duration = Duration::from_secs(2);
 const MAX_INTERVAL: Duration = Duration::from_secs(30);
-/// The home of Codex may be on a dead mount.
-const READ_TIMEOUT: Duration = Duration::from_secs(30);
 /// How much of the end of a running attempt's output is read.
 const TAIL: u64 = 256 << 10;
 
@@ -38,64 +39,110 @@ pub(super) async fn watch(services: &Services, attempt: &Attempt) -> Infallible 
     };
     let stored = services.read(|| find_settings(task.id.clone())).await;
     let settings = stored.and_then(|stored| stored.settings.ok()).unwrap_or_default();
-    let mut meter = Meter::new(attempt, &task, settings);
+    let mut meter = Meter::new(services, attempt, &task, settings);
     // Its arguments may be large.
     drop(task);
-    while meter.record(services, None).await {
+    while !meter.limits.is_empty() && meter.record(services, None).await {
         sleep(interval).await;
         interval = (interval * 2).min(MAX_INTERVAL);
     }
     pending().await
 }
 
-/// A reading, with the name of its agent.
-type Reading = (&'static str, WeeklyUsage);
+/// What an attempt has shown so far.
+#[derive(Clone, Default)]
+struct Reading {
+    started_at: Option<SystemTime>,
+    /// By the name of the agent. A flow may run several.
+    accounts: Vec<(&'static str, AccountState)>,
+    /// Who pays according to the task's environment.
+    predicted: Option<Payer>,
+    /// Whether the provider has accepted the account.
+    is_accepted: bool,
+}
 
-/// Reads the usage of one attempt.
+/// Reads the account of one attempt.
 #[derive(Clone)]
 pub(super) struct Meter {
     attempt: Attempt,
     kind: String,
+    /// The agent that is the task's own program.
+    agent: Option<&'static Agent>,
     limits: Vec<String>,
     settings: TaskSettings,
-    recorded: Vec<Reading>,
+    recorded: Reading,
 }
 
 impl Meter {
-    pub fn new(attempt: &Attempt, task: &Run, settings: TaskSettings) -> Meter {
+    pub fn new(
+        services: &Services,
+        attempt: &Attempt,
+        task: &Run,
+        settings: TaskSettings,
+    ) -> Meter {
         let needs = task.required_capabilities.as_ref().map_or("", |needs| &needs.0);
         let (kind, limits) = (task.action_kind.clone(), used(needs).map(str::to_owned).collect());
-        Meter { attempt: attempt.clone(), kind, limits, settings, recorded: Vec::new() }
+        let (args, adapters) = (task.action_args.value(), &services.config.launch.adapters);
+        let agent = args.as_object().and_then(|args| adapters.direct_agent(&kind, args));
+        let recorded = Reading::default();
+        Meter { attempt: attempt.clone(), kind, agent, limits, settings, recorded }
     }
 
-    /// Stores new readings. `streamed` is the last one in the whole output, if that was read. Returns whether to poll again.
-    pub async fn record(&mut self, services: &Services, streamed: Option<WeeklyUsage>) -> bool {
-        if self.limits.is_empty() {
-            return false;
-        }
+    /// Stores the last readings of an ended attempt, and returns the one that costs most.
+    pub async fn finish(
+        mut self,
+        services: &Services,
+        summary: &Summary,
+        has_succeeded: bool,
+    ) -> AccountState {
+        let is_limited = summary.failure().is_some_and(|it| it.cause == Cause::UsageLimit);
+        let is_accepted = has_succeeded || is_limited || summary.has_answered();
+        self.record(services, Some((summary.account, is_accepted))).await;
+        let Reading { accounts, predicted, .. } = self.recorded;
+        let state = accounts.into_iter().map(|(_, state)| state).max_by_key(|state| state.payer);
+        let state = state.unwrap_or(summary.account);
+        let payer = match state.payer {
+            // An agent may call the key of a cloud provider just a key.
+            None | Some(Payer::Key) => state.payer.max(predicted),
+            reported => reported,
+        };
+        AccountState { payer, ..state }
+    }
+
+    /// Stores new readings. `ended` is from the whole output, if that was read. Returns whether to poll again.
+    async fn record(&mut self, services: &Services, ended: Option<(AccountState, bool)>) -> bool {
         let (meter, slots) = (self.clone(), services.slot_paths());
-        let read = off_thread(move || meter.read(&slots, streamed));
-        let Ok(Ok(read)) = timeout(READ_TIMEOUT, read).await else { return false };
-        let Some((started_at, readings)) = read else { return true };
+        let launch = services.config.launch.clone();
+        let read =
+            off_thread(move || meter.read(&slots, &variables(&launch, &meter.settings), ended));
+        let Ok(Ok(reading)) = timeout(READ_TIMEOUT, read).await else { return false };
         let at = services.clock.now();
-        let started_at = at - started_at.elapsed().unwrap_or_default().as_secs_f64();
-        for &(agent, mut usage) in &readings {
-            if usage.resets_at <= at || self.recorded.contains(&(agent, usage)) {
+        let elapsed = reading.started_at.and_then(|time| time.elapsed().ok()).unwrap_or_default();
+        for &(agent, state) in &reading.accounts {
+            let limits = self.limits_of(agent);
+            if limits.is_empty() || self.recorded.accounts.contains(&(agent, state)) {
                 continue;
             }
-            usage.resets_at = usage.resets_at.min(at + LONGEST_PAUSE);
-            let record = RecordUsage { limits: self.limits_of(agent), usage, started_at, at };
-            let write = async || match services.writer.write(record.clone(), Lane::Second).await {
-                Err(error @ StoreError::Sql { .. }) => {
-                    warn!(%error, "cannot store the weekly usage");
-                    Ok(())
-                }
-                answer => answer,
-            };
-            until_answered("store the weekly usage", write).await;
-            services.due.wake();
+            if let Some(mut usage) = state.weekly_usage.filter(|usage| usage.resets_at > at) {
+                usage.resets_at = usage.resets_at.min(at + LONGEST_PAUSE);
+                let (limits, started_at) = (limits.clone(), at - elapsed.as_secs_f64());
+                store(services, RecordUsage { limits, usage, started_at, at }).await;
+            }
+            let Some(payer) = state.payer.filter(|payer| payer.is_billed()) else { continue };
+            let is_extra = payer == Payer::ExtraUsage;
+            let until = state.exhausted_until.filter(|_| is_extra);
+            let until = until.map(|until| until.min(at + LONGEST_PAUSE));
+            // A predicted bill holds only the tasks that have its cause.
+            if is_extra || !reading.predicted.is_some_and(Payer::is_billed) {
+                let limits = limits.into_iter().map(|(name, _)| name).collect();
+                store(services, RecordBill { limits, payer, until }).await;
+            }
         }
-        self.recorded = readings;
+        if reading.is_accepted && !self.recorded.is_accepted && !self.limits.is_empty() {
+            let (limits, task_id) = (self.limits.clone(), self.attempt.task_id.clone());
+            store(services, AccountWorks { limits, task_id, at }).await;
+        }
+        self.recorded = reading;
         true
     }
 
@@ -106,44 +153,57 @@ impl Meter {
         own.map(|name| (name.clone(), accounts.contains(&Some(name)))).collect()
     }
 
-    /// Returns when the attempt began, and its latest readings. This blocks.
+    /// This blocks.
     fn read(
         &self,
         slots: &[PathBuf],
-        streamed: Option<WeeklyUsage>,
-    ) -> Option<(SystemTime, Vec<Reading>)> {
-        let Attempt { task_id, attempt } = &self.attempt;
-        let (slot, dir) = slots.iter().find_map(|slot| {
+        variables: &Variables,
+        ended: Option<(AccountState, bool)>,
+    ) -> Reading {
+        let (Attempt { task_id, attempt }, cwd) = (&self.attempt, self.settings.cwd.as_deref());
+        let found = slots.iter().find_map(|slot| {
             Some((slot, AttemptDir::find(slot, task_id, (*attempt).into()).ok()??))
-        })?;
-        let (events, session) =
-            match TaskDir::of(slot, task_id).and_then(|dir| dir.li_report(*attempt)) {
-                Some(li) => (li.usage_event, li.codex_session),
-                None => {
-                    let session = dir.session()?;
-                    let may_be_codex = dir.agent().is_none_or(|agent| agent.name == "codex");
-                    (dir.end_of(LogStream::Stdout, TAIL).ok(), may_be_codex.then_some(session))
-                }
-            };
-        let started_at = dir.made_at().ok()?;
-        let claude = streamed.or_else(|| Summary::of(None, &events?, "").weekly_usage);
-        let codex = session.and_then(|session| {
-            rollout::weekly_usage(&self.codex_home()?, &session, started_at.try_into().ok()?)
         });
-        let readings = [Some("claude").zip(claude), Some("codex").zip(codex)];
-        Some((started_at, readings.into_iter().flatten().collect()))
+        let (mut events, mut session, mut started_at) = (None, None, None);
+        if let Some((slot, dir)) = found {
+            started_at = dir.made_at().ok();
+            if let Some(li) = TaskDir::of(slot, task_id).and_then(|dir| dir.li_report(*attempt)) {
+                (events, session) = (li.usage_event, li.codex_session);
+            } else if let Some(own) = dir.session() {
+                events = dir.end_of(LogStream::Stdout, TAIL).ok();
+                session = dir.agent().is_none_or(|agent| agent.name == "codex").then_some(own);
+            }
+        }
+        let tail = Summary::of(None, &events.unwrap_or_default(), "");
+        let whole = ended.map(|(state, _)| state).filter(|it| *it != AccountState::default());
+        let codex = session.and_then(|session| {
+            rollout::account(&codex_home(variables, cwd)?, &session, started_at?.try_into().ok()?)
+        });
+        let accounts = [("claude", whole.or(Some(tail.account))), ("codex", codex)];
+        let accounts = accounts.into_iter().filter_map(|(name, state)| Some((name, state?)));
+        let accounts: Vec<_> = accounts.filter(|(_, it)| *it != AccountState::default()).collect();
+        Reading {
+            started_at,
+            predicted: self.agent.and_then(|agent| agent.bill(variables, cwd).payer()),
+            is_accepted: ended.map_or(tail.has_answered(), |(_, is_accepted)| {
+                is_accepted || accounts.iter().any(|(_, it)| it.exhausted_until.is_some())
+            }),
+            accounts,
+        }
     }
+}
 
-    fn codex_home(&self) -> Option<PathBuf> {
-        let settings = &self.settings;
-        let saved = settings.snapshot.as_ref().and_then(|path| Environment::load(path).ok());
-        let variable = |name: &str| {
-            let own = settings.env.get(name).or(settings.shell.get(name)).map(PathBuf::from);
-            own.or_else(|| Some(saved.as_ref()?.get(name)?.into()))
-                .or_else(|| std::env::var_os(name).map(PathBuf::from))
-                .filter(|path| !path.as_os_str().is_empty())
-        };
-        let home = variable("CODEX_HOME").or_else(|| Some(variable("HOME")?.join(".codex")))?;
-        Some(PathBuf::from(settings.cwd.as_deref().unwrap_or_default()).join(home))
-    }
+async fn store<T>(services: &Services, record: T)
+where
+    T: Operation<Output = ()> + Clone + Send + 'static,
+{
+    let write = async || match services.writer.write(record.clone(), Lane::Second).await {
+        Err(error @ StoreError::Sql { .. }) => {
+            warn!(%error, "cannot {}", T::NAME);
+            Ok(())
+        }
+        answer => answer,
+    };
+    until_answered(T::NAME, write).await;
+    services.due.wake();
 }

@@ -139,8 +139,8 @@ fn has_exclusions(settings: &Value) -> bool {
     !items(&settings["sandbox"]["excludedCommands"]).is_empty()
 }
 
-/// The settings of the user, the project and the machine.
-fn settings_files(here: &Surroundings) -> impl Iterator<Item = (PathBuf, Value)> {
+/// The settings of the user, the project and the machine. Later ones win.
+pub(crate) fn settings_files(here: &Surroundings) -> impl Iterator<Item = (PathBuf, Value)> {
     let own = here.claude_home.iter().map(|home| home.join("settings.json"));
     let of_project =
         here.submitted_in.ancestors().flat_map(|outer| PROJECT_FILES.map(|name| outer.join(name)));

@@ -2,6 +2,7 @@
 
 pub(crate) mod agent_kinds;
 pub(crate) mod allow;
+pub(crate) mod billing;
 pub(crate) mod contract;
 pub(crate) mod each;
 pub(crate) mod editor;

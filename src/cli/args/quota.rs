@@ -1,17 +1,38 @@
-//! `--reserve` and `--spend`.
+//! `--reserve`, `--spend` and `--use-reserve`.
 
 use leasehold::types::QuotaChange;
 
 use super::agent_kinds;
+use super::store::variable;
+use crate::cli::output::failure::Failure;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct QuotaOptions {
     /// Start no attempt while less than this share of the weekly quota is left, such as 20%. `none` removes the reserve
+    ///
+    /// Without --spend, nothing starts that is known to be billed, as with an API key or extra usage.
     #[arg(long, value_name = "PERCENT", value_parser = percent, allow_hyphen_values = true)]
     reserve: Option<Bound>,
     /// Start no attempt after this many dollars in 24 hours. `none` removes the bound
     #[arg(long, value_name = "USD", value_parser = dollars, allow_hyphen_values = true)]
     spend: Option<Bound>,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct UseReserve {
+    /// Let the task start although the reserve of its limit is reached. Its repairs, retries and replies wait as usual
+    #[arg(long)]
+    use_reserve: bool,
+}
+
+impl UseReserve {
+    /// Whether it was given. The reserve is for the user, so a task cannot hand it to others.
+    pub(crate) fn read(&self) -> Result<bool, Failure> {
+        if self.use_reserve && variable("LEASEHOLD_TASK_ID").is_some() {
+            return Err(Failure::Refused("--use-reserve cannot be used from inside a task".into()));
+        }
+        Ok(self.use_reserve)
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -13,6 +13,7 @@ use leasehold::domain::nearest::hint;
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
+use leasehold::internal::set_use_reserve;
 use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask, Queue, Selection, Spec};
 
@@ -24,6 +25,7 @@ use crate::cli::args::each::BatchOptions;
 use crate::cli::args::each::plan::Plan;
 use crate::cli::args::isolation::IsolationOptions;
 use crate::cli::args::prompt::PromptArgument;
+use crate::cli::args::quota::UseReserve;
 use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, copied, variables};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
@@ -53,8 +55,8 @@ Examples:
 /// Queue a prompt for a coding agent
 ///
 /// In a git repository the agent works in its own worktree, and its changes become the branch leasehold/NAME. Elsewhere, and
-/// with --in-place or --access read, it runs in this directory. It has the environment of this shell. After a crash, an overload or a failed check it
-/// resumes its session. It waits while a usage limit lasts. `leasehold init` sets defaults for --check, --setup, --isolate and --network.
+/// with --in-place or --access read, it runs in this directory. It has the environment of this shell. After a crash or a failed check it
+/// resumes its session. It waits while a usage limit or an overload lasts. `leasehold init` sets defaults for --check, --setup, --isolate and --network.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_args(with_agent_defaults))]
 pub(crate) struct Agent {
@@ -119,6 +121,8 @@ pub(crate) struct Reply {
     /// Values that were erased when the task ended are taken from this shell.
     #[arg(long = "env", value_name = "NAME=VALUE|NAME")]
     variables: Vec<String>,
+    #[command(flatten)]
+    reserve: UseReserve,
     #[command(flatten)]
     when: WhenOptions,
     #[command(flatten)]
@@ -419,6 +423,7 @@ impl Reply {
         changes.merge = self.merging.read();
         self.isolation.add_to(&mut changes);
         changes.apply(&mut task.settings, SystemClock.now(), &TimeZone::system())?;
+        set_use_reserve(&mut task.settings, self.reserve.read()?);
         agent_kinds::check(&task).map_err(Failure::Refused)?;
         let mut warnings = warnings(&task);
         warnings.extend(self.outdated_check(&queue, &to.id, &task.settings).await);

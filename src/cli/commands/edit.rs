@@ -6,11 +6,13 @@ use leasehold::client::{ChangeReport, Found};
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::environment::Snapshot;
+use leasehold::internal::set_use_reserve;
 use leasehold::{Config, Draft, Patch, Queue};
 
 use super::list;
 use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::editor::{self, Changes};
+use crate::cli::args::quota::UseReserve;
 use crate::cli::args::selection::{self, SubmitterOption};
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
@@ -47,6 +49,8 @@ pub(crate) struct Edit {
     #[arg(long)]
     refresh_env: bool,
     #[command(flatten)]
+    reserve: UseReserve,
+    #[command(flatten)]
     allow: AllowOption,
     #[command(flatten)]
     kinds: KindOption,
@@ -65,7 +69,7 @@ impl Edit {
         let queue = store.write_existing(config)?;
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
         selection::warn_of_names(&queue, &tasks).await;
-        if patch.is_none() && !self.refresh_env {
+        if patch.is_none() && !self.refresh_env && !self.reserve.read()? {
             return self.in_editor(&queue).await.map(|()| ExitCode::SUCCESS);
         }
         let mut snapshots = Vec::new();
@@ -94,11 +98,14 @@ impl Edit {
         patch: &Patch,
         snapshots: &mut Vec<(Variables, Option<Snapshot>)>,
     ) -> Result<ChangeReport, Failure> {
-        let mut checks = editor::Checks::default();
+        let (mut checks, uses_reserve) = (editor::Checks::default(), self.reserve.read()?);
         let finish = |draft: &mut Draft| {
             checks.run(draft).map_err(Stop::Check)?;
             let settings = &mut draft.task.settings;
             settings.mark_copied(self.changes.settings.copied_variables());
+            if uses_reserve {
+                set_use_reserve(settings, true);
+            }
             if self.refresh_env {
                 (settings.shell, settings.snapshot) = (shell(), None);
                 let key = (settings.env.keys().cloned().collect(), settings.worktree.is_some());

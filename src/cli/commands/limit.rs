@@ -129,18 +129,16 @@ impl Limit {
                 }
             }
             Verb::Open { name, refresh_keys } => {
-                let mut answer = match quota_of(&queue, name).await?.hold() {
-                    Some((until, why)) => {
-                        format!("{name} stays closed until {}: {why}", text::short_time(until))
-                    }
-                    None => format!("{name} is open"),
-                };
+                let mut refreshed = String::new();
                 if *refresh_keys {
                     let count = queue.refresh_keys(name, &environment::caller()).await?;
-                    answer += &format!("; {} got the keys of this shell", plural(count, "task"));
+                    refreshed = format!("; {} got the keys of this shell", plural(count, "task"));
                 }
                 queue.open_limit(name).await?;
-                answer
+                match quota_of(&queue, name).await?.hold() {
+                    Some(hold) => format!("{name} stays {}{refreshed}", closed(hold)),
+                    None => format!("{name} is open{refreshed}"),
+                }
             }
             Verb::Remove { name } => {
                 queue.remove_limit(name).await?;
@@ -199,9 +197,14 @@ async fn quota_of(queue: &Queue, name: &str) -> Result<Quota, Failure> {
 }
 
 fn notes(quota: &Quota, slots: Option<i32>) -> impl Iterator<Item = String> {
-    let hold =
-        quota.hold().map(|(until, why)| format!("closed until {}: {why}", text::short_time(until)));
-    hold.into_iter().chain(quota.caveats(slots))
+    quota.hold().map(closed).into_iter().chain(quota.caveats(slots))
+}
+
+fn closed((until, why): (f64, String)) -> String {
+    match until < UNTIL_OPENED {
+        true => format!("closed until {}: {why}", text::short_time(until)),
+        false => format!("closed: {why}"),
+    }
 }
 
 async fn warn_of_workers(queue: &Queue, quotas: &[Quota]) -> Result<(), Failure> {
@@ -220,6 +223,8 @@ struct Row {
     used: usize,
     closed_until: Option<f64>,
     reason: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    probe_at: Option<f64>,
     #[serde(skip_serializing_if = "Option::is_none", serialize_with = "with_unix_times")]
     quota: Option<Quota>,
 }
@@ -229,6 +234,7 @@ fn with_unix_times<S: Serializer>(quota: &Option<Quota>, serializer: S) -> Resul
     if let Some(quota) = quota {
         json["resets_at"] = quota.resets_at.into();
         json["read_at"] = quota.read_at.into();
+        json["billed_until"] = quota.billed_until.into();
     }
     json.serialize(serializer)
 }
@@ -249,6 +255,7 @@ const COLUMNS: &[Column<Row>] = &[
         )
     }),
     ("CLOSED", |row| match row.closed_until {
+        _ if let Some(at) = row.probe_at => format!("next probe {}", text::short_time(at)),
         Some(until) if until >= UNTIL_OPENED => "until opened".into(),
         until => text::or_none(until.map(|until| format!("until {}", text::short_time(until)))),
     }),
@@ -261,13 +268,15 @@ const COLUMNS: &[Column<Row>] = &[
 
 async fn list(queue: &Queue, as_json: bool) -> Result<(), Failure> {
     let (now, quotas) = (SystemClock.now(), queue.quotas().await?);
+    let probes = queue.next_probes().await?;
     let row = |(limit, used): (Stored, usize)| {
         let is_closed = limit.is_closed(now);
         let Stored { name, slots, closed_until, reason } = limit;
         // An open limit still has the time and the reason of its last closing.
         let (closed_until, reason) = if is_closed { (closed_until, reason) } else { (None, None) };
         let quota = quotas.iter().find(|quota| quota.name == name).cloned();
-        Row { name, slots, used, closed_until, reason, quota }
+        let probe_at = probes.get(&name).copied();
+        Row { name, slots, used, closed_until, reason, probe_at, quota }
     };
     let rows: Vec<Row> = queue.limits().await?.into_iter().map(row).collect();
     if rows.is_empty() && !as_json {

@@ -20,7 +20,7 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{editor, selection, tasks};
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::warn_of_hosts;
+use crate::cli::output::queued::{warn_of_hosts, warn_of_stored_bill};
 use crate::cli::output::{batch, out};
 
 const EXAMPLES: &str = "\
@@ -123,6 +123,11 @@ impl Retry {
         };
         // People have no use for thousands of ids.
         print(&report, batches.is_empty() || !out::is_terminal())?;
+        if let Some(first) = report.retried.first()
+            && let Ok(task) = queue.task(&first.new_id).await
+        {
+            warn_of_stored_bill(&queue, &task).await;
+        }
         let code = selection::report("retried", &report.skipped, &report.left_out);
         if batches.is_empty() || (report.retried.is_empty() && !report.left_out.is_empty()) {
             return Ok(code);

@@ -29,7 +29,9 @@ use crate::cli::args::submitter::shell;
 use crate::cli::input::position::Position;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::queued::{NO_WORKER, print_id, say_merge, say_travel, warn_of_hosts};
+use crate::cli::output::queued::{
+    NO_WORKER, print_id, say_merge, say_travel, warn_of_bill, warn_of_hosts,
+};
 use crate::cli::output::text::{self, Column};
 use crate::view::tasks::command_of_schedule;
 use crate::view::times::time_of_schedule;
@@ -324,6 +326,7 @@ impl Add {
             say_travel(&queue, &task).await;
         }
         say_merge(&task.settings);
+        warn_of_bill(&queue, &task).await;
         warn_of_hosts(&queue, [&task.settings]).await;
         warnings.iter().chain(&warning).for_each(|warning| failure::say(warning));
         report(&queue, &self.schedule, "first").await

@@ -128,7 +128,7 @@ impl Show {
             facts(&detail, waits_for, steps),
             outlines(&detail),
             block("error", task.error_detail.as_deref()),
-            detail.attempts.iter().map(attempt).collect(),
+            detail.attempts.iter().map(|it| attempt(it, &detail)).collect(),
             history(&detail, &queue.history(&task.id).await?),
         ];
         let paragraphs: Vec<String> =
@@ -342,7 +342,7 @@ fn notification(notification: &Notification) -> String {
     format!("{status}, attempt {attempt} of {max_attempts}, to {deliver_to}{why}")
 }
 
-fn attempt(attempt: &EndedAttempt) -> String {
+fn attempt(attempt: &EndedAttempt, detail: &TaskDetail) -> String {
     let how = match (attempt.signal, attempt.exit_code) {
         (Some(signal), _) => format!("signal {signal}"),
         (None, Some(code)) => format!("exit code {code}"),
@@ -353,7 +353,8 @@ fn attempt(attempt: &EndedAttempt) -> String {
     let (number, at) = (attempt.attempt, text::time(attempt.ended_at));
     let tokens = attempt.input_tokens.zip(attempt.output_tokens);
     let cost = tokens.map_or(String::new(), |(input, output)| {
-        format!("; {}", cost::words(input, output, attempt.cost_usd))
+        let payer = detail.result.payers.get(&number).map(|it| format!(", {}", it.in_words()));
+        format!("; {}{}", cost::words(input, output, attempt.cost_usd), payer.unwrap_or_default())
     });
     let (by, worker) = (&attempt.ended_by, &attempt.owner);
     harmless(&format!("attempt {number}: {at} {how}{but}, ended by {by}, on {worker}{cost}")) + "\n"

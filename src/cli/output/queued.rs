@@ -4,14 +4,17 @@ use std::fmt::Display;
 
 use leasehold::client::NewBatch;
 use leasehold::domain::batch::task_name;
+use leasehold::domain::limit::used;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
+use leasehold::store::Run;
 use leasehold::{NewTask, Queue, preview};
 
 use super::failure::{self, Failure};
 use super::out;
+use crate::cli::args::billing;
 use crate::cli::config::project::ProjectFile;
 use crate::view::merges::{destination, has_check};
 
@@ -69,9 +72,25 @@ pub(crate) async fn warn_of_repeats(queue: &Queue, batch: &NewBatch, id: &str) {
         .for_each(|warning| failure::warn(warning));
 }
 
-/// Shows the base of a task's worktree on a terminal, and warns of what it lacks.
+/// Warns if an agent would be billed although the user has a login or a reserve.
+pub(crate) async fn warn_of_bill(queue: &Queue, task: &NewTask) {
+    let warning = billing::warning(queue, task).await;
+    warning.iter().for_each(|warning| failure::warn(warning));
+}
+
+/// As [`warn_of_bill`], for a stored task.
+pub(crate) async fn warn_of_stored_bill(queue: &Queue, task: &Run) {
+    if task.required_capabilities.iter().any(|needs| used(&needs.0).next().is_some())
+        && let Ok(task) = queue.stored_task(task).await
+    {
+        warn_of_bill(queue, &task).await;
+    }
+}
+
+/// Shows the base of a task's worktree on a terminal, and warns of what it lacks and of a bill.
 pub(crate) async fn say_base(queue: &Queue, id: &str) {
     let Ok(task) = queue.task(id).await else { return };
+    warn_of_stored_bill(queue, &task).await;
     if task.execution_target.as_deref() != Some(worktree::TARGET) {
         let warning = queue.checkout_warning(&task).await;
         return warning.iter().flatten().for_each(|warning| failure::warn(warning));
@@ -142,12 +161,16 @@ pub(crate) async fn say_why_it_waits(queue: &Queue, id: &str) {
     if let Some(finding) = found.iter().find(|finding| finding.check == HOST) {
         return failure::warn(&finding.what);
     }
-    let Some(finding) = found.iter().find(|finding| finding.blocks && finding.check != SLOTS)
-    else {
-        return;
-    };
+    let mut blocking = found.iter().filter(|finding| finding.blocks && finding.check != SLOTS);
+    let Some(mut finding) = blocking.next() else { return };
     if queue.live_workers().await.is_ok_and(|workers| workers.is_empty()) {
-        return failure::say(NO_WORKER);
+        failure::say(NO_WORKER);
+        // A new worker would not start it either.
+        let Some(limit) = [finding].into_iter().chain(blocking).find(|it| it.check == "limit")
+        else {
+            return;
+        };
+        finding = limit;
     }
     // The user asked for a start time, another task or a retry. Tasks of a dead worker are adopted soon.
     let has_start_time = finding.short.at.is_some() && finding.check != "limit";

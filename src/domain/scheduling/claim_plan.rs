@@ -7,6 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+use super::standing::Standing;
 use super::turns::Turns;
 use super::{gpus, limit};
 use crate::domain::erased::Sort;
@@ -90,8 +91,9 @@ impl Offer {
             return None;
         }
         if let Some(full) = &self.full_limits {
-            if required.iter().filter_map(|token| limit::of_token(token)).any(|l| full.contains(l))
-            {
+            let standing = Standing::of(capabilities.unwrap_or_default());
+            let is_full = |name: &str| full.contains(name) || full.contains(&standing.key(name));
+            if required.iter().filter_map(|token| limit::of_token(token)).any(is_full) {
                 return None;
             }
             required.retain(|token| limit::of_token(token).is_none());

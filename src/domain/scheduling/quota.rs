@@ -6,7 +6,9 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::limit::Limit;
+use super::limit::{Limit, UNTIL_OPENED};
+use super::payer::Payer;
+use super::standing::Standing;
 use crate::domain::text::timestamp;
 use crate::domain::text::words::plural;
 
@@ -17,10 +19,24 @@ const SAME_RESET: f64 = 3600.0;
 
 /// A bound that is reached.
 pub(crate) struct Hold {
-    /// In Unix seconds.
+    /// In Unix seconds, or [`UNTIL_OPENED`].
     pub until: f64,
     pub why: String,
     pub advice: String,
+}
+
+impl Hold {
+    fn in_words(&self) -> String {
+        format!("{}; {}", self.why, self.advice)
+    }
+}
+
+/// The first of these limits under which nothing may be billed.
+pub(crate) fn refusing_bills<'a>(
+    quotas: &[Quota],
+    mut limits: impl Iterator<Item = &'a str>,
+) -> Option<&'a str> {
+    limits.find(|name| quotas.iter().any(|quota| quota.name == *name && quota.refuses_bills()))
 }
 
 /// A reading of an account's weekly quota.
@@ -75,18 +91,27 @@ pub struct Quota {
     pub spent_usd: Option<f64>,
     /// How many of those attempts reported tokens but no price.
     pub unpriced_attempts: usize,
-    /// When enough of that cost is older than 24 hours, if the bound is reached.
+    /// Who would be billed for the next attempt, if an earlier one has shown that.
+    pub billed_to: Option<Payer>,
+    /// When extra usage ends.
+    #[serde(serialize_with = "timestamp::serialize_option")]
+    #[schemars(with = "Option<String>")]
+    pub billed_until: Option<f64>,
+    /// When enough of `spent_usd` is older than 24 hours, if the bound is reached.
     #[serde(skip)]
     pub(crate) spent_until: Option<f64>,
 }
 
 impl Quota {
-    /// Forgets the reading if its week is over.
-    pub(crate) fn at(self, now: f64) -> Quota {
-        match self.resets_at.is_some_and(|at| now < at) {
-            true => self,
-            false => Quota { used_percent: None, resets_at: None, read_at: None, ..self },
+    /// Forgets the readings whose period is over.
+    pub(crate) fn at(mut self, now: f64) -> Quota {
+        if self.resets_at.is_none_or(|at| at <= now) {
+            (self.used_percent, self.resets_at, self.read_at) = (None, None, None);
         }
+        if self.billed_until.is_some_and(|until| until <= now) {
+            (self.billed_to, self.billed_until) = (None, None);
+        }
+        self
     }
 
     /// Adds up the attempts of the last 24 hours. Each has its end and its price, and the newest comes first.
@@ -124,40 +149,78 @@ impl Quota {
         self.reserve_percent.is_some() && self.used_percent.is_none()
     }
 
-    /// Until when the bounds let no attempt start, in Unix seconds, and why.
-    pub fn hold(&self) -> Option<(f64, String)> {
-        self.reached().map(|Hold { until, why, advice }| (until, format!("{why}; {advice}")))
+    /// Whether nothing may be billed: a reserve asks for a subscription, and no spending bound limits a bill.
+    pub(crate) fn refuses_bills(&self) -> bool {
+        self.reserve_percent.is_some() && self.spend_usd.is_none()
     }
 
-    pub(crate) fn reached(&self) -> Option<Hold> {
+    /// Until when the bounds let no attempt start, in Unix seconds, and why. A bill without a known end holds
+    /// until the year 9999.
+    pub fn hold(&self) -> Option<(f64, String)> {
+        self.reached(Standing::default()).map(|hold| (hold.until, hold.in_words()))
+    }
+
+    pub(crate) fn reached(&self, standing: Standing) -> Option<Hold> {
         let reserve = || {
             let (used, reserve) = self.used_percent.zip(self.reserve_percent)?;
             let why = format!("{used}% of the week used, and {reserve}% is reserved");
-            (used + reserve > 100.0).then_some((self.resets_at?, why, "--reserve none"))
+            let is_reached = used + reserve > 100.0 && !standing.uses_reserve;
+            is_reached.then_some((self.resets_at?, why, "--reserve none"))
         };
+        let billed_to = self.billed_to.filter(|_| self.refuses_bills());
+        let bill = billed_to.map(|payer| {
+            let why = format!("further attempts would be {} without a bound", payer.in_words());
+            (self.billed_until.unwrap_or(UNTIL_OPENED), why, "--reserve none")
+        });
         let spend = || Some((self.spent_until?, self.spending_in_words()?, "--spend none"));
-        let (times, whys, flags): (Vec<_>, Vec<_>, Vec<_>) =
-            reserve().into_iter().chain(spend()).collect();
-        let advice =
-            format!("to continue now run `leasehold limit set {} {}`", self.name, flags.join(" "));
-        Some(Hold { until: times.into_iter().reduce(f64::max)?, why: whys.join(", "), advice })
+        let (times, whys, mut flags): (Vec<_>, Vec<_>, Vec<_>) =
+            reserve().into_iter().chain(bill).chain(spend()).collect();
+        let until = times.into_iter().reduce(f64::max).filter(|_| !standing.is_check_only)?;
+        flags.dedup();
+        let name = &self.name;
+        let mut advice =
+            format!("to continue now run `leasehold limit set {name} {}`", flags.join(" "));
+        if billed_to.is_some() {
+            advice += ", or bound the bill with --spend";
+        }
+        if until >= UNTIL_OPENED {
+            advice +=
+                &format!("; after a switch to a subscription, run `leasehold limit open {name}`");
+        }
+        Some(Hold { until, why: whys.join(", "), advice })
     }
 
-    /// Closes the limit while a bound is reached, unless it is closed for longer.
-    pub(crate) fn close(&self, limit: &mut Limit) {
-        if let Some((until, why)) =
-            self.hold().filter(|(until, _)| Some(*until) > limit.closed_until)
-        {
-            (limit.closed_until, limit.reason) = (Some(until), Some(why));
+    /// Whether a task waits because of its own environment.
+    pub(crate) fn refuses(&self, standing: Standing) -> bool {
+        standing.is_billed && !standing.is_check_only && self.refuses_bills()
+    }
+
+    /// Until when no task of this standing starts, in Unix seconds.
+    pub(crate) fn held_until(&self, standing: Standing) -> Option<f64> {
+        match self.refuses(standing) {
+            true => Some(UNTIL_OPENED),
+            false => self.reached(standing).map(|hold| hold.until),
         }
     }
 
-    /// Changes the limit to what a claim must obey.
-    pub(crate) fn restrict(&self, limit: &mut Limit) {
-        self.close(limit);
-        if self.is_probing() {
-            limit.slots = Some(limit.slots.map_or(1, |slots| slots.min(1)));
+    /// Closes the limit while a bound is reached, unless it is closed for longer. Returns what has closed it.
+    pub(crate) fn close(&self, limit: &mut Limit, standing: Standing) -> Option<Hold> {
+        let hold = self.reached(standing).filter(|hold| Some(hold.until) > limit.closed_until)?;
+        (limit.closed_until, limit.reason) = (Some(hold.until), Some(hold.in_words()));
+        Some(hold)
+    }
+
+    /// Whether such a task must wait for the others, because the usage is unknown.
+    pub(crate) fn takes_turns(&self, standing: Standing) -> bool {
+        self.is_probing() && !standing.uses_reserve && !standing.is_check_only
+    }
+
+    /// How many more tasks of this standing may start while `used` are running.
+    pub(crate) fn room(&self, standing: Standing, used: usize, now: f64) -> usize {
+        if self.held_until(standing).is_some_and(|until| now < until) {
+            return 0;
         }
+        if self.takes_turns(standing) { usize::from(used == 0) } else { usize::MAX }
     }
 
     fn spending_in_words(&self) -> Option<String> {
@@ -179,9 +242,10 @@ impl Quota {
         });
         let unpriced = plural(self.unpriced_attempts, "attempt");
         let caveats = [
-            (self.is_probing(), "one task runs at a time until an agent reports the weekly usage; with an API key, none does".into()),
+            (self.is_probing(), "one task runs at a time until an agent reports the weekly usage".into()),
+            (self.refuses_bills(), "nothing starts that is known to be billed, as with an API key or extra usage".into()),
             (self.is_bounded(), format!("usage can overshoot by the whole attempt of {tasks}")),
-            (self.spend_usd.is_some(), "a subscription's dollars are notional: what the API would have charged".into()),
+            (self.spend_usd.is_some(), "the spending counts all reported dollars, also the notional ones of a subscription".into()),
             (self.unpriced_attempts > 0, format!("the spending omits {unpriced} whose agent reported no price")),
         ];
         caveats.into_iter().filter_map(|(applies, caveat)| applies.then_some(caveat)).collect()
@@ -197,17 +261,38 @@ mod tests {
         Quota { reserve_percent: Some(20.0), used_percent, resets_at, read_at, ..Quota::default() }
     }
 
-    fn restricted(quota: &Quota, closed_until: Option<f64>) -> Limit {
-        let mut limit = Limit { name: String::new(), slots: Some(3), closed_until, reason: None };
-        quota.restrict(&mut limit);
-        limit
+    #[test]
+    fn a_reserve_holds_until_the_reset_and_then_admits_one_attempt() {
+        let room = |used, now| reserving(used).at(now).room(Standing::default(), 0, now).min(3);
+        assert_eq!([room(80.0, 0.0), room(80.5, DAY - 1.0), room(80.5, DAY)], [3, 0, 1]);
+        let closed_until = Some(2.0 * DAY);
+        let mut limit = Limit { name: String::new(), slots: None, closed_until, reason: None };
+        reserving(90.0).close(&mut limit, Standing::default());
+        assert_eq!(limit.closed_until, closed_until);
     }
 
     #[test]
-    fn a_reserve_holds_until_the_reset_and_then_admits_one_attempt() {
-        let room = |used, now| restricted(&reserving(used).at(now), None).room(0, now);
-        assert_eq!([room(80.0, 0.0), room(80.5, DAY - 1.0), room(80.5, DAY)], [3, 0, 1]);
-        assert_eq!(restricted(&reserving(90.0), Some(2.0 * DAY)).closed_until, Some(2.0 * DAY));
+    fn each_standing_passes_only_its_own_bounds() {
+        let ordinary = Standing::default();
+        let standings = [
+            ordinary,
+            Standing { is_billed: true, ..ordinary },
+            Standing { uses_reserve: true, ..ordinary },
+            Standing { is_check_only: true, ..ordinary },
+        ];
+        let extra =
+            Quota { billed_to: Some(Payer::ExtraUsage), billed_until: Some(9.0), ..reserving(1.0) };
+        let spent = Quota { spend_usd: Some(1.0), spent_usd: Some(2.0), ..reserving(1.0) };
+        for (quota, starts) in [
+            (reserving(1.0), [true, false, true, true]),
+            (reserving(90.0), [false, false, true, true]),
+            (extra.clone(), [false, false, false, true]),
+            (extra.clone().at(9.0), [true, false, true, true]),
+            (Quota { spend_usd: Some(1.0), ..extra }, [true; 4]),
+            (Quota { spent_until: Some(9.0), ..spent }, [false, false, false, true]),
+        ] {
+            assert_eq!(standings.map(|it| quota.room(it, 0, 0.0) > 0), starts, "{quota:?}");
+        }
     }
 
     #[test]

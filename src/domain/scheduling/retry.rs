@@ -60,13 +60,16 @@ impl RetryPolicy {
         ))
     }
 
+    pub(crate) fn retries_after(&self, exit_code: i32) -> bool {
+        (self.only.is_empty() || self.only.contains(&exit_code)) && !self.never.contains(&exit_code)
+    }
+
     /// The pause in seconds before the next attempt, or `None` to give up.
     ///
     /// `exit_code` is that of the last failure. `fraction` is a random number from 0 to 1 by which the pause is multiplied,
     /// so that tasks that failed together are not retried together.
     pub fn retry_pause(&self, failures: u32, exit_code: i32, fraction: f64) -> Option<f64> {
-        let is_wanted = self.only.is_empty() || self.only.contains(&exit_code);
-        if failures >= self.max_failures || !is_wanted || self.never.contains(&exit_code) {
+        if failures >= self.max_failures || !self.retries_after(exit_code) {
             return None;
         }
         let doublings = i32::try_from(failures.saturating_sub(1)).unwrap_or(i32::MAX);

@@ -55,6 +55,15 @@ pub const BATCHES: &str = "leasehold:batches";
 /// The token of paused tasks. No worker advertises it, so those of every release and of lionagi leave them queued.
 pub(crate) const PAUSED: &str = "leasehold:paused";
 
+/// The token of tasks that a worker has not started because they would be billed. An edit removes it.
+pub(crate) const BILLED: &str = "leasehold:billed";
+
+/// The token of tasks whose next attempt only repeats an interrupted check.
+pub(crate) const CHECK_ONLY: &str = "leasehold:check-only";
+
+/// The token of the option `use_reserve`.
+pub(crate) const USE_RESERVE: &str = "leasehold:option:use_reserve";
+
 /// The token of workers whose allow-list has paths. Older workers lack it.
 ///
 /// A task has a token for each of its [`paths`] instead, which such a worker serves if it allows the path.
@@ -81,9 +90,9 @@ pub(crate) fn host_of_worker(worker_id: &str) -> &str {
     worker_id.split(':').next().unwrap_or_default()
 }
 
-/// Whether a token follows from the settings or the state of its task, and is added again whenever the task is stored.
+/// Whether a token follows from the settings or the state of its task, so that a submit cannot give it.
 pub(crate) fn is_derived(token: &str) -> bool {
-    [AGENTS, BATCHES, FORMATS, PAUSED, SNAPSHOTS, WORKTREES].contains(&token)
+    [AGENTS, BATCHES, BILLED, CHECK_ONLY, FORMATS, PAUSED, SNAPSHOTS, WORKTREES].contains(&token)
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
         || gpus::of_token(token).is_some()

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::diagnosis::Diagnosis;
 use super::reason::Reason;
+use crate::domain::scheduling::outage::Outage;
 use crate::domain::text::json::{self, Map, Value};
 use crate::domain::text::secret::masked;
 
@@ -42,6 +43,9 @@ pub(crate) struct Grounds {
     /// The limits that it has closed when it was parked.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub closed: Vec<String>,
+    /// Present if its model has not answered.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outage: Option<Outage>,
 }
 
 /// How a check or a setup command has failed.

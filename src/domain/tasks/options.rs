@@ -50,6 +50,8 @@ pub struct TaskOptions {
     pub trust_values: bool,
     /// Whether an agent's `max_failures` was given. It is set only if the value equals the default, and so cannot show that.
     pub(crate) has_max_failures: bool,
+    /// Whether it may start although the reserve of a limit is reached. No field of a spec sets it, and no copy keeps it.
+    pub(crate) use_reserve: bool,
     /// The earlier task whose work this retry continues.
     pub(crate) resumes: Option<Resumed>,
     /// Tells the submitter's repository from its clones on other hosts.
@@ -90,6 +92,7 @@ impl TaskOptions {
             parallel_checks,
             isolate: _,
             has_max_failures: _,
+            use_reserve: _,
             trust_values: _,
             resumes: _,
             no_prepare: _,
@@ -141,6 +144,7 @@ impl TaskOptions {
             parallel_checks: _,
             isolate: _,
             has_max_failures: _,
+            use_reserve: _,
             output_file,
             trust_values: _,
             resumes: _,
@@ -173,6 +177,7 @@ impl TaskOptions {
             parallel_checks: None,
             isolate: self.isolate,
             has_max_failures: false,
+            use_reserve: false,
             output_file: self.output_file,
             trust_values: self.trust_values,
             resumes: self.resumes,

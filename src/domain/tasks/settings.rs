@@ -333,6 +333,14 @@ impl TaskSettings {
         self.options().has_max_failures || self.retry.as_ref().is_some_and(differs)
     }
 
+    /// Whether an unanswered attempt with this exit code parks the task. A retry policy that the submitter has chosen comes first.
+    pub(crate) fn outlasts_outage(&self, exit_code: i32) -> bool {
+        let Some(policy) = &self.retry else { return true };
+        // Only these tasks have a policy by default.
+        let has_default = self.access().is_some() || self.studio.is_some();
+        has_default && !self.has_max_failures() && policy.retries_after(exit_code)
+    }
+
     /// Whether the agent's commands can install a package.
     pub(crate) fn may_download(&self) -> bool {
         self.network() != Network::Off || self.access() == Some(Access::Full)

@@ -240,7 +240,8 @@ impl Spec {
         self.env.iter().flatten().for_each(|(name, value)| settings.set_variable(name, value));
         let mut options = settings.options().with(self);
         if let Some(count) = self.max_failures {
-            let is_agent = self.agent.is_some() || settings.agent.is_some();
+            let is_agent =
+                self.agent.is_some() || self.access.is_some() || settings.agent.is_some();
             options.has_max_failures = is_agent && count == DEFAULT_MAX_FAILURES;
         }
         // Checked before it is carried as JSON, which would drop a NaN.
@@ -493,6 +494,7 @@ impl TaskOptions {
             isolate: spec.isolate.or(self.isolate),
             parallel_checks: spec.parallel_checks.or(self.parallel_checks),
             has_max_failures: self.has_max_failures,
+            use_reserve: self.use_reserve,
             resumes: self.resumes,
             merge_repository: self.merge_repository,
             repair: self.repair,

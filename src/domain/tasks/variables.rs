@@ -18,7 +18,7 @@ const COMPARED: &str = "***~";
 /// The value of a [`REFILLED`] entry whose variable had another fingerprint.
 const CHANGED: &str = "changed";
 
-/// The variables whose values are kept, besides those that end with `_THREADS`. docs/reference/configuration.md lists them.
+/// The variables whose values are kept, besides empty ones and those that end with `_THREADS`. docs/reference/configuration.md lists them.
 const HARMLESS: [&str; 12] = [
     "CUDA_VISIBLE_DEVICES",
     "GOMAXPROCS",
@@ -37,7 +37,7 @@ const HARMLESS: [&str; 12] = [
 const MAX_HARMLESS_BYTES: usize = 31;
 
 fn is_harmless(name: &str, value: &str) -> bool {
-    (name.ends_with("_THREADS") || HARMLESS.contains(&name))
+    (name.ends_with("_THREADS") || HARMLESS.contains(&name) || value.is_empty())
         && value.len() <= MAX_HARMLESS_BYTES
         && value.chars().all(|c| c.is_ascii_alphanumeric() || "_,=:-".contains(c))
 }

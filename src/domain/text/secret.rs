@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use regex_lite::Regex;
+use regex_lite::{Captures, Regex};
 
 use super::json::Value;
 
@@ -69,13 +69,22 @@ pub fn is_secret(name: &str) -> bool {
 /// use leasehold::domain::secret::masked;
 /// assert_eq!(masked("API_KEY=abc make --token 'x y' all"), "API_KEY=*** make --token *** all");
 /// assert_eq!(masked("psql postgres://me:pw@db/x"), "psql postgres://me:***@db/x");
+/// assert_eq!(masked("give `--env API_KEY=`"), "give `--env API_KEY=`");
 /// ```
 pub fn masked(text: &str) -> String {
     if !may_have_secret(text) {
         return text.to_owned();
     }
     let hide = |text: String, (pattern, left): &(Regex, &str)| {
-        pattern.replace_all(&text, *left).into_owned()
+        let replace = |found: &Captures<'_>| {
+            let mut hidden = String::new();
+            found.expand(left, &mut hidden);
+            // What follows an empty value in `--env KEY= --env TOKEN=`.
+            let value = found[0].get(found[1].len()..).unwrap_or_default();
+            let is_empty = ["`", "`,", "`.", "--env"].contains(&value);
+            if is_empty { found[0].to_owned() } else { hidden }
+        };
+        pattern.replace_all(&text, replace).into_owned()
     };
     VALUES.iter().fold(text.to_owned(), hide)
 }

@@ -1,10 +1,16 @@
 //! Finds the limit that a finding is about, and explains what its quota does.
 
-use std::borrow::Borrow;
+use std::borrow::{Borrow, Cow};
+use std::collections::HashMap;
 
-use super::{Finding, SeenLimit, Short, Surroundings, View, moment};
-use crate::domain::scheduling::limit::of_token;
+use super::{Finding, SeenLimit, Short, Surroundings, View, explain, moment};
+use crate::domain::scheduling::limit::{UNTIL_OPENED, of_token};
 use crate::domain::scheduling::quota::{Hold, Quota};
+use crate::domain::scheduling::standing::Standing;
+use crate::domain::tasks::status::Status;
+
+/// The check of a task that is not started because it would be billed.
+pub(crate) const BILLING: &str = "billing";
 
 /// Pairs the limits that a task uses with its findings about them. There is one for each, in their order.
 pub fn of_limits<'a, F: Borrow<Finding>>(
@@ -14,33 +20,53 @@ pub fn of_limits<'a, F: Borrow<Finding>>(
     names.zip(found.into_iter().filter(|finding| finding.borrow().check == "limit"))
 }
 
-/// Replaces the findings about limits that have reached a bound, or whose weekly usage is unknown.
-pub(crate) fn with_quotas(
-    mut found: Vec<Finding>,
+/// As [`explain`], with the quotas that apply to this task and the next probes of closed accounts. A task that is stored has an id.
+pub(crate) fn explain_with_quotas(
     view: &View,
     around: &Surroundings,
-    quotas: &[Quota],
+    (quotas, probes): &(Vec<Quota>, HashMap<String, f64>),
+    task_id: Option<&str>,
 ) -> Vec<Finding> {
-    let names = view.needs.iter().flatten().filter_map(|token| of_token(token));
-    for (name, finding) in of_limits(names, &mut found) {
-        let quota = quotas.iter().find(|quota| quota.name == name);
+    let needs = view.needs.as_deref().unwrap_or_default();
+    let (standing, mut around) = (Standing::of(&needs.join(" ")), Cow::Borrowed(around));
+    let names = || needs.iter().filter_map(|token| of_token(token));
+    let quota_of = |name: &str| quotas.iter().find(|quota| quota.name == name);
+    let mut holds = HashMap::new();
+    for quota in names().filter_map(quota_of).filter(|quota| quota.is_bounded()) {
+        let seen = around.to_mut().limits.iter_mut().find(|seen| seen.limit.name == quota.name);
+        let hold = seen.and_then(|seen| quota.close(&mut seen.limit, standing));
+        holds.extend(hold.map(|hold| (quota.name.as_str(), hold)));
+    }
+    let (mut found, now) = (explain(view, &around), around.now);
+    for (name, finding) in of_limits(names(), &mut found) {
+        if let Some(&at) = probes.get(name).filter(|at| **at > now) {
+            finding.what += &format!(". The next probe is {}", moment(at, now));
+        }
         let seen = around.limits.iter().find(|seen| seen.limit.name == name);
-        let Some((quota, SeenLimit { limit, used_by })) = quota.zip(seen) else { continue };
-        let is_closing =
-            |hold: &Hold| limit.closed_until == Some(hold.until) && limit.is_closed(around.now);
-        if let Some(Hold { until, why, advice }) = quota.reached().filter(is_closing) {
-            let opens = moment(until, around.now);
-            finding.what =
-                format!("the limit {name} is closed ({why}): it opens {opens}; {advice}");
-            finding.short =
-                Short { words: format!("limit {name} ({why}), closed until"), at: Some(until) };
-        } else if quota.is_probing() && !finding.blocks && !used_by.is_empty() {
+        let Some((quota, SeenLimit { used_by, .. })) = quota_of(name).zip(seen) else { continue };
+        if let Some(Hold { until, why, mut advice }) = holds.remove(name) {
+            let would_pass = quota.reached(Standing { uses_reserve: true, ..standing }).is_none();
+            if let Some(id) = task_id.filter(|_| would_pass) {
+                advice += &format!(", or for this task alone `leasehold edit {id} --use-reserve`");
+            }
+            let at = Some(until).filter(|until| *until < UNTIL_OPENED);
+            let opens = at.map(|at| format!("it opens {}; ", moment(at, now))).unwrap_or_default();
+            finding.what = format!("the limit {name} is closed ({why}): {opens}{advice}");
+            let closed = if at.is_some() { "closed until" } else { "closed" };
+            finding.short = Short { words: format!("limit {name} ({why}), {closed}"), at };
+        } else if quota.takes_turns(standing) && !finding.blocks && !used_by.is_empty() {
             finding.blocks = true;
             finding.short = format!("limit {name}, one at a time: weekly usage unknown").into();
             finding.what = format!(
-                "the limit {name} is full: one task runs at a time until an agent reports the weekly usage, which an API key lacks; `leasehold limit set {name} --reserve none` removes the reserve"
+                "the limit {name} is full: one task runs at a time until an agent reports the weekly usage; `leasehold limit set {name} --reserve none` removes the reserve"
             );
         }
+    }
+    if view.status == Status::Queued && names().filter_map(quota_of).any(|it| it.refuses(standing))
+    {
+        let what = view.reason.clone().unwrap_or_default();
+        let short = "would be billed, and its limit has only a reserve".into();
+        found.insert(0, Finding { check: BILLING, blocks: true, what, short });
     }
     found
 }

@@ -240,5 +240,6 @@ pub(super) async fn history(input: Input<Nothing, Nothing>) -> Answer<Vec<Change
 pub(super) async fn attempts(input: Input<Nothing, Nothing>) -> Answer<Vec<Attempt>> {
     let id = input.web.find(&input.name).await?.id;
     let attempts = input.web.queue.attempts(&id).await?;
-    Ok(attempts.into_iter().map(Attempt::from).collect())
+    let result = input.web.queue.agent_result(&id).await?;
+    Ok(attempts.into_iter().map(|ended| Attempt::of(ended, &result.payers)).collect())
 }

@@ -53,7 +53,7 @@ fn parts(task: &Run, history: &[HistoryEntry], now: f64) -> Vec<Part> {
         let [(from, status, code), (to, ..)] = pair else { continue };
         let is_running = *status == "running";
         attempt += i32::from(is_running);
-        let pause = if *code == ReasonCode::PARKED.as_str() { "parked: usage limit" } else { "" };
+        let pause = if *code == ReasonCode::PARKED.as_str() { "parked" } else { "" };
         match parts.last_mut() {
             // A task passes through the queue when a pause is over.
             Some(last) if !is_running && last.attempt.is_none() => last.to = *to,
@@ -144,7 +144,7 @@ mod tests {
         };
         assert_eq!(
             words(&task, &history),
-            ["waited 1 min", "attempt 1, 2 min", "parked: usage limit", "attempt 2, 1 min so far"]
+            ["waited 1 min", "attempt 1, 2 min", "parked", "attempt 2, 1 min so far"]
         );
         let new = Run { status: "queued".into(), created_at: 301.0, ..Run::default() };
         assert_eq!(words(&new, &[]), ["waiting for 1 min"]);

@@ -1,10 +1,11 @@
 //! Stores an agent's report for each attempt, and combines the reports into the task's result.
 
+use std::collections::BTreeMap;
+
 use super::Operation;
+use super::accounts::close_account;
 use super::change::{Made, PlainChange};
 use super::conversations::Conversation;
-use super::error_streaks::end_streak;
-use super::limits::close;
 use super::outcomes::Finish;
 use super::output_chunks::LastOutput;
 use super::results::Sequel;
@@ -12,7 +13,7 @@ use super::task_results::store_results;
 use super::tasks::{AttemptCost, list_attempts, lost_leases};
 use crate::domain::ending::Cost;
 use crate::domain::json::Map;
-use crate::domain::limit::UNTIL_OPENED;
+use crate::domain::payer::Payer;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
@@ -37,6 +38,8 @@ pub(crate) struct AgentRun {
     pub is_cut_short: i32,
     /// What the agent proposes for its commit.
     pub subject: Option<String>,
+    /// A [`Payer`].
+    pub payer: Option<String>,
 }
 
 impl AgentRun {
@@ -49,10 +52,8 @@ impl AgentRun {
 pub(crate) struct AgentReport {
     pub run: AgentRun,
     pub conversation: Option<Conversation>,
-    /// The limits of an account that cannot be used, and why. They close until somebody opens them.
+    /// The limits of an account that cannot be used, and why. They close until it works again.
     pub closes: Option<(Vec<String>, String)>,
-    /// The limits of the account, if the agent completed its turn and so showed that the account works.
-    pub working: Option<Vec<String>>,
 }
 
 /// [`Finish`], in one transaction with the report of an agent, the last output for followers, and the merge queue's next step.
@@ -122,11 +123,8 @@ impl Operation for FinishWith {
             let directory = fit(conn, &conversation.directory)?.into_owned();
             Conversation { directory, ..conversation.clone() }.store(conn)?;
         }
-        if let Some(limits) = &report.working {
-            end_streak(conn, limits)?;
-        }
         if let Some((limits, why)) = &report.closes {
-            close(conn, limits, UNTIL_OPENED, why)?;
+            close_account(conn, limits, why, &run.task_id, self.0.at)?;
         }
         Ok(status)
     }
@@ -146,8 +144,10 @@ pub struct AgentResult {
     pub denied: Vec<String>,
     /// The sum of the reported costs.
     pub cost: Option<Cost>,
-    /// Whether an attempt was killed before it could report its cost.
+    /// Whether an attempt ended before it could report its cost.
     pub is_cost_partial: bool,
+    /// Who pays, by the number of each attempt for which that is known.
+    pub payers: BTreeMap<i32, Payer>,
     /// The end of the output of the latest check that failed.
     pub(crate) check_output: Option<String>,
 }
@@ -168,6 +168,8 @@ pub fn agent_result(task_id: String) -> impl Query<Output = AgentResult> {
         result.is_cost_partial = !runs.is_empty() && lost_leases(conn, &task_id)? > 0;
         for run in runs {
             result.format = run.format;
+            let payer = run.payer.as_deref().and_then(Payer::parse);
+            result.payers.extend(payer.map(|payer| (run.attempt, payer)));
             result.answer = run.answer.or(result.answer);
             result.session = run.session.or(result.session);
             result.check_output = run.check_output.or(result.check_output);

@@ -16,7 +16,7 @@ use super::outbox::{ALL, UNSENT, remove_notifications};
 use super::pauses::list_pauses;
 use super::tasks::{list_workers, stored_settings};
 use super::workers::{WorkerReport, list_reports};
-use super::{Operation, limits};
+use super::{Operation, limits, quotas};
 use crate::domain::allow::AllowList;
 use crate::domain::claim_plan::{Offer, required_tokens};
 use crate::domain::dispatch::DispatchStatus;
@@ -218,11 +218,8 @@ fn is_busy(conn: &mut AnyConn, own: &Offer, now: f64) -> QueryResult<bool> {
     }
     let pauses: Pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
     // A reserve can hold tasks for days, and the night's results must not wait for them.
-    let quotas = super::list_quotas(now).run(conn)?.into_iter();
-    let held =
-        quotas.filter(|quota| quota.hold().is_some_and(|(until, _)| until > now + STARTS_SOON));
-    let full_limits =
-        Some(held.map(|quota| quota.name).chain(limits::closed_for_good(conn)?).collect());
+    let held = quotas::held(conn, now, now + STARTS_SOON)?;
+    let full_limits = Some(held.into_iter().chain(limits::closed_for_good(conn)?).collect());
     let reports = list_reports().run(conn)?;
     let mut offers = vec![own.clone()];
     for worker in list_workers().run(conn)? {

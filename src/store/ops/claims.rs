@@ -4,11 +4,12 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use diesel::connection::DefaultLoadingMode;
 use diesel::dsl::{exists, sql};
-use diesel::sql_types::{Double, Nullable, Text};
+use diesel::sql_types::{Bool, Double, Nullable, Text};
 
+use super::accounts::{admit_probes, begin_probe};
 use super::batches::due_batches;
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, swap};
-use super::limits::{self, empty_halted, have_room};
+use super::limits::{self, Room, empty_halted};
 use super::pauses::{is_paused, list_pauses};
 use super::tasks::{StoredTask, find_settings, is_stored};
 use super::waking::{has_expired, skip};
@@ -19,7 +20,7 @@ use crate::domain::claim_plan::{Offer, PAGE_ROWS};
 use crate::domain::erased::Sort;
 use crate::domain::json::Map;
 use crate::domain::lease::DEFAULT_HEARTBEAT_TTL;
-use crate::domain::limit::{Limit, of_token};
+use crate::domain::limit::{Limit, UNTIL_OPENED, of_token};
 use crate::domain::pause::Pauses;
 use crate::domain::ready::{ReadyClass, may_claim};
 use crate::domain::reason::{Reason, ReasonCode};
@@ -44,7 +45,8 @@ use crate::store::schema::{
 pub(super) const RUNNING_WITH_KEY: Condition =
     Condition("status = 'running' AND concurrency_key IS NOT NULL");
 const RUNNING: &str = "status = 'running' AND schedule_id IS NULL";
-const WAITING: &str = "status IN ('waiting_dependency', 'retry_wait') AND schedule_id IS NULL";
+pub(super) const WAITING: &str =
+    "status IN ('waiting_dependency', 'retry_wait') AND schedule_id IS NULL";
 /// Claimable tasks. Workflows are left out here, so that they do not count as scanned (ADR-0071 D4).
 const TIMED: &str = "status = 'queued' AND schedule_id IS NULL AND action_kind <> 'workflow' AND queued_at IS NOT NULL";
 /// Claimable tasks that another program queued without a time.
@@ -130,9 +132,9 @@ impl Claim {
             return Ok(ClaimOutcome::Busy);
         }
         let limits: Vec<_> = self.limits.iter().filter_map(|token| of_token(token)).collect();
-        if !limits.is_empty() && !have_room(conn, &limits, self.at)? {
+        let Some(probed) = limits::admit(conn, &self.task_id, &limits, self.at)? else {
             return Ok(ClaimOutcome::Limited);
-        }
+        };
         let summary = format!("claimed by host worker {}", self.worker_id);
         let change = Change {
             id: &self.task_id,
@@ -156,6 +158,9 @@ impl Claim {
                 Some(false) => attempt = swap(conn, &change)?,
                 None => {}
             }
+        }
+        if attempt.is_some() {
+            begin_probe(conn, &probed, &self.task_id, self.at)?;
         }
         Ok(match attempt {
             Some(attempt) => ClaimOutcome::Won { attempt },
@@ -303,28 +308,36 @@ impl<C: WithEvidence> Operation for StartTask<C> {
 pub fn busy(
     machine: Option<String>,
 ) -> impl Query<Output = (HashSet<String>, Vec<(Limit, usize)>)> {
-    busy_among(machine, None, None)
+    let keys = busy_keys(machine);
+    query("read what is busy", move |conn| Ok((keys.run(conn)?, limits_in_use(conn, None)?)))
 }
 
-/// As [`busy`]. With `names`, only those limits are read. With `now`, their quotas apply.
+/// Reads [`busy_keys`], and what the limits let start. With `names`, only those limits are read.
 pub(crate) fn busy_among(
     machine: Option<String>,
     names: Option<BTreeSet<String>>,
-    now: Option<f64>,
-) -> impl Query<Output = (HashSet<String>, Vec<(Limit, usize)>)> {
+    now: f64,
+) -> impl Query<Output = (HashSet<String>, Room)> {
     let keys = busy_keys(machine);
     query("read what is busy", move |conn| {
-        let limits = match &names {
-            Some(names) => limits::named(conn, names)?,
-            None => limits::all(conn)?,
-        };
-        let mut limits = limits::with_use(conn, limits)?;
-        empty_halted(conn, limits.iter_mut().map(|(limit, _)| limit))?;
-        if let Some(now) = now {
-            quotas::restrict(conn, &mut limits, now)?;
-        }
-        Ok((keys.run(conn)?, limits))
+        let mut limits = limits_in_use(conn, names.as_ref())?;
+        admit_probes(conn, &mut limits, now)?;
+        let room = Room::of(conn, &limits, now)?;
+        Ok((keys.run(conn)?, room))
     })
+}
+
+fn limits_in_use(
+    conn: &mut AnyConn,
+    names: Option<&BTreeSet<String>>,
+) -> QueryResult<Vec<(Limit, usize)>> {
+    let limits = match names {
+        Some(names) => limits::named(conn, names)?,
+        None => limits::all(conn)?,
+    };
+    let mut limits = limits::with_use(conn, limits)?;
+    empty_halted(conn, limits.iter_mut().map(|(limit, _)| limit))?;
+    Ok(limits)
 }
 
 /// Reads the concurrency keys that are busy on a machine. Scheduled tasks and tasks with an expired lease also hold their
@@ -572,7 +585,7 @@ impl Query for Outstanding {
         // Otherwise a task that changes its status between two reads could be missed by both.
         at_one_moment(conn, |conn| {
             // The end of a batch may still have to send its notification.
-            if self.any(conn, NotPaused(RUNNING, &Pauses::default()))?
+            if self.any(conn, NotPaused(RUNNING, &Pauses::default()), None)?
                 || !due_batches().run(conn)?.is_empty()
             {
                 return Ok(true);
@@ -580,16 +593,25 @@ impl Query for Outstanding {
             let pauses: Pauses =
                 list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
             let pauses = pauses.for_worker(&self.offer.capabilities);
-            let closed = limits::closed_for_good(conn)?;
+            let mut closed = limits::closed_for_good(conn)?;
+            // Only holds without an end matter here, and those do not depend on the time.
+            closed.extend(quotas::held(conn, UNTIL_OPENED, UNTIL_OPENED)?);
             let offer = Offer { full_limits: Some(closed), ..self.offer.clone() };
             let open = Outstanding { offer };
-            Ok(open.any_queued(conn, &pauses)? || open.any(conn, NotPaused(WAITING, &pauses))?)
+            Ok(open.any_queued(conn, &pauses)?
+                || open.any(conn, NotPaused(WAITING, &pauses), None)?)
         })
     }
 }
 
 impl Outstanding {
-    fn any(&self, conn: &mut AnyConn, condition: NotPaused<'_>) -> QueryResult<bool> {
+    /// With `wakes_by`, only tasks count that are woken by then.
+    pub(super) fn any(
+        &self,
+        conn: &mut AnyConn,
+        condition: NotPaused<'_>,
+        wakes_by: Option<f64>,
+    ) -> QueryResult<bool> {
         use schedule_runs::dsl;
         type Columns = (String, String, Option<JsonText>, Option<String>);
         let command = sql::<Text>(match conn {
@@ -599,7 +621,10 @@ impl Outstanding {
         });
         let tasks = dsl::schedule_runs
             .select((dsl::action_kind, command, dsl::required_capabilities, dsl::execution_target))
-            .filter(condition);
+            .filter(condition)
+            .filter(sql::<Bool>(&wakes_by.map_or("TRUE".into(), |end| {
+                format!("id IN (SELECT task_id FROM leasehold_tasks WHERE wake_at IS NOT NULL AND wake_at <= {end})")
+            })));
         for row in diesel::RunQueryDsl::load_iter::<Columns, DefaultLoadingMode>(tasks, conn)? {
             let (kind, command, capabilities, target) = row?;
             let capabilities = capabilities.as_ref().map(|text| text.0.as_str());

@@ -8,6 +8,7 @@ use std::collections::{HashMap, HashSet};
 use diesel::dsl::sql;
 use diesel::sql_types::{BigInt, Text};
 
+use super::accounts::{admit_probes, next_probes};
 use super::batches::halted_limits;
 use super::new_notification::forget_closing;
 use super::{Operation, quotas};
@@ -15,6 +16,7 @@ use crate::domain::batch::is_batch_limit;
 use crate::domain::compat::stored_text;
 use crate::domain::limit::{Limit, UNTIL_OPENED, used};
 use crate::domain::reason::ReasonCode;
+use crate::domain::standing::Standing;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::fit;
@@ -82,11 +84,17 @@ impl Operation for CloseLimit {
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<bool> {
         use leasehold_limits::dsl;
-        let state = (dsl::closed_until.eq(self.until), dsl::reason.eq(&self.reason));
+        let state = (
+            dsl::closed_until.eq(self.until),
+            dsl::reason.eq(&self.reason),
+            dsl::probe_at.eq(None::<f64>),
+            dsl::probe_id.eq(None::<String>),
+        );
         let changed =
             diesel::update(dsl::leasehold_limits.find(&self.name)).set(state).execute(conn)?;
         if self.until.is_none() {
             wake_parked(conn, &self.name)?;
+            quotas::forget_bills(conn, &self.name)?;
         }
         if self.until.is_none_or(|until| until < UNTIL_OPENED) {
             forget_closing(conn, &self.name)?;
@@ -175,14 +183,65 @@ pub(super) fn with_use(conn: &mut AnyConn, limits: Vec<Limit>) -> QueryResult<Ve
     Ok(limits.into_iter().map(with_use).collect())
 }
 
-/// Whether a task with these limits may start. The caller must have locked the limits. A limit that does not exist blocks no
-/// task.
-pub(super) fn have_room(conn: &mut AnyConn, names: &[&str], now: f64) -> QueryResult<bool> {
-    let mut limits = named(conn, names)?;
-    empty_halted(conn, limits.iter_mut())?;
+/// Whether a task with these limits may start, and if so which of them it probes. The caller must have locked the limits. A
+/// limit that does not exist blocks no task.
+pub(super) fn admit(
+    conn: &mut AnyConn,
+    task_id: &str,
+    names: &[&str],
+    now: f64,
+) -> QueryResult<Option<Vec<String>>> {
+    let limits = named(conn, names)?;
     let mut limits = with_use(conn, limits)?;
-    quotas::restrict(conn, &mut limits, now)?;
-    Ok(limits.iter().all(|(limit, used)| limit.room(*used, now) > 0))
+    empty_halted(conn, limits.iter_mut().map(|(limit, _)| limit))?;
+    let probed = admit_probes(conn, &mut limits, now)?;
+    let Room { full, .. } = Room::of(conn, &limits, now)?;
+    if full.is_empty() {
+        return Ok(Some(probed));
+    }
+    let standing = Standing::of(&needs_of(conn, task_id)?);
+    let is_full = |name: &&str| full.contains(*name) || full.contains(&standing.key(name));
+    Ok((!names.iter().any(is_full)).then_some(probed))
+}
+
+/// The stored capabilities of a task.
+pub(super) fn needs_of(conn: &mut AnyConn, task_id: &str) -> QueryResult<String> {
+    let needs = schedule_runs::table.find(task_id).select(schedule_runs::required_capabilities);
+    let needs: Option<Option<JsonText>> = needs.first(conn).optional()?;
+    Ok(needs.flatten().map(|needs| needs.0).unwrap_or_default())
+}
+
+/// What limits and their quotas let start.
+#[derive(Debug, Default)]
+pub(crate) struct Room {
+    /// How many more tasks may use each limit.
+    pub free: HashMap<String, usize>,
+    /// The limits that admit no task, and the [keys](Standing::key) of those that hold only some.
+    pub full: HashSet<String>,
+}
+
+impl Room {
+    /// Count the running tasks first. An attempt that ends in between then counts twice, and not never.
+    pub(super) fn of(conn: &mut AnyConn, limits: &[(Limit, usize)], now: f64) -> QueryResult<Room> {
+        let mut room = Room::default();
+        if limits.is_empty() {
+            return Ok(room);
+        }
+        let is_wanted = |name: &str| limits.iter().any(|(limit, _)| limit.name == name);
+        let quotas = quotas::bounded(conn, now, is_wanted)?;
+        for (limit, used) in limits {
+            let mut free = limit.room(*used, now);
+            room.full.extend((free == 0).then(|| limit.name.clone()));
+            if let Some(quota) = quotas.iter().find(|quota| quota.name == limit.name) {
+                let rooms = Standing::all().map(|it| (it, quota.room(it, *used, now)));
+                let (held, open): (Vec<_>, Vec<_>) = rooms.partition(|(_, room)| *room == 0);
+                room.full.extend(held.into_iter().map(|(standing, _)| standing.key(&limit.name)));
+                free = free.min(open.first().map_or(0, |(_, room)| *room));
+            }
+            room.free.insert(limit.name.clone(), free);
+        }
+        Ok(room)
+    }
 }
 
 /// Takes the slots from the limits of halted batches.
@@ -244,13 +303,15 @@ pub fn next_opening(now: f64) -> impl Query<Output = Option<f64>> {
     query("read when the next limit opens", move |conn| {
         let openings =
             closed_after(conn, 0.0)?.into_iter().filter_map(|limit| limit.next_change(now));
-        Ok(openings.chain(quotas::openings(conn, now)?).min_by(f64::total_cmp))
+        let probes = next_probes().run(conn)?.into_values().filter(|at| *at > now);
+        Ok(openings.chain(probes).chain(quotas::openings(conn, now)?).min_by(f64::total_cmp))
     })
 }
 
-type Row = (String, Option<i32>, Option<f64>, Option<String>);
+/// The last two columns are those of [`accounts`](super::accounts).
+type Row = (String, Option<i32>, Option<f64>, Option<String>, Option<f64>, Option<String>);
 
-fn limit_of((name, slots, closed_until, reason): Row) -> Limit {
+fn limit_of((name, slots, closed_until, reason, ..): Row) -> Limit {
     Limit { name, slots, closed_until, reason }
 }
 

@@ -1,5 +1,6 @@
 //! The reads and writes of a store, one file for each subject.
 
+mod accounts;
 mod agent_runs;
 mod announcements;
 mod awaited;
@@ -13,7 +14,6 @@ mod consistency;
 mod conversations;
 mod dependencies;
 mod edits;
-mod error_streaks;
 mod events;
 mod explain;
 mod gpus;
@@ -32,11 +32,11 @@ mod neighbours;
 mod new_notification;
 mod obstacles;
 mod on_host;
+mod outages;
 mod outbox;
 mod outcomes;
 mod output_chunks;
 mod overview;
-mod pause_token;
 mod pauses;
 mod prune;
 mod questions;
@@ -48,6 +48,7 @@ mod retries;
 mod schedules;
 mod selection;
 mod snapshots;
+mod state_tokens;
 mod steps;
 mod studio;
 mod submits;
@@ -74,6 +75,7 @@ use super::engine::{AnyConn, Evidence};
 
 pub use crate::store::fragments::{Position, START};
 
+pub(crate) use accounts::{AccountWorks, next_probes};
 pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith};
 pub use agent_runs::{AgentResult, agent_result, list_partial_costs, needing_attention};
 pub(crate) use announcements::{
@@ -109,7 +111,6 @@ pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_
 pub(crate) use dependencies::{FindOwnLinks, waiting_dependents};
 pub(crate) use edits::{BatchEdit, EditTasks};
 pub use edits::{Edit, Edited};
-pub(crate) use error_streaks::CountProviderError;
 pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_event};
 pub use explain::{Beside, Circumstances, HoldingRun, SeeCircumstances, count_ahead, find_key};
 pub(crate) use gpus::{ReportGpus, list_gpus};
@@ -118,6 +119,7 @@ pub use leases::{
     Adopt, Counted, ExpiredLease, LowerLeases, Reap, Renew, expired_leases, running_of, see_task,
     store_id, untrue_leases,
 };
+pub(crate) use limits::Room;
 pub(crate) use limits::missing_limit;
 pub use limits::{CloseLimit, RemoveLimit, SetLimit, list_limits};
 pub(crate) use lineage::{latest_retry, retried_among};
@@ -151,10 +153,10 @@ pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
 pub(crate) use prune::resize_cache;
 pub use prune::{Prune, Pruned, ended_tasks, restart_log, settled_notifications, whole_history};
 pub(crate) use questions::{unanswered, unanswered_since};
-pub(crate) use quotas::{RecordUsage, SetQuota, list_quotas};
+pub(crate) use quotas::{RecordBill, RecordUsage, SetQuota, list_quotas};
 pub(crate) use removed_costs::list_removed_costs;
 pub(crate) use report::{
-    Ended, Section, Spent, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
+    Ended, Section, Spent, SpentBy, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
 };
 pub(crate) use results::{
     Discard, Sequel, StoredResult, SubmitMerge, discarded, discarded_among, foundations,
@@ -169,6 +171,7 @@ pub use schedules::{
 };
 pub(crate) use selection::{tasks_named, tasks_with};
 pub(crate) use snapshots::{LastUser, SnapshotUse, outer_snapshots, snapshot_use, snapshots_of};
+pub(crate) use state_tokens::MarkTask;
 pub use steps::{StepRecord, StoreSteps, list_steps};
 pub(crate) use studio::LinkInvocation;
 pub use studio::{BeginInvocation, has_invocations};

@@ -5,18 +5,22 @@ use std::mem::discriminant;
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, WORKER, swap};
 use super::limits::close;
 use super::new_notification::add_cost;
+use super::outages::outage_of;
 use super::steps::{failed_step, forget_steps};
 use super::tasks::{
     AttemptEnd, NextTry, count_lost_lease, history_of, locked_status, lost_leases,
     requested_cancel, retry_pause, stored_settings, try_again_at,
 };
 use super::{Operation, fraction};
+use crate::domain::agent_options::DEFAULT_BACKOFF;
+use crate::domain::cause::cause;
 use crate::domain::compat::stored_text;
 use crate::domain::contract::CHECK;
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
 use crate::domain::grounds::{Grounds, Unmet};
 use crate::domain::notation::length_in_words;
+use crate::domain::outage::MAX_HOURS;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
@@ -384,11 +388,15 @@ impl FromRunning<'_> {
         place: Option<&Place<'_>>,
     ) -> QueryResult<Option<Status>> {
         let (excuse, blamed) = Excuse::of(&ending.reason);
+        let is_outage = ending.reason.grounds().outage.is_some();
         let named = place.map(|place| ending.clone().at(place));
         let ending = named.as_ref().unwrap_or(ending);
         // The next lines count a failure, so the lease is checked first.
         if !self.has_lease(conn)? || requested_cancel(conn, self.task_id)?.is_some() {
             return self.end(conn, ending);
+        }
+        if is_outage {
+            return self.await_model(conn, ending);
         }
         let excuse = (excuse, self.precondition.lease_attempts.unwrap_or(i32::MAX));
         let next = retry_pause(
@@ -419,6 +427,31 @@ impl FromRunning<'_> {
         let status = self.move_to(conn, Status::RetryWait, &reason, self.principal, None)?;
         if status.is_some() {
             try_again_at(conn, self.task_id, self.at + pause)?;
+        }
+        Ok(status)
+    }
+
+    /// Parks a task whose model has not answered, or fails it if that has lasted too long.
+    fn await_model(&self, conn: &mut AnyConn, ending: &Ending) -> QueryResult<Option<Status>> {
+        let outage = outage_of(conn, self.task_id, self.at)?;
+        let policy = stored_settings(conn, self.task_id)?.and_then(|settings| settings.retry);
+        let detail = ending.error_detail.as_deref().unwrap_or_default();
+        let why = match ending.is_of_agent() {
+            true => Some(ending.reason.summary.clone()),
+            false => start_failure(detail).or_else(|| cause(detail, ending.exit_code)),
+        };
+        let why = why.unwrap_or_else(|| format!("exit code {}", ending.exit_code));
+        let Some(delay) = outage.delay(policy.map_or(DEFAULT_BACKOFF, |policy| policy.base)) else {
+            let why = format!("the model has not answered for {MAX_HOURS} hours: {why}");
+            return self
+                .end(conn, &Ending::of_agent(ReasonCode::NOT_RETRYABLE, ending.exit_code, &why));
+        };
+        let reason =
+            Reason::new(ReasonCode::PARKED, format!("parked: the model has not answered: {why}"))
+                .with_grounds(&Grounds { outage: Some(outage), ..Grounds::default() });
+        let status = self.move_to(conn, Status::RetryWait, &reason, self.principal, None)?;
+        if status.is_some() {
+            try_again_at(conn, self.task_id, self.at + delay)?;
         }
         Ok(status)
     }

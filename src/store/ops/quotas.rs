@@ -1,10 +1,15 @@
 //! Stores the bounds of limits and the readings of their accounts. Spending has no counter: the attempts are added up.
 
+use diesel::dsl::sql;
 use diesel::sql_types::{Double, Nullable, Text};
 
 use super::Operation;
-use crate::domain::limit::{Limit, used};
+use super::state_tokens::set_token;
+use crate::domain::capability::BILLED;
+use crate::domain::limit::{UNTIL_OPENED, used};
+use crate::domain::payer::Payer;
 use crate::domain::quota::{DAY, Quota, QuotaChange, WeeklyUsage};
+use crate::domain::standing::Standing;
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::{Condition, Kept};
 use crate::store::prelude::*;
@@ -82,6 +87,52 @@ impl Operation for RecordUsage {
     }
 }
 
+/// Stores that further attempts under these limits would be billed.
+#[derive(Debug, Clone)]
+pub(crate) struct RecordBill {
+    pub limits: Vec<String>,
+    pub payer: Payer,
+    /// In Unix seconds. Without an end, the limit has to be opened.
+    pub until: Option<f64>,
+}
+
+impl Operation for RecordBill {
+    const NAME: &'static str = "store that an account is billed";
+    type Output = ();
+
+    fn exclusive_keys(&self) -> Vec<&str> {
+        vec![RecordUsage::NAME]
+    }
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        for name in &self.limits {
+            let row = dsl::leasehold_quotas.find(name);
+            let stored = row.first::<Row>(conn).optional()?.map(quota_of);
+            // A bill that was allowed must not close the limit when its bounds change much later.
+            if stored.is_some_and(|quota| quota.refuses_bills() || self.until.is_some()) {
+                let bill =
+                    (dsl::billed_to.eq(self.payer.as_str()), dsl::billed_until.eq(self.until));
+                diesel::update(row).set(bill).execute(conn)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Forgets the bills that the user may have ended by changing a setting, so that workers look again.
+pub(super) fn forget_bills(conn: &mut AnyConn, name: &str) -> QueryResult<()> {
+    let endless = dsl::leasehold_quotas.find(name).filter(dsl::billed_until.is_null());
+    diesel::update(endless).set(dsl::billed_to.eq(None::<String>)).execute(conn)?;
+    let marked = sql::<(Text, Text)>(&format!(
+        "SELECT id, CAST(required_capabilities AS TEXT) FROM schedule_runs
+         WHERE status = 'queued' AND CAST(required_capabilities AS TEXT) LIKE '%{BILLED}%'"
+    ));
+    let mut tasks: Vec<(String, String)> = marked.load(conn)?;
+    tasks.retain(|(_, needs)| used(needs).any(|limit| limit == name));
+    let ids = Vec::from_iter(tasks.into_iter().map(|(id, _)| id));
+    set_token(conn, &ids, BILLED, false).map(drop)
+}
+
 fn create(conn: &mut AnyConn, name: &str) -> QueryResult<usize> {
     on!(conn, c => diesel::insert_into(dsl::leasehold_quotas).values(dsl::name.eq(name)).on_conflict_do_nothing().execute(c))
 }
@@ -100,44 +151,57 @@ pub(crate) fn list_quotas(now: f64) -> impl Query<Output = Vec<Quota>> {
     })
 }
 
-/// Applies their bounds to these limits.
-///
-/// Count the running tasks first. An attempt that ends in between then counts twice, and not never.
-pub(super) fn restrict(
-    conn: &mut AnyConn,
-    limits: &mut [(Limit, usize)],
-    now: f64,
-) -> QueryResult<()> {
-    if limits.is_empty() {
-        return Ok(());
-    }
-    for quota in bounded(conn, now, |name| limits.iter().any(|(limit, _)| limit.name == name))? {
-        if let Some((limit, _)) = limits.iter_mut().find(|(limit, _)| limit.name == quota.name) {
-            quota.restrict(limit);
-        }
-    }
-    Ok(())
-}
-
-/// Returns when each limit opens that its bounds have closed.
+/// Returns when each bound that is reached lets tasks start again.
 pub(super) fn openings(conn: &mut AnyConn, now: f64) -> QueryResult<Vec<f64>> {
-    Ok(bounded(conn, now, |_| true)?.iter().filter_map(|quota| Some(quota.hold()?.0)).collect())
+    let quotas = bounded(conn, now, |_| true)?;
+    let ends = quotas.iter().flat_map(|quota| Standing::all().flat_map(|it| quota.held_until(it)));
+    Ok(ends.filter(|until| *until < UNTIL_OPENED).collect())
 }
 
-fn bounded(
+/// Returns the [keys](Standing::key) of what the bounds hold until `horizon` or longer.
+pub(super) fn held(conn: &mut AnyConn, now: f64, horizon: f64) -> QueryResult<Vec<String>> {
+    let mut keys = Vec::new();
+    for quota in bounded(conn, now, |_| true)? {
+        let held = Standing::all().filter(|it| quota.held_until(*it) >= Some(horizon));
+        keys.extend(held.map(|standing| standing.key(&quota.name)));
+    }
+    Ok(keys)
+}
+
+pub(super) fn bounded(
     conn: &mut AnyConn,
     now: f64,
     is_wanted: impl Fn(&str) -> bool,
 ) -> QueryResult<Vec<Quota>> {
     let mut rows: Vec<Row> = Kept(dsl::leasehold_quotas.filter(BOUNDED)).load(conn)?;
-    rows.retain(|(name, ..)| is_wanted(name));
+    rows.retain(|row| is_wanted(&row.name));
     with_spending(conn, rows, now)
 }
 
-type Row = (String, Option<f64>, Option<f64>, Option<f64>, Option<f64>, Option<f64>);
+#[derive(Queryable)]
+struct Row {
+    name: String,
+    reserve_percent: Option<f64>,
+    spend_usd: Option<f64>,
+    used_percent: Option<f64>,
+    resets_at: Option<f64>,
+    read_at: Option<f64>,
+    billed_to: Option<String>,
+    billed_until: Option<f64>,
+}
 
-fn quota_of((name, reserve_percent, spend_usd, used_percent, resets_at, read_at): Row) -> Quota {
-    Quota { name, reserve_percent, spend_usd, used_percent, resets_at, read_at, ..Quota::default() }
+fn quota_of(row: Row) -> Quota {
+    Quota {
+        name: row.name,
+        reserve_percent: row.reserve_percent,
+        spend_usd: row.spend_usd,
+        used_percent: row.used_percent,
+        resets_at: row.resets_at,
+        read_at: row.read_at,
+        billed_to: row.billed_to.as_deref().and_then(Payer::parse),
+        billed_until: row.billed_until,
+        ..Quota::default()
+    }
 }
 
 #[derive(QueryableByName)]

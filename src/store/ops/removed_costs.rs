@@ -48,6 +48,8 @@ pub(super) fn keep(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<()> {
                 schedule_runs::required_capabilities,
             ))
             .first(conn)?;
+        let run = runs::leasehold_agent_runs.find((&task_id, number.abs()));
+        let payer: Option<Option<String>> = run.select(runs::payer).first(conn).optional()?;
         let row = (
             dsl::task_id.eq(&task_id),
             dsl::number.eq(number),
@@ -58,6 +60,7 @@ pub(super) fn keep(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<()> {
             dsl::output_tokens.eq(output_tokens),
             dsl::cost_usd.eq(usd),
             dsl::needs.eq(needs.map(|needs| needs.0)),
+            dsl::payer.eq(payer.flatten()),
         );
         diesel::insert_into(dsl::leasehold_removed_costs).values(row).execute(conn)?;
     }

@@ -177,13 +177,24 @@ impl Spent {
     }
 }
 
+/// The costs of one payer, or of the attempts without a known one.
+#[derive(Debug, QueryableByName)]
+pub(crate) struct SpentBy {
+    #[diesel(sql_type = Nullable<Text>)]
+    pub payer: Option<String>,
+    #[diesel(embed)]
+    pub spent: Spent,
+}
+
 /// Sums up the attempts that ended at or after `since`, also those of removed tasks, which have no submitter.
 pub(crate) fn spent_since(
     since: f64,
     submitter: Option<SubmitterFilter>,
-) -> impl Query<Output = Spent> {
+) -> impl Query<Output = Vec<SpentBy>> {
     query("sum up the costs", move |conn| {
-        let costs = "SELECT input_tokens, output_tokens, cost_usd FROM";
+        let costs = "SELECT input_tokens, output_tokens, cost_usd";
+        let payer = "(SELECT payer FROM leasehold_agent_runs AS run
+                      WHERE run.task_id = leasehold_attempts.task_id AND run.attempt = leasehold_attempts.attempt)";
         let (is_wanted, values) = submitter.as_ref().map(has_submitter).unzip();
         let of = |table| {
             let exists = |it| {
@@ -197,9 +208,9 @@ pub(crate) fn spent_since(
             ["leasehold_attempts", "leasehold_removed_costs", "leasehold_agent_runs"].map(of);
         let values = values.unwrap_or_default();
         let rows = format!(
-            "{costs} leasehold_attempts WHERE output_tokens IS NOT NULL AND ended_at >= $1 {attempts}
-             UNION ALL {costs} leasehold_removed_costs WHERE ended_at >= $1 {removed}
-             UNION ALL SELECT NULL, NULL, NULL FROM leasehold_agent_runs LEFT JOIN leasehold_tasks USING (task_id)
+            "{costs}, {payer} AS payer FROM leasehold_attempts WHERE output_tokens IS NOT NULL AND ended_at >= $1 {attempts}
+             UNION ALL {costs}, payer FROM leasehold_removed_costs WHERE ended_at >= $1 {removed}
+             UNION ALL SELECT NULL, NULL, NULL, payer FROM leasehold_agent_runs LEFT JOIN leasehold_tasks USING (task_id)
              WHERE ended_at >= $1 AND (is_cut_short <> 0 OR lease_expiries > 0) {runs}"
         );
         // A task can print any number of tokens, and a sum of integers fails when it overflows.
@@ -208,12 +219,12 @@ pub(crate) fn spent_since(
             format!("CAST(CASE WHEN {sum} < 9e18 THEN {sum} ELSE 9e18 END AS BIGINT) AS {column}")
         };
         let statement = format!(
-            "SELECT sum(cost_usd) AS usd, {}, {}, count(output_tokens) - count(cost_usd) AS unpriced,
-                    count(*) - count(output_tokens) AS unreported FROM ({rows}) AS costs",
+            "SELECT payer, sum(cost_usd) AS usd, {}, {}, count(output_tokens) - count(cost_usd) AS unpriced,
+                    count(*) - count(output_tokens) AS unreported FROM ({rows}) AS costs GROUP BY payer",
             sum("input_tokens"),
             sum("output_tokens"),
         );
-        on!(conn, c => bound!(&statement, since, values).get_result(c))
+        on!(conn, c => bound!(&statement, since, values).load(c))
     })
 }
 

@@ -5,8 +5,9 @@ use std::collections::HashSet;
 use super::Operation;
 use super::batches::{batch_members, batch_names, locked_batch};
 use super::overview::names_of;
-use super::pause_token::set_paused;
+use super::state_tokens::set_token;
 use super::tasks::locked_statuses;
+use crate::domain::capability::PAUSED;
 use crate::domain::erased::Sort;
 use crate::domain::pause::TaskPause;
 use crate::domain::status::Status;
@@ -56,7 +57,7 @@ impl Operation for PauseTasks {
         let mut changed = HashSet::new();
         for ids in ids.chunks(TASKS_PER_TRANSACTION) {
             changed.extend(with_large_cache(conn, |conn| {
-                set_paused(conn, ids, self.pause.is_some())
+                set_token(conn, ids, PAUSED, self.pause.is_some())
             })?);
         }
         let named = self.task_ids.iter().filter(|id| changed.contains(*id)).chain(&self.batch_ids);

@@ -31,7 +31,7 @@ use crate::cli::args::submitter::{this_directory, with_shell};
 use crate::cli::args::{agent_kinds, environment};
 use crate::cli::config::project::ProjectFile;
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::{say_merge, warn_of_hosts};
+use crate::cli::output::queued::{say_merge, warn_of_bill, warn_of_hosts};
 
 /// At most this many tasks are read before they are stored,
 const MAX_TASKS: usize = 4000;
@@ -82,7 +82,15 @@ impl FromOptions {
         let atomic = self.atomic
             || lines.is_document().map_err(|error| unreadable(source, &error))?
             || is_file && names_others(source)?;
-        let many = Many { source, report, store, config, queue: None, hosts: HashSet::new() };
+        let many = Many {
+            source,
+            report,
+            store,
+            config,
+            queue: None,
+            hosts: HashSet::new(),
+            kinds: HashSet::new(),
+        };
         match atomic {
             true => many.store_together(lines, &rules).await,
             false => many.store_each(lines, rules).await,
@@ -145,6 +153,8 @@ struct Many<'a> {
     queue: Option<Queue>,
     /// The hosts that were checked for a worker.
     hosts: HashSet<String>,
+    /// The kinds that were checked for a bill.
+    kinds: HashSet<String>,
 }
 
 /// Tasks from the input that are stored together.
@@ -206,7 +216,11 @@ impl Many<'_> {
             settings.options().on_host.is_some_and(|host| self.hosts.insert(host))
         };
         warn_of_hosts(queue, tasks.iter().map(|task| &task.settings).filter(is_new)).await;
-        Ok((queue, place_agents(queue, tasks)?))
+        let placed = place_agents(queue, tasks)?;
+        for task in tasks.iter().filter(|task| self.kinds.insert(task.app.action_kind.clone())) {
+            warn_of_bill(queue, task).await;
+        }
+        Ok((queue, placed))
     }
 
     async fn store(&mut self, read: Vec<Read>) -> Result<(), Failure> {

@@ -11,6 +11,7 @@ use super::cancels::{begun_cancel, cancel_reason, finish_cancel};
 use super::conditions::{DUE, FAILURES, MUST_HALT};
 use super::reading::{BatchRow, batch_members, batch_row, described, has_status, slots_of};
 use crate::domain::batch::{Batch, task_name};
+use crate::domain::capability::PAUSED;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::{MESSAGE, Notify, TaskFacts, batch_ended};
 use crate::domain::reason::{Reason, ReasonCode};
@@ -24,7 +25,7 @@ use crate::store::ops::limits::{RemoveLimit, SetLimit};
 use crate::store::ops::lineage::lineage;
 use crate::store::ops::new_notification::NewNotification;
 use crate::store::ops::outbox::remove_notifications;
-use crate::store::ops::pause_token::set_paused;
+use crate::store::ops::state_tokens::set_token;
 use crate::store::ops::tasks::locked_statuses;
 use crate::store::ops::work_items::work_items;
 use crate::store::prelude::*;
@@ -263,7 +264,7 @@ pub(in crate::store::ops) fn reopen(
     let Some(row) = locked(conn, id)? else { return Ok(()) };
     diesel::delete(leasehold_batch_cancels::table.find(id)).execute(conn)?;
     if diesel::select(exists(leasehold_task_pauses::table.find(id))).get_result(conn)? {
-        set_paused(conn, retry_ids, true)?;
+        set_token(conn, retry_ids, PAUSED, true)?;
     }
     let batch = batches::table.find(id);
     if row.halt_after.is_some() {

@@ -1,10 +1,10 @@
-//! The capability of paused tasks, which no worker has.
+//! Capabilities that follow from the state of a task, such as that of a pause, which no worker has.
 //!
-//! A paused task keeps its status and its place, and a large paused batch costs a worker no more than any other class that it
+//! Such a task keeps its status and its place, and a large batch of them costs a worker no more than any other class that it
 //! cannot run.
 
+use super::Operation;
 use super::tasks::load_locked;
-use crate::domain::capability::PAUSED;
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::json;
 use crate::domain::status::Status;
@@ -15,11 +15,29 @@ use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
 use crate::store::sets::{Bulk, Ids};
 
-/// Adds or removes the capability of unfinished tasks. Returns those that were changed.
-pub(super) fn set_paused(
+/// Adds or removes a capability of an unfinished task.
+#[derive(Debug, Clone)]
+pub(crate) struct MarkTask {
+    pub task_id: String,
+    pub token: &'static str,
+    pub is_set: bool,
+}
+
+impl Operation for MarkTask {
+    const NAME: &'static str = "mark a task";
+    type Output = ();
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        set_token(conn, &[&self.task_id], self.token, self.is_set).map(drop)
+    }
+}
+
+/// Adds or removes a capability of unfinished tasks. Returns those that were changed.
+pub(super) fn set_token(
     conn: &mut AnyConn,
     task_ids: &[impl AsRef<str>],
-    is_paused: bool,
+    token: &str,
+    is_set: bool,
 ) -> QueryResult<Vec<String>> {
     use schedule_runs::dsl;
     let ids = Ids::new(conn, task_ids);
@@ -29,9 +47,9 @@ pub(super) fn set_paused(
     let change = |(id, status, needs): (String, String, Option<JsonText>)| {
         Status::parse(&status).filter(|status| !status.is_terminal())?;
         let mut needs = required_tokens(needs.as_ref().map(|text| text.0.as_str()))?;
-        let was_paused = needs.extract_if(.., |token| token == PAUSED).count() > 0;
-        needs.extend(is_paused.then(|| PAUSED.to_owned()));
-        (was_paused != is_paused).then(|| (id, json::dumps(&needs)))
+        let was_set = needs.extract_if(.., |other| other == token).count() > 0;
+        needs.extend(is_set.then(|| token.to_owned()));
+        (was_set != is_set).then(|| (id, json::dumps(&needs)))
     };
     let changes: Vec<_> = rows.into_iter().filter_map(change).collect();
     let update = Bulk {

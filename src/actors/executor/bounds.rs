@@ -1,0 +1,74 @@
+//! Applies the bounds of a task's limits where that needs this machine: its environment, or the note of an interrupted check.
+
+use std::time::Duration;
+
+use tokio::time::timeout;
+
+use crate::actors::services::Services;
+use crate::agents::{Agent, Bill};
+use crate::domain::capability::{BILLED, CHECK_ONLY};
+use crate::domain::limit::used;
+use crate::domain::quota::refusing_bills;
+use crate::domain::run::ClaimedTask;
+use crate::domain::settings::TaskSettings;
+use crate::domain::standing::Standing;
+use crate::environment::{Variables, of_task};
+use crate::execution::LaunchFailure;
+use crate::launch::LaunchSettings;
+use crate::off_thread::off_thread;
+use crate::store::Lane;
+use crate::store::ops::{MarkTask, list_quotas};
+
+/// The home of an agent may be on a dead mount.
+pub(super) const READ_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Refuses a task that would be billed although one of its limits has only a reserve. It is not claimed again while that lasts.
+pub(super) async fn admit(
+    services: &Services,
+    task: &ClaimedTask,
+    settings: &TaskSettings,
+) -> Result<(), LaunchFailure> {
+    let needs = task.required_capabilities.as_deref().unwrap_or_default();
+    let standing = Standing::of(needs);
+    if standing.is_check_only {
+        mark(services, &task.id, CHECK_ONLY, false).await;
+        return Ok(());
+    }
+    let launch = &services.config.launch;
+    let agent = launch.adapters.direct_agent(&task.action_kind, &task.action_args);
+    let Some(agent) = agent else { return Ok(()) };
+    let quotas = services.read(|| list_quotas(services.clock.now())).await;
+    let Some(limit) = refusing_bills(&quotas, used(needs)) else { return Ok(()) };
+    let (launch, settings) = (launch.clone(), settings.clone());
+    let predict =
+        off_thread(move || agent.bill(&variables(&launch, &settings), settings.cwd.as_deref()));
+    let Ok(Ok(bill)) = timeout(READ_TIMEOUT, predict).await else {
+        return Err(LaunchFailure::NotHere(format!("cannot read the login of {}", agent.title)));
+    };
+    let Some(why) = refusal(agent, &bill, limit) else { return Ok(()) };
+    mark(services, &task.id, BILLED, true).await;
+    Err(LaunchFailure::Billed(why))
+}
+
+fn refusal(agent: &Agent, bill: &Bill, limit: &str) -> Option<String> {
+    let login = match bill.options_for_login() {
+        Some(options) => format!("run `leasehold edit TASK {options}`"),
+        None => format!("remove that setting and run `leasehold limit open {limit}`"),
+    };
+    Some(format!(
+        "it would be {}, and the limit {limit} has only a reserve; to use a subscription {login}, or to allow the bill {}",
+        bill.in_words()?,
+        agent.allowing_bills(limit)
+    ))
+}
+
+/// The variables that a task gets from this worker. This reads a file.
+pub(super) fn variables(launch: &LaunchSettings, settings: &TaskSettings) -> Variables {
+    of_task(settings, launch.inherit.variables().chain(launch.env.iter().cloned()).collect())
+}
+
+/// If this fails, the next launch decides again.
+pub(super) async fn mark(services: &Services, task_id: &str, token: &'static str, is_set: bool) {
+    let mark = MarkTask { task_id: task_id.into(), token, is_set };
+    let _ = services.writer.write(mark, Lane::Second).await;
+}

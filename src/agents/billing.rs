@@ -1,0 +1,215 @@
+//! Predicts who pays for an agent's requests, from its variables and its files. Its output shows that only after it has started.
+
+use std::collections::BTreeMap;
+use std::ffi::{OsStr, OsString};
+use std::path::{Path, PathBuf};
+
+use serde_json::Value;
+
+use super::Agent;
+use super::claude::settings::settings_files;
+use super::surroundings::Surroundings;
+use crate::domain::payer::Payer;
+
+/// The environment in which an agent starts.
+pub(super) struct Start<'a> {
+    variables: &'a BTreeMap<OsString, OsString>,
+    directory: Option<&'a str>,
+}
+
+/// Who will pay for an attempt.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Bill {
+    /// What selects a payer other than the login. The first wins.
+    pub causes: Vec<(Payer, Source)>,
+    /// Whether the user is logged in with a subscription.
+    pub has_login: bool,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum Source {
+    Variable(&'static str),
+    /// A setting, and the file that has it.
+    Setting(&'static str, PathBuf),
+}
+
+impl Agent {
+    /// This reads files.
+    pub(crate) fn bill(
+        &self,
+        variables: &BTreeMap<OsString, OsString>,
+        directory: Option<&str>,
+    ) -> Bill {
+        (self.billing)(&Start { variables, directory })
+    }
+
+    /// The command that lets the tasks of a limit with only a reserve be billed.
+    pub(crate) fn allowing_bills(&self, limit: &str) -> String {
+        let bound = if self.budget_flag.is_some() { "--spend USD" } else { "--reserve none" };
+        format!("`leasehold limit set {limit} {bound}`")
+    }
+}
+
+impl Bill {
+    pub fn payer(&self) -> Option<Payer> {
+        let billed = self.causes.first().map(|(payer, _)| *payer);
+        billed.or(self.has_login.then_some(Payer::Subscription))
+    }
+
+    /// Such as `billed to an API key (ANTHROPIC_API_KEY)`. Absent unless it is billed.
+    pub fn in_words(&self) -> Option<String> {
+        let (payer, source) = self.causes.first()?;
+        Some(match source {
+            Source::Variable(name) => format!("{} ({name})", payer.in_words()),
+            Source::Setting(name, file) => {
+                format!("{} ({name} in {})", payer.in_words(), file.display())
+            }
+        })
+    }
+
+    /// The options that leave a task with the login. Absent if a file has to change.
+    ///
+    /// Unsetting a variable is not enough, since the task would then get the worker's.
+    pub fn options_for_login(&self) -> Option<String> {
+        let option = |(_, source): &(Payer, Source)| match source {
+            Source::Variable(name) => Some(format!("--env {name}=")),
+            Source::Setting(..) => None,
+        };
+        Some(self.causes.iter().map(option).collect::<Option<Vec<_>>>()?.join(" "))
+    }
+}
+
+impl Start<'_> {
+    fn variable(&self, name: &str) -> Option<&OsStr> {
+        self.variables.get(OsStr::new(name)).map(|value| &**value).filter(|it| !it.is_empty())
+    }
+
+    /// The directory that a variable names, or else one in the home directory.
+    fn home(&self, name: &str, default: &str) -> Option<PathBuf> {
+        let named = self.variable(name).map(PathBuf::from);
+        let home = named.or_else(|| Some(Path::new(self.variable("HOME")?).join(default)))?;
+        Some(Path::new(self.directory.unwrap_or_default()).join(home))
+    }
+}
+
+/// The directory with the login and the sessions of Codex.
+pub(crate) fn codex_home(
+    variables: &BTreeMap<OsString, OsString>,
+    directory: Option<&str>,
+) -> Option<PathBuf> {
+    Start { variables, directory }.home("CODEX_HOME", ".codex")
+}
+
+fn read_json(file: &Path) -> Value {
+    let bytes = file.is_file().then(|| std::fs::read(file).ok()).flatten();
+    bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
+}
+
+fn is_on(value: &str) -> bool {
+    ["1", "true", "yes", "on"].contains(&value.trim().to_ascii_lowercase().as_str())
+}
+
+pub(super) fn claude(start: &Start<'_>) -> Bill {
+    const VARIABLES: [(&str, Payer); 5] = [
+        ("CLAUDE_CODE_USE_BEDROCK", Payer::Cloud),
+        ("CLAUDE_CODE_USE_VERTEX", Payer::Cloud),
+        ("CLAUDE_CODE_USE_FOUNDRY", Payer::Cloud),
+        ("ANTHROPIC_AUTH_TOKEN", Payer::Key),
+        ("ANTHROPIC_API_KEY", Payer::Key),
+    ];
+    let here = Surroundings::new(start.directory, &|name| start.variable(name).map(Into::into));
+    let files: Vec<(PathBuf, Value)> = settings_files(&here).collect();
+    let setting = |name: &'static str, pointer: &str| {
+        files.iter().rev().find_map(|(file, settings)| {
+            Some((settings.pointer(pointer)?.as_str()?.into(), Source::Setting(name, file.clone())))
+        })
+    };
+    let cause = |(name, payer): (&'static str, Payer)| {
+        let own = || Some((start.variable(name)?.to_string_lossy(), Source::Variable(name)));
+        // A settings file replaces a variable.
+        let (value, source) = setting(name, &format!("/env/{name}")).or_else(own)?;
+        let is_set = if payer == Payer::Cloud { is_on(&value) } else { !value.is_empty() };
+        is_set.then_some((payer, source))
+    };
+    let helper = setting("apiKeyHelper", "/apiKeyHelper").filter(|(line, _)| !line.is_empty());
+    let helper = helper.map(|(_, source)| (Payer::Key, source));
+    let login = here.claude_home.as_ref().map(|home| read_json(&home.join(".credentials.json")));
+    Bill {
+        causes: VARIABLES.into_iter().filter_map(cause).chain(helper).collect(),
+        has_login: start.variable("CLAUDE_CODE_OAUTH_TOKEN").is_some()
+            || login.is_some_and(|login| login["claudeAiOauth"].is_object()),
+    }
+}
+
+/// `codex exec` prefers `CODEX_API_KEY` to its stored login. `OPENAI_API_KEY` counts only once `codex login` has stored it.
+pub(super) fn codex(start: &Start<'_>) -> Bill {
+    let file = codex_home(start.variables, start.directory).map(|home| home.join("auth.json"));
+    let stored = file.as_deref().map(read_json).unwrap_or_default();
+    let is_key = match stored["auth_mode"].as_str() {
+        Some(mode) => mode == "apikey",
+        None => stored["OPENAI_API_KEY"].is_string(),
+    };
+    let sources = [
+        start.variable("CODEX_API_KEY").map(|_| Source::Variable("CODEX_API_KEY")),
+        file.filter(|_| is_key).map(|file| Source::Setting("OPENAI_API_KEY", file)),
+    ];
+    Bill {
+        causes: sources.into_iter().flatten().map(|source| (Payer::Key, source)).collect(),
+        has_login: !is_key && stored["tokens"].is_object(),
+    }
+}
+
+/// Gemini CLI looks at its variables only if its settings select no login.
+pub(super) fn gemini(start: &Start<'_>) -> Bill {
+    let file = start.home("GEMINI_CLI_HOME", "").unwrap_or_default().join(".gemini/settings.json");
+    let settings = read_json(&file);
+    let variable = |name, payer| start.variable(name).map(|_| (payer, Source::Variable(name)));
+    let selected = settings["security"]["auth"]["selectedType"].as_str();
+    let cause = match selected {
+        Some("gemini-api-key") => Some((Payer::Key, Source::Setting("selectedType", file))),
+        Some("vertex-ai") => Some((Payer::Cloud, Source::Setting("selectedType", file))),
+        Some(_) => None,
+        None => variable("GOOGLE_GENAI_USE_VERTEXAI", Payer::Cloud)
+            .or_else(|| variable("GEMINI_API_KEY", Payer::Key)),
+    };
+    Bill { causes: Vec::from_iter(cause), has_login: selected == Some("oauth-personal") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_payer_follows_the_order_of_each_agent() {
+        use Payer::{Cloud, Key, Subscription};
+        const CLAUDE: &str = r#".claude/.credentials.json {"claudeAiOauth":{}}"#;
+        const CODEX: &str = r#".codex/auth.json {"OPENAI_API_KEY":null,"tokens":{}}"#;
+        const BLANK: &str = r#".claude/settings.json {"env":{"ANTHROPIC_API_KEY":""}}"#;
+        const GEMINI: &str =
+            r#".gemini/settings.json {"security":{"auth":{"selectedType":"oauth-personal"}}}"#;
+        for (agent, variable, file, payer, has_login) in [
+            ("claude", "A=1", "x {}", None, false),
+            ("claude", "ANTHROPIC_API_KEY=k", CLAUDE, Some(Key), true),
+            ("claude", "ANTHROPIC_API_KEY=", CLAUDE, Some(Subscription), true),
+            ("claude", "ANTHROPIC_API_KEY=k", BLANK, None, false),
+            ("claude", "CLAUDE_CODE_USE_BEDROCK=1", CLAUDE, Some(Cloud), true),
+            ("claude", "CLAUDE_CODE_USE_BEDROCK=0", CLAUDE, Some(Subscription), true),
+            ("claude", "A=1", r#".claude/settings.json {"apiKeyHelper":"x"}"#, Some(Key), false),
+            ("codex", "OPENAI_API_KEY=k", CODEX, Some(Subscription), true),
+            ("codex", "CODEX_API_KEY=k", CODEX, Some(Key), true),
+            ("codex", "A=1", r#".codex/auth.json {"auth_mode":"apikey"}"#, Some(Key), false),
+            ("gemini", "GEMINI_API_KEY=k", GEMINI, Some(Subscription), true),
+            ("gemini", "GEMINI_API_KEY=k", "x {}", Some(Key), false),
+        ] {
+            let home = tempfile::tempdir().unwrap();
+            let (path, text) = file.split_once(' ').unwrap();
+            let path = home.path().join(path);
+            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+            std::fs::write(path, text).unwrap();
+            let (name, value) = variable.split_once('=').unwrap();
+            let variables = [("HOME".into(), home.path().into()), (name.into(), value.into())];
+            let bill = Agent::named(agent).unwrap().bill(&variables.into(), home.path().to_str());
+            assert_eq!((bill.payer(), bill.has_login), (payer, has_login), "{variable} {file}");
+        }
+    }
+}
