@@ -7,14 +7,19 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 
 use super::Agent;
-use super::claude::settings::settings_files;
+use super::claude::settings::{PROJECT_FILES, read, settings_files};
 use super::surroundings::Surroundings;
 use crate::domain::payer::Payer;
+use crate::domain::settings::TaskSettings;
 
 /// The environment in which an agent starts.
 pub(super) struct Start<'a> {
     variables: &'a BTreeMap<OsString, OsString>,
     directory: Option<&'a str>,
+    /// The values of the settings flag.
+    given: Vec<String>,
+    /// The project's settings in the commit that the task's worktree starts from.
+    committed: Option<&'a [u8]>,
 }
 
 /// Who will pay for an attempt.
@@ -31,16 +36,26 @@ pub(crate) enum Source {
     Variable(&'static str),
     /// A setting, and the file that has it.
     Setting(&'static str, PathBuf),
+    /// A setting that belongs to the task, and where.
+    Fixed(&'static str, &'static str),
 }
 
 impl Agent {
-    /// This reads files.
+    /// `committed` reads a file of the commit that the task's worktree starts from. This reads files.
     pub(crate) fn bill(
         &self,
         variables: &BTreeMap<OsString, OsString>,
-        directory: Option<&str>,
+        settings: &TaskSettings,
+        committed: &dyn Fn(&str) -> Option<Vec<u8>>,
     ) -> Bill {
-        (self.billing)(&Start { variables, directory })
+        let flags = settings.agent.as_ref().map_or(&[][..], |options| &options.flags);
+        let committed = self.settings_flag.and_then(|_| committed(PROJECT_FILES[0]));
+        (self.billing)(&Start {
+            variables,
+            directory: settings.cwd.as_deref(),
+            given: self.given_settings(&[], flags),
+            committed: committed.as_deref(),
+        })
     }
 
     /// The command that lets the tasks of a limit with only a reserve be billed.
@@ -61,19 +76,25 @@ impl Bill {
         let (payer, source) = self.causes.first()?;
         Some(match source {
             Source::Variable(name) => format!("{} ({name})", payer.in_words()),
+            Source::Fixed(name, place) => format!("{} ({name} in {place})", payer.in_words()),
             Source::Setting(name, file) => {
                 format!("{} ({name} in {})", payer.in_words(), file.display())
             }
         })
     }
 
-    /// The options that leave a task with the login. Absent if a file has to change.
+    /// Whether the task has to be queued again to get rid of the cause.
+    pub fn is_fixed(&self) -> bool {
+        self.causes.iter().any(|(_, source)| matches!(source, Source::Fixed(..)))
+    }
+
+    /// The options that leave a task with the login. Absent if a setting has to change.
     ///
     /// Unsetting a variable is not enough, since the task would then get the worker's.
     pub fn options_for_login(&self) -> Option<String> {
         let option = |(_, source): &(Payer, Source)| match source {
             Source::Variable(name) => Some(format!("--env {name}=")),
-            Source::Setting(..) => None,
+            _ => None,
         };
         Some(self.causes.iter().map(option).collect::<Option<Vec<_>>>()?.join(" "))
     }
@@ -97,7 +118,7 @@ pub(crate) fn codex_home(
     variables: &BTreeMap<OsString, OsString>,
     directory: Option<&str>,
 ) -> Option<PathBuf> {
-    Start { variables, directory }.home("CODEX_HOME", ".codex")
+    Start { variables, directory, given: Vec::new(), committed: None }.home("CODEX_HOME", ".codex")
 }
 
 fn read_json(file: &Path) -> Value {
@@ -119,13 +140,26 @@ pub(super) fn claude(start: &Start<'_>) -> Bill {
     ];
     let here = Surroundings::new(start.directory, &|name| start.variable(name).map(Into::into));
     let files: Vec<(PathBuf, Value)> = settings_files(&here).collect();
+    let given = start.given.iter().filter_map(|value| read(value, &here.submitted_in).ok());
+    let given: Vec<Value> = given.collect();
+    let committed: Value =
+        serde_json::from_slice(start.committed.unwrap_or_default()).unwrap_or_default();
     let setting = |name: &'static str, pointer: &str| {
-        files.iter().rev().find_map(|(file, settings)| {
-            Some((settings.pointer(pointer)?.as_str()?.into(), Source::Setting(name, file.clone())))
-        })
+        let value = |settings: &Value| Some(settings.pointer(pointer)?.as_str()?.to_owned());
+        let of_flag = given.iter().rev().find_map(value);
+        let of_file = files.iter().rev().find_map(|(file, it)| Some((value(it)?, file.clone())));
+        let of_commit = value(&committed).map(|it| (it, Source::Fixed(name, "its base commit")));
+        match (of_flag, of_file) {
+            (Some(value), _) => Some((value, Source::Fixed(name, "--settings"))),
+            (_, Some((value, file))) if value.is_empty() || of_commit.is_none() => {
+                Some((value, Source::Setting(name, file)))
+            }
+            _ => of_commit,
+        }
     };
     let cause = |(name, payer): (&'static str, Payer)| {
-        let own = || Some((start.variable(name)?.to_string_lossy(), Source::Variable(name)));
+        let own =
+            || Some((start.variable(name)?.to_string_lossy().into_owned(), Source::Variable(name)));
         // A settings file replaces a variable.
         let (value, source) = setting(name, &format!("/env/{name}")).or_else(own)?;
         let is_set = if payer == Payer::Cloud { is_on(&value) } else { !value.is_empty() };
@@ -208,8 +242,20 @@ mod tests {
             std::fs::write(path, text).unwrap();
             let (name, value) = variable.split_once('=').unwrap();
             let variables = [("HOME".into(), home.path().into()), (name.into(), value.into())];
-            let bill = Agent::named(agent).unwrap().bill(&variables.into(), home.path().to_str());
+            let settings =
+                TaskSettings { cwd: home.path().to_str().map(Into::into), ..Default::default() };
+            let bill = Agent::named(agent).unwrap().bill(&variables.into(), &settings, &|_| None);
             assert_eq!((bill.payer(), bill.has_login), (payer, has_login), "{variable} {file}");
         }
+    }
+
+    #[test]
+    fn the_settings_of_a_flag_or_of_the_base_commit_belong_to_the_task() {
+        const HELPER: &str = r#"{"apiKeyHelper":"x"}"#;
+        let (claude, mut settings) = (Agent::named("claude").unwrap(), TaskSettings::default());
+        settings.cwd = Some("/".into());
+        assert!(claude.bill(&BTreeMap::new(), &settings, &|_| Some(HELPER.into())).is_fixed());
+        settings.agent.get_or_insert_default().flags = vec!["--settings".into(), HELPER.into()];
+        assert!(claude.bill(&BTreeMap::new(), &settings, &|_| None).is_fixed());
     }
 }

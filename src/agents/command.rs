@@ -135,7 +135,7 @@ impl Agent {
             && values.iter().any(|value| !value.trim_start().starts_with('{'))
     }
 
-    fn given_settings(&self, command: &[String], passed: &[String]) -> Vec<String> {
+    pub(super) fn given_settings(&self, command: &[String], passed: &[String]) -> Vec<String> {
         let (mut values, mut arguments) = (Vec::new(), command.iter().chain(passed));
         while let Some(argument) = arguments.next() {
             match self.settings_flag.and_then(|flag| argument.strip_prefix(flag)) {

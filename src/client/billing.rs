@@ -4,7 +4,9 @@ use super::{NewTask, Queue};
 use crate::agents::Agent;
 use crate::domain::limit::of_token;
 use crate::domain::quota::refusing_bills;
-use crate::environment::{Variables, of_task};
+use crate::domain::settings::TaskSettings;
+use crate::environment::Variables;
+use crate::launch::agent::bill;
 
 /// Warns if a task of this agent would be billed although the user has a login, or has asked for a subscription with a reserve.
 /// `inherited` are the variables that the task does not bring itself.
@@ -14,7 +16,7 @@ pub async fn billing_warning(
     task: &NewTask,
     inherited: Variables,
 ) -> Option<String> {
-    let bill = agent.bill(&of_task(&task.settings, inherited), task.settings.cwd.as_deref());
+    let bill = bill(agent, &task.settings, inherited);
     let billed = bill.in_words()?;
     let quotas = queue.quotas().await.unwrap_or_default();
     let limits = task.app.required_capabilities.iter().filter_map(|token| of_token(token));
@@ -22,6 +24,7 @@ pub async fn billing_warning(
     let instead = if bill.has_login { " instead of using your login" } else { "" };
     let login = match bill.options_for_login() {
         Some(options) => format!("give `{options}` when you queue or edit it"),
+        None if bill.is_fixed() => "cancel it, and queue it again without that setting".into(),
         None => "remove that setting".into(),
     };
     match limit {
@@ -37,7 +40,8 @@ pub async fn billing_warning(
 
 /// What makes an agent with these variables be billed although the user has a login, and what to do about it.
 pub fn overridden_login(agent: &Agent, variables: &Variables) -> Option<(String, String)> {
-    let bill = Some(agent.bill(variables, None)).filter(|bill| bill.has_login)?;
+    let bill = Some(agent.bill(variables, &TaskSettings::default(), &|_| None))
+        .filter(|bill| bill.has_login)?;
     let what = format!("{} is {} instead of using your login", agent.title, bill.in_words()?);
     let advice = match bill.options_for_login() {
         Some(options) => format!("to use the login, queue its tasks with `{options}`"),

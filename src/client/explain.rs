@@ -133,6 +133,12 @@ impl Queue {
                 ended.what =
                     "its agent has asked for a reply; run `leasehold show` to read why".into();
             }
+            if task.grounds().outage.is_some() {
+                let parked = found.iter_mut().filter(|it| it.short.at.is_some());
+                parked.for_each(|it| {
+                    it.short.words = "no answer from the model, parked until".into()
+                });
+            }
             pauses.remove(&task.id).into_iter().chain(lost).chain(found).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())

@@ -1,12 +1,20 @@
-//! The command of one attempt of a coding agent.
+//! The command of one attempt of a coding agent, and who pays for it.
 
 use super::placeholders::{AttemptWords, filled, placeholders};
-use crate::agents::{Agent, MAX_PROMPT_ARGUMENT};
+use crate::agents::{Agent, Bill, MAX_PROMPT_ARGUMENT};
 use crate::domain::agent_options::AgentOptions;
 use crate::domain::json::{Map, Value};
+use crate::domain::settings::TaskSettings;
+use crate::environment::{Variables, of_task};
+use crate::worktree::committed_file;
 
 /// Custom kinds have copied this prompt from the retry command of an earlier release.
 const RELEASED_RETRY_PROMPT: &str = "Go on.";
+
+/// Who will pay for a task of this agent, on a worker with these variables. This reads files, and may run git.
+pub(crate) fn bill(agent: &Agent, settings: &TaskSettings, worker: Variables) -> Bill {
+    agent.bill(&of_task(settings, worker), settings, &|path| committed_file(settings, path))
+}
 
 /// Returns the arguments and the standard input. `first` and `retry` are the commands of the task's kind.
 pub(super) fn agent_command(

@@ -8,7 +8,7 @@
 //! cannot be made safe is refused with a [`LaunchError`].
 
 mod adapter;
-mod agent;
+pub(crate) mod agent;
 pub(crate) mod command;
 mod lionagi;
 pub(crate) mod merge_check;

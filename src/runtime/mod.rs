@@ -39,8 +39,8 @@ use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::{RuntimeConfig, host_name};
 use crate::domain::capability::{
-    AGENTS, BATCHES, BILLED, CHECK_ONLY, FAIR, FORMATS, OURS, PATHS, PERMITTED, QUOTAS, SNAPSHOTS,
-    WORKTREES, host_of_worker, host_token, studio_token,
+    AGENTS, BATCHES, BILLED, CHECK_ONLY, FAIR, FORMATS, OURS, PATHS, PERMITTED, QUOTAS, REJECTED,
+    SNAPSHOTS, WORKTREES, host_of_worker, host_token, studio_token,
 };
 use crate::domain::claim_plan::Offer;
 use crate::domain::gpus::IgnoredProcesses;
@@ -205,7 +205,9 @@ impl Runtime {
         let probes = Arc::<Probes>::default();
         let supervised = supervise(&config, &mut store, &ids, &probes)?;
         let adapters = &config.launch.adapters;
-        config.advertise.extend([OURS, FORMATS, BATCHES, BILLED, CHECK_ONLY].map(Into::into));
+        config
+            .advertise
+            .extend([OURS, FORMATS, BATCHES, BILLED, CHECK_ONLY, REJECTED].map(Into::into));
         config.advertise.extend(options::known_tokens(!supervised.slots.is_empty()));
         config.advertise.extend(HostName::all_of(&host_name()).map(|name| name.token()));
         config.advertise.extend(fair.then(|| FAIR.into()));

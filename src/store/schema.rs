@@ -227,6 +227,7 @@ tables! {
         reason -> Nullable<Text>,
         probe_at -> Nullable<Double>,
         probe_id -> Nullable<Text>,
+        openings -> Nullable<Integer>,
     }
 
     leasehold_quotas (name) {

@@ -49,7 +49,7 @@ pub(crate) use git::is_repository_variable;
 pub(crate) use inspect::Inspection;
 pub(crate) use merge::{Foundation, Omitted, Replayed, Repository, Standing, live_diff};
 pub(crate) use open::{Request, Session, Start};
-pub(crate) use origin::{OriginError, find_origin};
+pub(crate) use origin::{OriginError, committed_file, find_origin};
 pub use project::Proposal;
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};
 pub(crate) use relocate::has_old_paths;

@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::WorktreeError;
 use super::git::Git;
 use super::tree::Record;
+use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
 
 /// A submit waits for these calls.
@@ -114,4 +115,12 @@ fn locate(git: &Git, directory: &Path) -> Result<(String, String), OriginError> 
 pub(super) fn is_checkout(directory: &Path) -> bool {
     let git = directory.join(".git");
     git.join("HEAD").exists() || git.metadata().is_ok_and(|file| file.is_file() && file.len() > 0)
+}
+
+/// A file in the task's directory as its base commit has it. This blocks.
+pub(crate) fn committed_file(settings: &TaskSettings, path: &str) -> Option<Vec<u8>> {
+    let origin = settings.worktree.as_ref()?.origin.as_ref()?;
+    let path = Path::new(&origin.subdirectory).join(path);
+    let object = format!("{}:{}", origin.commit, path.display());
+    Git::at(&origin.repository).run(["cat-file", "--end-of-options", "blob", &object]).ok()
 }

@@ -2,7 +2,7 @@
 
 use leasehold::clock::{Clock, SystemClock};
 use serde_json::{Value, json};
-use testkit::bench::{Worker, on_engines, on_sqlite};
+use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
 use testkit::replay::{call, plan, program};
 
 use crate::agents::support::{agent, assert_has, configure, exits, run, show, work};
@@ -186,7 +186,10 @@ fn an_outage_keeps_the_output_of_a_failed_check_and_ends_after_twelve_hours() {
             Worker::start(program(bench, &words), bench.log_file()).leaves_with(0);
             bench.run(&id).status
         };
-        assert_eq!([0, 0, 3, 3, 3, 2].map(attempt_after), ["retry_wait"; 6]);
+        assert_eq!([0, 0, 4, 4].map(attempt_after), ["retry_wait"; 4]);
+        run(bench, &["limit", "close", "claude"]);
+        run(bench, &["limit", "open", "claude"]);
+        assert_eq!([5, 3].map(attempt_after), ["retry_wait"; 2]);
         assert_has(call(bench, 6), "two tests fail");
         assert_has(run(bench, &["why", &id]), "the model has not answered: API Error");
         assert_eq!(attempt_after(1), "failed");
@@ -195,38 +198,55 @@ fn an_outage_keeps_the_output_of_a_failed_check_and_ends_after_twelve_hours() {
     });
 }
 
+/// Makes the probe of each closed account due, and runs all tasks that can run.
+fn probe(bench: &Bench, options: &[&str]) {
+    bench.place.raw().run("UPDATE leasehold_limits SET probe_at = 1 WHERE probe_at IS NOT NULL");
+    let words = [&["worker", "--allow-command", "claude", "-j", "1"], options].concat();
+    Worker::start(program(bench, &words), bench.log_file()).leaves_with(0);
+}
+
 #[test]
 fn one_task_probes_a_closed_account_unless_the_user_has_closed_it() {
     on_engines(|bench| {
         plan(bench, &["401", "401"]);
         let tasks = [(); 2].map(|()| agent(bench, "claude", &[]));
-        let attempts = || tasks.each_ref().map(|id| bench.run(id).lease_attempts);
-        let minutes = || {
+        let state = || {
             let limits: Value =
                 serde_json::from_str(&run(bench, &["limit", "list", "--json"])).unwrap();
-            limits[0]["probe_at"].as_f64().map(|at| ((at - SystemClock.now()) / 60.0).ceil())
-        };
-        let probe = || {
-            let due = "UPDATE leasehold_limits SET probe_at = 1 WHERE probe_at IS NOT NULL";
-            bench.place.raw().run(due);
-            work(bench, &[]);
+            let left = limits[0]["probe_at"].as_f64().map(|at| at - SystemClock.now());
+            let attempts = tasks.each_ref().map(|id| bench.run(id).lease_attempts);
+            (attempts, left.map(|seconds| (seconds / 300.0).ceil() * 5.0))
         };
         work(bench, &[]);
-        assert!(attempts() == [1, 0] && (Some(1.0)..=Some(5.0)).contains(&minutes()));
+        assert_eq!(state(), ([1, 0], Some(5.0)));
         assert_has(run(bench, &["why", &tasks[1]]), "The next probe is");
-        probe();
-        assert!(attempts() == [2, 0] && (Some(55.0)..=Some(60.0)).contains(&minutes()));
-        probe();
-        assert_eq!((attempts(), minutes()), ([3, 1], None));
+        probe(bench, &["--until-empty"]);
+        assert_eq!(state(), ([1, 1], Some(60.0)));
+        probe(bench, &["--until-empty"]);
+        assert_eq!(state(), ([2, 2], None));
         assert_eq!(bench.run(&tasks[1]).status, "completed");
 
         plan(bench, &["401"; 5]);
         let id = agent(bench, "claude", &[]);
         work(bench, &[]);
         run(bench, &["limit", "close", "claude"]);
-        probe();
-        assert_eq!((bench.run(&id).lease_attempts, minutes()), (1, None));
+        probe(bench, &["--until-empty"]);
+        assert_eq!((bench.run(&id).lease_attempts, state().1), (1, None));
         bench.assert_consistent();
+    });
+}
+
+#[test]
+fn a_task_with_a_revoked_key_holds_up_no_other() {
+    on_sqlite(|bench| {
+        plan(bench, &["401", "work", "401"]);
+        let [bad, good] = [(); 2].map(|()| run(bench, &["agent", "claude", "hi"]));
+        work(bench, &[]);
+        probe(bench, &["--once"]);
+        assert_eq!([&bad, &good].map(|id| bench.run(id).status), ["queued", "completed"]);
+        probe(bench, &["--once"]);
+        assert_has(run(bench, &["why", &bad]), "its key is rejected, unlike that of other tasks");
+        assert!(!run(bench, &["limit", "list"]).contains("probe"));
     });
 }
 

@@ -114,7 +114,7 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "devices",
             "paused",
         ];
-        let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial"];
+        let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial", "payers"];
         let summary = [
             "name",
             "submitter",

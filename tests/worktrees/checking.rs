@@ -268,3 +268,15 @@ fn the_files_of_a_check_that_times_out_and_test_reports_are_not_work() {
         assert_eq!(repo.changes("leasehold/reports"), "A junit.xml A schema.json");
     });
 }
+
+#[test]
+fn a_setup_without_a_network_is_no_failure_and_a_failed_reply_is_not_ready() {
+    in_repo(|repo| {
+        let offline = "echo >>~/setups; test $(wc -l <~/setups) -gt 6 || { echo getaddrinfo EAI_AGAIN; exit 1; }";
+        repo.agent("t", &["--merge", "--setup", offline], "touch x");
+        assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A x", 1));
+        repo.run(&["reply", "t", "touch y", "--setup", "false"]);
+        repo.work();
+        assert_has(repo.reported(), "NEEDS ATTENTION ✗ t");
+    });
+}

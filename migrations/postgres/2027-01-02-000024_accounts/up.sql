@@ -9,3 +9,6 @@ ALTER TABLE leasehold_quotas ADD COLUMN billed_until DOUBLE PRECISION;
 -- When one task may try an account that has closed its limit, and the latest task that did.
 ALTER TABLE leasehold_limits ADD COLUMN probe_at DOUBLE PRECISION;
 ALTER TABLE leasehold_limits ADD COLUMN probe_id TEXT;
+
+-- How often somebody has opened a limit.
+ALTER TABLE leasehold_limits ADD COLUMN openings INTEGER;

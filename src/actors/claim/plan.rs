@@ -1,6 +1,6 @@
 //! Reads the queue, and finds the tasks that a pass can claim.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use tracing::debug;
 
 use super::Pass;
+use crate::domain::capability::REJECTED;
 use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer, PAGE_ROWS, in_queue_order};
 use crate::domain::erased::Sort;
 use crate::domain::gpus::{self, EXCLUSIVE};
@@ -60,7 +61,7 @@ impl Pass {
         &mut self,
         seen: &Conditions,
         classes: &[ReadyClass],
-    ) -> Result<(HashSet<String>, HashMap<String, usize>), StoreError> {
+    ) -> Result<(HashSet<String>, Room), StoreError> {
         let names = classes.iter().flat_map(|class| limit::used(class.name()));
         let names: BTreeSet<String> = names.map(str::to_owned).collect();
         let names = Some(names)
@@ -77,12 +78,12 @@ impl Pass {
         Ok((busy, self.room(limits)))
     }
 
-    fn room(&mut self, Room { free, full }: Room) -> HashMap<String, usize> {
-        if !full.is_empty() {
-            let offer = Offer::clone(&self.offer);
-            self.offer = Rc::new(Offer { full_limits: Some(full), ..offer });
+    fn room(&mut self, mut room: Room) -> Room {
+        if !room.full.is_empty() {
+            let full_limits = Some(std::mem::take(&mut room.full));
+            self.offer = Rc::new(Offer { full_limits, ..Offer::clone(&self.offer) });
         }
-        free
+        room
     }
 
     /// Returns the tasks that can be claimed, oldest first. Only classes are read in which this worker can claim something.
@@ -117,7 +118,7 @@ impl Pass {
             self.crowded_at.set((looked > PAGE_ROWS).then(Instant::now));
         }
         let (busy, room) = self.read_room(seen, &classes).await?;
-        self.keep_claimable(&mut classes, &busy, pauses).await;
+        self.keep_claimable(&mut classes, &busy, &room, pauses).await;
         let has_devices = |class: &ReadyClass| class.is_cut() || gpus::are_mentioned(class.name());
         classes.retain(|class| slots > 0 || has_devices(class));
         let has_gpu_tasks =
@@ -144,7 +145,7 @@ impl Pass {
         tasks.retain(|task| !adopting.contains(&task.id));
         let order = self.add_turns(&classes, pauses, &mut tasks).await?;
         in_queue_order(&mut tasks);
-        let mut plan = ClaimPlan::new(&self.offer, limit, busy).within(room);
+        let mut plan = ClaimPlan::new(&self.offer, limit, busy).within(room.free);
         let mut tasks = tasks.into_iter();
         while tasks.len() > 0 {
             plan.take_page(tasks.by_ref().take(PAGE_ROWS).collect());
@@ -171,14 +172,14 @@ impl Pass {
         // Stop at the first special task, so that no later task overtakes it.
         classes.truncate(classes.iter().position(is_special).unwrap_or(classes.len()));
         let (busy, room) = self.read_room(seen, &classes).await?;
-        self.keep_claimable(&mut classes, &busy, pauses).await;
+        self.keep_claimable(&mut classes, &busy, &room, pauses).await;
         let mut tasks: Vec<QueuedTask> = classes.iter().filter_map(ReadyClass::head).collect();
         let (in_flight, postponed) = (self.in_flight(), self.state.postponed.borrow());
         tasks.retain(|task| {
             !in_flight.contains(&task.id) && !postponed.has(&task.id, Instant::now())
         });
         let (known, mut plan) =
-            (tasks.len(), ClaimPlan::new(&self.offer, slots, busy).within(room));
+            (tasks.len(), ClaimPlan::new(&self.offer, slots, busy).within(room.free));
         plan.take_page(tasks);
         Ok(Candidates {
             pass: plan.into_pass(),
@@ -211,7 +212,7 @@ impl Pass {
                 tasks.push(task);
             }
         }
-        let mut plan = ClaimPlan::new(&self.offer, 1, busy).within(room);
+        let mut plan = ClaimPlan::new(&self.offer, 1, busy).within(room.free);
         plan.take_page(tasks);
         Ok(plan.into_pass())
     }
@@ -229,10 +230,18 @@ impl Pass {
         &mut self,
         classes: &mut Vec<ReadyClass>,
         busy: &HashSet<String>,
+        room: &Room,
         pauses: &Pauses,
     ) {
         self.check_paths(classes.iter().map(|class| (queue_time(class), class.needs()))).await;
         classes.retain(|class| class.is_claimable(&self.offer, busy, pauses));
+        // Tasks may have different keys, so one that has not been rejected yet makes the better probe.
+        for name in &room.probed {
+            let uses = |class: &ReadyClass| limit::used(class.name()).any(|used| used == name);
+            if classes.iter().any(|class| uses(class) && !class.name().contains(REJECTED)) {
+                classes.retain(|class| !(uses(class) && class.name().contains(REJECTED)));
+            }
+        }
     }
 
     /// The tasks that this worker is claiming, or adopting: their old processes may be alive.

@@ -2,7 +2,7 @@
 
 use tracing::warn;
 
-use super::host;
+use super::{bounds, host, outage};
 use crate::actors::services::Services;
 use crate::agents::instruction::without_subject;
 use crate::agents::{
@@ -12,10 +12,9 @@ use crate::agents::{
 use crate::config::host_name;
 use crate::domain::agent_options::Access;
 use crate::domain::batch::is_batch_limit;
-use crate::domain::capability::host_of_worker;
+use crate::domain::capability::{REJECTED, host_of_worker};
 use crate::domain::compat::stored_text;
 use crate::domain::ending::{Cost, Ending, rounded_usd, storable};
-use crate::domain::grounds::Grounds;
 use crate::domain::json::{self, Value};
 use crate::domain::kinds::COMMAND;
 use crate::domain::limit::used;
@@ -31,7 +30,7 @@ use crate::guardian::TaskDir;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
     AgentReport, AgentRun, AttemptEnd, Conversation, Outcome, agent_result, find_conversation,
-    find_task, task_history,
+    find_task, list_limits, task_history,
 };
 use crate::store::{HistoryEntry, JsonText, Run, StoreUrl};
 use crate::studio;
@@ -111,17 +110,12 @@ fn ends_attempt(entry: &HistoryEntry) -> bool {
     entry.previous_status.as_deref() == Some(Status::Running.as_str())
 }
 
-pub(super) fn is_of_outage(entry: &HistoryEntry) -> bool {
-    let grounds = entry.evidence_refs.as_ref().and_then(|it| Grounds::of_evidence(&it.0));
-    grounds.is_some_and(|grounds| grounds.outage.is_some())
-}
-
 /// Why an attempt ended and whether it missed its contract, unless it never got to the work.
 fn retry_reason(entry: &HistoryEntry) -> Option<(String, bool)> {
     let is_idle = [ReasonCode::START_FAILED, ReasonCode::SESSION_LOST]
         .map(ReasonCode::as_str)
         .contains(&&*entry.reason_code);
-    if is_idle || is_of_outage(entry) || !ends_attempt(entry) {
+    if is_idle || entry.outage().is_some() || !ends_attempt(entry) {
         return None;
     }
     if entry.reason_code == ReasonCode::ACCOUNT.as_str() {
@@ -222,7 +216,15 @@ impl Ended<'_> {
                 ReasonCode::SESSION_LOST,
                 "the agent's session is lost; starting over",
             )),
+            Verdict::AccountProblem(_) if self.is_rejected_alone(services).await => {
+                let message = summary.failure().map(|failure| failure.message).unwrap_or_default();
+                let why = format!("its key is rejected, unlike that of other tasks: {message}");
+                let mut ending = Ending::of_agent(ReasonCode::EXIT_NONZERO, 1, &why);
+                outage::excuse(&mut ending);
+                Outcome::Ended(ending)
+            }
             Verdict::AccountProblem(mut why) => {
+                bounds::mark(services, &attempt.task_id, REJECTED, true).await;
                 if host::is_among_others(services, &attempt.task_id, settings).await {
                     why = format!("on {}: {why}", host_name());
                 }
@@ -232,6 +234,20 @@ impl Ended<'_> {
             }
         };
         report
+    }
+
+    /// Whether a probe has opened the task's limit since the provider first rejected it. Its key is then not that of the others.
+    async fn is_rejected_alone(&self, services: &Services) -> bool {
+        let history = services.read(|| task_history(self.task.id.clone())).await;
+        let earlier = history.iter().rfind(|entry| ends_attempt(entry) && entry.outage().is_none());
+        let rejected = earlier.filter(|entry| entry.reason_code == ReasonCode::ACCOUNT.as_str());
+        let Some(rejected) = rejected.filter(|_| !self.summary.has_answered()) else {
+            return false;
+        };
+        let (names, since) = (self.limits(), rejected.created_at..=services.clock.now());
+        services.read(list_limits).await.iter().any(|(limit, _)| {
+            names.contains(&limit.name) && limit.closed_until.is_some_and(|at| since.contains(&at))
+        })
     }
 
     /// Cleans up after a sandbox that was killed, or returns why it could not start.

@@ -6,15 +6,16 @@ use tokio::time::timeout;
 
 use crate::actors::services::Services;
 use crate::agents::{Agent, Bill};
-use crate::domain::capability::{BILLED, CHECK_ONLY};
+use crate::domain::capability::{BILLED, CHECK_ONLY, REJECTED};
 use crate::domain::limit::used;
 use crate::domain::quota::refusing_bills;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::domain::standing::Standing;
-use crate::environment::{Variables, of_task};
+use crate::environment::Variables;
 use crate::execution::LaunchFailure;
 use crate::launch::LaunchSettings;
+use crate::launch::agent::bill;
 use crate::off_thread::off_thread;
 use crate::store::Lane;
 use crate::store::ops::{MarkTask, list_quotas};
@@ -29,8 +30,10 @@ pub(super) async fn admit(
     settings: &TaskSettings,
 ) -> Result<(), LaunchFailure> {
     let needs = task.required_capabilities.as_deref().unwrap_or_default();
-    let standing = Standing::of(needs);
-    if standing.is_check_only {
+    if needs.contains(REJECTED) {
+        mark(services, &task.id, REJECTED, false).await;
+    }
+    if Standing::of(needs).is_check_only {
         mark(services, &task.id, CHECK_ONLY, false).await;
         return Ok(());
     }
@@ -39,9 +42,8 @@ pub(super) async fn admit(
     let Some(agent) = agent else { return Ok(()) };
     let quotas = services.read(|| list_quotas(services.clock.now())).await;
     let Some(limit) = refusing_bills(&quotas, used(needs)) else { return Ok(()) };
-    let (launch, settings) = (launch.clone(), settings.clone());
-    let predict =
-        off_thread(move || agent.bill(&variables(&launch, &settings), settings.cwd.as_deref()));
+    let (worker, settings) = (variables(launch), settings.clone());
+    let predict = off_thread(move || bill(agent, &settings, worker));
     let Ok(Ok(bill)) = timeout(READ_TIMEOUT, predict).await else {
         return Err(LaunchFailure::NotHere(format!("cannot read the login of {}", agent.title)));
     };
@@ -52,7 +54,10 @@ pub(super) async fn admit(
 
 fn refusal(agent: &Agent, bill: &Bill, limit: &str) -> Option<String> {
     let login = match bill.options_for_login() {
-        Some(options) => format!("run `leasehold edit TASK {options}`"),
+        Some(options) => format!(
+            "run `leasehold edit TASK {options}` (and `schedule edit` if it has a schedule)"
+        ),
+        None if bill.is_fixed() => "cancel it and queue it again without that setting".into(),
         None => format!("remove that setting and run `leasehold limit open {limit}`"),
     };
     Some(format!(
@@ -62,9 +67,9 @@ fn refusal(agent: &Agent, bill: &Bill, limit: &str) -> Option<String> {
     ))
 }
 
-/// The variables that a task gets from this worker. This reads a file.
-pub(super) fn variables(launch: &LaunchSettings, settings: &TaskSettings) -> Variables {
-    of_task(settings, launch.inherit.variables().chain(launch.env.iter().cloned()).collect())
+/// The variables that tasks inherit from this worker.
+pub(super) fn variables(launch: &LaunchSettings) -> Variables {
+    launch.inherit.variables().chain(launch.env.iter().cloned()).collect()
 }
 
 /// If this fails, the next launch decides again.

@@ -10,6 +10,21 @@ use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
 use crate::store::ops::{Outcome, find_settings, find_task};
 
+/// What package managers and the C library print without a network, in lower case.
+const NO_NETWORK: [&str; 11] = [
+    "could not resolve host",
+    "couldn't resolve host",
+    "failure in name resolution",
+    "failed to lookup address",
+    "network is unreachable",
+    "failed to connect",
+    "connection timed out",
+    "eai_again",
+    "getaddrinfo enotfound",
+    "etimedout",
+    "econnreset",
+];
+
 /// Marks a failure as part of an outage, so that the store parks its task. `is_agent` says that an answer would be in `summary`
 /// even if the output has no event at all.
 pub(super) fn mark(
@@ -27,15 +42,29 @@ pub(super) fn mark(
         && ending.reason.code == ReasonCode::EXIT_NONZERO
         && settings.outlasts_outage(ending.exit_code)
     {
-        let outage = Some(Outage::FIRST);
-        ending.reason.set_grounds(&Grounds { outage, ..ending.reason.grounds() });
+        excuse(ending);
     }
 }
 
-/// As [`mark`], for an attempt that got no process.
-pub(super) async fn mark_unstarted(services: &Services, task_id: &str, outcome: &mut Outcome) {
+pub(super) fn excuse(ending: &mut Ending) {
+    let outage = Some(Outage::FIRST);
+    ending.reason.set_grounds(&Grounds { outage, ..ending.reason.grounds() });
+}
+
+/// As [`mark`], for an attempt that got no process. After a failed setup, only the network counts, since the command is the task's.
+pub(super) async fn mark_unstarted(
+    services: &Services,
+    task_id: &str,
+    outcome: &mut Outcome,
+    is_setup: bool,
+) {
     let Outcome::Ended(ending) = outcome else { return };
-    if start_problem(ending, ending.reason.grounds().start, "", false).is_none() {
+    let detail = ending.error_detail.as_deref().unwrap_or_default().to_lowercase();
+    let is_outage = match is_setup {
+        true => NO_NETWORK.iter().any(|words| detail.contains(words)),
+        false => start_problem(ending, ending.reason.grounds().start, "", false).is_some(),
+    };
+    if !is_outage {
         return;
     }
     let Some(task) = services.read(|| find_task(task_id.into())).await else { return };

@@ -12,7 +12,7 @@ use tracing::{debug, info, warn};
 
 use super::results::Sources;
 use super::retention::retain_logs;
-use super::{host, merges, output, results, sharing, worktrees};
+use super::{host, merges, outage, output, results, sharing, worktrees};
 use crate::actors::services::Services;
 use crate::actors::state::{State, TaskEnded};
 use crate::domain::ending::{EndedBy, Ending, Execution};
@@ -185,7 +185,10 @@ async fn conclude(
     let refusal = host::refusal(services, attempt, failure, start, end.is_some());
     let (mut outcome, report) = match refusal.await.or(setup) {
         // The output is not the agent's.
-        Some(failure) => (failure, None),
+        Some(mut failure) => {
+            Box::pin(outage::mark_unstarted(services, &attempt.task_id, &mut failure, true)).await;
+            (failure, None)
+        }
         None => output::look(services, attempt, is_silent, outcome, &mut end).await,
     };
     if let (Outcome::Ended(ending), Some(_)) = (&mut outcome, &unmet)

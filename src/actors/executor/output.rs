@@ -6,7 +6,7 @@ use std::time::UNIX_EPOCH;
 use jiff::tz::TimeZone;
 use tracing::{info, warn};
 
-use super::agent::{Ended, is_of_outage};
+use super::agent::Ended;
 use super::usage::Meter;
 use super::{bounds, host, outage};
 use crate::actors::services::Services;
@@ -64,7 +64,7 @@ pub(super) async fn look(
     end: &mut Option<AttemptEnd>,
 ) -> (Outcome, Option<AgentReport>) {
     if end.is_none() && !matches!(outcome, Outcome::Lost { .. }) {
-        Box::pin(outage::mark_unstarted(services, &attempt.task_id, &mut outcome)).await;
+        Box::pin(outage::mark_unstarted(services, &attempt.task_id, &mut outcome, false)).await;
         return (outcome, None);
     }
     let mut seen = match is_silent {
@@ -240,7 +240,7 @@ async fn parked(
 async fn may_park(services: &Services, ended: &Ended<'_>) -> bool {
     let history = services.read(|| task_history(ended.task.id.clone())).await;
     let parked = history.iter().filter(|entry| entry.reason_code == ReasonCode::PARKED.as_str());
-    parked.filter(|entry| !is_of_outage(entry)).count() < MOST_PARKED
+    parked.filter(|entry| entry.outage().is_none()).count() < MOST_PARKED
 }
 
 /// What an ended attempt has left in its directory and in that of its task.

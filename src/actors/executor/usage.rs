@@ -16,8 +16,9 @@ use crate::domain::limit::{LONGEST_PAUSE, used};
 use crate::domain::payer::Payer;
 use crate::domain::run::Attempt;
 use crate::domain::settings::TaskSettings;
-use crate::environment::Variables;
+use crate::environment::{Variables, of_task};
 use crate::guardian::{AttemptDir, LogStream, TaskDir};
+use crate::launch::agent::bill;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
     AccountWorks, Operation, RecordBill, RecordUsage, find_settings, find_task,
@@ -112,9 +113,8 @@ impl Meter {
     /// Stores new readings. `ended` is from the whole output, if that was read. Returns whether to poll again.
     async fn record(&mut self, services: &Services, ended: Option<(AccountState, bool)>) -> bool {
         let (meter, slots) = (self.clone(), services.slot_paths());
-        let launch = services.config.launch.clone();
-        let read =
-            off_thread(move || meter.read(&slots, &variables(&launch, &meter.settings), ended));
+        let worker = variables(&services.config.launch);
+        let read = off_thread(move || meter.read(&slots, worker, ended));
         let Ok(Ok(reading)) = timeout(READ_TIMEOUT, read).await else { return false };
         let at = services.clock.now();
         let elapsed = reading.started_at.and_then(|time| time.elapsed().ok()).unwrap_or_default();
@@ -157,7 +157,7 @@ impl Meter {
     fn read(
         &self,
         slots: &[PathBuf],
-        variables: &Variables,
+        worker: Variables,
         ended: Option<(AccountState, bool)>,
     ) -> Reading {
         let (Attempt { task_id, attempt }, cwd) = (&self.attempt, self.settings.cwd.as_deref());
@@ -177,14 +177,16 @@ impl Meter {
         let tail = Summary::of(None, &events.unwrap_or_default(), "");
         let whole = ended.map(|(state, _)| state).filter(|it| *it != AccountState::default());
         let codex = session.and_then(|session| {
-            rollout::account(&codex_home(variables, cwd)?, &session, started_at?.try_into().ok()?)
+            let home = codex_home(&of_task(&self.settings, worker.clone()), cwd)?;
+            rollout::account(&home, &session, started_at?.try_into().ok()?)
         });
         let accounts = [("claude", whole.or(Some(tail.account))), ("codex", codex)];
         let accounts = accounts.into_iter().filter_map(|(name, state)| Some((name, state?)));
         let accounts: Vec<_> = accounts.filter(|(_, it)| *it != AccountState::default()).collect();
+        let predict = || bill(self.agent?, &self.settings, worker).payer();
         Reading {
             started_at,
-            predicted: self.agent.and_then(|agent| agent.bill(variables, cwd).payer()),
+            predicted: self.recorded.predicted.or_else(predict),
             is_accepted: ended.map_or(tail.has_answered(), |(_, is_accepted)| {
                 is_accepted || accounts.iter().any(|(_, it)| it.exhausted_until.is_some())
             }),

@@ -13,7 +13,8 @@ use crate::domain::network::Network;
 use crate::process::disk;
 
 const MANAGED: &str = "/etc/claude-code/managed-settings.json";
-const PROJECT_FILES: [&str; 2] = [".claude/settings.json", ".claude/settings.local.json"];
+pub(crate) const PROJECT_FILES: [&str; 2] =
+    [".claude/settings.json", ".claude/settings.local.json"];
 const WEB_TOOLS: [&str; 2] = ["WebFetch", "WebSearch"];
 /// The second covers `git -C DIR stash`.
 const STASH: [&str; 2] = ["Bash(git stash:*)", "Bash(git -C * stash*)"];
@@ -202,7 +203,7 @@ fn read_rule(path: &Path) -> String {
 }
 
 /// Reads JSON, or the file with that name.
-fn read(value: &str, directory: &Path) -> Result<Value, String> {
+pub(crate) fn read(value: &str, directory: &Path) -> Result<Value, String> {
     let (what, text) = if value.trim_start().starts_with('{') {
         ("--settings".into(), Ok(value.to_owned()))
     } else {

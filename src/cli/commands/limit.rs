@@ -1,9 +1,11 @@
 //! `leasehold limit`.
 
 use clap::Subcommand;
+use leasehold::agents::AGENTS;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::limit::{Limit as Stored, UNTIL_OPENED};
 use leasehold::domain::words::plural;
+use leasehold::internal::overridden_login;
 use leasehold::types::{Quota, QuotaChange};
 use leasehold::{Config, Error, Queue};
 use serde::{Serialize, Serializer};
@@ -133,6 +135,9 @@ impl Limit {
                 if *refresh_keys {
                     let count = queue.refresh_keys(name, &environment::caller()).await?;
                     refreshed = format!("; {} got the keys of this shell", plural(count, "task"));
+                    let bills =
+                        AGENTS.iter().filter_map(|it| overridden_login(it, &environment::caller()));
+                    bills.for_each(|(what, _)| failure::warn(&format!("with these keys, {what}")));
                 }
                 queue.open_limit(name).await?;
                 match quota_of(&queue, name).await?.hold() {
@@ -200,7 +205,7 @@ fn notes(quota: &Quota, slots: Option<i32>) -> impl Iterator<Item = String> {
     quota.hold().map(closed).into_iter().chain(quota.caveats(slots))
 }
 
-fn closed((until, why): (f64, String)) -> String {
+pub(super) fn closed((until, why): (f64, String)) -> String {
     match until < UNTIL_OPENED {
         true => format!("closed until {}: {why}", text::short_time(until)),
         false => format!("closed: {why}"),

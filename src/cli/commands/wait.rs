@@ -9,6 +9,7 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use leasehold::client::{Found, Selection, Stall, WaitEvent, WaitOptions, Waited};
+use leasehold::domain::limit::used;
 use leasehold::domain::notation;
 use leasehold::domain::pause::Scope;
 use leasehold::domain::status::Status;
@@ -87,6 +88,7 @@ impl Wait {
             };
             let options = WaitOptions::default().timeout(self.timeout);
             let wait = async {
+                say_holds(&queue).await;
                 let code =
                     conclude(&queue, queue.wait_all(options, reporter()), None, Chosen::All).await;
                 import_others(&queue).await;
@@ -113,6 +115,22 @@ impl Wait {
         }
         parts.extend(selected(&queue, words).await?);
         wait_for(&queue, parts, self.timeout).await
+    }
+}
+
+/// Names the bounds that queued tasks are waiting for, which can take days.
+async fn say_holds(queue: &Queue) {
+    let mut quotas = queue.quotas().await.unwrap_or_default();
+    quotas.retain(|quota| quota.hold().is_some());
+    if quotas.is_empty() {
+        return;
+    }
+    let queued = queue.newest(&[Status::Queued], 100).await.unwrap_or_default();
+    let needs = queued.iter().filter_map(|task| task.required_capabilities.as_ref());
+    let limits = Vec::from_iter(needs.flat_map(|needs| used(&needs.0)));
+    for quota in quotas.iter().filter(|quota| limits.contains(&&*quota.name)) {
+        let closed = quota.hold().map(super::limit::closed).unwrap_or_default();
+        failure::say(&format!("the limit {} is {closed}", quota.name));
     }
 }
 

@@ -46,8 +46,14 @@ impl Queue {
                 continue;
             }
             let is_cancelled = task.state() == Some(Status::Cancelled);
+            // What is merged is then the work of an earlier turn.
+            let is_failed_reply = !is_completed
+                && !is_cancelled
+                && !retried.contains(&task.id)
+                && stored.last_merge.as_ref().is_none_or(|it| it.created_at < task.created_at);
             let section = match state {
                 _ if result.problem.is_some() => Section::Attention,
+                Merged if is_failed_reply => Section::Attention,
                 Merged | Merging => Section::Done,
                 Taken if is_completed || result.has_passed_merge => Section::Done,
                 Open | NotImported if is_cancelled => Section::Cancelled,

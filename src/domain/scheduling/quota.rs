@@ -181,7 +181,7 @@ impl Quota {
         let mut advice =
             format!("to continue now run `leasehold limit set {name} {}`", flags.join(" "));
         if billed_to.is_some() {
-            advice += ", or bound the bill with --spend";
+            advice += ", or set --spend if the agent reports prices";
         }
         if until >= UNTIL_OPENED {
             advice +=

@@ -61,6 +61,9 @@ pub(crate) const BILLED: &str = "leasehold:billed";
 /// The token of tasks whose next attempt only repeats an interrupted check.
 pub(crate) const CHECK_ONLY: &str = "leasehold:check-only";
 
+/// The token of tasks whose last attempt has closed the limit of their account.
+pub(crate) const REJECTED: &str = "leasehold:rejected";
+
 /// The token of the option `use_reserve`.
 pub(crate) const USE_RESERVE: &str = "leasehold:option:use_reserve";
 
@@ -92,7 +95,8 @@ pub(crate) fn host_of_worker(worker_id: &str) -> &str {
 
 /// Whether a token follows from the settings or the state of its task, so that a submit cannot give it.
 pub(crate) fn is_derived(token: &str) -> bool {
-    [AGENTS, BATCHES, BILLED, CHECK_ONLY, FORMATS, PAUSED, SNAPSHOTS, WORKTREES].contains(&token)
+    [AGENTS, BATCHES, BILLED, CHECK_ONLY, FORMATS, PAUSED, REJECTED, SNAPSHOTS, WORKTREES]
+        .contains(&token)
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
         || gpus::of_token(token).is_some()

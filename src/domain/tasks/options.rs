@@ -92,18 +92,23 @@ impl TaskOptions {
             parallel_checks,
             isolate: _,
             has_max_failures: _,
-            use_reserve: _,
+            use_reserve,
             trust_values: _,
             resumes: _,
             no_prepare: _,
             merge: _,
             squash: _,
             merge_repository: _,
-            repair: _,
+            repair,
             source: _,
             #[cfg(test)]
             sample,
         } = self;
+        if *use_reserve && repair.is_some() {
+            let (given, rule) =
+                ("given to a repair".into(), "lower the reserve, or wait for its reset");
+            return Err(SettingsRefusal { setting: "use_reserve", given, rule });
+        }
         if let Some(count) = parallel_checks.filter(|count| !(1..=MAX_CHECKS).contains(count)) {
             let (given, rule) = (count.to_string(), "give a number from 1 to 100");
             return Err(SettingsRefusal { setting: "parallel_checks", given, rule });

@@ -7,6 +7,7 @@ use super::{Finding, SeenLimit, Short, Surroundings, View, explain, moment};
 use crate::domain::scheduling::limit::{UNTIL_OPENED, of_token};
 use crate::domain::scheduling::quota::{Hold, Quota};
 use crate::domain::scheduling::standing::Standing;
+use crate::domain::tasks::merge::REPAIR_LIMIT;
 use crate::domain::tasks::status::Status;
 
 /// The check of a task that is not started because it would be billed.
@@ -46,7 +47,9 @@ pub(crate) fn explain_with_quotas(
         let Some((quota, SeenLimit { used_by, .. })) = quota_of(name).zip(seen) else { continue };
         if let Some(Hold { until, why, mut advice }) = holds.remove(name) {
             let would_pass = quota.reached(Standing { uses_reserve: true, ..standing }).is_none();
-            if let Some(id) = task_id.filter(|_| would_pass) {
+            if let Some(id) =
+                task_id.filter(|_| would_pass && !names().any(|it| it.starts_with(REPAIR_LIMIT)))
+            {
                 advice += &format!(", or for this task alone `leasehold edit {id} --use-reserve`");
             }
             let at = Some(until).filter(|until| *until < UNTIL_OPENED);

@@ -6,7 +6,7 @@ use diesel::connection::DefaultLoadingMode;
 use diesel::dsl::{exists, sql};
 use diesel::sql_types::{Bool, Double, Nullable, Text};
 
-use super::accounts::{admit_probes, begin_probe};
+use super::accounts::{admit_probes, begin_probe, next_probes};
 use super::batches::due_batches;
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, swap};
 use super::limits::{self, Room, empty_halted};
@@ -321,8 +321,8 @@ pub(crate) fn busy_among(
     let keys = busy_keys(machine);
     query("read what is busy", move |conn| {
         let mut limits = limits_in_use(conn, names.as_ref())?;
-        admit_probes(conn, &mut limits, now)?;
-        let room = Room::of(conn, &limits, now)?;
+        let probed = admit_probes(conn, &mut limits, now)?;
+        let room = Room { probed, ..Room::of(conn, &limits, now)? };
         Ok((keys.run(conn)?, room))
     })
 }
@@ -567,7 +567,7 @@ pub fn count_ready(class: ReadyClass, most: u32) -> impl Query<Output = usize> {
 }
 
 /// Returns whether any queued, waiting or running task could be served with `offer`, whoever owns the task. Paused tasks
-/// and those of a closed limit count only while they run, because nobody knows how long that lasts.
+/// and those of a closed limit count only while they run, because nobody knows how long that lasts. A probe that is due counts.
 #[derive(Debug, Clone)]
 pub struct Outstanding {
     /// What the worker can serve.
@@ -594,6 +594,11 @@ impl Query for Outstanding {
                 list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
             let pauses = pauses.for_worker(&self.offer.capabilities);
             let mut closed = limits::closed_for_good(conn)?;
+            if !closed.is_empty() {
+                let clock = diesel::select(Moment::FromNow(0.0).on(conn).assume_not_null());
+                let (now, probes): (f64, _) = (clock.get_result(conn)?, next_probes().run(conn)?);
+                closed.retain(|name| probes.get(name).is_none_or(|at| *at > now));
+            }
             // Only holds without an end matter here, and those do not depend on the time.
             closed.extend(quotas::held(conn, UNTIL_OPENED, UNTIL_OPENED)?);
             let offer = Offer { full_limits: Some(closed), ..self.offer.clone() };

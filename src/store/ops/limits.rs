@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use diesel::dsl::sql;
-use diesel::sql_types::{BigInt, Text};
+use diesel::sql_types::{BigInt, Integer, Nullable, Text};
 
 use super::accounts::{admit_probes, next_probes};
 use super::batches::halted_limits;
@@ -90,6 +90,12 @@ impl Operation for CloseLimit {
             dsl::probe_at.eq(None::<f64>),
             dsl::probe_id.eq(None::<String>),
         );
+        if self.until.is_none() {
+            let closed =
+                dsl::leasehold_limits.find(&self.name).filter(dsl::closed_until.is_not_null());
+            let count = dsl::openings.eq(sql::<Nullable<Integer>>("coalesce(openings, 0) + 1"));
+            diesel::update(closed).set(count).execute(conn)?;
+        }
         let changed =
             diesel::update(dsl::leasehold_limits.find(&self.name)).set(state).execute(conn)?;
         if self.until.is_none() {
@@ -218,6 +224,8 @@ pub(crate) struct Room {
     pub free: HashMap<String, usize>,
     /// The limits that admit no task, and the [keys](Standing::key) of those that hold only some.
     pub full: HashSet<String>,
+    /// The limits whose next task probes their account.
+    pub probed: Vec<String>,
 }
 
 impl Room {
@@ -308,8 +316,9 @@ pub fn next_opening(now: f64) -> impl Query<Output = Option<f64>> {
     })
 }
 
-/// The last two columns are those of [`accounts`](super::accounts).
-type Row = (String, Option<i32>, Option<f64>, Option<String>, Option<f64>, Option<String>);
+/// A [`Limit`] lacks the last three columns.
+type Row =
+    (String, Option<i32>, Option<f64>, Option<String>, Option<f64>, Option<String>, Option<i32>);
 
 fn limit_of((name, slots, closed_until, reason, ..): Row) -> Limit {
     Limit { name, slots, closed_until, reason }

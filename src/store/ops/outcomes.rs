@@ -26,6 +26,7 @@ use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::domain::transition::{Entity, Patch, Precondition, Principal};
+use crate::domain::words::shortened;
 use crate::domain::workflow::Place;
 use crate::store::engine::{AnyConn, Evidence, on};
 use crate::store::prelude::*;
@@ -440,6 +441,7 @@ impl FromRunning<'_> {
             true => Some(ending.reason.summary.clone()),
             false => start_failure(detail).or_else(|| cause(detail, ending.exit_code)),
         };
+        let why = why.map(|why| shortened(&why.replace('\n', " "), 400));
         let why = why.unwrap_or_else(|| format!("exit code {}", ending.exit_code));
         let Some(delay) = outage.delay(policy.map_or(DEFAULT_BACKOFF, |policy| policy.base)) else {
             let why = format!("the model has not answered for {MAX_HOURS} hours: {why}");

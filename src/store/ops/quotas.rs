@@ -122,6 +122,10 @@ impl Operation for RecordBill {
 /// Forgets the bills that the user may have ended by changing a setting, so that workers look again.
 pub(super) fn forget_bills(conn: &mut AnyConn, name: &str) -> QueryResult<()> {
     let endless = dsl::leasehold_quotas.find(name).filter(dsl::billed_until.is_null());
+    // Without a reading one task runs at a time, so a cause that remains is billed once.
+    let billed = endless
+        .filter(Condition("billed_to IS NOT NULL AND used_percent + reserve_percent <= 100"));
+    diesel::update(billed).set(dsl::resets_at.eq(None::<f64>)).execute(conn)?;
     diesel::update(endless).set(dsl::billed_to.eq(None::<String>)).execute(conn)?;
     let marked = sql::<(Text, Text)>(&format!(
         "SELECT id, CAST(required_capabilities AS TEXT) FROM schedule_runs
