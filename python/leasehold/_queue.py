@@ -126,6 +126,7 @@ class _Details(TypedDict, total=False):
     output_tokens: int | None
     cost_usd: float | None
     is_cost_partial: bool
+    payers: list[str]
     warnings: list[str]
 
 

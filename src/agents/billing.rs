@@ -9,6 +9,7 @@ use serde_json::Value;
 use super::Agent;
 use super::claude::settings::{PROJECT_FILES, read, settings_files};
 use super::surroundings::Surroundings;
+use crate::domain::decode;
 use crate::domain::payer::Payer;
 use crate::domain::settings::TaskSettings;
 
@@ -142,8 +143,8 @@ pub(super) fn claude(start: &Start<'_>) -> Bill {
     let files: Vec<(PathBuf, Value)> = settings_files(&here).collect();
     let given = start.given.iter().filter_map(|value| read(value, &here.submitted_in).ok());
     let given: Vec<Value> = given.collect();
-    let committed: Value =
-        serde_json::from_slice(start.committed.unwrap_or_default()).unwrap_or_default();
+    let committed = decode::text(start.committed.unwrap_or_default()).unwrap_or_default();
+    let committed: Value = serde_json::from_str(&committed).unwrap_or_default();
     let setting = |name: &'static str, pointer: &str| {
         let value = |settings: &Value| Some(settings.pointer(pointer)?.as_str()?.to_owned());
         let of_flag = given.iter().rev().find_map(value);
