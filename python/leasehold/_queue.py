@@ -168,6 +168,7 @@ class Report(TypedDict):
     until: str
     counts: dict[str, int]
     cost: dict[str, Any]
+    cost_by_payer: list[dict[str, Any]]
     attention: list[dict[str, Any]]
     blocked: list[dict[str, Any]]
     closed_limits: list[dict[str, Any]]

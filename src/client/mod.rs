@@ -98,10 +98,11 @@ pub use crate::domain::merge::{ResultState, TaskResult};
 pub use crate::domain::spec::NewTaskRefusal;
 pub use crate::guardian::{GapCause, LogGap, LogStream};
 pub use crate::report::merged::SetAsideBranch;
+pub use crate::report::payers::PayerCost;
 pub use crate::report::{
     BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, MergedBranch, Notice, NoticeSubject,
-    PayerCost, Report, ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask,
-    RunningTask, SetAsideGpu, TextStyle, Tone, WaitingTasks,
+    Report, ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask, RunningTask,
+    SetAsideGpu, TextStyle, Tone, WaitingTasks,
 };
 pub use crate::store::ops::{
     AttemptCost, Edited, EngineFacts, HeldBack, Paused, Resent, SchemaFacts, Verified,

@@ -3,6 +3,7 @@
 mod batch;
 mod markdown;
 pub(crate) mod merged;
+pub(crate) mod payers;
 pub(crate) mod period;
 pub mod phrases;
 mod task;
@@ -11,8 +12,6 @@ mod tests;
 mod text;
 mod wording;
 
-use std::cmp::Reverse;
-
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -20,18 +19,17 @@ use serde::Serialize;
 pub use batch::ReportedBatch;
 pub use merged::MergedBranch;
 use merged::SetAsideBranch;
+use payers::PayerCost;
 pub(crate) use task::MAX_ANSWER_CHARS;
 pub use task::{CheckResult, ReportedBranch, ReportedTask};
 pub use text::{TextStyle, Tone};
 pub use wording::{Notice, NoticeSubject};
 
 use crate::domain::ending::rounded_usd;
-use crate::domain::erased::Sort;
 use crate::domain::missed::MissedRuns;
-use crate::domain::payer::Payer;
 use crate::domain::quota::Quota;
 use crate::domain::timestamp;
-use crate::store::ops::{Spent, SpentBy};
+use crate::store::ops::Spent;
 
 /// The problems and results of a period, and the unfinished tasks. Values that look secret are masked.
 ///
@@ -141,16 +139,6 @@ impl From<&Spent> for ReportCost {
     }
 }
 
-/// The part of a report's cost that one payer has.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, JsonSchema)]
-#[non_exhaustive]
-pub struct PayerCost {
-    /// Absent if it is unknown.
-    pub payer: Option<Payer>,
-    /// The dollars of a subscription are notional.
-    pub cost: ReportCost,
-}
-
 /// Waiting tasks that cannot start until somebody acts.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
 #[non_exhaustive]
@@ -248,17 +236,6 @@ pub struct WaitingTasks {
 }
 
 impl Report {
-    pub(crate) fn set_costs(&mut self, rows: &[SpentBy]) {
-        let mut total = Spent::default();
-        for SpentBy { payer, spent } in rows {
-            total.include(spent);
-            let payer = payer.as_deref().and_then(Payer::parse);
-            self.cost_by_payer.push(PayerCost { payer, cost: spent.into() });
-        }
-        self.cost_by_payer.sort_on(|part| Reverse(part.payer));
-        self.cost = ReportCost::from(&total);
-    }
-
     /// The report of a store that does not exist yet. Without `since`, it has the default period.
     pub fn empty(since: Option<f64>, now: f64) -> Report {
         let zone = TimeZone::system();

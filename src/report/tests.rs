@@ -2,6 +2,7 @@ use jiff::tz::TimeZone;
 use unicode_width::UnicodeWidthStr;
 
 use super::*;
+use crate::store::ops::SpentBy;
 
 fn at(time: &str) -> f64 {
     format!("2026-12-{time}:00Z").parse::<jiff::Timestamp>().unwrap().as_second() as f64

@@ -82,26 +82,6 @@ impl Report {
         }
     }
 
-    /// Such as `$1.20 billed to an API key, $3.10 notional`.
-    fn cost_in_words(&self) -> Option<String> {
-        if self.cost_by_payer.iter().all(|part| part.payer.is_none()) {
-            return self.cost.in_words();
-        }
-        let words = |PayerCost { payer, cost }: &PayerCost| {
-            let amount = cost.in_words()?;
-            Some(match payer {
-                Some(Payer::Subscription) if cost.usd.is_some() => format!("{amount} notional"),
-                Some(payer) if cost.input_tokens == 0 && cost.usd.is_none() => {
-                    format!("an unknown cost {}", payer.in_words())
-                }
-                Some(payer) => format!("{amount} {}", payer.in_words()),
-                None => format!("{amount} (payer unknown)"),
-            })
-        };
-        let parts = Vec::from_iter(self.cost_by_payer.iter().filter_map(words));
-        (!parts.is_empty()).then(|| parts.join(", "))
-    }
-
     /// How many things need attention: ended tasks, reasons that block tasks, closed limits, GPUs, missed schedules and kept worktrees.
     pub fn attention_count(&self) -> usize {
         // A task whose commit failed counts once.

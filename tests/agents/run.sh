@@ -7,8 +7,9 @@ if [ "$1" != --inside ]; then
     # Root becomes an ordinary user once the namespaces exist. Others need a user namespace to create them.
     if [ "$(id -u)" = 0 ]; then user=; chown "${TEST_USER:-nobody}" "$root"; else user=--map-root-user; export TEST_USER=root; fi
     # The namespace of processes ends whatever COMMAND leaves behind.
+    # faketime leaves semaphores named after process ids in /dev/shm, so that is private too.
     exec unshare ${user:+"$user"} --net --pid --fork --kill-child --mount-proc \
-        sh -ec 'ip link set lo up; "$@"; exit' - "$(dirname "$0")/../support/as-user" env -i \
+        sh -ec 'ip link set lo up; mount -t tmpfs tmpfs /dev/shm; "$@"; exit' - "$(dirname "$0")/../support/as-user" env -i \
         PATH="$AGENT_PATH:/usr/local/bin:/usr/bin:/usr/sbin" LANG=C.UTF-8 SHELL=/bin/bash \
         MOCK="$root" HOME="$root/home" TMPDIR="$root/tmp" LEASEHOLD_LOCK_DIR="$root/locks" \
         sh "$(realpath "$0")" --inside "$@"

@@ -104,6 +104,7 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "answer",
             "session_id",
             "denied_tools",
+            "payers",
             "command",
             "settings",
             "needs",
@@ -114,7 +115,7 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "devices",
             "paused",
         ];
-        let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial", "payers"];
+        let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial"];
         let summary = [
             "name",
             "submitter",
