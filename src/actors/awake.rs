@@ -10,7 +10,7 @@ use crate::off_thread::off_thread;
 use crate::process::inhibitor::{Inhibitor, SleepLock};
 use crate::store::ops::has_work_within;
 
-/// How far ahead work counts, in seconds. Nothing would wake the machine for it.
+/// How far to look ahead for due work, in seconds. Nothing would wake a sleeping machine for it.
 const NIGHT: f64 = 12.0 * 3600.0;
 /// The longest time between two checks while there is work. The locks last that long, so short tasks share them.
 const MAX_HOLD: Duration = Duration::from_secs(30);
@@ -36,7 +36,7 @@ pub(super) async fn keep_awake(state: Rc<State>) {
     }
     let (services, mut is_needed) = (&state.services, false);
     loop {
-        // Tasks wait for a store that is away, so its silence changes nothing.
+        // Keep the previous answer while the store is unreachable.
         is_needed = has_work(&state).await.unwrap_or(is_needed);
         if is_needed {
             for holder in &mut holders {

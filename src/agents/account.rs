@@ -1,4 +1,4 @@
-//! What an attempt shows of its account, and the errors that concern the account and so would fail every task.
+//! The account state that an attempt reports, and the provider errors that would fail every task of the account.
 //!
 //! All agents share the patterns, since a gateway can put any provider behind any agent.
 
@@ -12,7 +12,7 @@ use super::reset::is_usage_limit;
 use crate::domain::payer::Payer;
 use crate::domain::quota::WeeklyUsage;
 
-/// What an attempt has shown of its account.
+/// The account state that an attempt has reported.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) struct AccountState {
     pub weekly_usage: Option<WeeklyUsage>,

@@ -1,4 +1,4 @@
-//! Predicts who pays for an agent's requests, from its variables and its files. Its output shows that only after it has started.
+//! Predicts who pays for an agent's requests, from its variables and settings. The agent itself reports this only after it starts.
 
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
@@ -26,7 +26,7 @@ pub(super) struct Start<'a> {
 /// Who will pay for an attempt.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Bill {
-    /// What selects a payer other than the login. The first wins.
+    /// The variables and settings that override the login, in order of precedence.
     pub causes: Vec<(Payer, Source)>,
     /// Whether the user is logged in with a subscription.
     pub has_login: bool,
@@ -37,7 +37,7 @@ pub(crate) enum Source {
     Variable(&'static str),
     /// A setting, and the file that has it.
     Setting(&'static str, PathBuf),
-    /// A setting that belongs to the task, and where.
+    /// A setting that cannot change after the submit, and where it comes from.
     Fixed(&'static str, &'static str),
 }
 
@@ -59,7 +59,7 @@ impl Agent {
         })
     }
 
-    /// The command that lets the tasks of a limit with only a reserve be billed.
+    /// The command that allows billed attempts on a limit that has only a reserve.
     pub(crate) fn allowing_bills(&self, limit: &str) -> String {
         let bound = if self.budget_flag.is_some() { "--spend USD" } else { "--reserve none" };
         format!("`leasehold limit set {limit} {bound}`")
@@ -89,7 +89,7 @@ impl Bill {
         self.causes.iter().any(|(_, source)| matches!(source, Source::Fixed(..)))
     }
 
-    /// The options that leave a task with the login. Absent if a setting has to change.
+    /// The flags that make a task use the login. Absent if a setting has to change.
     ///
     /// Unsetting a variable is not enough, since the task would then get the worker's.
     pub fn options_for_login(&self) -> Option<String> {

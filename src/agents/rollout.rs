@@ -47,7 +47,7 @@ fn find(directory: &Path, suffix: &str, depth: u8) -> Option<PathBuf> {
     })
 }
 
-/// Codex names no payer. But only a subscription has windows, and beyond a full one it needs credits.
+/// Codex does not report a payer, so it is inferred: only subscriptions have quota windows, and use beyond a full one costs credits.
 fn reading(line: &str, since: Timestamp) -> Option<AccountState> {
     let line: Value = serde_json::from_str(line).ok()?;
     let limits = Some(&line["payload"]["rate_limits"]).filter(|limits| limits.is_object())?;

@@ -235,7 +235,7 @@ impl Summary {
         self.has_output || self.has_gap || self.spent.is_some_and(|spent| spent.output_tokens > 0)
     }
 
-    /// The complaint of an agent that has exited before its session, if that names one of the task's own flags or its value.
+    /// The agent's error output, if it exited before starting a session and the error mentions one of the task's flags or values.
     pub(crate) fn refusal(&self, options: Option<&AgentOptions>) -> Option<String> {
         let words = options.iter().flat_map(|it| &it.flags).flat_map(|flag| flag.split('='));
         let is_part = |c: char| c.is_alphanumeric() || "-_/".contains(c);

@@ -1,4 +1,4 @@
-//! Checks that a worker can be left alone, for `start`, `service install` and `doctor`.
+//! Checks that a worker can run unattended, for `start`, `service install` and `doctor`.
 
 use std::fs;
 
@@ -13,12 +13,12 @@ use super::control::{options_of, variable_of, variables_of};
 use super::logind::{Logout, logout_of};
 use super::output::failure;
 
-/// What is fine, or else what is wrong and what to do.
+/// The result of a check: a status line if it passed, or the problem and its fix.
 pub(crate) type Verdict = Result<String, (String, String)>;
 
 pub(crate) const LOGOUT: &str = "logout";
 
-/// The checks that apply to this worker, by name. Without one, to a worker that this shell would start.
+/// Runs the checks for this worker, or for one started from this shell if `worker` is `None`.
 pub(crate) fn checks(command: &Command, worker: Option<Pid>) -> Vec<(&'static str, Verdict)> {
     // A program that embeds a worker has options of its own.
     let given = worker.and_then(|pid| WorkerOptions::parse(command, options_of(pid).ok()?).ok());
@@ -34,7 +34,7 @@ pub(crate) fn checks(command: &Command, worker: Option<Pid>) -> Vec<(&'static st
     all.into_iter().chain(bills).filter_map(|(name, verdict)| Some((name, verdict?))).collect()
 }
 
-/// A task gets the variables of its submitter, and those of the worker that it lacks.
+/// Checks both this shell and the worker, since a task inherits keys from either.
 fn billing(agent: &Agent, worker: Pid) -> Option<Verdict> {
     let of_worker = || {
         let (what, todo) = overridden_login(agent, &variables_of(worker))?;

@@ -9,7 +9,7 @@ use crate::environment::Variables;
 use crate::launch::agent::bill;
 
 /// Warns if a task of this agent would be billed although the user has a login, or has asked for a subscription with a reserve.
-/// `inherited` are the variables that the task does not bring itself.
+/// `inherited` are the variables that it gets from its worker.
 pub async fn billing_warning(
     queue: &Queue,
     agent: &Agent,
@@ -38,7 +38,7 @@ pub async fn billing_warning(
     }
 }
 
-/// What makes an agent with these variables be billed although the user has a login, and what to do about it.
+/// If these variables or the agent's settings override its login, returns the problem and its fix.
 pub fn overridden_login(agent: &Agent, variables: &Variables) -> Option<(String, String)> {
     let bill = Some(agent.bill(variables, &TaskSettings::default(), &|_| None))
         .filter(|bill| bill.has_login)?;

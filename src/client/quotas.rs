@@ -12,7 +12,7 @@ use crate::domain::settings::TaskSettings;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{SetQuota, list_quotas, next_probes};
 
-/// Lets a task start although the reserve of a limit is reached, or takes that back.
+/// Sets whether a task may start although the reserve of a limit is reached.
 pub fn set_use_reserve(settings: &mut TaskSettings, use_reserve: bool) {
     settings.set_options(&TaskOptions { use_reserve, ..settings.options() });
 }
@@ -26,7 +26,7 @@ impl Queue {
         self.read(list_quotas(self.shared.clock.now())).await
     }
 
-    /// Returns when one task next probes each account whose problem has closed its limit, by the name of that limit. Times are in
+    /// Returns the time of the next probe for each limit whose account was rejected, by the name of the limit. Times are in
     /// Unix seconds.
     ///
     /// # Errors
@@ -35,7 +35,7 @@ impl Queue {
         self.read(next_probes()).await
     }
 
-    /// Reads only what these limits can have.
+    /// Skips the queries that cannot apply to these limits.
     pub(super) async fn quotas_and_probes(
         &self,
         limits: &[(Limit, usize)],

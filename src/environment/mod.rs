@@ -258,7 +258,7 @@ pub(crate) fn beside(explicit: &BTreeMap<String, String>, worker: &Inherit) -> O
     Some(worker)
 }
 
-/// The variables that a task has on a worker with these, as far as they select an account. This reads a file.
+/// Merges a task's variables with its worker's, to find out which account it uses. This reads a file.
 pub(crate) fn of_task(settings: &TaskSettings, worker: Variables) -> Variables {
     let saved = settings.snapshot.as_ref().and_then(|path| Environment::load(path).ok());
     let mut variables = saved.unwrap_or_default().over(worker, &settings.env);

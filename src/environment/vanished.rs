@@ -1,4 +1,4 @@
-//! Takes what has vanished with a login out of a task's environment.
+//! Replaces variables that point to paths removed at logout, such as a nix-shell's `TMPDIR`.
 
 use std::collections::BTreeMap;
 use std::env;
@@ -15,8 +15,8 @@ const OF_LOGIN: [&str; 5] =
     [SSH_AGENT, "XDG_RUNTIME_DIR", "DBUS_SESSION_BUS_ADDRESS", "XAUTHORITY", "KRB5CCNAME"];
 const SSH_AGENT: &str = "SSH_AUTH_SOCK";
 
-/// Gives each variable that points to something vanished the worker's value, or else its default. Those in `explicit` stay.
-/// Returns a sentence for each change, and for each vanished directory of `PATH`.
+/// Replaces each stale variable with the worker's value or a default, unless it is in `explicit`.
+/// Returns a note for each replacement, and for each missing directory in `PATH`.
 pub(crate) fn replace_vanished(
     command: &mut TaskCommand,
     explicit: &BTreeMap<String, String>,

@@ -95,7 +95,7 @@ pub enum LaunchFailure {
     Unprepared(String),
     /// As [`Failed`](Self::Failed), and no other host could run it either.
     Invalid(ExecuteError),
-    /// It would be billed, which one of its limits does not allow. The task goes back to the queue with this message.
+    /// One of its limits refuses billed attempts, and this one would be billed. The task goes back to the queue with this message.
     Billed(String),
 }
 

@@ -53,13 +53,13 @@ fn find(name: &str) -> Option<PathBuf> {
 }
 
 impl Inhibitor {
-    /// That of logind, if this machine has one.
+    /// Finds logind's inhibitor, if this machine has one.
     pub fn logind() -> Option<Inhibitor> {
         let mut names = ["systemd-inhibit", "elogind-inhibit"].into_iter();
         has_system_bus().then(|| names.find_map(find))?.map(Inhibitor::Logind)
     }
 
-    /// That of GNOME, if this process may be in one of its sessions.
+    /// Finds GNOME's inhibitor, if this process may be in a GNOME session.
     pub(crate) fn gnome() -> Option<Inhibitor> {
         env::var_os("DBUS_SESSION_BUS_ADDRESS").filter(|_| has_system_bus())?;
         find("gnome-session-inhibit").map(Inhibitor::Gnome)

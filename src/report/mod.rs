@@ -51,7 +51,7 @@ pub struct Report {
     pub counts: ReportCounts,
     /// The cost of all attempts that ended in the period, including those of retried and removed tasks.
     pub cost: ReportCost,
-    /// That cost by who pays it. Attempts without a known payer come last.
+    /// The same cost, broken down by payer. Attempts without a known payer come last.
     pub cost_by_payer: Vec<PayerCost>,
     /// Tasks that failed, timed out, expired, lost a dependency, completed with a warning, or cannot be merged. Questions and open branches stay after their period. Those that need a reply come first, then the oldest.
     pub attention: Vec<ReportedTask>,

@@ -1,4 +1,4 @@
-//! The cost of a report, by who pays it.
+//! Breaks a report's cost down by payer.
 
 use std::cmp::Reverse;
 
@@ -10,7 +10,7 @@ use crate::domain::erased::Sort;
 use crate::domain::payer::Payer;
 use crate::store::ops::{Spent, SpentBy};
 
-/// The part of a report's cost that one payer has.
+/// One payer's share of a report's cost.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct PayerCost {

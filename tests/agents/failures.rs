@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
 use testkit::replay::{call, plan, program};
 
-use crate::agents::support::{agent, assert_has, configure, exits, run, show, work};
+use crate::agents::support::{agent, assert_has, configure, exits, run, show, work, work_once};
 
 const KILLED: &str = "work head -n 2; kill -9 $$";
 
@@ -182,8 +182,7 @@ fn an_outage_keeps_the_output_of_a_failed_check_and_ends_after_twelve_hours() {
             let (mut raw, earlier) = (bench.place.raw(), hours * 3600);
             raw.run(&format!("UPDATE status_transitions SET created_at = created_at - {earlier}"));
             raw.run("UPDATE leasehold_tasks SET wake_at = 0 WHERE wake_at IS NOT NULL");
-            let words = ["worker", "--allow-command", "claude,sh", "--once"];
-            Worker::start(program(bench, &words), bench.log_file()).leaves_with(0);
+            work_once(bench);
             bench.run(&id).status
         };
         assert_eq!([0, 0, 4, 4].map(attempt_after), ["retry_wait"; 4]);

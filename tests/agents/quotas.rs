@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
 use testkit::replay::{plan, program};
 
-use crate::agents::support::{agent, assert_has, exits, refusal, run, show, work};
+use crate::agents::support::{agent, assert_has, exits, refusal, run, show, work, work_once};
 use crate::store::kit;
 
 /// The recordings were made with a key.
@@ -152,8 +152,7 @@ fn a_bill_that_only_an_attempt_shows_holds_the_limit() {
             plan(bench, &[scenario]);
             run(bench, &["limit", "set", "claude", "3", "--reserve", "20%"]);
             let [_, held] = [(); 2].map(|()| agent(bench, "claude", &[]));
-            let once = ["worker", "--allow-command", "claude", "--once"];
-            Worker::start(program(bench, &once), bench.log_file()).leaves_with(0);
+            work_once(bench);
             assert_has(run(bench, &["why", &held]), words);
             assert_eq!(limit(bench)["closed_until"], until);
             assert_eq!(race(bench, resets_at - 1.0), 0);
@@ -175,13 +174,9 @@ fn only_the_task_that_the_user_names_uses_the_reserve() {
         work(bench, &[]);
         run(bench, &["limit", "set", "claude", "3", "--reserve", "20%"]);
         bench.place.raw().run("UPDATE leasehold_quotas SET used_percent = 90, resets_at = 9e9");
-        let once = || {
-            let words = ["worker", "--allow-command", "claude", "--once"];
-            Worker::start(program(bench, &words), bench.log_file()).leaves_with(0);
-        };
         let other = agent(bench, "claude", &["--needs", "leasehold:option:use_reserve"]);
         let passing = run(bench, &["reply", &first, "more", "--use-reserve"]);
-        once();
+        work_once(bench);
         assert_eq!([&other, &passing].map(|id| bench.run(id).status), ["queued", "completed"]);
 
         let (next, said) = exits(0, &mut program(bench, &["reply", &passing, "more"]));
@@ -189,9 +184,9 @@ fn only_the_task_that_the_user_names_uses_the_reserve() {
         let edit = ["edit", &next, "--use-reserve"];
         exits(1, program(bench, &edit).env("LEASEHOLD_TASK_ID", &first));
         run(bench, &edit);
-        once();
+        work_once(bench);
         let retry = run(bench, &["retry", &next]);
-        once();
+        work_once(bench);
         assert_eq!([&next, &retry].map(|id| bench.run(id).status), ["completed", "queued"]);
     });
 }

@@ -39,6 +39,13 @@ pub(crate) fn work(bench: &Bench, options: &[&str]) {
     Worker::start(program(bench, &[&words, options].concat()), bench.log_file()).leaves_with(0);
 }
 
+/// Runs the tasks that one tick of a worker starts.
+#[track_caller]
+pub(crate) fn work_once(bench: &Bench) {
+    let words = ["worker", "--allow-command", "claude,sh", "--once"];
+    Worker::start(program(bench, &words), bench.log_file()).leaves_with(0);
+}
+
 pub(crate) fn show(bench: &Bench, task: &str) -> Value {
     serde_json::from_str(&run(bench, &["show", task, "--json"])).unwrap()
 }

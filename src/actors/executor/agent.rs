@@ -74,7 +74,7 @@ pub(super) async fn brief(
         return Ok(briefing);
     }
     if Standing::of(task.required_capabilities.as_deref().unwrap_or_default()).is_check_only {
-        // It has passed the bounds of its limits as an attempt that costs nothing.
+        // It bypassed its limits' bounds as a check-only attempt, so it must not call the model.
         return Err(LaunchFailure::NotHere("its agent has to run again".into()));
     }
     let earlier = services.read(|| agent_result(task.id.clone())).await;
@@ -236,7 +236,7 @@ impl Ended<'_> {
         report
     }
 
-    /// Whether a probe has opened the task's limit since the provider first rejected it. Its key is then not that of the others.
+    /// Whether another task's probe has succeeded since this task was rejected, which means that only its own key is bad.
     async fn is_rejected_alone(&self, services: &Services) -> bool {
         let history = services.read(|| task_history(self.task.id.clone())).await;
         let earlier = history.iter().rfind(|entry| ends_attempt(entry) && entry.outage().is_none());

@@ -1,4 +1,4 @@
-//! Applies the bounds of a task's limits where that needs this machine: its environment, or the note of an interrupted check.
+//! Enforces the bounds that only a worker can check, because they depend on the task's environment or its local files.
 
 use std::time::Duration;
 
@@ -72,7 +72,7 @@ pub(super) fn variables(launch: &LaunchSettings) -> Variables {
     launch.inherit.variables().chain(launch.env.iter().cloned()).collect()
 }
 
-/// If this fails, the next launch decides again.
+/// Sets or clears a capability. A failure is harmless, since the next launch checks again.
 pub(super) async fn mark(services: &Services, task_id: &str, token: &'static str, is_set: bool) {
     let mark = MarkTask { task_id: task_id.into(), token, is_set };
     let _ = services.writer.write(mark, Lane::Second).await;

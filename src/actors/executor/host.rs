@@ -100,7 +100,7 @@ async fn read_traits(services: &Services, task_id: &str) -> Option<Traits> {
     services.read(|| traits_of(vec![task_id.into()])).await.remove(task_id)
 }
 
-async fn read_settings(services: &Services, task_id: &str) -> TaskSettings {
+pub(super) async fn read_settings(services: &Services, task_id: &str) -> TaskSettings {
     let stored = services.read(|| find_settings(task_id.into())).await;
     stored.and_then(|stored| stored.settings.ok()).unwrap_or_default()
 }

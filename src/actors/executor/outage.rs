@@ -1,5 +1,6 @@
 //! Recognizes an attempt that has failed before its model answered.
 
+use super::host::read_settings;
 use crate::actors::services::Services;
 use crate::agents::{Cause, Summary};
 use crate::domain::ending::Ending;
@@ -8,7 +9,7 @@ use crate::domain::obstacles::start_problem;
 use crate::domain::outage::Outage;
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
-use crate::store::ops::{Outcome, find_settings, find_task};
+use crate::store::ops::{Outcome, find_task};
 
 /// What package managers and the C library print without a network, in lower case.
 const NO_NETWORK: [&str; 11] = [
@@ -25,8 +26,8 @@ const NO_NETWORK: [&str; 11] = [
     "econnreset",
 ];
 
-/// Marks a failure as part of an outage, so that the store parks its task. `is_agent` says that an answer would be in `summary`
-/// even if the output has no event at all.
+/// Marks a failure as part of an outage, so that the store parks its task. With `is_agent`, an output without any event
+/// also counts as unanswered.
 pub(super) fn mark(
     ending: &mut Ending,
     settings: &TaskSettings,
@@ -51,26 +52,28 @@ pub(super) fn excuse(ending: &mut Ending) {
     ending.reason.set_grounds(&Grounds { outage, ..ending.reason.grounds() });
 }
 
-/// As [`mark`], for an attempt that got no process. After a failed setup, only the network counts, since the command is the task's.
-pub(super) async fn mark_unstarted(
-    services: &Services,
-    task_id: &str,
-    outcome: &mut Outcome,
-    is_setup: bool,
-) {
+/// As [`mark`], for an attempt whose program could not be started.
+pub(super) async fn mark_unstarted(services: &Services, task_id: &str, outcome: &mut Outcome) {
+    if let Outcome::Ended(ending) = outcome
+        && start_problem(ending, ending.reason.grounds().start, "", false).is_some()
+    {
+        mark_if_agent(services, task_id, ending).await;
+    }
+}
+
+/// As [`mark`], for a setup that failed for lack of a network. Any other failure of a setup is the task's.
+pub(super) async fn mark_offline_setup(services: &Services, task_id: &str, outcome: &mut Outcome) {
     let Outcome::Ended(ending) = outcome else { return };
     let detail = ending.error_detail.as_deref().unwrap_or_default().to_lowercase();
-    let is_outage = match is_setup {
-        true => NO_NETWORK.iter().any(|words| detail.contains(words)),
-        false => start_problem(ending, ending.reason.grounds().start, "", false).is_some(),
-    };
-    if !is_outage {
-        return;
+    if NO_NETWORK.iter().any(|words| detail.contains(words)) {
+        mark_if_agent(services, task_id, ending).await;
     }
+}
+
+async fn mark_if_agent(services: &Services, task_id: &str, ending: &mut Ending) {
     let Some(task) = services.read(|| find_task(task_id.into())).await else { return };
     if services.config.launch.adapters.is_agent(&task.action_kind) {
-        let stored = services.read(|| find_settings(task_id.into())).await;
-        let settings = stored.and_then(|stored| stored.settings.ok()).unwrap_or_default();
+        let settings = read_settings(services, task_id).await;
         mark(ending, &settings, &Summary::default(), true);
     }
 }

@@ -186,7 +186,7 @@ async fn conclude(
     let (mut outcome, report) = match refusal.await.or(setup) {
         // The output is not the agent's.
         Some(mut failure) => {
-            Box::pin(outage::mark_unstarted(services, &attempt.task_id, &mut failure, true)).await;
+            Box::pin(outage::mark_offline_setup(services, &attempt.task_id, &mut failure)).await;
             (failure, None)
         }
         None => output::look(services, attempt, is_silent, outcome, &mut end).await,

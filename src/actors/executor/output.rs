@@ -64,7 +64,7 @@ pub(super) async fn look(
     end: &mut Option<AttemptEnd>,
 ) -> (Outcome, Option<AgentReport>) {
     if end.is_none() && !matches!(outcome, Outcome::Lost { .. }) {
-        Box::pin(outage::mark_unstarted(services, &attempt.task_id, &mut outcome, false)).await;
+        Box::pin(outage::mark_unstarted(services, &attempt.task_id, &mut outcome)).await;
         return (outcome, None);
     }
     let mut seen = match is_silent {
@@ -171,9 +171,9 @@ pub(super) async fn look(
             let is_agent = seen.agent.is_some_and(|agent| {
                 settings.agent.is_some() || agent.name == task.action_kind || seen.session.is_some()
             });
-            // A script may have done other work. With a limit, it has said that it can wait.
+            // Rerunning a script may repeat other work, so only scripts that use a limit are parked.
             let has_events = seen.summary.has_failed() && !ended.limits().is_empty();
-            // The report of `li` has no messages.
+            // `li` reports no messages, so only its token count shows whether the model answered.
             let cost = end.as_ref().and_then(|end| end.usage.cost).filter(|_| seen.li.is_some());
             if (is_agent || has_events) && cost.is_none_or(|cost| cost.output_tokens == 0) {
                 outage::mark(ending, &settings, &seen.summary, is_agent);
@@ -357,7 +357,7 @@ fn reached(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -> Opt
     let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
     let is_agent = ended.agent.is_some() || words.any(|word| Agent::named(word).is_some());
     summary.usage_limit(is_agent, now, &zone).or_else(|| {
-        // An agent with a limit closes that. Scripts and workflows poll the account instead.
+        // An agent's task closes its limit. Scripts and workflows poll the account instead.
         let has_limit = ended.agent.is_some() && !ended.limits().is_empty();
         let failure = summary.failure().filter(|failure| failure.cause.is_of_account())?;
         let what = failure.message.lines().next()?.chars().take(200).collect();

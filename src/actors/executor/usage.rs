@@ -1,4 +1,4 @@
-//! Stores what an agent shows of its account, while it runs and before its outcome frees its slot.
+//! Records an attempt's quota usage and payer, while it runs and again before its slot is freed.
 
 use std::convert::Infallible;
 use std::future::pending;
@@ -89,7 +89,7 @@ impl Meter {
         Meter { attempt: attempt.clone(), kind, agent, limits, settings, recorded }
     }
 
-    /// Stores the last readings of an ended attempt, and returns the one that costs most.
+    /// Stores the final readings of an ended attempt and returns one, preferring a billed account.
     pub async fn finish(
         mut self,
         services: &Services,
@@ -103,7 +103,7 @@ impl Meter {
         let state = accounts.into_iter().map(|(_, state)| state).max_by_key(|state| state.payer);
         let state = state.unwrap_or(summary.account);
         let payer = match state.payer {
-            // An agent may call the key of a cloud provider just a key.
+            // An agent may report a cloud provider's credentials as a plain API key.
             None | Some(Payer::Key) => state.payer.max(predicted),
             reported => reported,
         };
@@ -132,7 +132,7 @@ impl Meter {
             let is_extra = payer == Payer::ExtraUsage;
             let until = state.exhausted_until.filter(|_| is_extra);
             let until = until.map(|until| until.min(at + LONGEST_PAUSE));
-            // A predicted bill holds only the tasks that have its cause.
+            // If the bill was predicted, each affected task is held at launch, so the limit can stay open.
             if is_extra || !reading.predicted.is_some_and(Payer::is_billed) {
                 let limits = limits.into_iter().map(|(name, _)| name).collect();
                 store(services, RecordBill { limits, payer, until }).await;

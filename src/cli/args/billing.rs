@@ -1,4 +1,4 @@
-//! Finds out whether agents will be billed, with the variables of the background worker.
+//! Warns about billing at the submit, taking the background worker's variables into account.
 
 use leasehold::agents::Agent;
 use leasehold::internal::billing_warning;

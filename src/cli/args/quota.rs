@@ -20,7 +20,7 @@ pub(crate) struct QuotaOptions {
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct UseReserve {
-    /// Let the task start although the reserve of its limit is reached. That holds for all its attempts, but not for repairs or later replies
+    /// Let the task start although the reserve of its limit is reached. Applies to all its attempts, but not to repairs or later replies
     #[arg(long)]
     use_reserve: bool,
 }

@@ -186,7 +186,7 @@ impl Install {
             answer += "it runs as root; with --system it runs as the user leasehold\n";
         }
         out::print(&answer)?;
-        // The answer covers a logout. What logind allows root says nothing about the system's worker.
+        // The text above already covers logouts. A system service is skipped: root's permissions say nothing about its user's.
         if !self.system {
             let mut checks = unattended::checks(command, main_process(false)?);
             checks.retain(|(name, _)| *name != unattended::LOGOUT);

@@ -118,7 +118,7 @@ impl Wait {
     }
 }
 
-/// Names the bounds that queued tasks are waiting for, which can take days.
+/// Prints the bounds that hold queued tasks, since that wait can last days.
 async fn say_holds(queue: &Queue) {
     let mut quotas = queue.quotas().await.unwrap_or_default();
     quotas.retain(|quota| quota.hold().is_some());

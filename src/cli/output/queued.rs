@@ -72,7 +72,7 @@ pub(crate) async fn warn_of_repeats(queue: &Queue, batch: &NewBatch, id: &str) {
         .for_each(|warning| failure::warn(warning));
 }
 
-/// Warns if an agent would be billed although the user has a login or a reserve.
+/// Warns if the task would be billed despite the user's login or reserve.
 pub(crate) async fn warn_of_bill(queue: &Queue, task: &NewTask) {
     let warning = billing::warning(queue, task).await;
     warning.iter().for_each(|warning| failure::warn(warning));
@@ -87,7 +87,7 @@ pub(crate) async fn warn_of_stored_bill(queue: &Queue, task: &Run) {
     }
 }
 
-/// Shows the base of a task's worktree on a terminal, and warns of what it lacks and of a bill.
+/// Prints the base commit of a task's worktree on a terminal. Also warns about missing files and unexpected billing.
 pub(crate) async fn say_base(queue: &Queue, id: &str) {
     let Ok(task) = queue.task(id).await else { return };
     warn_of_stored_bill(queue, &task).await;

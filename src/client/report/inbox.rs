@@ -46,7 +46,7 @@ impl Queue {
                 continue;
             }
             let is_cancelled = task.state() == Some(Status::Cancelled);
-            // What is merged is then the work of an earlier turn.
+            // A reply that fails after the merge needs attention, although the earlier turns are merged.
             let is_failed_reply = !is_completed
                 && !is_cancelled
                 && !retried.contains(&task.id)

@@ -1,4 +1,4 @@
-//! Attempts in which the model never answered. They are not the task's failures, so it is parked for up to a night.
+//! Attempts in which the model never answered. They do not count as failures: the task is parked for up to 12 hours.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +7,7 @@ const MAX_DELAY: f64 = 900.0;
 const MIN_DELAY: f64 = 0.001;
 /// The task fails once the outage has lasted this many hours.
 pub(crate) const MAX_HOURS: f64 = 12.0;
-/// A task that stays parked for longer has had no worker, as while its machine sleeps.
+/// A task parked for longer than this had no worker, probably because its machine was asleep.
 const ASLEEP: f64 = 6.0 * 3600.0;
 /// Such a machine may need this long to reach the network again.
 const AFTER_SLEEP: f64 = 1800.0;
@@ -20,7 +20,7 @@ pub(crate) struct Outage {
     pub attempts: u32,
     /// How long they and their delays have lasted.
     pub seconds: f64,
-    /// How often somebody had opened the task's limits by the last of them.
+    /// How often the task's limits had been opened by hand at the last attempt. A change means that one was closed in between.
     pub openings: i32,
 }
 
@@ -66,7 +66,7 @@ mod tests {
 
     const HOUR: f64 = 3600.0;
 
-    /// The attempts until a task fails, if each one is queued so much later than planned, and starts so much later again.
+    /// Counts the attempts until a task fails, if each is woken `late` seconds late and then waits `queued` seconds.
     fn attempts(late: f64, queued: f64, opened: i32) -> u32 {
         let mut outage = Outage::FIRST;
         while let Some(delay) = outage.delay(15.0) {

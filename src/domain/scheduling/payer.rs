@@ -6,7 +6,7 @@ use serde::Serialize;
 use crate::domain::text::stored_names::stored_names;
 
 stored_names! {
-    /// Who pays for an attempt of a coding agent. One that has several counts as the last of them in this order.
+    /// Who pays for an attempt of a coding agent. If several apply, the one listed last is recorded.
     #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
     #[serde(rename_all = "snake_case")]
     #[non_exhaustive]

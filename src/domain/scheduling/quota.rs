@@ -31,7 +31,7 @@ impl Hold {
     }
 }
 
-/// The first of these limits under which nothing may be billed.
+/// The first of these limits that refuses billed attempts.
 pub(crate) fn refusing_bills<'a>(
     quotas: &[Quota],
     mut limits: impl Iterator<Item = &'a str>,
@@ -91,7 +91,7 @@ pub struct Quota {
     pub spent_usd: Option<f64>,
     /// How many of those attempts reported tokens but no price.
     pub unpriced_attempts: usize,
-    /// Who would be billed for the next attempt, if an earlier one has shown that.
+    /// Who would be billed for the next attempt, as reported by an earlier one.
     pub billed_to: Option<Payer>,
     /// When extra usage ends.
     #[serde(serialize_with = "timestamp::serialize_option")]
@@ -149,13 +149,13 @@ impl Quota {
         self.reserve_percent.is_some() && self.used_percent.is_none()
     }
 
-    /// Whether nothing may be billed: a reserve asks for a subscription, and no spending bound limits a bill.
+    /// Whether billed attempts are refused. A reserve without a spending bound would leave their cost unlimited.
     pub(crate) fn refuses_bills(&self) -> bool {
         self.reserve_percent.is_some() && self.spend_usd.is_none()
     }
 
-    /// Until when the bounds let no attempt start, in Unix seconds, and why. A bill without a known end holds
-    /// until the year 9999.
+    /// If a bound is reached, returns when attempts can start again, in Unix seconds, and the reason. If that time is unknown,
+    /// it is the end of the year 9999.
     pub fn hold(&self) -> Option<(f64, String)> {
         self.reached(Standing::default()).map(|hold| (hold.until, hold.in_words()))
     }
@@ -190,12 +190,12 @@ impl Quota {
         Some(Hold { until, why: whys.join(", "), advice })
     }
 
-    /// Whether a task waits because of its own environment.
+    /// Whether the task is held because its own key or settings would be billed.
     pub(crate) fn refuses(&self, standing: Standing) -> bool {
         standing.is_billed && !standing.is_check_only && self.refuses_bills()
     }
 
-    /// Until when no task of this standing starts, in Unix seconds.
+    /// When tasks with this standing can start again, in Unix seconds.
     pub(crate) fn held_until(&self, standing: Standing) -> Option<f64> {
         match self.refuses(standing) {
             true => Some(UNTIL_OPENED),
@@ -203,14 +203,14 @@ impl Quota {
         }
     }
 
-    /// Closes the limit while a bound is reached, unless it is closed for longer. Returns what has closed it.
+    /// Closes the limit if a bound is reached, and returns that hold. Does nothing if the limit is already closed for longer.
     pub(crate) fn close(&self, limit: &mut Limit, standing: Standing) -> Option<Hold> {
         let hold = self.reached(standing).filter(|hold| Some(hold.until) > limit.closed_until)?;
         (limit.closed_until, limit.reason) = (Some(hold.until), Some(hold.in_words()));
         Some(hold)
     }
 
-    /// Whether such a task must wait for the others, because the usage is unknown.
+    /// Whether such tasks run one at a time because the weekly usage is unknown.
     pub(crate) fn takes_turns(&self, standing: Standing) -> bool {
         self.is_probing() && !standing.uses_reserve && !standing.is_check_only
     }

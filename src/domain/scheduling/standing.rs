@@ -4,7 +4,7 @@
 
 use crate::domain::tasks::capability::{BILLED, CHECK_ONLY, USE_RESERVE};
 
-/// What sets a task apart from the others of its limits.
+/// The properties of a task that decide which bounds apply to it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Standing {
     /// A worker has found that its agent would not use a subscription.
@@ -35,7 +35,7 @@ impl Standing {
         })
     }
 
-    /// Stands for a limit among the full ones of an offer, if that limit holds only some standings. No name has a space.
+    /// The entry in `Offer::full_limits` that holds only this standing. It cannot collide with a limit's name, which has no spaces.
     pub fn key(self, limit: &str) -> String {
         format!("{limit} {} {} {}", self.is_billed, self.uses_reserve, self.is_check_only)
     }

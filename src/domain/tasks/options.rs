@@ -50,7 +50,7 @@ pub struct TaskOptions {
     pub trust_values: bool,
     /// Whether an agent's `max_failures` was given. It is set only if the value equals the default, and so cannot show that.
     pub(crate) has_max_failures: bool,
-    /// Whether it may start although the reserve of a limit is reached. No field of a spec sets it, and no copy keeps it.
+    /// Whether it may start although the reserve of a limit is reached. A `Spec` cannot set it, and retries and replies drop it.
     pub(crate) use_reserve: bool,
     /// The earlier task whose work this retry continues.
     pub(crate) resumes: Option<Resumed>,

@@ -1,4 +1,4 @@
-//! What the worker has to say about the environment of an attempt. It is kept apart from the output, which is the task's alone.
+//! The worker's notes about an attempt's environment. They have their own file, so that the logs hold only the task's output.
 
 use std::fs;
 

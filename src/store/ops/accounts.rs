@@ -1,6 +1,6 @@
 //! Limits that are closed because a provider has rejected their account.
 //!
-//! Such a limit is closed until it is opened, as by a user, and has a time at which one task may probe the account.
+//! Such a limit is closed indefinitely, like one that a user closed, but also stores when one task may probe the account.
 
 use std::collections::HashMap;
 
@@ -16,7 +16,7 @@ use crate::store::schema::leasehold_limits::dsl;
 const FIRST_PROBE: f64 = 300.0;
 const LATER_PROBES: f64 = 3600.0;
 
-/// Closes the limits of an account that has rejected a task. One that the user has closed gets no probe while that lasts.
+/// Closes the limits of an account that has rejected a task. A limit is not probed while the user keeps it closed.
 pub(super) fn close_account(
     conn: &mut AnyConn,
     names: &[String],

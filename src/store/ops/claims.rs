@@ -312,7 +312,7 @@ pub fn busy(
     query("read what is busy", move |conn| Ok((keys.run(conn)?, limits_in_use(conn, None)?)))
 }
 
-/// Reads [`busy_keys`], and what the limits let start. With `names`, only those limits are read.
+/// Reads [`busy_keys`] and the free slots of the limits. With `names`, only those limits are read.
 pub(crate) fn busy_among(
     machine: Option<String>,
     names: Option<BTreeSet<String>>,
@@ -610,7 +610,7 @@ impl Query for Outstanding {
 }
 
 impl Outstanding {
-    /// With `wakes_by`, only tasks count that are woken by then.
+    /// With `wakes_by`, only considers tasks that wake by that time.
     pub(super) fn any(
         &self,
         conn: &mut AnyConn,

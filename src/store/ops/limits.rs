@@ -217,7 +217,7 @@ pub(super) fn needs_of(conn: &mut AnyConn, task_id: &str) -> QueryResult<String>
     Ok(needs.flatten().map(|needs| needs.0).unwrap_or_default())
 }
 
-/// What limits and their quotas let start.
+/// The free slots of limits, after applying their quotas.
 #[derive(Debug, Default)]
 pub(crate) struct Room {
     /// How many more tasks may use each limit.

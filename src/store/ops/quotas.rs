@@ -92,7 +92,7 @@ impl Operation for RecordUsage {
 pub(crate) struct RecordBill {
     pub limits: Vec<String>,
     pub payer: Payer,
-    /// In Unix seconds. Without an end, the limit has to be opened.
+    /// In Unix seconds. If absent, the hold lasts until the user opens the limit.
     pub until: Option<f64>,
 }
 
@@ -108,7 +108,7 @@ impl Operation for RecordBill {
         for name in &self.limits {
             let row = dsl::leasehold_quotas.find(name);
             let stored = row.first::<Row>(conn).optional()?.map(quota_of);
-            // A bill that was allowed must not close the limit when its bounds change much later.
+            // Do not remember an allowed bill without an end: it would close the limit if `--spend` is removed later.
             if stored.is_some_and(|quota| quota.refuses_bills() || self.until.is_some()) {
                 let bill =
                     (dsl::billed_to.eq(self.payer.as_str()), dsl::billed_until.eq(self.until));
@@ -119,10 +119,10 @@ impl Operation for RecordBill {
     }
 }
 
-/// Forgets the bills that the user may have ended by changing a setting, so that workers look again.
+/// Clears the billing holds of a limit and its tasks, since the user may have removed the key. Workers then check again.
 pub(super) fn forget_bills(conn: &mut AnyConn, name: &str) -> QueryResult<()> {
     let endless = dsl::leasehold_quotas.find(name).filter(dsl::billed_until.is_null());
-    // Without a reading one task runs at a time, so a cause that remains is billed once.
+    // Dropping the usage reading limits the next start to one task, so a key that is still there is billed only once.
     let billed = endless
         .filter(Condition("billed_to IS NOT NULL AND used_percent + reserve_percent <= 100"));
     diesel::update(billed).set(dsl::resets_at.eq(None::<f64>)).execute(conn)?;
@@ -162,7 +162,7 @@ pub(super) fn openings(conn: &mut AnyConn, now: f64) -> QueryResult<Vec<f64>> {
     Ok(ends.filter(|until| *until < UNTIL_OPENED).collect())
 }
 
-/// Returns the [keys](Standing::key) of what the bounds hold until `horizon` or longer.
+/// Returns the [keys](Standing::key) of the standings that are held at least until `horizon`.
 pub(super) fn held(conn: &mut AnyConn, now: f64, horizon: f64) -> QueryResult<Vec<String>> {
     let mut keys = Vec::new();
     for quota in bounded(conn, now, |_| true)? {

@@ -1,4 +1,4 @@
-//! Finds work that will start without anybody's help.
+//! Checks whether any task is due soon, so that the worker knows when to keep the machine awake.
 
 use super::accounts::admit_probes;
 use super::claims::{Outstanding, WAITING, busy};
@@ -16,7 +16,7 @@ use crate::store::schema::leasehold_schedules;
 
 /// Whether a worker with this offer could start a task within so many seconds.
 ///
-/// A task that waits for another does not count: the other one does, if it can run here.
+/// Tasks that wait for a dependency are ignored. The dependency itself counts if it can run here.
 pub(crate) fn has_work_within(offer: Offer, now: f64, seconds: f64) -> impl Query<Output = bool> {
     query("look for work that is due", move |conn| {
         // Otherwise a task that is woken between two reads would be missed by both.
