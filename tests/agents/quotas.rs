@@ -188,6 +188,8 @@ fn only_the_task_that_the_user_names_uses_the_reserve() {
         let retry = run(bench, &["retry", &next]);
         work_once(bench);
         assert_eq!([&next, &retry].map(|id| bench.run(id).status), ["completed", "queued"]);
+        let behind = exits(0, &mut program(bench, &["reply", &retry, "more", "--use-reserve"])).1;
+        assert_has(behind, &format!("run `leasehold edit {retry} --use-reserve`"));
     });
 }
 

@@ -13,6 +13,7 @@ use leasehold::domain::nearest::hint;
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
+use leasehold::domain::status::Status;
 use leasehold::internal::set_use_reserve;
 use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask, Queue, Selection, Spec};
@@ -427,6 +428,12 @@ impl Reply {
         agent_kinds::check(&task).map_err(Failure::Refused)?;
         let mut warnings = warnings(&task);
         warnings.extend(self.outdated_check(&queue, &to.id, &task.settings).await);
+        if self.reserve.read()? && to.state() == Some(Status::Queued) {
+            warnings.push(format!(
+                "warning: the reply waits for an earlier turn that has not started; if the reserve holds that turn, run `leasehold edit {} --use-reserve`",
+                to.id
+            ));
+        }
         let queued = queue.submit_reply_to(&to, task, &new, Some(&caller)).await?;
         let warnings = queued.warnings.into_iter().chain(warnings);
         report(
