@@ -2,6 +2,9 @@
 
 pub use crate::client::billing::{billing_warning, overridden_login};
 pub use crate::client::quotas::set_use_reserve;
+pub use crate::client::studio::{
+    account_variables, environment_of_run, refresh_keys_of_runs, submit_run,
+};
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::why::limits::of_limits;

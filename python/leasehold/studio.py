@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from ._queue import Error
-from ._studio import Json, bridge, log, seam
+from ._studio import Json, bridge, keys, log, seam
 from ._studio.journal import Journal
 from ._studio.stranded import Stranded
 from ._studio.worker import worker
@@ -74,6 +74,10 @@ async def _start_queue(app: Any, stack: AsyncExitStack) -> Runs | None:
         with suppress(OSError):
             records = {invocation: journal.read(invocation) for invocation in journal.invocations()}
             await withdrawals.cancel_waiting(Rows(db), records, store)
+    try:
+        await asyncio.to_thread(keys.replace, journal, setup["account"], store)
+    except (Error, OSError) as error:
+        log.warning("Unfinished runs may keep their old provider keys: %s", error)
     configured = setup["worker"] or {}
     routing = seam.CORE in patches.parts and _is_routing(configured)
     options = await asyncio.to_thread(_routing_options, store, configured) if routing else []

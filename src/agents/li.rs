@@ -1,5 +1,8 @@
 //! Reads the result and the errors of lionagi's `li`, which runs the agents.
 
+mod calls;
+
+use std::io::BufRead;
 use std::sync::LazyLock;
 
 use jiff::tz::TimeZone;
@@ -7,9 +10,12 @@ use regex_lite::Regex;
 use serde::Deserialize;
 
 use super::reset::JUST_OVER;
+use super::summary::{EMPTY_ANSWER, MissingCost};
 use super::{AGENTS, Cause, Event, Failure, Summary, UsageLimit, account, end_of_limit, regex};
 use crate::domain::ending::{Cost, Ending};
 use crate::domain::reason::ReasonCode;
+use crate::domain::run::Attempt;
+use calls::Calls;
 
 /// The exit code of a run whose provider is overloaded: `EX_TEMPFAIL`.
 pub const OVERLOADED: i32 = 75;
@@ -22,27 +28,32 @@ const AFTER: [&str; 2] = [" (api_error_status", "; CLI subprocess"];
 /// Marks a quota error, whatever the message is.
 const MARKS: [&str; 2] = ["ProviderQuotaError: ", "(api_error_status 429)"];
 
-/// What `python/leasehold/_studio/li/progress.py` has recorded.
+/// What `python/leasehold/_studio/li/progress.py` has recorded, with the events of the run's coding agents.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct Report {
-    pub attempt: i32,
+    /// A task that resumes another one shares its directory. Earlier releases recorded no task.
+    task: Option<String>,
+    attempt: i32,
+    /// The earlier tasks whose finished steps this one uses.
+    reused: Vec<String>,
     answer: Option<String>,
     /// The error of the provider that ended the attempt.
     error: Option<String>,
     /// The coding agent that had the error.
     pub agent: Option<String>,
     attention: Option<String>,
-    /// The sum of all attempts, so that the next one also reports the cost of a lost one.
+    /// What lionagi has counted in all attempts, for the calls that have no events.
     total: Option<Total>,
-    /// Whether a call of a model has cost more than it has reported.
-    pub is_cut_short: bool,
-    /// Whether the total lacks a call that a later attempt may still finish and report.
-    pub has_unfinished_call: bool,
+    /// Whether a call has cost more than it has reported.
+    is_cut_short: bool,
+    /// Earlier releases recorded these four fields instead of the events.
+    has_unfinished_call: bool,
     denied: Vec<String>,
-    /// Claude Code's last event with the weekly usage.
-    pub usage_event: Option<String>,
-    pub codex_session: Option<String>,
+    usage_event: Option<String>,
+    codex_session: Option<String>,
+    #[serde(skip)]
+    calls: Calls,
 }
 
 #[derive(Debug, Deserialize)]
@@ -53,22 +64,47 @@ struct Total {
 }
 
 impl Report {
-    /// `stored` is the cost that the store has for earlier attempts.
+    /// Returns the report of this attempt, unless `progress` is from another one.
+    pub fn read(progress: &[u8], events: impl BufRead, attempt: &Attempt) -> Option<Report> {
+        let report: Report = serde_json::from_slice(progress).ok()?;
+        let is_own = report.task.as_ref().is_none_or(|id| *id == attempt.task_id);
+        (is_own && report.attempt == attempt.attempt)
+            .then(|| Report { calls: Calls::read(events, attempt, &report.reused), ..report })
+    }
+
+    /// `stored` is the cost that the store has for earlier attempts. The rest is this attempt's, even if a lost one caused it.
     pub fn summary(&self, stored: Option<Cost>) -> Summary {
-        let cost = self.total.as_ref().map(|&Total { input_tokens, output_tokens, usd }| {
-            let total = Cost { input_tokens, output_tokens, usd, is_of_session: false };
-            stored.and_then(|stored| total.since(stored)).unwrap_or(total)
+        let counted = self.total.as_ref().map(|&Total { input_tokens, output_tokens, usd }| Cost {
+            input_tokens,
+            output_tokens,
+            usd,
+            is_of_session: false,
+        });
+        let cost = counted.into_iter().chain(self.calls.cost).reduce(Cost::plus).map(|total| {
+            let own = stored.and_then(|stored| total.since(stored)).unwrap_or(total);
+            Cost { is_of_session: false, ..own }
         });
         let failure = |error: &str| Failure::new(cause_of_error(error), message_in(error));
         let events = [
             cost.map(Event::Total),
-            Some(Event::Denials(self.denied.clone())),
+            Some(Event::Denials([&self.denied[..], &self.calls.denied].concat())),
             self.answer.clone().map(|answer| Event::Finished(Some(answer))),
             self.error.as_deref().map(failure).map(Event::Failed),
         ];
         let mut summary = Summary::new(None);
+        summary.account = self.calls.claude_account;
+        self.usage_event.iter().for_each(|event| summary.line(event));
         events.into_iter().flatten().for_each(|event| summary.event(event));
+        summary.has_output |= self.calls.has_answered;
+        summary.missing_in_calls = (self.is_cut_short.then_some(MissingCost::ForGood))
+            .max(self.has_unfinished_call.then_some(MissingCost::UntilNextReport))
+            .max(self.calls.missing_cost);
         summary
+    }
+
+    /// The latest session of Codex, whose file has the account's usage.
+    pub fn codex_session(&self) -> Option<String> {
+        self.calls.codex_session.clone().or_else(|| self.codex_session.clone())
     }
 
     /// Replaces a failure's traceback with the provider's message, or adds warnings to a success.
@@ -77,7 +113,14 @@ impl Report {
             Some(error) => {
                 *ending = Ending::of_agent(ending.reason.code, ending.exit_code, message_in(error))
             }
-            None => ending.add_attention(self.attention.iter().cloned().collect()),
+            None => {
+                let is_empty = match self.calls.count {
+                    0 => self.answer.as_deref().is_none_or(|answer| answer.trim().is_empty()),
+                    _ => self.calls.has_empty_answer,
+                };
+                let empty = is_empty.then(|| EMPTY_ANSWER.into());
+                ending.add_attention(self.attention.iter().cloned().chain(empty).collect());
+            }
         }
     }
 }

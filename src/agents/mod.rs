@@ -35,6 +35,7 @@ pub use event::{Cause, Event, Failure};
 pub(crate) use lines::is_heartbeat;
 pub use reset::{UsageLimit, end_of_limit};
 pub(crate) use sandbox::probe_path;
+pub(crate) use summary::MissingCost;
 pub use summary::Summary;
 pub(crate) use surroundings::Surroundings;
 pub use transcript::Transcript;

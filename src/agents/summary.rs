@@ -26,6 +26,19 @@ const TAIL_LINES: usize = 40;
 const TAIL_WIDTH: usize = 500;
 /// How many of them may name an error. In earlier lines, the model may have talked about one.
 const ERROR_LINES: usize = 12;
+/// The tools that change a file, and the one with which Claude Code answers in JSON.
+const DELIVERING_TOOLS: [&str; 7] =
+    ["Edit", "MultiEdit", "NotebookEdit", "Write", "replace", "write_file", "StructuredOutput"];
+/// Why a task needs attention if [`Summary::has_empty_answer`].
+pub(super) const EMPTY_ANSWER: &str = "the agent gave an empty answer";
+
+/// How long an agent's reported cost stays below its true cost.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum MissingCost {
+    /// The next turn of the session reports it.
+    UntilNextReport,
+    ForGood,
+}
 
 /// The answer, session, cost and errors of an attempt.
 ///
@@ -56,7 +69,10 @@ pub struct Summary {
     failure: Option<Failure>,
     quota: Option<UsageLimit>,
     pub(crate) account: AccountState,
-    has_output: bool,
+    pub(super) has_output: bool,
+    has_delivered: bool,
+    /// For a run of `li`, whose calls have summaries of their own.
+    pub(super) missing_in_calls: Option<MissingCost>,
     has_ended: bool,
     tail: VecDeque<String>,
 }
@@ -97,7 +113,7 @@ impl Summary {
         self
     }
 
-    fn line(&mut self, line: &str) {
+    pub(super) fn line(&mut self, line: &str) {
         match events(self.agent, line) {
             Some(events) => events.into_iter().for_each(|event| self.event(event)),
             None if line.is_empty() => {}
@@ -140,7 +156,10 @@ impl Summary {
                 );
             }
             Event::SandboxFailed(why) => self.sandbox_fault = Some(shortened_to_bytes(&why, 200)),
-            Event::Tool { name, .. } => self.has_run_command |= name == "Bash",
+            Event::Tool { name, .. } => {
+                self.has_run_command |= name == "Bash";
+                self.has_delivered |= DELIVERING_TOOLS.contains(&name.as_str());
+            }
             Event::Denials(tools) => tools.iter().for_each(|tool| self.deny(tool)),
             Event::QuotaExhausted(until) => {
                 let of = self.agent.map_or("the provider", |agent| agent.title);
@@ -230,6 +249,12 @@ impl Summary {
         self.has_ended && self.failure.is_none()
     }
 
+    /// Whether the agent has completed its turn without an answer, and without using a tool that changes files.
+    pub(crate) fn has_empty_answer(&self) -> bool {
+        let answer = self.declared().map(|(_, rest)| rest).or_else(|| self.answer.clone());
+        self.has_finished() && !self.has_delivered && answer.is_none_or(|it| it.trim().is_empty())
+    }
+
     /// Whether the model has said or done anything in this attempt, as far as the output shows.
     pub(crate) fn has_answered(&self) -> bool {
         self.has_output || self.has_gap || self.spent.is_some_and(|spent| spent.output_tokens > 0)
@@ -258,6 +283,17 @@ impl Summary {
     /// Whether the agent began a session, and never reported its end or its last cost.
     pub fn is_cut_short(&self) -> bool {
         self.session.is_some() && !self.has_ended
+    }
+
+    /// Whether the agent has cost more than the `reported` amount.
+    pub(crate) fn missing_cost(&self, reported: Option<Cost>) -> Option<MissingCost> {
+        // A failed turn of Codex reports nothing, but the next one has the total of the session.
+        let is_delayed = self.has_failed() && self.has_answered() && reported.is_none();
+        let own = match self.is_cut_short() {
+            true => Some(MissingCost::ForGood),
+            false => is_delayed.then_some(MissingCost::UntilNextReport),
+        };
+        own.max(self.missing_in_calls)
     }
 
     /// Whether the agent could not resume its session.

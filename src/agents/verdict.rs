@@ -3,7 +3,9 @@
 use super::event::{Cause, Failure};
 use super::instruction::unknown_outcome;
 use super::sandbox::REPAIR;
+use super::summary::EMPTY_ANSWER;
 use super::{Agent, Summary};
+use crate::domain::agent_options::Access;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::ending::{Ending, Execution, storable};
 use crate::domain::markdown::prose;
@@ -170,6 +172,11 @@ impl Circumstances<'_> {
             .then(|| "the agent reported no result".into());
         let unknown = self.settings.access().and(summary.answer()).and_then(unknown_outcome);
         let unknown = unknown.map(|outcome| format!("the agent's outcome is `{outcome}`"));
-        [unknown, sandbox, denied, silent, self.leftovers].into_iter().flatten()
+        // In a worktree, git shows whether an editing agent has changed a file, and that is reported instead.
+        let is_inspected =
+            self.settings.worktree.is_some() && self.settings.access() >= Some(Access::Edit);
+        let empty = (self.agent.is_some() && !is_inspected && summary.has_empty_answer())
+            .then(|| EMPTY_ANSWER.into());
+        [unknown, sandbox, denied, silent, empty, self.leftovers].into_iter().flatten()
     }
 }

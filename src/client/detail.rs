@@ -7,6 +7,7 @@ use crate::config::host_name;
 use crate::domain::capability::PAUSED;
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::json::{Map, Value};
+use crate::domain::kinds::need_li;
 use crate::domain::known_hosts::KnownHosts;
 use crate::domain::notification::Destination;
 use crate::domain::secret::{self, HIDDEN};
@@ -16,7 +17,7 @@ use crate::domain::worktree::Worktree;
 use crate::error::Error;
 use crate::store::ops::{
     AgentResult, batch_names, dependencies_of, find_settings, known_hosts, list_children,
-    notification_of, retried_among, starts_of, tasks_with_ids, work_items,
+    notification_of, resumed_totals, retried_among, starts_of, tasks_with_ids, work_items,
 };
 use crate::store::{EndedAttempt, JsonText, Notification, Run};
 
@@ -30,9 +31,9 @@ pub struct TaskSummary {
     pub name: Option<String>,
     /// The title of a coding agent's work, from its first prompt.
     pub title: Option<String>,
-    /// The cost of all turns of that work. Absent once a later reply has started.
+    /// The cost of all turns of that work, or of all tasks of a resumed run of `li`. Absent once a later reply has started.
     pub total_cost: Option<ReportCost>,
-    /// Whether it is a reply or a repair.
+    /// Whether it is a reply or a repair, or resumes a run of `li`.
     pub is_later_turn: bool,
     /// `USER@HOST` or the name of a token, if it was recorded.
     pub submitter: Option<String>,
@@ -189,6 +190,12 @@ impl Queue {
         let prompts = tasks.iter().filter(|task| task.has_prompt()).map(|task| task.id.clone());
         let items = self.read(work_items(Vec::from_iter(prompts))).await?;
         let item = |task: &Run| items.get(&task.id).filter(|item| item.is_agent);
+        let is_retry_of_li =
+            |task: &Run| task.chain_parent_id.is_some() && need_li(&task.action_kind);
+        let retries =
+            tasks.iter().filter(|task| is_retry_of_li(task) && !retried.contains(&task.id));
+        let resumed =
+            self.read(resumed_totals(retries.map(|task| task.id.clone()).collect())).await?;
         let (mut hosts, here) = (KnownHosts::default(), host_name());
         if tasks.iter().any(|task| task.leased_by.is_some()) {
             hosts = self.read(known_hosts()).await?;
@@ -200,8 +207,11 @@ impl Queue {
             title: item(task).map(|item| item.title.clone()),
             total_cost: item(task)
                 .filter(|item| item.is_latest(task))
-                .map(|item| (&item.spent).into()),
-            is_later_turn: item(task).is_some_and(|item| item.id != task.id),
+                .map(|item| &item.spent)
+                .or(resumed.get(&task.id))
+                .map(Into::into),
+            is_later_turn: item(task).is_some_and(|item| item.id != task.id)
+                || resumed.contains_key(&task.id),
             submitter: submitters.get(&task.id).cloned(),
             is_foreign: self.is_foreign(submitters.get(&task.id).map(String::as_str)),
             started_at: starts.get(&task.id).copied(),

@@ -80,7 +80,12 @@ impl Queue {
         }
     }
 
-    async fn replace(&self, id: &str, new: Submit, priority: Option<i32>) -> Result<Edited, Error> {
+    pub(super) async fn replace(
+        &self,
+        id: &str,
+        new: Submit,
+        priority: Option<i32>,
+    ) -> Result<Edited, Error> {
         let edits = vec![self.edit_of(id, new, priority).await?];
         let snapshots = self.snapshots(vec![id.to_owned()]).await?;
         let edited = self.store_edits(edits, Vec::new(), self.shared.clock.now()).await?.pop();
@@ -118,7 +123,7 @@ impl Queue {
             && new.settings.worktree.is_none()
             && contract.is_none()
             && retry_command.is_none()
-            && snapshot.is_none()
+            && (snapshot.is_none() || old.settings.snapshot.is_some())
         {
             return Ok(());
         }

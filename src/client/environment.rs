@@ -18,6 +18,7 @@ use crate::environment::{
 use crate::error::{Error, InvalidArgument};
 use crate::process::disk;
 use crate::process::slot::state_dir_of;
+use crate::store::Run;
 use crate::store::ops::{Edited, list_tasks, snapshots_of};
 
 /// A task that was made from an earlier one.
@@ -227,14 +228,22 @@ impl Queue {
     /// As [`Queue::submit`].
     #[doc(hidden)]
     pub async fn refresh_keys(&self, limit: &str, caller: &Variables) -> Result<usize, Error> {
-        if self.url().check_private().is_err() {
-            return Ok(0);
-        }
         let waiting = vec![Status::Queued, Status::RetryWait, Status::WaitingDependency];
         let mut tasks = self.read(list_tasks(waiting, u32::MAX)).await?;
         tasks.retain(|task| {
             task.required_capabilities.iter().any(|needs| used(&needs.0).any(|name| name == limit))
         });
+        self.refresh_keys_of(tasks, caller).await
+    }
+
+    pub(super) async fn refresh_keys_of(
+        &self,
+        tasks: Vec<Run>,
+        caller: &Variables,
+    ) -> Result<usize, Error> {
+        if self.url().check_private().is_err() {
+            return Ok(0);
+        }
         let (mut snapshots, mut count) = (HashMap::new(), 0);
         for task in tasks {
             let mut new = self.stored_task(&task).await?;
@@ -254,7 +263,8 @@ impl Queue {
                 snapshots.insert(key.clone(), self.save_environment(state_dir, environment)?);
             }
             new.settings.snapshot = snapshots.get(&key).map(Snapshot::path);
-            count += usize::from(self.edit(&task.id, new, None).await? == Edited::Yes);
+            let new = self.shared.rechecked(new, &mut Rechecks::default())?;
+            count += usize::from(self.replace(&task.id, new, None).await? == Edited::Yes);
             // Each snapshot holds a descriptor. The tasks of a batch follow each other.
             let done: Vec<_> =
                 snapshots.extract_if(|(path, _), _| *path != old).map(|(_, done)| done).collect();

@@ -44,6 +44,7 @@ mod schedules;
 mod search;
 mod selection;
 mod sizes;
+pub(crate) mod studio;
 mod submit;
 mod submitters;
 mod tasks;

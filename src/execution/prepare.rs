@@ -262,12 +262,14 @@ ErrorKind::InvalidData => {
         recorded: Option<RecordedCommand>,
     ) -> Result<TaskCommand, LaunchFailure> {
         let mut variables = Variables::new();
-        if let Some(recorded) = recorded {
-            variables = recorded.variables();
-            command.inherit = Inherit::Only(Vec::new());
-        } else if let Some(path) = settings.snapshot.as_ref().filter(|_| self.is_private) {
+        if let Some(path) = settings.snapshot.as_ref().filter(|_| self.is_private) {
             let saved = Environment::load_for_launch(path).map_err(LaunchFailure::NotHere)?;
-            variables = saved.over(Inherit::All.variables().collect(), &settings.env);
+            // A run of Studio gets nothing from the worker, as it would not without the queue.
+            let worker = Inherit::All.variables().filter(|_| recorded.is_none());
+            variables = saved.over(worker.collect(), &settings.env);
+            command.inherit = Inherit::Only(Vec::new());
+        } else if let Some(recorded) = recorded {
+            variables = recorded.variables();
             command.inherit = Inherit::Only(Vec::new());
         } else if let Some(inherited) = beside(&settings.env, &command.inherit) {
             variables = inherited;

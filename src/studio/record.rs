@@ -44,6 +44,9 @@ pub struct RecordedCommand {
     /// The task that must end first, since it uses the same session.
     #[serde(default)]
     pub after: Option<String>,
+    /// The ended task whose run it resumes.
+    #[serde(default)]
+    pub(crate) continues: Option<String>,
     argv: Vec<String>,
     /// The index of the argument that names Studio's temporary file, and the contents of that file.
     file: Option<(usize, String)>,
@@ -109,7 +112,11 @@ impl RecordedCommand {
         }
     }
 
-    /// Studio's environment. Unlike other tasks, its runs keep `PG*`: `li` may need these to reach the store.
+    pub(crate) fn environment(&self) -> &Variables {
+        &self.environment
+    }
+
+    /// The environment of a task without a snapshot. Unlike other tasks, it keeps `PG*`: `li` may need these to reach the store.
     pub(crate) fn variables(mut self) -> Variables {
         self.environment.retain(|name, _| name.as_bytes().starts_with(b"PG") || !is_withheld(name));
         self.environment

@@ -62,6 +62,18 @@ fn denied_tools_and_killed_leftovers_need_attention() {
 }
 
 #[test]
+fn an_empty_answer_needs_attention_unless_the_agent_has_changed_a_file() {
+    on_sqlite(|bench| {
+        let silent = r#"work sed 's/"The work is done[^"]*"/" "/'"#;
+        plan(bench, &[silent, &format!("{silent} | grep -v Write")]);
+        let (writing, idle) = (agent(bench, "claude", &[]), agent(bench, "claude", &[]));
+        work(bench, &[]);
+        assert_eq!(show(bench, &writing)["needs_attention"], false);
+        assert_has(exits(0, &mut program(bench, &["wait", &idle])).1, "gave an empty answer");
+    });
+}
+
+#[test]
 fn a_custom_kind_selects_a_format_and_an_access_level_replaces_its_permissions() {
     on_sqlite(|bench| {
         let command =

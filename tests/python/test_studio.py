@@ -43,6 +43,11 @@ from lionagi.state import db
 from leasehold._studio import seam
 seam.version, db.SCHEMA_VERSION = lambda _: "9.0", "999"
 """
+PLAIN_PRUNE = """
+import asyncio
+from lionagi.studio.services.db_maintenance import prune_old_data
+asyncio.run(prune_old_data(keep_days=0))
+"""
 # Each tick runs the reapers, and then adds a line to the file `ticks`.
 FAST_TICKS = """
 import os
@@ -276,6 +281,26 @@ class BothStores:
         self.assertNotRegex(env, b"SECOND|STATE_DB_URL|LEASEHOLD_STORE")
         self.assertIn(f"PWD={self.home}/else where", self.lines("env.s"))
 
+    def test_a_restart_gives_waiting_and_running_runs_the_new_key(self):
+        self.use_steps()
+        (self.home / "claude").rename(self.home / "steps")
+        (self.home / "claude").write_text('#!/bin/sh\ncase "$*" in *slow*) job slow 0; esac; exec steps "$@"')
+        (self.home / "claude").chmod(0o755)
+        self.start(ANTHROPIC_API_KEY="revoked")
+        running = self.launch(agent("STEP_slow"))
+        self.started("slow")
+        parked = self.launch(agent("STEP_one"))
+        self.waits(parked, "restart Studio with a new key")
+        queued = self.launch(agent("STEP_two"))
+        self.stop()
+        self.start(ANTHROPIC_API_KEY="new")
+        self.until(lambda: self.statuses(parked, queued) == ["completed"] * 2)
+        self.touch("go")
+        self.settled()
+        self.assertEqual(self.statuses(running), ["completed"])
+        attempts = [self.task(f"STEP_{name}")["lease_attempts"] for name in ("slow", "one", "two")]
+        self.assertEqual(attempts, [2, 2, 1])
+
     def test_a_flow_pays_once_through_two_limits_and_a_reboot(self):
         self.use_steps(one=LIMIT, two=LIMIT, three="")
         self.start()
@@ -504,11 +529,12 @@ class Recovery(Bench):
 class AttemptTest(Bench):
     """Runs the attempts of one task as a worker does, without Studio."""
 
-    number = 0
+    task_id, number = "first", 0
 
     def begin(self, kind, *arguments):
         self.number += 1
-        env = self.env | {"LEASEHOLD_TASK_DIR": str(self.home), "LEASEHOLD_ATTEMPT": str(self.number)}
+        own = {"TASK_DIR": self.home, "TASK_ID": self.task_id, "ATTEMPT": self.number}
+        env = self.env | {f"LEASEHOLD_{name}": str(value) for name, value in own.items()}
         command = [SCRIPTS / "python", *li.__path__, kind, SCRIPTS / "li", *arguments]
         with (self.home / "log").open("ab") as log:
             return subprocess.Popen(command, env=env, cwd=self.home, stdout=log, stderr=log)
@@ -522,7 +548,7 @@ class AttemptTest(Bench):
         self.touch("forgets")
         report = self.attempts([1, 0], "fanout", "o", "fanout", "claude", "work")
         self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
-        self.assertEqual((report["total"]["usd"], report["answer"].count(" saw ")), (2, 3))
+        self.assertEqual(report["answer"].count(" saw "), 3)
         self.assertIn("started over, since its session was lost", report["attention"])
 
     def test_a_killed_added_step_and_a_refused_synthesis_are_not_lost(self):
@@ -538,17 +564,18 @@ class AttemptTest(Bench):
     def test_a_resume_as_a_new_task_continues_the_interrupted_step(self):
         self.use_steps(two=LIMIT)
         run_id = self.attempts([1], *FLOW)["run_id"]
-        (self.home / ".leasehold-li.json").unlink()
-        self.number = 0
-        report = self.attempts([0], "flow", "o", "flow", "--resume", run_id)
-        self.assertEqual((self.lines("resumed"), report["has_unfinished_call"]), (["two"], False))
+        self.task_id, self.number = "second", 0
+        self.attempts([0], "flow", "orchestrate", "flow", "--resume", run_id)
+        self.assertEqual(self.lines("resumed"), ["two"])
 
-    def test_an_edit_that_codex_was_denied_is_recorded(self):
-        # It reads its prompt first, or `li` may die of SIGPIPE while writing it.
-        recording = f"{TESTS}/agents/recordings/codex/denied.stdout"
-        (self.home / "codex").write_text(f"#!/bin/sh\ncat >/dev/null; cat '{recording}'")
-        (self.home / "codex").chmod(0o755)
-        self.assertEqual(self.attempts([0], "agent", "agent", "codex", "work")["denied"], ["Edit"])
+    def test_workers_that_start_after_a_failed_one_are_not_paid_again(self):
+        self.use_steps(one="Prompt is too long")
+        fan_out = ("fanout", "o", "fanout", "--max-concurrent=1", "claude", "work")
+        self.attempts([1], *fan_out)
+        self.task_id, self.number = "second", 0
+        self.attempts([0], *fan_out)
+        self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
+        self.assertFalse((self.home / "resumed").exists(), "the session that was too long")
 
     def test_a_step_that_got_an_error_as_its_input_is_repeated(self):
         self.use_steps(two="a crash")
@@ -573,6 +600,71 @@ class InterfaceTest(Bench):
         self.settled()
         for name in ("STEP_one", "more"):
             self.assertRegex(self.cli("show", name), r"(?s)(?=.*cost: \$0\.50).*one saw")
+
+    def test_resumes_from_both_sides_are_one_history(self):
+        self.use_steps(one="Prompt is too long", two="Prompt is too long", three="Prompt is too long")
+        self.start()
+        run = self.launch(agent("work", "flow"))
+        self.settled()
+        resume = f"/runs/{self.invocation(run)['sessions'][0]['id']}/resume", {"retry_failed": True}
+        first = self.task("work")["id"]
+        (self.home / "fault.two").write_text("Prompt is too long")
+        self.ask(*resume)
+        self.settled()
+        self.assertEqual(self.task("work")["chain_parent_id"], first)
+        self.cli("pause")
+        self.cli("retry", "--resume", "work")
+        self.assertEqual(self.refused(*resume), 409)
+        self.cli("resume")
+        self.cli("wait", "work")
+        report = json.loads(self.cli("report", "--json"))
+        [task] = report["done"]
+        self.assertEqual((task["name"], report["attention"]), ("work", []))
+        self.assertEqual(self.lines("paid").count("plan"), 1)
+        self.assertEqual(
+            [report["cost"]["usd"], task["total_cost"]["usd"]], [len(self.lines("paid")) / 2] * 2
+        )
+
+    def test_refresh_keys_reaches_a_run_and_its_retry_takes_the_key_of_the_shell(self):
+        self.use_steps(one="Prompt is too long")
+        self.start(ANTHROPIC_API_KEY="revoked")
+        self.waits(self.launch(agent("STEP_one")), "Invalid API key")
+        self.env["ANTHROPIC_API_KEY"] = "new"
+        self.assertIn("1 task got the keys", self.cli("limit", "open", "claude", "--refresh-keys"))
+        self.settled()
+        self.cli("wait", self.cli("retry", "--resume", "STEP_one"))
+        self.assertEqual(self.lines("paid"), ["one"])
+
+    def test_an_empty_answer_and_a_denied_edit_need_attention(self):
+        self.use_steps(one="silence")
+        # It reads its prompt first, or `li` may die of SIGPIPE while writing it.
+        recording = f"{TESTS}/agents/recordings/codex/denied.stdout"
+        (self.home / "codex").write_text(f"#!/bin/sh\ncat >/dev/null; cat '{recording}'")
+        (self.home / "codex").chmod(0o755)
+        self.start()
+        runs = [self.launch(agent("STEP_one")), self.launch(agent("edit") | {"action_model": "codex"})]
+        self.settled()
+        for run, why in zip(runs, ("the agent gave an empty answer", "denied: Edit"), strict=True):
+            self.assertRegex(self.invocation(run)["status_reason_summary"], f"Needs attention.*{why}")
+
+    def test_pruning_in_studio_keeps_costs_and_leaves_nothing_dangling(self):
+        self.use_steps()
+        self.start(LIONAGI_STUDIO_PRUNE_KEEP_DAYS="0")
+        schedule = self.schedule("nightly", agent("STEP_one"))
+        self.trigger(schedule)
+        self.settled()
+        self.assertEqual(self.ask("/admin/prune-old-data", {})["runs_pruned"], 2)
+        self.assertEqual((self.runs(schedule), self.tasks()), ([], []))
+        self.assertIn("$0.50", self.cli("list", "--cost"))
+
+        (self.home / "rows.csv").write_text("x\n1\n")
+        self.cli("wait", self.cli("add", "--each=rows.csv", "echo", "{x}"))
+        self.stop(signal.SIGTERM)
+        subprocess.run([SCRIPTS / "python", "-c", PLAIN_PRUNE], env=self.env, capture_output=True, check=True)
+        self.assertEqual(self.sql("SELECT count(*) FROM leasehold_batches"), [1])
+        self.start()
+        self.until(lambda: self.sql("SELECT count(*) FROM leasehold_batches") == [0])
+        self.cli("verify")
 
     def test_an_own_flow_closes_its_provider_and_is_not_repeated_after_a_resume_in_a_terminal(self):
         self.use_steps(two=LIMIT)

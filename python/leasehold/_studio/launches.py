@@ -15,10 +15,13 @@ from .commands import LAUNCHES, describe
 from .runs import Runs
 
 
-async def admit_resume(runs: Runs, metadata: Json, *, can_wait: bool) -> str | None:
-    """Refuses a resume that would run beside an unfinished task. Returns the task that it must wait for."""
+async def admit_resume(runs: Runs, metadata: Json, *, can_wait: bool) -> Json:
+    """Refuses a resume that would run beside an unfinished task.
+
+    Returns fields for its record: the running task that it comes `after`, or the ended one that it `continues`.
+    """
     if not metadata.get("resume"):
-        return None
+        return {}
     # The sessions of a flow's attempts and resumes share one checkpoint.
     checkpoint = metadata.get("checkpoint_run_id")
     for invocation, run in list(runs.active.items()):
@@ -29,31 +32,32 @@ async def admit_resume(runs: Runs, metadata: Json, *, can_wait: bool) -> str | N
         ):
             raise RunResumeInProgressError(f"This run is already being resumed, as {invocation}.")
     query = """SELECT i.id FROM sessions s JOIN invocations i ON i.id = s.invocation_id
-               WHERE s.id = ? OR s.run_id = ?"""
+               WHERE s.id = ? OR s.run_id = ? ORDER BY s.created_at"""
+    fields = {}
     for row in await runs.rows.db.fetch_all(query, (metadata["run_id"], checkpoint)):
-        of_attempt = (await runs.rows.db.get_invocation(row["id"]) or {}).get("node_metadata") or {}
-        # A task that the user has queued gets one invocation for each attempt.
-        task_id = of_attempt.get("task_id") or await runs.rows.task_id(row["id"])
-        task = task_id and await runs.rows.db.get_schedule_run(task_id)
-        if not task or task["status"] in ENDED:
+        task = await runs.rows.latest_task(row["id"])
+        if not task:
+            continue
+        if task["status"] in ENDED:
+            fields["continues"] = task["id"]
             continue
         # A new instruction for a running agent is a follow-up, so queue it behind that run.
         if task["status"] == "running" and can_wait and not checkpoint:
-            return task_id
+            return {"after": task["id"]}
         raise RunResumeInProgressError(
             "This run is still running."
             if task["status"] == "running"
             else "This run is waiting in the queue, and resumes by itself. "
             f"Run `leasehold why {task['id'][:8]}` for the reason, or cancel it to resume it by hand."
         )
-    return None
+    return fields
 
 
 async def launch(
     runs: Runs,
     argv: list[str],
     fields: Json | None,
-    after: str | None,
+    earlier: Json,
     *,
     skill: str,
     plugin: str,
@@ -74,7 +78,7 @@ async def launch(
             fields = {"action_prompt": prompt, "action_model": session.get("provider")}
             first = await runs.rows.db.get_invocation(session.get("invocation_id") or "") or {}
             title = prompt or f"resume {session.get('playbook_name') or first.get('prompt') or action_kind}"
-        if after and (li := resolve_li_executable()[0]):
+        if "after" in earlier and (li := resolve_li_executable()[0]):
             # lionagi would wait only for the session, which also ends when its task is parked.
             argv = _build_resume_argv(
                 li, branch_id=metadata["branch_id"], instruction=prompt or "", model=metadata["model"]
@@ -100,7 +104,7 @@ async def launch(
         "started_at": time.time(),
         "node_metadata": metadata,
     }
-    run = runs.record(invocation, {"invocation": row, "command": command | {"after": after}})
+    run = runs.record(invocation, {"invocation": row, "command": command | earlier})
     runs.start(run, runs.complete)
     await run.accepted.wait()
     return invocation

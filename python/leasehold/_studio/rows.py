@@ -137,6 +137,18 @@ class Rows:
         rows = await self.db.fetch_all(query, (invocation,))
         return next((row["id"] for row in rows if row["status"] not in ENDED), None)
 
+    async def latest_task(self, invocation: str) -> Json | None:
+        """The id and status of the task that stands for an invocation: its own, or the latest retry of that."""
+        # A task that the user has queued gets one invocation for each attempt.
+        of_attempt = (await self.db.get_invocation(invocation) or {}).get("node_metadata") or {}
+        task_id = of_attempt.get("task_id") or (await self.task(invocation) or Task("")).id
+        query = "SELECT id, status FROM schedule_runs WHERE {} = ? ORDER BY created_at DESC LIMIT 1"
+        latest, found = None, await self.db.fetch_all(query.format("id"), (task_id,))
+        while found:
+            latest = found[0]
+            found = await self.db.fetch_all(query.format("chain_parent_id"), (latest["id"],))
+        return latest
+
     async def mark_routed(self, run_id: str) -> None:
         """Keeps a plain Studio from repeating a schedule's run, and our lists from showing it twice."""
         statement = """UPDATE schedule_runs SET dispatched_at = ?, execution_target = 'leasehold'

@@ -12,7 +12,7 @@ from copy import copy
 from dataclasses import dataclass, field
 
 from .._queue import ENDED, Error, Queue
-from . import Json, bridge, log, sessions, withdrawals
+from . import Json, bridge, keys, log, sessions, withdrawals
 from .journal import Journal
 from .rows import CANCELLED, KILLED, Rows, Task, is_busy, is_stranded
 
@@ -130,6 +130,10 @@ class Runs:
         run.accepted.set()
         await self._ready.wait()
         while task.status not in ENDED:
+            if task.status != "running" and keys.PENDING in run.record:
+                await asyncio.to_thread(
+                    keys.refresh_tasks, self.journal, {run.invocation: run.record}, self._store
+                )
             if task.status != "running" and task.invocation_status == "running":
                 await asyncio.sleep(SHORT_WAIT)
             if not run.changed.is_set():
@@ -154,6 +158,11 @@ class Runs:
     async def cancel_withdrawn(self) -> None:
         records = {invocation: run.record for invocation, run in self.active.items()}
         await withdrawals.cancel_waiting(self.rows, records, self._store)
+
+    async def prune(self, days: float) -> int:
+        """Removes the tasks that ended this long ago, and returns their number."""
+        answer = await asyncio.to_thread(bridge.call, "prune", str(max(0, days) * 86400), store=self._store)
+        return int(answer["tasks"])
 
     async def _submit(self, run: Run) -> Task:
         async with self._in_order:
@@ -196,7 +205,15 @@ class Runs:
             shown = queue.get(task.id)
         except Error:
             return "no worker is running"
-        return (shown["reason"] or "no free slot") if shown["status"] == task.status else None
+        if shown["status"] != task.status:
+            return None
+        # The reason of a parked task has only the time, and the user may have to repair the cause.
+        cause = (
+            f" ({task.detail.removeprefix('parked: ')})"
+            if task.status == "retry_wait" and task.detail
+            else ""
+        )
+        return f"{shown['reason'] or 'no free slot'}{cause}"
 
     async def cancel(self, invocation: str) -> bool:
         """Returns whether the invocation has an unfinished run in the queue."""

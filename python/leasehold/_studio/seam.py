@@ -23,6 +23,7 @@ TESTED = "0.36.0"
 CONFIG = "lionagi.studio.config:"
 ENGINE = "lionagi.studio.scheduler.engine:"
 LAUNCHING = "lionagi.studio.services.launches:"
+MAINTENANCE = "lionagi.studio.services.db_maintenance:"
 RESUMING = "lionagi.studio.services.run_resume:"
 SCHEDULE_CHANGES = [
     f"lionagi.studio.services.schedules:{verb}_schedule" for verb in ("delete", "disable", "update")
@@ -56,6 +57,15 @@ CORE = Part(
     },
 )
 CANCEL = Part("Studio cannot cancel runs in the queue", {LAUNCHING + "cancel_launch": "invocation_id"}, {})
+PRUNING = Part(
+    "Studio's pruning removes old tasks together with their costs",
+    {MAINTENANCE + "_run_retention_predicate": "cutoff"},
+    {
+        CONFIG + "PRUNE_ARCHIVE_DIR": None,
+        CONFIG + "PRUNE_KEEP_DAYS": None,
+        MAINTENANCE + "prune_old_data": "* keep_days",
+    },
+)
 LAUNCHES = Part(
     "Launches and resumes are NOT protected: they end with Studio",
     {LAUNCHING + "launch_detached_argv": "argv * skill plugin prompt tmp_path action_kind node_metadata"},
@@ -131,7 +141,7 @@ class Seam(Patches):
             log.warning("lionagi %s is untested; leasehold supports lionagi==%s", installed, TESTED)
         # Each attempt checks these itself, and their modules take long to import.
         of_attempts = () if self.is_tested else (needs.CALLS, needs.FLOWS)
-        for part in (OWN_WORKER, CORE, CANCEL, LAUNCHES, SCHEDULES, *of_attempts):
+        for part in (OWN_WORKER, CORE, CANCEL, PRUNING, LAUNCHES, SCHEDULES, *of_attempts):
             if not (problem := part.problem()):
                 self.parts.add(part)
                 continue
@@ -149,6 +159,8 @@ class Seam(Patches):
         self._hold_back_reapers(runs)
         if CANCEL in self.parts:
             self._extend_cancel(app, runs)
+        if PRUNING in self.parts:
+            self._take_over_pruning(runs)
         if LAUNCHES in self.parts:
             self._route_launches(runs, routing=routing)
             routed += ["launches", "resumes"] if routing else []
@@ -178,6 +190,25 @@ class Seam(Patches):
                 if await runs.owns(invocation):
                     return False
             return await original(db, entity_type, entity_id, **change)
+
+    def _take_over_pruning(self, runs: Runs) -> None:
+        """Studio would delete the rows of tasks, and with them costs, links and tasks that are still needed."""
+        from lionagi.studio import config
+
+        @self.wrap(MAINTENANCE + "_run_retention_predicate")
+        def only_of_schedules(original: Any, cutoff: float) -> tuple[str, Any]:
+            condition, parameters = original(cutoff)
+            return f"{condition} AND schedule_id IS NOT NULL", parameters
+
+        @self.wrap(MAINTENANCE + "prune_old_data")
+        async def prune_old_data(original: Any, *, keep_days: int | None = None, **options: Any) -> Any:
+            counts = await original(keep_days=keep_days, **options)
+            # Studio's archive promises that no row is lost, and `leasehold prune` does not write to it.
+            if config.PRUNE_ARCHIVE_DIR is None:
+                counts["runs_pruned"] += await runs.prune(
+                    config.PRUNE_KEEP_DAYS if keep_days is None else keep_days
+                )
+            return counts
 
     def _extend_cancel(self, app: Any, runs: Runs) -> None:
         from fastapi.routing import APIRoute
@@ -217,11 +248,11 @@ class Seam(Patches):
 
         @self.wrap(LAUNCHING + "launch_detached_argv")
         async def launch_detached_argv(original: Any, argv: list[str], **options: Any) -> Any:
-            after = await launches.admit_resume(runs, options.get("node_metadata") or {}, can_wait=routing)
+            earlier = await launches.admit_resume(runs, options.get("node_metadata") or {}, can_wait=routing)
             # With a cap of 0, Studio refuses all launches.
             if not (routing and commands.LAUNCHES.slots):
                 return await original(argv, **options)
-            return await launches.launch(runs, argv, getattr(argv, "fields", None), after, **options)
+            return await launches.launch(runs, argv, getattr(argv, "fields", None), earlier, **options)
 
     def _route_fires(self, runs: Runs, *, routing: bool) -> None:
         from .fires import Fires, preparing, raising_busy

@@ -6,8 +6,8 @@ use super::{bounds, host, outage};
 use crate::actors::services::Services;
 use crate::agents::instruction::without_subject;
 use crate::agents::{
-    Agent, Briefing, Circumstances, Summary, Surroundings, Unchecked, Verdict, contains_home,
-    probe_path,
+    Agent, Briefing, Circumstances, MissingCost, Summary, Surroundings, Unchecked, Verdict,
+    contains_home, probe_path,
 };
 use crate::config::host_name;
 use crate::domain::agent_options::Access;
@@ -186,12 +186,9 @@ impl Ended<'_> {
             subject: subject.flatten().as_deref().map(storable),
             denied: JsonText(json::dumps(&summary.denied())),
             check_output: has_failed_check.then(|| storable(&summary.tail())),
-            is_cut_short: match summary.is_cut_short() {
-                // A failed turn of Codex reports nothing, but the next one has the total of the session.
-                false if summary.has_failed() && summary.has_answered() && cost.is_none() => {
-                    AgentRun::UNTIL_NEXT_REPORT
-                }
-                is_cut_short => is_cut_short.into(),
+            is_cut_short: match summary.missing_cost(cost) {
+                Some(MissingCost::UntilNextReport) => AgentRun::UNTIL_NEXT_REPORT,
+                missing => missing.is_some().into(),
             },
             payer: self.payer.map(|payer| payer.as_str().into()),
         };

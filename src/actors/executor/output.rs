@@ -27,7 +27,7 @@ use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
 use crate::store::ops::{
-    AgentReport, AgentRun, AttemptEnd, KeepHome, Outcome, agent_result, find_settings, find_task,
+    AgentReport, AttemptEnd, KeepHome, Outcome, agent_result, find_settings, find_task,
     task_history,
 };
 use crate::store::{Lane, StoredOutput};
@@ -152,18 +152,12 @@ pub(super) async fn look(
             None => parked(services, &ended, &seen, account, now).await.unwrap_or(outcome),
         };
     }
-    let mut report = match seen.is_of_agent() {
+    let report = match seen.is_of_agent() {
         true => Some(ended.report(services, &mut outcome, end.as_mut()).await),
         false => None,
     };
-    if let (Some(li), Some(report)) = (&seen.li, &mut report) {
-        report.run.is_cut_short = match (li.is_cut_short, li.has_unfinished_call) {
-            (false, true) => AgentRun::UNTIL_NEXT_REPORT,
-            (is_cut_short, _) => is_cut_short.into(),
-        };
-        if let Outcome::Ended(ending) = &mut outcome {
-            li.explain(ending);
-        }
+    if let (Some(li), Outcome::Ended(ending)) = (&seen.li, &mut outcome) {
+        li.explain(ending);
     }
     match &mut outcome {
         Outcome::Ended(ending) => {
@@ -173,7 +167,7 @@ pub(super) async fn look(
             });
             // Rerunning a script may repeat other work, so only scripts that use a limit are parked.
             let has_events = seen.summary.has_failed() && !ended.limits().is_empty();
-            // `li` reports no messages, so only its token count shows whether the model answered.
+            // Some providers of `li` have no events, so only the token count shows whether their model answered.
             let cost = end.as_ref().and_then(|end| end.usage.cost).filter(|_| seen.li.is_some());
             if (is_agent || has_events) && cost.is_none_or(|cost| cost.output_tokens == 0) {
                 outage::mark(ending, &settings, &seen.summary, is_agent);
@@ -287,7 +281,7 @@ impl Seen {
         let earlier_turn = task_dir.as_ref().and_then(|dir| dir.findings()?.earlier_turn);
         let unchecked = task_dir.as_ref().and_then(TaskDir::unchecked);
         let (wish, leftovers, li) = task_dir
-            .map(|dir| (dir.wish(), dir.leftovers(), dir.li_report(attempt.attempt)))
+            .map(|dir| (dir.wish(), dir.leftovers(), dir.li_report(attempt)))
             .unwrap_or_default();
         let resumed = (number > 1)
             .then(|| AttemptDir::session_before(slot, &attempt.task_id, number)?)
@@ -360,7 +354,10 @@ fn reached(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -> Opt
         // An agent's task closes its limit. Scripts and workflows poll the account instead.
         let has_limit = ended.agent.is_some() && !ended.limits().is_empty();
         let failure = summary.failure().filter(|failure| failure.cause.is_of_account())?;
-        let what = failure.message.lines().next()?.chars().take(200).collect();
+        let mut what: String = failure.message.lines().next()?.chars().take(200).collect();
+        if settings.studio.is_some() && failure.cause == Cause::Login {
+            what += "; log in again, or restart Studio with a new key";
+        }
         (summary.has_failed() && !has_limit).then_some(UsageLimit { until: None, what })
     })
 }

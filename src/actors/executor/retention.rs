@@ -16,7 +16,10 @@ use crate::guardian::{AttemptDir, TaskDir};
 use crate::off_thread::off_thread;
 use crate::process::slot::Slot;
 use crate::process::sys::give_memory_back;
-use crate::store::ops::{LastUser, directory_user, find_task, latest_retry};
+use crate::store::Lane;
+use crate::store::ops::{
+    ForgetOrphans, LastUser, directory_user, find_task, has_invocations, latest_retry,
+};
 
 /// How often to scan for old logs. A shorter retention period shortens it.
 const REMOVE_EVERY: Duration = Duration::from_secs(600);
@@ -27,7 +30,15 @@ pub(crate) async fn remove_old_logs(state: Rc<State>) {
     loop {
         remove_old(&state).await;
         remove_snapshots(&state.services).await;
+        forget_orphans(&state.services).await;
         tokio::time::sleep(pause).await;
+    }
+}
+
+/// A plain `li studio` on the same store deletes old tasks. After an error, the next scan tries again.
+async fn forget_orphans(services: &Services) {
+    if services.reader.read(has_invocations()).await.unwrap_or(false) {
+        let _ = services.writer.write(ForgetOrphans, Lane::Second).await;
     }
 }
 

@@ -164,17 +164,19 @@ impl Meter {
         let found = slots.iter().find_map(|slot| {
             Some((slot, AttemptDir::find(slot, task_id, (*attempt).into()).ok()??))
         });
-        let (mut events, mut session, mut started_at) = (None, None, None);
+        let (mut tail, mut session, mut started_at) = (Summary::default(), None, None);
         if let Some((slot, dir)) = found {
             started_at = dir.made_at().ok();
-            if let Some(li) = TaskDir::of(slot, task_id).and_then(|dir| dir.li_report(*attempt)) {
-                (events, session) = (li.usage_event, li.codex_session);
+            if let Some(li) =
+                TaskDir::of(slot, task_id).and_then(|dir| dir.li_report(&self.attempt))
+            {
+                (tail, session) = (li.summary(None), li.codex_session());
             } else if let Some(own) = dir.session() {
-                events = dir.end_of(LogStream::Stdout, TAIL).ok();
+                tail =
+                    Summary::of(None, &dir.end_of(LogStream::Stdout, TAIL).unwrap_or_default(), "");
                 session = dir.agent().is_none_or(|agent| agent.name == "codex").then_some(own);
             }
         }
-        let tail = Summary::of(None, &events.unwrap_or_default(), "");
         let whole = ended.map(|(state, _)| state).filter(|it| *it != AccountState::default());
         let codex = session.and_then(|session| {
             let home = codex_home(&of_task(&self.settings, worker.clone()), cwd)?;

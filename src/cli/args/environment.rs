@@ -88,7 +88,7 @@ pub(crate) fn attach(
     Ok(snapshot)
 }
 
-fn is_enabled() -> Result<bool, Failure> {
+pub(crate) fn is_enabled() -> Result<bool, Failure> {
     let Some(value) = variable(VARIABLE) else { return Ok(true) };
     match value.to_ascii_lowercase().to_str() {
         Some("true" | "1" | "yes" | "on") => Ok(true),

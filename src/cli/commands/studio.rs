@@ -5,13 +5,19 @@ use std::path::Path;
 
 use clap::Subcommand;
 use leasehold::agents::{Cause, Summary};
+use leasehold::client::HistoryFate;
 use leasehold::domain::agent_options::{DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use leasehold::domain::allow::AllowList;
+use leasehold::domain::pruning::Pruning;
 use leasehold::domain::retry::RetryPolicy;
 use leasehold::domain::run::read_args;
 use leasehold::domain::settings::StudioRun;
 use leasehold::domain::task::COMMAND;
+use leasehold::environment::Snapshot;
 use leasehold::ids::{IdSource, RandomIds};
+use leasehold::internal::{
+    account_variables, environment_of_run, refresh_keys_of_runs, submit_run,
+};
 use leasehold::process::slot::{Slot, host_id};
 use leasehold::store::{Mode, Store, StoreError};
 use leasehold::studio::{
@@ -20,8 +26,8 @@ use leasehold::studio::{
 use leasehold::{Config, Error, NewTask};
 use serde_json::{Value, json};
 
-use crate::cli::args::limits;
 use crate::cli::args::store::{StateOption, StoreOption};
+use crate::cli::args::{environment, limits};
 use crate::cli::config;
 use crate::cli::output::failure::{Failure, say};
 use crate::cli::output::out;
@@ -46,8 +52,15 @@ enum Verb {
     },
     /// Classify the provider error on standard input
     Cause,
-    /// Print the tools that were denied in the agent events on standard input
+    /// Give the runs on standard input the provider keys of this process, and print those that are running
+    Keys,
+    /// Print the tools that were denied in the agent events on standard input. Runs of earlier releases call this
     Denied,
+    /// Remove old tasks as `leasehold prune` does, and print their number
+    Prune {
+        /// How long ago they must have ended, in seconds
+        older_than: f64,
+    },
     /// Print the unfinished runs, also if the store is too new
     Stranded,
     /// Queue the recorded command of an invocation, unless it has a task
@@ -70,7 +83,8 @@ impl StudioBridge {
             Verb::Setup => {
                 let id = store.write(Config::default())?.store_id().await?;
                 let journal = journal(&state_dir, &id).display().to_string();
-                json!({ "store_id": id, "journal": journal, "worker": config::worker_section() })
+                let (worker, account) = (config::worker_section(), account_variables());
+                json!({ "store_id": id, "journal": journal, "worker": worker, "account": account })
             }
             Verb::Orphans { store_id } => {
                 json!({ "orphans": Slot::has_orphans(&state_dir, store_id)? })
@@ -81,9 +95,21 @@ impl StudioBridge {
                 Cause::Transient => json!({ "stop_with": OVERLOADED }),
                 _ => json!({ "stop_with": 1 }),
             },
+            Verb::Keys => {
+                let invocations = std::io::read_to_string(std::io::stdin())?;
+                let invocations: Vec<&str> = invocations.lines().collect();
+                let (queue, caller) = (store.write(Config::default())?, environment::caller());
+                json!({ "running": refresh_keys_of_runs(&queue, &invocations, &caller).await? })
+            }
             Verb::Denied => {
                 let events = std::io::read_to_string(std::io::stdin())?;
                 json!({ "tools": Summary::of(None, &events, "").denied() })
+            }
+            &Verb::Prune { older_than } => {
+                let pruning = Pruning { older_than, statuses: Vec::new(), keep_failed: false };
+                let pruned =
+                    store.write(Config::default())?.prune(&pruning, HistoryFate::Keep).await?;
+                json!({ "tasks": pruned.tasks })
             }
             Verb::Stranded => json!({ "runs": stranded_runs(&store.address()?.0, &state_dir) }),
             Verb::Submit { invocation } => submit(store, &state_dir, invocation).await?,
@@ -143,11 +169,18 @@ async fn submit(store: &StoreOption, state_dir: &Path, invocation: &str) -> Resu
         Some(StudioRun { invocation: invocation.into(), host, is_resume: command.is_resume });
     limits::make_missing(&queue, std::slice::from_ref(&task)).await?;
     queue.make_limit(&command.limit, command.slots).await?;
-    match queue.submit(task).await {
+    // A shared store has no snapshots, so its worker reads the environment in the record.
+    let snapshot = (queue.url().check_private().is_ok() && environment::is_enabled()?)
+        .then(|| queue.save_environment(state_dir, environment_of_run(&command)))
+        .transpose()?;
+    task.settings.snapshot = snapshot.as_ref().map(Snapshot::path);
+    let submitted = submit_run(&queue, task, &command).await;
+    queue.release(snapshot).await;
+    match submitted {
         Ok(id) => Ok(json!({ "task": id })),
-        Err(error @ (Error::Submit(_) | Error::Settings(_) | Error::Argument(_))) => {
-            Ok(json!({ "refused": error.to_string() }))
-        }
+        Err(
+            error @ (Error::Submit(_) | Error::Settings(_) | Error::Argument(_) | Error::Retry(_)),
+        ) => Ok(json!({ "refused": error.to_string() })),
         Err(error) => Err(error.into()),
     }
 }

@@ -69,7 +69,7 @@ stored_names! {
 }
 
 /// What an attempt has cost.
-#[derive(Debug, Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct Cost {
     /// Tokens that were read, cached ones too.
     pub input_tokens: i64,

@@ -1,7 +1,7 @@
 //! The directory of a task, which lasts through all of its attempts on this machine.
 
 use std::fs::{self, DirBuilder, File};
-use std::io::{self, ErrorKind};
+use std::io::{self, BufReader, ErrorKind};
 use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
@@ -13,6 +13,7 @@ use super::names::directory_name;
 use crate::agents::{Turn, Unchecked, UsageLimit, is_session, li};
 use crate::domain::grounds::{StartFault, Unmet};
 use crate::domain::json::Map;
+use crate::domain::run::Attempt;
 use crate::process::{damage, disk};
 
 /// The variable that names the directory to the processes of the task.
@@ -25,8 +26,9 @@ const WISH: &str = "leasehold-park.json";
 const SESSION: &str = ".leasehold-session";
 /// The file in which a runner counts the leftover processes that it has killed. The guardian never sees those.
 const LEFTOVERS: &str = ".leasehold-leftovers";
-/// The progress and the result of a run of `li`.
+/// The progress and the result of a run of `li`, and the events of its agents. They outlast the task, for a resume.
 const LI: &str = ".leasehold-li.json";
+const LI_EVENTS: &str = ".leasehold-li-events";
 /// What the runner of an attempt has found.
 const FINDINGS: &str = ".leasehold-findings.json";
 /// The work of an agent whose check was interrupted.
@@ -146,9 +148,12 @@ impl TaskDir {
     }
 
     /// What a run of `li` has reported in this attempt.
-    pub(crate) fn li_report(&self, attempt: i32) -> Option<li::Report> {
-        let report: li::Report = serde_json::from_slice(&fs::read(self.0.join(LI)).ok()?).ok()?;
-        (report.attempt == attempt).then_some(report)
+    pub(crate) fn li_report(&self, attempt: &Attempt) -> Option<li::Report> {
+        let progress = fs::read(self.0.join(LI)).ok()?;
+        match File::open(self.0.join(LI_EVENTS)) {
+            Ok(events) => li::Report::read(&progress, BufReader::new(events), attempt),
+            Err(_) => li::Report::read(&progress, io::empty(), attempt),
+        }
     }
 
     pub(crate) fn note_leftovers(&self, count: u64) -> io::Result<()> {
@@ -206,7 +211,7 @@ impl TaskDir {
         if fs::remove_dir(&self.0).is_ok() {
             return;
         }
-        for name in [WISH, SESSION, LEFTOVERS, LI, FINDINGS, UNCHECKED] {
+        for name in [WISH, SESSION, LEFTOVERS, FINDINGS, UNCHECKED] {
             let _ = fs::remove_file(self.0.join(name));
         }
         let _ = fs::remove_dir_all(self.0.join(WAITS));

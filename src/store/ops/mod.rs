@@ -32,6 +32,7 @@ mod neighbours;
 mod new_notification;
 mod obstacles;
 mod on_host;
+mod orphans;
 mod outages;
 mod outbox;
 mod outcomes;
@@ -134,6 +135,7 @@ pub(crate) use needed::{DirectoryUser, Needs, directory_user, needs};
 pub(crate) use neighbours::{Side, neighbours};
 pub(crate) use obstacles::{HostReport, ReportHost, host_reports, siblings, traits_of};
 pub(crate) use on_host::{known_hosts, on_host_among};
+pub(crate) use orphans::ForgetOrphans;
 pub use outbox::{
     DueNotification, NotificationToSend, Resent, RetryNotification, SettleNotification,
     TakeNotification, Taken, due_notifications, find_notification, list_notifications,
@@ -192,7 +194,7 @@ pub(crate) use turns::{Grouped, grouped_tasks, running_elsewhere, still_queued};
 pub(crate) use unbatched::{Unbatched, unbatched_ids};
 pub(crate) use upcoming::has_work_within;
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
-pub(crate) use work_items::{description_of, turns_of, work_items};
+pub(crate) use work_items::{description_of, resumed_totals, turns_of, work_items};
 pub use workers::{
     ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_builds,
     list_reports, read_clock,

@@ -7,7 +7,7 @@ use super::batches::members_among;
 use super::grouped;
 use super::overview::names_of;
 use super::report::{Spent, task_facts};
-use super::tasks::tasks_with_ids;
+use super::tasks::{find_task, tasks_with_ids};
 use crate::domain::erased::Sort;
 use crate::domain::merge::Description;
 use crate::domain::status::Status;
@@ -140,6 +140,30 @@ fn add_items(
         items.extend(turns.of(&id).map(|turn| (turn.clone(), Arc::clone(&item))));
     }
     Ok(())
+}
+
+/// Adds up the cost of each of these tasks that resumes an unfinished run, and of the earlier tasks of that run.
+pub(crate) fn resumed_totals(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, Spent>> {
+    query("read the costs of resumed runs", move |conn| {
+        let mut totals = HashMap::new();
+        for id in &task_ids {
+            let (mut total, mut count) = (Spent::default(), 0);
+            let mut next = find_task(id.clone()).run(conn)?;
+            while let Some(task) = next.take()
+                && let Some(facts) =
+                    task_facts(vec![task.id.clone()], 0).run(conn)?.remove(&task.id)
+            {
+                total.include(&facts.spent);
+                count += 1;
+                if let Some(parent) = facts.settings.options().resumes.and(task.chain_parent_id) {
+                    next = find_task(parent).run(conn)?;
+                    next = next.filter(|parent| parent.state() != Some(Status::Completed));
+                }
+            }
+            totals.extend((count > 1).then(|| (id.clone(), total)));
+        }
+        Ok(totals)
+    })
 }
 
 /// Reads what the commit of a task's work says. It leaves out the turns up to `merged_id`, which have their commit.

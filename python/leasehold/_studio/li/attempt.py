@@ -15,11 +15,13 @@ from lionagi.ln.concurrency.utils import SigtermInterrupt
 
 from .. import Json
 from ..patches import DB, Patches
-from . import denials, flows, say
+from . import events, flows, say
 from .calls import Calls
 from .needs import FLOW_KINDS, OPERATE, STREAM
 from .progress import Progress
 from .takeover import branch_of, take_over
+
+RESUME_FLOW = ["orchestrate", "flow", "--resume"]
 
 
 class Attempt:
@@ -32,7 +34,13 @@ class Attempt:
 
     def run(self, arguments: list[str]) -> int:
         progress = self._progress
-        if progress.attempt > 1 and self._invocation and not progress.is_rejected:
+        # Studio's Resume has its own arguments, which are right until this task has made progress.
+        is_resume = progress.is_first and (_is_follow_up(arguments) or arguments[:3] == RESUME_FLOW)
+        if is_resume and _is_follow_up(arguments):
+            progress.forget_steps()
+            progress.follow_up, progress.attention, progress.denied = arguments, None, []
+        has_begun = not is_resume and (not progress.is_first or progress.run_id is not None)
+        if has_begun and self._invocation and not progress.is_rejected:
             try:
                 if asyncio.run(take_over(self._kind, self._invocation, progress)):
                     progress.save()
@@ -40,7 +48,8 @@ class Attempt:
             except Exception as error:  # noqa: BLE001
                 say(f"cannot check the sessions of earlier attempts: {error}")
         progress.is_rejected = False
-        sys.argv = ["li", *self._resuming(_in_foreground(arguments))]
+        arguments = _in_foreground(progress.follow_up or arguments)
+        sys.argv = ["li", *(self._resuming(arguments) if has_begun else arguments)]
         os.environ[_RUN_ID_ENV_VAR] = progress.run_id = progress.run_id or _new_run_id()
         progress.save()
         with Patches() as patches:
@@ -61,7 +70,7 @@ class Attempt:
         run_id = self._progress.run_id
         if run_id and self._kind in FLOW_KINDS and flows.has_checkpoint(run_id):
             kept = {"--allow-degraded-context"} & set(arguments)
-            return ["orchestrate", "flow", "--resume", run_id, "--retry-failed", *kept]
+            return [*RESUME_FLOW, run_id, "--retry-failed", *kept]
         if run_id and self._kind == "agent" and (branch := branch_of(run_id)):
             say("continuing the session of the previous attempt")
             return ["agent", "-r", branch, *arguments[1:]]
@@ -72,7 +81,7 @@ class Attempt:
     def _patch(self, patches: Patches) -> None:
         calls = self._calls
         patches.wrap(OPERATE)(calls.operate)
-        denials.patch(patches, self._progress)
+        events.patch(patches, self._progress)
         # An engine acts on its calls while they run, so they cannot be replayed.
         if self._kind != "engine":
             patches.wrap(STREAM)(calls.stream)
@@ -106,7 +115,7 @@ class Attempt:
             progress.answer, progress.error = calls.answer, None
         elif code == 1 and not progress.error and self._verdict:
             progress.is_rejected = True
-            progress.run_id, progress.calls, progress.spawned = None, {}, []
+            progress.forget_steps()
             print(self._verdict, file=sys.stderr)
         elif code == 1 and not progress.error and not flows.has_checkpoint(progress.run_id or ""):
             # The plan may be unusable, and would fail a retry too.
@@ -115,6 +124,10 @@ class Attempt:
             }
         progress.save()
         return code
+
+
+def _is_follow_up(arguments: list[str]) -> bool:
+    return arguments[:2] == ["agent", "-r"]
 
 
 def _in_foreground(arguments: list[str]) -> list[str]:

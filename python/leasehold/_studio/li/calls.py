@@ -1,4 +1,4 @@
-"""Follows the calls of models: it adds up their cost, resumes interrupted ones, and replays finished ones."""
+"""Follows the calls of models: it resumes interrupted ones, and replays finished ones."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from lionagi.session.signal import _collect_branch_usage
 from ..._queue import Error
 from .. import Json, agent_of, bridge
 from . import say
+from .needs import EVENTS
 from .progress import Progress
 
 RESUMABLE = ("claude", "gemini")
@@ -53,6 +54,7 @@ class Calls:
         except Exception as error:
             self._in_flight -= 1
             self.has_last_failed = True
+            self._has_lost_work |= _agent(branch) not in EVENTS
             code = _cause(_described(error)).get("stop_with")
             # A usage limit has the lower code, and outranks an overload.
             if not self.stop_with or code and code < self.stop_with:
@@ -89,8 +91,10 @@ class Calls:
         endpoint.session_id = call.get("session") or endpoint.session_id
         if _agent(branch) not in RESUMABLE and call.get("has_worked"):
             self.start_over(branch.name, f"lionagi cannot resume a session of {endpoint.config.provider}")
-        # Do not replay a call that started after a failure: its input may have been that error.
-        is_reusable = self._progress.error is None
+        # Do not replay a call that started after a failure, since its input may have been that error. The workers
+        # of a fan-out do not depend on each other.
+        is_worker = self._kind == "fanout" and not (branch.name or "").startswith("synthesis")
+        is_reusable = is_worker or self._progress.error is None
         for may_restart in (bool(call.get("session")), False):
             try:
                 async with aclosing(original(branch, instruction, param)) as messages:
@@ -119,7 +123,6 @@ class Calls:
         self._save(branch)
 
     def start_over(self, step: str | None, why: str) -> None:
-        self._has_lost_work = True
         self._progress.note(f"{step or 'the agent'} started over, since {why}")
 
     def has_answer_of(self, step: str) -> bool:
@@ -135,6 +138,9 @@ class Calls:
         return f"{key} {self._keys[key]}"
 
     def _count(self, branch: Any) -> None:
+        """Adds lionagi's own count, for a provider whose events are not logged."""
+        if _agent(branch) in EVENTS:
+            return
         usage = _collect_branch_usage(branch)
         now = {
             "input_tokens": usage["input_tokens"] + usage["cached_tokens"] + usage["cache_write_tokens"],

@@ -34,7 +34,7 @@ def patch(patches: Patches, progress: Progress, calls: Calls) -> None:
     async def resolve(original: Any, target: str) -> tuple[Any, Json]:
         directory, checkpoint = await original(target)
         if directory.run_id != progress.run_id:
-            progress.inherit(directory.run_id)
+            progress.forget_steps()
         # In a new directory, the files of finished steps would be missing, and the old checkpoint would go stale.
         os.environ[_RUN_ID_ENV_VAR] = progress.run_id = directory.run_id
         checkpoint["config"]["invocation_id"] = os.environ.get("LIONAGI_INVOCATION_ID") or None

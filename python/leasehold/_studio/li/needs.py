@@ -7,7 +7,10 @@ from ..patches import DB, Part
 FLOW_KINDS = ("flow", "flow_yaml", "play")
 
 CHECKPOINTS = "lionagi.cli.orchestrate._checkpoint:"
-EVENTS = [f"lionagi.providers.{name}:ndjson_from_cli" for name in ("anthropic.claude_code", "openai.codex")]
+EVENTS = {
+    "claude": "lionagi.providers.anthropic.claude_code:ndjson_from_cli",
+    "codex": "lionagi.providers.openai.codex:ndjson_from_cli",
+}
 FANOUT = "lionagi.cli.orchestrate.fanout:"
 FLOW = "lionagi.cli.orchestrate.flow:"
 OPERATE = "lionagi.session.branch:Branch.operate"
@@ -30,7 +33,7 @@ CALLS = Part(
         DB + "list_sessions_for_invocation": "self invocation_id",
         DB + "update_status": None,
         OPERATE: None,
-        **dict.fromkeys(EVENTS),
+        **dict.fromkeys(EVENTS.values()),
     },
 )
 FLOWS = Part(

@@ -1,6 +1,6 @@
 """The file in the task's directory that one attempt leaves for the next, and for src/agents/li.rs.
 
-Later releases must read it: only add fields.
+A task that resumes another one has the same directory. Later releases must read it: only add fields.
 """
 
 from __future__ import annotations
@@ -10,19 +10,26 @@ import os
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from lionagi._paths import RUNS_ROOT
-
 from .. import Json
 from ..journal import write_durably
 from . import say
 
 FILE = ".leasehold-li.json"
 KEPT = ("run_id", "calls", "spawned", "total", "is_rejected", "attention")
+# The files of earlier releases lack these.
+ADDED = ("denied", "reused", "follow_up")
 
 
 @dataclass
 class Progress:
+    task: str
     attempt: int
+    # Whether this task has not run `li` before.
+    is_first: bool = False
+    # The earlier tasks whose finished steps this one uses.
+    reused: list[str] = field(default_factory=list)
+    # The arguments of `li` with which Studio has given the agent its latest instruction.
+    follow_up: list[str] | None = None
     # lionagi's directory of the run. All attempts share it, so each step finds the files of earlier ones.
     run_id: str | None = None
     # For each call of a model, the provider's `session`, whether it `has_worked` or `has_failed` for good, and in
@@ -30,7 +37,7 @@ class Progress:
     calls: dict[str, Json] = field(default_factory=dict)
     # The ids of the steps that other steps have added to the flow.
     spawned: list[str] = field(default_factory=list)
-    # `input_tokens`, `output_tokens` and `usd` of all attempts.
+    # `input_tokens`, `output_tokens` and `usd` of this task's calls that events.py does not see.
     total: Json | None = None
     # Whether lionagi has rejected the answers, so that a retry needs new ones.
     is_rejected: bool = False
@@ -41,42 +48,34 @@ class Progress:
     attention: str | None = None
     # Whether a call has cost more than it has reported.
     is_cut_short: bool = False
-    # lionagi counts the cost of an interrupted call only when that call is resumed and finishes.
-    has_unfinished_call: bool = False
-    # The tools that an agent was not allowed to use.
+    # Only earlier releases have recorded denied tools here.
     denied: list[str] = field(default_factory=list)
-    # Claude Code's last event with the weekly usage, and the session in whose file Codex has written it.
-    usage_event: str | None = None
-    codex_session: str | None = None
 
     @staticmethod
     def load() -> Progress:
-        attempt = int(os.environ["LEASEHOLD_ATTEMPT"])
+        task, attempt = os.environ["LEASEHOLD_TASK_ID"], int(os.environ["LEASEHOLD_ATTEMPT"])
         try:
             saved = json.loads(_path().read_bytes())
-            return Progress(attempt, denied=saved.get("denied", []), **{name: saved[name] for name in KEPT})
+            kept = {name: saved[name] for name in KEPT} | {
+                name: saved[name] for name in ADDED if name in saved
+            }
+            progress = Progress(task, attempt, **kept)
+            if saved.get("task", task) != task:
+                progress._take_over_from(saved["task"])
+            return progress
         except FileNotFoundError:
             pass
         except (OSError, ValueError, KeyError, TypeError, AttributeError):
             say(f"{_path()} is damaged, so only lionagi's own checkpoint can be used")
-        return Progress(attempt)
+        return Progress(task, attempt, is_first=attempt == 1)
 
-    def inherit(self, run_id: str) -> None:
-        """Takes over the interrupted steps of another task's flow, such as a cancelled one."""
-        path = RUNS_ROOT / run_id / FILE
-        try:
-            saved = json.loads(path.read_bytes())
-            # A step that has failed gets a new session, since the old one may be the cause.
-            self.calls = {
-                key: {} if call.get("has_failed") else call
-                for key, call in saved["calls"].items()
-                if "texts" not in call
-            }
-            self.denied = saved["denied"]
-        except FileNotFoundError:
-            pass
-        except (OSError, ValueError, KeyError, TypeError, AttributeError):
-            self.note(f"interrupted steps started over, since {path} is damaged")
+    def _take_over_from(self, task: str) -> None:
+        self.is_first, self.reused, self.total = True, [*self.reused, task], None
+        # A step that has failed gets a new session, since the old one may be the cause.
+        self.calls = {key: {} if call.get("has_failed") else call for key, call in self.calls.items()}
+
+    def forget_steps(self) -> None:
+        self.run_id, self.calls, self.spawned, self.reused = None, {}, [], []
 
     def note(self, message: str) -> None:
         """Marks the result as needing attention."""
@@ -85,16 +84,10 @@ class Progress:
             self.attention = "; ".join(filter(None, (self.attention, message)))
 
     def save(self) -> None:
-        self.has_unfinished_call = any(
-            "has_worked" in call and "texts" not in call for call in self.calls.values()
-        )
         # A model can print half of a surrogate pair, which the worker's parser would reject.
         data = json.dumps(vars(self), ensure_ascii=False).encode(errors="replace")
         try:
             write_durably(_path(), data)
-            # Studio's Resume is a new task, which knows only the flow's directory.
-            if self.run_id and (RUNS_ROOT / self.run_id / "checkpoint.json").exists():
-                write_durably(RUNS_ROOT / self.run_id / FILE, data)
         except OSError as error:
             # The work itself may still succeed.
             say(f"cannot save the progress of this run: {error}")

@@ -58,10 +58,9 @@ async def take_over(kind: str, invocation: str, progress: Progress) -> bool:
             _copy_artifacts(own, run_id)
         # Our records of calls are older than that run.
         progress.run_id, progress.calls, progress.spawned = run_id, {}, []
-        for name, value in (await sessions.total(db, invocation) or {}).items():
-            if value is not None:
-                progress.total = progress.total or {}
-                progress.total[name] = max(value, progress.total.get(name) or 0)
+        if not own:
+            # An earlier release has made the attempts so far, and has logged no events.
+            progress.total = await sessions.total(db, invocation)
         if not own or latest["status"] != "completed":
             return False
         progress.answer = await sessions.answer(db, latest)

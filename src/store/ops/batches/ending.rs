@@ -19,6 +19,7 @@ use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::domain::words::plural;
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
+use crate::store::fragments::Condition;
 use crate::store::ops::Operation;
 use crate::store::ops::change::{Changes, WORKER, swap_all, swap_members};
 use crate::store::ops::limits::{RemoveLimit, SetLimit};
@@ -296,6 +297,16 @@ pub(in crate::store::ops) fn forget_emptied(
 ) -> QueryResult<()> {
     let of_tasks = members::table.filter(members::task_id.eq_any(task_ids));
     let ids = of_tasks.select(members::batch_id).load(conn)?;
+    forget(conn, ids, f64::NEG_INFINITY)
+}
+
+/// As [`forget_emptied`], for batches whose tasks another program has deleted.
+pub(in crate::store::ops) fn forget_all_emptied(conn: &mut AnyConn) -> QueryResult<()> {
+    let is_empty = Condition(
+        "NOT EXISTS (SELECT 1 FROM leasehold_batch_tasks AS m JOIN schedule_runs AS r ON r.id = m.task_id \
+         WHERE m.batch_id = leasehold_batches.id)",
+    );
+    let ids = batches::table.filter(is_empty).select(batches::id).load(conn)?;
     forget(conn, ids, f64::NEG_INFINITY)
 }
 

@@ -16,7 +16,7 @@ pub(super) use cancels::{begin_cancel, cancel_reason};
 pub(super) use conditions::{DUE, halted_limits};
 pub(crate) use ending::{EndBatch, ForgetBatches, HaltBatch, batch_notification, due_batches};
 pub(super) use ending::{
-    end_of_batch, forget_emptied, locked as locked_batch, reopen, replace_tasks,
+    end_of_batch, forget_all_emptied, forget_emptied, locked as locked_batch, reopen, replace_tasks,
 };
 pub(crate) use reading::{
     BatchName, BatchRow, Member, batch_beginning_with, batch_called, batch_members, batch_names,
