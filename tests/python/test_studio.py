@@ -584,22 +584,8 @@ class AttemptTest(Bench):
         self.assertEqual(report["answer"], "three saw ['one', 'three', 'two']")
 
 
-class InterfaceTest(Bench):
-    def test_an_agent_continues_its_session_after_an_overload_and_a_resume_has_its_own_cost(self):
-        self.use_steps(one="API Error: 529 Overloaded")
-        self.start()
-        (self.home / ".lionagi/agents").mkdir()
-        (self.home / ".lionagi/agents/writer.md").write_text("---\nmodel: claude_code/sonnet\n---\nWrite.\n")
-        run = self.launch({"action_kind": "agent", "action_agent": "writer", "action_prompt": "STEP_one"})
-        self.settled()
-        [session] = self.invocation(run)["sessions"]
-        self.assertEqual([*self.statuses(run), session["status"]], ["completed"] * 2)
-        self.assertEqual(self.lines("resumed"), ["one"])
-        self.assertIn("limit:claude", self.task("STEP_one")["required_capabilities"])
-        self.ask(f"/runs/{session['id']}/resume", {"instruction": "more"})
-        self.settled()
-        for name in ("STEP_one", "more"):
-            self.assertRegex(self.cli("show", name), r"(?s)(?=.*cost: \$0\.50).*one saw")
+class OrdinaryTaskTest(Bench):
+    """What the runs of Studio have in common with other tasks."""
 
     def test_resumes_from_both_sides_are_one_history(self):
         self.use_steps(one="Prompt is too long", two="Prompt is too long", three="Prompt is too long")
@@ -665,6 +651,24 @@ class InterfaceTest(Bench):
         self.start()
         self.until(lambda: self.sql("SELECT count(*) FROM leasehold_batches") == [0])
         self.cli("verify")
+
+
+class InterfaceTest(Bench):
+    def test_an_agent_continues_its_session_after_an_overload_and_a_resume_has_its_own_cost(self):
+        self.use_steps(one="API Error: 529 Overloaded")
+        self.start()
+        (self.home / ".lionagi/agents").mkdir()
+        (self.home / ".lionagi/agents/writer.md").write_text("---\nmodel: claude_code/sonnet\n---\nWrite.\n")
+        run = self.launch({"action_kind": "agent", "action_agent": "writer", "action_prompt": "STEP_one"})
+        self.settled()
+        [session] = self.invocation(run)["sessions"]
+        self.assertEqual([*self.statuses(run), session["status"]], ["completed"] * 2)
+        self.assertEqual(self.lines("resumed"), ["one"])
+        self.assertIn("limit:claude", self.task("STEP_one")["required_capabilities"])
+        self.ask(f"/runs/{session['id']}/resume", {"instruction": "more"})
+        self.settled()
+        for name in ("STEP_one", "more"):
+            self.assertRegex(self.cli("show", name), r"(?s)(?=.*cost: \$0\.50).*one saw")
 
     def test_an_own_flow_closes_its_provider_and_is_not_repeated_after_a_resume_in_a_terminal(self):
         self.use_steps(two=LIMIT)
