@@ -1,4 +1,8 @@
 //! One actor per running task: it starts the task, enforces the kill deadline and stores the outcome.
+//!
+//! An attempt is a chain of steps: resolve the settings, set up, launch, store. Each step is a future in the actor's context, so
+//! [`StopTask`] and [`Renewed`] are handled during any of them. Actix empties the mailbox before it polls those futures. A stop
+//! therefore overtakes a start that has not happened yet, and a renewal overtakes a deadline that is due at the same moment.
 
 mod agent;
 mod bounds;
@@ -8,69 +12,82 @@ mod merges;
 mod outage;
 pub(super) mod outcome;
 mod output;
+mod prepare;
 mod results;
 pub(super) mod retention;
 pub(super) mod sharing;
+mod silence;
 pub(crate) mod studio;
 mod usage;
 pub(super) mod worktrees;
 
-use std::cell::Cell;
-use std::convert::Infallible;
-use std::future::pending;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use actix::fut::wrap_future;
-use actix::{Actor, ActorContext, ActorFutureExt, AsyncContext, Context};
+use actix::{
+    Actor, ActorContext, ActorFutureExt, Addr, AsyncContext, Context, Handler, MessageResult,
+};
+use futures_util::future::LocalBoxFuture;
 use metrics::{counter, histogram};
 use tracing::{Instrument, Span, info, warn};
 
+use super::orders::{Renewed, StopTask};
 use super::services::task_span;
-use super::state::{Activity, Running, State};
+use super::state::{Activity, Running, State, TaskEnded};
 use super::{Child, DeathWatch};
-use crate::agents::Briefing;
 use crate::domain::batch::is_batch_limit;
 use crate::domain::ending::EndedBy;
-use crate::domain::health::family_of;
 use crate::domain::limit;
-use crate::domain::obstacles::Traits;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, QueuedTask};
 use crate::domain::status::Status;
 use crate::execution::guardian::attend;
 use crate::execution::{
-    Controls, KillDeadline, LaunchFailure, Launched, Orders, Stop, StopOrder, TaskEnd, TaskStart,
-    in_process,
+    Controls, LaunchFailure, Launched, Orders, StopOrder, TaskEnd, TaskStart, in_process,
 };
 use crate::gpus::Assignment;
 use crate::guardian::Guardian;
-use crate::guardian::TaskDir;
-use crate::off_thread::off_thread;
 use crate::process::BootTime;
 use crate::store::ops::{AttemptEnd, Outcome, StoredTask};
-use agent::brief;
-use outcome::{Belongings, finish, outcome_of, parts_of, read_idle_timeout};
-use studio::{begin_invocation, link_invocation};
+use outcome::{Belongings, finish, outcome_of, read_idle_timeout};
+use prepare::{Resolved, resolve, set_up};
+use silence::until_silent;
 
 /// The time between TERM and KILL, unless the task's settings say otherwise.
 const GRACE: Duration = Duration::from_secs(5);
 
-/// How often to check whether a task with an idle timeout still writes.
-const SHORTEST_LOOK: Duration = Duration::from_millis(50);
-const LONGEST_LOOK: Duration = Duration::from_secs(10);
-
 /// What an executor starts with.
-enum Work {
+pub(super) enum Work {
     /// A claimed task with its devices, and all machine locks that were taken for it.
     Claimed(QueuedTask, Box<StoredTask>, Assignment),
     /// A running task whose guardian was adopted.
     Adopted(Box<Guardian>),
 }
 
-/// Supervises one subprocess.
+/// Owns one attempt, from its claim or adoption until its outcome is stored.
 pub(crate) struct ExecutorActor {
+    state: Rc<State>,
+    attempt: Attempt,
+    controls: Controls,
+    /// The task's own time between TERM and KILL.
+    grace: Duration,
+    /// Another worker may have the task, so renewals no longer count.
+    is_lease_lost: bool,
+    /// Only the outcome is left to store.
+    has_ended: bool,
+    /// Whether somebody may have to hear of its end.
+    notifies: bool,
+    /// Whether its end may end a batch.
+    is_of_batch: bool,
+    /// Whether its end may halt a batch or close the limit of an account. The next claim must then wait for its outcome.
+    may_halt: bool,
+    /// Unknown for an adopted task, and before the settings are read.
+    belongings: Belongings,
+    has_gpus: bool,
+    begun: Instant,
+    span: Span,
     _watch: DeathWatch,
 }
 
@@ -78,19 +95,44 @@ impl Actor for ExecutorActor {
     type Context = Context<Self>;
 }
 
-struct Task {
-    state: Rc<State>,
-    attempt: Attempt,
-    controls: Rc<Controls>,
-    /// Whether somebody may have to hear of its end.
-    notifies: Cell<bool>,
-    /// Whether its end may end a batch.
-    is_of_batch: Cell<bool>,
-    /// Whether its end may halt a batch or close the limit of an account. The next claim must then wait for its outcome.
-    may_halt: Cell<bool>,
-    /// Unknown for an adopted task, and before the settings are read.
-    belongings: Cell<Belongings>,
-    has_gpus: bool,
+impl Handler<StopTask> for ExecutorActor {
+    type Result = MessageResult<StopTask>;
+
+    fn handle(&mut self, order: StopTask, _: &mut Self::Context) -> Self::Result {
+        let _in = self.span.clone().entered();
+        let (ended_by, grace) = match order {
+            StopTask::Cancel => (EndedBy::Cancel, self.grace),
+            StopTask::Shutdown { max_grace } => (EndedBy::Stop, self.grace.min(max_grace)),
+            StopTask::LeaseLost => {
+                // Storing the outcome ends the lease too.
+                if !self.has_ended && !self.is_lease_lost {
+                    let Attempt { task_id, attempt } = &self.attempt;
+                    warn!(%task_id, attempt, "the lease is lost");
+                }
+                (EndedBy::LostLease, self.lease_grace())
+            }
+        };
+        self.stop(ended_by, grace);
+        MessageResult(grace)
+    }
+}
+
+impl Handler<Renewed> for ExecutorActor {
+    type Result = ();
+
+    fn handle(&mut self, Renewed { kill_deadline }: Renewed, ctx: &mut Self::Context) {
+        let before = self.controls.kill_deadline();
+        if before == BootTime::NEVER {
+            return;
+        }
+        let margin = before.saturating_since(BootTime::now());
+        histogram!("leasehold_lease_margin_seconds").record(margin);
+        // A task that is being stopped for another reason can then use its whole grace period.
+        if !self.is_lease_lost {
+            self.controls.extend(kill_deadline);
+            self.enforce_deadline(ctx);
+        }
+    }
 }
 
 /// Starts the executor of a claimed task.
@@ -131,128 +173,104 @@ pub(crate) fn start_adopted(
     state.services.due.store_changed();
 }
 
-fn start(state: &Rc<State>, work: Work, attempt: Attempt, kill_deadline: BootTime) {
-    let (kind, grace, dies_with_worker) = match &work {
-        Work::Claimed(task, ..) => {
-            let kind = task.action_kind.as_str();
-            let adapters = &state.services.config.launch.adapters;
-            (kind, GRACE, adapters.in_process_of(kind).is_some())
+/// Starts an executor, and adds it to the running tasks.
+pub(super) fn start(
+    state: &Rc<State>,
+    work: Work,
+    attempt: Attempt,
+    kill_deadline: BootTime,
+) -> Addr<ExecutorActor> {
+    let services = &state.services;
+    let (kind, grace, dies_with_worker, has_gpus) = match &work {
+        Work::Claimed(QueuedTask { action_kind: kind, .. }, _, held) => {
+            let is_in_process = services.config.launch.adapters.in_process_of(kind).is_some();
+            (kind.as_str(), GRACE, is_in_process, !held.devices.is_empty())
         }
-        Work::Adopted(guardian) => ("", guardian.grace, false),
+        Work::Adopted(guardian) => {
+            ("", guardian.grace, false, services.gpus.are_held_by(&attempt.task_id))
+        }
     };
     let span = task_span("executor", &attempt, kind);
     let (told, started) = (Rc::clone(state), attempt.clone());
-    let (controls, orders) =
-        Controls::new(kill_deadline, grace, move || told.process_started(&started));
-    let controls = Rc::new(controls);
+    let (controls, orders) = Controls::new(kill_deadline, move || told.process_started(&started));
     let child = Child::Executor(attempt.clone());
-    let watch = DeathWatch { supervisor: state.supervisor.clone(), child };
-    let is_starting = Cell::new(matches!(work, Work::Claimed(..)));
-    let has_gpus = match &work {
-        Work::Claimed(.., held) => !held.devices.is_empty(),
-        Work::Adopted(_) => state.services.gpus.are_held_by(&attempt.task_id),
-    };
-    let running = Running {
-        controls: Rc::clone(&controls),
-        is_starting,
-        dies_with_worker,
-        is_over: Cell::default(),
-        has_gpus,
-    };
-    state.add_running(attempt.clone(), running);
-    let task = Task {
+    let actor = ExecutorActor {
         state: Rc::clone(state),
-        attempt,
+        attempt: attempt.clone(),
         controls,
-        notifies: Cell::new(true),
-        is_of_batch: Cell::new(false),
-        may_halt: Cell::new(true),
-        belongings: Cell::new(Belongings::UNKNOWN),
+        grace,
+        is_lease_lost: false,
+        has_ended: false,
+        notifies: true,
+        is_of_batch: false,
+        may_halt: true,
+        belongings: Belongings::UNKNOWN,
         has_gpus,
-    };
-    let executed = async move {
-        drop(task.state.services.enter("executor", &Span::current()));
-        let begun = Instant::now();
-        task.execute(work, orders).await;
-        histogram!("leasehold_run_seconds").record(begun.elapsed());
+        begun: Instant::now(),
+        span,
+        _watch: DeathWatch { supervisor: state.supervisor.clone(), child },
     };
     ExecutorActor::create(|ctx| {
-        // The future belongs to this actor and is dropped with it.
-        let executed = wrap_future::<_, ExecutorActor>(executed.instrument(span));
-        ctx.spawn(executed.map(|(), _, ctx| ctx.stop()));
-        ExecutorActor { _watch: watch }
-    });
+        // Zero means unbounded, so no order is refused or waits for room.
+        ctx.set_mailbox_capacity(0);
+        let running = Running {
+            stop: ctx.address().recipient(),
+            renewed: ctx.address().recipient(),
+            has_deadline: kill_deadline != BootTime::NEVER,
+            is_starting: matches!(work, Work::Claimed(..)).into(),
+            dies_with_worker,
+            is_over: false.into(),
+            has_gpus,
+        };
+        state.add_running(attempt, running);
+        // This code runs in the caller's task, where a panic would kill the wrong actor.
+        actor.after(ctx, async {}, |actor, (), ctx| actor.begin(work, orders, ctx));
+        actor
+    })
 }
 
-impl Task {
-    async fn execute(&self, work: Work, orders: Orders) {
-        let (deadline, stop) = (orders.kill_deadline.clone(), orders.stop.clone());
-        let may_use_limits = match &work {
-            Work::Claimed(task, ..) => task.limits().any(|name| !is_batch_limit(name)),
-            Work::Adopted(_) => true,
-        };
-        // Boxed, so that other tasks do not pay for its size.
-        let watch_usage =
-            async { Box::pin(usage::watch(&self.state.services, &self.attempt)).await };
-        let result = tokio::select! {
-            biased;
-            result = self.run(work, orders) => result,
-            never = self.enforce(deadline, stop) => match never {},
-            never = watch_usage, if may_use_limits => match never {},
-        };
-        self.controls.has_ended.set(true);
-        // A failure may set this host aside, so the next claim waits for its outcome too.
-        let is_shared = self.state.services.is_store_shared;
-        let is_harmless = |end: &TaskEnd| end.execution.exit_code == 0 || !is_shared;
-        if result.as_ref().is_ok_and(is_harmless) && !self.may_halt.get() {
-            self.state.process_ended(&self.attempt);
+impl ExecutorActor {
+    fn begin(&mut self, work: Work, orders: Orders, ctx: &mut Context<Self>) {
+        drop(self.state.services.enter("executor", &self.span));
+        match work {
+            Work::Claimed(task, stored, held) => {
+                let state = Rc::clone(&self.state);
+                let resolved = resolve(state, task, self.attempt.attempt, stored, held);
+                self.unless_stopped(ctx, Box::pin(resolved), orders, Self::set_up);
+            }
+            Work::Adopted(guardian) => self.adopt(guardian, orders, ctx),
         }
-        self.store(result).await;
+        self.enforce_deadline(ctx);
     }
 
-    /// Stops the task at the kill deadline. Its guardian, if it has one, does the same.
-    async fn enforce(&self, mut deadline: KillDeadline, mut stop: Stop) -> Infallible {
-        loop {
-            let left = deadline.now().saturating_since(BootTime::now());
-            if left.is_zero() {
-                warn!("the lease could not be renewed in time");
-                let grace = Duration::from_secs_f64(self.state.services.times.grace);
-                self.controls.stop(EndedBy::LostLease, Some(grace));
-                deadline.moved().await;
-            }
-            tokio::select! {
-                () = tokio::time::sleep(left) => {}
-                _ = deadline.moved() => {}
-                StopOrder { ended_by, grace } = stop.asked() => {
-                    info!(reason = ?ended_by, ?grace, "stopping the task");
-                }
-            }
-        }
+    fn adopt(&mut self, guardian: Box<Guardian>, orders: Orders, ctx: &mut Context<Self>) {
+        info!("adopted");
+        counter!("leasehold_adoptions_total").increment(1);
+        self.await_end(Box::pin(attend(*guardian, orders)), true, ctx);
+        let (services, task_id) = (Arc::clone(&self.state.services), self.attempt.task_id.clone());
+        let idle = async move { read_idle_timeout(&services, &task_id).await };
+        self.after(ctx, idle, Self::enforce_idle_timeout);
     }
 
-    async fn run(&self, work: Work, orders: Orders) -> Result<TaskEnd, LaunchFailure> {
-        let (task, stored, held) = match work {
-            Work::Claimed(task, stored, held) => (task, stored, held),
-            Work::Adopted(guardian) => {
-                info!("adopted");
-                counter!("leasehold_adoptions_total").increment(1);
-                let idle = read_idle_timeout(&self.state.services, &self.attempt.task_id).await;
-                return tokio::select! {
-                    biased;
-                    ended = attend(*guardian, orders) => ended,
-                    never = self.stop_when_silent(idle) => match never {},
-                };
-            }
-        };
-        let mut stop = orders.stop.clone();
-        let start = tokio::select! {
-            biased;
-            order = stop.asked() => return Err(LaunchFailure::Stopped(order.ended_by)),
-            prepared = self.prepare(task, *stored, held) => prepared?,
-        };
+    fn set_up(&mut self, resolved: Resolved, orders: Orders, ctx: &mut Context<Self>) {
+        let Resolved { task, settings, traits, .. } = &resolved;
+        let needs = task.required_capabilities.as_deref().unwrap_or_default();
+        let adapters = &self.state.services.config.launch.adapters;
+        let agent = adapters.agent_of(&task.action_kind, &task.action_args);
+        self.may_halt = limit::used(needs).any(|name| agent.is_some() || is_batch_limit(name));
+        self.notifies = settings.notify.is_some();
+        self.is_of_batch = settings.batch.is_some();
+        self.belongings = Belongings::of(settings, *traits);
+        self.grace = settings.grace.map_or(self.grace, Duration::from_secs_f64);
+        let start = set_up(Rc::clone(&self.state), resolved, self.grace);
+        self.unless_stopped(ctx, Box::pin(start), orders, Self::launch);
+    }
+
+    fn launch(&mut self, start: TaskStart, orders: Orders, ctx: &mut Context<Self>) {
         info!("launch");
-        let limit = start.settings.attempt_limit().map(Duration::from_secs_f64);
-        let idle = start.settings.idle_timeout;
+        let (limit, idle) = (start.settings.attempt_limit(), start.settings.idle_timeout);
+        let needs = start.task.required_capabilities.as_deref().unwrap_or_default();
+        let may_use_limits = limit::used(needs).any(|name| !is_batch_limit(name));
         let services = &self.state.services;
         let adapter = services.config.launch.adapters.in_process_of(&start.task.action_kind);
         let launched: Launched = match adapter {
@@ -262,153 +280,180 @@ impl Task {
             }
             None => services.launcher.launch(start, orders),
         };
-        tokio::select! {
-            biased;
-            ended = launched => ended,
-            never = self.stop_after(limit) => match never {},
-            never = self.stop_when_silent(idle) => match never {},
+        self.await_end(launched, may_use_limits, ctx);
+        if let Some(limit) = limit {
+            let reached = tokio::time::sleep(Duration::from_secs_f64(limit));
+            self.while_running(ctx, reached, |actor| {
+                info!("the task reached its timeout");
+                actor.stop(EndedBy::Timeout, actor.grace);
+            });
         }
+        self.enforce_idle_timeout(idle, ctx);
     }
 
-    /// Stops the task after its timeout.
-    async fn stop_after(&self, limit: Option<Duration>) -> Infallible {
-        let Some(limit) = limit else { return pending().await };
-        tokio::time::sleep(limit).await;
-        info!("the task reached its timeout");
-        self.controls.stop(EndedBy::Timeout, None);
-        pending().await
-    }
-
-    /// Stops the task when it has written nothing but heartbeats for `idle` seconds. This worker counts them, so that neither
-    /// a jump of the clock nor the sleep of the machine ends a task.
-    async fn stop_when_silent(&self, idle: Option<f64>) -> Infallible {
-        let Some(idle) = idle.map(Duration::from_secs_f64) else { return pending().await };
-        let (mut written, mut since) = ([0; 2], Instant::now());
-        loop {
-            tokio::time::sleep((idle / 10).clamp(SHORTEST_LOOK, LONGEST_LOOK)).await;
-            let (state, attempt) = (Arc::clone(&self.state.services), self.attempt.clone());
-            let look = move || {
-                let has_progressed = state.find(&attempt)?.has_progressed(&mut written).ok()?;
-                let mut directories = state
-                    .slots
-                    .iter()
-                    .filter_map(|slot| TaskDir::of(slot.path(), &attempt.task_id));
-                Some((has_progressed || directories.any(|it| it.is_excused()), written))
-            };
-            let last = off_thread(look).await.ok().flatten();
-            written = last.map_or(written, |(_, written)| written);
-            if last.is_some_and(|(has_progressed, _)| has_progressed) {
-                since = Instant::now();
-            } else if since.elapsed() >= idle {
-                info!("the task reached its idle timeout");
-                self.controls.stop(EndedBy::Silence, None);
-                return pending().await;
+    fn await_end(&self, launched: Launched, may_use_limits: bool, ctx: &mut Context<Self>) {
+        let (services, attempt) = (Arc::clone(&self.state.services), self.attempt.clone());
+        let ended = async move {
+            // Boxed, so that other tasks do not pay for its size.
+            let watch_usage = async { Box::pin(usage::watch(&services, &attempt)).await };
+            tokio::select! {
+                biased;
+                ended = launched => ended,
+                never = watch_usage, if may_use_limits => match never {},
             }
-        }
-    }
-
-    /// Looks at what the task needs to start.
-    async fn prepare(
-        &self,
-        task: QueuedTask,
-        stored: StoredTask,
-        Assignment { devices, locks }: Assignment,
-    ) -> Result<TaskStart, LaunchFailure> {
-        let services = &self.state.services;
-        let (args, mut settings, stdin) = parts_of(stored)?;
-        let task = task.claimed(self.attempt.attempt, args);
-        let traits = || Traits::of(&task.id, &task.action_kind, &task.action_args, &settings);
-        let traits = services.is_store_shared.then(traits);
-        if let Some(traits) = traits {
-            host::admit(services, traits)?;
-            Box::pin(host::localize(services, &task.id, &mut settings)).await;
-        }
-        if let Some(defaults) = services.config.defaults.get(&task.action_kind) {
-            settings = settings.or(defaults);
-        }
-        if settings.gpus.unwrap_or(0) as usize != devices.len() {
-            return Err(LaunchFailure::NotHere("its number of GPUs was just changed".into()));
-        }
-        if !devices.is_empty() {
-            info!(gpus = devices.join(","), "assigned");
-            let family = family_of(settings.batch.as_deref(), &task.action_kind, &task.action_args);
-            settings.env.extend(services.gpus.begin(&self.attempt.task_id, &family, &devices));
-        }
-        self.notifies.set(settings.notify.is_some());
-        self.is_of_batch.set(settings.batch.is_some());
-        let needs = task.required_capabilities.as_deref().unwrap_or_default();
-        let agent = services.config.launch.adapters.agent_of(&task.action_kind, &task.action_args);
-        self.may_halt.set(limit::used(needs).any(|name| agent.is_some() || is_batch_limit(name)));
-        self.belongings.set(Belongings::of(&settings, traits));
-        if let Some(seconds) = settings.grace {
-            self.controls.grace.set(Duration::from_secs_f64(seconds));
-        }
-        let check = settings.contract.as_ref().and_then(|contract| contract.check.as_ref());
-        if let Some(check) = check.filter(|_| !settings.permitted)
-            && !services.offer.allows(check.program(), None)
-        {
-            // The work would be lost.
-            let program = check.program();
-            let why = format!("this worker does not allow the check {program:?}");
-            return Err(LaunchFailure::Unprepared(why));
-        }
-        if limit::used(needs).next().is_some() {
-            Box::pin(bounds::admit(services, &task, &settings)).await?;
-        }
-        let worktree = worktrees::open(services, &task, &mut settings).await?;
-        let briefing = match services.config.launch.adapters.is_agent(&task.action_kind) {
-            true => brief(services, &task, &mut settings).await?,
-            false if settings.agent.is_some() => {
-                let why = format!("the kind {} has no format on this worker", task.action_kind);
-                return Err(LaunchFailure::Final(why));
-            }
-            false => Briefing::default(),
         };
-        let invocation = match &settings.studio {
-            Some(run) => {
-                link_invocation(&self.state, &task, run).await;
-                None
-            }
-            None => begin_invocation(&self.state, &task).await,
-        };
-        let grace = self.controls.grace.get();
-        Ok(TaskStart { task, settings, stdin, grace, locks, invocation, briefing, worktree })
+        self.after(ctx, ended, Self::store);
     }
 
     /// Stores the outcome, however long that takes.
-    async fn store(&self, result: Result<TaskEnd, LaunchFailure>) {
-        let Task { state, attempt, .. } = self;
-        let mut outcome = outcome_of(&state.services, &result);
-        if let Err(failure @ (LaunchFailure::NotHere(why) | LaunchFailure::Unprepared(why))) =
-            &result
-        {
-            warn!(why, "the task cannot start here now");
-            // Before the task is back in the queue.
-            match Box::pin(host::put_off(&state.services, &attempt.task_id, failure)).await {
-                Some(requeued) => outcome = requeued,
-                None => state.postpone(attempt.task_id.clone()),
-            }
+    fn store(&mut self, result: Result<TaskEnd, LaunchFailure>, ctx: &mut Context<Self>) {
+        self.has_ended = true;
+        // A failure may set this host aside, so the next claim waits for its outcome too.
+        let is_shared = self.state.services.is_store_shared;
+        let is_harmless = |end: &TaskEnd| end.execution.exit_code == 0 || !is_shared;
+        if result.as_ref().is_ok_and(is_harmless) && !self.may_halt {
+            self.state.process_ended(&self.attempt);
         }
-        let end = result.as_ref().ok().map(AttemptEnd::from);
-        let ended = finish(state, attempt, outcome, end, self.belongings.get()).await;
+        let (state, attempt) = (Rc::clone(&self.state), self.attempt.clone());
+        let belongings = self.belongings;
+        let stored = async move {
+            let mut outcome = outcome_of(&state.services, &result);
+            if let Err(failure @ (LaunchFailure::NotHere(why) | LaunchFailure::Unprepared(why))) =
+                &result
+            {
+                warn!(why, "the task cannot start here now");
+                // Before the task is back in the queue.
+                match Box::pin(host::put_off(&state.services, &attempt.task_id, failure)).await {
+                    Some(requeued) => outcome = requeued,
+                    None => state.postpone(attempt.task_id.clone()),
+                }
+            }
+            let end = result.as_ref().ok().map(AttemptEnd::from);
+            (finish(&state, &attempt, outcome, end, belongings).await, result.err())
+        };
+        self.after(ctx, stored, |actor, (ended, failure), ctx| {
+            actor.leave(ended, failure);
+            histogram!("leasehold_run_seconds").record(actor.begun.elapsed());
+            ctx.stop();
+        });
+    }
+
+    /// Frees the slot, and wakes the actors that have work because of this end.
+    fn leave(&self, ended: Option<TaskEnded>, failure: Option<LaunchFailure>) {
+        let ExecutorActor { state, attempt, .. } = self;
         if !state.remove_running(attempt) {
             return;
         }
         ended.iter().cloned().for_each(|ended| state.announce(ended));
-        match result {
-            Err(LaunchFailure::NoResources(what)) => state.start_failed(attempt, what),
+        match failure {
+            Some(LaunchFailure::NoResources(what)) => state.start_failed(attempt, what),
             _ => state.start_worked(attempt),
         }
-        let is_plain = !self.notifies.get() && !self.has_gpus;
+        let is_plain = !self.notifies && !self.has_gpus;
         match ended.filter(|ended| ended.status == Status::Completed && is_plain) {
             // Nothing else is due because of this end, or it can wait until a slot is free.
             Some(_) => state.services.due.fill(),
             None => state.services.due.wake(),
         }
-        if self.is_of_batch.get() {
+        if self.is_of_batch {
             state.check_batches_soon();
         }
         state.check_idle();
+    }
+
+    /// Stops the task at the current kill deadline. Its guardian, if it has one, does the same.
+    fn enforce_deadline(&self, ctx: &mut Context<Self>) {
+        let deadline = self.controls.kill_deadline();
+        if deadline == BootTime::NEVER {
+            return;
+        }
+        // The timer is created at the first poll, since actix also calls handlers while the runtime is being dropped.
+        let reached = async move {
+            let left = deadline.saturating_since(BootTime::now());
+            if !left.is_zero() {
+                tokio::time::sleep(left).await;
+            }
+        };
+        self.while_running(ctx, reached, move |actor| {
+            // Cancelling the timer at a renewal would not be enough: actix may poll a cancelled future once more.
+            if actor.controls.kill_deadline() == deadline {
+                warn!("the lease could not be renewed in time");
+                actor.stop(EndedBy::LostLease, actor.lease_grace());
+            }
+        });
+    }
+
+    fn enforce_idle_timeout(&mut self, seconds: Option<f64>, ctx: &mut Context<Self>) {
+        let Some(idle) = seconds.map(Duration::from_secs_f64) else { return };
+        let silent = until_silent(Arc::clone(&self.state.services), self.attempt.clone(), idle);
+        self.while_running(ctx, silent, |actor| {
+            info!("the task reached its idle timeout");
+            actor.stop(EndedBy::Silence, actor.grace);
+        });
+    }
+
+    fn stop(&mut self, ended_by: EndedBy, grace: Duration) {
+        self.is_lease_lost |= ended_by == EndedBy::LostLease;
+        if !self.has_ended
+            && let Some(StopOrder { ended_by, grace }) = self.controls.stop(ended_by, grace)
+        {
+            info!(reason = ?ended_by, ?grace, "stopping the task");
+        }
+    }
+
+    /// The grace period that fits between the kill deadline and the expiry of the lease.
+    fn lease_grace(&self) -> Duration {
+        Duration::from_secs_f64(self.state.services.times.grace)
+    }
+
+    /// Runs a step that comes before the launch. If it fails or the task is stopped first, that is the outcome.
+    fn unless_stopped<T: 'static>(
+        &self,
+        ctx: &mut Context<Self>,
+        step: LocalBoxFuture<'static, Result<T, LaunchFailure>>,
+        orders: Orders,
+        next: fn(&mut Self, T, Orders, &mut Context<Self>),
+    ) {
+        let mut stop = orders.stop.clone();
+        let step = async move {
+            tokio::select! {
+                biased;
+                order = stop.asked() => Err(LaunchFailure::Stopped(order.ended_by)),
+                result = step => result,
+            }
+        };
+        self.after(ctx, step, move |actor, result, ctx| match result {
+            Ok(output) => next(actor, output, orders, ctx),
+            Err(failure) => actor.store(Err(failure), ctx),
+        });
+    }
+
+    /// Calls `then` at `event`, unless the task has ended by then.
+    fn while_running(
+        &self,
+        ctx: &mut Context<Self>,
+        event: impl Future<Output = ()> + 'static,
+        then: impl FnOnce(&mut Self) + 'static,
+    ) {
+        self.after(ctx, event, |actor, (), _| {
+            if !actor.has_ended {
+                then(actor);
+            }
+        });
+    }
+
+    /// Runs `work` and passes its output to `then`, both in the task's span. The future is dropped with the actor.
+    fn after<T>(
+        &self,
+        ctx: &mut Context<Self>,
+        work: impl Future<Output = T> + 'static,
+        then: impl FnOnce(&mut Self, T, &mut Context<Self>) + 'static,
+    ) {
+        let work = wrap_future::<_, Self>(work.instrument(self.span.clone()));
+        ctx.spawn(work.map(|output, actor, ctx| {
+            let _in = actor.span.clone().entered();
+            then(actor, output, ctx);
+        }));
     }
 }
 

@@ -5,16 +5,15 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use actix::{Actor, AsyncContext, Context, Handler, Message, ResponseFuture, WrapFuture};
-use metrics::histogram;
 use tokio::time::sleep;
 use tracing::{Instrument, Span, debug, info, warn};
 
 use super::DeathWatch;
+use super::orders::{Renewed, StopTask};
 use super::services::Services;
 use super::state::{StartTrouble, State, Trial};
 use crate::config::host_name;
 use crate::domain::allow::AllowList;
-use crate::domain::ending::EndedBy;
 use crate::domain::gpus::WorkerGpus;
 use crate::domain::json;
 use crate::domain::kinds::Kinds;
@@ -172,14 +171,8 @@ async fn keep_leases(state: &State) {
         state.services.due.renewal.notified().await;
         // The leases may still be ours. Each task goes on until its kill deadline.
         while let Err(error) = renew(state).await {
-            let mut has_deadline = false;
-            for attempt in state.running() {
-                state.control(&attempt, |task| {
-                    has_deadline |= task.kill_deadline() != BootTime::NEVER
-                });
-            }
             // Kept leases can wait, and a disk may be full all night.
-            if !has_deadline {
+            if !state.has_deadlines() {
                 warn!(%error, "cannot renew leases; the tasks keep running");
                 break;
             }
@@ -207,15 +200,9 @@ async fn renew(state: &State) -> Result<(), StoreError> {
     debug!(asked = attempts.len(), renewed = kept.len(), "renewed");
     for attempt in &attempts {
         if kept.contains(attempt) {
-            state.control(attempt, |controls| {
-                if controls.kill_deadline() != BootTime::NEVER {
-                    let margin = controls.kill_deadline().saturating_since(BootTime::now());
-                    histogram!("leasehold_lease_margin_seconds").record(margin);
-                }
-            });
-            state.control(attempt, |controls| controls.extend(kill_deadline));
+            state.send_renewal(attempt, Renewed { kill_deadline });
         } else {
-            state.stop_lost(attempt);
+            state.stop_task(attempt, StopTask::LeaseLost);
         }
     }
     let (owner, lease_expires_at) = (services.worker_id.clone(), services.lease_end());
@@ -241,11 +228,9 @@ async fn check_leases(state: &State) {
         match state.services.reader.read(leased_attempts(owner, task_ids)).await {
             Ok(held) => attempts.iter().for_each(|attempt| match held.get(attempt) {
                 Some(false) => {}
-                Some(true) => state.control(attempt, |controls| {
-                    controls.stop(EndedBy::Cancel, None);
-                }),
+                Some(true) => state.stop_task(attempt, StopTask::Cancel),
                 // Somebody requeued the task. Another worker may start it before the next renewal.
-                None => state.stop_lost(attempt),
+                None => state.stop_task(attempt, StopTask::LeaseLost),
             }),
             Err(error) => warn!(%error, "cannot check for cancelled tasks and lost leases"),
         }

@@ -5,13 +5,15 @@
 //!                           |  --Reap--> ReaperActor -------------+--> DbActor (every write)
 //!                           |  --Claim--> ClaimActor -------------'
 //!                           '            `--> ExecutorActor (one per subprocess) --> the task
+//! HeartbeatActor --Renewed, StopTask--> ExecutorActor <--StopTask-- SupervisorActor
 //! SupervisorActor starts them all, and again when one dies.     OutboxActor --> notifications
 //! ```
 //!
 //! All of them but the DbActor run on one thread and share the [`State`](state::State): what runs, what is being adopted,
-//! whether the worker is stopping. So a message only says that there is something to do. No two actors wait for each other.
+//! whether the worker is stopping. So most messages only say that there is something to do. An ExecutorActor owns its attempt,
+//! and others reach it only through its [messages](orders). No two actors wait for each other.
 //!
-//! Each module here is an actor with its helpers below it, except `state`, `services` and `recovery`, which several share,
+//! Each module here is an actor with its helpers below it, except `state`, `services`, `orders` and `recovery`, which several share,
 //! and `awake`, which the supervisor runs.
 //! A handler does little: it calls a pure function of [`domain`](crate::domain) or one operation of the store.
 
@@ -20,6 +22,7 @@ pub(crate) mod claim;
 pub(crate) mod db;
 pub(crate) mod executor;
 pub(crate) mod heartbeat;
+mod orders;
 pub(crate) mod outbox;
 pub(crate) mod reaper;
 pub(crate) mod recovery;

@@ -3,21 +3,21 @@
 use std::rc::Rc;
 use std::sync::atomic::Ordering;
 
-use actix::{Actor, Addr, AsyncContext, Context, WrapFuture};
+use actix::{Actor, AsyncContext, Context, Recipient, WrapFuture};
 
 use super::DeathWatch;
 use super::state::State;
-use super::worker::{Tick, WorkerActor};
+use super::worker::Tick;
 
 /// Sends ticks.
 pub(crate) struct SchedulerActor {
     state: Rc<State>,
-    worker: Addr<WorkerActor>,
+    worker: Recipient<Tick>,
     _watch: DeathWatch,
 }
 
 impl SchedulerActor {
-    pub fn new(state: Rc<State>, worker: Addr<WorkerActor>, watch: DeathWatch) -> Self {
+    pub fn new(state: Rc<State>, worker: Recipient<Tick>, watch: DeathWatch) -> Self {
         SchedulerActor { state, worker, _watch: watch }
     }
 }
@@ -33,7 +33,7 @@ impl Actor for SchedulerActor {
     }
 }
 
-async fn send_ticks(state: Rc<State>, worker: Addr<WorkerActor>) {
+async fn send_ticks(state: Rc<State>, worker: Recipient<Tick>) {
     let span = tracing::info_span!("scheduler");
     loop {
         drop(state.services.enter("scheduler", &span));

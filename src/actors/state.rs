@@ -12,17 +12,17 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use actix::{Recipient, System};
+use futures_util::future::join_all;
 use tokio::sync::{Notify, broadcast, watch};
 use tokio::task::JoinHandle;
 use tracing::{Instrument, Span, warn};
 
 use super::ChildDown;
+use super::orders::{Renewed, StopTask};
 use super::services::Services;
 use crate::domain::clocks::{JumpGuard, Look};
-use crate::domain::ending::EndedBy;
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
-use crate::execution::Controls;
 use crate::store::StoreError;
 use exit::ExitReason;
 use postponed::Postponed;
@@ -51,7 +51,11 @@ pub struct Ticked {
 
 /// A task that has an executor.
 pub(crate) struct Running {
-    pub controls: Rc<Controls>,
+    /// The address of its executor, for each of the two messages.
+    pub stop: Recipient<StopTask>,
+    pub renewed: Recipient<Renewed>,
+    /// False for a kept lease.
+    pub has_deadline: bool,
     /// No other worker can adopt it.
     pub dies_with_worker: bool,
     /// It is claimed, and its process does not exist yet.
@@ -248,8 +252,8 @@ impl State {
     }
 
     pub fn add_running(&self, attempt: Attempt, running: Running) {
-        if let Some(grace) = self.stop_grace.get() {
-            running.controls.shut_down(grace);
+        if let Some(max_grace) = self.stop_grace.get() {
+            running.stop.do_send(StopTask::Shutdown { max_grace });
         }
         self.running.borrow_mut().insert(attempt, running);
     }
@@ -278,31 +282,36 @@ impl State {
         self.running.borrow_mut().remove(attempt).is_some()
     }
 
-    /// Calls `tell` with the controls of a running task.
-    pub fn control(&self, attempt: &Attempt, tell: impl FnOnce(&Controls)) {
-        let controls = self.running.borrow().get(attempt).map(|task| Rc::clone(&task.controls));
-        if let Some(controls) = controls {
-            tell(&controls);
+    /// Whether some running task is killed unless its lease is renewed.
+    pub fn has_deadlines(&self) -> bool {
+        self.running.borrow().values().any(|task| task.has_deadline)
+    }
+
+    /// Sends the new kill deadline to the executor of `attempt`, if it still has one.
+    pub fn send_renewal(&self, attempt: &Attempt, renewed: Renewed) {
+        if let Some(task) = self.running.borrow().get(attempt) {
+            task.renewed.do_send(renewed);
         }
     }
 
-    /// Stops a task whose lease is lost. If its outcome is already being stored, this does nothing.
-    pub fn stop_lost(&self, attempt: &Attempt) {
-        let grace = Duration::from_secs_f64(self.services.times.grace);
-        self.control(attempt, |controls| {
-            // Storing the outcome ends the lease too.
-            if !controls.has_ended.get() && !controls.is_lease_lost.get() {
-                warn!(task_id = %attempt.task_id, attempt = attempt.attempt, "the lease is lost");
-                controls.stop(EndedBy::LostLease, Some(grace));
-            }
-        });
+    /// Sends a stop order to the executor of `attempt`, if it still has one.
+    pub fn stop_task(&self, attempt: &Attempt, order: StopTask) {
+        if let Some(task) = self.running.borrow().get(attempt) {
+            task.stop.do_send(order);
+        }
     }
 
-    /// Stops the running tasks, or only those that no other worker could adopt. Returns the longest grace period.
-    pub fn stop_tasks(&self, max_grace: Duration, only_dying: bool) -> Duration {
+    /// Stops the running tasks, or only those that no other worker could adopt. The future returns the longest grace period.
+    /// The orders are sent at once, but actix discards them if the future is dropped before they are handled.
+    pub fn stop_tasks(
+        &self,
+        max_grace: Duration,
+        only_dying: bool,
+    ) -> impl Future<Output = Duration> + use<> {
         let running = self.running.borrow();
         let tasks = running.values().filter(|task| task.dies_with_worker || !only_dying);
-        tasks.map(|task| task.controls.shut_down(max_grace)).max().unwrap_or_default()
+        let graces = join_all(tasks.map(|task| task.stop.send(StopTask::Shutdown { max_grace })));
+        async { graces.await.into_iter().flatten().max().unwrap_or_default() }
     }
 
     /// Keeps the worker from ending until the answer is dropped.

@@ -101,6 +101,7 @@ impl SupervisorActor {
             WorkerActor::new(Steps { state, heartbeat, reaper, claim }, watch)
         });
         self.worker = Some(worker.clone());
+        let worker = worker.recipient();
         self.start_actor("scheduler", |state, watch| SchedulerActor::new(state, worker, watch));
         // After a restart during the shutdown, some of them are not needed any more.
         if self.state.is_stopping.get() {
@@ -175,7 +176,7 @@ impl SupervisorActor {
         let tasks = state.running().len();
         let grace = state.stop_tasks(max_grace, false);
         if tasks > 0 {
-            info!(tasks, ?grace, "stopping the remaining tasks");
+            info!(tasks, "stopping the remaining tasks");
         }
         self.actors.truncate(1);
         let before = state.stop_grace.get();
@@ -186,9 +187,10 @@ impl SupervisorActor {
 }
 
 /// Ends the worker after the last writes had their time, whatever is left.
-fn end_after(state: &Rc<State>, grace: Duration) {
+fn end_after(state: &Rc<State>, grace: impl Future<Output = Duration> + 'static) {
     let late = Rc::clone(state);
-    state.later(grace + LAST_WRITES, async move {
+    state.later(LAST_WRITES, async move {
+        tokio::time::sleep(grace.await).await;
         let tasks = late.running().len();
         warn!(tasks, "the store is not responding; tasks without a stored outcome are recovered when their leases expire");
         late.end(ExitReason::Shutdown);

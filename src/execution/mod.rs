@@ -5,7 +5,6 @@ pub(crate) mod guardian;
 pub(crate) mod in_process;
 pub(crate) mod prepare;
 
-use std::cell::Cell;
 use std::fmt;
 use std::future::Future;
 use std::pin::Pin;
@@ -189,21 +188,11 @@ async fn changed<T>(receiver: &mut watch::Receiver<T>) {
 pub(crate) struct Controls {
     stop: watch::Sender<Option<StopOrder>>,
     kill_deadline: watch::Sender<BootTime>,
-    /// The time between TERM and KILL if an order names none.
-    pub grace: Cell<Duration>,
-    /// Another worker may have the task, so renewals no longer count.
-    pub is_lease_lost: Cell<bool>,
-    /// Only the outcome is left to store.
-    pub has_ended: Cell<bool>,
 }
 
 impl Controls {
     /// Orders for a task that may run until `kill_deadline`. `started` is called when the task has started.
-    pub fn new(
-        kill_deadline: BootTime,
-        grace: Duration,
-        started: impl FnOnce() + 'static,
-    ) -> (Controls, Orders) {
+    pub fn new(kill_deadline: BootTime, started: impl FnOnce() + 'static) -> (Controls, Orders) {
         let (stop, stop_orders) = watch::channel(None);
         let (kill_deadline, deadlines) = watch::channel(kill_deadline);
         let orders = Orders {
@@ -211,35 +200,19 @@ impl Controls {
             kill_deadline: KillDeadline(deadlines),
             started: Some(Box::new(started)),
         };
-        let grace = Cell::new(grace);
-        let (is_lease_lost, has_ended) = Default::default();
-        (Controls { stop, kill_deadline, grace, is_lease_lost, has_ended }, orders)
+        (Controls { stop, kill_deadline }, orders)
     }
 
-    /// Tells the task to stop. Later orders keep the first reason and can only shorten the grace. Returns whether this
-    /// is the first order.
-    pub fn stop(&self, reason: EndedBy, grace: Option<Duration>) -> bool {
-        if reason == EndedBy::LostLease {
-            self.is_lease_lost.set(true);
-        }
-        let grace = grace.unwrap_or(self.grace.get());
-        let is_first = self.stop.borrow().is_none();
-        self.stop.send_if_modified(|order| {
-            let ended_by = order.map_or(reason, |before| before.ended_by);
-            let is_sooner = order.is_none_or(|before| grace < before.grace);
-            if is_sooner {
-                *order = Some(StopOrder { ended_by, grace });
-            }
-            is_sooner
-        });
-        is_first
-    }
-
-    /// Stops the task because its worker stops. Returns the grace period that it gets.
-    pub fn shut_down(&self, max_grace: Duration) -> Duration {
-        let grace = self.grace.get().min(max_grace);
-        self.stop(EndedBy::Stop, Some(grace));
-        grace
+    /// Tells the task to stop. Later orders keep the first reason and can only shorten the grace. Returns the order, if it has
+    /// changed.
+    pub fn stop(&mut self, reason: EndedBy, grace: Duration) -> Option<StopOrder> {
+        let order = match *self.stop.borrow() {
+            None => StopOrder { ended_by: reason, grace },
+            Some(before) if grace < before.grace => StopOrder { grace, ..before },
+            Some(_) => return None,
+        };
+        self.stop.send_replace(Some(order));
+        Some(order)
     }
 
     /// When the task is killed, unless its lease is renewed.
@@ -247,11 +220,8 @@ impl Controls {
         *self.kill_deadline.borrow()
     }
 
-    /// Moves the kill deadline after a renewal. A task that is being stopped can then use its whole grace.
-    pub fn extend(&self, kill_deadline: BootTime) {
-        if !self.is_lease_lost.get() {
-            let is_kept = self.kill_deadline() == BootTime::NEVER;
-            self.kill_deadline.send_replace(if is_kept { BootTime::NEVER } else { kill_deadline });
-        }
+    /// Moves the kill deadline after a renewal.
+    pub fn extend(&mut self, kill_deadline: BootTime) {
+        self.kill_deadline.send_replace(kill_deadline);
     }
 }

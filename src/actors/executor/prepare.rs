@@ -1,0 +1,102 @@
+//! What happens between the claim of a task and its launch.
+
+use std::os::fd::OwnedFd;
+use std::rc::Rc;
+use std::time::Duration;
+
+use tracing::info;
+
+use super::agent::brief;
+use super::outcome::parts_of;
+use super::studio::{begin_invocation, link_invocation};
+use super::{bounds, host, worktrees};
+use crate::actors::state::State;
+use crate::agents::Briefing;
+use crate::domain::health::family_of;
+use crate::domain::limit;
+use crate::domain::obstacles::Traits;
+use crate::domain::run::{ClaimedTask, QueuedTask};
+use crate::domain::settings::TaskSettings;
+use crate::execution::{LaunchFailure, TaskStart};
+use crate::gpus::Assignment;
+use crate::store::ops::StoredTask;
+
+/// A task with its settings as they apply on this worker.
+pub(super) struct Resolved {
+    pub task: ClaimedTask,
+    pub settings: TaskSettings,
+    /// Only on a shared store.
+    pub traits: Option<Traits>,
+    stdin: Option<Vec<u8>>,
+    locks: Vec<OwnedFd>,
+}
+
+/// Reads the settings of a claimed task, and adds this worker's defaults and devices.
+pub(super) async fn resolve(
+    state: Rc<State>,
+    task: QueuedTask,
+    attempt: i32,
+    stored: Box<StoredTask>,
+    Assignment { devices, locks }: Assignment,
+) -> Result<Resolved, LaunchFailure> {
+    let services = &state.services;
+    let (args, mut settings, stdin) = parts_of(*stored)?;
+    let task = task.claimed(attempt, args);
+    let traits = || Traits::of(&task.id, &task.action_kind, &task.action_args, &settings);
+    let traits = services.is_store_shared.then(traits);
+    if let Some(traits) = traits {
+        host::admit(services, traits)?;
+        Box::pin(host::localize(services, &task.id, &mut settings)).await;
+    }
+    if let Some(defaults) = services.config.defaults.get(&task.action_kind) {
+        settings = settings.or(defaults);
+    }
+    if settings.gpus.unwrap_or(0) as usize != devices.len() {
+        return Err(LaunchFailure::NotHere("its number of GPUs was just changed".into()));
+    }
+    if !devices.is_empty() {
+        info!(gpus = devices.join(","), "assigned");
+        let family = family_of(settings.batch.as_deref(), &task.action_kind, &task.action_args);
+        settings.env.extend(services.gpus.begin(&task.id, &family, &devices));
+    }
+    Ok(Resolved { task, settings, traits, stdin, locks })
+}
+
+/// Checks that the task may start here, and sets up its worktree, its briefing and its row in Studio.
+pub(super) async fn set_up(
+    state: Rc<State>,
+    Resolved { task, mut settings, stdin, locks, .. }: Resolved,
+    grace: Duration,
+) -> Result<TaskStart, LaunchFailure> {
+    let services = &state.services;
+    let check = settings.contract.as_ref().and_then(|contract| contract.check.as_ref());
+    if let Some(check) = check.filter(|_| !settings.permitted)
+        && !services.offer.allows(check.program(), None)
+    {
+        // The work would be lost.
+        let program = check.program();
+        let why = format!("this worker does not allow the check {program:?}");
+        return Err(LaunchFailure::Unprepared(why));
+    }
+    let needs = task.required_capabilities.as_deref().unwrap_or_default();
+    if limit::used(needs).next().is_some() {
+        Box::pin(bounds::admit(services, &task, &settings)).await?;
+    }
+    let worktree = worktrees::open(services, &task, &mut settings).await?;
+    let briefing = match services.config.launch.adapters.is_agent(&task.action_kind) {
+        true => brief(services, &task, &mut settings).await?,
+        false if settings.agent.is_some() => {
+            let why = format!("the kind {} has no format on this worker", task.action_kind);
+            return Err(LaunchFailure::Final(why));
+        }
+        false => Briefing::default(),
+    };
+    let invocation = match &settings.studio {
+        Some(run) => {
+            link_invocation(&state, &task, run).await;
+            None
+        }
+        None => begin_invocation(&state, &task).await,
+    };
+    Ok(TaskStart { task, settings, stdin, grace, locks, invocation, briefing, worktree })
+}
