@@ -119,7 +119,7 @@ struct Ahead {
     pass: ClaimPass,
     /// How many of them are known to be the next in the queue.
     count: usize,
-    read_at: Instant,
+    read_at: tokio::time::Instant,
 }
 
 impl ClaimActor {
@@ -195,7 +195,7 @@ impl Handler<Claim> for ClaimActor {
         let claimed = async move {
             pass.ahead.take();
             pass.state.knows_more.set(false);
-            let read_at = Instant::now();
+            let read_at = tokio::time::Instant::now();
             // If the pass ends early, no task keeps its reservation.
             let pool = Arc::clone(&pass.state.services.gpus);
             let mut round = pool.round();

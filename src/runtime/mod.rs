@@ -170,10 +170,20 @@ impl Runtime {
     }
 
     fn assemble(
+        config: RuntimeConfig,
+        outside: Outside,
+        options: RuntimeOptions,
+    ) -> Result<Runtime, Error> {
+        let (services, store) = Runtime::services(config, outside, options)?;
+        Runtime::spawn(services, store)
+    }
+
+    /// Opens the store and builds what the actors are given, without starting any of them.
+    pub(crate) fn services(
         mut config: RuntimeConfig,
         outside: Outside,
         RuntimeOptions { receiver, ignored_gpu_processes, repositories, fair, keep_awake }: RuntimeOptions,
-    ) -> Result<Runtime, Error> {
+    ) -> Result<(Arc<Services>, Store), Error> {
         config.check()?;
         config.launch.run_permitted &= config.store.check_private().is_ok();
         supervision::check_kernel(&config.supervision)?;
@@ -292,7 +302,7 @@ impl Runtime {
             ids,
             test_hook: outside.actor_test_hook,
         });
-        Runtime::spawn(services, store)
+        Ok((services, store))
     }
 
     fn spawn(services: Arc<Services>, store: Store) -> Result<Runtime, Error> {

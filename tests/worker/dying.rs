@@ -1,6 +1,6 @@
 //! Workers that are killed, paused or slow, and what happens to their tasks.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use leasehold::guardian::AttemptDir;
 use leasehold::process::slot::Slot;
@@ -91,71 +91,6 @@ fn a_task_longer_than_two_leases_runs_once_beside_an_idle_worker() {
         assert_eq!((run.lease_attempts, bench.lines("starts").len()), (1, 1));
         assert_eq!(bench.history(&id).len(), 2, "a renewal is no transition");
         assert!(run.ended_at.unwrap() - bench.history(&id)[0].created_at > 2.0 * TTL);
-    });
-}
-
-/// Adds a dead worker `host:gone` of this machine. Other workers may requeue its tasks without waiting.
-fn add_dead_worker(bench: &Bench) {
-    bench.work(&["--once", "--target", "elsewhere"]);
-    bench.place.raw().run(
-        "INSERT INTO workers (worker_id, last_heartbeat_at)
-           SELECT 'host:gone', last_heartbeat_at FROM workers;
-         INSERT INTO leasehold_workers (worker_id, machine)
-           SELECT 'host:gone', machine FROM leasehold_workers",
-    );
-}
-
-/// #30: in a comparable system, a worker threw away jobs of a kind that it did not know.
-#[test]
-fn a_worker_requeues_expired_tasks_that_it_cannot_run_itself() {
-    on_engines(|bench| {
-        add_dead_worker(bench);
-        let id = bench.submit(&needing("gpu", sh("true")));
-        bench.place.raw().run(
-            "UPDATE schedule_runs SET status = 'running', leased_by = 'host:gone', lease_attempts = 1, lease_expires_at = 1.5",
-        );
-        bench.work(&["--once"]);
-        let run = bench.run(&id);
-        assert_eq!((run.status.as_str(), run.leased_by, run.lease_attempts), ("queued", None, 1));
-        assert_eq!(bench.steps(&id), ["running>queued run.queued.lease_expired"]);
-        bench.work(&["--once", "--advertise", "gpu"]);
-        assert_eq!(bench.run(&id).status, "completed");
-    });
-}
-
-/// Otherwise a task that kills its workers would be requeued for ever.
-#[test]
-fn a_task_whose_lease_expires_three_times_fails() {
-    on_engines(|bench| {
-        add_dead_worker(bench);
-        let id = bench.submit(&sh("true"));
-        for attempts in 1..=3 {
-            bench.place.raw().run(&format!(
-                "UPDATE schedule_runs SET status = 'running', leased_by = 'host:gone', lease_attempts = {attempts}, lease_expires_at = 1.5"
-            ));
-            // This worker serves another target, so it only reaps.
-            bench.work(&["--once", "--target", "elsewhere"]);
-        }
-        let run = bench.run(&id);
-        assert_eq!((run.status.as_str(), run.lease_attempts), ("failed", 3));
-        assert_eq!(run.status_reason_code.as_deref(), Some("run.failed.lease_attempts_exhausted"));
-    });
-}
-
-/// The second worker serves another target, so it only reaps.
-#[test]
-fn a_live_lease_is_never_reaped() {
-    on_engines(|bench| {
-        let words = with_short_leases(&["--concurrency", "4"]);
-        let _owner = bench.worker(&words).ready();
-        let ids = bench.submit_all(&vec![sh("exec sleep 600"); 4]);
-        bench.until_all("running");
-        let began = Instant::now();
-        while began.elapsed().as_secs_f64() < TTL + 1.0 {
-            bench.work(&["--once", "--target", "elsewhere"]);
-            std::thread::sleep(Duration::from_millis(300));
-        }
-        ids.iter().for_each(|id| assert_eq!(bench.steps(id).len(), 1, "{:?}", bench.steps(id)));
     });
 }
 

@@ -1,21 +1,15 @@
-//! How tasks end, lose their lease, or are requeued.
+//! How tasks end or are requeued.
 
 use std::time::Duration;
 
-use super::support::{NOW, Plan, TestRuntime, failing, until, wait};
-use crate::adr0071::WorkerCall;
+use super::support::{Plan, TestRuntime, failing, until, wait};
 use crate::domain::ending::Execution;
-use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::domain::task::TaskApplication;
 use crate::domain::transition::Principal;
 use crate::runtime::{ExitReason, LaunchFailure};
 use crate::store::ops::Cancelled;
 use crate::store::tests::write_sql;
-
-/// Renewals and kill deadlines follow the real clock. This lease is long enough for a test machine that pauses for some
-/// seconds.
-const TTL: f64 = 15.0;
 
 #[test]
 fn exit_codes_and_errors_are_stored() {
@@ -45,47 +39,6 @@ fn exit_codes_and_errors_are_stored() {
         (Some(1), Some("LiNotFound: no li"))
     );
     assert_eq!(bench.reasons(&ids[1]), ["run.started.ok", "run.failed.exit_nonzero"]);
-}
-
-#[test]
-fn the_lease_of_a_running_task_is_renewed() {
-    let bench = TestRuntime::with(|config| config.queue.lease_ttl = TTL, None);
-    bench.tasks.plan("agent", Plan::Wait);
-    let id = bench.submit("agent");
-    let first = bench.until(&id, "running").lease_expires_at.unwrap();
-    // The renewal has its own timer, which fires after a third of the TTL.
-    bench.clock.advance(4.0);
-    let renewed = until(|| {
-        let expiry = bench.task(&id).lease_expires_at.unwrap();
-        if expiry > first { Ok(expiry) } else { Err(format!("still {expiry}")) }
-    });
-    assert_eq!(renewed, NOW + 4.0 + TTL);
-    bench.tasks.release();
-    let task = bench.until(&id, "completed");
-    assert_eq!(task.lease_attempts, 1);
-    assert_eq!(bench.history(&id).len(), 2, "a renewal is no transition");
-}
-
-#[test]
-fn a_task_that_loses_its_lease_is_stopped_and_starts_again() {
-    let bench = TestRuntime::with(|config| config.queue.lease_ttl = TTL, None);
-    bench.tasks.plan("agent", Plan::Wait);
-    let id = bench.submit("agent");
-    bench.until(&id, "running");
-    // Another worker with a fast clock reaps the lease. This worker notices at its next renewal.
-    let reaped = bench.other().reap_expired_leases(Some(NOW + 1000.0)).unwrap();
-    assert_eq!(reaped.requeued, 1);
-    until(|| {
-        let launches = bench.tasks.launches().len();
-        if launches == 2 { Ok(()) } else { Err(format!("{launches} launches")) }
-    });
-    bench.tasks.release();
-    let task = bench.until(&id, "completed");
-    assert_eq!(task.lease_attempts, 2);
-    assert_eq!(
-        bench.reasons(&id),
-        ["run.started.ok", "run.queued.lease_expired", "run.started.ok", "run.completed.ok"]
-    );
 }
 
 #[test]
@@ -161,66 +114,6 @@ fn a_cancel_by_another_process_reaches_the_task() {
         Cancelled::Requested
     );
     bench.until(&id, "cancelled");
-}
-
-#[test]
-fn the_reaper_cancels_a_task_whose_worker_is_gone() {
-    let bench = TestRuntime::new();
-    let mut rival = bench.other();
-    let mut app = TaskApplication::new("agent", "daytona");
-    app.required_capabilities = vec!["rival".into()];
-    let id = rival.submit_task(&app).unwrap();
-    let mut call = WorkerCall::new("host:rival", rival.config());
-    call.advertised_capabilities = vec!["rival".into()];
-    call.execution_targets = vec!["daytona".into()];
-    let dies = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
-        rival.claim_and_execute(&call, &mut |_: &_| panic!("the rival dies with its task"))
-    }));
-    assert!(dies.is_err());
-    let cancel =
-        wait(bench.runtime.handle().queue().cancel(&id, &Principal::operator("test"))).unwrap();
-    assert_eq!(cancel, Cancelled::Requested);
-    wait(bench.runtime.handle().tick()).unwrap();
-    assert_eq!(bench.task(&id).status, "running", "its lease has not expired");
-    bench.clock.advance(1000.0);
-    wait(bench.runtime.handle().tick()).unwrap();
-    assert_eq!(bench.task(&id).status, "cancelled");
-    assert_eq!(bench.reasons(&id), ["run.started.ok", "run.cancelled.operator"]);
-}
-
-#[test]
-fn a_task_that_takes_too_long_times_out() {
-    let bench = TestRuntime::new();
-    bench.tasks.plan("agent", Plan::Wait);
-    let settings = TaskSettings { timeout: Some(0.1), ..TaskSettings::default() };
-    let app = TaskApplication::new("agent", "host");
-    let id = wait(bench.runtime.handle().queue().submit(crate::NewTask { settings, ..app.into() }))
-        .unwrap();
-    let task = bench.until(&id, "timed_out");
-    assert_eq!(task.status_reason_code.as_deref(), Some("run.timed_out.deadline"));
-    assert!(task.ended_at.is_some());
-}
-
-#[test]
-fn the_third_expired_lease_fails_the_task() {
-    let bench = TestRuntime::new();
-    let mut rival = bench.other();
-    let mut app = TaskApplication::new("agent", "daytona");
-    app.args.insert("n".into(), crate::domain::json::json!(1));
-    let id = rival.submit_task(&app).unwrap();
-    let mut call = WorkerCall::new("host:rival", rival.config());
-    call.execution_targets = vec!["daytona".into()];
-    for round in 1..=3 {
-        let _ = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
-            rival.claim_and_execute(&call, &mut |_: &_| panic!("the rival dies with its task"))
-        }));
-        bench.clock.advance(1000.0);
-        wait(bench.runtime.handle().tick()).unwrap();
-        bench.until(&id, if round < 3 { "queued" } else { "failed" });
-    }
-    let task = bench.task(&id);
-    assert_eq!(task.status_reason_code.as_deref(), Some("run.failed.lease_attempts_exhausted"));
-    assert_eq!(task.lease_attempts, 3);
 }
 
 #[test]

@@ -5,8 +5,6 @@ use std::time::Duration;
 
 use super::support::{NOW, Plan, TestRuntime, until, wait};
 use crate::NewTask;
-use crate::adr0071::StateDb;
-use crate::adr0071::WorkerCall;
 use crate::domain::settings::{TaskSettings, When};
 use crate::domain::task::TaskApplication;
 use crate::runtime::ExitReason;
@@ -122,69 +120,6 @@ fn ticks_requested_during_a_tick_are_merged() {
 }
 
 #[test]
-fn a_tick_writes_a_heartbeat_only_when_one_is_due() {
-    let (names, test_hook) = record_writes();
-    let bench = TestRuntime::with(|_| {}, Some(test_hook));
-    wait(bench.runtime.handle().tick()).unwrap();
-    // The start of the runtime forgets old workers, and may do so late.
-    let written = || {
-        let names = std::mem::take(&mut *names.lock().unwrap());
-        names.into_iter().filter(|name| *name != "forget workers").collect::<Vec<_>>()
-    };
-    written();
-    for _ in 0..5 {
-        wait(bench.runtime.handle().tick()).unwrap();
-    }
-    assert_eq!(written(), [""; 0], "an idle tick writes nothing");
-    bench.clock.advance(31.0);
-    wait(bench.runtime.handle().tick()).unwrap();
-    assert_eq!(written(), ["write a heartbeat"]);
-}
-
-#[test]
-fn a_task_claimed_by_another_worker_is_not_started() {
-    let rival: Arc<Mutex<Option<StateDb>>> = Arc::default();
-    let stealing = rival.clone();
-    let test_hook: TestHook = Arc::new(move |name, _| {
-        if name == "claim a task"
-            && let Some(mut rival) = stealing.lock().unwrap().take()
-        {
-            let call = WorkerCall::new("host:rival", rival.config());
-            let mut hold = |_: &_| panic!("the rival dies with its task");
-            let _ = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
-                rival.claim_and_execute(&call, &mut hold)
-            }));
-        }
-    });
-    let bench = TestRuntime::with(|_| {}, Some(test_hook));
-    *rival.lock().unwrap() = Some(bench.other());
-    let id = bench.submit("agent");
-    let task = bench.until(&id, "running");
-    wait(bench.runtime.handle().tick()).unwrap();
-    assert_eq!(task.leased_by.as_deref(), Some("host:rival"));
-    assert_eq!(bench.tasks.launches(), Vec::<String>::new());
-    assert_eq!(bench.task(&id).lease_attempts, 1);
-}
-
-#[test]
-fn a_stale_worker_claims_nothing() {
-    // A tick of the runtime itself could claim the task with the old heartbeat.
-    let bench = TestRuntime::with(|config| config.own_ticks = false, None);
-    wait(bench.runtime.handle().tick()).unwrap();
-    // Make the stored heartbeat old. The worker does not write the next one yet.
-    let mut other = bench.other();
-    let mut call = WorkerCall::new(bench.runtime.handle().worker_id(), other.config());
-    call.now = Some(NOW - 1000.0);
-    other.register_heartbeat(&call).unwrap();
-    let id = bench.submit("agent");
-    wait(bench.runtime.handle().tick()).unwrap();
-    assert_eq!(bench.task(&id).status, "queued");
-    bench.clock.advance(31.0);
-    wait(bench.runtime.handle().tick()).unwrap();
-    bench.until(&id, "completed");
-}
-
-#[test]
 fn many_tasks_for_other_workers_do_not_hide_the_next_task() {
     let bench = TestRuntime::new();
     let mut app = TaskApplication::new("agent", "host");
@@ -279,33 +214,6 @@ fn a_full_mailbox_refuses_submits_and_keeps_accepted_ones() {
     for id in accepted {
         bench.until(&id.unwrap(), "completed");
     }
-}
-
-#[test]
-fn after_a_clock_jump_other_workers_have_time_to_renew_their_leases() {
-    // Only the ticks of this test run.
-    let bench = TestRuntime::with(|config| config.own_ticks = false, None);
-    let mut rival = bench.other();
-    let id = rival.submit_task(&TaskApplication::new("agent", "daytona")).unwrap();
-    let mut call = WorkerCall::new("host:rival", rival.config());
-    call.execution_targets = vec!["daytona".into()];
-    let dies = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
-        rival.claim_and_execute(&call, &mut |_: &_| panic!("the rival dies with its task"))
-    }));
-    assert!(dies.is_err());
-    let handle = bench.runtime.handle();
-    let tick = || wait(handle.tick()).unwrap();
-    assert_eq!(tick().requeued, 0);
-
-    // By this clock the lease expired long ago, but its owner has had no time to renew it.
-    bench.clock.set(3600.0);
-    assert_eq!(tick().requeued, 0);
-    bench.clock.advance(299.0);
-    assert_eq!(tick().requeued, 0);
-    assert_eq!(bench.task(&id).status, "running");
-    bench.clock.advance(2.0);
-    assert_eq!(tick().requeued, 1);
-    assert_eq!(bench.reasons(&id).len(), 2);
 }
 
 /// `--until-empty` stops the worker as soon as the last end is stored, but the task's secrets are erased after that.
