@@ -47,7 +47,7 @@ impl Queue {
     /// let options = LogOptions::new("/var/lib/leasehold").start(LogStart::LastLines(20)).follow(true);
     /// let mut logs = queue.logs(id, options).await?;
     /// while let Some(chunk) = logs.next().await? {
-    ///     print!("{}", String::from_utf8_lossy(&chunk.output()));
+    ///     print!("{}", String::from_utf8_lossy(&chunk.output_with_gaps()));
     /// }
     /// # Ok(()) }
     /// ```

@@ -111,15 +111,13 @@ impl LogPart {
         self.has_ended = chunk.has_ended;
         self.next = chunk.cursor.map(|cursor| cursor.to_string());
         for entry in chunk.entries {
+            let line = entry.gap_line().unwrap_or_default();
             match entry {
                 LogEntry::Output(stream, bytes) => self.push(stream, terminal.plain(&bytes)),
-                LogEntry::Cut(stream, bytes) => {
-                    self.push(stream, format!("\n[{bytes} bytes are not kept]\n"));
-                }
-                LogEntry::Skipped(stream, bytes) => self.push(stream, skipped_line(bytes)),
-                LogEntry::Lost(gap) => self.push(gap.stream, gap.line()),
                 LogEntry::Note(note) => self.add_note(note.to_string()),
-                _ => {}
+                LogEntry::Cut(stream, _) | LogEntry::Skipped(stream, _) => self.push(stream, line),
+                LogEntry::Lost(gap) => self.push(gap.stream, line),
+                _ => self.push(LogStream::Stdout, line),
             }
         }
     }
@@ -144,13 +142,17 @@ impl LogPart {
         self.pieces.is_empty() && self.note.is_none()
     }
 
+    /// The text after its note, for a reader that gets nothing else.
+    pub(crate) fn noted(&self, text: String) -> String {
+        match &self.note {
+            Some(note) => format!("[{note}]\n{text}"),
+            None => text,
+        }
+    }
+
     pub(crate) fn text(&self) -> String {
         self.pieces.iter().map(|piece| piece.text.as_str()).collect()
     }
-}
-
-fn skipped_line(bytes: u64) -> String {
-    format!("\n[{bytes} bytes skipped]\n")
 }
 
 /// Parses the `next` of an earlier part.
@@ -275,7 +277,7 @@ impl Reader {
     }
 }
 
-/// The whole output as the task wrote it. A line stands for each part that was lost, or that the store lacks.
+/// The whole output as the task wrote it. A line stands for each part that is missing.
 pub(crate) async fn whole(
     web: &Web,
     task: &Run,
@@ -302,7 +304,7 @@ pub(crate) async fn whole(
 }
 
 /// Returns `None` if the attempt has no output that this host could read.
-fn raw(chunk: LogChunk) -> Option<Bytes> {
+fn raw(mut chunk: LogChunk) -> Option<Bytes> {
     if let [LogEntry::Note(LogNote::NothingStored { .. })] = chunk.entries[..] {
         return Some(Bytes::new());
     }
@@ -310,20 +312,9 @@ fn raw(chunk: LogChunk) -> Option<Bytes> {
     let may_be_cut = chunk.entries.iter().any(
         |entry| matches!(entry, LogEntry::Output(_, bytes) if bytes.len() >= StoredOutput::BYTES),
     );
-    let mut raw = Vec::new();
-    for entry in chunk.entries {
-        match entry {
-            LogEntry::Note(note @ LogNote::StoredTail { .. }) if may_be_cut => {
-                raw.extend(format!("[{note}]\n").bytes());
-            }
-            LogEntry::Note(note @ LogNote::Incomplete) => {
-                raw.extend(format!("\n[{note}]\n").bytes())
-            }
-            LogEntry::Skipped(_, bytes) => raw.extend(skipped_line(bytes).bytes()),
-            LogEntry::Output(_, bytes) => raw.extend_from_slice(&bytes),
-            LogEntry::Lost(gap) => raw.extend_from_slice(gap.line().as_bytes()),
-            _ => {}
-        }
-    }
-    Some(raw.into())
+    // A stored tail below the size limit has the output from its beginning.
+    chunk
+        .entries
+        .retain(|entry| may_be_cut || !matches!(entry, LogEntry::Note(LogNote::StoredTail { .. })));
+    Some(chunk.output_with_gaps().into())
 }

@@ -279,14 +279,15 @@ impl Mcp {
         let answer =
             Terminal::default().plain(reported.answer.unwrap_or_default().trim().as_bytes());
         let bytes = LAST + answer.len().min(MAX_ANSWER);
-        let log = self.web.log(task, Wanted::last(bytes)).await;
-        let mut log = log.map(|part| part.text()).unwrap_or_default();
+        let part = self.web.log(task, Wanted::last(bytes)).await.unwrap_or_default();
+        let mut log = part.text();
         // The log may be gone, or on another host.
         if !log.contains(&answer) {
             log += &answer;
         }
         if !log.trim().is_empty() {
-            text += &format!("\n\n{}", bounded(&log, bytes));
+            let log = bounded(&log, bytes);
+            text += &format!("\n\n{}", if part.pieces.is_empty() { log } else { part.noted(log) });
         }
         let last = merge.as_ref().unwrap_or(task);
         let is_over = last.has_ended();
@@ -433,10 +434,9 @@ impl Mcp {
         let part = self.web.log(&task, query).await?;
         let text = bounded(&part.text(), bytes);
         Ok(match part.note {
-            Some(note) => format!("[{note}]\n{text}"),
             None if part.matches == Some(0) => "[no line matches]".into(),
             None if text.is_empty() => "[nothing was written]".into(),
-            None => text,
+            _ => part.noted(text),
         })
     }
 

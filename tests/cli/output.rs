@@ -136,7 +136,7 @@ fn the_library_follows_output_and_resumes_at_any_cursor() {
     work(&cli);
     let mut followed = Vec::new();
     while let Some(chunk) = wait(follower.next()).unwrap() {
-        followed.extend(chunk.output());
+        followed.extend(chunk.output_with_gaps());
     }
     assert_eq!(followed, b"1\n2\n3\n4\n5\n");
     assert_eq!(follower.task().status, "completed");

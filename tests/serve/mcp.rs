@@ -272,3 +272,20 @@ fn an_agent_runs_a_batch_and_gets_summaries() {
         });
     });
 }
+
+#[test]
+fn tools_say_where_output_is_missing() {
+    on_sqlite(|bench| {
+        let _worker = bench.worker(&[]).ready();
+        block_on(async {
+            let (_server, client) = connect(bench, false).await;
+            let job = json!({ "command": ["sh", "-c", "yes | head -c 20000000"], "name": "flood" });
+            told(&client, "submit", job).await;
+            assert!(bench.program(["wait", "flood"]).output().unwrap().status.success());
+            let (result, _) = told(&client, "wait", json!({ "task": "flood" })).await;
+            assert!(result.contains("[only the end is shown]\ny\n"), "{result}");
+            let (found, _) = told(&client, "log", json!({ "task": "flood", "search": "n" })).await;
+            assert!(found.contains("bytes are not kept here and were not searched"), "{found}");
+        });
+    });
+}

@@ -154,6 +154,8 @@ fn a_tail_replaces_the_chunks_of_an_ended_or_lost_attempt_and_cursors_stay_valid
         let chunk = read(bench, &lost, LogStart::Beginning);
         assert_eq!((chunk.output(), chunk.has_ended), (b"last words\n".to_vec(), true));
         assert_eq!(chunk.entries.last(), Some(&LogEntry::Note(LogNote::Incomplete)));
+        let marked = format!("last words\n\n[{}]\n", LogNote::Incomplete);
+        assert_eq!(chunk.output_with_gaps(), marked.into_bytes());
 
         open(bench, "end");
         bench.until_status(&ended, "completed");

@@ -33,9 +33,20 @@ impl LogChunk {
         }
     }
 
-    /// Returns the bytes of all [`LogEntry::Output`] entries.
+    /// Returns the bytes of all [`LogEntry::Output`] entries. They do not show where output is missing, so prefer
+    /// [`LogChunk::output_with_gaps`].
     pub fn output(&self) -> Vec<u8> {
         self.entries.iter().flat_map(LogEntry::bytes).copied().collect()
+    }
+
+    /// Returns the output, with a line in brackets for each gap and for each note that says that output is missing.
+    pub fn output_with_gaps(&self) -> Vec<u8> {
+        let mut text = Vec::new();
+        for entry in &self.entries {
+            text.extend_from_slice(entry.bytes());
+            text.extend(entry.gap_line().unwrap_or_default().bytes());
+        }
+        text
     }
 
     /// Appends an entry, and merges it into the last one if it continues that.
@@ -74,6 +85,27 @@ pub enum LogEntry {
 }
 
 impl LogEntry {
+    /// Returns the line that stands for this entry inside a text, if the entry means that output is missing.
+    pub fn gap_line(&self) -> Option<String> {
+        match self {
+            LogEntry::Output(..) => None,
+            LogEntry::Cut(_, bytes) => Some(format!("\n[{bytes} bytes are not kept]\n")),
+            LogEntry::Skipped(_, bytes) => Some(format!("\n[{bytes} bytes skipped]\n")),
+            LogEntry::Lost(gap) => Some(gap.line()),
+            LogEntry::Note(note) => match note {
+                LogNote::StoredTail { .. } | LogNote::Remote { .. } | LogNote::Missing => {
+                    Some(format!("[{note}]\n"))
+                }
+                LogNote::Incomplete => Some(format!("\n[{note}]\n")),
+                // The gaps behind these notes have their own entries.
+                LogNote::Unwritten(_) | LogNote::Damaged(_) | LogNote::Recent { .. } => None,
+                // The reader has asked for a tail, or the output is still to come.
+                LogNote::Truncated | LogNote::NotStarted | LogNote::NothingStored { .. } => None,
+                LogNote::Environment(_) => None,
+            },
+        }
+    }
+
     pub(super) fn bytes(&self) -> &[u8] {
         match self {
             LogEntry::Output(_, bytes) => bytes,

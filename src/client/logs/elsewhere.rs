@@ -126,6 +126,7 @@ impl Logs {
         let is_whole = has_exited && stdout.len().max(stderr.len()) < StoredOutput::BYTES;
         let mut entries =
             Vec::from_iter((!is_whole).then_some(LogEntry::Note(LogNote::StoredTail { host })));
+        let mut is_trimmed = false;
         for (stream, mut bytes) in [(LogStream::Stdout, stdout), (LogStream::Stderr, stderr)] {
             if bytes.is_empty() || self.options.stream.is_some_and(|only| only != stream) {
                 continue;
@@ -141,12 +142,16 @@ impl Logs {
             let mut output = vec![LogEntry::Output(stream, bytes)];
             // The store does not have their order, so neither stream may push the other one out.
             if let LogStart::LastBytes(count) = self.start {
-                tail::keep_last_bytes(&mut output, count, self.options.drops_redraws);
+                is_trimmed |= tail::keep_last_bytes(&mut output, count, self.options.drops_redraws);
             }
             entries.append(&mut output);
         }
         if let LogStart::LastLines(count) = self.start {
-            tail::keep_last_lines(&mut entries, count, self.options.splits_at_carriage_returns);
+            is_trimmed |=
+                tail::keep_last_lines(&mut entries, count, self.options.splits_at_carriage_returns);
+        }
+        if is_whole && is_trimmed {
+            entries.insert(0, LogEntry::Note(LogNote::Truncated));
         }
         Ok(entries)
     }

@@ -142,6 +142,7 @@ function follow(log) {
   let attempt = log.dataset.place?.split('/')[0];
   let line = 'open' in pre.dataset ? pre.lastElementChild : null;
   let isOverwritten = false;
+  let hasDroppedLines = false;
 
   const add = (text, isError) => {
     for (const part of text.split(/(\n|\r)/)) {
@@ -154,6 +155,7 @@ function follow(log) {
         isOverwritten = false;
       }
     }
+    hasDroppedLines ||= pre.childElementCount > mostLines;
     while (pre.childElementCount > mostLines) pre.firstElementChild.remove();
   };
 
@@ -172,8 +174,10 @@ function follow(log) {
       if (attempt && String(part.attempt) !== attempt) { line = null; add(`— attempt ${part.attempt} —\n`, false); }
       attempt = String(part.attempt);
       part.pieces.forEach(piece => add(piece.text, piece.output === 'stderr'));
+      const note = log.querySelector('.note');
       // The note from before the first attempt is no longer true.
-      if (part.note || !log.dataset.place) log.querySelector('.note').textContent = part.note || '';
+      if (part.note || !log.dataset.place) note.textContent = part.note || '';
+      if (hasDroppedLines) note.textContent ||= 'only the end is shown';
       if (isAtEnd) pre.scrollTop = pre.scrollHeight;
     });
     source.addEventListener('open', () => { state.textContent = 'following'; });

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use leasehold::client::{LogEntry, LogStream};
+use leasehold::client::{LogEntry, LogGap, LogStream};
 
 use crate::view::harmless::Terminal;
 
@@ -23,7 +23,8 @@ pub(super) struct Search {
     bytes: usize,
     total: usize,
     has_shortened: bool,
-    cut_bytes: u64,
+    /// The bytes of all gaps.
+    missing_bytes: u64,
 }
 
 pub(super) struct Found {
@@ -44,7 +45,7 @@ impl Search {
             bytes: 0,
             total: 0,
             has_shortened: false,
-            cut_bytes: 0,
+            missing_bytes: 0,
         }
     }
 
@@ -52,11 +53,13 @@ impl Search {
         for entry in entries {
             match entry {
                 LogEntry::Output(stream, bytes) => self.add(*stream, bytes),
-                LogEntry::Cut(stream, bytes) => {
-                    self.cut_bytes += bytes;
+                LogEntry::Cut(stream, bytes)
+                | LogEntry::Skipped(stream, bytes)
+                | LogEntry::Lost(LogGap { stream, bytes, .. }) => {
+                    self.missing_bytes += bytes;
                     self.add(*stream, b"\n");
                 }
-                LogEntry::Lost(gap) => self.add(gap.stream, b"\n"),
+                // The caller reports the notes.
                 _ => {}
             }
         }
@@ -66,14 +69,13 @@ impl Search {
     pub fn finish(mut self) -> Found {
         self.add(LogStream::Stdout, b"\n");
         self.add(LogStream::Stderr, b"\n");
-        let Search { lines, total, cut_bytes, .. } = self;
+        let Search { lines, total, missing_bytes, .. } = self;
         let shown = lines.len();
         let notes = [
             (shown < total).then(|| format!("showing the last {shown} of {total} matching lines")),
             self.has_shortened.then(|| "long lines are shortened".into()),
-            (cut_bytes > 0).then(|| {
-                format!("{cut_bytes} bytes in the middle are not kept and were not searched")
-            }),
+            (missing_bytes > 0)
+                .then(|| format!("{missing_bytes} bytes are not kept here and were not searched")),
         ];
         Found { lines, total, notes: notes.into_iter().flatten().collect() }
     }
@@ -128,6 +130,22 @@ impl Search {
             && let Some((_, oldest)) = self.lines.pop_front()
         {
             self.bytes -= oldest.len();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_gap_is_reported_and_ends_its_line() {
+        let output = |text: &str| LogEntry::Output(LogStream::Stdout, text.into());
+        for gap in [LogEntry::Cut, LogEntry::Skipped] {
+            let entries = [output("er"), gap(LogStream::Stdout, 7), output("ror\n")];
+            let found = Search::new("error", 1000).scan(&entries).finish();
+            assert_eq!(found.total, 0);
+            assert_eq!(found.notes, ["7 bytes are not kept here and were not searched"]);
         }
     }
 }
