@@ -457,3 +457,4 @@ diesel::allow_tables_to_appear_in_same_query!(leasehold_dependencies, schedule_r
 diesel::allow_tables_to_appear_in_same_query!(leasehold_results, schedule_runs);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_replies, schedule_runs);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_results, leasehold_batch_tasks);
+diesel::allow_tables_to_appear_in_same_query!(leasehold_batch_tasks, schedule_runs);

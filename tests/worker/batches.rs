@@ -189,9 +189,9 @@ fn max_parallel_holds_across_workers_and_retries() {
             bench.until_status(&other, "completed");
             assert_eq!(batch(&queue, "s").counts.outcomes(), "2 running, 4 waiting");
             fs::write(bench.file("go"), "").unwrap();
-            until(|| check(batch(&queue, "s").ended_at.is_some(), "not ended"));
+            let limits = || bench.texts("SELECT name AS value FROM leasehold_limits");
+            until(|| check(limits().is_empty(), "the batch still has its limit"));
             assert_eq!(batch(&queue, "s").counts.outcomes(), ended);
-            assert_eq!(bench.texts("SELECT name AS value FROM leasehold_limits"), [""; 0]);
             fs::rename(bench.file("go"), bench.file("fixed")).unwrap();
             retry(&queue, Selection::of(["s"]));
         }

@@ -34,7 +34,7 @@ pub struct Batch {
     pub submitter: Option<String>,
     /// When it was submitted, in Unix seconds.
     pub created_at: f64,
-    /// When its end was recorded, in Unix seconds. That is a moment after the end of its last task.
+    /// When its last task ended, in Unix seconds. Every batch that has ended has it.
     pub ended_at: Option<f64>,
     /// An estimate of the time until its end. There is none unless some tasks have ended and others are running.
     pub seconds_left: Option<f64>,

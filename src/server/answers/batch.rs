@@ -79,7 +79,7 @@ pub(crate) struct ShownBatch {
     /// USER@HOST or the name of a token. null if none was recorded.
     pub submitter: Option<String>,
     pub submitted_at: Option<Time>,
-    /// When its end was recorded, which is a moment after the end of its last task.
+    /// When its last task ended. null while the batch has unfinished tasks.
     pub ended_at: Option<Time>,
     /// How many of its tasks this request has appended, changed, cancelled or retried.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -218,7 +218,7 @@ fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &
                 }
             }
         }
-        section.card.summary data-part="progress" data-settling[batch.has_ended() && batch.ended_at.is_none()] {
+        section.card.summary data-part="progress" {
             p.num { (batch.progress()) }
             (bar(counts))
             p.soft {

@@ -171,7 +171,7 @@ impl Operation for EndBatch {
         }
         let status = batch.status().as_str();
         let end = (
-            batches::ended_at.eq(self.at),
+            batches::ended_at.eq(batch.ended_at),
             batches::ended_as.eq(status),
             batches::max_parallel.eq(slots),
         );

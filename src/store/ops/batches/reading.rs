@@ -154,6 +154,11 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
     };
     let submitter =
         batches::table.find(&row.id).select(batches::submitter).first(conn).optional()?;
+    // A worker records the end only at its next tick, and there may be no worker.
+    let ended_at = match row.ended_at {
+        None if counts.status().is_terminal() => Some(last_end(conn, &row.id)?.unwrap_or(now)),
+        recorded => recorded,
+    };
     let positive = |number: Option<i32>| number.and_then(|number| u32::try_from(number).ok());
     Ok(Batch {
         seconds_left: if is_paused { None } else { time_left(conn, &row.id, &counts, now)? },
@@ -167,10 +172,17 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         is_halted: row.is_halted != 0,
         submitter: submitter.flatten(),
         created_at: row.created_at,
-        ended_at: row.ended_at,
+        ended_at,
         id: row.id,
         name: row.name,
     })
+}
+
+/// Reads when the last task of a batch ended, of those that were not removed.
+fn last_end(conn: &mut AnyConn, id: &str) -> QueryResult<Option<f64>> {
+    let tasks = members::table.filter(members::batch_id.eq(id)).select(members::task_id);
+    let tasks = schedule_runs::table.filter(schedule_runs::id.eq_any(tasks));
+    tasks.select(diesel::dsl::max(schedule_runs::ended_at)).get_result(conn)
 }
 
 fn count_questions(conn: &mut AnyConn, id: &str, created_at: f64) -> QueryResult<usize> {
