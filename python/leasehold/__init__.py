@@ -8,13 +8,15 @@
 """
 
 from ._batch import Batch, BatchCounts, BatchPlace
+from ._limits import Limit
 from ._local import local
 from ._merges import MergeReport, TaskResult
-from ._options import AgentFields, TaskFields
+from ._options import Access, AgentFields, Status, TaskFields
 from ._queue import Change, Diff, Error, Event, Finding, Queue, Report, Task, Worktree
 from ._worker import worker
 
 __all__ = [
+    "Access",
     "AgentFields",
     "Batch",
     "BatchCounts",
@@ -24,9 +26,11 @@ __all__ = [
     "Error",
     "Event",
     "Finding",
+    "Limit",
     "MergeReport",
     "Queue",
     "Report",
+    "Status",
     "Task",
     "TaskFields",
     "TaskResult",

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, TypeAlias, TypedDict
 
+from ._options import Status
+
 Each: TypeAlias = Mapping[str, Iterable[object]] | Iterable[Mapping[str, object]]
 
 
@@ -29,11 +31,11 @@ class _Changes(TypedDict, total=False):
 
 
 class Batch(_Changes):
-    """Tasks that were submitted together. Once all have ended, ``status`` is the worst outcome."""
+    """Tasks that were submitted together. Once all have ended, ``status`` is the worst outcome, and ``ended_at`` is set."""
 
     id: str
     name: str
-    status: str
+    status: Status
     is_batch: Literal[True]
     command: str
     columns: list[str]

@@ -52,9 +52,19 @@ def task_id(task: object) -> str:
     raise _wrong_type("task", task, "a task, its id or its name")
 
 
-def seconds(duration: float | timedelta) -> float:
-    """Returns a duration in seconds."""
-    return duration.total_seconds() if isinstance(duration, timedelta) else duration
+def task_ids(tasks: Any) -> list[str] | None:
+    """Returns the ids or names in an iterable of tasks, or None for anything else."""
+    return [task_id(task) for task in tasks] if _is_list(tasks) else None
+
+
+def moment(time: object) -> object:
+    """Returns a time or a duration for a field that takes only text. A number is in seconds, or a Unix timestamp from 1e9 on."""
+    if isinstance(time, (int, float, Decimal)) and 0 <= time < 1e9:
+        # As text, 10.25 could also be a time of day.
+        time = timedelta(seconds=float(time))
+    if isinstance(time, timedelta):
+        return f"{time.total_seconds():f}s"
+    return str(time) if isinstance(time, (int, float, Decimal)) else time
 
 
 def _field(name: str, value: object, directory: str) -> object:
@@ -99,8 +109,13 @@ def _argument(name: str, value: object) -> str:
 
 
 def _value(name: str, value: object) -> str:
-    """A dict or a list becomes JSON, from which a placeholder such as ``{author.login}`` takes a field."""
-    if not isinstance(value, (dict, list, tuple)):
+    """Reads a value as the command line reads a JSON row: None is empty, and a bool is ``true`` or ``false``.
+
+    A dict or a list becomes JSON, from which a placeholder such as ``{author.login}`` takes a field.
+    """
+    if value is None:
+        return ""
+    if not isinstance(value, (bool, dict, list, tuple)):
         return _argument(name, value)
     return json.dumps(
         value, ensure_ascii=False, separators=(",", ":"), default=lambda item: _argument(name, item)

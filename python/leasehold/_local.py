@@ -7,11 +7,11 @@ import re
 import threading
 from collections.abc import Mapping
 from contextlib import suppress
-from datetime import timedelta
 from http.client import HTTPConnection, HTTPResponse
 from typing import Any
 from weakref import WeakSet
 
+from ._options import Duration
 from ._program import current_environment, initial_environment, log, run
 from ._queue import ENDED, Error, Queue
 from ._server import Connection, Server
@@ -39,7 +39,7 @@ ADVICE = [
 ]
 
 
-def local(*, start_worker: bool = True, patience: float | timedelta = 30) -> Queue:
+def local(*, start_worker: bool = True, patience: Duration = 30) -> Queue:
     """Returns the queue that the ``leasehold`` command uses here. It needs no server.
 
     Tasks are queued as by ``leasehold add``: with this program's directory and environment at the time of each call, and
@@ -59,7 +59,7 @@ class _LocalQueue(Queue):
         program: str,
         place: Mapping[str, str],
         start_worker: bool,
-        patience: float | timedelta,
+        patience: Duration,
         server: Server | None = None,
     ) -> None:
         super().__init__("local:", "unused", patience=patience)
@@ -92,7 +92,7 @@ class _LocalQueue(Queue):
 
     def _open(self, method: str, path: str, body: object = None, key: str | None = None) -> HTTPResponse:
         # First, so that nothing is queued if the worker cannot start.
-        if method == "POST" and not path.endswith("/cancel") and self._starts_worker:
+        if method == "POST" and not path.endswith(("/cancel", "/close")) and self._starts_worker:
             self._ensure_worker()
         try:
             return super()._open(method, path, body, key)

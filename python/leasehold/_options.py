@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, TypeAlias, TypedDict
+from typing import TYPE_CHECKING, Any, Literal, TypeAlias, TypedDict
 
 if sys.version_info >= (3, 11):
     from typing import Unpack
@@ -24,9 +24,21 @@ else:
 
 __all__ = ["Unpack"]
 
+Status: TypeAlias = Literal[
+    "queued",
+    "waiting_dependency",
+    "running",
+    "retry_wait",
+    "completed",
+    "failed",
+    "timed_out",
+    "skipped",
+    "cancelled",
+]
+Access: TypeAlias = Literal["read", "edit", "full"]
 Argument: TypeAlias = str | os.PathLike[str] | int | float | Decimal
 Command: TypeAlias = str | os.PathLike[str] | Iterable[Argument]
-Duration: TypeAlias = str | float | timedelta
+Duration: TypeAlias = str | float | Decimal | timedelta
 Time: TypeAlias = Duration | datetime
 # An id, a name, or a task or batch that the queue has returned.
 Reference: TypeAlias = str | Mapping[str, object]
@@ -49,7 +61,7 @@ class _Changeable(ReplyFields, _AddressSpace, total=False):
     env: Mapping[str, Argument] | None
     stdin: str | None
     args: Mapping[str, object] | None
-    access: str | None
+    access: Access | None
     model: str | None
     budget: float | Decimal | None
     flags: Command | None
@@ -120,7 +132,7 @@ class TaskFields(AgentFields, total=False):
 
 class RetryFields(TypedDict, total=False):
     env: Mapping[str, Argument] | None
-    statuses: Iterable[str] | None
+    statuses: Iterable[Status] | None
     resume: bool | None
     update_base: bool | None
     timeout: Duration | None

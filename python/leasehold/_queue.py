@@ -11,31 +11,37 @@ import time
 import uuid
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from datetime import datetime, timedelta
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from itertools import islice
 from pathlib import Path
+from types import EllipsisType
 from typing import Any, TypedDict, cast, overload
 from urllib.parse import quote, urlencode, urlsplit
 
 from ._batch import Batch, BatchPlace, Each, flat_row
-from ._fields import encode, parameters, seconds, task_id
+from ._durations import seconds
+from ._fields import encode, moment, parameters, task_id, task_ids
+from ._limits import Limit, LimitFields
 from ._merges import MergeReport, TaskResult
 from ._options import (
     AgentFields,
     Argument,
     Command,
+    Duration,
     EditFields,
     Filters,
     ReplyFields,
     RetryFields,
+    Status,
     TaskFields,
+    Time,
     Unpack,
 )
 from ._program import state_dir
 from ._waits import lending_slot
 
 ENDED = ("completed", "failed", "timed_out", "skipped", "cancelled")
+ID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 # In seconds: the length of one long poll, and the read timeout of a connection.
 WAIT = 30
 SILENCE = 60
@@ -137,7 +143,7 @@ class Task(_Details):
     short_id: str
     name: str | None
     submitter: str | None
-    status: str
+    status: Status
     kind: str
     command: str
     reason: str | None
@@ -193,8 +199,8 @@ Event = TypedDict(
         "id": str,
         "at": "str | None",
         "task": str,
-        "from": "str | None",
-        "to": "str | None",
+        "from": "Status | None",
+        "to": "Status | None",
         "code": "str | None",
         "by": "str | None",
     },
@@ -203,7 +209,7 @@ Event = TypedDict(
 
 Change = TypedDict(
     "Change",
-    {"at": "str | None", "from": "str | None", "to": str, "code": str, "reason": "str | None", "by": str},
+    {"at": "str | None", "from": "Status | None", "to": Status, "code": str, "reason": "str | None", "by": str},
 )
 """A transition in the history of one task."""
 
@@ -228,16 +234,14 @@ class Queue:
     """A queue behind a server such as ``leasehold serve``.
 
     Without ``url`` and ``token``, it connects to this user's server on this machine. The server may restart at any time:
-    each call retries for ``patience`` seconds, and never submits a task twice.
+    each call retries for as long as ``patience``, and never submits a task twice.
 
     Wherever a task is expected, pass a task that a call has returned, its id, a prefix of its id, or its name.
     :meth:`get`, :meth:`wait`, :meth:`edit`, :meth:`pause`, :meth:`resume`, :meth:`cancel` and :meth:`retry` also take a batch
     or its name, and then return a :class:`Batch`.
     """
 
-    def __init__(
-        self, url: str | None = None, token: str | None = None, *, patience: float | timedelta = 30
-    ) -> None:
+    def __init__(self, url: str | None = None, token: str | None = None, *, patience: Duration = 30) -> None:
         if (url is None) != (token is None):
             raise ValueError("pass both url and token, or neither: each server has its own tokens")
         if not (url and token):
@@ -245,7 +249,7 @@ class Queue:
             url = url or f"http://{_state(directory / 'server').strip()}"
             token = token or _token(_state(directory / "tokens"))
         self.url: str = url
-        self.patience = seconds(patience)
+        self.patience = seconds("patience", patience)
         self._token: str = token
         self.link: str | None = None
         """A one-time sign-in link for the web pages. Only :func:`leasehold.worker` sets it."""
@@ -278,7 +282,7 @@ class Queue:
 
         ``each`` is a dict of iterables for a grid, such as ``{"lr": [0.1, 0.01], "seed": range(3)}``, or an iterable of dicts for
         rows. The other arguments are those of :meth:`submit`, or ``agent`` and ``prompt``. In them, ``{lr}`` is replaced by its
-        value and ``{index}`` by the number of the task.
+        value and ``{index}`` by the number of the task. A bool becomes ``true`` or ``false``, and None is empty.
 
         ``append`` adds only the rows that the batch with this ``name`` lacks, and ``affected`` counts them. With ``append_by``,
         a row is known by that column alone.
@@ -430,56 +434,54 @@ class Queue:
         return cast(Task, self._ask("GET", _path(task)))
 
     @overload
-    def wait(self, task: str | Task, timeout: float | timedelta | None = None) -> Task: ...
+    def wait(self, task: str | Task, timeout: Duration | None = None) -> Task: ...  # type: ignore[overload-overlap]
     @overload
-    def wait(self, task: Batch, timeout: float | timedelta | None = None) -> Batch: ...
-    def wait(self, task: str | Task | Batch, timeout: float | timedelta | None = None) -> Task | Batch:
-        """Returns a task or a batch when it has ended. Raises TimeoutError if that takes more than ``timeout`` seconds.
+    def wait(self, task: Batch, timeout: Duration | None = None) -> Batch: ...  # type: ignore[overload-overlap]
+    @overload
+    def wait(self, task: Iterable[str | Task], timeout: Duration | None = None) -> builtins.list[Task]: ...
+    @overload
+    def wait(self, task: Iterable[Batch], timeout: Duration | None = None) -> builtins.list[Batch]: ...
+    @overload
+    def wait(
+        self, task: Iterable[str | Task | Batch], timeout: Duration | None = None
+    ) -> builtins.list[Task | Batch]: ...
+    def wait(self, task: object, timeout: Duration | None = None) -> object:
+        """Returns a task or a batch when it has ended. Given a list of them, it waits for all and returns them in that order.
 
-        This includes its merge. If that does not complete, ``status`` is that of the merge.
+        Raises TimeoutError if the whole wait takes longer than ``timeout``, such as ``90`` or ``"1h30m"``.
+        The wait includes a task's merge. If that does not complete, ``status`` is that of the merge.
         """
-        limit = math.inf if timeout is None else seconds(timeout)
-        end = time.monotonic() + limit
-        with lending_slot(lambda: cast(Task, self._ask("GET", _path(task)))["id"]):
-            while True:
-                self._explain_wait(_path(task))
-                left = round(min(WAIT, max(0, end - time.monotonic())))
-                found = cast(Task, self._ask("GET", f"{_path(task)}?wait={left}"))
-                if _has_ended(found, end, limit):
-                    return found
-                # A busy server ends a long poll at once.
-                time.sleep(0.2)
+        deadline, several = _Deadline(timeout), task_ids(task)
+        if several is None:
+            return self._wait(_path(task), deadline)
+        return [self._wait(path, deadline) for path in self._resolve(several)]
 
     @overload
-    async def wait_async(self, task: str | Task, timeout: float | timedelta | None = None) -> Task: ...
+    async def wait_async(self, task: str | Task, timeout: Duration | None = None) -> Task: ...  # type: ignore[overload-overlap]
     @overload
-    async def wait_async(self, task: Batch, timeout: float | timedelta | None = None) -> Batch: ...
+    async def wait_async(self, task: Batch, timeout: Duration | None = None) -> Batch: ...  # type: ignore[overload-overlap]
+    @overload
     async def wait_async(
-        self, task: str | Task | Batch, timeout: float | timedelta | None = None
-    ) -> Task | Batch:
+        self, task: Iterable[str | Task], timeout: Duration | None = None
+    ) -> builtins.list[Task]: ...
+    @overload
+    async def wait_async(self, task: Iterable[Batch], timeout: Duration | None = None) -> builtins.list[Batch]: ...
+    @overload
+    async def wait_async(
+        self, task: Iterable[str | Task | Batch], timeout: Duration | None = None
+    ) -> builtins.list[Task | Batch]: ...
+    async def wait_async(self, task: object, timeout: Duration | None = None) -> object:
         """As :meth:`wait`, for asyncio. Cancelling it ends the wait at once, and leaves the task running."""
-        # Importing asyncio takes as long as the rest of this package.
-        import asyncio
-
         from ._threads import in_thread
 
-        limit = math.inf if timeout is None else seconds(timeout)
-        end = time.monotonic() + limit
-        found: Task = await in_thread(lambda: self._ask("GET", f"{_path(task)}?wait=0"))
-        path, delay, explained = _path(found), INITIAL_POLL, -math.inf
-        with lending_slot(lambda: found["id"]):
-            # A long poll would occupy a thread here and a slot of the server, also after a cancel.
-            while not _has_ended(found, end, limit):
-                if time.monotonic() >= explained + WAIT:
-                    await in_thread(lambda: self._explain_wait(path))
-                    explained = time.monotonic()
-                await asyncio.sleep(min(delay, end - time.monotonic()))
-                delay = min(delay * 2, MAX_POLL)
-                found = await in_thread(lambda: self._ask("GET", f"{path}?wait=0"))
-        return found
+        deadline, several = _Deadline(timeout), task_ids(task)
+        if several is None:
+            return await self._wait_async(_path(task), deadline)
+        paths = await in_thread(lambda: self._resolve(several))
+        return [await self._wait_async(path, deadline) for path in paths]
 
     def list(
-        self, status: str | None = None, *, limit: int | None = None, **filters: Unpack[Filters]
+        self, status: Status | None = None, *, limit: int | None = None, **filters: Unpack[Filters]
     ) -> Iterator[Task]:
         """Yields all tasks, or the first ``limit``, newest first. Pages are fetched as needed.
 
@@ -508,12 +510,16 @@ class Queue:
     def log(self, task: str | Task) -> str:
         """Returns the output of the latest attempt, as the task wrote it.
 
-        Of a task on another host it returns the recent output. A line in brackets stands for each part that is missing.
+        A line in brackets stands for each part that is missing, such as the middle of a very long output. Of a task on another
+        host it returns the recent output.
         """
         return self._read("GET", f"{_path(task)}/log/raw").decode(errors="replace")
 
     def follow(self, task: str | Task, *, transcript: bool = False) -> Iterator[str]:
-        """Yields the output as it is written, through retries, until the task has ended. Colours are removed."""
+        """Yields the output as it is written, through retries, until the task has ended. Colours are removed.
+
+        A line in brackets stands for each gap. Notes about the whole output, such as that only its end is here, are logged.
+        """
         # A name could refer to a newer task after a reconnect.
         return self._output(_path(self.get(task)), transcript)
 
@@ -528,7 +534,7 @@ class Queue:
 
     def report(
         self,
-        since: str | float | timedelta | datetime | None = None,
+        since: Time | None = None,
         *,
         submitter: str | None = None,
         mine: bool = False,
@@ -537,18 +543,76 @@ class Queue:
 
         ``submitter="ada"`` and ``mine=True`` leave out the tasks of others.
         """
-        if isinstance(since, (int, float)) and 0 <= since < 1e9:
-            # As text, 10.25 could also be a time of day. Larger numbers are Unix timestamps.
-            since = timedelta(seconds=since)
-        if isinstance(since, timedelta):
-            since = f"{since.total_seconds():f}s"
-        query = _body({"since": since, "submitter": submitter, "mine": "true" if mine else None})
+        query = _body({"since": moment(since), "submitter": submitter, "mine": "true" if mine else None})
         return cast(Report, self._ask("GET", f"/report?{urlencode(query)}"))
 
     def events(self, after: str = "newest") -> Iterator[Event]:
         """Yields each transition from now on, or after the event with this id. It never ends."""
         found = self._ask("GET", f"/events?limit=1&after={quote(after)}")
         return self._events(found["events"], found["next"])
+
+    def limits(self) -> builtins.list[Limit]:
+        """Returns all limits by name."""
+        return cast("list[Limit]", self._ask("GET", "/limits"))
+
+    def set_limit(
+        self, name: str, slots: int | EllipsisType | None = ..., **bounds: Unpack[LimitFields]
+    ) -> Limit:
+        """Creates or changes a limit, which tasks name in ``uses``. At most ``slots`` of them run at once.
+
+        ``bounds`` takes ``reserve_percent`` and ``spend_usd``. A setting that you omit stays as it is, and None removes it.
+        """
+        body = {**bounds} if slots is ... else {**bounds, "slots": slots}
+        if not body:
+            # The server would remove the maximum.
+            raise TypeError("set_limit needs slots, reserve_percent or spend_usd")
+        return cast(Limit, self._ask("PUT", _limit_path(name), encode(body)))
+
+    def close_limit(self, name: str, *, until: Time | None = None, reason: str | None = None) -> Limit:
+        """Keeps the tasks of a limit from starting, until a time, for a duration, or until :meth:`open_limit`."""
+        body = _body({"until": moment(until), "reason": reason})
+        return cast(Limit, self._ask("POST", f"{_limit_path(name)}/close", body))
+
+    def open_limit(self, name: str) -> Limit:
+        """Opens a closed limit. It stays closed while one of its bounds is reached."""
+        return cast(Limit, self._ask("POST", f"{_limit_path(name)}/open"))
+
+    def remove_limit(self, name: str) -> None:
+        """Removes a limit. Tasks that use it no longer wait for it."""
+        self._ask("DELETE", _limit_path(name))
+
+    def _resolve(self, tasks: Iterable[str]) -> builtins.list[str]:
+        """Looks up all names before a wait, so that a wrong one raises at once, and none moves to a newer task."""
+        return [_path(task if re.fullmatch(ID, task) else self.get(task)) for task in tasks]
+
+    def _wait(self, path: str, deadline: _Deadline) -> Task:
+        with lending_slot(lambda: cast(Task, self._ask("GET", path))["id"]):
+            while True:
+                self._explain_wait(path)
+                found = cast(Task, self._ask("GET", f"{path}?wait={round(min(WAIT, deadline.left()))}"))
+                if deadline.has_ended(found):
+                    return found
+                # A busy server ends a long poll at once.
+                time.sleep(0.2)
+
+    async def _wait_async(self, path: str, deadline: _Deadline) -> Task:
+        # Importing asyncio takes as long as the rest of this package.
+        import asyncio
+
+        from ._threads import in_thread
+
+        found: Task = await in_thread(lambda: self._ask("GET", f"{path}?wait=0"))
+        path, delay, explained = _path(found), INITIAL_POLL, -math.inf
+        with lending_slot(lambda: found["id"]):
+            # A long poll would occupy a thread here and a slot of the server, also after a cancel.
+            while not deadline.has_ended(found):
+                if time.monotonic() >= explained + WAIT:
+                    await in_thread(lambda: self._explain_wait(path))
+                    explained = time.monotonic()
+                await asyncio.sleep(min(delay, deadline.left()))
+                delay = min(delay * 2, MAX_POLL)
+                found = await in_thread(lambda: self._ask("GET", f"{path}?wait=0"))
+        return found
 
     def _explain_wait(self, path: str) -> None:
         """Called now and then while waiting for a task. A local queue logs what blocks it."""
@@ -601,6 +665,8 @@ class Queue:
                         if event == b"problem":
                             raise Error(data["code"], data["detail"], data.get("cause"))
                         after = data["next"] or after
+                        if data.get("note"):
+                            logging.getLogger("leasehold").warning("leasehold: %s", data["note"])
                         yield from (piece["text"] for piece in data["pieces"])
             time.sleep(0.2)
 
@@ -673,12 +739,26 @@ def _exchange(
         raise
 
 
-def _has_ended(task: Task, deadline: float, timeout: float) -> bool:
-    """Raises TimeoutError for an unfinished task after the deadline."""
-    if task["status"] not in ENDED and time.monotonic() >= deadline:
-        name = task["name"] or task["short_id"]
-        raise TimeoutError(f"{name} is still {task['status']} after {timeout:g} s")
-    return task["status"] in ENDED
+class _Deadline:
+    """The end of a wait."""
+
+    def __init__(self, timeout: Duration | None) -> None:
+        self._timeout = math.inf if timeout is None else seconds("timeout", timeout)
+        self._end = time.monotonic() + self._timeout
+
+    def left(self) -> float:
+        return max(0, self._end - time.monotonic())
+
+    def has_ended(self, task: Task) -> bool:
+        """Raises TimeoutError for an unfinished task after the deadline."""
+        if task["status"] not in ENDED and time.monotonic() >= self._end:
+            name = task["name"] or task["short_id"]
+            raise TimeoutError(f"{name} is still {task['status']} after {self._timeout:g} s")
+        return task["status"] in ENDED
+
+
+def _limit_path(name: str) -> str:
+    return f"/limits/{quote(name, '')}"
 
 
 def _path(task: object) -> str:

@@ -3,16 +3,23 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import os
+import re
 import signal
 import subprocess
 import sys
+import time
 import unittest
+from datetime import datetime, timedelta
+from decimal import Decimal
 from pathlib import Path
+from typing import get_args
 from unittest import mock
 
 import leasehold
-from leasehold import _options
+from leasehold import _limits, _options
+from leasehold._durations import seconds
 from leasehold._server import Connection
 from leasehold._worker import _program
 from test_queue import FreshHome, workers
@@ -195,11 +202,78 @@ class LocalTest(FreshHome):
             ("EditForm", _options.EditFields, set()),
             ("ReplyForm", _options.ReplyFields, {"text", "env"}),
             ("RetryForm", _options.RetryFields, set()),
+            ("LimitForm", _limits.LimitFields, {"slots"}),
+            ("Limit", leasehold.Limit, set()),
         ]:
             expected = set(api["components"]["schemas"][schema]["properties"])
             self.assertEqual({*fields.__annotations__, *explicit}, expected)
         filters = {parameter["name"] for parameter in api["paths"]["/tasks"]["get"]["parameters"]}
         self.assertEqual({*_options.Filters.__annotations__, "status", "limit"}, filters)
+
+    def test_the_literal_types_have_the_words_of_the_server(self) -> None:
+        queue = leasehold.local(start_worker=False)
+        for words, call in [
+            (leasehold.Status, lambda: queue.list("?")),
+            (leasehold.Access, lambda: queue.agent("claude", "Look", access="?")),
+        ]:
+            with self.assertRaises(leasehold.Error) as refused:
+                call()
+            known = re.split("one of |give ", str(refused.exception))[-1]
+            self.assertEqual(tuple(re.split(", | or ", known)), get_args(words))
+
+    def test_a_limit_is_set_closed_and_removed(self) -> None:
+        queue = leasehold.local(start_worker=False)
+        self.assertEqual(queue.set_limit("repo:shop", 2)["slots"], 2)
+        limit = queue.set_limit("repo:shop", spend_usd=5)
+        self.assertEqual((limit["slots"], limit["quota"]["spend_usd"]), (2, 5))
+        self.assertIsNone(queue.set_limit("repo:shop", None, spend_usd=None)["slots"])
+        hour = timedelta(hours=1)
+        for until in ("1h", 3600, hour, datetime.now() + hour, time.time() + 3600):
+            opens_at = queue.close_limit("repo:shop", until=until)["opens_at"]
+            opens_at = datetime.fromisoformat(opens_at.replace("Z", "+00:00")).timestamp()
+            self.assertAlmostEqual(opens_at, time.time() + 3600, delta=300)
+        self.assertEqual(queue.close_limit("repo:shop", reason="a release")["reason"], "a release")
+        self.assertIn("a release", cli("limit", "list"))
+        self.assertFalse(queue.open_limit("repo:shop")["is_closed"])
+        self.assertEqual([limit["name"] for limit in queue.limits()], ["repo:shop"])
+        queue.remove_limit("repo:shop")
+        self.assertEqual(queue.limits(), [])
+
+    def test_a_wait_reads_durations_as_a_submit_does(self) -> None:
+        queue = leasehold.local(start_worker=False, patience="1m")
+        self.assertEqual(queue.patience, 60)
+        valid = "90|1.5|250ms|5m|1h30m|1H 30 Min|1.5 days|1,5h|+2w|an hour and 2 secs|1h, 2m|PT1H30M|P1D|01:30:00"
+        for duration in [*valid.split("|"), 7, Decimal("0.5"), timedelta(minutes=2)]:
+            with self.subTest(duration):
+                stored = queue.get(queue.submit("true", timeout=duration))["settings"]["timeout"]
+                self.assertEqual(seconds("timeout", duration), stored)
+        for duration in ("", "soon", "5M", "1:30", "1h30", "1,500s", "2 months", "P1M", "-5s", "-5", "inf"):
+            with self.subTest(duration):
+                self.assertRaises(leasehold.Error, queue.submit, "true", timeout=duration)
+                self.assertRaisesRegex(ValueError, "timeout must be", queue.wait, "any", duration)
+
+    def test_each_takes_booleans_and_none_as_the_command_line_does(self) -> None:
+        queue = leasehold.local(start_worker=False)
+        rows = [{"on": True, "note": None}, {"on": False, "note": "x"}]
+        Path("rows.json").write_text(json.dumps(rows))
+        cli("add", "--name", "file", "--each", "rows.json", "--", "echo", "{on}", "{note}")
+        queue.submit_batch(["echo", "{on}", "{note}"], each=rows, name="rows")
+        queue.submit_batch(["echo", "{on}"], each={"on": [True, None]}, name="grid")
+        file, same, grid = (
+            [task["batch"]["parameters"] for task in queue.list(batch=name)] for name in ("file", "rows", "grid")
+        )
+        self.assertEqual((same, grid), (file, [{"on": "true"}, {"on": ""}]))
+
+    def test_an_ended_batch_has_the_end_of_its_last_task_also_without_a_worker(self) -> None:
+        queue = leasehold.local(start_worker=False)
+        batch = queue.submit_batch("true {n}", each={"n": range(2)}, name="both")
+        queue.cancel("both.1")
+        self.assertIsNone(queue.get(batch)["ended_at"])
+        ended_at = queue.cancel("both.2")["changed_at"]
+        self.assertEqual(queue.wait(batch)["ended_at"], ended_at)
+        self.assertIsNotNone(json.loads(cli("show", "both", "--json"))["ended_at"])
+        cli("worker", "--until-empty", "--log=error")
+        self.assertEqual(queue.get(batch)["ended_at"], ended_at)
 
 
 if __name__ == "__main__":

@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 import itertools
 import os
+import re
+import shutil
 import signal
 import sqlite3
 import subprocess
@@ -149,6 +151,40 @@ class QueueTest(FreshHome):
             # Another program finds the server by itself.
             self.assertEqual(leasehold.Queue().get("greeting/c++")["id"], task["id"])
         self.assertEqual(workers(), [])
+
+    def test_the_gap_in_a_long_output_is_marked(self) -> None:
+        with leasehold.worker("--allow-command=sh") as queue:
+            task = queue.wait(queue.submit("yes | head -c 20000000"))
+            for text in (queue.log(task), "".join(queue.follow(task))):
+                head, cut, tail = re.split(r"\n\[(\d+) bytes are not kept\]\n", text)
+                self.assertEqual(len(head) + int(cut) + len(tail), 20_000_000)
+
+    def test_an_output_of_which_only_the_end_is_left_says_so(self) -> None:
+        with leasehold.worker("--allow-command=sh", store=self.shared_store()) as queue:
+            task = queue.wait(queue.submit("seq 100000"))
+            # The worker moves the directory of the attempt once, after it has stored the outcome.
+            while not (kept := list(self.place.glob(f"**/kept/{task['id']}.1"))):
+                time.sleep(0.05)
+            shutil.rmtree(kept[0])
+            self.assertRegex(queue.log(task), r"^\[only the end is shown")
+            with self.assertLogs("leasehold") as logged:
+                self.assertTrue("".join(queue.follow(task)).endswith("100000\n"))
+            self.assertIn("only the end is shown", logged.output[0])
+
+    def test_a_wait_takes_several_tasks_and_has_one_timeout(self) -> None:
+        with leasehold.worker("--allow-command=sh", "--concurrency=2") as queue:
+            slow, _ = queue.submit(self.until("go"), name="slow"), queue.submit("false", name="quick")
+            batch = queue.submit_batch("true {n}", each={"n": range(2)})
+            for wait in (queue.wait, lambda *given: asyncio.run(queue.wait_async(*given))):
+                self.assertRaisesRegex(TimeoutError, "is still .* after 0.1 s", wait, ["quick", slow], "100ms")
+                self.assertRaisesRegex(leasehold.Error, "quack", wait, [slow, "quack"])
+                self.assertEqual(wait([]), [])
+            (self.place / "go").touch()
+            ended = queue.wait((task for task in (slow, "quick", batch)), "2m")
+            self.assertEqual([task["status"] for task in ended], ["completed", "failed", "completed"])
+            self.assertIsNotNone(ended[2]["ended_at"])
+            ids = [task["id"] for task in asyncio.run(queue.wait_async([batch, "slow"]))]
+            self.assertEqual(ids, [batch["id"], slow["id"]])
 
     def test_a_killed_worker_starts_again_and_its_task_goes_on(self) -> None:
         with leasehold.worker("--allow-command=sh") as queue:
@@ -432,7 +468,10 @@ class RequestTest(unittest.TestCase):
             (TypeError, "call submit_batch", lambda: queue.submit("a", each={"n": [1]})),
             (TypeError, r"each\['n'\] must be a list", lambda: queue.submit_batch("a", each={"n": "abc"})),
             (TypeError, r"each\[0\] must be a dict", lambda: queue.submit_batch("a", each=[1])),
-            (TypeError, r"each\[0\]\['n'\] .*None", lambda: queue.submit_batch("a", each=[{"n": None}])),
+            (TypeError, r"each\[0\]\['n'\] .*bytes", lambda: queue.submit_batch("a", each=[{"n": b""}])),
+            (TypeError, "task must be .*, not None", lambda: queue.wait(["t", None])),
+            (TypeError, "timeout must be .*, not list", lambda: queue.wait("t", [1])),
+            (TypeError, "set_limit needs slots", lambda: queue.set_limit("db")),
             (ValueError, "at most 100000", lambda: queue.submit_batch("a", each={"n": itertools.count()})),
             (ValueError, "limit .* negative", lambda: queue.list(limit=-1)),
         ]:

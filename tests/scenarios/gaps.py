@@ -33,7 +33,7 @@ NOT_OFFERED: dict[str, dict[str, str]] = {
     "mcp": _MCP,
     "mcp stdio": {**_MCP, "scopes": "there is no token"},
     "pages": {"submit": "there is no form for a new task"},
-    "python": {"tail": "`log` returns the whole output"},
+    "python": {"tail": "`log` returns all the output that is kept, with a line for each gap"},
 }
 
 # Task fields that a verb has no flag for. Each field must have a flag in at least one verb.
