@@ -32,12 +32,12 @@ use crate::domain::gpus::{self, EXCLUSIVE};
 use crate::domain::pause::Pauses;
 use crate::domain::run::{Attempt, QueuedTask};
 use crate::domain::status::Status;
-use crate::domain::{kept_lease, lease, limit};
+use crate::domain::{kept_lease, lease};
 use crate::gpus::{Assignment, Round};
 use crate::process::BootTime;
 use crate::process::machine_lock::LockDir;
 use crate::store::ops::{
-    Claim as ClaimOne, ClaimOutcome, Conditions, StartTask, conditions, list_pauses,
+    Claim as ClaimOne, ClaimOutcome, Conditions, StartTask, conditions, paused_scopes,
 };
 use crate::store::{Lane, StoreError};
 use awaited::{Awaited, LOOK_AGAIN, Lock};
@@ -303,10 +303,9 @@ impl Pass {
 
     async fn pauses(&self, seen: &Conditions) -> Result<Pauses, StoreError> {
         let pauses = match seen.has_pauses {
-            true => self.state.services.reader.read(list_pauses()).await?,
-            false => Vec::new(),
+            true => self.state.services.reader.read(paused_scopes()).await?,
+            false => Pauses::default(),
         };
-        let pauses: Pauses = pauses.into_iter().map(|pause| pause.scope).collect();
         if self.paused.replace(pauses.clone()) != pauses {
             info!("paused: {pauses}");
         }
@@ -416,16 +415,9 @@ impl Pass {
         let services = &self.state.services;
         // Each claim has its own time, so no lease starts expired.
         let (requested, now) = (BootTime::now(), services.clock.now());
-        let claim = ClaimOne {
-            task_id: task.id.clone(),
-            concurrency_key: task.concurrency_key.clone(),
-            limits: task.limits().map(limit::token).collect(),
-            worker_id: services.worker_id.clone(),
-            machine: services.machine.clone(),
-            lease_expires_at: services.lease_end(),
-            at: now,
-            transition_id: services.ids.transition_id(),
-        };
+        let (end, id) = (services.lease_end(), services.ids.transition_id());
+        let claim = ClaimOne::of(&task, &services.worker_id, end, now, id);
+        let claim = ClaimOne { machine: services.machine.clone(), ..claim };
         let checks = self.state.lease_checks.get();
         let slot = self.kept_in();
         let kill_deadline = match slot {

@@ -22,8 +22,8 @@ use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::environment::cleanup;
 use crate::store::ops::{
-    Counted, Due, ExpiredLease, Reap as ReapOne, START, WakeTask, WorkerReport, due_tasks,
-    expired_leases, glance, list_reports, next_due, untrue_leases,
+    Counted, Due, ExpiredLease, Reap as ReapOne, WakeTask, WorkerReport, all_expired_leases,
+    due_tasks, glance, list_reports, next_due, untrue_leases,
 };
 use crate::store::{Lane, StoreError};
 use schedules::fire_due;
@@ -196,12 +196,8 @@ impl Pass {
     async fn leases(&self) -> Result<(Vec<(ExpiredLease, bool)>, Workers), StoreError> {
         let services = &self.state.services;
         let now = services.lease_now();
-        let (mut leases, mut next) = (Vec::new(), Some(START));
-        while let Some(after) = next {
-            let expired = services.reader.read(expired_leases(now, after)).await?;
-            next = expired.next;
-            leases.extend(expired.rows.into_iter().map(|lease| (lease, true)));
-        }
+        let expired = services.reader.read(all_expired_leases(now)).await?;
+        let mut leases: Vec<_> = expired.into_iter().map(|lease| (lease, true)).collect();
         let untrue = services.reader.read(untrue_leases(now)).await?;
         leases.extend(untrue.into_iter().map(|lease| (lease, false)));
         if leases.is_empty() {

@@ -1,18 +1,20 @@
 //! One claim pass: read the queue, claim what this worker may serve, run it, write how it ended (ADR-0071 D4).
+//!
+//! The pass decides with the same [`ClaimPlan`] as ClaimActor, and claims with the same [`StartTask`]. Two steps are its own,
+//! because the ADR prescribes them. It reads the queue in pages, up to a bound, and it guards an outcome by the lease's expiry.
 
 use super::{Execute, StateDb, WorkerCall};
 use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer};
 use crate::domain::ending::{Ending, Execution};
 use crate::domain::lease;
-use crate::domain::pause::Pauses;
 use crate::domain::run::read_args;
 use crate::domain::status::Status;
 use crate::domain::transition::{Patch, Precondition, Principal, Transition};
 use crate::error::Error;
 use crate::store::StoreError;
 use crate::store::ops::{
-    Claim, ClaimOutcome, Exit, PageStart, busy_keys, claimable_tasks, find_args, last_heartbeat,
-    list_pauses,
+    Claim, ClaimOutcome, Exit, PageStart, StartTask, busy_keys, claimable_tasks, conditions,
+    paused_scopes,
 };
 
 impl StateDb {
@@ -33,30 +35,23 @@ impl StateDb {
         execute: &mut Execute<'_>,
     ) -> Result<usize, Error> {
         let (call, now) = call.clone().checked(self.clock.now())?;
-        let seen = self.store.read(&last_heartbeat(call.worker_id.clone()))?;
-        if lease::is_stale(seen, now, call.heartbeat_ttl) {
+        let seen = self.store.read(&conditions(call.worker_id.clone()))?;
+        if lease::is_stale(seen.last_heartbeat, now, call.heartbeat_ttl) {
             return Ok(0);
         }
         let expires_at = now + call.lease_ttl;
         let mut pass = self.plan_pass(&call)?;
         let mut claimed = 0;
         while let Some(run) = pass.next_candidate() {
-            let claim = Claim {
-                task_id: run.id.clone(),
-                concurrency_key: run.concurrency_key.clone(),
-                limits: Vec::new(),
-                worker_id: call.worker_id.clone(),
-                machine: None,
-                lease_expires_at: expires_at.into(),
-                at: self.clock.now(),
-                transition_id: self.ids.transition_id(),
-            };
-            if let ClaimOutcome::Won { attempt } = self.store.write(&claim)? {
+            let (at, id) = (self.clock.now(), self.ids.transition_id());
+            let claim = Claim::of(&run, &call.worker_id, expires_at.into(), at, id);
+            // The ADR has no limits. To a caller that advertises the token of one, it is an ordinary capability.
+            let start = StartTask(Claim { limits: Vec::new(), ..claim });
+            if let (ClaimOutcome::Won { attempt }, stored) = self.store.write(&start)? {
                 pass.claimed(&run);
                 claimed += 1;
                 let id = run.id.clone();
-                let args = self.store.read(&find_args(id.clone()))?;
-                let execution = read_args(args.as_deref())
+                let execution = read_args(stored.args.as_deref())
                     .and_then(|args| execute(&run.claimed(attempt, args)))
                     .unwrap_or_else(Execution::from);
                 self.end(id, execution.into(), &call.worker_id, expires_at)?;
@@ -71,8 +66,7 @@ impl StateDb {
             &call.execution_targets,
             self.config.classes.clone(),
         );
-        let pauses: Pauses =
-            self.store.read(&list_pauses())?.into_iter().map(|pause| pause.scope).collect();
+        let pauses = self.store.read(&paused_scopes())?;
         let mut plan = ClaimPlan::new(&offer, call.limit, self.store.read(&busy_keys(None))?);
         let mut next = Some(PageStart::head());
         while let Some(start) = next.take_if(|_| plan.wants_more()) {

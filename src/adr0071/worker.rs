@@ -5,7 +5,7 @@ use crate::config::Config;
 use crate::domain::claim_plan::DEFAULT_LIMIT;
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
-use crate::store::ops::{Counted, Heartbeat, Reap, START, expired_leases};
+use crate::store::ops::{Counted, Heartbeat, Reap, all_expired_leases};
 
 /// Who calls, and what this worker can run. The `workers` table does not matter to a claim.
 #[derive(Debug, Clone)]
@@ -101,23 +101,18 @@ impl StateDb {
     pub fn reap_expired_leases(&mut self, now: Option<f64>) -> Result<TickCounts, Error> {
         let now = finite("now", now.unwrap_or_else(|| self.clock.now()))?;
         let mut counts = TickCounts::default();
-        let mut next = Some(START);
-        while let Some(after) = next {
-            let page = self.store.read(&expired_leases(now.into(), after))?;
-            next = page.next;
-            for seen in page.rows {
-                let reap = Reap {
-                    seen,
-                    counted: Counted::Attempts,
-                    max_attempts: self.config.max_lost_leases,
-                    at: self.clock.now(),
-                    transition_id: self.ids.transition_id(),
-                };
-                match self.store.write(&reap)? {
-                    Some(Status::Queued) => counts.requeued += 1,
-                    Some(Status::Failed) => counts.failed += 1,
-                    _ => {}
-                }
+        for seen in self.store.read(&all_expired_leases(now.into()))? {
+            let reap = Reap {
+                seen,
+                counted: Counted::Attempts,
+                max_attempts: self.config.max_lost_leases,
+                at: self.clock.now(),
+                transition_id: self.ids.transition_id(),
+            };
+            match self.store.write(&reap)? {
+                Some(Status::Queued) => counts.requeued += 1,
+                Some(Status::Failed) => counts.failed += 1,
+                _ => {}
             }
         }
         Ok(counts)

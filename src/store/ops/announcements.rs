@@ -13,7 +13,7 @@ use super::claims::Outstanding;
 use super::events::newest_event;
 use super::new_notification::{NewNotification, closing_key, forget_closing, task_document};
 use super::outbox::{ALL, UNSENT, remove_notifications};
-use super::pauses::list_pauses;
+use super::pauses::paused_scopes;
 use super::tasks::{list_workers, stored_settings};
 use super::workers::{WorkerReport, list_reports};
 use super::{Operation, limits, quotas};
@@ -26,7 +26,6 @@ use crate::domain::limit::{Limit, UNTIL_OPENED};
 use crate::domain::notification::{
     DEFAULT_ATTEMPTS, DEFAULT_RECEIVER, DefaultReceiver, MESSAGE, NotifyOn, limit_closed, moment,
 };
-use crate::domain::pause::Pauses;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment, on, query};
 use crate::store::prelude::*;
@@ -216,7 +215,7 @@ fn is_busy(conn: &mut AnyConn, own: &Offer, now: f64) -> QueryResult<bool> {
     if exists(conn, running)? || exists(conn, &waking)? || !due_batches().run(conn)?.is_empty() {
         return Ok(true);
     }
-    let pauses: Pauses = list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
+    let pauses = paused_scopes().run(conn)?;
     // A reserve can hold tasks for days, and the night's results must not wait for them.
     let held = quotas::held(conn, now, now + STARTS_SOON)?;
     let full_limits = Some(held.into_iter().chain(limits::closed_for_good(conn)?).collect());

@@ -10,7 +10,7 @@ use super::accounts::{admit_probes, begin_probe, next_probes};
 use super::batches::due_batches;
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, swap};
 use super::limits::{self, Room, empty_halted};
-use super::pauses::{is_paused, list_pauses};
+use super::pauses::{is_paused, paused_scopes};
 use super::tasks::{StoredTask, find_settings, is_stored};
 use super::waking::{has_expired, skip};
 use super::{Operation, Page, Position, quotas};
@@ -20,7 +20,7 @@ use crate::domain::claim_plan::{Offer, PAGE_ROWS};
 use crate::domain::erased::Sort;
 use crate::domain::json::Map;
 use crate::domain::lease::DEFAULT_HEARTBEAT_TTL;
-use crate::domain::limit::{Limit, UNTIL_OPENED, of_token};
+use crate::domain::limit::{Limit, UNTIL_OPENED, of_token, token};
 use crate::domain::pause::Pauses;
 use crate::domain::ready::{ReadyClass, may_claim};
 use crate::domain::reason::{Reason, ReasonCode};
@@ -125,6 +125,26 @@ impl Operation for Claim {
 }
 
 impl Claim {
+    /// The claim of a queued task, whose key must be free on every machine.
+    pub(crate) fn of(
+        task: &QueuedTask,
+        worker_id: &str,
+        lease_expires_at: Moment,
+        at: f64,
+        transition_id: String,
+    ) -> Claim {
+        Claim {
+            task_id: task.id.clone(),
+            concurrency_key: task.concurrency_key.clone(),
+            limits: task.limits().map(token).collect(),
+            worker_id: worker_id.to_owned(),
+            machine: None,
+            lease_expires_at,
+            at,
+            transition_id,
+        }
+    }
+
     fn run_with(&self, conn: &mut AnyConn, evidence_refs: Vec<Map>) -> QueryResult<ClaimOutcome> {
         if let Some(key) = &self.concurrency_key
             && self.is_busy(conn, key)?
@@ -590,8 +610,7 @@ impl Query for Outstanding {
             {
                 return Ok(true);
             }
-            let pauses: Pauses =
-                list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect();
+            let pauses = paused_scopes().run(conn)?;
             let pauses = pauses.for_worker(&self.offer.capabilities);
             let mut closed = limits::closed_for_good(conn)?;
             if !closed.is_empty() {

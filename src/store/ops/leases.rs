@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use diesel::dsl::{AssumeNotNull, case_when};
 
 use super::outcomes::{FromRunning, Loss};
-use super::{Operation, Page, Position};
+use super::{Operation, Page, Position, START};
 use crate::domain::adoption::SeenTask;
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
@@ -123,6 +123,19 @@ pub fn expired_leases(now: Moment, after: Position) -> impl Query<Output = Page<
             .limit(PAGE_ROWS)
             .load(conn)?;
         Ok(Page::new(leases, PAGE_ROWS, |last| Some((last.lease_expires_at, last.task_id.clone()))))
+    })
+}
+
+/// Reads all pages of [`expired_leases`].
+pub(crate) fn all_expired_leases(now: Moment) -> impl Query<Output = Vec<ExpiredLease>> {
+    query("read the expired leases", move |conn| {
+        let (mut leases, mut next) = (Vec::new(), Some(START));
+        while let Some(after) = next {
+            let page = expired_leases(now, after).run(conn)?;
+            next = page.next;
+            leases.extend(page.rows);
+        }
+        Ok(leases)
     })
 }
 

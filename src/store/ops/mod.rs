@@ -116,6 +116,7 @@ pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_ev
 pub use explain::{Beside, Circumstances, HoldingRun, SeeCircumstances, count_ahead, find_key};
 pub(crate) use gpus::{ReportGpus, list_gpus};
 pub(crate) use kept_leases::{HeldLease, held_leases};
+pub(crate) use leases::all_expired_leases;
 pub use leases::{
     Adopt, Counted, ExpiredLease, LowerLeases, Reap, Renew, expired_leases, running_of, see_task,
     store_id, untrue_leases,
@@ -151,6 +152,7 @@ pub use overview::{
     Group, PartOfDay, are_unique, count_tasks, ids_beginning_with, names_of, newest_named,
     newest_tasks, part_of_day, task_page,
 };
+pub(crate) use pauses::paused_scopes;
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
 pub(crate) use prune::resize_cache;
 pub use prune::{Prune, Pruned, ended_tasks, restart_log, settled_notifications, whole_history};

@@ -10,7 +10,7 @@
 use super::Operation;
 use crate::domain::erased::Sort;
 use crate::domain::host_name::HostName;
-use crate::domain::pause::{Pause, Scope};
+use crate::domain::pause::{Pause, Pauses, Scope};
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, PrincipalType};
 use crate::store::engine::{AnyConn, Query, on, query};
@@ -111,6 +111,13 @@ pub fn list_pauses() -> impl Query<Output = Vec<Pause>> {
         let mut pauses: Vec<Pause> = rows.into_iter().filter_map(parse).collect();
         pauses.sort_with(|a, b| a.scope.cmp(&b.scope));
         Ok(pauses)
+    })
+}
+
+/// Reads what is paused.
+pub(crate) fn paused_scopes() -> impl Query<Output = Pauses> {
+    query("read the pauses", |conn| {
+        Ok(list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect())
     })
 }
 
