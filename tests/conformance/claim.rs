@@ -42,7 +42,7 @@ fn check(bench: &CaseStore, case: &Case) -> Outcome {
         queue.register_heartbeat(&call).unwrap();
     }
     let before = all_tasks(&mut queue);
-    race(&mut queue, bench, "claim a task", &input["race_before_claim"]);
+    queue.set_test_hook(race(bench, "claim a task", &input["race_before_claim"]));
     let mut stub = Stub::new(bench, open(), input);
     let result = call(&mut queue, input, &mut stub);
 
@@ -75,15 +75,20 @@ fn check(bench: &CaseStore, case: &Case) -> Outcome {
     if problems.is_empty() { Outcome::Passed } else { Outcome::failed(expect, problems.join("; ")) }
 }
 
-fn call(queue: &mut Db, input: &Value, stub: &mut Stub) -> Result<Value, Error> {
+pub fn call_of(input: &Value, config: &Config) -> WorkerCall {
     let given = &input["call"];
-    let mut call = WorkerCall::new(given["worker_id"].as_str().unwrap(), queue.config());
+    let mut call = WorkerCall::new(given["worker_id"].as_str().unwrap(), config);
     call.now = given["now"].as_f64();
     call.lease_ttl = given["lease_ttl"].as_f64().unwrap_or(call.lease_ttl);
     call.heartbeat_ttl = given["heartbeat_ttl"].as_f64().unwrap_or(call.heartbeat_ttl);
     call.limit = given["limit"].as_u64().map_or(call.limit, |limit| limit as usize);
     call.advertised_capabilities = texts(&given["advertised_capabilities"]);
     call.execution_targets = texts(&given["execution_targets"]);
+    call
+}
+
+fn call(queue: &mut Db, input: &Value, stub: &mut Stub) -> Result<Value, Error> {
+    let call = call_of(input, queue.config());
     let mut execute = |task: &ClaimedTask| stub.execute(task);
     match input["fn"].as_str() {
         Some("worker_tick") => {
@@ -101,7 +106,7 @@ fn expected_counts(expect: &Value) -> Value {
 }
 
 /// lionagi shows the executor the attempts before the claim. leasehold shows the claimed attempt.
-fn claimed_attempt(saw: &Value) -> Value {
+pub fn claimed_attempt(saw: &Value) -> Value {
     let mut saw = saw.clone();
     if let Some(attempts) = saw.pointer_mut("/row/lease_attempts") {
         *attempts = json!(attempts.as_i64().unwrap() + 1);
@@ -109,7 +114,7 @@ fn claimed_attempt(saw: &Value) -> Value {
     saw
 }
 
-fn generated(generate: &Value) -> Vec<Map<String, Value>> {
+pub fn generated(generate: &Value) -> Vec<Map<String, Value>> {
     let mut rows = Vec::new();
     for spec in generate.as_array().into_iter().flatten() {
         let (start, step) =
@@ -131,7 +136,12 @@ fn numbered(format: &str, number: u64) -> String {
     format!("{head}{number:0width$}{tail}", width = width.parse().unwrap())
 }
 
-fn check_changed_rows(expect: &Value, before: &[Run], after: &[Run], problems: &mut Vec<String>) {
+pub fn check_changed_rows(
+    expect: &Value,
+    before: &[Run],
+    after: &[Run],
+    problems: &mut Vec<String>,
+) {
     let mut unchanged = 0;
     let mut changed = Map::new();
     for (was, is) in before.iter().zip(after) {
@@ -149,7 +159,7 @@ fn check_changed_rows(expect: &Value, before: &[Run], after: &[Run], problems: &
 }
 
 /// An executed task has the exit code of the stub, and a failed one also its message.
-fn check_exits(after: &[Run], stub: &Stub, problems: &mut Vec<String>) {
+pub fn check_exits(after: &[Run], stub: &Stub, problems: &mut Vec<String>) {
     for (id, (code, detail)) in &stub.results {
         let Some(task) = after.iter().find(|task| task.id == *id && task.exit_code.is_some())
         else {
@@ -166,21 +176,21 @@ fn check_exits(after: &[Run], stub: &Stub, problems: &mut Vec<String>) {
 }
 
 /// Stands in for the executor. It changes the store as the case says, and then returns the result of the case.
-struct Stub<'a> {
+pub struct Stub<'a> {
     bench: &'a CaseStore,
     input: &'a Value,
     rival: Db,
-    executed: Vec<String>,
-    saw: Value,
+    pub executed: Vec<String>,
+    pub saw: Value,
     results: HashMap<String, (i32, String)>,
 }
 
 impl<'a> Stub<'a> {
-    fn new(bench: &'a CaseStore, rival: Db, input: &'a Value) -> Stub<'a> {
+    pub fn new(bench: &'a CaseStore, rival: Db, input: &'a Value) -> Stub<'a> {
         Stub { bench, input, rival, executed: vec![], saw: Value::Null, results: HashMap::new() }
     }
 
-    fn execute(&mut self, task: &ClaimedTask) -> Result<Execution, ExecuteError> {
+    pub fn execute(&mut self, task: &ClaimedTask) -> Result<Execution, ExecuteError> {
         if self.executed.is_empty() {
             self.saw = self.first_view(task);
         }

@@ -2,6 +2,7 @@
 //!
 //! `LEASEHOLD_VECTORS` names another directory of cases. Suites that need a store run on every engine.
 
+mod actors;
 mod argv;
 mod capabilities;
 mod claim;
@@ -51,4 +52,14 @@ fn claim() {
     for engine in engines() {
         claim::run(engine).assert_passed();
     }
+}
+
+#[test]
+fn reaper_through_the_actors() {
+    actors::reaper().assert_passed();
+}
+
+#[test]
+fn claim_through_the_actors() {
+    actors::claim().assert_passed();
 }
