@@ -1,4 +1,4 @@
-//! The one writer of a worker. Everything that waits shares a transaction.
+//! Writes for all actors. Everything that waits shares a transaction. ARCHITECTURE.md lists the writes that do not come here.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -29,7 +29,7 @@ struct Flush;
 #[rtype(result = "()")]
 struct Look;
 
-/// Serializes all writes, on its own thread.
+/// Serializes the writes of the actors, on its own thread.
 pub(crate) struct DbActor {
     services: Arc<Services>,
     store: Store,

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! SchedulerActor --Tick--> WorkerActor --Beat--> HeartbeatActor --.
-//!                           |  --Reap--> ReaperActor -------------+--> DbActor (every write)
+//!                           |  --Reap--> ReaperActor -------------+--> DbActor (their writes)
 //!                           |  --Claim--> ClaimActor -------------'
 //!                           '            `--> ExecutorActor (one per subprocess) --> the task
 //! HeartbeatActor --Renewed, StopTask--> ExecutorActor <--StopTask-- SupervisorActor

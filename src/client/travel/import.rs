@@ -195,21 +195,25 @@ impl Queue {
         Ok(branch.map(|name| name.map(record)).map_err(|error| error.to_string()))
     }
 
-    /// Opens a connection of its own, since those of `wait` and `diff` only read.
+    /// Opens a connection of its own, since those of `wait` and `diff` only read. The queue of a worker uses the worker's writer.
     async fn record_import(
         &self,
         record: RecordImport,
         writer: &mut Option<Store>,
     ) -> Result<String, String> {
         let (url, branch, open) = (self.url().clone(), record.branch.clone(), writer.take());
+        let unrecorded =
+            |why| format!("it is on {branch}, but the store cannot record that: {why}");
+        if self.shared.wake.is_some() {
+            self.write(record).await.map_err(|error| unrecorded(error.to_string()))?;
+            return Ok(branch);
+        }
         let write = move || {
             let mut store = open.map_or_else(|| Store::open(&url, Mode::Write), Ok)?;
             store.write(&record).map(|()| store)
         };
         let written = off_thread(write).await.map_err(|error| error.to_string());
         let written = written.and_then(|it| it.map_err(|error| error.to_string()));
-        let unrecorded =
-            |why| format!("it is on {branch}, but the store cannot record that: {why}");
         *writer = Some(written.map_err(unrecorded)?);
         Ok(branch)
     }
