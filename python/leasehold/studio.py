@@ -74,6 +74,8 @@ async def _start_queue(app: Any, stack: AsyncExitStack) -> Runs | None:
         with suppress(OSError):
             records = {invocation: journal.read(invocation) for invocation in journal.invocations()}
             await withdrawals.cancel_waiting(Rows(db), records, store)
+    for bill in setup["bills"]:
+        log.warning("With Studio's environment, %s", bill)
     try:
         await asyncio.to_thread(keys.replace, journal, setup["account"], store)
     except (Error, OSError) as error:

@@ -113,6 +113,12 @@ impl Report {
             Some(error) => {
                 *ending = Ending::of_agent(ending.reason.code, ending.exit_code, message_in(error))
             }
+            // lionagi fails some empty runs itself, and prints nothing about that.
+            None if ending.reason.code == ReasonCode::EXIT_NONZERO
+                && self.calls.has_empty_answer =>
+            {
+                *ending = Ending::of_agent(ending.reason.code, ending.exit_code, EMPTY_ANSWER)
+            }
             None => {
                 let is_empty = match self.calls.count {
                     0 => self.answer.as_deref().is_none_or(|answer| answer.trim().is_empty()),

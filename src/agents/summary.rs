@@ -70,7 +70,9 @@ pub struct Summary {
     quota: Option<UsageLimit>,
     pub(crate) account: AccountState,
     pub(super) has_output: bool,
+    /// Whether an earlier tool has changed a file, and whether the latest one has unless it fails.
     has_delivered: bool,
+    is_delivering: bool,
     /// For a run of `li`, whose calls have summaries of their own.
     pub(super) missing_in_calls: Option<MissingCost>,
     has_ended: bool,
@@ -158,8 +160,10 @@ impl Summary {
             Event::SandboxFailed(why) => self.sandbox_fault = Some(shortened_to_bytes(&why, 200)),
             Event::Tool { name, .. } => {
                 self.has_run_command |= name == "Bash";
-                self.has_delivered |= DELIVERING_TOOLS.contains(&name.as_str());
+                self.has_delivered |= self.is_delivering;
+                self.is_delivering = DELIVERING_TOOLS.contains(&name.as_str());
             }
+            Event::ToolFailed(_) => self.is_delivering = false,
             Event::Denials(tools) => tools.iter().for_each(|tool| self.deny(tool)),
             Event::QuotaExhausted(until) => {
                 let of = self.agent.map_or("the provider", |agent| agent.title);
@@ -249,10 +253,11 @@ impl Summary {
         self.has_ended && self.failure.is_none()
     }
 
-    /// Whether the agent has completed its turn without an answer, and without using a tool that changes files.
+    /// Whether the agent has completed its turn without an answer, and without a successful call of a tool that changes files.
     pub(crate) fn has_empty_answer(&self) -> bool {
         let answer = self.declared().map(|(_, rest)| rest).or_else(|| self.answer.clone());
-        self.has_finished() && !self.has_delivered && answer.is_none_or(|it| it.trim().is_empty())
+        let has_delivered = self.has_delivered || self.is_delivering;
+        self.has_finished() && !has_delivered && answer.is_none_or(|it| it.trim().is_empty())
     }
 
     /// Whether the model has said or done anything in this attempt, as far as the output shows.

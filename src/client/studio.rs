@@ -5,6 +5,7 @@ use super::selection::Selection;
 use super::{Draft, NewTask, Queue};
 use crate::agents::Agent;
 use crate::domain::limit::used;
+use crate::domain::options::TaskOptions;
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::environment::{Environment, Variables, providers};
@@ -35,15 +36,23 @@ pub async fn submit_run(
     mut task: NewTask,
     command: &RecordedCommand,
 ) -> Result<String, Error> {
+    if command.branch.is_some() {
+        // With the branch, a retry can repeat the instruction.
+        let li_branch = command.branch.clone();
+        task.settings.set_options(&TaskOptions { li_branch, ..task.settings.options() });
+        task.settings.studio.iter_mut().for_each(|run| run.is_resume = false);
+    }
     let earlier = queue.read(find_task(command.continues.clone().unwrap_or_default())).await?;
     let Some(earlier) = earlier else { return queue.submit(task).await };
+    let old = queue.stored_task(&earlier).await?;
     // A new instruction for an agent that has completed is new work, and keeps its own name.
-    if earlier.state() != Some(Status::Completed) || !task.app.args.contains_key("action_prompt") {
-        let old = queue.stored_task(&earlier).await?;
-        (task.app.action_kind, task.app.args) = (old.app.action_kind, old.app.args);
+    if command.branch.is_none() || earlier.state() != Some(Status::Completed) {
         task.settings.name = old.settings.name.or(task.settings.name);
-        let is_follow_up = old.settings.studio.is_some_and(|run| run.is_resume);
-        task.settings.studio.iter_mut().for_each(|run| run.is_resume = is_follow_up);
+    }
+    if command.branch.is_none() {
+        (task.app.action_kind, task.app.args) = (old.app.action_kind, old.app.args);
+        let lacks_arguments = old.settings.studio.is_some_and(|run| run.is_resume);
+        task.settings.studio.iter_mut().for_each(|run| run.is_resume = lacks_arguments);
     }
     let options = RetryOptions {
         key: task.app.idempotency_key.clone(),

@@ -30,7 +30,7 @@ use crate::off_thread::off_thread;
 use crate::process::{Inherit, ProbeError, Probes, TaskCommand, TaskIdentity, is_withheld};
 use crate::runner::script::{check_isolation, needs_runner, runner_command, two_inputs};
 use crate::store::StoreUrl;
-use crate::studio::{RecordedCommand, wrap};
+use crate::studio::{RecordedCommand, continue_branch, wrap};
 use crate::worktree::{data_directory, is_repository_variable};
 
 /// So many attempts of a resumed task are searched for its session.
@@ -359,6 +359,9 @@ ErrorKind::InvalidData => {
                 return Err(two_inputs(&start.task.action_kind));
             }
             command.stdin = command.stdin.or(start.stdin.take());
+            if let Some(branch) = start.settings.options().li_branch {
+                continue_branch(&mut command, branch);
+            }
             command
         };
         let kind = &start.task.action_kind;

@@ -7,7 +7,7 @@ mod wrapper;
 
 pub use record::{RecordedCommand, journal};
 pub use stranded::{StrandedRun, stranded_runs};
-pub(crate) use wrapper::wrap;
+pub(crate) use wrapper::{continue_branch, wrap};
 
 pub use crate::agents::li::{OVERLOADED, cause_of_error};
 

@@ -47,6 +47,9 @@ pub struct RecordedCommand {
     /// The ended task whose run it resumes.
     #[serde(default)]
     pub(crate) continues: Option<String>,
+    /// The branch of lionagi that gets a new instruction.
+    #[serde(default)]
+    pub(crate) branch: Option<String>,
     argv: Vec<String>,
     /// The index of the argument that names Studio's temporary file, and the contents of that file.
     file: Option<(usize, String)>,

@@ -23,3 +23,10 @@ pub(crate) fn wrap(command: &mut TaskCommand, kind: &str, journal: &Path) {
     }
     command.argv.splice(..0, prefix);
 }
+
+/// Makes a command of `li agent` continue this branch.
+pub(crate) fn continue_branch(command: &mut TaskCommand, branch: String) {
+    if let Some(at) = command.argv.iter().position(|word| word == "agent") {
+        command.argv.splice(at + 1..at + 1, ["-r".into(), branch.into()]);
+    }
+}

@@ -65,11 +65,17 @@ fn denied_tools_and_killed_leftovers_need_attention() {
 fn an_empty_answer_needs_attention_unless_the_agent_has_changed_a_file() {
     on_sqlite(|bench| {
         let silent = r#"work sed 's/"The work is done[^"]*"/" "/'"#;
-        plan(bench, &[silent, &format!("{silent} | grep -v Write")]);
-        let (writing, idle) = (agent(bench, "claude", &[]), agent(bench, "claude", &[]));
+        let failing = r#"sed 's/"type":"tool_result"/&,"is_error":true/'"#;
+        plan(
+            bench,
+            &[silent, &format!("{silent} | grep -v Write"), &format!("{silent} | {failing}")],
+        );
+        let [writing, idle, failed] = [(); 3].map(|()| agent(bench, "claude", &[]));
         work(bench, &[]);
         assert_eq!(show(bench, &writing)["needs_attention"], false);
-        assert_has(exits(0, &mut program(bench, &["wait", &idle])).1, "gave an empty answer");
+        for id in [idle, failed] {
+            assert_has(exits(0, &mut program(bench, &["wait", &id])).1, "gave an empty answer");
+        }
     });
 }
 

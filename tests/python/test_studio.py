@@ -568,6 +568,14 @@ class AttemptTest(Bench):
         self.attempts([0], "flow", "orchestrate", "flow", "--resume", run_id)
         self.assertEqual(self.lines("resumed"), ["two"])
 
+    def test_a_resume_repeats_an_empty_step_of_the_latest_run(self):
+        self.use_steps(three="silence")
+        self.attempts([0], *FLOW)
+        self.task_id, self.number = "second", 0
+        report = self.attempts([0], "flow", "orchestrate", "flow", "--resume", "an-earlier-session")
+        self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
+        self.assertRegex(report["answer"], "^three saw")
+
     def test_workers_that_start_after_a_failed_one_are_not_paid_again(self):
         self.use_steps(one="Prompt is too long")
         fan_out = ("fanout", "o", "fanout", "--max-concurrent=1", "claude", "work")
@@ -610,6 +618,21 @@ class OrdinaryTaskTest(Bench):
         self.assertEqual(
             [report["cost"]["usd"], task["total_cost"]["usd"]], [len(self.lines("paid")) / 2] * 2
         )
+
+    def test_a_retry_repeats_the_latest_instruction_even_if_that_never_started(self):
+        self.use_steps(one="Prompt is too long")
+        self.start()
+        run = self.launch(agent("STEP_one"))
+        self.settled()
+        self.cli("pause")
+        self.ask(f"/runs/{self.invocation(run)['sessions'][0]['id']}/resume", {"instruction": "STEP_two"})
+        self.assertEqual(self.task("STEP_one")["action_args"], {"action_prompt": "STEP_two"})
+        self.cli("cancel", "STEP_one")
+        self.cli("resume")
+        for options in (["--resume"], []):
+            self.cli("wait", self.cli("retry", *options, "STEP_one"))
+        self.assertEqual(self.lines("paid"), ["two"] * 2)
+        self.assertEqual(self.sql("SELECT count(*) FROM branches"), [1])
 
     def test_refresh_keys_reaches_a_run_and_its_retry_takes_the_key_of_the_shell(self):
         self.use_steps(one="Prompt is too long")
@@ -727,7 +750,6 @@ class InterfaceTest(Bench):
         self.assertEqual(self.lines(), ["claude"] * 2)
         self.assert_first_attempts(2)
 
-        self.assertIn("resume that run again in Studio", self.cli("retry", "one-more", code=1))
         self.cli("wait", self.cli("retry", "first"))
         self.assertEqual(len(self.invocation(self.task("first")["invocation_id"])["sessions"]), 1)
         self.assert_first_attempts(3)

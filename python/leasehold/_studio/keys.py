@@ -7,7 +7,7 @@ import os
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
-from . import Json, bridge
+from . import Json, bridge, log
 from .journal import Journal
 
 # Marks a record whose new keys have not reached its task yet.
@@ -22,6 +22,7 @@ def replace(journal: Journal, names: list[str], store: str) -> None:
 
     own = of_account(map(b"=".join, os.environb.items()))
     records = {invocation: journal.read(invocation) for invocation in journal.invocations()}
+    changed = set[str]()
     for invocation, record in records.items():
         if "command" not in record:
             continue
@@ -31,6 +32,9 @@ def replace(journal: Journal, names: list[str], store: str) -> None:
             record["command"]["environment"] = base64.b64encode(b"\0".join(entries)).decode()
             record[PENDING] = True
             journal.write(invocation, record)
+            changed |= {os.fsdecode(entry).partition("=")[0] for entry in old ^ own}
+    if changed:
+        log.warning("Unfinished runs now use this Studio's %s", ", ".join(sorted(changed)))
     refresh_tasks(journal, records, store)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import secrets
 import time
 from pathlib import Path
@@ -92,6 +93,10 @@ async def launch(
             tmp_path=tmp_path if tmp_path in argv else None,
             is_resume=is_resume,
         )
+        if branch := metadata.get("branch_id"):
+            # Without a model of its own, the instruction keeps that of the branch.
+            model = {"action_model": metadata["model"]} if metadata.get("model") else {}
+            command |= {"branch": branch, "args": json.dumps({"action_prompt": prompt, **model})}
     finally:
         if tmp_path:
             Path(tmp_path).unlink(missing_ok=True)

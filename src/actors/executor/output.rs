@@ -355,11 +355,24 @@ fn reached(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -> Opt
         let has_limit = ended.agent.is_some() && !ended.limits().is_empty();
         let failure = summary.failure().filter(|failure| failure.cause.is_of_account())?;
         let mut what: String = failure.message.lines().next()?.chars().take(200).collect();
-        if settings.studio.is_some() && failure.cause == Cause::Login {
-            what += "; log in again, or restart Studio with a new key";
+        if seen.li.is_some() && failure.cause == Cause::Login {
+            what += &key_advice(settings, &ended.limits());
         }
         (summary.has_failed() && !has_limit).then_some(UsageLimit { until: None, what })
     })
+}
+
+/// How to replace the rejected key of a run of `li`.
+fn key_advice(settings: &TaskSettings, limits: &[String]) -> String {
+    let restart = settings.studio.as_ref().map(|_| "restart Studio with a new key".to_owned());
+    let refresh = limits.first().filter(|_| settings.snapshot.is_some());
+    let refresh = refresh.map(|name| format!("run `leasehold limit open {name} --refresh-keys`"));
+    let ways: Vec<String> = restart.into_iter().chain(refresh).collect();
+    if ways.is_empty() {
+        String::new()
+    } else {
+        format!("; if the key has changed, {}", ways.join(" or "))
+    }
 }
 
 /// The time zone in which a task prints times.

@@ -54,7 +54,9 @@ impl Calls {
                 continue;
             }
             calls.count += 1;
-            calls.cost = calls.cost.into_iter().chain(cost).reduce(Cost::plus);
+            // A refused call reports zeros, which would show as a cost without a payer.
+            let spent = cost.filter(|it| it.input_tokens > 0 || it.usd > Some(0.0));
+            calls.cost = calls.cost.into_iter().chain(spent).reduce(Cost::plus);
             calls.has_empty_answer |= summary.has_empty_answer();
             has_price.extend(cost.filter(|it| it.output_tokens > 0).map(|it| it.usd.is_some()));
             match summary.missing_cost(cost) {

@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use clap::Subcommand;
-use leasehold::agents::{Cause, Summary};
+use leasehold::agents::{AGENTS, Agent, Cause, Summary};
 use leasehold::client::HistoryFate;
 use leasehold::domain::agent_options::{DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use leasehold::domain::allow::AllowList;
@@ -16,7 +16,7 @@ use leasehold::domain::task::COMMAND;
 use leasehold::environment::Snapshot;
 use leasehold::ids::{IdSource, RandomIds};
 use leasehold::internal::{
-    account_variables, environment_of_run, refresh_keys_of_runs, submit_run,
+    account_variables, environment_of_run, overridden_login, refresh_keys_of_runs, submit_run,
 };
 use leasehold::process::slot::{Slot, host_id};
 use leasehold::store::{Mode, Store, StoreError};
@@ -84,7 +84,10 @@ impl StudioBridge {
                 let id = store.write(Config::default())?.store_id().await?;
                 let journal = journal(&state_dir, &id).display().to_string();
                 let (worker, account) = (config::worker_section(), account_variables());
-                json!({ "store_id": id, "journal": journal, "worker": worker, "account": account })
+                let bill =
+                    |agent: &&Agent| Some(overridden_login(agent, &environment::caller())?.0);
+                let bills: Vec<String> = AGENTS.iter().filter_map(bill).collect();
+                json!({ "store_id": id, "journal": journal, "worker": worker, "account": account, "bills": bills })
             }
             Verb::Orphans { store_id } => {
                 json!({ "orphans": Slot::has_orphans(&state_dir, store_id)? })

@@ -54,6 +54,8 @@ pub struct TaskOptions {
     pub(crate) use_reserve: bool,
     /// The earlier task whose work this retry continues.
     pub(crate) resumes: Option<Resumed>,
+    /// The branch of lionagi to which an `agent` task gives its prompt, as Studio's Resume does.
+    pub(crate) li_branch: Option<String>,
     /// Tells the submitter's repository from its clones on other hosts.
     pub(crate) merge_repository: Option<u64>,
     /// The merge that this reply repairs.
@@ -95,6 +97,7 @@ impl TaskOptions {
             use_reserve,
             trust_values: _,
             resumes: _,
+            li_branch: _,
             no_prepare: _,
             merge: _,
             squash: _,
@@ -153,6 +156,7 @@ impl TaskOptions {
             output_file,
             trust_values: _,
             resumes: _,
+            li_branch: _,
             no_prepare: _,
             merge: _,
             squash: _,
@@ -186,6 +190,7 @@ impl TaskOptions {
             output_file: self.output_file,
             trust_values: self.trust_values,
             resumes: self.resumes,
+            li_branch: self.li_branch,
             no_prepare: self.no_prepare,
             merge: self.merge,
             squash: self.squash,

@@ -496,6 +496,7 @@ impl TaskOptions {
             has_max_failures: self.has_max_failures,
             use_reserve: self.use_reserve,
             resumes: self.resumes,
+            li_branch: self.li_branch,
             merge_repository: self.merge_repository,
             repair: self.repair,
             source: self.source,

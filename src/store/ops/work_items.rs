@@ -157,7 +157,11 @@ pub(crate) fn resumed_totals(task_ids: Vec<String>) -> impl Query<Output = HashM
                 count += 1;
                 if let Some(parent) = facts.settings.options().resumes.and(task.chain_parent_id) {
                     next = find_task(parent).run(conn)?;
-                    next = next.filter(|parent| parent.state() != Some(Status::Completed));
+                    // The report lists a task that has simply completed on its own line.
+                    next = next.filter(|parent| {
+                        parent.state() != Some(Status::Completed)
+                            || !parent.grounds().attention.is_empty()
+                    });
                 }
             }
             totals.extend((count > 1).then(|| (id.clone(), total)));

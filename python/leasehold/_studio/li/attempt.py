@@ -34,11 +34,14 @@ class Attempt:
 
     def run(self, arguments: list[str]) -> int:
         progress = self._progress
-        # Studio's Resume has its own arguments, which are right until this task has made progress.
-        is_resume = progress.is_first and (_is_follow_up(arguments) or arguments[:3] == RESUME_FLOW)
-        if is_resume and _is_follow_up(arguments):
+        # A new instruction must not get the answer to the previous one.
+        if progress.is_first and arguments[:2] == ["agent", "-r"]:
             progress.forget_steps()
-            progress.follow_up, progress.attention, progress.denied = arguments, None, []
+            progress.attention, progress.denied = None, []
+        is_resume = progress.is_first and arguments[:3] == RESUME_FLOW
+        if is_resume and progress.run_id and flows.has_checkpoint(progress.run_id):
+            # Studio names the session on which Resume was pressed, but a retry of it may have got further.
+            arguments = [*RESUME_FLOW, progress.run_id, *arguments[4:]]
         has_begun = not is_resume and (not progress.is_first or progress.run_id is not None)
         if has_begun and self._invocation and not progress.is_rejected:
             try:
@@ -48,7 +51,7 @@ class Attempt:
             except Exception as error:  # noqa: BLE001
                 say(f"cannot check the sessions of earlier attempts: {error}")
         progress.is_rejected = False
-        arguments = _in_foreground(progress.follow_up or arguments)
+        arguments = _in_foreground(arguments)
         sys.argv = ["li", *(self._resuming(arguments) if has_begun else arguments)]
         os.environ[_RUN_ID_ENV_VAR] = progress.run_id = progress.run_id or _new_run_id()
         progress.save()
@@ -124,10 +127,6 @@ class Attempt:
             }
         progress.save()
         return code
-
-
-def _is_follow_up(arguments: list[str]) -> bool:
-    return arguments[:2] == ["agent", "-r"]
 
 
 def _in_foreground(arguments: list[str]) -> list[str]:

@@ -82,9 +82,12 @@ def patch(patches: Patches, progress: Progress, calls: Calls) -> None:
 
 
 def _sound_steps(checkpoint: Json) -> set[str]:
-    """The completed steps, without those that got the error of another step as their input."""
+    """The completed steps that have answered, without those whose input was an error or nothing."""
     plan = checkpoint["plan"]
-    sound = {step for step, op in checkpoint["ops"].items() if op["status"] == "completed"}
+    completed = {
+        step: op["response"] for step, op in checkpoint["ops"].items() if op["status"] == "completed"
+    }
+    sound = {step for step, response in completed.items() if str(response or "").strip()}
     # A step comes after its dependencies.
     for step in plan:
         if any(plan[index]["agent_id"] not in sound for index in step["dep_indices"]):

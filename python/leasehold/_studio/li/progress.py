@@ -17,7 +17,7 @@ from . import say
 FILE = ".leasehold-li.json"
 KEPT = ("run_id", "calls", "spawned", "total", "is_rejected", "attention")
 # The files of earlier releases lack these.
-ADDED = ("denied", "reused", "follow_up")
+ADDED = ("denied", "reused")
 
 
 @dataclass
@@ -28,8 +28,6 @@ class Progress:
     is_first: bool = False
     # The earlier tasks whose finished steps this one uses.
     reused: list[str] = field(default_factory=list)
-    # The arguments of `li` with which Studio has given the agent its latest instruction.
-    follow_up: list[str] | None = None
     # lionagi's directory of the run. All attempts share it, so each step finds the files of earlier ones.
     run_id: str | None = None
     # For each call of a model, the provider's `session`, whether it `has_worked` or `has_failed` for good, and in
