@@ -568,13 +568,13 @@ class AttemptTest(Bench):
         self.attempts([0], "flow", "orchestrate", "flow", "--resume", run_id)
         self.assertEqual(self.lines("resumed"), ["two"])
 
-    def test_a_resume_repeats_an_empty_step_of_the_latest_run(self):
-        self.use_steps(three="silence")
+    def test_a_resume_repeats_an_empty_step_of_the_latest_run_and_those_after_it(self):
+        self.use_steps(two="silence")
         self.attempts([0], *FLOW)
         self.task_id, self.number = "second", 0
         report = self.attempts([0], "flow", "orchestrate", "flow", "--resume", "an-earlier-session")
-        self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
-        self.assertRegex(report["answer"], "^three saw")
+        self.assertEqual(self.lines("paid"), ["one", "plan", "three", "three", "two"])
+        self.assertEqual(report["answer"], "three saw ['one', 'three', 'two']")
 
     def test_workers_that_start_after_a_failed_one_are_not_paid_again(self):
         self.use_steps(one="Prompt is too long")

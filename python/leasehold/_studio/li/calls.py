@@ -33,7 +33,7 @@ class Calls:
         # The usage of each branch that is already in the total, or that belongs to another task.
         self._counted: dict[Any, Json] = {}
         self._keys = Counter[str]()
-        self._in_flight, self._has_lost_work = 0, False
+        self._in_flight, self._has_lost_work, self._has_empty_answer = 0, False, False
         # The exit code, once a provider has refused a call that may work later.
         self.stop_with: int | None = None
         # The steps that were refused, or not started after that.
@@ -91,10 +91,10 @@ class Calls:
         endpoint.session_id = call.get("session") or endpoint.session_id
         if _agent(branch) not in RESUMABLE and call.get("has_worked"):
             self.start_over(branch.name, f"lionagi cannot resume a session of {endpoint.config.provider}")
-        # Do not replay a call that started after a failure, since its input may have been that error. The workers
-        # of a fan-out do not depend on each other.
+        # Do not replay a call that started after a failure or an empty answer, since that may have been its input.
+        # The workers of a fan-out do not depend on each other.
         is_worker = self._kind == "fanout" and not (branch.name or "").startswith("synthesis")
-        is_reusable = is_worker or self._progress.error is None
+        is_reusable = is_worker or (self._progress.error is None and not self._has_empty_answer)
         for may_restart in (bool(call.get("session")), False):
             try:
                 async with aclosing(original(branch, instruction, param)) as messages:
@@ -116,7 +116,9 @@ class Calls:
                 endpoint.session_id = None
             finally:
                 call["session"] = endpoint.session_id
-        if is_reusable and texts:
+        has_answered = bool("".join(texts).strip())
+        self._has_empty_answer |= not has_answered
+        if is_reusable and has_answered:
             call["texts"] = texts
         else:
             del self._progress.calls[key]

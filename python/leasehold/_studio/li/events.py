@@ -18,7 +18,8 @@ from .needs import EVENTS
 from .progress import Progress
 
 FILE = ".leasehold-li-events"
-# The log would otherwise grow with the whole conversation, so it has only the first of all other events of each shape.
+# These events are always logged, and so are denials. Of the others, the first of each shape is enough, which keeps
+# the log small.
 ALWAYS = ("result", "rate_limit_event", "error", "turn.completed", "turn.failed")
 MAY_BE_DENIED = re.compile(r'"(permission_denied|failed|declined)"|"is_error": true')
 

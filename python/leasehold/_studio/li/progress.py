@@ -54,9 +54,7 @@ class Progress:
         task, attempt = os.environ["LEASEHOLD_TASK_ID"], int(os.environ["LEASEHOLD_ATTEMPT"])
         try:
             saved = json.loads(_path().read_bytes())
-            kept = {name: saved[name] for name in KEPT} | {
-                name: saved[name] for name in ADDED if name in saved
-            }
+            kept = {name: saved[name] for name in KEPT} | {name: saved.get(name, []) for name in ADDED}
             progress = Progress(task, attempt, **kept)
             if saved.get("task", task) != task:
                 progress._take_over_from(saved["task"])
