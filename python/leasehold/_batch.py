@@ -7,7 +7,8 @@ from typing import Any, Literal, TypeAlias, TypedDict
 
 from ._options import Status
 
-Each: TypeAlias = Mapping[str, Iterable[object]] | Iterable[Mapping[str, object]]
+# The values of a grid are iterables, but mypy infers `object` for lists of different types.
+Each: TypeAlias = Mapping[str, object] | Iterable[Mapping[str, object]]
 
 
 class BatchCounts(TypedDict):

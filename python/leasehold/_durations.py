@@ -33,6 +33,8 @@ def seconds(name: str, duration: object) -> float:
     if isinstance(duration, timedelta):
         return duration.total_seconds()
     if isinstance(duration, (Real, Decimal)):
+        if math.isnan(duration):
+            raise ValueError(f"{name} must be a duration, not NaN")
         return float(duration)
     if not isinstance(duration, str):
         raise TypeError(f"{name} must be a number, a str or a timedelta, not {type(duration).__name__}")

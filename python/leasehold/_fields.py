@@ -6,11 +6,13 @@ change here, only its type in _options.py.
 
 from __future__ import annotations
 
+import csv
 import json
 import math
 import os
 from collections.abc import Iterable, Mapping
 from collections.abc import Set as AbstractSet
+from contextlib import suppress
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from itertools import islice
@@ -40,7 +42,14 @@ def parameters(each: Any) -> object:
         return {name: _column(f"each[{name!r}]", values) for name, values in each.items()}
     if not _is_list(each):
         raise _wrong_type("each", each, "a dict of iterables or an iterable of dicts")
-    return [_row(f"each[{index}]", row) for index, row in enumerate(_bounded("each", each))]
+    rows = _bounded("each", each)
+    for index, row in enumerate(rows):
+        # `csv.DictReader` puts surplus cells under the key None, and gives missing ones the value None.
+        if isinstance(row, Mapping) and None in row:
+            raise ValueError(f"each[{index}] has more cells than the header")
+        if isinstance(each, csv.DictReader) and isinstance(row, Mapping) and None in row.values():
+            raise ValueError(f"each[{index}] has fewer cells than the header")
+    return [_row(f"each[{index}]", row) for index, row in enumerate(rows)]
 
 
 def task_id(task: object) -> str:
@@ -65,6 +74,16 @@ def moment(time: object) -> object:
     if isinstance(time, timedelta):
         return f"{time.total_seconds():f}s"
     return str(time) if isinstance(time, (int, float, Decimal)) else time
+
+
+def is_past(time: object) -> bool:
+    """Whether a datetime, its ISO 8601 text or a Unix timestamp is before now."""
+    if isinstance(time, str):
+        with suppress(ValueError):
+            time = datetime.fromisoformat(time.replace("Z", "+00:00")) if "-" in time else time
+    if isinstance(time, datetime):
+        return time.timestamp() < datetime.now().timestamp()
+    return isinstance(time, (int, float)) and 1e9 <= time < datetime.now().timestamp()
 
 
 def _field(name: str, value: object, directory: str) -> object:

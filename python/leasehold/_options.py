@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence, ValuesView
+from collections.abc import Set as AbstractSet
 from datetime import datetime, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Literal, TypeAlias, TypedDict
+from typing import TYPE_CHECKING, Any, Literal, TypeAlias, TypedDict, TypeVar
 
 if sys.version_info >= (3, 11):
     from typing import Unpack
@@ -40,6 +41,9 @@ Argument: TypeAlias = str | os.PathLike[str] | int | float | Decimal
 Command: TypeAlias = str | os.PathLike[str] | Iterable[Argument]
 Duration: TypeAlias = str | float | Decimal | timedelta
 Time: TypeAlias = Duration | datetime
+_Item = TypeVar("_Item")
+# A task is a dict and so an `Iterable`, which would make the overloads of `wait` ambiguous.
+Several: TypeAlias = Sequence[_Item] | Iterator[_Item] | AbstractSet[_Item] | ValuesView[_Item]
 # An id, a name, or a task or batch that the queue has returned.
 Reference: TypeAlias = str | Mapping[str, object]
 

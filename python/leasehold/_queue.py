@@ -20,7 +20,7 @@ from urllib.parse import quote, urlencode, urlsplit
 
 from ._batch import Batch, BatchPlace, Each, flat_row
 from ._durations import seconds
-from ._fields import encode, moment, parameters, task_id, task_ids
+from ._fields import encode, is_past, moment, parameters, task_id, task_ids
 from ._limits import Limit, LimitFields
 from ._merges import MergeReport, TaskResult
 from ._options import (
@@ -32,6 +32,7 @@ from ._options import (
     Filters,
     ReplyFields,
     RetryFields,
+    Several,
     Status,
     TaskFields,
     Time,
@@ -436,15 +437,13 @@ class Queue:
     @overload
     def wait(self, task: str | Task, timeout: Duration | None = None) -> Task: ...  # type: ignore[overload-overlap]
     @overload
-    def wait(self, task: Batch, timeout: Duration | None = None) -> Batch: ...  # type: ignore[overload-overlap]
+    def wait(self, task: Batch, timeout: Duration | None = None) -> Batch: ...
     @overload
-    def wait(self, task: Iterable[str | Task], timeout: Duration | None = None) -> builtins.list[Task]: ...
-    @overload
-    def wait(self, task: Iterable[Batch], timeout: Duration | None = None) -> builtins.list[Batch]: ...
+    def wait(self, task: Several[Batch], timeout: Duration | None = None) -> builtins.list[Batch]: ...  # type: ignore[overload-overlap]
     @overload
     def wait(
-        self, task: Iterable[str | Task | Batch], timeout: Duration | None = None
-    ) -> builtins.list[Task | Batch]: ...
+        self, task: Several[str | Task | Batch], timeout: Duration | None = None
+    ) -> builtins.list[Task]: ...
     def wait(self, task: object, timeout: Duration | None = None) -> object:
         """Returns a task or a batch when it has ended. Given a list of them, it waits for all and returns them in that order.
 
@@ -459,17 +458,13 @@ class Queue:
     @overload
     async def wait_async(self, task: str | Task, timeout: Duration | None = None) -> Task: ...  # type: ignore[overload-overlap]
     @overload
-    async def wait_async(self, task: Batch, timeout: Duration | None = None) -> Batch: ...  # type: ignore[overload-overlap]
+    async def wait_async(self, task: Batch, timeout: Duration | None = None) -> Batch: ...
+    @overload
+    async def wait_async(self, task: Several[Batch], timeout: Duration | None = None) -> builtins.list[Batch]: ...  # type: ignore[overload-overlap]
     @overload
     async def wait_async(
-        self, task: Iterable[str | Task], timeout: Duration | None = None
+        self, task: Several[str | Task | Batch], timeout: Duration | None = None
     ) -> builtins.list[Task]: ...
-    @overload
-    async def wait_async(self, task: Iterable[Batch], timeout: Duration | None = None) -> builtins.list[Batch]: ...
-    @overload
-    async def wait_async(
-        self, task: Iterable[str | Task | Batch], timeout: Duration | None = None
-    ) -> builtins.list[Task | Batch]: ...
     async def wait_async(self, task: object, timeout: Duration | None = None) -> object:
         """As :meth:`wait`, for asyncio. Cancelling it ends the wait at once, and leaves the task running."""
         from ._threads import in_thread
@@ -570,6 +565,9 @@ class Queue:
 
     def close_limit(self, name: str, *, until: Time | None = None, reason: str | None = None) -> Limit:
         """Keeps the tasks of a limit from starting, until a time, for a duration, or until :meth:`open_limit`."""
+        if is_past(until):
+            # The server would open the limit.
+            raise ValueError(f"until is in the past: {until}")
         body = _body({"until": moment(until), "reason": reason})
         return cast(Limit, self._ask("POST", f"{_limit_path(name)}/close", body))
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import csv
 import json
 import os
 import re
@@ -233,6 +234,8 @@ class LocalTest(FreshHome):
             opens_at = datetime.fromisoformat(opens_at.replace("Z", "+00:00")).timestamp()
             self.assertAlmostEqual(opens_at, time.time() + 3600, delta=300)
         self.assertEqual(queue.close_limit("repo:shop", reason="a release")["reason"], "a release")
+        for past in (datetime.now() - hour, time.time() - 60, "2020-01-01T00:00:00Z"):
+            self.assertRaisesRegex(ValueError, "in the past", queue.close_limit, "repo:shop", until=past)
         self.assertIn("a release", cli("limit", "list"))
         self.assertFalse(queue.open_limit("repo:shop")["is_closed"])
         self.assertEqual([limit["name"] for limit in queue.limits()], ["repo:shop"])
@@ -263,6 +266,9 @@ class LocalTest(FreshHome):
             [task["batch"]["parameters"] for task in queue.list(batch=name)] for name in ("file", "rows", "grid")
         )
         self.assertEqual((same, grid), (file, [{"on": "true"}, {"on": ""}]))
+        for line, problem in (("1,Fix it, but quickly", "more cells"), ("1", "fewer cells")):
+            ragged = csv.DictReader(["id,prompt", line])
+            self.assertRaisesRegex(ValueError, problem, queue.submit_batch, ["echo", "{prompt}"], each=ragged)
 
     def test_an_ended_batch_has_the_end_of_its_last_task_also_without_a_worker(self) -> None:
         queue = leasehold.local(start_worker=False)

@@ -15,11 +15,16 @@ async def calls(queue: leasehold.Queue) -> None:
     print(queue.wait([task, "other"], "1h")[0]["exit_code"], (await queue.wait_async([batch]))[0]["counts"])
     print(queue.wait(queue.list("running"))[0]["short_id"], queue.wait([task, batch])[0]["status"])
     print(queue.set_limit("claude", 3, reserve_percent=20)["used"], queue.close_limit("claude", until="2h"))
+    queue.submit_batch("train", each={"lr": [0.1, 0.01], "optimizer": ["adam"], "amp": [True, None]})
     status: leasehold.Status = queue.wait(task, timeout="90s")["status"]
     print(status == "timed_out", queue.agent("claude", "Look", access="read"))
 
     print(task["status"] == "done")  # type: ignore[comparison-overlap]
+    print(queue.wait(task)["status"] == "done")  # type: ignore[comparison-overlap]
+    print(queue.wait([task])[0]["status"] == "done")  # type: ignore[comparison-overlap]
+    print((await queue.wait_async(task))["status"] == "done")  # type: ignore[comparison-overlap]
     print(batch["status"] == "canceled")  # type: ignore[comparison-overlap]
+    print(queue.wait(["a", "b"])[0]["status"] == "done")  # type: ignore[comparison-overlap]
     queue.list("faild")  # type: ignore[arg-type]
     queue.retry(task, statuses=["faild"])  # type: ignore[list-item]
     queue.agent("claude", "Fix it", access="write")  # type: ignore[arg-type]
