@@ -64,6 +64,8 @@ impl Queue {
             let id = earlier.as_ref().map_or(&task.id, |earlier| &earlier.task_id);
             if (task.lease_attempts > 0 || earlier.is_some())
                 && !is_agent
+                // Any retry of an instruction continues its session.
+                && settings.is_none_or(|it| it.options().li_branch.is_none())
                 && task.state() != Some(Status::Completed)
                 && (has_command || checkpoints.has_directory(id) == Some(true))
             {
