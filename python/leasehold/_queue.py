@@ -559,7 +559,7 @@ class Queue:
         """
         body = {**bounds} if slots is ... else {**bounds, "slots": slots}
         if not body:
-            # The server would remove the maximum.
+            # The server reads an empty body as a request for unlimited slots.
             raise TypeError("set_limit needs slots, reserve_percent or spend_usd")
         return cast(Limit, self._ask("PUT", _limit_path(name), encode(body)))
 

@@ -1,4 +1,4 @@
-//! Writes for all actors. Everything that waits shares a transaction. ARCHITECTURE.md lists the writes that do not come here.
+//! Commits the pending writes of all actors in one transaction. ARCHITECTURE.md lists the writes that bypass this actor.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

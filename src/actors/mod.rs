@@ -9,9 +9,10 @@
 //! SupervisorActor starts them all, and again when one dies.     OutboxActor --> notifications
 //! ```
 //!
-//! All of them but the DbActor run on one thread and share the [`State`](state::State): what runs, what is being adopted,
-//! whether the worker is stopping. So most messages only say that there is something to do. An ExecutorActor owns its attempt,
-//! and others reach it only through its [messages](orders). No two actors wait for each other.
+//! All actors except DbActor run on one thread. They share the [`State`](state::State), which lists the running tasks and
+//! the adoptions, and records whether the worker is stopping. Most messages therefore carry no data and only wake their
+//! receiver. ExecutorActor is different: it keeps the state of its attempt to itself, and other actors control it with
+//! [messages](orders). No two actors wait for each other.
 //!
 //! Each module here is an actor with its helpers below it, except `state`, `services`, `orders` and `recovery`, which several share,
 //! and `awake`, which the supervisor runs.

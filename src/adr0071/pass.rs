@@ -45,7 +45,7 @@ impl StateDb {
         while let Some(run) = pass.next_candidate() {
             let (at, id) = (self.clock.now(), self.ids.transition_id());
             let claim = Claim::of(&run, &call.worker_id, expires_at.into(), at, id);
-            // The ADR has no limits. To a caller that advertises the token of one, it is an ordinary capability.
+            // The ADR has no limits. If a caller advertises a limit's token, we treat it as an ordinary capability.
             let start = StartTask(Claim { limits: Vec::new(), ..claim });
             if let (ClaimOutcome::Won { attempt }, stored) = self.store.write(&start)? {
                 pass.claimed(&run);

@@ -32,7 +32,7 @@ const DELIVERING_TOOLS: [&str; 7] =
 /// Why a task needs attention if [`Summary::has_empty_answer`].
 pub(super) const EMPTY_ANSWER: &str = "the agent gave an empty answer";
 
-/// How long an agent's reported cost stays below its true cost.
+/// An agent has spent more than it reported. The variant says whether a later report will make up for that.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MissingCost {
     /// The next turn of the session reports it.
@@ -70,10 +70,11 @@ pub struct Summary {
     quota: Option<UsageLimit>,
     pub(crate) account: AccountState,
     pub(super) has_output: bool,
-    /// Whether an earlier tool has changed a file, and whether the latest one has unless it fails.
+    /// Whether an earlier tool call has changed a file.
     has_delivered: bool,
+    /// Whether the latest tool call is an edit that has not failed so far.
     is_delivering: bool,
-    /// For a run of `li`, whose calls have summaries of their own.
+    /// In a run of `li`, this is set if one of its agent calls did not report its whole cost.
     pub(super) missing_in_calls: Option<MissingCost>,
     has_ended: bool,
     tail: VecDeque<String>,

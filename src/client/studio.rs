@@ -1,4 +1,4 @@
-//! What the program does for the runs of lionagi Studio, with the operations that it has for any task.
+//! Queues the runs of lionagi Studio and refreshes their keys, using the same operations as for other tasks.
 
 use super::retry::RetryOptions;
 use super::selection::Selection;
@@ -37,7 +37,7 @@ pub async fn submit_run(
     command: &RecordedCommand,
 ) -> Result<String, Error> {
     if command.branch.is_some() {
-        // With the branch, a retry can repeat the instruction.
+        // Store the branch in the task, so that a retry sends the instruction to the same session.
         let li_branch = command.branch.clone();
         task.settings.set_options(&TaskOptions { li_branch, ..task.settings.options() });
         task.settings.studio.iter_mut().for_each(|run| run.is_resume = false);

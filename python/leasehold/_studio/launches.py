@@ -94,7 +94,7 @@ async def launch(
             is_resume=is_resume,
         )
         if branch := metadata.get("branch_id"):
-            # Without a model of its own, the instruction keeps that of the branch.
+            # Pass a model only if the user chose one, so that the branch otherwise keeps its model.
             model = {"action_model": metadata["model"]} if metadata.get("model") else {}
             command |= {"branch": branch, "args": json.dumps({"action_prompt": prompt, **model})}
     finally:

@@ -1,4 +1,4 @@
-//! What happens between the claim of a task and its launch.
+//! Prepares a claimed task for its launch.
 
 use std::os::fd::OwnedFd;
 use std::rc::Rc;
@@ -73,7 +73,7 @@ pub(super) async fn set_up(
     if let Some(check) = check.filter(|_| !settings.permitted)
         && !services.offer.allows(check.program(), None)
     {
-        // The work would be lost.
+        // Refuse now, or the task would do its work and then be unable to run its check.
         let program = check.program();
         let why = format!("this worker does not allow the check {program:?}");
         return Err(LaunchFailure::Unprepared(why));

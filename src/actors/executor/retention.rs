@@ -35,7 +35,7 @@ pub(crate) async fn remove_old_logs(state: Rc<State>) {
     }
 }
 
-/// A plain `li studio` on the same store deletes old tasks. After an error, the next scan tries again.
+/// Removes the rows that are left when a plain `li studio` deletes old tasks. After an error, the next scan tries again.
 async fn forget_orphans(services: &Services) {
     if services.reader.read(has_invocations()).await.unwrap_or(false) {
         let _ = services.writer.write(ForgetOrphans, Lane::Second).await;

@@ -44,7 +44,7 @@ pub(super) struct Stage {
     pub state: Rc<State>,
     pub clock: Arc<ManualClock>,
     pub store: RefCell<Store>,
-    /// What the supervisor has heard.
+    /// The messages that the supervisor has received.
     pub deaths: Inbox<ChildDown>,
     pub endings: RefCell<broadcast::Receiver<TaskEnded>>,
     has_writes: watch::Sender<bool>,
@@ -136,7 +136,7 @@ impl Stage {
         had_writes
     }
 
-    /// Fails the waiting writes, as a DbActor does that dies.
+    /// Fails the waiting writes, as if DbActor had died.
     pub fn fail_writes(&self) {
         assert!(self.has_writes.send_replace(false), "no write is waiting");
         let mut store = self.store.borrow().another();

@@ -34,7 +34,7 @@ pub struct Batch {
     pub submitter: Option<String>,
     /// When it was submitted, in Unix seconds.
     pub created_at: f64,
-    /// When its last task ended, in Unix seconds. Every batch that has ended has it.
+    /// When its last task ended, in Unix seconds. It is set as soon as the batch has ended.
     pub ended_at: Option<f64>,
     /// An estimate of the time until its end. There is none unless some tasks have ended and others are running.
     pub seconds_left: Option<f64>,

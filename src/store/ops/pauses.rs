@@ -114,7 +114,7 @@ pub fn list_pauses() -> impl Query<Output = Vec<Pause>> {
     })
 }
 
-/// Reads what is paused.
+/// Reads the scopes of all current pauses, so that a claim can skip their tasks.
 pub(crate) fn paused_scopes() -> impl Query<Output = Pauses> {
     query("read the pauses", |conn| {
         Ok(list_pauses().run(conn)?.into_iter().map(|pause| pause.scope).collect())

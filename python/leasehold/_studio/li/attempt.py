@@ -34,7 +34,7 @@ class Attempt:
 
     def run(self, arguments: list[str]) -> int:
         progress = self._progress
-        # A new instruction must not get the answer to the previous one.
+        # Forget the saved answer, or it would be replayed for the new instruction.
         if progress.is_first and arguments[:2] == ["agent", "-r"]:
             progress.forget_steps()
             progress.attention, progress.denied = None, []

@@ -59,7 +59,7 @@ def _shape(event: Any) -> str:
 def _append(line: str, progress: Progress) -> None:
     try:
         with Path(os.environ["LEASEHOLD_TASK_DIR"], FILE).open("a") as file:
-            # The break comes first, since a crash may have cut the last line short.
+            # Write the newline first, since a crash may have cut the last line short.
             file.write(f"\n{line}")
             file.flush()
             os.fsync(file.fileno())
