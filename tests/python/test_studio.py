@@ -294,6 +294,7 @@ class BothStores:
         queued = self.launch(agent("STEP_two"))
         self.stop()
         self.start(ANTHROPIC_API_KEY="new")
+        self.assertIn("Unfinished runs now use this Studio's ANTHROPIC_API_KEY", self.log())
         self.until(lambda: self.statuses(parked, queued) == ["completed"] * 2)
         self.touch("go")
         self.settled()
