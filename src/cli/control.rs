@@ -56,7 +56,9 @@ pub(crate) fn wait_for_end(
 /// The options for a worker on this command line, behind its verb. The store and the configuration file are left out:
 /// everybody can see a command line, so they go into the environment.
 pub(crate) fn worker_options(verb: &str) -> Vec<String> {
-    without(after(env::args(), verb), &["--store", "--config"])
+    let mut options = without(after(env::args(), verb), &["--store", "--config", "--remote"]);
+    options.retain(|word| word != "--local");
+    options
 }
 
 /// The options that a worker was started with, by `leasehold worker` or `leasehold serve`.
@@ -150,7 +152,7 @@ pub(crate) fn start_with(
     variables: Vec<(&str, String)>,
 ) -> Result<ExitCode, Failure> {
     let mut worker = Command::new(env::current_exe()?);
-    worker.envs(caller()).envs(variables);
+    worker.env_clear().envs(caller()).envs(variables);
     worker.arg("worker").arg(BACKGROUND).args(options);
     worker.envs(store.environment()?).envs(libpq::variables());
     let mut supervisor =

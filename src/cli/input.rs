@@ -1,4 +1,6 @@
 //! Reads what users type and save. Every text file comes through here, so all accept the same encodings.
+//!
+//! With `--remote`, the files that the command line names and standard input are the laptop's.
 
 pub(crate) mod arguments;
 mod markdown;
@@ -15,20 +17,27 @@ use std::path::Path;
 
 use leasehold::domain::decode;
 
+use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::Failure;
 pub(crate) use paths::expand_home;
 
 /// More than any command line can hold, and less than any store refuses.
 const MAX_BYTES: u64 = 64 << 20;
 
-/// Reads a text file in any Unicode encoding. The text has no byte order mark, and its lines end with `\n`.
+/// Reads a text file of this machine in any Unicode encoding. The text has no byte order mark, and its lines end with `\n`.
 pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
-    read_text_as(&path.display().to_string(), Some(path))
+    let what = path.display().to_string();
+    decoded(&what, &read_all(&what, File::open(expand_home(path)?))?)
 }
 
-/// As [`read_text`], from standard input if there is no file. An error calls the source `what`.
+/// As [`read_text`], for a file of the command line, or else standard input. An error calls the source `what`.
 pub(crate) fn read_text_as(what: &str, file: Option<&Path>) -> Result<String, Failure> {
-    decode::text(&read_bytes(what, file)?).map_err(|error| unreadable(what, &error))
+    decoded(what, &read_bytes(what, file)?)
+}
+
+fn decoded(what: &str, bytes: &[u8]) -> Result<String, Failure> {
+    decode::text(bytes).map_err(|error| unreadable(what, &error))
 }
 
 /// Reads a secret key. One that is ASCII text is decoded; any other stays as it is, since it may be random bytes.
@@ -40,13 +49,24 @@ pub(crate) fn read_key(what: &str, file: &Path) -> Result<Vec<u8>, Failure> {
 
 /// Reads a file as it is, or standard input if there is none.
 pub(crate) fn read_bytes(what: &str, file: Option<&Path>) -> Result<Vec<u8>, Failure> {
+    match (forwarded(), file) {
+        (Some(this), _) => read_all(what, this.read(file, false)),
+        (None, Some(path)) => read_all(what, File::open(expand_home(path)?)),
+        (None, None) => read_all(what, Ok(io::stdin())),
+    }
+}
+
+/// Whether a path of the command line is a directory, or `None` if nothing is found there.
+pub(crate) fn find(path: &str) -> Result<Option<bool>, Failure> {
+    if let Some(this) = forwarded() {
+        return Ok(this.ask(Ask::Find(path.into()))?);
+    }
+    Ok(expand_home(path)?.metadata().ok().map(|found| found.is_dir()))
+}
+
+fn read_all(what: &str, source: io::Result<impl Read>) -> Result<Vec<u8>, Failure> {
     let mut bytes = Vec::new();
-    let read = match file {
-        Some(path) => File::open(expand_home(path)?)
-            .and_then(|file| file.take(MAX_BYTES + 1).read_to_end(&mut bytes)),
-        None => io::stdin().take(MAX_BYTES + 1).read_to_end(&mut bytes),
-    };
-    match read {
+    match source.and_then(|source| source.take(MAX_BYTES + 1).read_to_end(&mut bytes)) {
         Err(error) => Err(unreadable(what, &error)),
         Ok(length) if length as u64 > MAX_BYTES => {
             Err(unreadable(what, &format_args!("it has more than {} MiB", MAX_BYTES >> 20)))

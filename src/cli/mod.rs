@@ -2,6 +2,7 @@
 
 mod archive;
 mod args;
+mod browser;
 mod carry_over;
 mod commands;
 mod completion;
@@ -9,9 +10,11 @@ mod config;
 mod control;
 mod full_disk;
 mod input;
+mod link;
 mod logind;
 mod output;
 mod place;
+mod remote;
 mod signals;
 mod supervisor;
 mod unattended;
@@ -21,7 +24,7 @@ mod web;
 use std::ffi::OsString;
 use std::process::ExitCode;
 
-use clap::{Args, Command, CommandFactory, FromArgMatches, Parser, Subcommand};
+use clap::{ArgMatches, Args, Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use futures_util::future::LocalBoxFuture;
 
 use args::store::StoreOption;
@@ -50,6 +53,8 @@ struct Cli {
     overview: overview::Form,
     #[command(subcommand)]
     verb: Option<Verb>,
+    #[arg(skip)]
+    matches: ArgMatches,
 }
 
 /// Defines [`Verb`], and a way to build the arguments of one verb alone.
@@ -160,6 +165,10 @@ impl Verb {
 pub(crate) fn main() -> ExitCode {
     failure::report_panics();
     let run = || {
+        if std::env::args_os().nth(1).is_some_and(|word| word == link::messages::RELAY) {
+            return Ok(remote::relay::run().map(|()| ExitCode::SUCCESS)?);
+        }
+        link::forwarded::forwarded().iter().for_each(|this| this.take_terminal());
         let Some(cli) = parse()? else { return Ok(ExitCode::SUCCESS) };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let code = runtime.block_on(run(&cli));
@@ -247,7 +256,8 @@ fn read(command: &Command, words: &[String]) -> Result<Cli, Failure> {
     let command = for_agent.as_ref().unwrap_or(command);
     let words = &args::isolation::with_level_joined(command, words);
     let parsed = input::arguments::parse(command, words);
-    parsed.and_then(|(matches, _)| Cli::from_arg_matches(&matches)).map_err(|error| {
+    let with_matches = |matches| Cli::from_arg_matches(&matches).map(|cli| Cli { matches, ..cli });
+    parsed.and_then(|(matches, _)| with_matches(matches)).map_err(|error| {
         match error.use_stderr() {
             true => Failure::WrongWord(usage::explain(&error, words, command)),
             false => Failure::Help(error),
@@ -262,6 +272,14 @@ fn boxed<'a, F: Future + 'a>(verb: impl FnOnce() -> F) -> LocalBoxFuture<'a, F::
 
 async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
     let store = &cli.store;
+    if let Some(target) = remote::target(store, &cli.matches)? {
+        if let Some(Verb::Init(init)) = &cli.verb
+            && !init.prepare_laptop(&target, store)?
+        {
+            return Ok(ExitCode::SUCCESS);
+        }
+        return boxed(|| remote::laptop::run(&target, remote::Call(&cli.matches))).await;
+    }
     if !cli.verb.as_ref().is_some_and(Verb::needs_no_warning) {
         store.warn_of_network();
     }
@@ -290,7 +308,7 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         Verb::Verify(verb) => return boxed(|| verb.run(store)).await,
         Verb::Retry(verb) => return boxed(|| verb.run(store)).await,
         Verb::Overview(verb) => boxed(|| verb.run(store)).await,
-        Verb::Init(verb) => boxed(|| verb.run()).await,
+        Verb::Init(verb) => boxed(|| verb.run(store)).await,
         Verb::Open(verb) => boxed(|| async { verb.run(store, &configured()?).await }).await,
         Verb::Report(verb) => boxed(|| verb.run(store)).await,
         Verb::Edit(verb) => return boxed(|| verb.run(store)).await,

@@ -38,6 +38,15 @@ pub async fn billing_warning(
     }
 }
 
+/// How to log in, unless the agent has a login or a key with these variables.
+pub fn missing_login(agent: &Agent, variables: &Variables) -> Option<&'static str> {
+    agent
+        .bill(variables, &TaskSettings::default(), &|_| None)
+        .payer()
+        .is_none()
+        .then_some(agent.login)
+}
+
 /// If these variables or the agent's settings override its login, returns the problem and its fix.
 pub fn overridden_login(agent: &Agent, variables: &Variables) -> Option<(String, String)> {
     let bill = Some(agent.bill(variables, &TaskSettings::default(), &|_| None))

@@ -24,13 +24,18 @@ pub fn reset_inherited() {
 
 /// Calls `spawn` with SIGTERM and SIGHUP blocked in this thread. The child inherits that, so it can finish during a shutdown.
 pub(crate) fn with_shutdown_blocked<T>(spawn: impl FnOnce() -> T) -> T {
+    with_blocked([libc::SIGTERM, libc::SIGHUP], spawn)
+}
+
+fn with_blocked<T>(signals: [i32; 2], spawn: impl FnOnce() -> T) -> T {
     let (mut blocked, mut before) = (MaybeUninit::uninit(), MaybeUninit::zeroed());
     #[expect(unsafe_code, reason = "there is no safe way to set the signal mask")]
     // SAFETY: the set is initialised before it is read.
     unsafe {
         libc::sigemptyset(blocked.as_mut_ptr());
-        libc::sigaddset(blocked.as_mut_ptr(), libc::SIGTERM);
-        libc::sigaddset(blocked.as_mut_ptr(), libc::SIGHUP);
+        for signal in signals {
+            libc::sigaddset(blocked.as_mut_ptr(), signal);
+        }
         libc::pthread_sigmask(libc::SIG_BLOCK, blocked.as_ptr(), before.as_mut_ptr());
     }
     let child = spawn();
@@ -40,4 +45,23 @@ pub(crate) fn with_shutdown_blocked<T>(spawn: impl FnOnce() -> T) -> T {
         libc::pthread_sigmask(libc::SIG_SETMASK, before.as_ptr(), std::ptr::null_mut());
     }
     child
+}
+
+pub(crate) mod of_program {
+    use super::Signal;
+
+    /// Calls `spawn` so that Ctrl-C and a closed terminal do not end the child. It stays in the foreground, and can ask for a password.
+    pub fn with_terminal_signals_blocked<T>(spawn: impl FnOnce() -> T) -> T {
+        super::with_blocked([libc::SIGINT, libc::SIGHUP], spawn)
+    }
+
+    /// Ends this process as if it had no handler for the signal.
+    pub fn die_of(signal: Signal) {
+        #[expect(unsafe_code, reason = "there is no safe way to remove a handler")]
+        // SAFETY: the default action runs no code of this process.
+        unsafe {
+            libc::signal(signal.as_raw(), libc::SIG_DFL);
+            libc::raise(signal.as_raw());
+        }
+    }
 }

@@ -275,6 +275,12 @@ impl Git {
     }
 }
 
+/// git in a directory, without hooks or variables that lead to another repository.
+pub fn git_command(directory: &Path, path: Option<&OsStr>) -> io::Result<Command> {
+    let own = std::env::var_os("PATH");
+    Git::at(directory).command("git".as_ref(), &absolute_only(path.or(own.as_deref())))
+}
+
 /// Reads both outputs of a child and waits for it. It is killed after `timeout`, or `limit` bytes of standard output.
 fn collect(mut child: Child, limit: usize, timeout: Duration) -> io::Result<Output> {
     let pipes = [child.stdout.take().map(OwnedFd::from), child.stderr.take().map(OwnedFd::from)];

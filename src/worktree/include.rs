@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use std::fs;
 use std::io;
 use std::os::unix::fs::symlink;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::git::{Git, fields};
 use super::{Result, WorktreeError};
@@ -52,6 +52,12 @@ pub(super) fn named(git: &Git, checkout: &Path, is_prepared: bool) -> Result<Vec
     let named =
         fields(&named).filter(|path| ignored.contains(path) && !is_dependency(path.as_ref()));
     Ok(named.map(Into::into).collect())
+}
+
+/// The ignored files of a checkout that its `.worktreeinclude` names.
+pub fn included_files(checkout: &Path) -> io::Result<Vec<PathBuf>> {
+    let named = named(&Git::at(checkout), checkout, true).map_err(io::Error::other)?;
+    Ok(named.into_iter().map(Into::into).collect())
 }
 
 /// Returns the copied paths.

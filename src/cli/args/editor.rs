@@ -23,6 +23,8 @@ use super::store::variable;
 use super::submitter::check;
 use crate::cli::config::file::syntax_advice;
 use crate::cli::input;
+use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::Failure;
 
 const HEADER: &str = "\
@@ -211,7 +213,11 @@ fn string(text: &str) -> String {
     serde_json::Value::from(text).to_string().replace('\u{7f}', "\\u007f")
 }
 
-fn run_editor(path: &std::path::Path) -> Result<(), Failure> {
+pub(crate) fn run_editor(path: &std::path::Path) -> Result<(), Failure> {
+    if let Some(this) = forwarded() {
+        let edited: String = this.ask(Ask::Edit(fs::read_to_string(path)?))?;
+        return Ok(fs::write(path, edited)?);
+    }
     let editor = variable("VISUAL").or_else(|| variable("EDITOR")).unwrap_or_else(|| "vi".into());
     // As in git, the variable is shell syntax, such as `code --wait`.
     let mut line = editor.clone();

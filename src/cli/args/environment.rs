@@ -9,13 +9,22 @@ use leasehold::store::StoreUrl;
 
 use super::store::{StateOption, variable};
 use crate::cli::config;
+use crate::cli::link::forwarded::{Forwarded, forwarded};
 use crate::cli::output::failure::{self, Failure};
 
 const VARIABLE: &str = "LEASEHOLD_SAVE_ENV";
 
-/// The variables of this process, with paths that outlast its login.
+/// The variables of this process, with paths that outlast its login. On a box they are those of its login shell.
 pub(crate) fn caller() -> Variables {
-    std::env::vars_os().map(|(name, value)| (name, lasting(value))).collect()
+    let mut variables: Variables =
+        std::env::vars_os().map(|(name, value)| (name, lasting(value))).collect();
+    for (name, value) in forwarded().into_iter().flat_map(Forwarded::restorations) {
+        match value {
+            Some(value) => variables.insert(name, value),
+            None => variables.remove(&name),
+        };
+    }
+    variables
 }
 
 /// Returns the environment to save for a task. On a shared store, warns about the variables that it cannot get.

@@ -7,9 +7,13 @@ use leasehold::store::{Mode, StoreUrl};
 use leasehold::{Config, Error, Queue, host_name};
 
 use crate::cli::config::variable;
+use crate::cli::link::forwarded::forwarded;
 
-/// `USER@HOST`, unless the setting `submitter` replaces it.
+/// `USER@HOST`, unless the setting `submitter` replaces it. On a box it is that of the laptop.
 pub(crate) fn identity() -> String {
+    if let Some(this) = forwarded() {
+        return this.laptop.submitter.clone();
+    }
     let text = |name| Some(variable(name)?.to_string_lossy().into_owned());
     text("LEASEHOLD_SUBMITTER").unwrap_or_else(|| {
         // Services, cron jobs and containers often have neither variable.

@@ -64,7 +64,7 @@ impl PromptArgument {
             },
         };
         let text = input::read_text_as(&what, file).map_err(|failure| match file {
-            Some(file) if input::expand_home(file).is_ok_and(|file| !file.exists()) => {
+            Some(file) if input::find(&file.to_string_lossy()).is_ok_and(|it| it.is_none()) => {
                 Failure::Refused(format!(
                     "{}; for a prompt that begins with @, write @@",
                     failure.words()

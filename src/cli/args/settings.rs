@@ -22,7 +22,10 @@ use super::shell::ShellOption;
 use super::submitter::{directory_text, this_directory};
 use super::task_args::read_input;
 use super::worktree::WorktreeOptions;
+use crate::cli::input;
 use crate::cli::input::source::is_stdin;
+use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::{self, Failure};
 
 const LIMITS: &str = "Limits of each process";
@@ -168,8 +171,10 @@ impl SettingsOptions {
 
     /// The fields for the template of a batch. A directory with a placeholder is left out, since it does not exist as written.
     pub(crate) fn template_spec(&self) -> Result<Spec, Failure> {
-        if let Some(file) =
-            self.stdin.as_ref().filter(|file| file.contains('{') && !Path::new(file).exists())
+        if let Some(file) = self
+            .stdin
+            .as_ref()
+            .filter(|file| file.contains('{') && !matches!(input::find(file), Ok(Some(_))))
         {
             return Err(Failure::Refused(format!(
                 "--stdin has no placeholders, since all tasks share one input: write a command line such as 'CMD < {}'",
@@ -241,6 +246,7 @@ pub(crate) fn absolute(option: &str, given: &str) -> Result<String, Failure> {
     let refused =
         |why: &dyn Display| Failure::Refused(format!("{option} {:?}: {why}", excerpt(given)));
     let path = std::path::absolute(given).map_err(|error| refused(&error))?;
+    let path = forwarded().map(|this| this.on_box(&path)).unwrap_or(path);
     if Path::new(given).is_relative() && !path.is_dir() {
         let path = excerpt(&path.to_string_lossy());
         return Err(refused(&format_args!("no directory {path}: create it or name another")));
@@ -326,10 +332,10 @@ pub(crate) fn variables(given: &[String]) -> Result<BTreeMap<String, String>, Fa
     for (index, pair) in given.iter().enumerate() {
         let (name, value) = match pair.split_once('=') {
             Some((name, value)) => (name, value.to_owned()),
-            None => match std::env::var(pair) {
-                Ok(value) => (pair.as_str(), value),
+            None => match value_of(pair)? {
+                Some(value) => (pair.as_str(), value),
                 // The word is not shown: it may be a secret whose name was forgotten.
-                Err(_) => {
+                None => {
                     return Err(Failure::Refused(format!(
                         "--env number {} names a variable that is not set, or not UTF-8: export it, or give NAME=VALUE",
                         index + 1
@@ -342,6 +348,12 @@ pub(crate) fn variables(given: &[String]) -> Result<BTreeMap<String, String>, Fa
         }
     }
     Ok(variables)
+}
+
+/// With `--remote`, the laptop's value comes before the box's.
+fn value_of(name: &str) -> Result<Option<String>, Failure> {
+    let of_laptop = forwarded().map(|this| this.ask(Ask::Variable(name.into()))).transpose()?;
+    Ok(of_laptop.flatten().or_else(|| std::env::var(name).ok()))
 }
 
 #[derive(Debug, clap::Args)]

@@ -45,11 +45,34 @@ pub(crate) struct StoreOption {
     /// [default: $XDG_CONFIG_HOME/leasehold/config.toml, or ~/.config/leasehold/config.toml]
     #[arg(long, value_name = "FILE", global = true, display_order = 901, verbatim_doc_comment)]
     config: Option<PathBuf>,
+    /// Use the queue on this host, over ssh; `leasehold init --remote HOST` makes that the default here
+    #[arg(long, value_name = "HOST", global = true, display_order = 902, value_parser = host)]
+    pub(crate) remote: Option<String>,
+    /// Use the queue on this machine, although the repository has a remote host
+    #[arg(long, global = true, display_order = 903)]
+    pub(crate) local: bool,
+}
+
+/// ssh would read a leading hyphen as an option, and its configuration may put the name into a shell line.
+fn host(text: &str) -> Result<String, &'static str> {
+    let host = text.trim();
+    let is_plain = |c: char| c.is_alphanumeric() || "-._@:/%+[]".contains(c);
+    match !host.is_empty()
+        && !host.starts_with('-')
+        && !host.contains("@-")
+        && host.chars().all(is_plain)
+    {
+        true => Ok(host.into()),
+        false => Err(
+            "give a host as ssh takes it, such as box or ada@box; options belong in ~/.ssh/config",
+        ),
+    }
 }
 
 impl StoreOption {
     pub(crate) fn new(url: Option<&str>, config: Option<&str>) -> StoreOption {
-        StoreOption { url: url.map(Into::into), config: config.map(Into::into) }
+        let (url, config) = (url.map(Into::into), config.map(Into::into));
+        StoreOption { url, config, remote: None, local: false }
     }
 
     /// The address on the command line.

@@ -1,5 +1,8 @@
 //! `leasehold backup`.
 
+use std::fs::{self, DirBuilder, File};
+use std::io;
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use leasehold::domain::describe::quoted;
@@ -9,6 +12,9 @@ use leasehold::store::backup::back_up;
 use serde_json::json;
 
 use crate::cli::args::store::StoreOption;
+use crate::cli::link::Talk;
+use crate::cli::link::forwarded::{Forwarded, forwarded};
+use crate::cli::link::messages::{Ask, random_id};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{out, text};
 use crate::view::harmless::harmless;
@@ -48,7 +54,18 @@ impl Backup {
                 )));
             }
         };
-        let backup = back_up(&path, file, self.force)?;
+        let backup = match forwarded() {
+            Some(this) => {
+                let copy = Passing::beside(&path)?;
+                let mut backup = back_up(&path, &copy.0, false)?;
+                copy.send(this, file, self.force).map_err(|error| {
+                    Failure::Refused(format!("cannot write {}: {error}", file.display()))
+                })?;
+                backup.file = file.into();
+                backup
+            }
+            None => back_up(&path, file, self.force)?,
+        };
         if self.json {
             let file = backup.file.to_string_lossy();
             let all = json!({ "file": file, "tasks": backup.tasks, "bytes": backup.bytes });
@@ -56,6 +73,42 @@ impl Backup {
         }
         let line = format!("backed up {} to {}", plural(backup.tasks, "task"), file.display());
         out::print(&(harmless(&line) + "\n"))
+    }
+}
+
+/// A backup on its way between a box and a laptop. The file is removed when this is dropped.
+pub(super) struct Passing(pub PathBuf);
+
+impl Passing {
+    fn beside(store: &Path) -> io::Result<Passing> {
+        Ok(Passing(store.with_added_extension(format!("{:.8}", random_id()?))))
+    }
+
+    fn send(&self, this: &Forwarded, file: &Path, may_replace: bool) -> io::Result<()> {
+        let mut laptop =
+            this.begin(Ask::Write { path: file.to_string_lossy().into(), may_replace })?;
+        laptop.result::<()>()?;
+        laptop.send_file(File::open(&self.0))?;
+        laptop.result()
+    }
+
+    /// Fetches a file of the laptop, if this is a box.
+    pub(super) fn fetch(file: &Path, store: &Path) -> Result<Option<Passing>, Failure> {
+        let fetch = |this: &Forwarded| {
+            let copy = Passing::beside(store)?;
+            DirBuilder::new().recursive(true).mode(0o700).create(store.with_file_name(""))?;
+            let mut own = File::options().write(true).create_new(true).mode(0o600).open(&copy.0)?;
+            io::copy(&mut this.read(Some(file), false)?, &mut own).map(|_| copy)
+        };
+        let unreadable =
+            |error| Failure::Refused(format!("cannot read {}: {error}", file.display()));
+        forwarded().map(fetch).transpose().map_err(unreadable)
+    }
+}
+
+impl Drop for Passing {
+    fn drop(&mut self) {
+        let _ = fs::remove_file(&self.0);
     }
 }
 

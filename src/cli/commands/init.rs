@@ -1,10 +1,10 @@
 //! `leasehold init`.
 
+mod on_box;
 mod plan;
 mod trial;
 
-use std::fs::File;
-use std::io::{IsTerminal, Write, stderr, stdin};
+use std::io::{IsTerminal, stderr, stdin};
 use std::path::Path;
 
 use clap::builder::NonEmptyStringValueParser;
@@ -15,10 +15,14 @@ use serde_json::Value;
 use crate::cli::args::isolation::IsolateOption;
 use crate::cli::args::settings::NetworkOption;
 use crate::cli::args::shell::ShellOption;
-use crate::cli::args::store::StateOption;
+use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::config::project::{NAME, ProjectFile};
+use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
+use crate::cli::remote::clones::Repository;
+use crate::cli::remote::{Target, laptop};
 use crate::view::harmless::harmless;
 use plan::Plan;
 use trial::Trials;
@@ -27,13 +31,17 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold init
   leasehold init --setup 'make generate' --check 'make test'
-  leasehold init --trust        approve a file that you have read";
+  leasehold init --trust        approve a file that you have read
+  leasehold init --remote box   run this project's tasks on box, over ssh";
 
 /// Set up this project for coding agents
 ///
 /// It detects the test command, and tries it in a fresh worktree: it must pass, and fail on broken code. Then it writes
 /// .leasehold.toml, with the strictest isolation that has worked. Editing agents take their defaults from that file. An existing
 /// file is never overwritten: it is shown for your approval, since its commands run outside the agent's sandbox.
+///
+/// With --remote HOST it does that on the host, starts a worker there, and sends all later commands in this repository there.
+/// With --local they stay on this machine again.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Init {
@@ -53,21 +61,48 @@ pub(crate) struct Init {
     /// Approve an existing file without asking
     #[arg(long)]
     trust: bool,
+    /// With --remote, copy this program to the host without asking, if it has none or an older one
+    #[arg(long)]
+    install: bool,
     #[command(flatten)]
     state: StateOption,
 }
 
 impl Init {
-    pub(crate) async fn run(&self) -> Result<(), Failure> {
-        let (root, subdirectory) = checkout_of(".".as_ref()).ok_or_else(|| {
-            Failure::Refused(
-                "this directory is not in a git repository: run `git init`, and commit the project"
-                    .into(),
-            )
-        })?;
+    /// Does the laptop's part of `init --remote`. Returns whether the box has a part too.
+    pub(crate) fn prepare_laptop(
+        &self,
+        target: &Target,
+        store: &StoreOption,
+    ) -> Result<bool, Failure> {
+        let is_new_host = store.remote.is_some() || self.install;
+        let repository = target.repository.as_ref().ok_or_else(no_repository)?;
+        if is_new_host {
+            laptop::adopt(&target.host, repository, self.install)?;
+        }
+        let Some(existing) = ProjectFile::find(".".as_ref())? else { return Ok(true) };
+        self.approve(&existing, &StateOption::default().directory()?).map(|()| is_new_host)
+    }
+
+    pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+        let (root, subdirectory) = checkout_of(".".as_ref()).ok_or_else(no_repository)?;
         let state_dir = self.state.directory()?;
-        if let Some(existing) = ProjectFile::find(".".as_ref())? {
-            return self.approve(&existing, &state_dir);
+        if let Some(this) = forwarded() {
+            on_box::prepare(this, store, &self.state, &subdirectory)?;
+        } else if self.install {
+            return Err(Failure::WrongWord("--install needs --remote HOST".into()));
+        } else if store.local
+            && let Some(host) = Repository::forget_here()?
+        {
+            out::print(&format!("commands in this repository no longer go to {host}\n"))?;
+        }
+        match ProjectFile::find(".".as_ref())? {
+            Some(_) if forwarded().is_some() && self.no_try => return Ok(()),
+            Some(existing) if forwarded().is_some() => {
+                return try_existing(&existing, &state_dir).await;
+            }
+            Some(existing) => return self.approve(&existing, &state_dir),
+            None => {}
         }
         let (directory, plans) = match &self.check {
             Some(check) => {
@@ -76,7 +111,12 @@ impl Init {
             None => {
                 let outers = subdirectory.ancestors().map(|outer| root.join(outer));
                 plan::detect(outers.collect(), &state_dir)?.ok_or_else(|| {
-                    Failure::Refused("cannot detect a test command: give one, as in `leasehold init --check 'make test'`".into())
+                    let advice = "cannot detect a test command: give one, as in `leasehold init --check 'make test'`";
+                    match forwarded() {
+                        // A box is also for jobs that have no tests.
+                        Some(this) => Failure::NothingToDo(format!("{} is ready; for agents, {advice}", this.laptop.host)),
+                        None => Failure::Refused(advice.into()),
+                    }
                 })?
             }
         };
@@ -90,12 +130,13 @@ impl Init {
             }
         };
         let (path, text) = (directory.join(NAME), self.text(&plan, level)?);
-        File::create_new(&path).and_then(|mut file| file.write_all(text.as_bytes())).map_err(
-            |error| Failure::Refused(format!("cannot write {}: {error}", path.display())),
-        )?;
-        ProjectFile::find(&directory)?
-            .iter()
-            .try_for_each(|written| written.approve(&state_dir))?;
+        match forwarded() {
+            Some(this) => {
+                let directory = directory.strip_prefix(&root)?.to_string_lossy().into();
+                this.ask(Ask::WriteProject { directory, text })?
+            }
+            None => ProjectFile::create(&directory, &text, &state_dir)?,
+        }
         let shown = path.strip_prefix(root.join(subdirectory)).unwrap_or(&path);
         out::print(&format!("wrote {}\n", harmless(&shown.to_string_lossy())))
     }
@@ -156,4 +197,18 @@ impl Init {
         existing.approve(state_dir)?;
         out::print("approved\n")
     }
+}
+
+fn no_repository() -> Failure {
+    Failure::Refused(
+        "this directory is not in a git repository: run `git init`, and commit the project".into(),
+    )
+}
+
+/// Tries the commands of a file that was written for another machine.
+async fn try_existing(file: &ProjectFile, state_dir: &Path) -> Result<(), Failure> {
+    let directory = file.path().parent().unwrap_or(file.path());
+    let Some(plan) = Plan::of_file(directory, state_dir)? else { return Ok(()) };
+    let level = file.spec(&ShellOption::default())?.isolate.unwrap_or(Isolation::Off);
+    Trials::new(state_dir, directory, Some(level))?.choose(vec![plan]).await.map(drop)
 }

@@ -1,7 +1,5 @@
 //! `leasehold open`.
 
-mod browser;
-
 use std::io::{self, IsTerminal};
 use std::net::{Ipv4Addr, TcpListener};
 use std::time::Duration;
@@ -17,10 +15,12 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::Admission;
 use crate::cli::args::tasks;
 use crate::cli::args::web::ClientOptions;
+use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::signals::Signals;
-use crate::cli::{config, web};
+use crate::cli::{browser, config, web};
 use crate::server::{Access, Server, Settings, Socket, Web};
 
 const POLL: Duration = Duration::from_millis(200);
@@ -66,11 +66,12 @@ impl Open {
                 Found::Batch(batch) => format!("/batches/{}", batch.id),
             },
         };
-        let port = self.port.unwrap_or(0);
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|error| {
-            Failure::Refused(format!("cannot listen on port {port}: {error}; give another --port"))
+        let wanted = self.port.unwrap_or(0);
+        let (listener, port, tunnel) = listen(wanted).map_err(|error| {
+            Failure::Refused(format!(
+                "cannot listen on port {wanted}: {error}; give another --port"
+            ))
         })?;
-        let port = listener.local_addr()?.port();
         let web = self.web(store, command, page).await?;
         if store.read_with(self.locks.if_usable(&self.state))?.live_workers().await?.is_empty() {
             failure::say(
@@ -81,7 +82,7 @@ impl Open {
         let mut signals = Signals::new(None, false)?;
         let ended = tokio::select! {
             _ = signals.next() => Ok(()),
-            ended = self.sign_in(&server, port) => ended,
+            ended = self.sign_in(&server, port, tunnel) => ended,
         };
         server.stop().await;
         ended
@@ -116,7 +117,12 @@ impl Open {
     }
 
     /// Signs one browser in, and then prints a link for each Enter. Returns only after an error.
-    async fn sign_in(&self, server: &Server, port: u16) -> Result<(), Failure> {
+    async fn sign_in(
+        &self,
+        server: &Server,
+        port: u16,
+        tunnel: Option<String>,
+    ) -> Result<(), Failure> {
         let root = format!("http://127.0.0.1:{port}");
         let print_link = || {
             failure::say("paste this link into your browser; it works once, within 10 minutes:");
@@ -125,12 +131,12 @@ impl Open {
         let again =
             if io::stdin().is_terminal() { "; Enter prints a new sign-in link" } else { "" };
         failure::say(&format!("the dashboard runs at {root}/ until Ctrl-C{again}"));
-        if let Some(tunnel) = browser::tunnel(port) {
+        if let Some(tunnel) = tunnel {
             failure::say(&format!("on your own computer, first run: {tunnel}"));
             print_link()?;
         } else if self.no_browser {
             print_link()?;
-        } else if let Err(why) = browser::launch(server, &root).await {
+        } else if let Err(why) = launch(server, &root).await {
             failure::say(&why);
             print_link()?;
         }
@@ -141,6 +147,29 @@ impl Open {
             }
         }
     }
+}
+
+/// Also returns the port for the browser, and the command for a tunnel if the user is on another computer.
+fn listen(wanted: u16) -> io::Result<(TcpListener, u16, Option<String>)> {
+    let own = if forwarded().is_some() { 0 } else { wanted };
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, own))?;
+    let port = listener.local_addr()?.port();
+    let (port, tunnel) = match forwarded() {
+        Some(this) => this.ask(Ask::Listen { wanted, port })?,
+        None => (port, browser::tunnel(port)),
+    };
+    Ok((listener, port, tunnel))
+}
+
+async fn launch(server: &Server, root: &str) -> Result<(), String> {
+    if let Some(this) = forwarded() {
+        let link = server.link().map_err(|error| error.to_string())?;
+        let asked = tokio::task::spawn_blocking(move || this.ask(Ask::Browse(link))).await;
+        return asked.map_err(io::Error::other).flatten().map_err(|error| error.to_string());
+    }
+    let credentials = server.browser().ok_or("there is no display for a browser")?;
+    let ticket = credentials.new_ticket().map_err(|error| error.to_string())?;
+    browser::launch(&format!("{root}/open/{ticket}"), || credentials.has_ticket()).await
 }
 
 /// A background job that read its terminal would be stopped.

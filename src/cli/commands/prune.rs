@@ -19,6 +19,7 @@ use crate::cli::args::selection;
 use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::full_disk::FullDisk;
+use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::view::harmless::Terminal;
@@ -173,6 +174,10 @@ impl Prune {
             let count = removable.task_ids.len();
             let events = if self.events { ", and events of that age" } else { "" };
             return out::print(&format!("{} would be removed{events}\n", plural(count, "task")));
+        }
+        if let Some((this, file)) = forwarded().zip(self.archive.as_ref()) {
+            let (file, host) = (std::path::absolute(file)?, &this.laptop.host);
+            failure::say(&format!("the archive is {} on {host}", file.display()));
         }
         let mut archive = self.archive.as_deref().map(Archive::open).transpose()?;
         if let Some(disk) = &full_disk {

@@ -7,6 +7,7 @@ use leasehold::domain::notation;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::{StateOption, StoreOption};
+use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Colour};
@@ -63,7 +64,7 @@ impl Report {
             failure::say(&format!("warning: {warning}"));
         }
         let queue = store.read_if_there(Default::default(), self.locks.if_usable(&self.state))?;
-        let report = match (queue, self.since.as_ref().map(|since| since.at)) {
+        let mut report = match (queue, self.since.as_ref().map(|since| since.at)) {
             (Some(queue), since) => {
                 let since = match since {
                     Some(since) => since,
@@ -77,6 +78,13 @@ impl Report {
                 Reported::empty(since, now())
             }
         };
+        // The user merges on the laptop.
+        for merged in &mut report.merged_branches {
+            if let Some(root) = forwarded().and_then(|it| it.on_laptop(merged.repository.as_ref()))
+            {
+                merged.repository.clone_from(root);
+            }
+        }
         out::print(&if self.json {
             text::json_object(&report)?
         } else if self.markdown {

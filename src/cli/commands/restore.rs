@@ -13,7 +13,7 @@ use leasehold::process::slot::Slot;
 use leasehold::store::{StoreUrl, backup};
 use serde_json::json;
 
-use super::backup::file_in;
+use super::backup::{Passing, file_in};
 use super::relocate;
 use crate::cli::args::operator::operator;
 use crate::cli::args::store::{StateOption, StoreOption};
@@ -62,7 +62,9 @@ impl Restore {
         let (now, state_dir) = (SystemClock.now(), self.state.directory()?);
         let reason = Some(format!("restored from {}", file.display()));
         let pause = Pause { scope: Scope::Queue, since: now, by: operator(), reason };
-        let restore = backup::Restore::prepare(path, file, pause)?;
+        let fetched = Passing::fetch(file, path)?;
+        let restore =
+            backup::Restore::prepare(path, fetched.as_ref().map_or(file, |it| &it.0), pause)?;
         restore.store_ids().iter().try_for_each(|id| check_idle(&state_dir, id))?;
         let label = Timestamp::from_second(now as i64)?.strftime("%Y%m%dT%H%M%SZ").to_string();
         let restored = restore.finish(&label)?;

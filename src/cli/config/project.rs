@@ -1,6 +1,7 @@
 //! `.leasehold.toml`: a project's defaults for editing agents, and the user's approval of it.
 
 use std::fs::{self, DirBuilder};
+use std::io::Write;
 use std::num::NonZeroU32;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
@@ -16,12 +17,13 @@ use leasehold::internal::checks_directory;
 use leasehold::preview::checkout_of;
 use leasehold::types::{Access, Isolation, Network, TaskSettings};
 use regex_lite::Regex;
-use sha2::{Digest, Sha256};
 use toml::Value;
 
 use super::file::{File, words_of};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StateOption;
+use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::messages::digest;
 use crate::cli::output::failure::{self, Failure};
 
 pub(crate) const NAME: &str = ".leasehold.toml";
@@ -230,16 +232,24 @@ impl ProjectFile {
 
     /// The name of an approval stands for the place and the contents.
     fn approval(&self, state_dir: &Path) -> PathBuf {
-        let hash = Sha256::digest(
-            [self.path().as_os_str().as_encoded_bytes(), b"\0", self.text().as_bytes()].concat(),
-        );
-        state_dir
-            .join("approved")
-            .join(hash.iter().map(|byte| format!("{byte:02x}")).collect::<String>())
+        let path = self.path().as_os_str().as_encoded_bytes();
+        state_dir.join("approved").join(digest([path, b"\0", self.text().as_bytes()].concat()))
     }
 
     pub(crate) fn is_approved(&self, state_dir: &Path) -> bool {
-        self.approval(state_dir).is_file()
+        match forwarded() {
+            Some(this) => this.laptop.approved.contains(&digest(self.text())),
+            None => self.approval(state_dir).is_file(),
+        }
+    }
+
+    /// Writes a new file, and approves it.
+    pub(crate) fn create(directory: &Path, text: &str, state_dir: &Path) -> Result<(), Failure> {
+        let path = directory.join(NAME);
+        fs::File::create_new(&path).and_then(|mut file| file.write_all(text.as_bytes())).map_err(
+            |error| Failure::Refused(format!("cannot write {}: {error}", path.display())),
+        )?;
+        ProjectFile::find(directory)?.iter().try_for_each(|written| written.approve(state_dir))
     }
 
     pub(crate) fn approve(&self, state_dir: &Path) -> Result<(), Failure> {

@@ -8,7 +8,7 @@ use leasehold::domain::notation::excerpt;
 use leasehold::types::Parameters;
 
 use super::rows::{self, LINE};
-use super::{MAX_BYTES, expand_home, markdown, read_bytes, table};
+use super::{MAX_BYTES, expand_home, find, markdown, read_bytes, table};
 use crate::cli::output::failure::{self, Failure};
 
 #[derive(Debug, Clone, Copy)]
@@ -79,9 +79,9 @@ pub(crate) fn shown(file: &str) -> String {
 
 impl<'a> Source<'a> {
     pub(crate) fn parse(word: &'a str) -> Result<Source<'a>, Failure> {
-        let path = expand_home(word)?;
+        let (path, found) = (expand_home(word)?, find(word)?);
         // Sweeps often leave directories with names such as lr=0.1.
-        let is_file = path.exists() && !path.is_dir();
+        let is_file = found == Some(false);
         let format = Format::of_file(word);
         let explicit =
             word.split_once(':').and_then(|(name, file)| Some((Format::named(name)?, file)));
@@ -100,10 +100,10 @@ impl<'a> Source<'a> {
                     "--each {shown} is both a list of values and a file: write ./{shown} for the file, or a space after = for the values"
                 )))
             }
-            None if word.contains('*') && !path.exists() => Err(Failure::Refused(format!(
+            None if word.contains('*') && found.is_none() => Err(Failure::Refused(format!(
                 "--each {shown:?}: there is no such file; for one task per matching file, write --each <(ls -d {shown}) and {{line}}"
             ))),
-            None if word != "-" && path.try_exists().is_ok_and(|exists| !exists) => {
+            None if word != "-" && found.is_none() && path.try_exists().is_ok() => {
                 Err(Failure::Refused(format!(
                     "--each {shown:?}: there is no such file; give a file, - for standard input, NAME=a,b,c or NAME=1..60"
                 )))

@@ -8,6 +8,8 @@ use std::process::ExitCode;
 use leasehold::domain::notation::abridged;
 
 use super::systemd;
+use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::messages::Ask;
 use crate::view::harmless::harmless;
 
 const FAILED: u8 = 1;
@@ -107,6 +109,9 @@ fn describe(info: &PanicHookInfo<'_>) -> String {
 
 /// Asks a question on the terminal. The default is no.
 pub(crate) fn confirm(question: &str) -> Result<bool, Failure> {
+    if let Some(this) = forwarded() {
+        return Ok(this.ask(Ask::Confirm(question.into()))?);
+    }
     write!(std::io::stderr(), "{question} [y/N] ")?;
     let mut answer = String::new();
     std::io::stdin().read_line(&mut answer)?;

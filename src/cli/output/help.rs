@@ -122,7 +122,8 @@ pub(crate) fn arranged(command: Command) -> Command {
     let mut order = 0;
     let mut command = command
         .mut_args(move |arg| {
-            let is_hidden = !is_shown(&arg) || ["url", "config"].contains(&arg.get_id().as_str());
+            let is_hidden = !is_shown(&arg)
+                || ["url", "config", "remote", "local"].contains(&arg.get_id().as_str());
             // Options stay in their order when a configuration file changes their defaults.
             order += 1;
             let is_last = arg.get_display_order() >= 900 && arg.get_display_order() != 999;

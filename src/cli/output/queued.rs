@@ -16,6 +16,7 @@ use super::failure::{self, Failure};
 use super::out;
 use crate::cli::args::billing;
 use crate::cli::config::project::ProjectFile;
+use crate::cli::link::forwarded::forwarded;
 use crate::view::merges::{destination, has_check};
 
 pub(crate) const NO_WORKER: &str = "no worker is running: start one with `leasehold start`";
@@ -92,6 +93,12 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
     let Ok(task) = queue.task(id).await else { return };
     warn_of_stored_bill(queue, &task).await;
     if task.execution_target.as_deref() != Some(worktree::TARGET) {
+        if let Some(this) = forwarded().filter(|this| this.laptop.has_uncommitted) {
+            let host = &this.laptop.host;
+            failure::warn(&format!(
+                "{host} has your last commit, without your uncommitted changes"
+            ));
+        }
         let warning = queue.checkout_warning(&task).await;
         return warning.iter().flatten().for_each(|warning| failure::warn(warning));
     }
@@ -111,7 +118,7 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
     let options = settings.worktree.filter(|options| is_new && options.base_task.is_none());
     let Some(origin) = options.and_then(|options| options.origin) else { return };
     let base = format!("{} ({:.7})", origin.name, origin.commit);
-    if origin.has_uncommitted {
+    if forwarded().map_or(origin.has_uncommitted, |this| this.laptop.has_uncommitted) {
         failure::say(&format!(
             "warning: the worktree starts from {base}, without your uncommitted changes"
         ));

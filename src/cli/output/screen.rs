@@ -6,18 +6,57 @@ use rustix::termios::{self, LocalModes, OptionalActions, SpecialCodeIndex, Termi
 use unicode_width::UnicodeWidthChar;
 
 use super::{out, text};
+use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::messages::Ask;
 
 /// The alternate screen, without a cursor and without wrapping.
-const ENTER: &str = "\u{1b}[?1049h\u{1b}[?25l\u{1b}[?7l";
-const LEAVE: &str = "\u{1b}[?7h\u{1b}[?25h\u{1b}[?1049l";
+pub(crate) const ENTER: &str = "\u{1b}[?1049h\u{1b}[?25l\u{1b}[?7l";
+pub(crate) const LEAVE: &str = "\u{1b}[?7h\u{1b}[?25h\u{1b}[?1049l";
 const DEFAULT_SIZE: (usize, usize) = (80, 24);
 /// A heading, one line, and the count of the others.
 const MIN_PARAGRAPH: usize = 3;
 
+/// Single keys without an echo. It has the earlier modes of standard input, if that is a terminal, and restores them when dropped.
+pub(crate) struct Keys(Option<Termios>);
+
+impl Keys {
+    pub(crate) fn silence() -> Keys {
+        // After `bg`, this stops the job until it is in the foreground. Before that, the modes are those of the shell's prompt.
+        let _ = termios::tcdrain(stdout());
+        let modes = termios::tcgetattr(stdin()).ok();
+        if let Some(mut silent) = modes.clone() {
+            silent.local_modes -= LocalModes::ECHO | LocalModes::ICANON;
+            silent.special_codes[SpecialCodeIndex::VMIN] = 1;
+            let _ = termios::tcsetattr(stdin(), OptionalActions::Now, &silent);
+        }
+        Keys(modes)
+    }
+
+    /// The next key that was pressed. It does not wait.
+    pub(crate) fn next(&self) -> Option<u8> {
+        self.0.as_ref()?;
+        let (mut polled, mut key) = ([PollFd::from_borrowed_fd(stdin(), PollFlags::IN)], [0]);
+        let is_ready = poll(&mut polled, Some(&Timespec::default())) == Ok(1);
+        (is_ready && rustix::io::read(stdin(), &mut key) == Ok(1)).then_some(key[0])
+    }
+}
+
+impl Drop for Keys {
+    fn drop(&mut self) {
+        if let Some(modes) = &self.0 {
+            let _ = termios::tcsetattr(stdin(), OptionalActions::Now, modes);
+        }
+    }
+}
+
+/// Overwrites the last row of the screen.
+pub(crate) fn footer(text: &str) -> String {
+    format!("\u{1b}[999;1H{text}\u{1b}[K")
+}
+
 /// Dropping it restores the terminal.
 pub(crate) struct Screen {
-    /// The earlier modes of standard input, if that is a terminal.
-    modes: Option<Termios>,
+    pub keys: Keys,
     size: (usize, usize),
     rows: Vec<String>,
 }
@@ -30,24 +69,16 @@ impl Screen {
     }
 
     pub(crate) fn enter() -> Screen {
-        // After `bg`, this stops the job until it is in the foreground. Before that, the modes are those of the shell's prompt.
-        let _ = termios::tcdrain(stdout());
-        let modes = termios::tcgetattr(stdin()).ok();
-        if let Some(mut silent) = modes.clone() {
-            silent.local_modes -= LocalModes::ECHO | LocalModes::ICANON;
-            silent.special_codes[SpecialCodeIndex::VMIN] = 1;
-            let _ = termios::tcsetattr(stdin(), OptionalActions::Now, &silent);
-        }
+        let keys = Keys::silence();
+        // The keyboard is the laptop's. Without this only `q` is lost.
+        let _ = forwarded().map(|this| this.begin(Ask::Keys));
         let _ = out::write(ENTER);
-        Screen { modes, size: (0, 0), rows: Vec::new() }
+        Screen { keys, size: (0, 0), rows: Vec::new() }
     }
 
-    /// The next key that was pressed. It does not wait.
-    pub(crate) fn key(&self) -> Option<u8> {
-        self.modes.as_ref()?;
-        let (mut polled, mut key) = ([PollFd::from_borrowed_fd(stdin(), PollFlags::IN)], [0]);
-        let is_ready = poll(&mut polled, Some(&Timespec::default())) == Ok(1);
-        (is_ready && rustix::io::read(stdin(), &mut key) == Ok(1)).then_some(key[0])
+    /// Makes the next [`Screen::draw`] write every row.
+    pub(crate) fn forget(&mut self) {
+        self.rows.clear();
     }
 
     /// Overwrites only the rows that have changed, so that nothing flickers.
@@ -70,9 +101,6 @@ impl Screen {
 impl Drop for Screen {
     fn drop(&mut self) {
         let _ = out::write(LEAVE);
-        if let Some(modes) = &self.modes {
-            let _ = termios::tcsetattr(stdin(), OptionalActions::Now, modes);
-        }
     }
 }
 

@@ -11,6 +11,9 @@ use crate::domain::worktree::DiffStat;
 use crate::worktree::Result;
 use crate::worktree::diff::{between, fork_point};
 
+/// The checkout of a laptop lacks its reflog. These references, named `COMMIT/BASE`, keep what a base had before each rebase.
+pub const REBASED: &str = "refs/leasehold/rebased/";
+
 pub(super) const MERGE: &str = "Leasehold-Merge: ";
 pub(super) const REVERT: &str = "Leasehold-Revert: ";
 /// The last commit of the base branch that was taken in.
@@ -206,7 +209,11 @@ impl Repository {
             .unwrap_or_default();
         let rebases =
             log.lines().zip(log.lines().skip(1)).filter(|(new, _)| new.contains(" (finish): "));
-        let tips = Vec::from_iter(rebases.filter_map(|(_, old)| old.split(' ').next()));
+        let pattern = format!("{REBASED}*/{base_branch}");
+        let mirrored =
+            self.ask(&["for-each-ref", "--format=%(objectname)", &pattern]).unwrap_or_default();
+        let tips = rebases.filter_map(|(_, old)| old.split(' ').next()).chain(mirrored.lines());
+        let tips = Vec::from_iter(tips);
         let lost = || self.ask(&[&["rev-list"], &tips[..], &["--not", base, "--"]].concat());
         !tips.is_empty()
             && entry.commit.as_ref().is_some_and(|id| lost().is_ok_and(|lost| lost.contains(id)))

@@ -20,6 +20,7 @@ mod standing;
 
 pub(crate) use candidate::Foundation;
 pub(crate) use change::live_diff;
+pub use ledger::REBASED;
 pub(crate) use replay::{Omitted, Replayed};
 pub(crate) use repository::Repository;
 pub(crate) use standing::Standing;

@@ -36,6 +36,12 @@ impl Plan {
         }
     }
 
+    /// The commands of a directory's approved project file.
+    pub fn of_file(directory: &Path, state_dir: &Path) -> Result<Option<Plan>, Failure> {
+        Ok(of_file(directory, state_dir)?
+            .map(|part| Plan { is_given: true, ..Plan::of(vec![part]) }))
+    }
+
     fn of(parts: Vec<Proposal>) -> Plan {
         Plan { parts, is_given: false, given_setup: None }
     }

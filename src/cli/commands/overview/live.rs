@@ -13,6 +13,7 @@ use tokio::time::{sleep, timeout};
 
 use super::Overview;
 use crate::cli::args::store::StoreOption;
+use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::output::screen::Screen;
@@ -70,12 +71,15 @@ async fn on_screen(latest: &RefCell<Latest>, resized: &Notify) -> Result<(), Fai
         (signal(SignalKind::quit())?, signal(SignalKind::window_change())?);
     let mut suspend = signal(SignalKind::from_raw(Signal::TSTP.as_raw()))?;
     let mut screen = Screen::enter();
-    while !std::iter::from_fn(|| screen.key()).any(|key| key == b'q') && !out::is_closed() {
+    while !std::iter::from_fn(|| screen.keys.next()).any(|key| key == b'q') && !out::is_closed() {
         draw(&mut screen, &latest.borrow());
         tokio::select! {
             () = &mut interrupted => break,
             _ = quit.recv() => break,
-            _ = resize.recv() => resized.notify_one(),
+            _ = resize.recv() => {
+                screen.forget();
+                resized.notify_one();
+            }
             _ = suspend.recv() => {
                 drop(screen);
                 kill_process(getpid(), Signal::STOP)?;
@@ -93,9 +97,10 @@ fn draw(screen: &mut Screen, Latest { text, time, outage }: &Latest) {
         format!("{heading}\n{}\n\n", harmless(&error.to_string()))
     });
     let state = if time.is_empty() { "reading the store".into() } else { format!("as of {time}") };
+    let host = forwarded().map(|this| format!(" on {}", this.laptop.host)).unwrap_or_default();
     screen.draw(
         &(warning.unwrap_or_default() + text),
-        &paint(&format!("q quits · {state}"), Colour::Dim),
+        &paint(&format!("q quits · {state}{host}"), Colour::Dim),
     );
 }
 

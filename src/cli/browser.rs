@@ -8,8 +8,6 @@ use leasehold::domain::describe::quoted;
 use leasehold::host_name;
 use tokio::process::Command;
 
-use crate::server::Server;
-
 /// After this time the user gets a link too.
 const START_TIMEOUT: Duration = Duration::from_secs(15);
 
@@ -18,7 +16,7 @@ fn variable(name: &str) -> Option<String> {
 }
 
 /// In an SSH session, the command that forwards the port to the user's computer.
-pub(super) fn tunnel(port: u16) -> Option<String> {
+pub(crate) fn tunnel(port: u16) -> Option<String> {
     let connection = ["SSH_CONNECTION", "SSH_CLIENT", "SSH_TTY"].into_iter().find_map(variable)?;
     let (host, option) = match connection.split(' ').collect::<Vec<_>>()[..] {
         [_, _, host, "22"] => (host.into(), String::new()),
@@ -32,18 +30,15 @@ pub(super) fn tunnel(port: u16) -> Option<String> {
 /// Starts a browser, and waits until it has signed in.
 ///
 /// Every user can read its arguments, and a sandboxed agent can read files, so it gets a ticket instead of the link.
-pub(super) async fn launch(server: &Server, root: &str) -> Result<(), String> {
+pub(crate) async fn launch(url: &str, has_ticket: impl Fn() -> bool) -> Result<(), String> {
     let desktop = || variable("DISPLAY").or_else(|| variable("WAYLAND_DISPLAY"));
     let browsers = variable("BROWSER").or_else(|| desktop().map(|_| "xdg-open".into()));
-    let (browsers, credentials) =
-        browsers.zip(server.browser()).ok_or("there is no display for a browser")?;
-    let ticket = credentials.new_ticket().map_err(|error| error.to_string())?;
-    let url = format!("{root}/open/{ticket}");
+    let browsers = browsers.ok_or("there is no display for a browser")?;
     let start = |line: &str| {
         let mut words = shlex::split(line).filter(|words| !words.is_empty())?;
         words.extend((!line.contains("%s")).then(|| "%s".into()));
         let mut command = Command::new(&words[0]);
-        command.args(words[1..].iter().map(|word| word.replace("%s", &url)));
+        command.args(words[1..].iter().map(|word| word.replace("%s", url)));
         // Ctrl-C must not close the user's browser.
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).process_group(0);
         command.spawn().ok()
@@ -51,7 +46,7 @@ pub(super) async fn launch(server: &Server, root: &str) -> Result<(), String> {
     let mut child =
         browsers.split(':').find_map(start).ok_or(format!("cannot start {browsers}"))?;
     let began = Instant::now();
-    while credentials.has_ticket() {
+    while has_ticket() {
         if let Some(status) = child.try_wait().ok().flatten().filter(|status| !status.success()) {
             return Err(format!("{browsers} failed with {status}"));
         } else if began.elapsed() > START_TIMEOUT {

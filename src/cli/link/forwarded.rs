@@ -1,0 +1,87 @@
+//! How a command that runs on a box reaches its user's laptop, for files, the editor, the pager and the browser.
+
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::io;
+use std::os::linux::net::SocketAddrExt;
+use std::os::unix::net::{SocketAddr, UnixStream};
+use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
+
+use rustix::process::{getppid, ioctl_tiocsctty, setsid};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use super::Talk;
+use super::messages::{Ask, Hello, Laptop};
+
+/// Holds a [`Forwarded`] as JSON.
+pub(crate) const VARIABLE: &str = "LEASEHOLD_FORWARDED";
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Forwarded {
+    pub laptop: Laptop,
+    /// The root of the box's checkout.
+    pub root: PathBuf,
+    /// Only the relay's own child is forwarded, and no process that inherits the variable from it.
+    pub relay: u32,
+    /// The name of the relay's abstract socket.
+    pub socket: String,
+    /// The login shell's values of the variables that the laptop has replaced.
+    pub replaced: BTreeMap<String, Option<String>>,
+}
+
+/// Present if this process runs a command for a laptop.
+pub(crate) fn forwarded() -> Option<&'static Forwarded> {
+    static THIS: LazyLock<Option<Forwarded>> = LazyLock::new(|| {
+        let this: Forwarded = serde_json::from_str(&std::env::var(VARIABLE).ok()?).ok()?;
+        (getppid()?.as_raw_pid().cast_unsigned() == this.relay).then_some(this)
+    });
+    THIS.as_ref()
+}
+
+impl Forwarded {
+    /// Makes this process the foreground job of the terminal that stands for the laptop's, if there is one.
+    pub(crate) fn take_terminal(&self) {
+        use rustix::stdio::{stderr, stdin, stdout};
+        let _ = setsid();
+        let _ = [stdout(), stderr(), stdin()].into_iter().any(|fd| ioctl_tiocsctty(fd).is_ok());
+    }
+
+    /// Sends a request, and returns the stream on which the laptop answers.
+    pub(crate) fn begin(&self, ask: Ask) -> io::Result<UnixStream> {
+        let mut stream = UnixStream::connect_addr(&SocketAddr::from_abstract_name(&self.socket)?)?;
+        stream.send(&Hello::Ask(ask)).map(|()| stream)
+    }
+
+    pub(crate) fn ask<T: DeserializeOwned>(&self, ask: Ask) -> io::Result<T> {
+        let mut stream = self.begin(ask)?;
+        let answer = stream.result();
+        // Until the stream ends, the relay assumes that this process is still waiting and has changed nothing.
+        io::copy(&mut stream, &mut io::sink()).and(answer)
+    }
+
+    /// Opens a file of the laptop, or else its standard input. The relay ends this process rather than cut the data short.
+    pub(crate) fn read(&self, path: Option<&Path>, is_streamed: bool) -> io::Result<UnixStream> {
+        let path = path.map(|path| path.to_string_lossy().into_owned());
+        let mut stream = self.begin(Ask::Read { path, is_streamed })?;
+        stream.result().map(|()| stream)
+    }
+
+    /// The root of the laptop's clone that has this checkout.
+    pub(crate) fn on_laptop(&self, checkout: &Path) -> Option<&String> {
+        self.laptop.roots.get(checkout.file_name()?.to_str()?)
+    }
+
+    /// The place on the box for a path in the laptop's checkout. Any other path stays.
+    pub(crate) fn on_box(&self, path: &Path) -> PathBuf {
+        let inside = self.on_laptop(&self.root).and_then(|root| path.strip_prefix(root).ok());
+        inside.map_or_else(|| path.into(), |inside| self.root.join(inside).components().collect())
+    }
+
+    /// The changes that turn the environment of this process back into that of the box's login shell.
+    pub(crate) fn restorations(&self) -> impl Iterator<Item = (OsString, Option<OsString>)> {
+        let replaced = self.replaced.iter().map(|(name, old)| (name.as_str(), old.as_ref()));
+        replaced.chain([(VARIABLE, None)]).map(|(name, old)| (name.into(), old.map(Into::into)))
+    }
+}

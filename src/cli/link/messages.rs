@@ -1,0 +1,216 @@
+//! What a laptop and its box send each other.
+//!
+//! Releases with the same [`PROTOCOL`] work together. So a new field needs a default, and nothing here may be renamed.
+
+use std::collections::BTreeMap;
+use std::io;
+
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+pub(crate) const PROTOCOL: u32 = 1;
+/// The argument that makes this program the box's end of a link.
+pub(crate) const RELAY: &str = "--relay";
+/// Precedes the [`Greeting`]. Anything before it comes from the startup files of the box's shell.
+pub(crate) const MARK: &[u8] = b"\0leasehold relay\n";
+
+/// The first message of a connection to a relay.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum Hello {
+    /// Only asks for the greeting.
+    Probe,
+    /// Starts a session with this secret id.
+    Start(String),
+    Resume(String),
+    /// Ends a session whose laptop has given up. It comes from a later relay.
+    Settle(String),
+    /// It comes from the forwarded command.
+    Ask(Ask),
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Greeting {
+    pub protocol: u32,
+    pub version: String,
+    pub committed_at: Option<i64>,
+    /// False if the session to resume has ended.
+    pub has_session: bool,
+}
+
+/// The command to run. It opens the first channel, which then carries [`Order`]s and [`Progress`].
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Request {
+    pub arguments: Vec<String>,
+    pub conduct: Conduct,
+    /// The name of the box's checkout. Absent outside a repository.
+    pub checkout: Option<String>,
+    pub subdirectory: String,
+    /// The checkouts of the laptop's other clones, if the command covers them too.
+    pub other_checkouts: Vec<String>,
+    /// Which of standard input, output and error are terminals.
+    pub terminals: [bool; 3],
+    /// Whether standard output and error lead to the same place, where their order matters.
+    pub is_joined: bool,
+    /// Rows and columns.
+    pub size: (u16, u16),
+    /// The laptop's variables that decide how output looks. They do not reach tasks.
+    pub display: BTreeMap<String, Option<String>>,
+    pub laptop: Laptop,
+    /// Earlier sessions whose outcome the laptop has missed.
+    pub unsettled: Vec<String>,
+}
+
+impl Request {
+    /// Whether standard error travels together with standard output.
+    pub(crate) fn has_one_output(&self) -> bool {
+        self.is_joined || self.terminals[1] && self.terminals[2]
+    }
+}
+
+/// What the forwarded command knows about its laptop without asking.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Laptop {
+    /// The box, as the user names it.
+    pub host: String,
+    pub submitter: String,
+    /// The roots of the laptop's clones, by the names of their checkouts.
+    pub roots: BTreeMap<String, String>,
+    pub has_pager: bool,
+    pub has_uncommitted: bool,
+    /// The digests of the project files that the user has approved.
+    pub approved: Vec<String>,
+}
+
+/// How a verb is forwarded.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Conduct {
+    pub mirror: Mirroring,
+    /// Whether it may change the queue. It then starts only on the laptop's word, and leaves a [`Receipt`].
+    pub changes: bool,
+    /// Whether it waits for tasks, so that the box keeps it while the laptop sleeps.
+    pub waits: bool,
+    /// Whether it takes requests until it is stopped. It gets standard input, and git is kept in step meanwhile.
+    pub serves: bool,
+    /// Whether it needs all variables of the login shell.
+    pub needs_login: bool,
+}
+
+/// What git has to bring up to date for a verb.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) enum Mirroring {
+    #[default]
+    Nothing,
+    Branches,
+    /// The box also checks out the laptop's `HEAD`.
+    Checkout,
+}
+
+/// From the laptop, on the first channel.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum Order {
+    Signal(Interrupt),
+    Resize(u16, u16),
+    /// The laptop knows the outcome, so the session can end without a receipt.
+    Quit,
+    /// The laptop gives up, and asks for the receipt later.
+    Leave,
+}
+
+/// The numbers of signals differ between systems.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) enum Interrupt {
+    Int,
+    Term,
+    Hup,
+}
+
+/// From the box, on the first channel.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum Progress {
+    Warning(String),
+    /// The command was not started.
+    Refused(String),
+    /// The exit code, or 128 + N after signal N. All output has been sent.
+    Ended(u8),
+    /// Whether the branches have arrived after the end.
+    Fetched(Result<(), String>),
+}
+
+/// Opens each channel from the box. The laptop grants only what the user's command line implies.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum Ask {
+    /// Standard output follows.
+    Output,
+    /// Standard error follows.
+    Errors,
+    /// The laptop sends its standard input.
+    Input,
+    /// A dialogue of `mirror/` about this checkout follows.
+    Mirror(String),
+    /// May the command start? It has the receipts of [`Request::unsettled`], which are absent for commands that did not run.
+    Start(Vec<Option<Receipt>>),
+    /// The laptop answers, and then sends the file, or else its standard input.
+    Read {
+        path: Option<String>,
+        /// Whether the command acts on a part before it has the rest.
+        is_streamed: bool,
+    },
+    /// Whether a path is a directory. The answer is absent if there is nothing.
+    Find(String),
+    /// The laptop answers, receives the file, and answers again.
+    Write {
+        path: String,
+        may_replace: bool,
+    },
+    /// Writes a new project file in this directory of the checkout, and approves it.
+    WriteProject {
+        directory: String,
+        text: String,
+    },
+    /// Whether this directory of the checkout has a Python virtual environment, and its name.
+    FindVenv(String),
+    Variable(String),
+    Confirm(String),
+    Edit(String),
+    Page(String),
+    /// The command has taken over the screen.
+    Keys,
+    /// Leads a port of the laptop to one of the box. The answer is the former, and the command for a further tunnel.
+    Listen {
+        wanted: u16,
+        port: u16,
+    },
+    /// Starts a browser that signs in with this link.
+    Browse(String),
+}
+
+/// What has become of a command that changes the queue.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Receipt {
+    /// Absent if it was cut short.
+    pub code: Option<u8>,
+    /// The beginnings of standard output and standard error.
+    pub output: [String; 2],
+    /// Whether it has read a file or standard input, which may differ the next time.
+    pub had_input: bool,
+}
+
+/// SHA-256, in hexadecimal.
+pub(crate) fn digest(bytes: impl AsRef<[u8]>) -> String {
+    hex(&Sha256::digest(bytes))
+}
+
+/// 32 random hexadecimal digits.
+pub(crate) fn random_id() -> io::Result<String> {
+    let mut bytes = [0; 16];
+    getrandom::fill(&mut bytes).map_err(|error| io::Error::other(error.to_string()))?;
+    Ok(hex(&bytes))
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}

@@ -1,0 +1,171 @@
+//! What a laptop remembers about each of its clones: its host, and the name of its checkout there.
+//!
+//! The record is in the state directory, where no task and no `git pull` can change the host. The clone has only the record's id,
+//! so it keeps its host when it is moved. No git runs here, since every command looks for a record.
+
+use std::fs::{self, DirBuilder};
+use std::io;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use crate::cli::input::paths::home;
+use crate::cli::link::messages::random_id;
+use crate::cli::output::failure::Failure;
+
+/// The file in the git directory that has the id.
+const MARKER: &str = "leasehold-clone";
+
+#[derive(Debug, Clone)]
+pub(crate) struct Repository {
+    pub root: PathBuf,
+    /// The git directory that all its worktrees share.
+    pub common_dir: PathBuf,
+    /// The working directory, relative to the root.
+    pub subdirectory: PathBuf,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct Record {
+    common_dir: PathBuf,
+    host: Option<String>,
+    checkout: String,
+}
+
+/// The laptop's directory for everything about boxes.
+pub(super) fn directory() -> io::Result<PathBuf> {
+    let state = home("XDG_STATE_HOME", ".local/state");
+    let state = state.ok_or_else(|| io::Error::other("HOME names no directory: set HOME"))?;
+    Ok(state.join("leasehold/remote"))
+}
+
+pub(super) fn has_any() -> bool {
+    directory().is_ok_and(|directory| directory.exists())
+}
+
+/// The clones that use this host, each with the name of its checkout.
+pub(super) fn on_host(host: &str) -> impl Iterator<Item = (String, Repository)> {
+    let files = directory().and_then(|it| fs::read_dir(it.join("clones"))).into_iter().flatten();
+    files.flatten().filter_map(move |file| {
+        let Record { common_dir, host: own, checkout } =
+            serde_json::from_slice(&fs::read(file.path()).ok()?).ok()?;
+        let id = fs::read_to_string(common_dir.join(MARKER)).ok()?;
+        let root = common_dir.parent()?.to_owned();
+        let is_there = own? == host && file.file_name() == *id && common_dir.ends_with(".git");
+        is_there.then(|| (checkout, Repository { root, common_dir, subdirectory: PathBuf::new() }))
+    })
+}
+
+pub(super) fn create_private(directory: &Path) -> io::Result<()> {
+    DirBuilder::new().recursive(true).mode(0o700).create(directory)
+}
+
+/// Replaces a file in one step.
+pub(super) fn save(path: &Path, value: &impl Serialize) -> io::Result<()> {
+    create_private(path.parent().unwrap_or(path))?;
+    let new = path.with_extension(format!("new-{}", std::process::id()));
+    fs::write(&new, serde_json::to_vec(value)?)?;
+    rustix::fs::fsync(fs::File::open(&new)?)?;
+    fs::rename(new, path)
+}
+
+impl Repository {
+    /// The repository of the working directory. A submodule counts as a part of the one around it.
+    pub(super) fn here() -> io::Result<Option<Repository>> {
+        let Ok(here) = std::env::current_dir() else { return Ok(None) };
+        let mut found = None;
+        for root in here.ancestors() {
+            let git = root.join(".git");
+            let named = fs::read_to_string(&git).ok();
+            let own = named.and_then(|it| Some(root.join(it.strip_prefix("gitdir: ")?.trim_end())));
+            let own = own.unwrap_or(git);
+            if !own.join("HEAD").exists() {
+                continue;
+            }
+            let shared = fs::read_to_string(own.join("commondir")).unwrap_or_default();
+            let common_dir = own.join(shared.trim_end()).canonicalize()?;
+            let is_submodule = common_dir.iter().any(|part| part == "modules")
+                && root.join(".git").is_file()
+                && !common_dir.ends_with(".git");
+            let subdirectory = here.strip_prefix(root).unwrap_or(&here).into();
+            found = Some(Repository { root: root.into(), common_dir, subdirectory });
+            if !is_submodule {
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    pub(super) fn remembered_host(&self) -> Result<Option<String>, Failure> {
+        Ok(self.read()?.and_then(|(_, record)| record.host))
+    }
+
+    /// Makes later commands go to this host, or stay on this machine.
+    pub(crate) fn remember(&self, host: Option<&str>) -> Result<(), Failure> {
+        let (path, record) = self.record()?;
+        Ok(save(&path, &Record { host: host.map(Into::into), ..record })?)
+    }
+
+    /// Stops sending this repository's commands to its host, and returns that.
+    pub(crate) fn forget_here() -> Result<Option<String>, Failure> {
+        let Some(repository) = Repository::here()? else { return Ok(None) };
+        let Some(host) = repository.remembered_host()? else { return Ok(None) };
+        repository.remember(None).map(|()| Some(host))
+    }
+
+    /// The name of this clone's checkout on any box.
+    pub(super) fn checkout(&self) -> Result<String, Failure> {
+        Ok(self.record()?.1.checkout)
+    }
+
+    fn read(&self) -> Result<Option<(PathBuf, Record)>, Failure> {
+        let id = fs::read_to_string(self.common_dir.join(MARKER)).unwrap_or_default();
+        if id.is_empty() || !id.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+            return Ok(None);
+        }
+        let path = directory()?.join("clones").join(id);
+        let record = match fs::read(&path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            bytes => bytes.and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)),
+        };
+        let record = record.map_err(|error| {
+            let path = path.display();
+            Failure::Refused(format!(
+                "cannot read {path}: {error}; remove it, and run `leasehold init --remote HOST`"
+            ))
+        })?;
+        Ok(Some((path, record)))
+    }
+
+    /// The record of this very clone. A copy gets its own, with the host of the original.
+    fn record(&self) -> Result<(PathBuf, Record), Failure> {
+        if let Some(found) = self.read()?.filter(|(_, it)| it.common_dir == self.common_dir) {
+            return Ok(found);
+        }
+        // Two first commands must agree on one checkout.
+        let lock = fs::File::open(&self.common_dir)?;
+        let _ = lock.lock();
+        let (marker, common_dir) = (self.common_dir.join(MARKER), self.common_dir.clone());
+        let host = match self.read()? {
+            Some(found) if found.1.common_dir == common_dir => return Ok(found),
+            Some((path, old))
+                if fs::read(old.common_dir.join(MARKER)).ok() != fs::read(&marker).ok() =>
+            {
+                let moved = Record { common_dir, ..old };
+                save(&path, &moved)?;
+                return Ok((path, moved));
+            }
+            copied => copied.and_then(|(_, original)| original.host),
+        };
+        let id = random_id()?;
+        let name = self.root.file_name().unwrap_or_default().to_string_lossy();
+        let name = name.replace(|c: char| !c.is_ascii_alphanumeric() && c != '_', "-");
+        let checkout = format!("{:.40}-{id:.8}", name.trim_start_matches('-'));
+        let (path, record) =
+            (directory()?.join("clones").join(&id), Record { common_dir, host, checkout });
+        save(&path, &record)?;
+        fs::write(marker, id)?;
+        Ok((path, record))
+    }
+}

@@ -1,0 +1,112 @@
+//! Finds leasehold on a box, or copies this program there.
+
+use std::fs::File;
+use std::io::{self, IsTerminal, stderr, stdin};
+
+use leasehold::domain::build::{Build, VERSION};
+use leasehold::domain::describe::quoted;
+
+use super::ssh::{self, Connection, Problem, Remarks};
+use crate::cli::link::messages::{Greeting, Hello};
+use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::out;
+
+const DESTINATION: &str = "~/.local/bin/leasehold";
+/// The new program takes its place only if it is complete and runs there.
+const COPY: &str = r#"mkdir -p "$HOME/.local/bin" && cd "$HOME/.local/bin" && cat >leasehold.new && test $(wc -c <leasehold.new) = $size && chmod 755 leasehold.new && ./leasehold.new --version && mv leasehold.new leasehold || { rm -f leasehold.new; exit 1; }"#;
+
+/// Makes sure that the box has a program that works with this one. `may_copy` saves the question.
+pub(super) fn provide(host: &str, may_copy: bool) -> Result<(), Failure> {
+    let found = probe(host)?;
+    let own = Build::current();
+    let state = match &found {
+        Ok(Greeting { version, committed_at, .. }) => {
+            let mut theirs = own.clone();
+            (theirs.version, theirs.committed_at) = (version.clone(), *committed_at);
+            if !theirs.is_older_than(&own) {
+                return out::print(&format!("{host} has leasehold {version}\n"));
+            }
+            format!("{host} has the older leasehold {version}")
+        }
+        Err(Problem::Missing) => format!("leasehold is not installed on {host}"),
+        Err(Problem::Older) => format!("the leasehold on {host} is too old for this one"),
+        Err(problem @ Problem::Unreachable(_)) => {
+            let problem = problem.in_words(host);
+            return Err(Failure::Refused(format!(
+                "{problem}; `ssh {}` must work first",
+                quoted(host)
+            )));
+        }
+        Err(problem) => return Err(Failure::Refused(problem.in_words(host))),
+    };
+    let by_hand = "install leasehold there as on this machine";
+    let (theirs, ours) = (run(host, "uname -sm", None)?, system());
+    let question = format!("{state}. Copy this program to {DESTINATION} there?");
+    let advice = if theirs != ours {
+        format!("this program is for {ours}, and that machine is {theirs}, so {by_hand}")
+    } else if may_copy
+        || stdin().is_terminal() && stderr().is_terminal() && failure::confirm(&question)?
+    {
+        let program = File::open(std::env::current_exe()?)?;
+        let script = format!("size={}; {COPY}", program.metadata()?.len());
+        out::print(&format!("copying leasehold {VERSION} to {DESTINATION} on {host}\n"))?;
+        let copied = run(host, &script, Some(program));
+        copied.map_err(|why| {
+            Failure::Refused(format!("the copy failed: {why}; try again, or {by_hand}"))
+        })?;
+        return probe(host)?.map(drop).map_err(|problem| Failure::Refused(problem.in_words(host)));
+    } else {
+        format!("add --install to copy this program to {DESTINATION} there")
+    };
+    match found {
+        Ok(_) => {
+            failure::warn(&format!("{state}; {advice}"));
+            Ok(())
+        }
+        Err(_) => Err(Failure::Refused(format!("{state}; {advice}"))),
+    }
+}
+
+fn probe(host: &str) -> io::Result<Result<Greeting, Problem>> {
+    let remarks = Remarks::default();
+    let mut connection = Connection::open(host, &Hello::Probe, &remarks)?;
+    let greeting = spawn_showing(&remarks, move || connection.greeting());
+    greeting.ok_or_else(|| io::Error::other("ssh has failed"))
+}
+
+/// Runs something that waits for ssh. If that takes long, ssh may be asking the user to touch a key or to visit a page.
+fn spawn_showing<T: Send + 'static>(
+    remarks: &Remarks,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Option<T> {
+    let (sender, result) = std::sync::mpsc::channel();
+    std::thread::spawn(move || sender.send(work()));
+    loop {
+        match result.recv_timeout(super::SLOW) {
+            Err(std::sync::mpsc::RecvTimeoutError::Timeout) => remarks.show(),
+            ended => return ended.ok(),
+        }
+    }
+}
+
+/// As `uname -sm` prints it.
+fn system() -> String {
+    let name = rustix::system::uname();
+    format!("{} {}", name.sysname().to_string_lossy(), name.machine().to_string_lossy())
+}
+
+/// Runs a script on the box, and returns its last line.
+fn run(host: &str, script: &str, input: Option<File>) -> io::Result<String> {
+    let mut ssh = ssh::start(host, script)?;
+    if let Some((mut input, mut pipe)) = input.zip(ssh.stdin.take()) {
+        std::thread::spawn(move || io::copy(&mut input, &mut pipe));
+    }
+    let output = ssh.wait_with_output()?;
+    let last = |bytes| String::from_utf8_lossy(bytes).lines().last().map(|it| it.trim().to_owned());
+    match output.status.success() {
+        true => Ok(last(&output.stdout).unwrap_or_default()),
+        false => Err(io::Error::other(
+            last(&output.stderr).unwrap_or("the connection was closed".into()),
+        )),
+    }
+}

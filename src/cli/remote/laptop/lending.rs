@@ -1,0 +1,207 @@
+//! Lends the laptop's files, variables and programs to the command on the box.
+//!
+//! A box gets only what the user's command line names, since tasks run there that nobody is watching.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, IsTerminal, Read, Write, stdin};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Component, Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use rustix::event::{PollFd, PollFlags, poll};
+use rustix::process::getpgrp;
+use rustix::termios::tcgetpgrp;
+
+use super::tunnel::Tunnel;
+use crate::cli::args::editor::run_editor;
+use crate::cli::args::store::StateOption;
+use crate::cli::browser;
+use crate::cli::config::project::ProjectFile;
+use crate::cli::input::expand_home;
+use crate::cli::link::messages::{Ask, random_id};
+use crate::cli::link::{Channel, Link, Talk, pass};
+use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::pager::Pager;
+use crate::cli::remote::clones::Repository;
+use crate::cli::remote::mirror;
+
+pub(super) struct Lender {
+    pub host: String,
+    pub verb: String,
+    pub arguments: Vec<String>,
+    /// The value of `--base`.
+    pub base: Option<String>,
+    /// The clones that the box may mirror, each with the name of its checkout. That of the working directory is first.
+    pub clones: Vec<(String, Repository)>,
+    pub pager: Option<Pager>,
+    pub link: Link,
+    pub tunnel: OnceLock<Arc<Tunnel>>,
+    /// Whether an editor or a pager has the terminal, so that Ctrl-C is meant for it.
+    pub is_lending_terminal: AtomicBool,
+    /// The user's edit, which stays unless the command succeeds.
+    pub edited: OnceLock<PathBuf>,
+}
+
+fn io_error(failure: Failure) -> io::Error {
+    io::Error::other(failure.words())
+}
+
+impl Lender {
+    pub fn answer(&self, ask: Ask, mut channel: Channel) -> io::Result<()> {
+        let to_box = &mut channel;
+        match ask {
+            Ask::Mirror(name) => {
+                let found = self.clones.iter().position(|(own, _)| *own == name);
+                let index = found.ok_or(ErrorKind::PermissionDenied)?;
+                let base = self.base.as_deref().filter(|_| index == 0);
+                return mirror::clone::serve(&self.clones[index].1, base, &self.host, channel);
+            }
+            Ask::Input => {
+                self.only_for(&["open", "mcp"])?;
+                pass(Foreground, &mut *to_box)?;
+            }
+            Ask::Read { path: None, .. } => {
+                to_box.answer(&Ok(()))?;
+                pass(stdin(), &mut *to_box)?;
+            }
+            Ask::Read { path: Some(path), .. } => match self.named(&path).and_then(open_file) {
+                Ok(file) => to_box.answer(&Ok(())).and_then(|()| pass(file, &mut *to_box))?,
+                Err(error) => to_box.answer::<()>(&Err(error))?,
+            },
+            Ask::Find(path) => {
+                let found = self.named(&path).and_then(|path| path.metadata());
+                to_box.answer(&Ok(found.ok().map(|found| found.is_dir())))?;
+            }
+            Ask::Write { path, may_replace } => {
+                let written = self.write(&path, may_replace, to_box);
+                to_box.answer(&written)?;
+            }
+            Ask::WriteProject { directory, text } => {
+                let written = self.in_checkout(&directory).and_then(|directory| {
+                    let state_dir = StateOption::default().directory().map_err(io_error)?;
+                    ProjectFile::create(&directory, &text, &state_dir).map_err(io_error)
+                });
+                to_box.answer(&written)?;
+            }
+            Ask::FindVenv(directory) => {
+                to_box.answer(&self.in_checkout(&directory).map(|directory| {
+                    [".venv", "venv", "env"]
+                        .into_iter()
+                        .find(|it| directory.join(it).join("pyvenv.cfg").exists())
+                }))?
+            }
+            Ask::Variable(name) => {
+                let is_named =
+                    self.arguments.windows(2).any(|it| it[0] == "--env" && it[1] == name)
+                        || self.arguments.contains(&format!("--env={name}"));
+                to_box.answer(&Ok(std::env::var(&name).ok().filter(|_| is_named)))?;
+            }
+            Ask::Confirm(question) => {
+                to_box.answer(&failure::confirm(&question).map_err(io_error))?
+            }
+            Ask::Edit(text) => to_box.answer(&self.with_terminal(|| self.edit(&text)))?,
+            Ask::Page(text) => to_box.answer(&self.with_terminal(|| {
+                self.pager.as_ref().map_or(Ok(false), |pager| pager.run(&text).map_err(io_error))
+            }))?,
+            Ask::Listen { wanted, port } => {
+                let opened =
+                    self.only_for(&["open"]).and_then(|()| Tunnel::open(&self.link, wanted, port));
+                let port = opened.map(|tunnel| self.tunnel.get_or_init(|| tunnel).port);
+                to_box.answer(&port.map(|port| (port, browser::tunnel(port))))?;
+            }
+            Ask::Browse(link) => {
+                let tunnel = self.tunnel.get().ok_or(ErrorKind::PermissionDenied)?;
+                to_box.answer(&tunnel.browse(link))?;
+            }
+            Ask::Output | Ask::Errors | Ask::Start(_) | Ask::Keys => {}
+        }
+        channel.finish();
+        Ok(())
+    }
+
+    fn only_for(&self, verbs: &[&str]) -> io::Result<()> {
+        verbs.contains(&&*self.verb).then_some(()).ok_or(ErrorKind::PermissionDenied.into())
+    }
+
+    /// A path that is an argument, or the end of one such as `--each=csv:FILE` or `@FILE`.
+    fn named(&self, path: &str) -> io::Result<PathBuf> {
+        let names_it = |word: &String| {
+            word.strip_suffix(path)
+                .is_some_and(|rest| rest.is_empty() || rest.ends_with(['=', ':', '@']))
+        };
+        match self.arguments.iter().any(names_it) {
+            true => expand_home(path).map_err(io_error),
+            false => Err(io::Error::other("the command line does not name it")),
+        }
+    }
+
+    fn in_checkout(&self, directory: &str) -> io::Result<PathBuf> {
+        self.only_for(&["init"])?;
+        let is_inside =
+            Path::new(directory).components().all(|it| matches!(it, Component::Normal(_)));
+        let (_, clone) =
+            self.clones.first().filter(|_| is_inside).ok_or(ErrorKind::PermissionDenied)?;
+        Ok(clone.root.join(directory))
+    }
+
+    /// Receives a backup, which gets its name only when it is complete.
+    fn write(&self, path: &str, may_replace: bool, channel: &mut Channel) -> io::Result<()> {
+        let path = self.only_for(&["backup"]).and_then(|()| self.named(path))?;
+        if !may_replace && path.symlink_metadata().is_ok() {
+            return Err(io::Error::other("it exists; use --force to overwrite it"));
+        }
+        let new = path.with_added_extension(format!("{:.8}", random_id()?));
+        let mut file = create_private(&new)?;
+        let mut receive = || {
+            channel.answer(&Ok(()))?;
+            channel.receive_file(&mut file)?;
+            rustix::fs::fsync(&file)?;
+            fs::rename(&new, &path)
+        };
+        receive().inspect_err(|_| drop(fs::remove_file(&new)))
+    }
+
+    fn edit(&self, text: &str) -> io::Result<String> {
+        self.only_for(&["edit", "retry", "schedule"])?;
+        let path = std::env::temp_dir().join(format!("leasehold-{:.12}.toml", random_id()?));
+        create_private(&path)?.write_all(text.as_bytes())?;
+        let edited = run_editor(&path).and_then(|()| crate::cli::input::read_text(&path));
+        match &edited {
+            Ok(edited) if edited != text => drop(self.edited.set(path)),
+            _ => drop(fs::remove_file(path)),
+        }
+        edited.map_err(io_error)
+    }
+
+    fn with_terminal<T>(&self, run: impl FnOnce() -> T) -> T {
+        self.is_lending_terminal.store(true, Ordering::SeqCst);
+        let result = run();
+        self.is_lending_terminal.store(false, Ordering::SeqCst);
+        result
+    }
+}
+
+fn create_private(path: &Path) -> io::Result<File> {
+    File::options().write(true).create_new(true).mode(0o600).open(path)
+}
+
+fn open_file(path: PathBuf) -> io::Result<File> {
+    if path.is_dir() { Err(rustix::io::Errno::ISDIR.into()) } else { File::open(path) }
+}
+
+/// Standard input. A background job that read its terminal would be stopped, so it waits for the foreground.
+struct Foreground;
+
+impl Read for Foreground {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        loop {
+            let _ = poll(&mut [PollFd::new(&stdin(), PollFlags::IN)], None);
+            if !stdin().is_terminal() || tcgetpgrp(stdin()).is_ok_and(|group| group == getpgrp()) {
+                return Ok(rustix::io::read(stdin(), buffer)?);
+            }
+            std::thread::sleep(Duration::from_millis(500));
+        }
+    }
+}

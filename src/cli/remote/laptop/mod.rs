@@ -1,0 +1,135 @@
+//! The laptop's end of `--remote`.
+
+mod attempt;
+mod install;
+mod lending;
+mod ssh;
+mod tunnel;
+mod unsettled;
+
+use std::collections::BTreeMap;
+use std::io::{IsTerminal, stderr, stdin, stdout};
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+use rustix::fs::fstat;
+use rustix::termios::tcgetwinsize;
+
+use super::clones::{self, Repository};
+use super::{Call, Target};
+use crate::cli::args::operator::identity;
+use crate::cli::link::messages::{Laptop, Request};
+use crate::cli::output::failure::{self, Failure};
+use attempt::{Attempt, End};
+
+/// After this time without an answer, the user sees what ssh has printed.
+const SLOW: Duration = Duration::from_secs(2);
+
+/// Runs the command line on the box.
+pub(crate) async fn run(target: &Target, call: Call<'_>) -> Result<ExitCode, Failure> {
+    let Target { host, repository } = target;
+    let mut clones = Vec::new();
+    if let Some(repository) = repository {
+        clones.push((repository.checkout()?, repository.clone()));
+    }
+    let request = request(target, call, &mut clones);
+    if call.shows_queue() {
+        failure::say(&format!("queue on {host}"));
+    }
+    if call.has("refresh_keys") {
+        failure::say(&format!("the keys come from the login shell on {host}, not from this one"));
+    }
+    let deadline = call.timeout().and_then(|timeout| Instant::now().checked_add(timeout));
+    let mut is_repeated = false;
+    loop {
+        let attempt = Attempt::new(request.clone(), call, clones.clone(), deadline, is_repeated)?;
+        match attempt.run().await? {
+            End::Lost if call.is_repeatable() => {
+                failure::say(&format!(
+                    "{host} has lost the command, as after a reboot; starting it again"
+                ));
+                is_repeated = true;
+            }
+            End::Lost => {
+                return Err(Failure::Unknown(format!(
+                    "{host} has lost the command, as after a reboot; run `leasehold list` for the status of the tasks"
+                )));
+            }
+            // It ignores the tasks that had ended before it started again.
+            End::Code(0) if is_repeated && call.has("all") => {
+                return Err(Failure::Unknown(
+                    "tasks may have failed meanwhile: run `leasehold report`".into(),
+                ));
+            }
+            End::Code(code) => return Ok(code.into()),
+        }
+    }
+}
+
+/// Makes a host ready for `init`, and remembers it for the repository.
+pub(crate) fn adopt(host: &str, repository: &Repository, may_copy: bool) -> Result<(), Failure> {
+    install::provide(host, may_copy)?;
+    repository.remember(Some(host))?;
+    failure::say(&format!(
+        "commands in this repository now go to {host}; `leasehold init --local` undoes that"
+    ));
+    Ok(())
+}
+
+/// Also adds the other clones that the command needs.
+fn request(target: &Target, call: Call<'_>, clones: &mut Vec<(String, Repository)>) -> Request {
+    let Target { host, repository } = target;
+    let checkout = clones.first().map(|(name, _)| name.clone());
+    let mut other_checkouts = Vec::new();
+    // The report covers the whole queue, and prints a `git merge` for each repository.
+    if call.verb() == "report" {
+        for other in clones::on_host(host).filter(|(name, _)| Some(name) != checkout.as_ref()) {
+            other_checkouts.push(other.0.clone());
+            clones.push(other);
+        }
+    }
+    let text = |path: &std::path::Path| path.to_string_lossy().into_owned();
+    let place = |fd| fstat(fd).ok().map(|file| (file.st_dev, file.st_ino));
+    Request {
+        arguments: std::env::args().skip(1).collect(),
+        conduct: call.conduct(),
+        checkout,
+        other_checkouts,
+        subdirectory: repository.iter().map(|it| text(&it.subdirectory)).collect(),
+        terminals: [stdin().is_terminal(), stdout().is_terminal(), stderr().is_terminal()],
+        is_joined: place(rustix::stdio::stdout()) == place(rustix::stdio::stderr()),
+        size: size(),
+        display: if call.starts_worker() { BTreeMap::new() } else { display() },
+        laptop: Laptop {
+            host: host.clone(),
+            submitter: identity(),
+            roots: clones.iter().map(|(name, clone)| (name.clone(), text(&clone.root))).collect(),
+            ..Laptop::default()
+        },
+        unsettled: Vec::new(),
+    }
+}
+
+fn size() -> (u16, u16) {
+    let size = tcgetwinsize(stdout()).or_else(|_| tcgetwinsize(stderr()));
+    size.map(|size| (size.ws_row, size.ws_col)).unwrap_or_default()
+}
+
+/// The variables that decide how output looks, and what a time such as 22:00 means.
+fn display() -> BTreeMap<String, Option<String>> {
+    let variable = |name: &str| (name.to_owned(), std::env::var(name).ok());
+    let mut variables =
+        BTreeMap::from(["TERM", "NO_COLOR", "CLICOLOR_FORCE", "COLUMNS"].map(variable));
+    let linked = || {
+        let file = std::fs::read_link("/etc/localtime").ok()?;
+        Some(file.to_str()?.rsplit_once("zoneinfo/")?.1.to_owned())
+    };
+    let named = || Some(std::fs::read_to_string("/etc/timezone").ok()?.trim().to_owned());
+    let zone = std::env::var("TZ")
+        .ok()
+        .filter(|it| !it.starts_with([':', '/']))
+        .or_else(linked)
+        .or_else(named);
+    variables.extend(zone.map(|zone| ("TZ".into(), Some(zone))));
+    variables
+}

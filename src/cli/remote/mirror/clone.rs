@@ -1,0 +1,277 @@
+//! The laptop's side of the mirror. It writes only our own references, whatever the box asks for.
+
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+use leasehold::domain::describe::quoted;
+
+use super::git::{Git, is_id, set, swap};
+use super::{AGREED, Change, HEADS, INCOMING, Offer, References, Step, is_ours, short};
+use super::{files, objects};
+use crate::cli::args::store::StateOption;
+use crate::cli::config::project::{NAME, ProjectFile};
+use crate::cli::input::paths::home;
+use crate::cli::link::messages::digest;
+use crate::cli::link::{Channel, Talk};
+use crate::cli::remote::clones::Repository;
+
+/// Its reflog keeps the commits of the branches that the box has deleted.
+const DELETED: &str = "refs/leasehold/deleted";
+
+/// Answers the box until it closes the channel. `base` is the value of `--base`.
+pub(crate) fn serve(
+    repository: &Repository,
+    base: Option<&str>,
+    host: &str,
+    mut channel: Channel,
+) -> io::Result<()> {
+    // An older offer must not arrive after a newer one.
+    let lock = File::create(repository.common_dir.join("leasehold-lock"))?;
+    let _ = lock.lock();
+    let (git, mut offer) = (Git(repository.root.clone()), Offer::default());
+    loop {
+        match channel.receive()? {
+            Step::Offer { bases, tips, has_head } => {
+                let made = references(&git, base, &bases, &tips).and_then(|offer| match has_head {
+                    true => with_checkout(offer, &git, &repository.subdirectory),
+                    false => Ok(offer),
+                });
+                channel.answer(&made)?;
+                offer = made?;
+            }
+            Step::Commits(path) if path.is_empty() => {
+                let (mut offered, mut tags) = (offer.named.clone(), Vec::new());
+                for (name, commit) in offer.bases.iter().chain(&offer.ours) {
+                    let list =
+                        if name.starts_with("refs/tags/") { &mut tags } else { &mut offered };
+                    list.push(commit.clone());
+                }
+                offered.extend(offer.head.clone());
+                objects::send(&git, &mut channel, &offered, &tags)?;
+            }
+            Step::Commits(path) => {
+                let of_path = offer.submodules.iter().filter(|(known, _)| *known == path);
+                let offered: Vec<String> = of_path.map(|(_, commit)| commit.clone()).collect();
+                let path = Some(path).filter(|_| !offered.is_empty());
+                let path = path.ok_or(io::ErrorKind::PermissionDenied)?;
+                objects::send(&Git(git.0.join(path)), &mut channel, &offered, &[])?;
+            }
+            Step::File(path) if offer.files.contains_key(&path) => {
+                files::send(&git.0.join(path), &mut channel)?;
+            }
+            Step::File(_) => return Err(io::ErrorKind::PermissionDenied.into()),
+            Step::Follow { generation, changes } => {
+                let follower = Follower { git: &git, generation: &generation, host };
+                let warnings = follower.follow(&changes, &mut channel);
+                channel.answer(&warnings)?;
+            }
+        }
+    }
+}
+
+/// The references that the box needs. `known` are the user's as the box has them, and `tips` are its other commits.
+fn references(
+    git: &Git,
+    base: Option<&str>,
+    known: &References,
+    tips: &[String],
+) -> io::Result<Offer> {
+    let mut offer = Offer { head: git.head(), branch: git.branch(), ..Offer::default() };
+    let resolve = |option, revision: &str| {
+        let found = git.ask(&["rev-parse", option, "--verify", "--end-of-options", revision]);
+        found.filter(|found| !found.is_empty())
+    };
+    offer.named.extend(base.and_then(|base| resolve("--quiet", &format!("{base}^{{commit}}"))));
+    let named = base.and_then(|it| resolve("--symbolic-full-name", it.split(['~', '^']).next()?));
+    for (name, commit) in git.references(&[])? {
+        let is_needed =
+            known.contains_key(&name) || [&offer.branch, &named].contains(&&Some(name.clone()));
+        if is_ours(&name) {
+            offer.ours.insert(name, commit);
+        } else if name.starts_with(AGREED) || name.starts_with(INCOMING) {
+            offer.notes.insert(name, commit);
+        } else if is_needed {
+            offer.bases.insert(name, commit);
+        }
+    }
+    for (name, commit) in offer.bases.iter().filter(|(name, _)| name.starts_with(HEADS)) {
+        if known.get(name).is_some_and(|old| old != commit) {
+            offer.rebased.insert(name.clone(), before_rebases(git, name, tips)?);
+        }
+    }
+    Ok(offer)
+}
+
+/// The newest of the box's commits that a branch had before each rebase. With them the box tells dropped work from new work.
+fn before_rebases(git: &Git, branch: &str, tips: &[String]) -> io::Result<Vec<String>> {
+    let log = ["log", "--walk-reflogs", "--no-show-signature", "-100", "--format=%H %gs"];
+    let log = git.ask(&[&log[..], &[branch, "--"]].concat()).unwrap_or_default();
+    let rebases =
+        log.lines().zip(log.lines().skip(1)).filter(|(new, _)| new.contains(" (finish): "));
+    let mut found = Vec::new();
+    for old in rebases.filter_map(|(_, old)| old.split(' ').next()).take(5) {
+        let tips = git.existing(&Vec::from_iter(tips.iter().filter(|it| is_id(it)).cloned()))?;
+        let tips = tips.iter().map(String::as_str);
+        let common = git.ask(&Vec::from_iter(["merge-base", "--all", old].into_iter().chain(tips)));
+        found.extend(common.unwrap_or_default().lines().map(Into::into));
+    }
+    Ok(found)
+}
+
+/// Adds what the box needs to check out `HEAD`.
+fn with_checkout(mut offer: Offer, git: &Git, subdirectory: &Path) -> io::Result<Offer> {
+    let Some(head) = offer.head.clone() else { return Ok(offer) };
+    // Many builds take their version from `git describe`.
+    offer.bases.extend(git.references(&["--merged", &head, "refs/tags"])?);
+    offer.identity = git.ask(&["var", "GIT_AUTHOR_IDENT"]).and_then(|identity| {
+        let (name, rest) = identity.split_once(" <")?;
+        Some((name.into(), rest.split_once('>')?.0.into()))
+    });
+    let global = git.ask(&["config", "--path", "core.excludesFile"]).map(|path| git.0.join(path));
+    let global = global.or_else(|| Some(home("XDG_CONFIG_HOME", ".config")?.join("git/ignore")));
+    for file in global.into_iter().chain([git.path("info/exclude")?]) {
+        offer.excludes += &(fs::read_to_string(file).unwrap_or_default() + "\n");
+    }
+    add_submodules(&mut offer.submodules, git, "", &head)?;
+    offer.files = files::offered(git, subdirectory)?;
+    offer.uses_lfs = objects::uses_lfs(git);
+    let others = format!(":(exclude,glob)**/{NAME}");
+    let status = ["status", "--porcelain", "--untracked-files=normal", "--", ".", &others];
+    offer.has_uncommitted = !git.run(&status)?.is_empty();
+    let state_dir = StateOption::default().directory().unwrap_or_default();
+    for path in offer.files.keys().map(|path| git.0.join(path)).filter(|it| it.ends_with(NAME)) {
+        let file = ProjectFile::find(&path.with_file_name("")).ok().flatten();
+        offer
+            .approved
+            .extend(file.filter(|it| it.is_approved(&state_dir)).map(|it| digest(it.text())));
+    }
+    Ok(offer)
+}
+
+/// Adds the submodules that the user has checked out, as a local worktree gets them.
+fn add_submodules(
+    found: &mut Vec<(String, String)>,
+    git: &Git,
+    prefix: &str,
+    commit: &str,
+) -> io::Result<()> {
+    if !git.0.join(".gitmodules").exists() {
+        return Ok(());
+    }
+    for entry in git.list(&["ls-tree", "-r", "-z", commit])? {
+        let entry = entry.strip_prefix("160000 commit ").and_then(|rest| rest.split_once('\t'));
+        let Some((commit, path)) = entry else { continue };
+        let inner = Git(git.0.join(path));
+        if inner.0.join(".git").exists() && !inner.existing(&[commit.into()])?.is_empty() {
+            found.push((format!("{prefix}{path}"), commit.into()));
+            add_submodules(found, &inner, &format!("{prefix}{path}/"), commit)?;
+        }
+    }
+    Ok(())
+}
+
+struct Follower<'a> {
+    git: &'a Git,
+    generation: &'a str,
+    host: &'a str,
+}
+
+impl Follower<'_> {
+    /// Fetches the box's commits and applies its changes. Returns a warning for each branch that stays behind.
+    fn follow(&self, changes: &[Change], channel: &mut Channel) -> io::Result<Vec<String>> {
+        let tips: Vec<String> = changes.iter().filter_map(Change::fetched).cloned().collect();
+        let is_valid = changes.iter().all(Change::is_allowed) && is_word(self.generation);
+        channel.answer(&if is_valid { Ok(()) } else { Err(io::ErrorKind::InvalidData.into()) })?;
+        if !is_valid {
+            return Err(io::ErrorKind::InvalidData.into());
+        } else if !tips.is_empty() {
+            objects::receive(self.git, channel, &tips)?;
+        }
+        let (checked_out, mut warnings) = (self.git.checked_out()?, Vec::new());
+        for change in changes {
+            let (name, theirs, why) = match change {
+                Change::Keep { name, theirs } => (name, theirs, "both have new commits".into()),
+                Change::Take { name, old, new } => {
+                    let taken = match old != new && checked_out.contains(name) {
+                        true => Err("it is checked out here".into()),
+                        false => self.take(name, old, new).map_err(|error| error.to_string()),
+                    };
+                    let (Err(why), Some(new)) = (taken, new) else { continue };
+                    (name, new, why)
+                }
+            };
+            let incoming = incoming(name);
+            self.git.update(&set(&incoming, Some(theirs)))?;
+            if is_ours(name) {
+                warnings.push(format!(
+                    "{} lacks the latest work of {}, since {why}; `git merge {}` takes it",
+                    short(name),
+                    self.host,
+                    quoted(short(&incoming))
+                ));
+            }
+        }
+        Ok(warnings)
+    }
+
+    fn take(&self, name: &str, old: &Option<String>, new: &Option<String>) -> io::Result<()> {
+        let mut commands = set(&incoming(name), None);
+        if is_ours(name) {
+            commands += &set(&format!("{AGREED}{}/{name}", self.generation), new.as_ref());
+        }
+        if old != new {
+            commands += &swap(name, old.as_ref(), new.as_ref());
+        }
+        if old.is_some() && new.is_none() {
+            commands += &set(DELETED, old.as_ref());
+        }
+        self.git.update(&commands)
+    }
+}
+
+fn is_word(text: &str) -> bool {
+    !text.contains(|c: char| c.is_ascii_whitespace() || c.is_control() || c == '"')
+}
+
+pub(super) fn incoming(name: &str) -> String {
+    format!("{INCOMING}{}", short(name))
+}
+
+impl Change {
+    /// The commit that the laptop needs for it.
+    pub(super) fn fetched(&self) -> Option<&String> {
+        match self {
+            Change::Take { old, new, .. } => new.as_ref().filter(|_| old != new),
+            Change::Keep { theirs, .. } => Some(theirs),
+        }
+    }
+
+    fn is_allowed(&self) -> bool {
+        match self {
+            Change::Take { name, old, new } => {
+                is_word(name)
+                    && (is_ours(name) || old == new)
+                    && old.iter().chain(new).all(|it| is_id(it))
+            }
+            Change::Keep { name, theirs } => is_word(name) && is_id(theirs),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_box_cannot_move_a_branch_of_the_user() {
+        let take =
+            |name: &str| Change::Take { name: name.into(), old: None, new: Some("a".repeat(40)) };
+        assert!(take("refs/heads/leasehold-merged/main").is_allowed());
+        for name in
+            ["refs/heads/main", "refs/tags/v1", "HEAD", "refs/heads/leasehold/a\ndelete HEAD"]
+        {
+            assert!(!take(name).is_allowed(), "{name}");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+//! `--remote`: runs a command on a box, over the user's ssh.
+//!
+//! The box decides everything. Its `relay/` runs the ordinary program with the user's arguments, in a checkout that `mirror/` keeps
+//! in step with the laptop's. The `laptop/` only shows the output, and lends its files, editor, pager and browser. The command keeps
+//! running when the connection drops, and the laptop resumes it.
+
+pub(crate) mod clones;
+mod conduct;
+pub(crate) mod laptop;
+mod mirror;
+pub(crate) mod relay;
+
+use clap::ArgMatches;
+
+use super::args::store::{StoreOption, VARIABLE};
+use super::config;
+use super::link::forwarded::forwarded;
+use super::output::failure::{self, Failure};
+use clones::Repository;
+pub(crate) use conduct::Call;
+
+/// Where a command goes.
+pub(crate) struct Target {
+    pub host: String,
+    /// The repository of the working directory.
+    pub repository: Option<Repository>,
+}
+
+/// The box that this command line is for. `None` means this machine.
+pub(crate) fn target(store: &StoreOption, matches: &ArgMatches) -> Result<Option<Target>, Failure> {
+    if forwarded().is_some() {
+        return Ok(None);
+    }
+    if let Some(host) = &store.remote {
+        if store.local {
+            return Err(Failure::WrongWord("give either --remote or --local".into()));
+        }
+        return Ok(Some(Target { host: host.clone(), repository: Repository::here()? }));
+    }
+    let has_own_store = store.given().is_some()
+        || config::is_in_environment(VARIABLE)
+        || config::named_file(store.config())?.is_some() && config::is_in_file(&["store"]);
+    if has_own_store || std::env::var_os("LEASEHOLD_TASK_ID").is_some() || !clones::has_any() {
+        return Ok(None);
+    }
+    let Some(repository) = Repository::here()? else { return Ok(None) };
+    let Some(host) = repository.remembered_host()? else { return Ok(None) };
+    let call = Call(matches);
+    if store.local || call.needs_named_host() {
+        if call.shows_queue() {
+            failure::say(&format!("queue on this machine, not on {host}"));
+        }
+        return Ok(None);
+    }
+    Ok(Some(Target { host, repository: Some(repository) }))
+}

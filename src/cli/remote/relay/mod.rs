@@ -1,0 +1,87 @@
+//! The box's end of `--remote`. ssh starts one relay for each command, which outlives a dropped connection.
+//!
+//! A relay listens on an abstract socket, which no other machine can reach. Its command sends requests for the laptop there, and a
+//! later relay resumes or settles the session there.
+
+mod login;
+mod receipts;
+mod session;
+mod streams;
+
+use std::fs::File;
+use std::io::{self, BufReader, Write};
+use std::net::Shutdown;
+use std::os::fd::AsFd;
+use std::os::linux::net::SocketAddrExt;
+use std::os::unix::net::{SocketAddr, UnixListener, UnixStream};
+use std::path::PathBuf;
+use std::thread::spawn;
+
+use leasehold::domain::build::Build;
+use rustix::net::sockopt::socket_peercred;
+use rustix::process::{getuid, setsid};
+
+use crate::cli::input::paths::home;
+use crate::cli::link::messages::{Greeting, Hello, MARK, PROTOCOL, digest};
+use crate::cli::link::{Link, Talk, pass, read_message, write_message};
+
+/// Serves the laptop on standard input and output.
+pub(crate) fn run() -> io::Result<()> {
+    // A login shell must find no terminal to take over.
+    let _ = setsid();
+    let mut input = BufReader::new(File::from(io::stdin().as_fd().try_clone_to_owned()?));
+    let mut output = File::from(io::stdout().as_fd().try_clone_to_owned()?);
+    match read_message(&mut input)? {
+        Hello::Start(id) => {
+            let listener = UnixListener::bind_addr(&address(&id)?)?;
+            let link = Link::of_box();
+            greet(&mut output, true)?;
+            link.write_to(output);
+            let reader = link.clone();
+            spawn(move || reader.read_from(input));
+            session::run(id, link, listener)
+        }
+        Hello::Resume(id) => {
+            let Some(mut session) = visit(&id) else { return greet(&mut output, false) };
+            session.send(&Hello::Resume(id))?;
+            let to_session = session.try_clone()?;
+            spawn(move || {
+                let _ = pass(input, &to_session);
+                to_session.shutdown(Shutdown::Both)
+            });
+            pass(session, output)
+        }
+        _ => greet(&mut output, false),
+    }
+}
+
+fn greet(output: &mut impl Write, has_session: bool) -> io::Result<()> {
+    let Build { version, committed_at, .. } = Build::current();
+    let mut bytes = MARK.to_vec();
+    write_message(
+        &mut bytes,
+        &Greeting { protocol: PROTOCOL, version, committed_at, has_session },
+    )?;
+    output.write_all(&bytes)
+}
+
+/// The name of a session that others may see. Only its id lets them take it over.
+fn public_name(id: &str) -> String {
+    format!("leasehold-{:.32}", digest(id))
+}
+
+fn address(id: &str) -> io::Result<SocketAddr> {
+    SocketAddr::from_abstract_name(public_name(id))
+}
+
+/// Connects to the relay of a session, if that is still running.
+fn visit(id: &str) -> Option<UnixStream> {
+    let stream = UnixStream::connect_addr(&address(id).ok()?).ok()?;
+    (socket_peercred(&stream).ok()?.uid == getuid()).then_some(stream)
+}
+
+/// The box's directory for its laptops. It does not depend on the login shell, which most commands do not start.
+fn directory() -> io::Result<PathBuf> {
+    let home = home("HOME", "").ok_or_else(|| io::Error::other("HOME names no directory"))?;
+    Ok(home.join(".local/share/leasehold"))
+}

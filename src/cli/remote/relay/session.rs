@@ -1,0 +1,436 @@
+//! Runs one command for a laptop: mirrors git, starts the program, and fetches again when it has ended.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsStr;
+use std::fs::{self, File};
+use std::io::{self, BufReader, Read, Write};
+use std::net::{Ipv4Addr, Shutdown, TcpStream};
+use std::os::unix::net::{UnixListener, UnixStream};
+use std::os::unix::process::ExitStatusExt;
+use std::path::PathBuf;
+use std::process::{Child, Command};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread::{sleep, spawn};
+use std::time::{Duration, Instant};
+
+use leasehold::environment::Variables;
+use rustix::net::sockopt::socket_peercred;
+use rustix::process::{Pid, Signal, getuid, kill_process};
+
+use super::streams::{self, Streams};
+use super::{directory, greet, login, public_name, receipts};
+use crate::cli::input::paths::home;
+use crate::cli::link::forwarded::{Forwarded, VARIABLE};
+use crate::cli::link::messages::{
+    Ask, Hello, Interrupt, Mirroring, Order, Progress, Receipt, Request,
+};
+use crate::cli::link::{Channel, Link, Talk, pass};
+use crate::cli::remote::mirror;
+use crate::cli::remote::mirror::checkout::{Checkout, Mirrored};
+
+/// How long a session outlives its laptop's last sign of life. A wait lasts through a long weekend.
+const PATIENCE: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(4 * 86400)];
+/// How long a command may take to end by itself once its laptop has given up, and again after a signal.
+const GRACE: Duration = Duration::from_secs(3);
+/// A page of the dashboard may show the laptop's branches as they were this long ago.
+const MAX_STALENESS: Duration = Duration::from_secs(5);
+
+struct Session {
+    id: String,
+    link: Link,
+    request: Request,
+    /// The first channel.
+    control: Mutex<Channel>,
+    state: Mutex<State>,
+    /// The checkout, and when it was last mirrored.
+    checkout: Mutex<Option<(Checkout, Instant)>>,
+    has_exited: AtomicBool,
+}
+
+#[derive(Default)]
+struct State {
+    /// Present until its receipt is complete.
+    child: Option<Pid>,
+    terminal: Option<File>,
+    is_abandoned: bool,
+    /// Whether the command is waiting for input without which it has changed nothing.
+    is_asking: bool,
+    had_input: bool,
+    warnings: BTreeSet<String>,
+}
+
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn checkout_path(name: &str) -> io::Result<PathBuf> {
+    Ok(directory()?.join("checkouts").join(name))
+}
+
+pub(super) fn run(id: String, link: Link, listener: UnixListener) -> io::Result<()> {
+    let session = Arc::new(std::sync::OnceLock::<Arc<Session>>::new());
+    let (visited, watched) = (Arc::clone(&session), Arc::clone(&session));
+    let (own_id, own_link, quiet_link) = (id.clone(), link.clone(), link.clone());
+    spawn(move || {
+        for visitor in listener.incoming().flatten() {
+            let (id, link, session) = (own_id.clone(), own_link.clone(), visited.get().cloned());
+            spawn(move || receive(visitor, &id, &link, session));
+        }
+    });
+    spawn(move || {
+        let waits = || watched.get().is_some_and(|session| session.request.conduct.waits);
+        while quiet_link.silence() < PATIENCE[usize::from(waits())] {
+            sleep(Duration::from_secs(10));
+        }
+        abandon(watched.get())
+    });
+    let mut control = link.accept()?;
+    let request: Request = control.receive()?;
+    let session = Arc::clone(session.get_or_init(|| {
+        Arc::new(Session {
+            id,
+            link,
+            request,
+            control: Mutex::new(control.clone()),
+            state: Mutex::default(),
+            checkout: Mutex::default(),
+            has_exited: AtomicBool::new(false),
+        })
+    }));
+    let obeying = Arc::clone(&session);
+    let orders = spawn(move || obeying.obey(control));
+    if let Err(error) = session.carry_out() {
+        session.report(&Progress::Refused(error.to_string()));
+    }
+    let _ = orders.join();
+    loop {
+        std::thread::park();
+    }
+}
+
+/// Serves a connection to the relay's socket.
+fn receive(
+    mut visitor: UnixStream,
+    id: &str,
+    link: &Link,
+    session: Option<Arc<Session>>,
+) -> io::Result<()> {
+    let peer = socket_peercred(&visitor)?;
+    if peer.uid != getuid() {
+        return Ok(());
+    }
+    match (visitor.receive()?, session) {
+        (Hello::Resume(given), _) if given == id => {
+            greet(&mut visitor, true)?;
+            link.write_to(visitor.try_clone()?);
+            link.read_from(BufReader::new(visitor));
+        }
+        (Hello::Settle(given), session) if given == id => abandon(session.as_ref()),
+        // A task of the same user must not reach the laptop.
+        (Hello::Ask(ask), Some(session)) if session.state().child == Some(peer.pid) => {
+            session.pass_on(&ask, visitor)?;
+        }
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Ends a session that its laptop has left. A command that has all its input gets time to finish.
+fn abandon(session: Option<&Arc<Session>>) -> ! {
+    if let Some(session) = session {
+        let mut state = session.state();
+        state.is_abandoned = true;
+        if let Some(child) = state.child.filter(|_| state.is_asking) {
+            let _ = kill_process(child, Signal::KILL);
+            receipts::remove(&session.id);
+            std::process::exit(0);
+        }
+        drop(state);
+        session.link.abandon();
+        for signal in [Signal::HUP, Signal::KILL] {
+            let began = Instant::now();
+            while session.state().child.is_some() && began.elapsed() < GRACE {
+                sleep(Duration::from_millis(20));
+            }
+            session.signal(signal);
+        }
+    }
+    std::process::exit(0)
+}
+
+impl Session {
+    fn state(&self) -> MutexGuard<'_, State> {
+        locked(&self.state)
+    }
+
+    fn signal(&self, signal: Signal) {
+        let _ = self.state().child.map(|child| kill_process(child, signal));
+    }
+
+    fn report(&self, progress: &Progress) {
+        // A laptop that has gone learns the outcome from the receipt.
+        let _ = locked(&self.control).send(progress);
+    }
+
+    fn warn(&self, warnings: impl IntoIterator<Item = String>) {
+        for warning in warnings {
+            if self.state().warnings.insert(warning.clone()) {
+                self.report(&Progress::Warning(warning));
+            }
+        }
+    }
+
+    fn open(&self, ask: &Ask) -> io::Result<Channel> {
+        let mut channel = self.link.open();
+        channel.send(ask).map(|()| channel)
+    }
+
+    fn obey(self: Arc<Session>, mut control: Channel) {
+        while let Ok(order) = control.receive() {
+            match order {
+                Order::Signal(Interrupt::Int) => self.signal(Signal::INT),
+                Order::Signal(Interrupt::Term) => self.signal(Signal::TERM),
+                Order::Signal(Interrupt::Hup) => self.signal(Signal::HUP),
+                Order::Resize(rows, columns) => {
+                    self.state().terminal.iter().for_each(|it| streams::resize(it, rows, columns));
+                    self.signal(Signal::WINCH);
+                }
+                Order::Quit => {
+                    self.request
+                        .unsettled
+                        .iter()
+                        .chain([&self.id])
+                        .for_each(|id| receipts::remove(id));
+                    abandon(Some(&self));
+                }
+                Order::Leave => abandon(Some(&self)),
+            }
+        }
+    }
+
+    fn carry_out(self: &Arc<Session>) -> io::Result<()> {
+        let Request { conduct, unsettled, .. } = &self.request;
+        let receipts = unsettled.iter().map(|id| receipts::settle(id)).collect();
+        let (variables, warning) =
+            if conduct.needs_login { login::variables() } else { login::variables_for_reading() };
+        let _ = variables.get(OsStr::new("PATH")).map(|path| mirror::PATH.set(path.clone()));
+        self.warn(warning);
+        let mirrored = self.prepare()?;
+        if conduct.changes || !unsettled.is_empty() {
+            self.open(&Ask::Start(receipts))?.result::<()>()?;
+        }
+        let mut command = self.command(variables, mirrored)?;
+        let Streams { terminal, input, outputs } = Streams::attach(&mut command, &self.request)?;
+        let mut child = self.start(command, terminal)?;
+        let senders = outputs.into_iter().zip([Ask::Output, Ask::Errors]).map(|(output, ask)| {
+            let (output, channel, session) = (output?, self.open(&ask).ok()?, Arc::clone(self));
+            Some(spawn(move || streams::send(output, channel, &session.has_exited)))
+        });
+        let senders: Vec<_> = senders.collect();
+        if conduct.serves {
+            self.serve(input);
+        }
+        let status = child.wait()?;
+        self.has_exited.store(true, Ordering::SeqCst);
+        let mut outputs = senders.into_iter().map(|it| it.and_then(|it| it.join().ok()));
+        let output = [(); 2].map(|()| outputs.next().flatten().unwrap_or_default());
+        let mut state = self.state();
+        if state.is_asking {
+            receipts::remove(&self.id);
+        } else if conduct.changes {
+            let code = status.code().map(|code| code as u8);
+            receipts::write(&self.id, &Receipt { code, output, had_input: state.had_input });
+        }
+        state.child = None;
+        drop(state);
+        let code = status.code().or(status.signal().map(|signal| 128 + signal));
+        self.report(&Progress::Ended(code.unwrap_or(1) as u8));
+        self.report(&Progress::Fetched(self.send_news().map_err(|error| error.to_string())));
+        Ok(())
+    }
+
+    /// Mirrors git before the command.
+    fn prepare(&self) -> io::Result<Mirrored> {
+        let Request { conduct, checkout, other_checkouts, laptop, .. } = &self.request;
+        let open = |name: &str| checkout_path(name).map(|root| Checkout::new(root, &laptop.host));
+        for name in other_checkouts {
+            let mut other = open(name)?;
+            if other.exists() {
+                let round = other.mirror(self.open(&Ask::Mirror(name.clone()))?, false);
+                self.warn(
+                    round.map_or_else(|error| vec![format!("{name}: {error}")], |it| it.warnings),
+                );
+            }
+        }
+        let Some(name) = checkout.as_ref().filter(|_| conduct.mirror != Mirroring::Nothing) else {
+            return Ok(Mirrored::default());
+        };
+        *locked(&self.checkout) = Some((open(name)?, Instant::now()));
+        let mut mirrored = self.mirror(conduct.mirror == Mirroring::Checkout)?;
+        if conduct.mirror == Mirroring::Checkout
+            && !conduct.serves
+            && !mirrored.obstacles.is_empty()
+        {
+            return Err(io::Error::other(mirrored.obstacles.join("; ")));
+        }
+        self.warn(mirrored.obstacles.drain(..));
+        Ok(mirrored)
+    }
+
+    fn mirror(&self, has_head: bool) -> io::Result<Mirrored> {
+        let mut checkout = locked(&self.checkout);
+        let Some(((checkout, at), name)) = checkout.as_mut().zip(self.request.checkout.clone())
+        else {
+            return Ok(Mirrored::default());
+        };
+        let mut mirrored = checkout.mirror(self.open(&Ask::Mirror(name))?, has_head)?;
+        *at = Instant::now();
+        self.warn(mirrored.warnings.drain(..));
+        Ok(mirrored)
+    }
+
+    /// Gives the laptop the branches that have changed since the last round.
+    fn send_news(&self) -> io::Result<()> {
+        let has_news = locked(&self.checkout).as_ref().is_some_and(|(it, _)| it.has_news());
+        if has_news { self.mirror(false).map(drop) } else { Ok(()) }
+    }
+
+    /// Mirrors git in the background of a command that takes requests.
+    fn refresh(&self, has_head: bool) {
+        self.warn(
+            self.mirror(has_head).map_or_else(|error| vec![error.to_string()], |it| it.obstacles),
+        );
+    }
+
+    fn command(&self, mut variables: Variables, mirrored: Mirrored) -> io::Result<Command> {
+        let Request { arguments, checkout, subdirectory, display, laptop, conduct, .. } =
+            &self.request;
+        let root = checkout.as_deref().map(checkout_path).transpose()?;
+        let root = root.and_then(|root| root.canonicalize().ok());
+        let mut place = root.as_ref().map(|root| root.join(subdirectory));
+        if conduct.mirror == Mirroring::Checkout {
+            place.iter().try_for_each(fs::create_dir_all)?;
+        }
+        place = place.filter(|place| place.is_dir()).or(root.clone());
+        let place = place.or(home("HOME", "")).unwrap_or_else(|| "/".into());
+        variables.insert("PWD".into(), place.components().as_path().into());
+        let mut replaced = BTreeMap::new();
+        for (name, value) in display {
+            let old = variables.remove(OsStr::new(name));
+            variables.extend(value.iter().map(|value| (name.into(), value.into())));
+            replaced.insert(name.clone(), old.and_then(|old| old.into_string().ok()));
+        }
+        let mut laptop = laptop.clone();
+        (laptop.has_uncommitted, laptop.approved) = (mirrored.has_uncommitted, mirrored.approved);
+        let forwarded = Forwarded {
+            laptop,
+            root: root.unwrap_or_else(|| place.clone()),
+            relay: std::process::id(),
+            socket: public_name(&self.id),
+            replaced,
+        };
+        let mut command = Command::new(std::env::current_exe()?);
+        command.args(arguments).current_dir(place).env_clear().envs(variables);
+        command.env(VARIABLE, serde_json::to_string(&forwarded)?);
+        Ok(command)
+    }
+
+    fn start(&self, mut command: Command, terminal: Option<File>) -> io::Result<Child> {
+        let mut state = self.state();
+        if state.is_abandoned {
+            return Err(io::ErrorKind::NotConnected.into());
+        } else if self.request.conduct.changes {
+            receipts::write(&self.id, &Receipt::default());
+        }
+        let child = command.spawn()?;
+        (state.child, state.terminal) = (Some(Pid::from_child(&child)), terminal);
+        Ok(child)
+    }
+
+    /// Takes a request of the command to the laptop, and brings the answer back.
+    fn pass_on(self: &Arc<Session>, ask: &Ask, command: UnixStream) -> io::Result<()> {
+        let is_input = matches!(ask, Ask::Read { .. } | Ask::Edit(_) | Ask::Confirm(_));
+        let mut state = self.state();
+        state.had_input |= is_input;
+        state.is_asking = is_input && !matches!(ask, Ask::Read { is_streamed: true, .. });
+        drop(state);
+        let channel = self.open(ask)?;
+        let (from_command, to_laptop) = (command.try_clone()?, channel.clone());
+        spawn(move || pass(from_command, to_laptop.clone()).map(|()| to_laptop.finish()));
+        let mut answer = Answer(channel, false);
+        let _ = pass(&mut answer, &command);
+        if answer.1 && is_input {
+            // The end of the socket would look like the end of the data.
+            self.signal(Signal::KILL);
+            return Ok(());
+        }
+        self.state().is_asking = false;
+        command.shutdown(Shutdown::Both)
+    }
+
+    /// Passes on standard input and the browser's connections. Each request may queue a task, so git is mirrored before it.
+    fn serve(self: &Arc<Session>, input: Option<File>) {
+        let session = Arc::clone(self);
+        spawn(move || {
+            let (mut from, mut to) = (session.open(&Ask::Input).ok()?, input?);
+            session.pass_requests(&mut from, &mut to, |bytes| bytes.contains(&b'{')).ok()
+        });
+        let session = Arc::clone(self);
+        spawn(move || {
+            while let Ok(channel) = session.link.accept() {
+                let session = Arc::clone(&session);
+                spawn(move || session.tunnel(channel));
+            }
+        });
+        let session = Arc::clone(self);
+        spawn(move || {
+            while !session.has_exited.load(Ordering::SeqCst) {
+                session.warn(session.send_news().err().map(|error| error.to_string()));
+                sleep(Duration::from_secs(1));
+            }
+        });
+    }
+
+    fn tunnel(&self, mut channel: Channel) -> io::Result<()> {
+        let mut server = TcpStream::connect((Ipv4Addr::LOCALHOST, channel.receive::<u16>()?))?;
+        server.set_nodelay(true)?;
+        let (answers, to_laptop) = (server.try_clone()?, channel.clone());
+        spawn(move || {
+            let _ = pass(answers, to_laptop.clone());
+            to_laptop.finish();
+        });
+        let passed = self.pass_requests(&mut channel, &mut server, |it| it.starts_with(b"POST "));
+        server.shutdown(if passed.is_ok() { Shutdown::Write } else { Shutdown::Both })
+    }
+
+    fn pass_requests(
+        &self,
+        from: &mut Channel,
+        to: &mut impl Write,
+        may_submit: fn(&[u8]) -> bool,
+    ) -> io::Result<()> {
+        let mut buffer = vec![0; 64 << 10];
+        while let count @ 1.. = from.read(&mut buffer)? {
+            let is_stale = || {
+                locked(&self.checkout).as_ref().is_some_and(|(_, at)| at.elapsed() > MAX_STALENESS)
+            };
+            match may_submit(&buffer[..count]) {
+                true => self.refresh(true),
+                false if is_stale() => self.refresh(false),
+                false => {}
+            }
+            to.write_all(&buffer[..count])?;
+        }
+        Ok(())
+    }
+}
+
+/// A channel, and whether reading it has failed.
+struct Answer(Channel, bool);
+
+impl Read for Answer {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.0.read(buffer).inspect_err(|_| self.1 = true)
+    }
+}
