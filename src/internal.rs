@@ -12,4 +12,6 @@ pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
 pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{die_of, with_terminal_signals_blocked};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
-pub use crate::worktree::{Proposal, REBASED, checks_directory, git_command, included_files};
+pub use crate::worktree::{
+    MIRROR_FILE, Proposal, REBASED, checks_directory, git_command, included_files,
+};

@@ -100,7 +100,7 @@ impl Trial {
             };
             let project = trial.project.insert(tree.project(own_variables(), needs)?);
             tree.furnish(project, false)?;
-            project.is_installed = project.outdated().is_none();
+            project.is_installed = project.lends_packages();
             Ok::<_, WorktreeError>(trial)
         };
         create().map_err(|error| error.to_string())

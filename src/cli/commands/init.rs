@@ -61,7 +61,7 @@ pub(crate) struct Init {
     /// Approve an existing file without asking
     #[arg(long)]
     trust: bool,
-    /// With --remote, copy this program to the host without asking, if it has none or an older one
+    /// With --remote, install this program and the packages of your virtual environment on the host without asking
     #[arg(long)]
     install: bool,
     #[command(flatten)]
@@ -88,7 +88,7 @@ impl Init {
         let (root, subdirectory) = checkout_of(".".as_ref()).ok_or_else(no_repository)?;
         let state_dir = self.state.directory()?;
         if let Some(this) = forwarded() {
-            on_box::prepare(this, store, &self.state, &subdirectory)?;
+            on_box::prepare(this, store, self, &subdirectory)?;
         } else if self.install {
             return Err(Failure::WrongWord("--install needs --remote HOST".into()));
         } else if store.local

@@ -323,7 +323,7 @@ impl Project {
         warnings.extend(python::environment_manager(check).map(|tool| {
             format!("{tool} creates its environments again in each worktree, which needs the network, and --network for an agent; to work offline, run the tests from an existing environment")
         }));
-        let has_install = !setup.is_empty() && !setup.contains(INSTALLED);
+        let has_install = !setup.is_empty() && (self.is_mirror() || !setup.contains(INSTALLED));
         warnings.extend(self.outdated().filter(|_| !has_install).map(|names| {
             let effect = if setup.is_empty() {
                 "the check may fail"

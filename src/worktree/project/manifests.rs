@@ -24,6 +24,9 @@ pub(crate) struct Manifests {
     pub are_installed: bool,
 }
 
+/// Marks the checkout that `--remote` keeps on a box.
+pub const MIRROR_FILE: &str = ".git/leasehold-mirror";
+
 fn is_manifest(file: &Path) -> bool {
     ECOSYSTEMS.iter().any(|it| it.is_manifest(file))
         || ["Gemfile", "Gemfile.lock", "composer.json", "composer.lock"]
@@ -35,6 +38,16 @@ impl Project {
     /// Names the dependencies that the checkout asks for and lacks.
     pub(in crate::worktree) fn outdated(&self) -> Option<String> {
         listed(ECOSYSTEMS.iter().flat_map(|it| it.outdated(self)))
+    }
+
+    /// Whether the checkout only follows a laptop, so that nobody keeps its packages up to date.
+    pub(super) fn is_mirror(&self) -> bool {
+        self.checkout.root.join(MIRROR_FILE).exists()
+    }
+
+    /// Whether the packages of the checkout are enough for its own commit.
+    pub(in crate::worktree) fn lends_packages(&self) -> bool {
+        !self.is_mirror() && self.outdated().is_none()
     }
 }
 
@@ -51,7 +64,7 @@ impl Tree {
             are_new: false,
             // A worker's own clone has no packages to lend.
             are_installed: self.record.sent_from.is_none()
-                && project.is_some_and(|it| it.outdated().is_none()),
+                && project.is_some_and(Project::lends_packages),
         };
         for file in BTreeSet::from_iter(files) {
             let [own, users] =

@@ -1,18 +1,21 @@
 //! What `init --remote` does on the box before it tries the project.
 
+use std::io::{IsTerminal, stdin};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
 use leasehold::agents::AGENTS;
 use leasehold::domain::describe::quoted;
+use leasehold::domain::words::plural;
 use leasehold::internal::{included_files, missing_login};
 use leasehold::process::check_program;
 
+use super::Init;
 use crate::cli::args::environment::caller;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::control::shortened;
 use crate::cli::link::forwarded::Forwarded;
-use crate::cli::link::messages::Ask;
+use crate::cli::link::messages::{Ask, Venv};
 use crate::cli::logind::logout_of;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -22,7 +25,7 @@ use crate::view::harmless::harmless;
 pub(super) fn prepare(
     this: &Forwarded,
     store: &StoreOption,
-    state: &StateOption,
+    init: &Init,
     subdirectory: &Path,
 ) -> Result<(), Failure> {
     let host = &this.laptop.host;
@@ -34,8 +37,8 @@ pub(super) fn prepare(
         out::print(&format!("copied {first}{more}, which .worktreeinclude names\n"))?;
     }
     check_agents(host)?;
-    start_worker(store, state)?;
-    subdirectory.ancestors().try_for_each(|directory| create_venv(this, directory))
+    start_worker(store, &init.state)?;
+    subdirectory.ancestors().try_for_each(|directory| copy_venv(this, directory, init.install))
 }
 
 fn check_agents(host: &str) -> Result<(), Failure> {
@@ -94,23 +97,55 @@ fn is_replaced(worker: i32) -> bool {
     std::fs::read_link(format!("/proc/{worker}/exe")).is_ok_and(|program| !program.exists())
 }
 
-/// A project's commands may name the laptop's virtual environment. The setup fills an empty one in each worktree.
-fn create_venv(this: &Forwarded, directory: &Path) -> Result<(), Failure> {
-    let name: Option<String> = this.ask(Ask::FindVenv(directory.to_string_lossy().into()))?;
-    let directory = this.root.join(directory);
-    let is_managed =
+/// Gives the box a virtual environment like the laptop's. With plain pip, no file of the project says what its tests need.
+fn copy_venv(this: &Forwarded, directory: &Path, may_install: bool) -> Result<(), Failure> {
+    let found: Option<Venv> = this.ask(Ask::FindVenv(directory.to_string_lossy().into()))?;
+    let (host, directory) = (&this.laptop.host, this.root.join(directory));
+    let is_locked =
         ["uv.lock", "poetry.lock", "pdm.lock"].iter().any(|it| directory.join(it).exists());
-    let Some(venv) = name.map(|name| directory.join(name)).filter(|it| !it.exists() && !is_managed)
-    else {
+    let Some(Venv { name, packages, has_project }) = found.filter(|_| !is_locked) else {
         return Ok(());
     };
-    let created = Command::new("python3").args(["-m", "venv"]).arg(&venv).output();
-    if !created.is_ok_and(|output| output.status.success()) {
+    let run = |program: &Path, arguments: &[&str]| {
+        let output = Command::new(program).args(arguments).current_dir(&directory).output();
+        output.is_ok_and(|output| output.status.success())
+    };
+    let (venv, python) = (directory.join(&name), directory.join(&name).join("bin/python"));
+    if !venv.exists() && !run("python3".as_ref(), &["-m", "venv", &name]) {
         let _ = std::fs::remove_dir_all(&venv);
-        let host = &this.laptop.host;
         failure::warn(&format!(
             "`python3 -m venv` fails on {host}; install python3-venv there, and run this again"
         ));
+        return Ok(());
+    }
+    let install = |what: &[&str]| run(&python, &[&["-m", "pip", "install"], what].concat());
+    let pins = Vec::from_iter(packages.iter().map(String::as_str));
+    if !pins.is_empty()
+        && !install(&[&["--no-index", "--no-deps", "--dry-run"], &pins[..]].concat())
+    {
+        // The name of a private package may belong to a stranger in the index that the box uses.
+        let what = format!(
+            "the {} of your {name} on {host}, from its package index",
+            plural(pins.len(), "package")
+        );
+        if !(may_install || stdin().is_terminal() && failure::confirm(&format!("Install {what}?"))?)
+        {
+            failure::warn(&format!("add --install to install {what}"));
+            return Ok(());
+        }
+        out::print(&format!("installing {what}\n"))?;
+        if !install(&pins) {
+            // Another system or version of Python may lack some.
+            let is_missing =
+                |pin: &&str| !install(&[pin]) && !install(&[pin.split('=').next().unwrap_or(pin)]);
+            let missing = Vec::from_iter(pins.iter().copied().filter(is_missing)).join(", ");
+            if !missing.is_empty() {
+                failure::warn(&format!("pip cannot install {missing} on {host}"));
+            }
+        }
+    }
+    if has_project && !install(&["--no-deps", "--editable", "."]) {
+        failure::warn(&format!("`pip install --editable .` fails on {host}"));
     }
     Ok(())
 }

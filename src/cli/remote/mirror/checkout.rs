@@ -6,7 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use leasehold::domain::describe::quoted;
-use leasehold::internal::REBASED;
+use leasehold::internal::{MIRROR_FILE, REBASED};
 use serde::{Deserialize, Serialize};
 
 use super::branches::{Winner, winner};
@@ -118,7 +118,7 @@ impl Checkout {
     }
 
     fn memory_file(&self) -> PathBuf {
-        self.git.0.join(".git/leasehold-mirror")
+        self.git.0.join(MIRROR_FILE)
     }
 
     /// Creates the repository, and gives it the laptop's settings.
