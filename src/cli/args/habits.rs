@@ -5,6 +5,7 @@ use std::os::unix::fs::{FileTypeExt, PermissionsExt};
 use leasehold::domain::habits::{pasted_character, pasted_in_word};
 use leasehold::domain::notation::excerpt;
 
+use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure;
 
 /// Our options that other programs rarely have, or whose loss the user would not notice.
@@ -92,9 +93,14 @@ pub(crate) fn warn_about(words: &[String], has_each: bool) {
 
 /// A followed command looks like a filter, but it gets no input.
 pub(crate) fn warn_of_input() {
-    if std::fs::metadata("/dev/stdin").is_ok_and(|it| it.is_file() || it.file_type().is_fifo()) {
+    if forwarded().map_or_else(has_input, |this| this.laptop.has_input) {
         failure::warn("the task does not read this standard input: pass it with --stdin -");
     }
+}
+
+/// Whether standard input is a file or a pipe.
+pub(crate) fn has_input() -> bool {
+    std::fs::metadata("/dev/stdin").is_ok_and(|it| it.is_file() || it.file_type().is_fifo())
 }
 
 pub(crate) const PROMPT: &str = "the command begins with the prompt of a shell: remove the $";

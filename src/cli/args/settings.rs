@@ -24,7 +24,7 @@ use super::task_args::read_input;
 use super::worktree::WorktreeOptions;
 use crate::cli::input;
 use crate::cli::input::source::is_stdin;
-use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::forwarded::{forwarded, on_box};
 use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::{self, Failure};
 
@@ -246,7 +246,7 @@ pub(crate) fn absolute(option: &str, given: &str) -> Result<String, Failure> {
     let refused =
         |why: &dyn Display| Failure::Refused(format!("{option} {:?}: {why}", excerpt(given)));
     let path = std::path::absolute(given).map_err(|error| refused(&error))?;
-    let path = forwarded().map(|this| this.on_box(&path)).unwrap_or(path);
+    let path = on_box(&path);
     if Path::new(given).is_relative() && !path.is_dir() {
         let path = excerpt(&path.to_string_lossy());
         return Err(refused(&format_args!("no directory {path}: create it or name another")));
@@ -258,7 +258,7 @@ pub(crate) fn absolute(option: &str, given: &str) -> Result<String, Failure> {
 fn output_path(given: &str) -> Result<String, Failure> {
     match given.strip_prefix("~/").zip(std::env::home_dir()) {
         Some((rest, home)) => directory_text(&home.join(rest)),
-        None => Ok(given.to_owned()),
+        None => Ok(on_box(given.as_ref()).to_string_lossy().into_owned()),
     }
 }
 
@@ -350,10 +350,12 @@ pub(crate) fn variables(given: &[String]) -> Result<BTreeMap<String, String>, Fa
     Ok(variables)
 }
 
-/// With `--remote`, the laptop's value comes before the box's.
+/// A variable of the user's shell, which with `--remote` is the laptop's.
 fn value_of(name: &str) -> Result<Option<String>, Failure> {
-    let of_laptop = forwarded().map(|this| this.ask(Ask::Variable(name.into()))).transpose()?;
-    Ok(of_laptop.flatten().or_else(|| std::env::var(name).ok()))
+    match forwarded() {
+        Some(this) => Ok(this.ask(Ask::Variable(name.into()))?),
+        None => Ok(std::env::var(name).ok()),
+    }
 }
 
 #[derive(Debug, clap::Args)]

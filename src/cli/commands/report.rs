@@ -7,7 +7,7 @@ use leasehold::domain::notation;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::forwarded::on_laptop;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Colour};
@@ -80,10 +80,7 @@ impl Report {
         };
         // The user merges on the laptop.
         for merged in &mut report.merged_branches {
-            if let Some(root) = forwarded().and_then(|it| it.on_laptop(merged.repository.as_ref()))
-            {
-                merged.repository.clone_from(root);
-            }
+            merged.repository = on_laptop(merged.repository.as_ref()).to_string_lossy().into();
         }
         out::print(&if self.json {
             text::json_object(&report)?

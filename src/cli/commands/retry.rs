@@ -20,7 +20,7 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{editor, selection, tasks};
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::{warn_of_hosts, warn_of_stored_bill};
+use crate::cli::output::queued::{warn_of_hosts, warn_of_stored_bill, warn_of_uncommitted};
 use crate::cli::output::{batch, out};
 
 const EXAMPLES: &str = "\
@@ -127,6 +127,7 @@ impl Retry {
             && let Ok(task) = queue.task(&first.new_id).await
         {
             warn_of_stored_bill(&queue, &task).await;
+            warn_of_uncommitted();
         }
         let code = selection::report("retried", &report.skipped, &report.left_out);
         if batches.is_empty() || (report.retried.is_empty() && !report.left_out.is_empty()) {

@@ -22,7 +22,7 @@ use toml::Value;
 use super::file::{File, words_of};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StateOption;
-use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::forwarded::{forwarded, on_laptop};
 use crate::cli::link::messages::digest;
 use crate::cli::output::failure::{self, Failure};
 
@@ -145,7 +145,7 @@ impl ProjectFile {
         if !self.is_approved(state_dir) {
             return Err(Failure::Refused(format!(
                 "{} is new or has changed, and its commands would run outside the sandbox: review and approve it with `leasehold init`",
-                self.path().display()
+                on_laptop(self.path()).display()
             )));
         }
         Ok(())

@@ -40,6 +40,24 @@ pub(crate) fn forwarded() -> Option<&'static Forwarded> {
     THIS.as_ref()
 }
 
+/// The place on the box for a path in the laptop's clone. Any other path stays.
+pub(crate) fn on_box(path: &Path) -> PathBuf {
+    let moved = |this: &Forwarded| {
+        let own = this.laptop.roots.get(this.root.file_name()?.to_str()?)?;
+        Some(this.root.join(path.strip_prefix(own).ok()?).components().collect())
+    };
+    forwarded().and_then(moved).unwrap_or_else(|| path.into())
+}
+
+/// The place on the laptop for a path in one of its checkouts. Any other path stays.
+pub(crate) fn on_laptop(path: &Path) -> PathBuf {
+    let moved = |checkout: &Path| {
+        let root = forwarded()?.laptop.roots.get(checkout.file_name()?.to_str()?)?;
+        Some(Path::new(root).join(path.strip_prefix(checkout).ok()?).components().collect())
+    };
+    path.ancestors().find_map(moved).unwrap_or_else(|| path.into())
+}
+
 impl Forwarded {
     /// Makes this process the foreground job of the terminal that stands for the laptop's, if there is one.
     pub(crate) fn take_terminal(&self) {
@@ -66,17 +84,6 @@ impl Forwarded {
         let path = path.map(|path| path.to_string_lossy().into_owned());
         let mut stream = self.begin(Ask::Read { path, is_streamed })?;
         stream.result().map(|()| stream)
-    }
-
-    /// The root of the laptop's clone that has this checkout.
-    pub(crate) fn on_laptop(&self, checkout: &Path) -> Option<&String> {
-        self.laptop.roots.get(checkout.file_name()?.to_str()?)
-    }
-
-    /// The place on the box for a path in the laptop's checkout. Any other path stays.
-    pub(crate) fn on_box(&self, path: &Path) -> PathBuf {
-        let inside = self.on_laptop(&self.root).and_then(|root| path.strip_prefix(root).ok());
-        inside.map_or_else(|| path.into(), |inside| self.root.join(inside).components().collect())
     }
 
     /// The changes that turn the environment of this process back into that of the box's login shell.

@@ -19,7 +19,7 @@ pub(crate) const MARK: &[u8] = b"\0leasehold relay\n";
 pub(crate) enum Hello {
     /// Only asks for the greeting.
     Probe,
-    /// Starts a session with this secret id.
+    /// Starts a session with this secret id, or resumes it if an earlier connection has started it.
     Start(String),
     Resume(String),
     /// Ends a session whose laptop has given up. It comes from a later relay.
@@ -78,6 +78,8 @@ pub(crate) struct Laptop {
     /// The roots of the laptop's clones, by the names of their checkouts.
     pub roots: BTreeMap<String, String>,
     pub has_pager: bool,
+    /// Whether standard input is a file or a pipe.
+    pub has_input: bool,
     pub has_uncommitted: bool,
     /// The digests of the project files that the user has approved.
     pub approved: Vec<String>,

@@ -62,6 +62,8 @@ struct State {
     received: u64,
     /// Counts the connections, so that the writer of an old one stops.
     connection: u64,
+    /// After a reconnect, the other side first says what it has. Otherwise a bad link could spend each connection on old frames.
+    is_in_step: bool,
     heard_at: Instant,
     streams: HashMap<u32, Stream>,
     /// The channels that the other side has opened, until they are accepted.
@@ -118,6 +120,7 @@ impl Link {
             sent: 0,
             received: 0,
             connection: 0,
+            is_in_step: true,
             heard_at: Instant::now(),
             streams: HashMap::new(),
             arrivals: VecDeque::new(),
@@ -189,6 +192,7 @@ impl Link {
     pub(crate) fn write_to(&self, writer: impl Write + Send + 'static) {
         let connection = self.change(|state| {
             (state.connection, state.sent) = (state.connection + 1, state.acknowledged);
+            state.is_in_step = state.connection == 1;
             state.connection
         });
         let link = self.clone();
@@ -196,14 +200,14 @@ impl Link {
     }
 
     fn write(&self, connection: u64, mut writer: impl Write) -> io::Result<()> {
-        let mut reported = 0;
+        let mut reported = None;
         loop {
             let is_idle = |state: &mut State| {
                 // A few frames can wait for the next one that carries an acknowledgement anyway.
                 state.connection == connection
                     && !state.is_abandoned
-                    && state.sent == state.queued()
-                    && state.received < reported + 8
+                    && (state.sent == state.queued() || !state.is_in_step)
+                    && reported.is_some_and(|reported| state.received < reported + 8)
             };
             let waited = self.0.1.wait_timeout_while(self.state(), HEARTBEAT, is_idle);
             let (state, _) = waited.unwrap_or_else(PoisonError::into_inner);
@@ -211,8 +215,9 @@ impl Link {
                 return Ok(());
             }
             let (mut bytes, mut number) = (Vec::new(), state.sent);
-            reported = state.received;
-            for frame in state.outbox.range((number - state.acknowledged) as usize..).take(8) {
+            let reported = *reported.insert(state.received);
+            let unsent = state.outbox.range((number - state.acknowledged) as usize..);
+            for frame in unsent.take(if state.is_in_step { 8 } else { 0 }) {
                 number += 1;
                 encode(frame, number, reported, &mut bytes);
             }
@@ -238,6 +243,7 @@ impl Link {
                     state.acknowledged += 1;
                 }
                 (state.sent, state.heard_at) = (state.sent.max(state.acknowledged), Instant::now());
+                state.is_in_step = true;
                 // Any other number has arrived on an earlier connection.
                 if number == state.received + 1 {
                     state.received = number;
@@ -301,7 +307,7 @@ mod tests {
             io::copy(&mut echo.clone(), &mut echo.clone()).map(|_| echo.finish())
         });
         let ends = [laptop.clone(), server.clone()];
-        spawn(move || (1..).for_each(|round| connect([&ends[0], &ends[1]], round * 39_937)));
+        spawn(move || (1..).for_each(|round| connect([&ends[0], &ends[1]], 40_000 + round * 997)));
         let mut echoed = Vec::new();
         back.read_to_end(&mut echoed).unwrap();
         assert!(echoed == data);

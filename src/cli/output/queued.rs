@@ -93,12 +93,7 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
     let Ok(task) = queue.task(id).await else { return };
     warn_of_stored_bill(queue, &task).await;
     if task.execution_target.as_deref() != Some(worktree::TARGET) {
-        if let Some(this) = forwarded().filter(|this| this.laptop.has_uncommitted) {
-            let host = &this.laptop.host;
-            failure::warn(&format!(
-                "{host} has your last commit, without your uncommitted changes"
-            ));
-        }
+        warn_of_uncommitted();
         let warning = queue.checkout_warning(&task).await;
         return warning.iter().flatten().for_each(|warning| failure::warn(warning));
     }
@@ -124,6 +119,14 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
         ));
     } else if out::is_terminal() {
         failure::say(&format!("it runs in a worktree that starts from {base}"));
+    }
+}
+
+/// Locally, a task without a worktree sees the user's uncommitted changes. On a box it does not.
+pub(crate) fn warn_of_uncommitted() {
+    if let Some(this) = forwarded().filter(|this| this.laptop.has_uncommitted) {
+        let host = &this.laptop.host;
+        failure::warn(&format!("{host} has your last commit, without your uncommitted changes"));
     }
 }
 

@@ -3,7 +3,7 @@
 use std::io::{self, IsTerminal, Read, Write, stderr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread::{sleep, spawn};
+use std::thread::spawn;
 use std::time::{Duration, Instant};
 
 use leasehold::domain::build::VERSION;
@@ -13,13 +13,12 @@ use rustix::process::{Pid, Signal, getpid, kill_process};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
+use super::dial::{self, News};
 use super::lending::Lender;
-use super::ssh::{Connection, Problem, Remarks};
+use super::ssh::{Problem, Remarks};
 use super::unsettled::Unsettled;
 use super::{SLOW, size};
-use crate::cli::link::messages::{
-    Ask, Greeting, Hello, Interrupt, Order, Progress, Receipt, Request, random_id,
-};
+use crate::cli::link::messages::{Ask, Interrupt, Order, Progress, Receipt, Request, random_id};
 use crate::cli::link::{Channel, Link, Talk};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -30,7 +29,6 @@ use crate::cli::remote::clones::Repository;
 
 /// How long a command that does not wait tries to reach the box.
 const PATIENCE: Duration = Duration::from_secs(14);
-const MAX_BACKOFF: Duration = Duration::from_secs(5);
 const TICK: Duration = Duration::from_millis(100);
 /// How long the box has to react to a signal before a dead connection is assumed.
 const SIGNAL_PATIENCE: Duration = Duration::from_secs(3);
@@ -45,10 +43,7 @@ pub(super) enum End {
 }
 
 enum Event {
-    /// With the process of ssh.
-    Dialling(Pid),
-    Connected(Greeting),
-    Disconnected(Option<Problem>),
+    Line(News),
     Progress(Progress),
     Start(Vec<Option<Receipt>>, Channel),
     /// An output has begun, which shows that the command is running.
@@ -162,22 +157,9 @@ impl<'a> Attempt<'a> {
 
     /// Starts the threads that connect, and that read from the box.
     fn begin(&self) -> io::Result<()> {
-        let (host, id, link) = (self.host().to_owned(), self.id.clone(), self.lender.link.clone());
-        let first = Connection::open(&host, &Hello::Start(id.clone()), &self.remarks)?;
-        let (events, remarks) = (self.events.0.clone(), self.remarks.clone());
-        spawn(move || {
-            let (mut connection, mut backoff) = (Ok(first), Duration::ZERO);
-            loop {
-                let problem = connect(connection, &link, &events).err();
-                backoff = problem.as_ref().map_or(TICK, |_| (backoff * 2).clamp(TICK, MAX_BACKOFF));
-                events.send(Event::Disconnected(problem)).ok()?;
-                sleep(backoff);
-                if events.is_closed() {
-                    return Some(());
-                }
-                connection = Connection::open(&host, &Hello::Resume(id.clone()), &remarks);
-            }
-        });
+        let events = self.events.0.clone();
+        let report = move |news| events.send(Event::Line(news)).is_ok();
+        dial::keep_connected(self.host(), &self.id, &self.lender.link, &self.remarks, report)?;
         let (mut control, events, request) =
             (self.control.clone(), self.events.0.clone(), self.request.clone());
         spawn(move || {
@@ -234,26 +216,28 @@ impl<'a> Attempt<'a> {
 
     fn handle(&mut self, event: Event) -> Option<Result<End, Failure>> {
         match event {
-            Event::Dialling(ssh) => self.ssh = Some(ssh),
-            Event::Connected(greeting) if !greeting.has_session => {
+            Event::Line(News::Dialling(ssh)) => self.ssh = Some(ssh),
+            Event::Line(News::Connected(greeting)) if !greeting.has_session => {
                 return Some(match self.code {
                     None if self.is_running || self.is_repeated => Ok(End::Lost),
                     _ => self.give_up("it has lost the command, as after a reboot"),
                 });
             }
-            Event::Connected(greeting) => {
+            Event::Line(News::Connected(greeting)) => {
                 self.version = Some(greeting.version);
                 if let Some((_, true)) = self.down.take() {
                     self.tell(&format!("connected to {} again", self.host()));
                     self.redraw();
                 }
             }
-            Event::Disconnected(Some(problem)) if self.version.is_none() && !self.is_repeated => {
+            Event::Line(News::Disconnected(Some(problem)))
+                if self.version.is_none() && !self.is_repeated =>
+            {
                 return Some(Err(Failure::Refused(
                     problem.in_words(self.host()) + self.nothing_changed(),
                 )));
             }
-            Event::Disconnected(problem) => {
+            Event::Line(News::Disconnected(problem)) => {
                 self.problem = problem;
                 self.down.get_or_insert((Instant::now(), false));
             }
@@ -455,23 +439,6 @@ impl<'a> Attempt<'a> {
         }
         end
     }
-}
-
-/// Serves the link over one connection until that breaks.
-fn connect(
-    connection: io::Result<Connection>,
-    link: &Link,
-    events: &UnboundedSender<Event>,
-) -> Result<(), Problem> {
-    let mut connection = connection.map_err(|error| Problem::Unreachable(error.to_string()))?;
-    let _ = events.send(Event::Dialling(Pid::from_child(&connection.ssh)));
-    connection.ssh.stdin.take().into_iter().for_each(|input| link.write_to(input));
-    let served = connection.greeting().map(|greeting| {
-        let _ = events.send(Event::Connected(greeting));
-        link.read_from(&mut connection.output);
-    });
-    let _ = connection.ssh.kill().and_then(|()| connection.ssh.wait());
-    served
 }
 
 /// Copies one of the command's outputs to this process's.

@@ -23,7 +23,9 @@ pub(super) fn provide(host: &str, may_copy: bool) -> Result<(), Failure> {
         Ok(Greeting { version, committed_at, .. }) => {
             let mut theirs = own.clone();
             (theirs.version, theirs.committed_at) = (version.clone(), *committed_at);
-            if !theirs.is_older_than(&own) {
+            // Builds without a commit cannot be told apart.
+            let may_differ = may_copy && theirs == own && own.committed_at.is_none();
+            if !theirs.is_older_than(&own) && !may_differ {
                 return out::print(&format!("{host} has leasehold {version}\n"));
             }
             format!("{host} has the older leasehold {version}")

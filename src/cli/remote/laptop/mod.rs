@@ -1,6 +1,7 @@
 //! The laptop's end of `--remote`.
 
 mod attempt;
+mod dial;
 mod install;
 mod lending;
 mod ssh;
@@ -17,6 +18,7 @@ use rustix::termios::tcgetwinsize;
 
 use super::clones::{self, Repository};
 use super::{Call, Target};
+use crate::cli::args::habits::has_input;
 use crate::cli::args::operator::identity;
 use crate::cli::link::messages::{Laptop, Request};
 use crate::cli::output::failure::{self, Failure};
@@ -103,6 +105,7 @@ fn request(target: &Target, call: Call<'_>, clones: &mut Vec<(String, Repository
         laptop: Laptop {
             host: host.clone(),
             submitter: identity(),
+            has_input: has_input(),
             roots: clones.iter().map(|(name, clone)| (name.clone(), text(&clone.root))).collect(),
             ..Laptop::default()
         },

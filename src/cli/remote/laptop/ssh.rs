@@ -65,12 +65,9 @@ impl Problem {
 
 /// An ssh that runs a script of sh on the host, with pipes for all its streams.
 pub(super) fn start(host: &str, script: &str) -> io::Result<Child> {
-    let (directory, name) = (socket_directory()?, format!("{:.6}-", digest(host)));
-    let mut sockets = fs::read_dir(&directory)?.flatten();
-    let is_connected = sockets.any(|it| it.file_name().to_string_lossy().starts_with(&name));
     // A dead connection must time out first, and both together may take 15 s.
-    let timeout = format!("ConnectTimeout={}", if is_connected { 5 } else { 10 });
-    let path = format!("ControlPath={}/{name}%C", directory.display());
+    let timeout = format!("ConnectTimeout={}", if is_connected(host) { 5 } else { 10 });
+    let path = format!("ControlPath={}/{}%C", socket_directory()?.display(), socket_prefix(host));
     let mut ssh = Command::new("ssh");
     ssh.args(OPTIONS.into_iter().chain([&*timeout, &path]).flat_map(|option| ["-o", option]));
     ssh.args(["--", host, &format!("exec /bin/sh -c '{script}'")]);
@@ -80,6 +77,16 @@ pub(super) fn start(host: &str, script: &str) -> io::Result<Child> {
         io::ErrorKind::NotFound => io::Error::other("ssh is not installed, or not in PATH"),
         _ => error,
     })
+}
+
+/// Whether an earlier command has left a connection, which may have died since.
+pub(super) fn is_connected(host: &str) -> bool {
+    let mut sockets = socket_directory().and_then(fs::read_dir).into_iter().flatten().flatten();
+    sockets.any(|socket| socket.file_name().to_string_lossy().starts_with(&socket_prefix(host)))
+}
+
+fn socket_prefix(host: &str) -> String {
+    format!("{:.6}-", digest(host))
 }
 
 /// A private directory with a short path, since that of a socket may have only about 100 bytes.

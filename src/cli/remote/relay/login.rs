@@ -2,7 +2,7 @@
 
 use std::ffi::OsStr;
 use std::fs;
-use std::io::{BufRead, BufReader};
+use std::io::{BufRead, BufReader, Write};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -36,7 +36,7 @@ fn is_among(name: &OsStr, prefixes: &[&str]) -> bool {
 pub(super) fn variables() -> (Variables, Option<String>) {
     let shell = PathBuf::from(std::env::var_os("SHELL").unwrap_or_else(|| "/bin/sh".into()));
     // An interactive shell may replace itself with tmux or with another shell.
-    let found = ask(&shell, &["-i", "-c"]).or_else(|| ask(&shell, &["-c"]));
+    let found = ask(&shell, true).or_else(|| ask(&shell, false));
     let warning = found.is_none().then(|| {
         format!(
             "the login shell {} did not run a command, so its variables are missing",
@@ -69,12 +69,21 @@ fn cache() -> Option<PathBuf> {
     Some(directory().ok()?.join("login"))
 }
 
-fn ask(shell: &Path, options: &[&str]) -> Option<Variables> {
+fn ask(shell: &Path, is_interactive: bool) -> Option<Variables> {
     let mut command = Command::new(shell);
     // tcsh takes -l only as its sole option, but every shell knows this convention.
-    command.arg0(format!("-{}", shell.file_name()?.display())).args(options).arg(PRINT);
-    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null()).process_group(0);
+    let name = shell.file_name()?.to_str()?;
+    command.arg0(format!("-{name}")).args(is_interactive.then_some("-i"));
+    // With -c, tcsh does not count as interactive. Other shells would put a line from their input into the history.
+    let reads_input = is_interactive && name.ends_with("csh");
+    if !reads_input {
+        command.args(["-c", PRINT]);
+    }
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).process_group(0);
     let mut child = command.spawn().ok()?;
+    if let Some(mut input) = child.stdin.take().filter(|_| reads_input) {
+        let _ = writeln!(input, "unset savehist; {PRINT}; exit");
+    }
     let (output, (sender, answer)) = (BufReader::new(child.stdout.take()?), mpsc::channel());
     // A daemon that the shell has started may keep the pipe open.
     std::thread::spawn(move || {

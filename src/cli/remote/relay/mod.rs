@@ -31,28 +31,28 @@ pub(crate) fn run() -> io::Result<()> {
     let _ = setsid();
     let mut input = BufReader::new(File::from(io::stdin().as_fd().try_clone_to_owned()?));
     let mut output = File::from(io::stdout().as_fd().try_clone_to_owned()?);
-    match read_message(&mut input)? {
-        Hello::Start(id) => {
-            let listener = UnixListener::bind_addr(&address(&id)?)?;
-            let link = Link::of_box();
-            greet(&mut output, true)?;
-            link.write_to(output);
-            let reader = link.clone();
-            spawn(move || reader.read_from(input));
-            session::run(id, link, listener)
-        }
-        Hello::Resume(id) => {
-            let Some(mut session) = visit(&id) else { return greet(&mut output, false) };
-            session.send(&Hello::Resume(id))?;
-            let to_session = session.try_clone()?;
-            spawn(move || {
-                let _ = pass(input, &to_session);
-                to_session.shutdown(Shutdown::Both)
-            });
-            pass(session, output)
-        }
-        _ => greet(&mut output, false),
+    let (id, may_start) = match read_message(&mut input)? {
+        Hello::Start(id) => (id, true),
+        Hello::Resume(id) => (id, false),
+        _ => return greet(&mut output, false),
+    };
+    if let Some(mut session) = visit(&id) {
+        session.send(&Hello::Resume(id))?;
+        let to_session = session.try_clone()?;
+        spawn(move || {
+            let _ = pass(input, &to_session);
+            to_session.shutdown(Shutdown::Both)
+        });
+        return pass(session, output);
+    } else if !may_start {
+        return greet(&mut output, false);
     }
+    let (listener, link) = (UnixListener::bind_addr(&address(&id)?)?, Link::of_box());
+    greet(&mut output, true)?;
+    link.write_to(output);
+    let reader = link.clone();
+    spawn(move || reader.read_from(input));
+    session::run(id, link, listener)
 }
 
 fn greet(output: &mut impl Write, has_session: bool) -> io::Result<()> {

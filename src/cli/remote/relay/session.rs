@@ -1,31 +1,30 @@
 //! Runs one command for a laptop: mirrors git, starts the program, and fetches again when it has ended.
 
+mod serving;
+mod visitors;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::fs::{self, File};
-use std::io::{self, BufReader, Read, Write};
-use std::net::{Ipv4Addr, Shutdown, TcpStream};
-use std::os::unix::net::{UnixListener, UnixStream};
+use std::io;
+use std::os::unix::net::UnixListener;
 use std::os::unix::process::ExitStatusExt;
 use std::path::PathBuf;
 use std::process::{Child, Command};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread::{sleep, spawn};
 use std::time::{Duration, Instant};
 
 use leasehold::environment::Variables;
-use rustix::net::sockopt::socket_peercred;
-use rustix::process::{Pid, Signal, getuid, kill_process};
+use rustix::process::{Pid, Signal, kill_process};
 
 use super::streams::{self, Streams};
-use super::{directory, greet, login, public_name, receipts};
+use super::{directory, login, public_name, receipts};
 use crate::cli::input::paths::home;
 use crate::cli::link::forwarded::{Forwarded, VARIABLE};
-use crate::cli::link::messages::{
-    Ask, Hello, Interrupt, Mirroring, Order, Progress, Receipt, Request,
-};
-use crate::cli::link::{Channel, Link, Talk, pass};
+use crate::cli::link::messages::{Ask, Interrupt, Mirroring, Order, Progress, Receipt, Request};
+use crate::cli::link::{Channel, Link, Talk};
 use crate::cli::remote::mirror;
 use crate::cli::remote::mirror::checkout::{Checkout, Mirrored};
 
@@ -33,8 +32,6 @@ use crate::cli::remote::mirror::checkout::{Checkout, Mirrored};
 const PATIENCE: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(4 * 86400)];
 /// How long a command may take to end by itself once its laptop has given up, and again after a signal.
 const GRACE: Duration = Duration::from_secs(3);
-/// A page of the dashboard may show the laptop's branches as they were this long ago.
-const MAX_STALENESS: Duration = Duration::from_secs(5);
 
 struct Session {
     id: String,
@@ -69,13 +66,13 @@ fn checkout_path(name: &str) -> io::Result<PathBuf> {
 }
 
 pub(super) fn run(id: String, link: Link, listener: UnixListener) -> io::Result<()> {
-    let session = Arc::new(std::sync::OnceLock::<Arc<Session>>::new());
+    let session = Arc::new(OnceLock::<Arc<Session>>::new());
     let (visited, watched) = (Arc::clone(&session), Arc::clone(&session));
     let (own_id, own_link, quiet_link) = (id.clone(), link.clone(), link.clone());
     spawn(move || {
         for visitor in listener.incoming().flatten() {
             let (id, link, session) = (own_id.clone(), own_link.clone(), visited.get().cloned());
-            spawn(move || receive(visitor, &id, &link, session));
+            spawn(move || visitors::receive(visitor, &id, &link, session));
         }
     });
     spawn(move || {
@@ -99,41 +96,14 @@ pub(super) fn run(id: String, link: Link, listener: UnixListener) -> io::Result<
         })
     }));
     let obeying = Arc::clone(&session);
-    let orders = spawn(move || obeying.obey(control));
+    spawn(move || obeying.obey(control));
     if let Err(error) = session.carry_out() {
         session.report(&Progress::Refused(error.to_string()));
     }
-    let _ = orders.join();
+    // The laptop may still lack the outcome. `abandon` ends this process.
     loop {
         std::thread::park();
     }
-}
-
-/// Serves a connection to the relay's socket.
-fn receive(
-    mut visitor: UnixStream,
-    id: &str,
-    link: &Link,
-    session: Option<Arc<Session>>,
-) -> io::Result<()> {
-    let peer = socket_peercred(&visitor)?;
-    if peer.uid != getuid() {
-        return Ok(());
-    }
-    match (visitor.receive()?, session) {
-        (Hello::Resume(given), _) if given == id => {
-            greet(&mut visitor, true)?;
-            link.write_to(visitor.try_clone()?);
-            link.read_from(BufReader::new(visitor));
-        }
-        (Hello::Settle(given), session) if given == id => abandon(session.as_ref()),
-        // A task of the same user must not reach the laptop.
-        (Hello::Ask(ask), Some(session)) if session.state().child == Some(peer.pid) => {
-            session.pass_on(&ask, visitor)?;
-        }
-        _ => {}
-    }
-    Ok(())
 }
 
 /// Ends a session that its laptop has left. A command that has all its input gets time to finish.
@@ -296,13 +266,6 @@ impl Session {
         if has_news { self.mirror(false).map(drop) } else { Ok(()) }
     }
 
-    /// Mirrors git in the background of a command that takes requests.
-    fn refresh(&self, has_head: bool) {
-        self.warn(
-            self.mirror(has_head).map_or_else(|error| vec![error.to_string()], |it| it.obstacles),
-        );
-    }
-
     fn command(&self, mut variables: Variables, mirrored: Mirrored) -> io::Result<Command> {
         let Request { arguments, checkout, subdirectory, display, laptop, conduct, .. } =
             &self.request;
@@ -346,91 +309,5 @@ impl Session {
         let child = command.spawn()?;
         (state.child, state.terminal) = (Some(Pid::from_child(&child)), terminal);
         Ok(child)
-    }
-
-    /// Takes a request of the command to the laptop, and brings the answer back.
-    fn pass_on(self: &Arc<Session>, ask: &Ask, command: UnixStream) -> io::Result<()> {
-        let is_input = matches!(ask, Ask::Read { .. } | Ask::Edit(_) | Ask::Confirm(_));
-        let mut state = self.state();
-        state.had_input |= is_input;
-        state.is_asking = is_input && !matches!(ask, Ask::Read { is_streamed: true, .. });
-        drop(state);
-        let channel = self.open(ask)?;
-        let (from_command, to_laptop) = (command.try_clone()?, channel.clone());
-        spawn(move || pass(from_command, to_laptop.clone()).map(|()| to_laptop.finish()));
-        let mut answer = Answer(channel, false);
-        let _ = pass(&mut answer, &command);
-        if answer.1 && is_input {
-            // The end of the socket would look like the end of the data.
-            self.signal(Signal::KILL);
-            return Ok(());
-        }
-        self.state().is_asking = false;
-        command.shutdown(Shutdown::Both)
-    }
-
-    /// Passes on standard input and the browser's connections. Each request may queue a task, so git is mirrored before it.
-    fn serve(self: &Arc<Session>, input: Option<File>) {
-        let session = Arc::clone(self);
-        spawn(move || {
-            let (mut from, mut to) = (session.open(&Ask::Input).ok()?, input?);
-            session.pass_requests(&mut from, &mut to, |bytes| bytes.contains(&b'{')).ok()
-        });
-        let session = Arc::clone(self);
-        spawn(move || {
-            while let Ok(channel) = session.link.accept() {
-                let session = Arc::clone(&session);
-                spawn(move || session.tunnel(channel));
-            }
-        });
-        let session = Arc::clone(self);
-        spawn(move || {
-            while !session.has_exited.load(Ordering::SeqCst) {
-                session.warn(session.send_news().err().map(|error| error.to_string()));
-                sleep(Duration::from_secs(1));
-            }
-        });
-    }
-
-    fn tunnel(&self, mut channel: Channel) -> io::Result<()> {
-        let mut server = TcpStream::connect((Ipv4Addr::LOCALHOST, channel.receive::<u16>()?))?;
-        server.set_nodelay(true)?;
-        let (answers, to_laptop) = (server.try_clone()?, channel.clone());
-        spawn(move || {
-            let _ = pass(answers, to_laptop.clone());
-            to_laptop.finish();
-        });
-        let passed = self.pass_requests(&mut channel, &mut server, |it| it.starts_with(b"POST "));
-        server.shutdown(if passed.is_ok() { Shutdown::Write } else { Shutdown::Both })
-    }
-
-    fn pass_requests(
-        &self,
-        from: &mut Channel,
-        to: &mut impl Write,
-        may_submit: fn(&[u8]) -> bool,
-    ) -> io::Result<()> {
-        let mut buffer = vec![0; 64 << 10];
-        while let count @ 1.. = from.read(&mut buffer)? {
-            let is_stale = || {
-                locked(&self.checkout).as_ref().is_some_and(|(_, at)| at.elapsed() > MAX_STALENESS)
-            };
-            match may_submit(&buffer[..count]) {
-                true => self.refresh(true),
-                false if is_stale() => self.refresh(false),
-                false => {}
-            }
-            to.write_all(&buffer[..count])?;
-        }
-        Ok(())
-    }
-}
-
-/// A channel, and whether reading it has failed.
-struct Answer(Channel, bool);
-
-impl Read for Answer {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.0.read(buffer).inspect_err(|_| self.1 = true)
     }
 }

@@ -1,0 +1,73 @@
+//! Keeps a link connected, with a new ssh whenever the last one has ended.
+
+use std::io;
+use std::thread::{sleep, spawn};
+use std::time::{Duration, Instant};
+
+use rustix::process::Pid;
+
+use super::ssh::{self, Connection, Problem, Remarks};
+use crate::cli::link::Link;
+use crate::cli::link::messages::{Greeting, Hello};
+
+const BACKOFF: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(3)];
+/// A shared connection that fails faster than this was reset, as after a sleep. That says nothing about the box.
+const RESET_WITHIN: Duration = Duration::from_secs(4);
+
+pub(super) enum News {
+    /// With the process of ssh.
+    Dialling(Pid),
+    Connected(Greeting),
+    /// With the reason, unless the connection had worked.
+    Disconnected(Option<Problem>),
+}
+
+/// Connects the session `id` in the background, until `report` returns false.
+pub(super) fn keep_connected(
+    host: &str,
+    id: &str,
+    link: &Link,
+    remarks: &Remarks,
+    report: impl Fn(News) -> bool + Send + 'static,
+) -> io::Result<()> {
+    let (host, id, link, remarks) = (host.to_owned(), id.to_owned(), link.clone(), remarks.clone());
+    let (began, mut may_be_reset) = (Instant::now(), ssh::is_connected(&host));
+    let mut hello = Hello::Start(id.clone());
+    let mut connection = Ok(Connection::open(&host, &hello, &remarks)?);
+    spawn(move || {
+        let mut backoff = Duration::ZERO;
+        loop {
+            let problem = serve(connection, &link, &report).err();
+            if problem.is_none() {
+                (hello, backoff) = (Hello::Resume(id.clone()), Duration::ZERO);
+            }
+            let was_reset = std::mem::take(&mut may_be_reset)
+                && began.elapsed() < RESET_WITHIN
+                && matches!(problem, Some(Problem::Unreachable(_)));
+            backoff = (backoff * 2).clamp(BACKOFF[0], BACKOFF[1]);
+            if !was_reset && !report(News::Disconnected(problem)) {
+                return;
+            }
+            sleep(backoff);
+            connection = Connection::open(&host, &hello, &remarks);
+        }
+    });
+    Ok(())
+}
+
+/// Serves the link over one connection until that breaks.
+fn serve(
+    connection: io::Result<Connection>,
+    link: &Link,
+    report: &impl Fn(News) -> bool,
+) -> Result<(), Problem> {
+    let mut connection = connection.map_err(|error| Problem::Unreachable(error.to_string()))?;
+    report(News::Dialling(Pid::from_child(&connection.ssh)));
+    connection.ssh.stdin.take().into_iter().for_each(|input| link.write_to(input));
+    let served = connection.greeting().map(|greeting| {
+        report(News::Connected(greeting));
+        link.read_from(&mut connection.output);
+    });
+    let _ = connection.ssh.kill().and_then(|()| connection.ssh.wait());
+    served
+}
