@@ -20,6 +20,7 @@ use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask};
 
 use super::store::StoreOption;
+use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
 
 /// The variables of the shell that a command needs to run as it would there.
@@ -213,6 +214,12 @@ pub(crate) fn check(program: &str, settings: &TaskSettings) -> Result<(), Failur
             "{} is a directory: name a program, and the directory with --cwd",
             path.display()
         )),
-        fault => Failure::Refused(fault.to_string()),
+        fault => match forwarded() {
+            Some(this) => Failure::Refused(format!(
+                "on {}, which has only the files that you have committed, {fault}",
+                this.laptop.host
+            )),
+            None => Failure::Refused(fault.to_string()),
+        },
     })
 }

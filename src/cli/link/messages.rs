@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 pub(crate) const PROTOCOL: u32 = 1;
-/// The argument that makes this program the box's end of a link.
+/// The argument that makes this program the box's end of a link. The beginning of its input may follow, in Base64.
 pub(crate) const RELAY: &str = "--relay";
 /// Precedes the [`Greeting`]. Anything before it comes from the startup files of the box's shell.
 pub(crate) const MARK: &[u8] = b"\0leasehold relay\n";

@@ -188,6 +188,18 @@ impl Link {
         drop(self.0.1.wait_timeout_while(self.state(), Duration::from_millis(500), is_behind));
     }
 
+    /// The frames that are waiting for the first connection. They may be sent ahead of it, since repeats are ignored.
+    pub(crate) fn first_frames(&self) -> Vec<u8> {
+        let mut bytes = Vec::new();
+        let state = self.state();
+        state
+            .outbox
+            .iter()
+            .zip(1..)
+            .for_each(|(frame, number)| encode(frame, number, 0, &mut bytes));
+        bytes
+    }
+
     /// Writes to a new connection from now on, and starts with all that is unacknowledged.
     pub(crate) fn write_to(&self, writer: impl Write + Send + 'static) {
         let connection = self.change(|state| {

@@ -18,7 +18,9 @@ use super::lending::Lender;
 use super::ssh::{Problem, Remarks};
 use super::unsettled::Unsettled;
 use super::{SLOW, size};
-use crate::cli::link::messages::{Ask, Interrupt, Order, Progress, Receipt, Request, random_id};
+use crate::cli::link::messages::{
+    Ask, Conduct, Interrupt, Order, Progress, Receipt, Request, random_id,
+};
 use crate::cli::link::{Channel, Link, Talk};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -29,6 +31,8 @@ use crate::cli::remote::clones::Repository;
 
 /// How long a command that does not wait tries to reach the box.
 const PATIENCE: Duration = Duration::from_secs(14);
+/// The longest request that goes on a command line.
+const MAX_PUBLIC: usize = 2000;
 const TICK: Duration = Duration::from_millis(100);
 /// How long the box has to react to a signal before a dead connection is assumed.
 const SIGNAL_PATIENCE: Duration = Duration::from_secs(3);
@@ -157,13 +161,31 @@ impl<'a> Attempt<'a> {
 
     /// Starts the threads that connect, and that read from the box.
     fn begin(&self) -> io::Result<()> {
+        let Request { conduct, unsettled, .. } = &self.request;
+        // Such a request has no secret, and whoever takes its session over can change nothing.
+        let is_public = *conduct == Conduct::default()
+            && unsettled.is_empty()
+            && matches!(self.call.verb(), "status" | "list" | "log" | "history" | "workers")
+            && self.call.value::<String>("url").is_none()
+            && serde_json::to_vec(&self.request)?.len() < MAX_PUBLIC;
+        if is_public {
+            self.control.clone().send(&self.request)?;
+        }
         let events = self.events.0.clone();
         let report = move |news| events.send(Event::Line(news)).is_ok();
-        dial::keep_connected(self.host(), &self.id, &self.lender.link, &self.remarks, report)?;
-        let (mut control, events, request) =
-            (self.control.clone(), self.events.0.clone(), self.request.clone());
+        dial::keep_connected(
+            self.host(),
+            &self.id,
+            &self.lender.link,
+            is_public,
+            &self.remarks,
+            report,
+        )?;
+        let request = (!is_public).then(|| self.request.clone());
+        let (mut control, events) = (self.control.clone(), self.events.0.clone());
+        // A long request waits for the connection.
         spawn(move || {
-            control.send(&request).ok()?;
+            request.iter().try_for_each(|request| control.send(request)).ok()?;
             while events.send(Event::Progress(control.receive().ok()?)).is_ok() {}
             Some(())
         });
@@ -211,7 +233,9 @@ impl<'a> Attempt<'a> {
 
     fn redraw(&mut self) {
         let (rows, columns) = size();
-        self.order(&Order::Resize(rows, columns));
+        if self.is_running {
+            self.order(&Order::Resize(rows, columns));
+        }
     }
 
     fn handle(&mut self, event: Event) -> Option<Result<End, Failure>> {

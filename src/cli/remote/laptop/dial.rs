@@ -22,18 +22,21 @@ pub(super) enum News {
     Disconnected(Option<Problem>),
 }
 
-/// Connects the session `id` in the background, until `report` returns false.
+/// Connects the session `id` in the background, until `report` returns false. With `is_public` the first frames go on the command
+/// line, which is faster, but which every user of the box can see.
 pub(super) fn keep_connected(
     host: &str,
     id: &str,
     link: &Link,
+    is_public: bool,
     remarks: &Remarks,
     report: impl Fn(News) -> bool + Send + 'static,
 ) -> io::Result<()> {
     let (host, id, link, remarks) = (host.to_owned(), id.to_owned(), link.clone(), remarks.clone());
     let (began, mut may_be_reset) = (Instant::now(), ssh::is_connected(&host));
     let mut hello = Hello::Start(id.clone());
-    let mut connection = Ok(Connection::open(&host, &hello, &remarks)?);
+    let frames = if is_public { link.first_frames() } else { Vec::new() };
+    let mut connection = Ok(Connection::open(&host, &hello, &frames, &remarks)?);
     spawn(move || {
         let mut backoff = Duration::ZERO;
         loop {
@@ -49,7 +52,7 @@ pub(super) fn keep_connected(
                 return;
             }
             sleep(backoff);
-            connection = Connection::open(&host, &hello, &remarks);
+            connection = Connection::open(&host, &hello, &[], &remarks);
         }
     });
     Ok(())

@@ -71,7 +71,7 @@ pub(super) fn provide(host: &str, may_copy: bool) -> Result<(), Failure> {
 
 fn probe(host: &str) -> io::Result<Result<Greeting, Problem>> {
     let remarks = Remarks::default();
-    let mut connection = Connection::open(host, &Hello::Probe, &remarks)?;
+    let mut connection = Connection::open(host, &Hello::Probe, &[], &remarks)?;
     let greeting = spawn_showing(&remarks, move || connection.greeting());
     greeting.ok_or_else(|| io::Error::other("ssh has failed"))
 }

@@ -8,6 +8,8 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{JoinHandle, spawn};
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use leasehold::internal::with_terminal_signals_blocked;
 use rustix::process::getuid;
 
@@ -127,12 +129,24 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    pub fn open(host: &str, hello: &Hello, remarks: &Remarks) -> io::Result<Connection> {
-        let mut ssh = start(host, &format!(r#"{FIND}; exec "$p" {RELAY}"#))?;
+    /// sshd accepts input only a round trip after the command. So `frames` go with the hello on the command line, if there are any.
+    pub fn open(
+        host: &str,
+        hello: &Hello,
+        frames: &[u8],
+        remarks: &Remarks,
+    ) -> io::Result<Connection> {
+        let mut first = Vec::new();
+        write_message(&mut first, hello)?;
+        let early = match frames {
+            [] => String::new(),
+            _ => STANDARD.encode([&std::mem::take(&mut first), frames].concat()),
+        };
+        let mut ssh = start(host, &format!(r#"{FIND}; exec "$p" {RELAY} {early}"#))?;
         let pipes = ssh.stdout.take().zip(ssh.stderr.take());
         let (output, mut errors) = pipes.ok_or(io::ErrorKind::BrokenPipe)?;
         // If ssh has already failed, its exit code tells why.
-        let _ = ssh.stdin.as_mut().map(|input| write_message(input, hello));
+        let _ = ssh.stdin.as_mut().map(|input| input.write_all(&first));
         let (kept, mut buffer) = (remarks.clone(), [0; 1024]);
         let collector = spawn(move || {
             while let Ok(count @ 1..) = errors.read(&mut buffer) {

@@ -9,7 +9,7 @@ mod session;
 mod streams;
 
 use std::fs::File;
-use std::io::{self, BufReader, Write};
+use std::io::{self, BufReader, Cursor, Read, Write};
 use std::net::Shutdown;
 use std::os::fd::AsFd;
 use std::os::linux::net::SocketAddrExt;
@@ -17,6 +17,8 @@ use std::os::unix::net::{SocketAddr, UnixListener, UnixStream};
 use std::path::PathBuf;
 use std::thread::spawn;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use leasehold::domain::build::Build;
 use rustix::net::sockopt::socket_peercred;
 use rustix::process::{getuid, setsid};
@@ -29,7 +31,10 @@ use crate::cli::link::{Link, Talk, pass, read_message, write_message};
 pub(crate) fn run() -> io::Result<()> {
     // A login shell must find no terminal to take over.
     let _ = setsid();
-    let mut input = BufReader::new(File::from(io::stdin().as_fd().try_clone_to_owned()?));
+    let early = std::env::args().nth(2).unwrap_or_default();
+    let early = Cursor::new(STANDARD.decode(early).map_err(io::Error::other)?);
+    let mut input =
+        early.chain(BufReader::new(File::from(io::stdin().as_fd().try_clone_to_owned()?)));
     let mut output = File::from(io::stdout().as_fd().try_clone_to_owned()?);
     let (id, may_start) = match read_message(&mut input)? {
         Hello::Start(id) => (id, true),
