@@ -70,6 +70,11 @@ pub(super) trait Ecosystem: Sync {
         Vec::new()
     }
 
+    /// Whether the checkout needs packages, and has never got any.
+    fn is_bare(&self, project: &Project) -> bool {
+        false
+    }
+
     /// The new dependencies of the tree that nobody has installed. A check may pass without them.
     fn missing(&self, project: &Project, tree: &Listing) -> Vec<String> {
         Vec::new()

@@ -99,6 +99,11 @@ impl Ecosystem for Go {
         directory.join(MANIFEST).exists().then(|| proposal.installed_by("go mod download"))
     }
 
+    /// The modules are in a cache, and downloading them again costs nothing.
+    fn is_bare(&self, project: &Project) -> bool {
+        project.checkout.named(MANIFEST).next().is_some()
+    }
+
     fn is_manifest(&self, file: &Path) -> bool {
         [MANIFEST, "go.sum", "go.work"].contains(&files::name(file))
     }

@@ -40,14 +40,15 @@ impl Project {
         listed(ECOSYSTEMS.iter().flat_map(|it| it.outdated(self)))
     }
 
-    /// Whether the checkout only follows a laptop, so that nobody keeps its packages up to date.
+    /// Whether the checkout only follows a laptop, so that nobody installs its packages.
     pub(super) fn is_mirror(&self) -> bool {
         self.checkout.root.join(MIRROR_FILE).exists()
     }
 
     /// Whether the packages of the checkout are enough for its own commit.
     pub(in crate::worktree) fn lends_packages(&self) -> bool {
-        !self.is_mirror() && self.outdated().is_none()
+        let is_bare = self.is_mirror() && ECOSYSTEMS.iter().any(|it| it.is_bare(self));
+        !is_bare && self.outdated().is_none()
     }
 }
 

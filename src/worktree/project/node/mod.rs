@@ -330,6 +330,10 @@ impl Ecosystem for Node {
         requirements::outdated(&project.checkout)
     }
 
+    fn is_bare(&self, project: &Project) -> bool {
+        requirements::is_bare(&project.checkout)
+    }
+
     fn missing(&self, project: &Project, tree: &Listing) -> Vec<String> {
         requirements::missing(project, tree)
     }

@@ -51,6 +51,15 @@ pub(super) fn missing(project: &Project, tree: &Listing) -> Vec<String> {
     missing
 }
 
+/// Whether some manifest has dependencies, and none has an installation beside it.
+pub(super) fn is_bare(checkout: &Listing) -> bool {
+    let manifests = || checkout.named(MANIFEST).map(|file| checkout.root.join(file));
+    let is_installed =
+        |file: PathBuf| [MODULES, ".pnp.cjs"].iter().any(|it| file.with_file_name(it).exists());
+    !manifests().any(is_installed)
+        && manifests().any(|file| dependencies(&files::json(&file)).next().is_some())
+}
+
 /// The dependencies that a checkout lacks, or has in another version than npm has locked.
 pub(super) fn outdated(checkout: &Listing) -> Vec<String> {
     let mut names = Vec::new();

@@ -388,6 +388,10 @@ impl Ecosystem for Python {
         requirements::outdated(project)
     }
 
+    fn is_bare(&self, project: &Project) -> bool {
+        requirements::is_bare(project)
+    }
+
     fn missing(&self, project: &Project, _: &Listing) -> Vec<String> {
         requirements::missing(project).into_iter().collect()
     }

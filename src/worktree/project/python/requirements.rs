@@ -154,6 +154,19 @@ pub(super) fn outdated(project: &Project) -> Vec<String> {
         Some(_) => files::parent(&env.prefix).to_owned(),
         None => project.here(),
     });
+    lacking(project, packages)
+}
+
+/// Whether the project has no virtual environment, although it has a lock file or the machine's Python lacks a requirement.
+pub(super) fn is_bare(project: &Project) -> bool {
+    let locks = ["uv.lock", "poetry.lock", "pdm.lock", "Pipfile"];
+    let is_locked = locks.iter().any(|name| project.checkout.named(name).next().is_some());
+    !project.pythons.iter().any(|env| env.is_venv)
+        && (is_locked || !lacking(project, [project.here()].into_iter()).is_empty())
+}
+
+/// The requirements of the packages in these directories that are not installed.
+fn lacking(project: &Project, packages: impl Iterator<Item = PathBuf>) -> Vec<String> {
     let required = |package: PathBuf| {
         let manifest = manifest(&package.join("pyproject.toml"));
         let lists =
