@@ -19,7 +19,7 @@ use super::ssh::{Problem, Remarks};
 use super::unsettled::Unsettled;
 use super::{SLOW, size};
 use crate::cli::link::messages::{
-    Ask, Conduct, Interrupt, Order, Progress, Receipt, Request, random_id,
+    Ask, Conduct, Interrupt, Mirroring, Order, Progress, Receipt, Request, random_id,
 };
 use crate::cli::link::{Channel, Link, Talk};
 use crate::cli::output::failure::{self, Failure};
@@ -83,7 +83,8 @@ pub(super) struct Attempt<'a> {
     open_outputs: usize,
     keys: Option<Keys>,
     code: Option<u8>,
-    is_fetched: bool,
+    /// Whether the branches have arrived after the end.
+    fetched: Option<Result<(), String>>,
     unwritten: Option<Failure>,
 }
 
@@ -105,7 +106,7 @@ impl<'a> Attempt<'a> {
             verb: call.verb().into(),
             arguments: request.arguments.clone(),
             base: call.value("base"),
-            clones,
+            clones: if request.conduct.mirror == Mirroring::Nothing { Vec::new() } else { clones },
             pager,
             link: link.clone(),
             tunnel: Default::default(),
@@ -134,7 +135,7 @@ impl<'a> Attempt<'a> {
             output: None,
             keys: None,
             code: None,
-            is_fetched: false,
+            fetched: None,
             unwritten: None,
         })
     }
@@ -282,8 +283,7 @@ impl<'a> Attempt<'a> {
                 return Some(Err(Failure::Refused(why + self.nothing_changed())));
             }
             Event::Progress(Progress::Ended(code)) => self.code = Some(code),
-            Event::Progress(Progress::Fetched(Ok(()))) => self.is_fetched = true,
-            Event::Progress(Progress::Fetched(Err(why))) => return Some(self.give_up(&why)),
+            Event::Progress(Progress::Fetched(result)) => self.fetched = Some(result),
             Event::Keys if self.keys.is_none() => {
                 self.keys = Some(Keys::silence());
                 let _ = self.listen(Signal::TSTP);
@@ -342,8 +342,13 @@ impl<'a> Attempt<'a> {
 
     /// Looks at everything that no event announces.
     fn check(&mut self) -> Option<Result<End, Failure>> {
-        if let Some(code) = self.code.filter(|_| self.is_fetched && self.open_outputs == 0) {
-            return Some(self.unwritten.take().map_or(Ok(End::Code(code)), Err));
+        if let Some((code, fetched)) = self.code.zip(self.fetched.clone())
+            && self.open_outputs == 0
+        {
+            return Some(match fetched {
+                Ok(()) => self.unwritten.take().map_or(Ok(End::Code(code)), Err),
+                Err(why) => self.give_up(&why),
+            });
         }
         if self.keys.as_ref().is_some_and(|keys| keys.next() == Some(b'q')) {
             match self.down {
@@ -360,7 +365,7 @@ impl<'a> Attempt<'a> {
         {
             return Some(self.give_up("it was interrupted"));
         }
-        let (since, is_told) = self.down.filter(|_| !self.is_fetched)?;
+        let (since, is_told) = self.down.filter(|_| self.fetched.is_none())?;
         let is_first = self.version.is_none() && !self.is_repeated;
         let is_patient = match is_first {
             // ssh may be waiting for a password.
@@ -455,7 +460,7 @@ impl<'a> Attempt<'a> {
                 failure::say(&format!(
                     "{host} has leasehold {version}, and this is {VERSION}; `leasehold init --remote {host} --install` upgrades it",
                     host = self.host()
-                ))
+                ));
             }
             // A shell stops its loop only if the command has died of the signal.
             (Ok(End::Code(130)), _) if self.signalled_at.is_some() => die_of(Signal::INT),

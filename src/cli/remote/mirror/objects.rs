@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
-use std::io;
+use std::io::{self, IsTerminal};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
@@ -13,9 +13,12 @@ use serde::{Deserialize, Serialize};
 
 use super::git::{Git, is_id, lines};
 use crate::cli::link::{Channel, Talk};
+use crate::cli::output::failure;
 
 /// As git's `unpackLimit`: smaller packs are unpacked, so that they do not pile up.
 const UNPACK_LIMIT: u32 = 100;
+/// A slow uplink needs several seconds for this.
+const MIN_ANNOUNCED_MIB: u64 = 2;
 
 #[derive(Serialize, Deserialize)]
 struct Wanted {
@@ -61,7 +64,7 @@ pub(super) fn receive(git: &Git, channel: &mut Channel, tips: &[String]) -> io::
     is_complete()?;
     let store = git.path("lfs/objects")?;
     lfs.retain(|id| is_id(id) && !lfs_file(&store, id).exists());
-    channel.send(&lfs)?;
+    channel.answer(&Ok(&lfs))?;
     for path in lfs.iter().map(|id| lfs_file(&store, id)) {
         let new = path.with_extension("new");
         fs::create_dir_all(path.with_file_name(""))?;
@@ -94,8 +97,14 @@ pub(super) fn send(
     channel.answer(&Ok(&contents))?;
     let revisions = format!("{}--not\n{}", lines(&tips), lines(&git.existing(&haves)?));
     let pack = ["pack-objects", "-q", "--revs", "--thin", "--delta-base-offset", "--stdout"];
-    channel.send_file(git.write_file(&pack, &revisions))?;
-    let missing: BTreeSet<String> = channel.receive()?;
+    let pack = git.write_file(&pack, &revisions);
+    let mib =
+        pack.as_ref().ok().and_then(|pack| pack.metadata().ok()).map_or(0, |it| it.len() >> 20);
+    if mib >= MIN_ANNOUNCED_MIB && io::stderr().is_terminal() {
+        failure::say(&format!("sending {mib} MiB of commits"));
+    }
+    channel.send_file(pack)?;
+    let missing: BTreeSet<String> = channel.result()?;
     let mut files = missing.intersection(&contents.lfs).map(|id| File::open(lfs_file(&store, id)));
     files.try_for_each(|file| channel.send_file(file))
 }
