@@ -172,7 +172,7 @@ pub(crate) enum Ask {
         directory: String,
         text: String,
     },
-    /// For the [`Venv`] in this directory of the checkout, if there is one.
+    /// For the virtual environment in this directory of the checkout, if there is one.
     FindVenv(String),
     Variable(String),
     Confirm(String),
@@ -187,16 +187,6 @@ pub(crate) enum Ask {
     },
     /// Starts a browser that signs in with this link.
     Browse(String),
-}
-
-/// A virtual environment of Python.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Venv {
-    pub name: String,
-    /// The packages that came from an index, as `NAME==VERSION`.
-    pub packages: Vec<String>,
-    /// Whether the project in the same directory is installed in it.
-    pub has_project: bool,
 }
 
 /// What has become of a command that changes the queue.

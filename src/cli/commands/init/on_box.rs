@@ -15,11 +15,12 @@ use crate::cli::args::environment::caller;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::control::shortened;
 use crate::cli::link::forwarded::Forwarded;
-use crate::cli::link::messages::{Ask, Venv};
+use crate::cli::link::messages::Ask;
 use crate::cli::logind::logout_of;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::place::Place;
+use crate::cli::remote::venv::Venv;
 use crate::view::harmless::harmless;
 
 pub(super) fn prepare(
@@ -55,7 +56,7 @@ fn check_agents(host: &str) -> Result<(), Failure> {
         let title = agent.title;
         match missing_login(agent, &variables) {
             Some(how) => failure::warn(&format!(
-                "found no login of {title} on {host}; after `ssh {}`, {how}",
+                "found no login of {title} on {host}; unless it uses another provider, run `ssh {}` and {how}",
                 quoted(host)
             )),
             None => out::print(&format!("{title} has a login or a key\n"))?,
@@ -119,13 +120,12 @@ fn copy_venv(this: &Forwarded, directory: &Path, may_install: bool) -> Result<()
         return Ok(());
     }
     let install = |what: &[&str]| run(&python, &[&["-m", "pip", "install"], what].concat());
-    let pins = Vec::from_iter(packages.iter().map(String::as_str));
-    if !pins.is_empty()
-        && !install(&[&["--no-index", "--no-deps", "--dry-run"], &pins[..]].concat())
-    {
+    let own = Venv::find(&directory).map(|own| own.packages).unwrap_or_default();
+    let pins = Vec::from_iter(packages.iter().filter(|pin| !own.contains(pin)).map(String::as_str));
+    if !pins.is_empty() {
         // The name of a private package may belong to a stranger in the index that the box uses.
         let what = format!(
-            "the {} of your {name} on {host}, from its package index",
+            "{} of your {name} on {host}, from its package index",
             plural(pins.len(), "package")
         );
         if !(may_install || stdin().is_terminal() && failure::confirm(&format!("Install {what}?"))?)

@@ -20,12 +20,13 @@ use crate::cli::args::store::StateOption;
 use crate::cli::browser;
 use crate::cli::config::project::ProjectFile;
 use crate::cli::input::expand_home;
-use crate::cli::link::messages::{Ask, Venv, random_id};
+use crate::cli::link::messages::{Ask, random_id};
 use crate::cli::link::{Channel, Link, Talk, pass};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::pager::Pager;
 use crate::cli::remote::clones::Repository;
 use crate::cli::remote::mirror;
+use crate::cli::remote::venv::Venv;
 
 pub(super) struct Lender {
     pub host: String,
@@ -86,7 +87,7 @@ impl Lender {
                 to_box.answer(&written)?;
             }
             Ask::FindVenv(directory) => {
-                to_box.answer(&self.in_checkout(&directory).map(|it| venv_in(&it)))?;
+                to_box.answer(&self.in_checkout(&directory).map(|it| Venv::find(&it)))?;
             }
             Ask::Variable(name) => {
                 let is_named =
@@ -177,29 +178,6 @@ impl Lender {
         self.is_lending_terminal.store(false, Ordering::SeqCst);
         result
     }
-}
-
-fn venv_in(directory: &Path) -> Option<Venv> {
-    let is_venv = |name: &&str| directory.join(name).join("pyvenv.cfg").exists();
-    let name = [".venv", "venv", "env"].into_iter().find(is_venv)?;
-    let children =
-        |path: PathBuf| fs::read_dir(path).into_iter().flatten().flatten().map(|it| it.path());
-    let mut venv = Venv { name: name.into(), packages: Vec::new(), has_project: false };
-    for path in
-        children(directory.join(name).join("lib")).flat_map(|it| children(it.join("site-packages")))
-    {
-        let stem = path.file_name().and_then(|name| name.to_str()?.strip_suffix(".dist-info"));
-        let Some((package, version)) = stem.and_then(|stem| stem.split_once('-')) else { continue };
-        match fs::read_to_string(path.join("direct_url.json")) {
-            Ok(origin) => {
-                venv.has_project |= origin
-                    .contains(&format!("file://{}\"", directory.components().as_path().display()))
-            }
-            Err(_) if package == "pip" => {}
-            Err(_) => venv.packages.push(format!("{package}=={version}")),
-        }
-    }
-    Some(venv)
 }
 
 fn create_private(path: &Path) -> io::Result<File> {
