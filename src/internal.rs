@@ -1,6 +1,7 @@
 //! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
 
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
+pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::quotas::set_use_reserve;
 pub use crate::client::studio::{
     account_variables, environment_of_run, refresh_keys_of_runs, submit_run,
@@ -8,10 +9,11 @@ pub use crate::client::studio::{
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::why::limits::of_limits;
+pub use crate::environment::names::is_agents_variable;
 pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
 pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{die_of, with_terminal_signals_blocked};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
-    MIRROR_FILE, Proposal, REBASED, checks_directory, git_command, included_files,
+    MIRRORS_MARK, Proposal, REBASED, checks_directory, git_command, included_files,
 };

@@ -168,7 +168,7 @@ pub(crate) fn main() -> ExitCode {
         if std::env::args_os().nth(1).is_some_and(|word| word == link::messages::RELAY) {
             return Ok(remote::relay::run().map(|()| ExitCode::SUCCESS)?);
         }
-        link::forwarded::forwarded().iter().for_each(|this| this.take_terminal());
+        link::forwarded::forwarded().iter().for_each(|this| this.set_up());
         let Some(cli) = parse()? else { return Ok(ExitCode::SUCCESS) };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let code = runtime.block_on(run(&cli));

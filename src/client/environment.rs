@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ffi::OsStr;
 use std::io;
 use std::path::Path;
+use std::sync::OnceLock;
 
 use super::Queue;
 use super::validate::Rechecks;
@@ -20,6 +21,9 @@ use crate::process::disk;
 use crate::process::slot::state_dir_of;
 use crate::store::Run;
 use crate::store::ops::{Edited, list_tasks, snapshots_of};
+
+/// How messages name the shell that supplies variables, if that is not the one in which the user types.
+pub static SHELL_NAME: OnceLock<String> = OnceLock::new();
 
 /// A task that was made from an earlier one.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -194,19 +198,19 @@ impl Queue {
             snapshots.into_iter().map(|(_, snapshot)| snapshot).collect();
         self.release(snapshots).await;
         warnings.dedup();
+        let shell = SHELL_NAME.get().map_or("this shell", String::as_str);
         for (name, tasks) in changed {
             refilled.remove(&name);
             warnings.push(format!(
-                "warning: taken from this shell: {name}, but {} had another value; to keep that value, cancel and try again with --env",
+                "warning: taken from {shell}: {name}, but {} had another value; to keep that value, cancel and try again with --env",
                 abridged(&Vec::from_iter(tasks).join(", "))
             ));
         }
         if !refilled.is_empty() {
-            warnings
-                .push(format!("taken from this shell: {}", Vec::from_iter(refilled).join(", ")));
+            warnings.push(format!("taken from {shell}: {}", Vec::from_iter(refilled).join(", ")));
         }
         warnings.extend(empty.iter().map(|name| {
-            format!("{name} is empty in this shell: if the task needs it, cancel the task, set {name} and try again")
+            format!("{name} is empty in {shell}: if the task needs it, cancel the task, set {name} and try again")
         }));
         Ok(Queued { id: id?, warnings })
     }

@@ -14,7 +14,7 @@ mod dependency_graph;
 mod detail;
 mod draft;
 mod edit;
-mod environment;
+pub(crate) mod environment;
 mod events;
 mod explain;
 mod find;

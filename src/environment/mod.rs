@@ -2,7 +2,7 @@
 
 pub(crate) mod cleanup;
 pub(crate) mod moving;
-mod names;
+pub(crate) mod names;
 pub(crate) mod redirects;
 mod services;
 mod snapshot;

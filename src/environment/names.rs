@@ -139,9 +139,13 @@ pub(super) fn is_saved(name: &OsStr) -> bool {
 
 /// Whether a task probably behaves differently without this variable.
 pub fn is_well_known(name: &OsStr) -> bool {
-    let of_providers =
-        AGENTS.iter().flat_map(|agent| [agent.provider.keys, agent.provider.endpoints]);
-    of_providers.chain([WELL_KNOWN]).any(|names| matches(names, name))
+    is_agents_variable(name) || matches(WELL_KNOWN, name)
+}
+
+/// Whether a variable selects the account of a coding agent.
+pub fn is_agents_variable(name: &OsStr) -> bool {
+    let mut lists = AGENTS.iter().flat_map(|agent| [agent.provider.keys, agent.provider.endpoints]);
+    lists.any(|names| matches(names, name))
 }
 
 /// Whether a variable holds the key of a coding agent's account.

@@ -216,7 +216,7 @@ pub(crate) fn check(program: &str, settings: &TaskSettings) -> Result<(), Failur
         )),
         fault => match forwarded() {
             Some(this) => Failure::Refused(format!(
-                "on {}, which has only the files that you have committed, {fault}",
+                "on {}, which lacks your uncommitted files and your shell's PATH, {fault}",
                 this.laptop.host
             )),
             None => Failure::Refused(fault.to_string()),

@@ -88,7 +88,7 @@ impl Init {
         let (root, subdirectory) = checkout_of(".".as_ref()).ok_or_else(no_repository)?;
         let state_dir = self.state.directory()?;
         if let Some(this) = forwarded() {
-            on_box::prepare(this, store, self, &subdirectory)?;
+            on_box::prepare(this, store, &self.state)?;
         } else if self.install {
             return Err(Failure::WrongWord("--install needs --remote HOST".into()));
         } else if store.local
@@ -126,7 +126,10 @@ impl Init {
         let (plan, level) = match self.no_try {
             true => (plans.swap_remove(0), self.isolation.isolate),
             false => {
-                Trials::new(&state_dir, &directory, self.isolation.isolate)?.choose(plans).await?
+                let mut trials = Trials::new(&state_dir, &directory, self.isolation.isolate)?;
+                let (plan, level) = trials.choose(plans).await?;
+                on_box::set_up(&plan, &directory)?;
+                (plan, level)
             }
         };
         let (path, text) = (directory.join(NAME), self.text(&plan, level)?);
@@ -210,5 +213,6 @@ async fn try_existing(file: &ProjectFile, state_dir: &Path) -> Result<(), Failur
     let directory = file.path().parent().unwrap_or(file.path());
     let Some(plan) = Plan::of_file(directory, state_dir)? else { return Ok(()) };
     let level = file.spec(&ShellOption::default())?.isolate.unwrap_or(Isolation::Off);
-    Trials::new(state_dir, directory, Some(level))?.choose(vec![plan]).await.map(drop)
+    let (plan, _) = Trials::new(state_dir, directory, Some(level))?.choose(vec![plan]).await?;
+    on_box::set_up(&plan, directory)
 }

@@ -8,6 +8,7 @@ use std::os::unix::net::{SocketAddr, UnixStream};
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
+use leasehold::internal::SHELL_NAME;
 use rustix::process::{getppid, ioctl_tiocsctty, setsid};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -59,9 +60,11 @@ pub(crate) fn on_laptop(path: &Path) -> PathBuf {
 }
 
 impl Forwarded {
-    /// Makes this process the foreground job of the terminal that stands for the laptop's, if there is one.
-    pub(crate) fn take_terminal(&self) {
+    /// Call it at the start of the process.
+    pub(crate) fn set_up(&self) {
         use rustix::stdio::{stderr, stdin, stdout};
+        let _ = SHELL_NAME.set(format!("the login shell on {}", self.laptop.host));
+        // It becomes the foreground job of the terminal that stands for the laptop's, if there is one.
         let _ = setsid();
         let _ = [stdout(), stderr(), stdin()].into_iter().any(|fd| ioctl_tiocsctty(fd).is_ok());
     }

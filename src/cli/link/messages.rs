@@ -57,6 +57,10 @@ pub(crate) struct Request {
     /// The laptop's variables that decide how output looks. They do not reach tasks.
     pub display: BTreeMap<String, Option<String>>,
     pub laptop: Laptop,
+    /// The virtual environment of the working directory.
+    pub venv: Option<Venv>,
+    /// Present for `init`: whether the box may install packages without asking.
+    pub may_install: Option<bool>,
     /// Earlier sessions whose outcome the laptop has missed.
     pub unsettled: Vec<String>,
 }
@@ -66,6 +70,19 @@ impl Request {
     pub(crate) fn has_one_output(&self) -> bool {
         self.is_joined || self.terminals[1] && self.terminals[2]
     }
+}
+
+/// A virtual environment of Python in the laptop's clone.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Venv {
+    /// Relative to the root.
+    pub path: String,
+    /// The packages that came from an index, as `NAME==VERSION`.
+    pub packages: Vec<String>,
+    /// Whether the project around it is installed in it.
+    pub has_project: bool,
+    pub is_active: bool,
 }
 
 /// What the forwarded command knows about its laptop without asking.
@@ -81,6 +98,10 @@ pub(crate) struct Laptop {
     /// Whether standard input is a file or a pipe.
     pub has_input: bool,
     pub has_uncommitted: bool,
+    /// The paths in the task's command that exist on the laptop.
+    pub paths: Vec<String>,
+    /// The names of the laptop's variables that the task may expect, without their values.
+    pub variables: Vec<String>,
     /// The digests of the project files that the user has approved.
     pub approved: Vec<String>,
 }
@@ -132,7 +153,7 @@ pub(crate) enum Interrupt {
 /// From the box, on the first channel.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Progress {
-    Warning(String),
+    Note(String),
     /// The command was not started.
     Refused(String),
     /// The exit code, or 128 + N after signal N. All output has been sent.
@@ -172,8 +193,6 @@ pub(crate) enum Ask {
         directory: String,
         text: String,
     },
-    /// For the virtual environment in this directory of the checkout, if there is one.
-    FindVenv(String),
     Variable(String),
     Confirm(String),
     Edit(String),

@@ -1,22 +1,25 @@
 //! Prints the id of a new task, its base, and why it is waiting.
 
 use std::fmt::Display;
+use std::path::Path;
 
 use leasehold::client::NewBatch;
 use leasehold::domain::batch::task_name;
+use leasehold::domain::gpus::VISIBLE_DEVICES;
 use leasehold::domain::limit::used;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
 use leasehold::store::Run;
+use leasehold::types::Access;
 use leasehold::{NewTask, Queue, preview};
 
 use super::failure::{self, Failure};
 use super::out;
 use crate::cli::args::billing;
 use crate::cli::config::project::ProjectFile;
-use crate::cli::link::forwarded::forwarded;
+use crate::cli::link::forwarded::{Forwarded, forwarded};
 use crate::view::merges::{destination, has_check};
 
 pub(crate) const NO_WORKER: &str = "no worker is running: start one with `leasehold start`";
@@ -92,6 +95,11 @@ pub(crate) async fn warn_of_stored_bill(queue: &Queue, task: &Run) {
 pub(crate) async fn say_base(queue: &Queue, id: &str) {
     let Ok(task) = queue.task(id).await else { return };
     warn_of_stored_bill(queue, &task).await;
+    if let Some(this) = forwarded()
+        && let Ok(stored) = queue.stored_task(&task).await
+    {
+        warn_of_laptop(this, &task, &stored.settings);
+    }
     if task.execution_target.as_deref() != Some(worktree::TARGET) {
         warn_of_uncommitted();
         let warning = queue.checkout_warning(&task).await;
@@ -127,6 +135,36 @@ pub(crate) fn warn_of_uncommitted() {
     if let Some(this) = forwarded().filter(|this| this.laptop.has_uncommitted) {
         let host = &this.laptop.host;
         failure::warn(&format!("{host} has your last commit, without your uncommitted changes"));
+    }
+}
+
+/// On a box, warns of the laptop's files and variables that a new task seems to need.
+fn warn_of_laptop(Forwarded { laptop, root, .. }: &Forwarded, task: &Run, settings: &TaskSettings) {
+    let host = &laptop.host;
+    if let Some(path) = laptop.paths.iter().find(|path| !Path::new(path).exists()) {
+        let advice = match path.starts_with('/') {
+            true => "use a path relative to your project, or one that exists there",
+            false => "commit it, or list it in .worktreeinclude if git ignores it",
+        };
+        failure::warn(&format!("{host} has no {path}; {advice}"));
+    }
+    let mut names = Vec::from_iter(laptop.variables.iter().map(String::as_str));
+    names.retain(|name| {
+        std::env::var_os(name).is_none() && (settings.gpus.is_none() || *name != VISIBLE_DEVICES)
+    });
+    if let [first, ..] = names[..] {
+        let names = names.join(", ");
+        failure::warn(&format!(
+            "the task does not get your {names}; pass a variable with --env {first}"
+        ));
+    }
+    if settings.access() >= Some(Access::Edit)
+        && task.execution_target.as_deref() != Some(worktree::TARGET)
+    {
+        failure::warn(&format!(
+            "without a worktree, the agent's edits stay in {} on {host}",
+            root.display()
+        ));
     }
 }
 

@@ -22,6 +22,8 @@ pub(crate) struct Repository {
     pub root: PathBuf,
     /// The git directory that all its worktrees share.
     pub common_dir: PathBuf,
+    /// Its name, if it is a linked worktree.
+    pub worktree: Option<String>,
     /// The working directory, relative to the root.
     pub subdirectory: PathBuf,
 }
@@ -53,7 +55,12 @@ pub(super) fn on_host(host: &str) -> impl Iterator<Item = (String, Repository)> 
         let id = fs::read_to_string(common_dir.join(MARKER)).ok()?;
         let root = common_dir.parent()?.to_owned();
         let is_there = own? == host && file.file_name() == *id && common_dir.ends_with(".git");
-        is_there.then(|| (checkout, Repository { root, common_dir, subdirectory: PathBuf::new() }))
+        is_there.then(|| {
+            (
+                checkout,
+                Repository { root, common_dir, worktree: None, subdirectory: PathBuf::new() },
+            )
+        })
     })
 }
 
@@ -89,7 +96,11 @@ impl Repository {
                 && root.join(".git").is_file()
                 && !common_dir.ends_with(".git");
             let subdirectory = here.strip_prefix(root).unwrap_or(&here).into();
-            found = Some(Repository { root: root.into(), common_dir, subdirectory });
+            let worktree = own
+                .file_name()
+                .filter(|_| !shared.is_empty())
+                .map(|it| it.to_string_lossy().into());
+            found = Some(Repository { root: root.into(), common_dir, worktree, subdirectory });
             if !is_submodule {
                 break;
             }
@@ -114,9 +125,10 @@ impl Repository {
         repository.remember(None).map(|()| Some(host))
     }
 
-    /// The name of this clone's checkout on any box.
+    /// The name of this checkout on any box. A linked worktree is `CLONE.NAME`, and a linked worktree there too.
     pub(super) fn checkout(&self) -> Result<String, Failure> {
-        Ok(self.record()?.1.checkout)
+        let clone = self.record()?.1.checkout;
+        Ok(self.worktree.as_ref().map_or(clone.clone(), |name| format!("{clone}.{name}")))
     }
 
     fn read(&self) -> Result<Option<(PathBuf, Record)>, Failure> {

@@ -23,6 +23,15 @@ impl<'a> Call<'a> {
         }
     }
 
+    /// All values of these options, where the verb has them.
+    pub(super) fn words(self, ids: &[&str]) -> Vec<String> {
+        if let Some((_, inner)) = self.0.subcommand() {
+            return Call(inner).words(ids);
+        }
+        let values = ids.iter().filter_map(|id| self.0.try_get_many::<String>(id).ok()?);
+        values.flatten().cloned().collect()
+    }
+
     pub(super) fn has(self, flag: &str) -> bool {
         self.value(flag).unwrap_or(false)
     }
@@ -39,7 +48,9 @@ impl<'a> Call<'a> {
 
     /// Whether a line on standard error names the machine.
     pub(super) fn shows_queue(self) -> bool {
-        !(self.uses_no_queue() || self.has("json") || self.has("child") || self.verb() == "mcp")
+        // Programs read the standard error of the worker that they start.
+        let is_for_program = self.has("child") || self.has("background") || self.has("supervised");
+        !(self.uses_no_queue() || is_for_program || self.has("json") || self.verb() == "mcp")
     }
 
     /// Whether its environment becomes that of a worker.

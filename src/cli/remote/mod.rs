@@ -9,7 +9,7 @@ mod conduct;
 pub(crate) mod laptop;
 mod mirror;
 pub(crate) mod relay;
-pub(crate) mod venv;
+mod venv;
 
 use clap::ArgMatches;
 

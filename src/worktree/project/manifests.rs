@@ -24,8 +24,8 @@ pub(crate) struct Manifests {
     pub are_installed: bool,
 }
 
-/// Marks the checkout that `--remote` keeps on a box.
-pub const MIRROR_FILE: &str = ".git/leasehold-mirror";
+/// A file beside the checkouts that `--remote` keeps on a box.
+pub const MIRRORS_MARK: &str = ".leasehold-mirrors";
 
 fn is_manifest(file: &Path) -> bool {
     ECOSYSTEMS.iter().any(|it| it.is_manifest(file))
@@ -42,7 +42,7 @@ impl Project {
 
     /// Whether the checkout only follows a laptop, so that nobody installs its packages.
     pub(super) fn is_mirror(&self) -> bool {
-        self.checkout.root.join(MIRROR_FILE).exists()
+        self.checkout.root.with_file_name(MIRRORS_MARK).exists()
     }
 
     /// Whether the packages of the checkout are enough for its own commit.

@@ -33,7 +33,7 @@ use std::path::{Path, PathBuf};
 pub(crate) use changes::Role;
 pub(super) use doubts::Watch;
 pub(super) use files::mark_unread;
-pub use manifests::MIRROR_FILE;
+pub use manifests::MIRRORS_MARK;
 pub use propose::Proposal;
 pub(super) use python::with_own_python;
 pub(crate) use view::view_in_place;

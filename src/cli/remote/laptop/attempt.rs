@@ -28,6 +28,7 @@ use crate::cli::output::pager::Pager;
 use crate::cli::output::screen::{self, Keys};
 use crate::cli::remote::Call;
 use crate::cli::remote::clones::Repository;
+use crate::cli::remote::mirror::clone::Named;
 
 /// How long a command that does not wait tries to reach the box.
 const PATIENCE: Duration = Duration::from_secs(14);
@@ -105,8 +106,8 @@ impl<'a> Attempt<'a> {
             host,
             verb: call.verb().into(),
             arguments: request.arguments.clone(),
-            base: call.value("base"),
-            clones: if request.conduct.mirror == Mirroring::Nothing { Vec::new() } else { clones },
+            named: Named { base: call.value("base"), inputs: call.words(&["each", "from"]) },
+            clones,
             pager,
             link: link.clone(),
             tunnel: Default::default(),
@@ -277,7 +278,7 @@ impl<'a> Attempt<'a> {
                 self.open_outputs = self.open_outputs.saturating_sub(1);
                 self.unwritten = self.unwritten.take().or(result.err());
             }
-            Event::Progress(Progress::Warning(warning)) => failure::warn(&warning),
+            Event::Progress(Progress::Note(note)) => failure::say(&note),
             Event::Progress(Progress::Refused(why)) => {
                 self.own.take().into_iter().for_each(Unsettled::remove);
                 return Some(Err(Failure::Refused(why + self.nothing_changed())));
@@ -413,8 +414,8 @@ impl<'a> Attempt<'a> {
     fn give_up(&mut self, why: &str) -> Result<End, Failure> {
         let (host, conduct) = (self.host(), self.request.conduct);
         match self.code {
-            // Only a command that has not waited is complete without its branches.
-            Some(code) if code != 0 || conduct.changes && !conduct.waits => {
+            // A script merges the branches after a wait.
+            Some(code) if code != 0 || !conduct.waits || conduct.mirror == Mirroring::Nothing => {
                 failure::warn(&format!("the branches were not fetched, since {why}"));
                 Ok(End::Code(code))
             }

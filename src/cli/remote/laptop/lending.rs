@@ -25,15 +25,13 @@ use crate::cli::link::{Channel, Link, Talk, pass};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::pager::Pager;
 use crate::cli::remote::clones::Repository;
-use crate::cli::remote::mirror;
-use crate::cli::remote::venv::Venv;
+use crate::cli::remote::mirror::{self, clone::Named};
 
 pub(super) struct Lender {
     pub host: String,
     pub verb: String,
     pub arguments: Vec<String>,
-    /// The value of `--base`.
-    pub base: Option<String>,
+    pub named: Named,
     /// The clones that the box may mirror, each with the name of its checkout. That of the working directory is first.
     pub clones: Vec<(String, Repository)>,
     pub pager: Option<Pager>,
@@ -56,8 +54,8 @@ impl Lender {
             Ask::Mirror(name) => {
                 let found = self.clones.iter().position(|(own, _)| *own == name);
                 let index = found.ok_or(ErrorKind::PermissionDenied)?;
-                let base = self.base.as_deref().filter(|_| index == 0);
-                return mirror::clone::serve(&self.clones[index].1, base, &self.host, channel);
+                let named = if index == 0 { &self.named } else { &Named::default() };
+                return mirror::clone::serve(&self.clones[index].1, named, &self.host, channel);
             }
             Ask::Input => {
                 self.only_for(&["open", "mcp"])?;
@@ -85,9 +83,6 @@ impl Lender {
                     ProjectFile::create(&directory, &text, &state_dir).map_err(io_error)
                 });
                 to_box.answer(&written)?;
-            }
-            Ask::FindVenv(directory) => {
-                to_box.answer(&self.in_checkout(&directory).map(|it| Venv::find(&it)))?;
             }
             Ask::Variable(name) => {
                 let is_named =

@@ -2,6 +2,7 @@
 
 mod attempt;
 mod dial;
+mod expectations;
 mod install;
 mod lending;
 mod ssh;
@@ -17,10 +18,10 @@ use rustix::fs::fstat;
 use rustix::termios::tcgetwinsize;
 
 use super::clones::{self, Repository};
-use super::{Call, Target};
+use super::{Call, Target, venv};
 use crate::cli::args::habits::has_input;
 use crate::cli::args::operator::identity;
-use crate::cli::link::messages::{Laptop, Request};
+use crate::cli::link::messages::{Laptop, Mirroring, Request};
 use crate::cli::output::failure::{self, Failure};
 use attempt::{Attempt, End};
 
@@ -86,7 +87,9 @@ fn request(target: &Target, call: Call<'_>, clones: &mut Vec<(String, Repository
     // The report covers the whole queue, and prints a `git merge` for each repository.
     if call.verb() == "report" {
         for other in clones::on_host(host).filter(|(name, _)| Some(name) != checkout.as_ref()) {
-            other_checkouts.push(other.0.clone());
+            if repository.as_ref().is_none_or(|own| own.common_dir != other.1.common_dir) {
+                other_checkouts.push(other.0.clone());
+            }
             clones.push(other);
         }
     }
@@ -106,9 +109,16 @@ fn request(target: &Target, call: Call<'_>, clones: &mut Vec<(String, Repository
             host: host.clone(),
             submitter: identity(),
             has_input: has_input(),
+            paths: expectations::paths(call),
+            variables: expectations::variables(call),
             roots: clones.iter().map(|(name, clone)| (name.clone(), text(&clone.root))).collect(),
             ..Laptop::default()
         },
+        venv: repository
+            .as_ref()
+            .filter(|_| call.conduct().mirror == Mirroring::Checkout)
+            .and_then(venv::find),
+        may_install: (call.verb() == "init").then(|| call.has("install")),
         unsettled: Vec::new(),
     }
 }

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use leasehold::domain::describe::quoted;
-use leasehold::internal::{MIRROR_FILE, REBASED};
+use leasehold::internal::{MIRRORS_MARK, REBASED};
 use serde::{Deserialize, Serialize};
 
 use super::branches::{Winner, winner};
@@ -14,13 +14,15 @@ use super::clone::incoming;
 use super::files::Copies;
 use super::git::{Git, set, swap};
 use super::{AGREED, Change, HEADS, Offer, References, Step, is_ours, objects, short};
-use crate::cli::link::messages::random_id;
+use crate::cli::link::messages::{digest, random_id};
 use crate::cli::link::{Channel, Talk};
 use crate::cli::remote::clones::{create_private, save};
 
 /// The user's references and `HEAD`, as they last came from the laptop.
 const RECEIVED: &str = "refs/leasehold/received/";
+const MEMORY: &str = ".git/leasehold-mirror";
 const HEAD: &str = "HEAD";
+const OUR_PATTERNS: [&str; 2] = ["refs/heads/leasehold*", "refs/heads/leasehold*/**"];
 
 /// What the box remembers in the git directory.
 #[derive(Default, Clone, PartialEq, Serialize, Deserialize)]
@@ -29,8 +31,10 @@ struct Memory {
     /// Tells this checkout from an earlier one of the same name. Otherwise a new one would seem to have deleted all branches.
     generation: String,
     identity: Option<(String, String)>,
-    /// The fingerprints of the files that came apart from commits.
-    written: BTreeMap<String, String>,
+    /// For each worktree, the fingerprints of the files that came apart from commits.
+    written: BTreeMap<String, BTreeMap<String, String>>,
+    /// Our branches as the laptop last got them.
+    mirrored: References,
 }
 
 /// What a round of the mirror has found.
@@ -45,28 +49,42 @@ pub(crate) struct Mirrored {
 
 pub(crate) struct Checkout {
     git: Git,
+    name: String,
+    /// The checkout of the laptop's clone. It differs for a linked worktree, whose tasks must not see another one's files.
+    main: Git,
     host: String,
-    /// Our references after the last round.
-    mirrored: Option<References>,
 }
 
 impl Checkout {
-    pub(crate) fn new(root: PathBuf, host: &str) -> Checkout {
-        Checkout { git: Git(root), host: host.into(), mirrored: None }
+    /// `directory` has all checkouts.
+    pub(crate) fn new(directory: &Path, name: &str, host: &str) -> Checkout {
+        let main = Git(directory.join(name.split('.').next().unwrap_or(name)));
+        Checkout { git: Git(directory.join(name)), name: name.into(), main, host: host.into() }
     }
 
     pub(crate) fn exists(&self) -> bool {
-        self.git.0.join(".git/HEAD").exists()
+        self.git.0.join(".git").exists() && self.has_repository()
+    }
+
+    fn has_repository(&self) -> bool {
+        self.main.0.join(".git/HEAD").exists()
     }
 
     /// Whether the laptop has missed a change of our references.
     pub(crate) fn has_news(&self) -> bool {
-        self.mirrored != self.git.references(&[]).ok().map(only_ours)
+        let own = || self.main.references(&OUR_PATTERNS).ok().map(only_ours);
+        self.has_repository() && self.memory().is_some_and(|memory| Some(memory.mirrored) != own())
+    }
+
+    /// The reference that keeps the last commit that this checkout got as its `HEAD`.
+    fn received_head(&self) -> String {
+        format!("{RECEIVED}{HEAD}/{:.12}", digest(&self.name))
     }
 
     /// Runs one round. With `has_head` the laptop's `HEAD` is checked out.
-    pub(crate) fn mirror(&mut self, mut channel: Channel, has_head: bool) -> io::Result<Mirrored> {
-        let before = if self.exists() { self.git.references(&[])? } else { References::new() };
+    pub(crate) fn mirror(&self, mut channel: Channel, has_head: bool) -> io::Result<Mirrored> {
+        let before =
+            if self.has_repository() { self.main.references(&[])? } else { References::new() };
         // Merges wait while the merged branch is checked out, so it must be left as soon as the user leaves it.
         let has_head =
             has_head || !self.exists() || self.git.branch().is_some_and(|it| is_ours(&it));
@@ -78,14 +96,23 @@ impl Checkout {
         let remembered = memory.clone();
         let offered = offer.head.iter().chain(offer.bases.values()).chain(offer.ours.values());
         let offered: Vec<String> = offered.chain(&offer.named).cloned().collect();
-        fetch(&self.git, "", &mut channel, &offered)?;
+        fetch(&self.main, "", &mut channel, &offered)?;
 
-        let lock = File::open(self.git.0.join(".git"))?;
+        let lock = File::open(self.main.0.join(".git"))?;
         let _ = lock.lock();
+        if !self.exists() {
+            let (path, head) =
+                (self.git.0.to_string_lossy(), offer.head.as_deref().unwrap_or(HEAD));
+            self.main.run(&["worktree", "add", "--quiet", "--force", "--detach", &path, head])?;
+            self.main.update(&set(&self.received_head(), offer.head.as_ref()))?;
+        }
         let mut round = Round::new(self, &offer, &memory.generation)?;
         round.decide_bases();
         round.decide_ours();
-        let mut copies = Copies { git: &self.git, written: &mut memory.written };
+        let mut copies = Copies {
+            git: &self.git,
+            written: memory.written.entry(self.name.clone()).or_default(),
+        };
         round.apply(has_head, &copies)?;
         // A laptop that sleeps from here on must not block the next round.
         drop(lock);
@@ -102,34 +129,38 @@ impl Checkout {
             }
             self.update_submodules(&offer, &mut channel)?;
         }
-        if memory != remembered {
-            save(&self.memory_file(), &memory)?;
-        }
+        self.remember(&remembered, &memory)?;
         if !changes.is_empty() {
             let tips: Vec<String> = changes.iter().filter_map(Change::fetched).cloned().collect();
-            channel.ask::<()>(&Step::Follow { generation: memory.generation, changes })?;
+            channel.ask::<()>(&Step::Follow { generation: memory.generation.clone(), changes })?;
             if !tips.is_empty() {
-                objects::send(&self.git, &mut channel, &tips, &[])?;
+                objects::send(&self.main, &mut channel, &tips, &[])?;
             }
             found.warnings.extend(channel.result::<Vec<String>>()?);
         }
-        self.mirrored = Some(only_ours(own));
+        let mut mirrored = only_ours(own);
+        mirrored.retain(|name, _| name.starts_with(HEADS));
+        self.remember(&memory, &Memory { mirrored, ..memory.clone() })?;
         Ok(Mirrored { has_uncommitted: offer.has_uncommitted, approved: offer.approved, ..found })
     }
 
-    fn memory_file(&self) -> PathBuf {
-        self.git.0.join(MIRROR_FILE)
+    fn memory(&self) -> Option<Memory> {
+        serde_json::from_slice(&fs::read(self.main.0.join(MEMORY)).ok()?).ok()
+    }
+
+    fn remember(&self, old: &Memory, new: &Memory) -> io::Result<()> {
+        if old == new { Ok(()) } else { save(&self.main.0.join(MEMORY), new) }
     }
 
     /// Creates the repository, and gives it the laptop's settings.
     fn prepare(&self, offer: &Offer) -> io::Result<Memory> {
-        let git = &self.git;
-        if !self.exists() {
+        let git = &self.main;
+        if !self.has_repository() {
             create(&git.0, offer.head.as_deref().unwrap_or_default())?;
+            fs::write(git.0.with_file_name(MIRRORS_MARK), "")?;
         }
-        let stored = fs::read(self.memory_file()).ok();
-        let old: Option<Memory> = stored.and_then(|bytes| serde_json::from_slice(&bytes).ok());
-        let mut memory = old.clone().unwrap_or_default();
+        let old = self.memory().unwrap_or_default();
+        let mut memory = old.clone();
         if memory.generation.is_empty() {
             memory.generation = format!("{:.8}", random_id()?);
         }
@@ -155,10 +186,7 @@ impl Checkout {
             // A file that the laptop has not downloaded stays a pointer here too.
             git.run(&["config", "lfs.skipDownloadErrors", "true"])?;
         }
-        if old.as_ref() != Some(&memory) {
-            save(&self.memory_file(), &memory)?;
-        }
-        Ok(memory)
+        self.remember(&old, &memory).map(|()| memory)
     }
 
     fn update_submodules(&self, offer: &Offer, channel: &mut Channel) -> io::Result<()> {
@@ -170,7 +198,7 @@ impl Checkout {
             if inner.head().as_ref() != Some(commit) {
                 fetch(&inner, path, channel, std::slice::from_ref(commit))?;
                 inner.run(&["checkout", "--quiet", "--no-overwrite-ignore", "--detach", commit])?;
-                inner.update(&set(&format!("{RECEIVED}{HEAD}"), Some(commit)))?;
+                inner.update(&set(&self.received_head(), Some(commit)))?;
             }
         }
         Ok(())
@@ -190,7 +218,7 @@ impl Checkout {
 fn create(root: &Path, commit: &str) -> io::Result<()> {
     create_private(root)?;
     let format = if commit.len() == 64 { "--object-format=sha256" } else { "--object-format=sha1" };
-    Git(root.into()).run(&["init", "--quiet", format]).map(drop)
+    Git(root.into()).run(&["init", "--quiet", "--initial-branch=unborn", format]).map(drop)
 }
 
 /// Gets the commits that no reference has yet.
@@ -219,7 +247,9 @@ fn below(prefix: &str, references: &References) -> References {
 }
 
 fn received(references: &References) -> References {
-    below(RECEIVED, references)
+    let mut received = below(RECEIVED, references);
+    received.retain(|name, _| name.starts_with("refs/"));
+    received
 }
 
 /// The decisions of one round.
@@ -250,8 +280,7 @@ impl<'a> Round<'a> {
 
     /// The user's references follow the laptop, unless somebody has committed on them here.
     fn decide_bases(&mut self) {
-        let (git, mut received) = (&self.checkout.git, received(&self.own));
-        received.remove(HEAD);
+        let (git, received) = (&self.checkout.git, received(&self.own));
         for name in BTreeSet::from_iter(self.offer.bases.keys().chain(received.keys())) {
             let (laptop, own, old) =
                 (self.offer.bases.get(name), self.own.get(name), received.get(name));
@@ -339,7 +368,7 @@ impl<'a> Round<'a> {
                 self.protect(HEAD, head.clone(), commit.as_ref());
                 is_switching = false;
             } else {
-                git.update(&set(&format!("{RECEIVED}{HEAD}"), Some(head)))?;
+                git.update(&set(&self.checkout.received_head(), Some(head)))?;
                 git.update(&set(HEAD, Some(head)))?;
             }
         }
@@ -360,7 +389,7 @@ impl<'a> Round<'a> {
         copies.make_way(commit);
         let checkout = ["checkout", "--quiet", "--no-overwrite-ignore", "--detach", commit];
         let Err(error) = git.run(&checkout) else {
-            git.update(&set(&format!("{RECEIVED}{HEAD}"), Some(commit)))?;
+            git.update(&set(&self.checkout.received_head(), Some(commit)))?;
             return Ok(true);
         };
         let changed = git.list(&["ls-files", "-z", "--modified", "--others"])?;
@@ -369,25 +398,40 @@ impl<'a> Round<'a> {
         let Some(first) = files.first() else { return Err(error) };
         let more = (files.len() > 1).then(|| format!(" and {} more", files.len() - 1));
         let paths = files.iter().take(10).map(|path| format!(" {}", quoted(path)));
+        let (paths, root) = (String::from_iter(paths), quoted(&git.0.to_string_lossy()));
         self.found.obstacles.push(format!(
-            "your commits would overwrite changes on {} in {first}{}; set those aside with `{}`",
+            "your commits would overwrite changes on {} in {first}{}; keep those with `{}`, or set them aside with `{}`",
             self.checkout.host,
             more.unwrap_or_default(),
-            self.checkout.git_by_ssh(&format!("stash --all --{}", paths.collect::<String>()))
+            self.checkout.by_ssh(&format!("cd {root} && git add -f --{paths} && git commit -m Keep")),
+            self.checkout.git_by_ssh(&format!("stash --all --{paths}"))
         ));
         Ok(false)
     }
 
     fn move_references(&mut self) -> io::Result<()> {
         let (git, moves) = (&self.checkout.git, std::mem::take(&mut self.moves));
-        let checked_out = if moves.is_empty() { Vec::new() } else { git.checked_out()? };
+        let mut checked_out = if moves.is_empty() { BTreeMap::new() } else { git.checked_out()? };
+        // The checkout of another worktree keeps its files until that one submits again.
+        let is_sibling = |path: &Path| path.with_file_name(MIRRORS_MARK).exists();
+        for (name, path) in
+            checked_out.extract_if(.., |name, path| moves.contains_key(name) && is_sibling(path))
+        {
+            let (directory, own) =
+                (path.with_file_name(""), path.file_name().unwrap_or_default().to_string_lossy());
+            let other = Checkout::new(&directory, &own, &self.checkout.host);
+            if other.exists() {
+                other.git.update(&set(&other.received_head(), self.own.get(&name)))?;
+                other.git.update(&set(HEAD, self.own.get(&name)))?;
+            }
+        }
         // `a` must be gone before `a/b` can be created.
         for is_deleting in [true, false] {
             let (mut commands, mut own) = (String::new(), self.own.clone());
             for (name, new) in moves.iter().filter(|(_, new)| new.is_none() == is_deleting) {
                 let subject = name.strip_prefix(RECEIVED).unwrap_or(name);
                 // A running task has it, and the next round tries again.
-                if checked_out.iter().any(|branch| branch == subject) {
+                if checked_out.contains_key(subject) {
                     continue;
                 }
                 commands += &swap(name, own.get(name), new.as_ref());

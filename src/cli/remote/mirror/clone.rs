@@ -19,10 +19,19 @@ use crate::cli::remote::clones::Repository;
 /// Its reflog keeps the commits of the branches that the box has deleted.
 const DELETED: &str = "refs/leasehold/deleted";
 
-/// Answers the box until it closes the channel. `base` is the value of `--base`.
+/// What the command line names.
+#[derive(Default)]
+pub(crate) struct Named {
+    /// The value of `--base`.
+    pub base: Option<String>,
+    /// The files that the command reads from the laptop, so that their changes are not left behind.
+    pub inputs: Vec<String>,
+}
+
+/// Answers the box until it closes the channel.
 pub(crate) fn serve(
     repository: &Repository,
-    base: Option<&str>,
+    named: &Named,
     host: &str,
     mut channel: Channel,
 ) -> io::Result<()> {
@@ -33,10 +42,15 @@ pub(crate) fn serve(
     loop {
         match channel.receive()? {
             Step::Offer { bases, tips, has_head } => {
-                let made = references(&git, base, &bases, &tips).and_then(|offer| match has_head {
-                    true => with_checkout(offer, &git, &repository.subdirectory),
-                    false => Ok(offer),
-                });
+                let made =
+                    references(&git, named.base.as_deref(), &bases, &tips).and_then(|offer| {
+                        match has_head {
+                            true => {
+                                with_checkout(offer, &git, &repository.subdirectory, &named.inputs)
+                            }
+                            false => Ok(offer),
+                        }
+                    });
                 channel.answer(&made)?;
                 offer = made?;
             }
@@ -120,7 +134,12 @@ fn before_rebases(git: &Git, branch: &str, tips: &[String]) -> io::Result<Vec<St
 }
 
 /// Adds what the box needs to check out `HEAD`.
-fn with_checkout(mut offer: Offer, git: &Git, subdirectory: &Path) -> io::Result<Offer> {
+fn with_checkout(
+    mut offer: Offer,
+    git: &Git,
+    subdirectory: &Path,
+    inputs: &[String],
+) -> io::Result<Offer> {
     let Some(head) = offer.head.clone() else { return Ok(offer) };
     // Many builds take their version from `git describe`.
     offer.bases.extend(git.references(&["--merged", &head, "refs/tags"])?);
@@ -136,9 +155,15 @@ fn with_checkout(mut offer: Offer, git: &Git, subdirectory: &Path) -> io::Result
     add_submodules(&mut offer.submodules, git, "", &head)?;
     offer.files = files::offered(git, subdirectory)?;
     offer.uses_lfs = objects::uses_lfs(git);
-    let others = format!(":(exclude,glob)**/{NAME}");
-    let status = ["status", "--porcelain", "--untracked-files=normal", "--", ".", &others];
-    offer.has_uncommitted = !git.run(&status)?.is_empty();
+    let inputs =
+        inputs.iter().filter_map(|input| git.0.join(subdirectory).join(input).canonicalize().ok());
+    let inputs = inputs.filter_map(|path| {
+        Some(format!(":(exclude,literal){}", path.strip_prefix(&git.0).ok()?.to_str()?))
+    });
+    let others = Vec::from_iter(inputs.chain([format!(":(exclude,glob)**/{NAME}")]));
+    let status = ["status", "--porcelain", "--untracked-files=normal", "--", "."].into_iter();
+    offer.has_uncommitted =
+        !git.run(&Vec::from_iter(status.chain(others.iter().map(String::as_str))))?.is_empty();
     let state_dir = StateOption::default().directory().unwrap_or_default();
     for path in offer.files.keys().map(|path| git.0.join(path)).filter(|it| it.ends_with(NAME)) {
         let file = ProjectFile::find(&path.with_file_name("")).ok().flatten();
@@ -193,7 +218,7 @@ impl Follower<'_> {
             let (name, theirs, why) = match change {
                 Change::Keep { name, theirs } => (name, theirs, "both have new commits".into()),
                 Change::Take { name, old, new } => {
-                    let taken = match old != new && checked_out.contains(name) {
+                    let taken = match old != new && checked_out.contains_key(name) {
                         true => Err("it is checked out here".into()),
                         false => self.take(name, old, new).map_err(|error| error.to_string()),
                     };
@@ -203,7 +228,7 @@ impl Follower<'_> {
             };
             let incoming = incoming(name);
             self.git.update(&set(&incoming, Some(theirs)))?;
-            if is_ours(name) {
+            if is_ours(name) && !self.git.is_ancestor(theirs, "HEAD") {
                 warnings.push(format!(
                     "{} lacks the latest work of {}, since {why}; `git merge {}` takes it",
                     short(name),

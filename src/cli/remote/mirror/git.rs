@@ -1,5 +1,6 @@
 //! Runs git for the mirror, on either machine.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::{self, Seek, Write};
@@ -51,11 +52,15 @@ impl Git {
         Ok(pairs.map(|(name, commit)| (name.into(), commit.into())).collect())
     }
 
-    /// The branches that some worktree has checked out.
-    pub fn checked_out(&self) -> io::Result<Vec<String>> {
-        let format = "--format=%(if)%(worktreepath)%(then)%(refname)%(end)";
-        let listed = self.run(&["for-each-ref", format, "refs/heads"])?;
-        Ok(listed.split_whitespace().map(Into::into).collect())
+    /// The branches that are checked out, each with its worktree.
+    pub fn checked_out(&self) -> io::Result<BTreeMap<String, PathBuf>> {
+        let listed =
+            self.run(&["for-each-ref", "--format=%(refname) %(worktreepath)", "refs/heads"])?;
+        let used = listed
+            .lines()
+            .filter_map(|line| line.split_once(' '))
+            .filter(|(_, path)| !path.is_empty());
+        Ok(used.map(|(name, path)| (name.into(), path.into())).collect())
     }
 
     pub fn head(&self) -> Option<String> {

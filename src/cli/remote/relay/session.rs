@@ -23,15 +23,19 @@ use super::streams::{self, Streams};
 use super::{directory, login, public_name, receipts};
 use crate::cli::input::paths::home;
 use crate::cli::link::forwarded::{Forwarded, VARIABLE};
-use crate::cli::link::messages::{Ask, Interrupt, Mirroring, Order, Progress, Receipt, Request};
+use crate::cli::link::messages::{
+    Ask, Conduct, Interrupt, Mirroring, Order, Progress, Receipt, Request,
+};
 use crate::cli::link::{Channel, Link, Talk};
 use crate::cli::remote::mirror;
 use crate::cli::remote::mirror::checkout::{Checkout, Mirrored};
+use crate::cli::remote::venv::Installer;
 
 /// How long a session outlives its laptop's last sign of life. A wait lasts through a long weekend.
 const PATIENCE: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(4 * 86400)];
 /// How long a command may take to end by itself once its laptop has given up, and again after a signal.
 const GRACE: Duration = Duration::from_secs(3);
+const QUICK: Duration = Duration::from_millis(500);
 
 struct Session {
     id: String,
@@ -146,7 +150,7 @@ impl Session {
     fn warn(&self, warnings: impl IntoIterator<Item = String>) {
         for warning in warnings {
             if self.state().warnings.insert(warning.clone()) {
-                self.report(&Progress::Warning(warning));
+                self.report(&Progress::Note(format!("warning: {warning}")));
             }
         }
     }
@@ -182,11 +186,12 @@ impl Session {
     fn carry_out(self: &Arc<Session>) -> io::Result<()> {
         let Request { conduct, unsettled, .. } = &self.request;
         let receipts = unsettled.iter().map(|id| receipts::settle(id)).collect();
-        let (variables, warning) =
+        let (mut variables, warning) =
             if conduct.needs_login { login::variables() } else { login::variables_for_reading() };
         let _ = variables.get(OsStr::new("PATH")).map(|path| mirror::PATH.set(path.clone()));
         self.warn(warning);
         let mirrored = self.prepare()?;
+        self.follow_venv(&mut variables)?;
         if conduct.changes || !unsettled.is_empty() {
             self.open(&Ask::Start(receipts))?.result::<()>()?;
         }
@@ -201,6 +206,8 @@ impl Session {
         if conduct.serves {
             self.serve(input);
         }
+        // A quick command should not wait for git after its end.
+        let early = (*conduct == Conduct::default()).then(|| (self.has_news(), Instant::now()));
         let status = child.wait()?;
         self.has_exited.store(true, Ordering::SeqCst);
         let mut outputs = senders.into_iter().map(|it| it.and_then(|it| it.join().ok()));
@@ -216,16 +223,19 @@ impl Session {
         drop(state);
         let code = status.code().or(status.signal().map(|signal| 128 + signal));
         self.report(&Progress::Ended(code.unwrap_or(1) as u8));
-        self.report(&Progress::Fetched(self.send_news().map_err(|error| error.to_string())));
+        let is_quiet = early.is_some_and(|(has_news, at)| !has_news && at.elapsed() < QUICK);
+        let fetched = if is_quiet { Ok(()) } else { self.send_news() };
+        self.report(&Progress::Fetched(fetched.map_err(|error| error.to_string())));
         Ok(())
     }
 
     /// Mirrors git before the command.
     fn prepare(&self) -> io::Result<Mirrored> {
         let Request { conduct, checkout, other_checkouts, laptop, .. } = &self.request;
-        let open = |name: &str| checkout_path(name).map(|root| Checkout::new(root, &laptop.host));
+        let open =
+            |name: &str| checkout_path("").map(|all| Checkout::new(&all, name, &laptop.host));
         for name in other_checkouts {
-            let mut other = open(name)?;
+            let other = open(name)?;
             if other.exists() {
                 let round = other.mirror(self.open(&Ask::Mirror(name.clone()))?, false);
                 self.warn(
@@ -233,10 +243,11 @@ impl Session {
                 );
             }
         }
-        let Some(name) = checkout.as_ref().filter(|_| conduct.mirror != Mirroring::Nothing) else {
+        *locked(&self.checkout) =
+            checkout.as_deref().map(open).transpose()?.zip(Some(Instant::now()));
+        if conduct.mirror == Mirroring::Nothing {
             return Ok(Mirrored::default());
-        };
-        *locked(&self.checkout) = Some((open(name)?, Instant::now()));
+        }
         let mut mirrored = self.mirror(conduct.mirror == Mirroring::Checkout)?;
         if conduct.mirror == Mirroring::Checkout
             && !conduct.serves
@@ -260,10 +271,37 @@ impl Session {
         Ok(mirrored)
     }
 
-    /// Gives the laptop the branches that have changed since the last round.
+    fn has_news(&self) -> bool {
+        locked(&self.checkout).as_ref().is_some_and(|(checkout, _)| checkout.has_news())
+    }
+
+    /// Gives the laptop the branches that have changed since the last round. Whatever a command has shown can then be merged.
     fn send_news(&self) -> io::Result<()> {
-        let has_news = locked(&self.checkout).as_ref().is_some_and(|(it, _)| it.has_news());
-        if has_news { self.mirror(false).map(drop) } else { Ok(()) }
+        if self.has_news() { self.mirror(false).map(drop) } else { Ok(()) }
+    }
+
+    fn follow_venv(&self, variables: &mut Variables) -> io::Result<()> {
+        let Request { venv, checkout, may_install, terminals, laptop, .. } = &self.request;
+        let (Some(venv), Some(name), host) = (venv, checkout, &laptop.host) else { return Ok(()) };
+        let agrees = |what: &str| {
+            let question =
+                Ask::Confirm(format!("Install {what}, and later ones, from its package index?"));
+            let confirms = || self.open(&question).and_then(|mut it| it.result()).unwrap_or(false);
+            let agrees = may_install.is_some_and(|may| may || terminals[0] && confirms());
+            let advice = format!(
+                "`leasehold init --remote {host} --install` installs {what}, where tasks may need them"
+            );
+            self.warn((!agrees).then_some(advice));
+            agrees
+        };
+        let root = checkout_path(name)?.canonicalize()?;
+        let say = |note| self.report(&Progress::Note(note));
+        let installer = Installer { root: &root, host, agrees: &agrees, say: &say };
+        if *may_install == Some(true) {
+            installer.forget(venv);
+        }
+        installer.follow(venv, variables);
+        Ok(())
     }
 
     fn command(&self, mut variables: Variables, mirrored: Mirrored) -> io::Result<Command> {
