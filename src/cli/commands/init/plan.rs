@@ -23,6 +23,8 @@ pub(super) struct Plan {
     pub parts: Vec<Proposal>,
     /// Whether the user has given the check.
     pub is_given: bool,
+    /// Whether it comes from an existing project file.
+    pub is_of_file: bool,
     given_setup: Option<String>,
 }
 
@@ -38,12 +40,15 @@ impl Plan {
 
     /// The commands of a directory's approved project file.
     pub fn of_file(directory: &Path, state_dir: &Path) -> Result<Option<Plan>, Failure> {
-        Ok(of_file(directory, state_dir)?
-            .map(|part| Plan { is_given: true, ..Plan::of(vec![part]) }))
+        Ok(of_file(directory, state_dir)?.map(|part| Plan {
+            is_given: true,
+            is_of_file: true,
+            ..Plan::of(vec![part])
+        }))
     }
 
     fn of(parts: Vec<Proposal>) -> Plan {
-        Plan { parts, is_given: false, given_setup: None }
+        Plan { parts, is_given: false, is_of_file: false, given_setup: None }
     }
 
     pub fn with_setup(self, given_setup: Option<String>) -> Plan {

@@ -13,6 +13,7 @@ use rustix::process::{Pid, Signal, kill_process_group};
 use tokio::signal::unix::{self, SignalKind};
 
 use super::plan::Plan;
+use crate::cli::config::project::NAME;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::view::harmless::{Terminal, harmless, last_redraw};
@@ -184,7 +185,7 @@ impl<'a> Trials<'a> {
             ))?;
             return Ok(Ok((pass, self.given.or((level != Isolation::Off).then_some(level)))));
         }
-        if self.given > Some(Isolation::Off) {
+        if self.given > Some(Isolation::Off) && !plan.is_of_file {
             last.why += "; without --isolate, weaker levels are tried too";
         }
         Ok(Err(last))
@@ -215,7 +216,10 @@ impl<'a> Trials<'a> {
         let mut trial =
             IsolatedTrial::new(self.state_dir, self.directory, [&lines[0], &lines[1]], level)
                 .map_err(no_tree)?;
-        let fails = |what: &str| format!("{what} fails on your last commit: {ADVICE}");
+        let fails = |what: &str| match plan.is_of_file {
+            true => format!("{what} fails on this host: install what it lacks, or change {NAME}"),
+            false => format!("{what} fails on your last commit: {ADVICE}"),
+        };
         if let Some(setup) = setup
             && let (false, output) = self.run(trial.setup(&setup).map_err(no_tree)?).await?
         {
