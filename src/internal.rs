@@ -17,3 +17,8 @@ pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
     MIRRORS_MARK, Proposal, REBASED, checks_directory, git_command, included_files,
 };
+
+/// The same queue for showing tasks: on PostgreSQL it reads only the beginning of large arguments, and no standard input.
+pub fn abridged(queue: &crate::Queue) -> crate::Queue {
+    queue.abridged()
+}

@@ -196,7 +196,7 @@ async fn renew(state: &State) -> Result<(), StoreError> {
         attempts: attempts.clone(),
         lease_expires_at: services.lease_end(),
     };
-    let kept = services.writer.write(renewal, Lane::First).await?;
+    let kept = services.write_in_time(renewal).await?;
     debug!(asked = attempts.len(), renewed = kept.len(), "renewed");
     for attempt in &attempts {
         if kept.contains(attempt) {
@@ -206,7 +206,7 @@ async fn renew(state: &State) -> Result<(), StoreError> {
         }
     }
     let (owner, lease_expires_at) = (services.worker_id.clone(), services.lease_end());
-    match services.writer.write(LowerLeases { owner, lease_expires_at }, Lane::First).await {
+    match services.write_in_time(LowerLeases { owner, lease_expires_at }).await {
         Ok(0) => {}
         Ok(corrected) => info!(corrected, "corrected leases: the clock was set back"),
         Err(error) => warn!(%error, "cannot correct leases from before the clock was set back"),

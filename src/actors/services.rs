@@ -1,5 +1,6 @@
 //! What every actor is given: settings, clocks, the store, the launcher.
 
+mod apart;
 pub(crate) mod li;
 pub(crate) mod paths;
 pub(super) mod patience;
@@ -93,6 +94,7 @@ pub(crate) struct Services {
     pub clock: Arc<dyn Clock>,
     pub ids: Arc<dyn IdSource>,
     pub writer: Writer,
+    /// It leaves out large values: see [`Services::download`].
     pub reader: Reader,
     pub launcher: Arc<dyn Launcher>,
     /// The name under which this start of the worker owns its leases.
@@ -152,7 +154,7 @@ impl Services {
             wake: Some(Box::new(move || due.store_changed())),
             blocking_store: Default::default(),
         };
-        Queue::of_worker(shared, self.writer.clone(), self.reader.clone())
+        Queue::of_worker(shared, self.writer.clone(), self.reader.abridged(false))
     }
 
     /// What this worker can run now.

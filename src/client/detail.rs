@@ -17,7 +17,8 @@ use crate::domain::worktree::Worktree;
 use crate::error::Error;
 use crate::store::ops::{
     AgentResult, batch_names, dependencies_of, find_settings, known_hosts, list_children,
-    notification_of, resumed_totals, retried_among, starts_of, tasks_with_ids, work_items,
+    notification_of, resumed_totals, retried_among, starts_of, stdin_size, tasks_with_ids,
+    work_items,
 };
 use crate::store::{EndedAttempt, JsonText, Notification, Run};
 
@@ -131,7 +132,8 @@ impl Queue {
     /// [`Error::NotFound`] when there is no such task.
     pub async fn detail(&self, id: &str) -> Result<TaskDetail, Error> {
         let task = self.task(id).await?;
-        let stored = self.read(find_settings(id.to_owned())).await?;
+        let stored = self.abridged().read(find_settings(id.to_owned())).await?;
+        let has_stdin = stored.as_ref().is_some_and(|stored| stored.stdin.is_some());
         let after = self.read(dependencies_of(id.to_owned())).await?;
         let notification = self.read(notification_of(id.to_owned())).await?;
         let settings = match &stored {
@@ -160,7 +162,7 @@ impl Queue {
             wake_at: stored.and_then(|stored| stored.wake_at).filter(|at| *at > 0.0),
             expires_at: stored.and_then(|stored| stored.expires_at),
             failures: stored.map_or(0, |stored| stored.failures),
-            stdin_bytes: stored.and_then(|stored| stored.stdin.as_ref()).map(Vec::len),
+            stdin_bytes: if has_stdin { self.read(stdin_size(id.to_owned())).await? } else { None },
             attempts: self.attempts(id).await?,
             result: self.agent_result(id).await?,
             worktree: self.located_worktrees(vec![id.into()]).await?.remove(id),
@@ -188,7 +190,7 @@ impl Queue {
         let submitters = self.submitters(ids.clone()).await?;
         let starts = self.read(starts_of(ids)).await?;
         let prompts = tasks.iter().filter(|task| task.has_prompt()).map(|task| task.id.clone());
-        let items = self.read(work_items(Vec::from_iter(prompts))).await?;
+        let items = self.abridged().read(work_items(Vec::from_iter(prompts))).await?;
         let item = |task: &Run| items.get(&task.id).filter(|item| item.is_agent);
         let is_retry_of_li =
             |task: &Run| task.chain_parent_id.is_some() && need_li(&task.action_kind);

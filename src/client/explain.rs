@@ -61,7 +61,7 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn why_each(&self, tasks: &[Run]) -> Result<Vec<Vec<Finding>>, Error> {
         // In a list, the place in the queue says more than that the workers are full.
-        self.findings(tasks, false).await
+        self.abridged().findings(tasks, false).await
     }
 
     async fn findings(&self, tasks: &[Run], with_slots: bool) -> Result<Vec<Vec<Finding>>, Error> {

@@ -227,6 +227,12 @@ impl Queue {
         Ok(Queue { reader: Reader::start(store).map_err(out_of_threads)?, ..self })
     }
 
+    /// This queue, whose reads get only the beginning of large arguments, and an empty standard input. Use it to show tasks, and
+    /// never to copy one.
+    pub(crate) fn abridged(&self) -> Queue {
+        Queue { reader: self.reader.abridged(true), ..self.clone() }
+    }
+
     /// Returns this queue, with a separate connection for reads if `is_worthwhile`. A long write then does not block them.
     fn apart_if(&self, is_worthwhile: bool) -> Queue {
         let apart = is_worthwhile.then(|| self.clone().reading_apart().ok());

@@ -76,10 +76,12 @@ impl Queue {
         mut task: NewTask,
         caller: Option<&Variables>,
     ) -> Result<Queued, Error> {
-        self.send_continuation(&mut task.settings).await?;
+        let unsent = Box::pin(self.send_continuation(&mut task.settings)).await?;
         let mut renewed = Renewed::default();
         self.renew(&mut task.settings, caller, &mut renewed)?;
-        self.queued(self.submit(task).await, renewed).await
+        let mut queued = self.queued(self.submit(task).await, renewed).await?;
+        queued.warnings.extend(unsent);
+        Ok(queued)
     }
 
     /// As [`Queue::submit_reply`]. The answer to a question, a block or a failed check is also a retry of `to`: it takes that task's place in a
@@ -102,7 +104,7 @@ impl Queue {
             queued.warnings.extend(rest);
             return Ok(queued);
         };
-        self.send_continuation(&mut task.settings).await?;
+        let unsent = Box::pin(self.send_continuation(&mut task.settings)).await?;
         let mut draft = Draft::of(self.stored_task(&asking).await?);
         task.settings.batch.clone_from(&draft.task.settings.batch);
         task.app.required_capabilities.clone_from(&draft.task.app.required_capabilities);
@@ -114,6 +116,7 @@ impl Queue {
         if let count @ 1.. = report.dependents.len() {
             report.warnings.push(format!("{} queued again", plural(count, "dependent task")));
         }
+        report.warnings.extend(unsent);
         report.into_queued(&asking.id)
     }
 

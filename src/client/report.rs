@@ -94,6 +94,14 @@ impl Queue {
         since: f64,
         submitter: Option<&SubmitterFilter>,
     ) -> Result<Report, Error> {
+        self.abridged().read_report(since, submitter).await
+    }
+
+    async fn read_report(
+        &self,
+        since: f64,
+        submitter: Option<&SubmitterFilter>,
+    ) -> Result<Report, Error> {
         let now = self.shared.clock.now();
         let mut report = Report::empty(Some(since), now);
         // A task that ends between these reads must not be missing from both.
@@ -168,7 +176,8 @@ impl Queue {
         let mut ends = Vec::new();
         for status in ENDED {
             ends.extend(
-                self.read(newest_tasks(Some(status), 1))
+                self.abridged()
+                    .read(newest_tasks(Some(status), 1))
                     .await?
                     .pop()
                     .and_then(|task| task.updated_at),

@@ -34,6 +34,8 @@ pub(crate) use tasks::{
     agent_outcome, checkouts, diagnosis, grounds, isolation, merge, moves, network, options,
     remote, title,
 };
+#[cfg(feature = "postgres")]
+pub(crate) use text::cut_json;
 pub(crate) use text::quote::quoted;
 pub use text::{
     bashism, decode, habits, harmless, json, markdown, nearest, notation, secret, words,

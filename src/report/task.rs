@@ -123,6 +123,9 @@ pub struct ReportedBranch {
     pub deletions: u64,
     #[serde(skip)]
     pub(crate) place: Option<String>,
+    /// Whether the task ran in a worker's clone, which has no merge queue.
+    #[serde(skip)]
+    pub(crate) is_of_clone: bool,
 }
 
 impl From<&Worktree> for ReportedBranch {
@@ -131,6 +134,7 @@ impl From<&Worktree> for ReportedBranch {
             repository: tree.repository.clone(),
             branch: tree.branch.clone(),
             place: tree.branch_in_words(),
+            is_of_clone: tree.remote.is_some(),
             is_committed: tree.is_committed,
             files: tree.stat.files,
             insertions: tree.stat.insertions,
@@ -196,6 +200,11 @@ impl ReportedTask {
             cost: ReportCost::from(&facts.spent),
             ..ReportedTask::default()
         }
+    }
+
+    /// Whether `leasehold merge` would refuse it, since it ran in a worker's clone.
+    pub(crate) fn is_of_clone(&self) -> bool {
+        self.worktree.as_ref().is_some_and(|tree| tree.is_of_clone)
     }
 
     /// Whether its check has failed, and has passed in a merge since.

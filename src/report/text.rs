@@ -7,6 +7,7 @@ use super::{NoticeSubject, Report, ReportedBatch, ReportedTask};
 use crate::domain::describe::quoted;
 use crate::domain::harmless::{cut, harmless, one_line};
 use crate::domain::markdown::prose;
+use crate::domain::merge::{ResultState, TaskResult};
 
 const GAP: &str = "  ";
 /// A longer label gets a line of its own.
@@ -166,16 +167,31 @@ impl Row {
                     None => format!("leasehold diff {name}"),
                 };
                 // The problem of a discard has its own advice.
-                let verbs = [("discard", result.was_merged), ("merge", !task.is_merged())];
+                let verbs = [
+                    ("discard", result.was_merged),
+                    ("merge", !task.is_merged() && !task.is_of_clone()),
+                ];
                 let verbs = verbs.into_iter().filter(|(_, applies)| *applies);
                 let commands = [review]
                     .into_iter()
-                    .chain(verbs.map(|(verb, _)| format!("leasehold {verb} {name}")));
+                    .chain(verbs.map(|(verb, _)| format!("leasehold {verb} {name}")))
+                    .chain(ways_from_clone(task, result, &name));
                 row.details.extend(commands.map(|command| Detail::Command(harmless(&command))));
             }
         }
         row
     }
+}
+
+/// What takes the place of `leasehold merge` for the result of a worker's clone.
+fn ways_from_clone(task: &ReportedTask, result: &TaskResult, name: &str) -> Vec<String> {
+    let tree = task.worktree.as_ref().filter(|tree| tree.is_of_clone);
+    let Some(branch) = tree.and_then(|tree| tree.branch.as_ref()) else { return Vec::new() };
+    let prompt = format!("Merge {}, and resolve the conflicts", result.base_branch);
+    // Only the work of an agent has a title.
+    let reply = (task.title.is_some() && result.state == ResultState::Conflicting)
+        .then(|| format!("leasehold reply {name} {}", quoted(&prompt)));
+    reply.into_iter().chain([format!("git merge {}", quoted(branch))]).collect()
 }
 
 impl Report {

@@ -156,11 +156,15 @@ impl Report {
                 }
                 _ => "",
             };
+            let command = match tasks.iter().any(|task| task.is_of_clone()) {
+                true => "leasehold reply NAME 'Merge the base branch'",
+                false => "leasehold merge NAME",
+            };
             Notice {
                 subject: NoticeSubject::Task(tasks[0].id.clone()),
                 label: "red base".into(),
                 text: format!(
-                    "the check also fails on {base}, without the work of {names}.{hint} Once it passes there, `leasehold merge NAME` checks that work again"
+                    "the check also fails on {base}, without the work of {names}.{hint} Once it passes there, `{command}` checks that work again"
                 ),
             }
         };

@@ -144,6 +144,7 @@ impl Experiment<'_> {
             return Ok(Some(Diagnosis::Missing {
                 packages,
                 has_setup: self.check.setup.is_some(),
+                is_in_clone: self.tree.record.sent_from.is_some(),
             }));
         }
         let mut state = None;

@@ -38,7 +38,9 @@ impl Runner {
             // Then the agent gets the output of the setup. Otherwise the check decides.
             if let Some(packages) = tree.lacking(self.project.as_ref()).filter(|_| wanted.is_agent)
             {
-                tree.record.diagnosis = Some(Diagnosis::Missing { packages, has_setup: true });
+                let is_in_clone = tree.record.sent_from.is_some();
+                tree.record.diagnosis =
+                    Some(Diagnosis::Missing { packages, has_setup: true, is_in_clone });
                 tree.save().map_err(|_| FAILED)?;
                 return self.fail_check(Unmet::Other(why));
             }

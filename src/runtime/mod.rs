@@ -269,7 +269,7 @@ impl Runtime {
         let services = Arc::new(Services {
             due: Arc::default(),
             writer,
-            reader,
+            reader: reader.abridged(true),
             sender: Sender::new(
                 config.notify.clone(),
                 receiver,

@@ -115,6 +115,9 @@ impl Web {
     /// As [`Web::decision_refusal`]. The tasks of a batch share their settings, so the first one stands for all, without git.
     pub(super) async fn batch_merge_refusal(&self, batch: &Batch) -> Option<Problem> {
         let first = self.first_of(batch, &[Status::Completed]).await.ok()??;
+        if self.queue.worktree(&first.id).await.ok()?.is_some_and(|tree| tree.remote.is_some()) {
+            return self.decision_refusal(Decision::Merge, &first.id).await;
+        }
         let task = self.queue.stored_task(&first).await.ok()?;
         self.reviewer.as_deref().unwrap_or(self).authorize_follow_up(&task, "merge").err()
     }

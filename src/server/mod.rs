@@ -192,6 +192,11 @@ impl Web {
         Web { queue: self.queue.in_directory("."), ..self }
     }
 
+    /// For a page that shows only a line of each task.
+    fn abridged(&self) -> Web {
+        Web { queue: leasehold::internal::abridged(&self.queue), common: Arc::clone(&self.common) }
+    }
+
     fn acting_as(&self, name: &str) -> Result<Web, Error> {
         Ok(Web { queue: self.queue.acting_as(name)?, common: Arc::clone(&self.common) })
     }

@@ -68,7 +68,10 @@ impl ToSql<Json, Pg> for JsonText {
 #[cfg(feature = "postgres")]
 impl FromSql<Json, Pg> for JsonText {
     fn from_sql(value: diesel::pg::PgValue<'_>) -> deserialize::Result<Self> {
-        Ok(JsonText(String::from_utf8(value.as_bytes().to_vec())?))
+        Ok(JsonText(match value.as_bytes().strip_prefix(&[super::abridged::CUT as u8]) {
+            Some(beginning) => crate::domain::cut_json::closed(&String::from_utf8_lossy(beginning)),
+            None => String::from_utf8(value.as_bytes().to_vec())?,
+        }))
     }
 }
 

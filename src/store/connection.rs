@@ -22,7 +22,8 @@ pub use settings::Mode;
 use self::open::blame_full_disk;
 use super::compat::stand_ins;
 use super::engine::{
-    AnyConn, Evidence, LONGEST_WAIT, Query, TxError, Work, is_idle, lock_keys, write_tx,
+    AnyConn, Evidence, IDLE_LIMIT, LONGEST_WAIT, Query, TxError, Work, allow_slow_link, is_idle,
+    lock_keys, write_tx,
 };
 use super::erased::with_stand_ins;
 use super::error::{
@@ -253,7 +254,15 @@ impl Store {
     ) -> Result<(), TxError<()>> {
         let (mut tries, mut reconnected, began) = (1, false, Instant::now());
         loop {
-            match self.try_transaction(patience, &mut *body) {
+            // The server may have ended the first try because a large value was on its way for too long.
+            let is_slow = reconnected && began.elapsed() >= IDLE_LIMIT;
+            let once = |conn: &mut AnyConn| {
+                if is_slow {
+                    allow_slow_link(conn)?;
+                }
+                body(conn)
+            };
+            match self.try_transaction(patience, once) {
                 Err(TxError::NotBegun(error) | TxError::Undone(error))
                     if (is_connection_lost(&error) || is_read_only_session(&error))
                         && !reconnected =>

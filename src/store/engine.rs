@@ -93,11 +93,28 @@ impl<T, F: Fn(&mut AnyConn) -> QueryResult<T>> Query for FnQuery<F> {
 /// The longest single wait for a lock. A caller with a later deadline tries again.
 pub(crate) const LONGEST_WAIT: Duration = Duration::from_secs(5);
 
-/// Returns the SQL that sets the transaction's idle timeout. Without it, a host that loses power would keep its locks for two
-/// hours. Other writers wait more than the default 10 s for a lock.
+/// How long a write transaction may be idle on PostgreSQL. Without a limit, a host that loses power would keep its locks for two
+/// hours. Other writers wait longer than this for a lock.
+pub(super) const IDLE_LIMIT: Duration = Duration::from_secs(10);
+
+/// The server counts a transaction as idle while a statement or an answer is on its way, which on a slow link can take minutes.
+/// These settings go with a longer limit. They drop a client that acknowledges nothing for 10 s, however slow it is.
 #[cfg(feature = "postgres")]
-fn idle_limit(extra_seconds: usize) -> String {
-    format!("SET LOCAL idle_in_transaction_session_timeout = '{}s'", 10 + extra_seconds)
+const KEEPALIVES: &str = "SET LOCAL tcp_keepalives_idle = 5; SET LOCAL tcp_keepalives_interval = 1; \
+    SET LOCAL tcp_keepalives_count = 5; SET LOCAL tcp_user_timeout = '10s'";
+
+/// Gives the open transaction time for transfers whose size is not known beforehand.
+pub(super) fn allow_slow_link(conn: &mut AnyConn) -> QueryResult<()> {
+    match conn {
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(c) => c.batch_execute(&slow_link()),
+        AnyConn::Sqlite(_) => Ok(()),
+    }
+}
+
+#[cfg(feature = "postgres")]
+fn slow_link() -> String {
+    format!("SET LOCAL idle_in_transaction_session_timeout = '10min'; {KEEPALIVES}")
 }
 
 /// Keeps statements with large parameters from timing out.
@@ -114,10 +131,7 @@ pub(crate) trait Upload {
 
 impl Upload for diesel::SqliteConnection {}
 
-/// PostgreSQL treats a transaction as idle while it receives the parameters of a prepared statement, so a slow upload can hit
-/// the idle timeout. We extend the timeout enough for a 1 Mbit/s link.
-///
-/// The timeout does not cover unprepared statements. With TCP keepalives, the server drops a dead client after about 10 s either way.
+/// Extends the idle limit by what the upload takes at 128 kbit/s. A host's own transaction may have no limit, and gets none.
 #[cfg(feature = "postgres")]
 impl Upload for diesel::PgConnection {
     fn upload<T>(
@@ -125,12 +139,16 @@ impl Upload for diesel::PgConnection {
         bytes: usize,
         statement: impl FnOnce(&mut Self) -> QueryResult<T>,
     ) -> QueryResult<T> {
-        let seconds @ 1.. = bytes / (128 << 10) else { return statement(self) };
-        let keepalives = "SET LOCAL tcp_keepalives_idle = 5; SET LOCAL tcp_keepalives_interval = 1; \
-            SET LOCAL tcp_keepalives_count = 5; SET LOCAL tcp_user_timeout = '10s'";
-        self.batch_execute(&format!("{}; {keepalives}", idle_limit(seconds)))?;
+        let seconds @ 8.. = bytes / (16 << 10) else { return statement(self) };
+        let change = |sign: char| {
+            format!(
+                "SELECT set_config(name, (setting::int {sign} {seconds}000)::text, true) FROM pg_settings
+                 WHERE name = 'idle_in_transaction_session_timeout' AND setting <> '0'"
+            )
+        };
+        self.batch_execute(&format!("{}; {KEEPALIVES}", change('+')))?;
         let value = statement(self)?;
-        self.batch_execute(&idle_limit(0)).map(|()| value)
+        self.batch_execute(&change('-')).map(|()| value)
     }
 }
 
@@ -171,7 +189,8 @@ pub(crate) fn at_one_moment<T>(
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(c) => {
             let level = "ISOLATION LEVEL REPEATABLE READ, READ ONLY";
-            c.batch_execute(&format!("BEGIN {level}; {}", idle_limit(0)))?;
+            // It locks no row, so no writer waits for it.
+            c.batch_execute(&format!("BEGIN {level}; {}", slow_link()))?;
         }
         AnyConn::Sqlite(c) => c.batch_execute("BEGIN DEFERRED")?,
     }
@@ -242,7 +261,8 @@ pub(crate) fn begin(conn: &mut AnyConn, patience: Duration) -> QueryResult<()> {
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(c) => {
             let level = "ISOLATION LEVEL READ COMMITTED";
-            let sql = format!("BEGIN {level}; SET LOCAL lock_timeout = {wait}; {}", idle_limit(0));
+            let idle = format!("idle_in_transaction_session_timeout = {}", IDLE_LIMIT.as_millis());
+            let sql = format!("BEGIN {level}; SET LOCAL lock_timeout = {wait}; SET LOCAL {idle}");
             AnsiTransactionManager::begin_transaction_sql(c, &sql)
         }
         AnyConn::Sqlite(c) => {

@@ -6,6 +6,7 @@
 //! If the connection is lost during a commit, the operation's [`Evidence`] shows whether it succeeded. On SQLite, writes begin with
 //! `BEGIN IMMEDIATE`. On PostgreSQL, the server's clock decides when leases expire.
 
+mod abridged;
 pub mod backup;
 mod batch;
 mod columns;
@@ -43,6 +44,7 @@ pub(crate) mod tests;
 /// The Diesel of [`HostConnection`]. A host program needs the same major version.
 pub use diesel;
 
+pub(crate) use abridged::LARGE_BYTES;
 pub use batch::{Job, Pending};
 pub use columns::JsonText;
 pub use connection::{Mode, Store, TestHook};

@@ -5,6 +5,7 @@ use diesel::deserialize::{self, FromSql};
 use diesel::sql_types::{Double, Nullable};
 use serde::{Serialize, Serializer};
 
+use super::abridged::{Args, ScheduleStdin};
 use super::columns::JsonText;
 use super::prelude::*;
 use super::schema::{
@@ -31,6 +32,7 @@ pub struct Run {
     pub invocation_id: Option<String>,
     pub trigger_context: JsonText,
     pub action_kind: String,
+    #[diesel(select_expression = Args, select_expression_type = Args)]
     pub action_args: JsonText,
     pub status: String,
     pub exit_code: Option<i32>,
@@ -240,6 +242,7 @@ pub struct Schedule {
     #[serde(skip)]
     pub variables: Option<JsonText>,
     #[serde(skip)]
+    #[diesel(select_expression = ScheduleStdin, select_expression_type = ScheduleStdin)]
     pub stdin: Option<Vec<u8>>,
     pub created_at: f64,
     pub next_at: f64,

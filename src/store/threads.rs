@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use futures_util::future::BoxFuture;
 use tokio::sync::oneshot;
 
+use super::abridged::abridging;
 use super::batch::{Job, Jobs, Pending};
 use super::inspect::Verdict;
 use super::process::Process;
@@ -77,6 +78,8 @@ pub struct Reader {
     closed: Arc<Closed>,
     pin: Option<Arc<Pin>>,
     verdict: Verdict,
+    /// Whether its queries leave out [large values](super::abridged).
+    is_abridged: bool,
 }
 
 impl Reader {
@@ -87,7 +90,12 @@ impl Reader {
     pub fn start(store: Store) -> io::Result<Reader> {
         let (pin, verdict) = (store.pin(), store.verdict.clone());
         let (calls, closed) = start_thread("leasehold-reader", store)?;
-        Ok(Reader { calls, closed, pin, verdict })
+        Ok(Reader { calls, closed, pin, verdict, is_abridged: false })
+    }
+
+    /// The same thread, for queries that leave out [large values](super::abridged) or not. On SQLite they never do.
+    pub(crate) fn abridged(&self, is_abridged: bool) -> Reader {
+        Reader { is_abridged, ..self.clone() }
     }
 
     /// Another handle to this reader's store, which keeps its schema version and connects on first use.
@@ -142,7 +150,13 @@ impl Reader {
         Box::pin(async move {
             self.check_process()?;
             let (send, answer) = oneshot::channel();
-            let read: Call = Box::new(move |store| drop(send.send(read(store))));
+            let is_abridged = self.is_abridged;
+            let read: Call = Box::new(move |store| {
+                drop(send.send(match is_abridged && store.is_postgres() {
+                    true => abridging(|| read(store)),
+                    false => read(store),
+                }));
+            });
             self.calls.send(read).map_err(|_| StoreError::Interrupted)?;
             answer.await.map_err(|_| StoreError::Interrupted)?
         })
@@ -156,7 +170,13 @@ impl Reader {
 pub(crate) fn start_both(store: Store) -> io::Result<(Reader, Writer)> {
     let (pin, verdict) = (store.pin(), store.verdict.clone());
     let (calls, closed) = start_thread("leasehold-store", store)?;
-    let reader = Reader { calls: calls.clone(), closed: Arc::clone(&closed), pin, verdict };
+    let reader = Reader {
+        calls: calls.clone(),
+        closed: Arc::clone(&closed),
+        pin,
+        verdict,
+        is_abridged: false,
+    };
     Ok((reader, Writer::on(calls, closed)))
 }
 

@@ -44,8 +44,14 @@ impl Tree {
             let before = self.record.head.clone();
             let _repository = self.lock_repository();
             self.publish(&commit)?;
-            self.record.diff_base =
-                self.record.find_diff_base(&self.repository_git(), &before, &self.record.head);
+            let (git, record) = (self.repository_git(), &self.record);
+            self.record.diff_base = match record.sent_from {
+                None => record.find_diff_base(&git, &before, &record.head),
+                // Only the tree sees its base branch, and the submitter gets no commit outside the history of the work.
+                Some(_) => record
+                    .find_diff_base(&self.git().unwrap_or(git.clone()), &before, &record.head)
+                    .filter(|start| git.is_ancestor(start, &record.head).unwrap_or(false)),
+            };
         }
         if let Some(stash) = self.record.stash.take() {
             let warnings = self

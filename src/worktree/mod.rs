@@ -59,7 +59,8 @@ pub(crate) use relocate::has_old_paths;
 pub(crate) use shared::remove_config_lock;
 pub(crate) use space::{EXIT_NO_SPACE, is_no_space};
 pub(crate) use travel::{
-    Objects, clone_of, identity_of, import_branch, left_behind, remote_named, sources_of, unpushed,
+    Objects, branch_tip, clone_of, identity_of, import_branch, left_behind, remote_named,
+    source_of, unpushed,
 };
 pub(crate) use tree::{Record, Tree, Trees};
 pub use twin::checks_directory;

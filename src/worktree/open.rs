@@ -57,6 +57,8 @@ pub(crate) struct Start {
     pub may_start_over: bool,
     /// The submitter's repository, if `origin` is in the worker's own clone.
     pub sent_from: Option<Source>,
+    /// The commit that the base branch gets in that clone.
+    pub base_tip: Option<String>,
 }
 
 impl Trees {
@@ -79,6 +81,7 @@ impl Trees {
         };
         let mut tree = Tree { path, record, lock };
         let continuation = request.start.sent_from.and_then(|source| source.continuation);
+        tree.record.base_tip = request.start.base_tip;
         let Request { attempt: Attempt { task_id, attempt }, subject, candidate, session, .. } =
             request;
         if tree.record.task_id == task_id && tree.record.attempt > attempt {
@@ -110,6 +113,7 @@ impl Trees {
             true => tree.reopen(is_detached)?,
             false => tree.create()?,
         }
+        tree.set_base_branch();
         if let Some(session) = session.filter(|_| !has_uncommitted) {
             tree.plan_repair(
                 &session.work,
@@ -123,7 +127,7 @@ impl Trees {
     }
 
     fn new_record(&self, request: &Request) -> Result<Record> {
-        let Start { origin, earlier, may_start_over, sent_from } = &request.start;
+        let Start { origin, earlier, may_start_over, sent_from, .. } = &request.start;
         let mut record = Record {
             store_id: self.store_id.clone(),
             tree_id: request.tree_id.clone(),

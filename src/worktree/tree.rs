@@ -109,6 +109,8 @@ pub(crate) struct Record {
     pub(super) base_name: String,
     /// The branch that the work is meant for. With a base task, that is not `base_name`.
     pub(super) base_branch: String,
+    /// The commit of that branch, for a tree in a worker's clone.
+    pub(super) base_tip: Option<String>,
     pub(super) diff_base: Option<String>,
     /// The name of the branch, without `leasehold/` and a suffix.
     pub(super) stem: String,

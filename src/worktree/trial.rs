@@ -79,7 +79,13 @@ impl Trial {
             stem: "init".into(),
             subject: String::new(),
             path: None,
-            start: Start { origin, earlier: None, may_start_over: true, sent_from: None },
+            start: Start {
+                origin,
+                earlier: None,
+                may_start_over: true,
+                sent_from: None,
+                base_tip: None,
+            },
         };
         let create = || {
             crate::process::disk::make_directory(state_dir)?;

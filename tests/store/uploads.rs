@@ -49,3 +49,19 @@ fn the_idle_limit_is_longer_during_an_upload_only() {
         }
     });
 }
+
+/// The size of most values is not declared, and an answer can take as long as an upload.
+#[test]
+fn a_transaction_that_was_idle_for_too_long_gets_more_time() {
+    on_postgres(|bench| {
+        bench.place.raw().run(
+            "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+               IF current_setting('idle_in_transaction_session_timeout') = '10s' THEN
+                 PERFORM pg_sleep(10), pg_terminate_backend(pg_backend_pid());
+               END IF;
+               RETURN NEW; END $$;
+             CREATE TRIGGER slow BEFORE INSERT ON schedule_runs FOR EACH ROW EXECUTE FUNCTION slow()",
+        );
+        bench.submit_script(&[], "true");
+    });
+}

@@ -32,6 +32,7 @@ mod idling;
 mod keeping;
 mod kernels;
 mod keys;
+mod large;
 mod leaving;
 mod lending;
 mod limits;

@@ -3,8 +3,9 @@
 use testkit::bench::Worker;
 use testkit::hosts::among_hosts;
 use testkit::polling::{check, until};
+use testkit::proxy::{Proxy, Way};
 
-use super::support::{COMMIT, Repo, assert_has, exits};
+use super::support::{COMMIT, Repo, assert_has, exits, gate};
 use crate::serve::client::Server;
 
 /// Runs a test in a repository whose first commit is pushed to `~/git/shop.git`, and whose second one, with the file `local`, is not.
@@ -307,5 +308,145 @@ fn a_colleague_discards_the_only_copy_of_a_result_only_on_purpose() {
         bob(0, &["discard", &id]);
         bob(0, &["discard", "todo", "--submitter", "*"]);
         assert_eq!(["one", "todo.1"].map(|name| repo.state(name)), ["discarded"; 2]);
+    });
+}
+
+#[test]
+fn each_tree_has_the_base_branch_of_its_own_submit() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &["-j", "2"]);
+        let look = "git rev-parse main >seen; git fsck --no-dangling";
+        repo.add("early", &[], &format!("{}; {look}", gate("early")));
+        until(|| check(repo.bench.file("early").exists(), "it has not started"));
+        repo.sh("git commit -q --allow-empty -m later");
+        repo.add("late", &["--wait"], look);
+        repo.add("stacked", &["--wait", "--base-task", "late"], "git rev-parse main >also");
+        repo.sh("touch ~/early.go");
+        repo.run(&["wait", "early"]);
+        assert_eq!(
+            repo.sh("git show leasehold/early:seen leasehold/late:seen leasehold/stacked:also"),
+            repo.sh("git rev-parse main~ main main")
+        );
+    });
+}
+
+#[test]
+fn a_reply_resolves_a_conflict_with_unpushed_commits() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &[]);
+        let allow = ["--allow-command", "claude", "--wait"];
+        repo.run(&[&["agent", "claude", "-n", "fix", "echo agent >a"], &allow[..]].concat());
+        repo.sh("echo mine >a; touch other; git add .; git commit -qm mine");
+        let report = repo.run(&["report"]);
+        assert_has(&report, "leasehold reply fix 'Merge main, and resolve the conflicts'");
+        assert_has(&report, "git merge leasehold/fix");
+        assert!(!report.contains("leasehold merge"), "{report}");
+
+        repo.run(&[&["reply", "fix", "git merge main; echo both >a"], &allow[..]].concat());
+        assert_eq!(repo.state("fix"), "open");
+        assert_eq!(repo.show("fix")["worktree"]["stat"]["files"], 1, "`other` is not its work");
+        assert_eq!(repo.sh("git merge -q --ff-only leasehold/fix; cat a"), "both");
+    });
+}
+
+#[test]
+fn a_reply_on_a_worker_of_an_earlier_release_needs_no_new_capability() {
+    on_laptop(|repo| {
+        let server = repo.server("server", &[]);
+        let allow = ["--allow-command", "claude"];
+        repo.run(&[&["agent", "claude", "-n", "fix", "touch new", "--wait"], &allow[..]].concat());
+        server.kill();
+        repo.bench.place.raw().run("UPDATE workers SET advertised_capabilities = '[]'");
+        let id = repo.run(&[&["reply", "fix", "true"], &allow[..]].concat());
+        assert!(!repo.bench.run(&id).required_capabilities.unwrap().0.contains("base_tip"));
+    });
+}
+
+#[test]
+fn a_remote_matches_through_an_ssh_alias_or_a_rewritten_url() {
+    on_laptop(|repo| {
+        let real = "git@git.example:team/shop.git";
+        let remotes = repo.bench.file("git").display().to_string();
+        repo.bench.install(
+            "laptop",
+            "ssh",
+            r#"test "$*" = '-G git@work' && echo hostname git.example"#,
+        );
+        repo.sh("git remote set-url origin git@work:team/shop.git");
+        let run = |words: &[&str]| {
+            exits(0, repo.program(words).env("GIT_SSH", repo.bench.file("laptop/bin/ssh")))
+        };
+        let add = |name| run(&["add", "--worktree", "-n", name, "--", "sh", "-c", "touch new"]).1;
+        add("before");
+        let rewrite = format!("url.{remotes}/.insteadOf git@git.example:team/");
+        repo.sh(&format!("git config --global {rewrite}"));
+        let allow = ["--allow-repository", "git@git.example:team/"];
+        let _server = repo.bench.worker_on("server", &["repo"], &allow);
+        assert_has(run(&["wait", "before"]).1, "imported leasehold/before");
+        assert_has(add("alias"), &format!("clone of {real}"));
+        assert_has(run(&["wait", "alias"]).1, "imported leasehold/alias");
+        repo.sh(&format!("git remote set-url origin {real}"));
+        assert_has(add("rewritten"), &format!("clone of {real}"));
+        assert_has(run(&["wait", "rewritten"]).1, "imported leasehold/rewritten");
+    });
+}
+
+#[test]
+fn a_bundle_on_its_way_holds_up_no_other_task() {
+    for way in [Way::Down, Way::Up] {
+        on_laptop(|repo| {
+            if repo.bench.place.url.starts_with("sqlite:") {
+                return;
+            }
+            let proxy = Proxy::to(&repo.bench.place.url);
+            let _server = repo.server("server", &["-j", "2", "--store", &proxy.url]);
+            proxy.stall_large(way);
+            repo.sh("head -c 1000000 /dev/urandom >out; git add .; git commit -qm out");
+            repo.add("large", &[], "head -c 1000000 /dev/urandom >back");
+            until(|| check(proxy.is_holding_data(), "no transfer has stalled"));
+            repo.run(&["add", "--wait", "--cwd", "/", "true"]);
+            proxy.speak_again();
+            assert_has(repo.says(0, &["wait", "large"]), "imported leasehold/large");
+        });
+    }
+}
+
+#[test]
+fn variables_in_a_shared_store_get_a_warning() {
+    let warns = |repo: &Repo<'_>, line: &str| {
+        let said = repo.says(0, &Vec::from_iter(line.split(' ')));
+        assert!(!said.contains("hush"), "{said}");
+        said.contains("can read the values of --env")
+    };
+    super::support::in_repo(|repo| assert!(!warns(repo, "add --env A=hush true")));
+    on_laptop(|repo| {
+        assert!(!warns(repo, "add -n plain true"));
+        for line in [
+            "add --env A=hush true",
+            "add --env A=hush --each n=1,2 true {n}",
+            "agent claude --allow-command claude --env A=hush go",
+            "submit command --env A=hush -- true",
+            "edit plain --env A=hush",
+            "schedule add nightly @daily --env A=hush -- true",
+            "schedule edit nightly --env B=hush",
+        ] {
+            assert!(warns(repo, line), "{line}");
+        }
+        repo.run(&["cancel", "plain"]);
+        assert!(warns(repo, "retry plain --env A=hush"));
+    });
+}
+
+#[test]
+fn advice_after_a_red_base_suits_a_clone() {
+    on_laptop(|repo| {
+        let _server = repo.server("server", &[]);
+        let agent = ["agent", "claude", "--allow-command", "claude", "--backoff", "1ms", "--wait"];
+        let check = ["--check", "git rev-parse main >>~/seen; false", "--setup", "true"];
+        repo.says(1, &[&agent[..], &check, &["touch new"]].concat());
+        assert_eq!(repo.sh("sort -u ~/seen"), repo.sh("git rev-parse main"), "also on the base");
+        let report = repo.run(&["report"]);
+        assert_has(&report, "`leasehold reply NAME");
+        assert!(!report.contains("leasehold merge"), "{report}");
     });
 }

@@ -8,6 +8,7 @@ use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
 use crate::execution::LaunchFailure;
 use crate::off_thread::off_thread;
+use crate::store::ops::find_bundle;
 use crate::worktree::{Objects, Trees, WorktreeError, identity_of};
 
 /// The worker's clone for one task.
@@ -70,6 +71,35 @@ impl OwnClone {
         };
         Ok(Origin { repository, subdirectory, commit, name, has_uncommitted: false })
     }
+
+    /// Gets the commit for the task's base branch. `first` is the one that its session was submitted from. The task also runs
+    /// without it.
+    pub(super) async fn base_tip(
+        &self,
+        services: &Services,
+        settings: &TaskSettings,
+        branch: &str,
+        first: String,
+    ) -> Option<String> {
+        let (objects, branch) = (self.objects.clone(), branch.to_owned());
+        let (is_reply, sent) = (settings.reply_to().is_some(), settings.options().base_tip);
+        let find = move || {
+            if is_reply {
+                // A reply may also ask for `origin/main`.
+                drop(objects.fetch_all());
+            }
+            match sent {
+                Some(tip) => Ok(tip),
+                // A schedule's task has no commit of its submitter.
+                None if first.is_empty() => objects.current(&branch),
+                // It comes from a host without the checkout.
+                None if is_reply => Ok(objects.at_least(first, &branch)),
+                None => Ok(first),
+            }
+        };
+        let tip = blocking(find).await.ok()?;
+        provide(services, &self.objects, &tip).await.ok().map(|()| tip)
+    }
 }
 
 /// Gives the repository a commit that the task starts from.
@@ -78,7 +108,8 @@ pub(super) async fn provide(
     objects: &Objects,
     commit: &str,
 ) -> Result<(), LaunchFailure> {
-    Box::pin(obtain(&services.reader, objects, commit)).await.map_err(unprepared)
+    let find = |commit| services.download(find_bundle(commit));
+    Box::pin(obtain(find, objects, commit)).await.map_err(unprepared)
 }
 
 async fn blocking<T: Send + 'static>(

@@ -10,6 +10,7 @@ use super::agent::brief;
 use super::outcome::parts_of;
 use super::studio::{begin_invocation, link_invocation};
 use super::{bounds, host, worktrees};
+use crate::actors::services::patience::until_answered;
 use crate::actors::state::State;
 use crate::agents::Briefing;
 use crate::domain::health::family_of;
@@ -19,7 +20,7 @@ use crate::domain::run::{ClaimedTask, QueuedTask};
 use crate::domain::settings::TaskSettings;
 use crate::execution::{LaunchFailure, TaskStart};
 use crate::gpus::Assignment;
-use crate::store::ops::StoredTask;
+use crate::store::ops::{StoredTask, stored_task};
 
 /// A task with its settings as they apply on this worker.
 pub(super) struct Resolved {
@@ -36,10 +37,15 @@ pub(super) async fn resolve(
     state: Rc<State>,
     task: QueuedTask,
     attempt: i32,
-    stored: Box<StoredTask>,
+    mut stored: Box<StoredTask>,
     Assignment { devices, locks }: Assignment,
 ) -> Result<Resolved, LaunchFailure> {
     let services = &state.services;
+    if stored.args.is_none() && services.shares_a_server() {
+        // The claim of a large task brings nothing, since its lease could expire during the download.
+        let download = async || services.download(stored_task(task.id.clone())).await;
+        *stored = Box::pin(until_answered("download the task", download)).await;
+    }
     let (args, mut settings, stdin) = parts_of(*stored)?;
     let task = task.claimed(attempt, args);
     let traits = || Traits::of(&task.id, &task.action_kind, &task.action_args, &settings);

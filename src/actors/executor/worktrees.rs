@@ -33,7 +33,7 @@ use crate::store::ops::{
     AgentReport, DirectoryUser, Outcome, StoreWorktree, base_worktree, directory_user, find_task,
     latest_worktree, work_items, worktrees_of,
 };
-use crate::store::{Lane, StoreError};
+use crate::store::{LARGE_BYTES, Lane, StoreError};
 use crate::worktree::{
     EXIT_NO_SPACE, Objects, OriginError, Record, Request, Start, Tree, WorktreeError, find_origin,
     is_no_space,
@@ -87,6 +87,7 @@ pub(crate) async fn open(
         return Ok(None);
     };
     let base_branch = base_branch(&origin.name).to_owned();
+    let submitted_at = origin.commit.clone();
     merges::check_repository(settings, &origin.repository).await?;
     let session = Box::pin(merges::session(services, settings)).await;
     merges::check_needed(session.as_ref(), &origin.repository).await?;
@@ -118,6 +119,10 @@ pub(crate) async fn open(
             provided.or_else(|failure| if may_start_over { Ok(()) } else { Err(failure) })?;
         }
     }
+    let mut base_tip = None;
+    if let Some(clone) = &clone {
+        base_tip = Box::pin(clone.base_tip(services, settings, &base_branch, submitted_at)).await;
+    }
     let item = services.read(|| work_items(vec![task.id.clone()])).await.remove(&task.id);
     let request = Request {
         attempt: Attempt { task_id: task.id.clone(), attempt: task.lease_attempts },
@@ -129,6 +134,7 @@ pub(crate) async fn open(
             earlier,
             may_start_over,
             sent_from: clone.map(|clone| clone.source),
+            base_tip,
         },
         session,
         candidate,
@@ -466,7 +472,11 @@ async fn store(services: &Services, tree: &mut Tree, work: Option<Work>) -> Opti
         StoreWorktree { worktree: tree.describe(), diff, bundle, at: services.clock.now() };
     let (mut pause, mut tries) = (PAUSES.0, 0);
     let is_stored = loop {
-        let error = match services.writer.write(write.clone(), Lane::First).await {
+        let written = match write.bundle.as_ref().is_some_and(|it| it.data.len() > LARGE_BYTES) {
+            true => Box::pin(services.upload(write.clone())).await,
+            false => services.writer.write(write.clone(), Lane::First).await,
+        };
+        let error = match written {
             Ok(is_stored) => break is_stored,
             Err(error) => error,
         };

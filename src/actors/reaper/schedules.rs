@@ -8,7 +8,7 @@ use crate::store::{Lane, StoreError};
 
 /// Fires each schedule that is due. Returns how many tasks were submitted. Other workers may do the same at this moment.
 pub(super) async fn fire_due(services: &Services) -> Result<usize, StoreError> {
-    let due = services.reader.read(due_schedules(services.lease_now())).await?;
+    let due = services.reader.abridged(false).read(due_schedules(services.lease_now())).await?;
     if due.is_empty() {
         return Ok(0);
     }

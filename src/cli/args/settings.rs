@@ -11,6 +11,7 @@ use leasehold::domain::agent_options::Access;
 use leasehold::domain::notation::{self, excerpt, seconds};
 use leasehold::domain::settings::{TaskSettings, When};
 use leasehold::domain::spec::{Exit, Input, Time, Words};
+use leasehold::store::StoreUrl;
 use leasehold::types::{HostName, Network};
 use serde::Serialize;
 
@@ -19,6 +20,7 @@ use super::contract::ContractOptions;
 use super::moment::Moment;
 use super::notify::NotifyOptions;
 use super::shell::ShellOption;
+use super::store::StoreOption;
 use super::submitter::{directory_text, this_directory};
 use super::task_args::read_input;
 use super::worktree::WorktreeOptions;
@@ -71,7 +73,7 @@ pub(crate) struct SettingsOptions {
     /// command shows the value. It is erased when the task ends, unless it is a harmless setting such as OMP_NUM_THREADS.
     #[arg(long = "env", value_name = "NAME=VALUE|NAME")]
     #[serde(skip)]
-    variables: Vec<String>,
+    pub(crate) variables: Vec<String>,
     #[command(flatten)]
     #[serde(skip)]
     when: WhenOptions,
@@ -324,6 +326,21 @@ fn dollars(text: &str) -> Result<f64, &'static str> {
 /// The variables that `--env` names without a value.
 pub(crate) fn copied(given: &[String]) -> impl Iterator<Item = &str> {
     given.iter().map(String::as_str).filter(|given| !given.contains('='))
+}
+
+/// The directory of the default store may not exist yet.
+fn is_shared(url: &StoreUrl) -> bool {
+    let is_new = matches!(url, StoreUrl::Sqlite(file) if !file.exists());
+    !is_new && url.check_private().is_err()
+}
+
+/// Warns that the values of `--env` are stored where others can read them.
+pub(crate) fn warn_if_shared(given: &[String], store: &StoreOption) {
+    if !given.is_empty() && store.address().is_ok_and(|(url, _)| is_shared(&url)) {
+        failure::warn(
+            "everyone who shares this store can read the values of --env; put secrets into the worker's environment instead",
+        );
+    }
 }
 
 /// The variables that `--env` names.

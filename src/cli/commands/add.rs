@@ -8,6 +8,7 @@ use clap::Args as _;
 use leasehold::agents::Agent;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::describe::describe;
+use leasehold::internal::abridged;
 use leasehold::store::{Mode, StoreUrl};
 use leasehold::{Config, NewTask, Queue, Spec};
 
@@ -21,7 +22,7 @@ use crate::cli::args::limits;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::operator::connect;
 use crate::cli::args::order::OrderOptions;
-use crate::cli::args::settings::SettingsOptions;
+use crate::cli::args::settings::{SettingsOptions, warn_if_shared};
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{Admission, shell, this_directory, traced};
 use crate::cli::config::project::ProjectFile;
@@ -115,6 +116,7 @@ pub(crate) struct CommandOptions {
 
 impl Add {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
+        warn_if_shared(&self.command.settings.variables, store);
         let options = &self.queueing.batch;
         habits::warn_about(&self.command.words, options.has_each());
         if options.has_each() || self.from.is_some() {
@@ -246,6 +248,7 @@ impl QueueOptions {
     }
 
     async fn finish(&self, queue: Queue, id: &str) -> Result<ExitCode, Failure> {
+        let queue = abridged(&queue);
         match (self.follow, self.wait) {
             (true, _) => follow::to_end(queue, id, &self.state).await,
             (_, true) => wait::for_end(queue, id).await,

@@ -27,7 +27,9 @@ use crate::cli::args::each::plan::Plan;
 use crate::cli::args::isolation::IsolationOptions;
 use crate::cli::args::prompt::PromptArgument;
 use crate::cli::args::quota::UseReserve;
-use crate::cli::args::settings::{AgentOptions, SettingsOptions, WhenOptions, copied, variables};
+use crate::cli::args::settings::{
+    AgentOptions, SettingsOptions, WhenOptions, copied, variables, warn_if_shared,
+};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
@@ -231,6 +233,7 @@ impl Request<'_> {
 
 impl Agent {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
+        warn_if_shared(&self.settings.variables, store);
         let QueueOptions { batch, state, wait, follow, .. } = &self.queueing;
         let request = Request {
             kind: kind_named(&self.kind)?,
@@ -390,6 +393,7 @@ impl Reply {
     }
 
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
+        warn_if_shared(&self.variables, store);
         let queue = store.write_existing(rules(&self.allow)?)?;
         let to = tasks::find(&queue, &self.task).await?;
         if agent_kinds::find(&to.action_kind).is_none() {

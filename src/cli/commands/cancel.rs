@@ -7,6 +7,7 @@ use leasehold::client::{CancelReport, TaskRef};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, OWNER};
 use leasehold::domain::words::plural;
+use leasehold::internal::abridged;
 
 use super::list;
 use crate::cli::args::locks::LockOption;
@@ -51,7 +52,7 @@ pub(crate) struct Cancel {
 
 impl Cancel {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
-        let queue = store.write_existing(Config::default())?;
+        let queue = abridged(&store.write_existing(Config::default())?);
         if let Some(status) = self.statuses.iter().find(|status| status.is_terminal()) {
             return Err(Failure::WrongWord(format!("{status} tasks have already ended")));
         }
@@ -100,7 +101,7 @@ impl Cancel {
 
     /// Describes who stops a running task.
     async fn stopping(&self, store: &StoreOption, task: &TaskRef) -> Result<String, Failure> {
-        let queue = store.read_with(self.locks.if_usable(&self.state))?;
+        let queue = abridged(&store.read_with(self.locks.if_usable(&self.state))?);
         let found = queue.why(&task.id).await.unwrap_or_default();
         let gone = found.iter().find(|finding| finding.check == OWNER && finding.blocks);
         let Some(Finding { what, .. }) = gone else {

@@ -4,6 +4,7 @@ use leasehold::client::{Changes, NoDiff};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::{Diff as Changed, FileChange, Worktree};
+use leasehold::internal::abridged;
 use leasehold::store::Run;
 use unicode_width::UnicodeWidthStr;
 
@@ -64,7 +65,7 @@ pub(crate) struct Diff {
 
 impl Diff {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
-        let queue = store.read()?;
+        let queue = abridged(&store.read()?);
         let task = tasks::find(&queue, &self.task).await?;
         import_branches(&queue, vec![task.id.clone()]).await.iter().for_each(say_import);
         let pager = (!self.no_pager && !self.json).then(Pager::of_diffs).flatten();

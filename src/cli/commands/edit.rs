@@ -14,6 +14,7 @@ use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::editor::{self, Changes};
 use crate::cli::args::quota::UseReserve;
 use crate::cli::args::selection::{self, SubmitterOption};
+use crate::cli::args::settings::warn_if_shared;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
 use crate::cli::args::{environment, tasks};
@@ -60,6 +61,7 @@ pub(crate) struct Edit {
 
 impl Edit {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
+        warn_if_shared(&self.changes.settings.variables, store);
         let patch = self.changes.patch()?;
         let config = Config {
             allow_commands: self.allow.list()?,

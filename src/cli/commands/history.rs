@@ -1,6 +1,7 @@
 //! `leasehold history`.
 
 use leasehold::domain::status::Status;
+use leasehold::internal::abridged;
 use leasehold::store::{HistoryEntry, Run};
 
 use crate::cli::args::store::StoreOption;
@@ -36,7 +37,7 @@ pub(crate) struct History {
 
 impl History {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
-        let queue = store.read()?;
+        let queue = abridged(&store.read()?);
         // The history of a task may outlive the task.
         let mut history = queue.history(&self.id).await?;
         let mut id = self.id.clone();

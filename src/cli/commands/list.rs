@@ -15,6 +15,7 @@ use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
 use leasehold::internal::Sort;
+use leasehold::internal::abridged;
 use leasehold::store::Run;
 use leasehold::types::{Batch, HostName};
 
@@ -173,6 +174,7 @@ impl List {
             return cost::list(&store.read()?, self.limit() as usize, self.json).await;
         }
         let queue = store.read_with(self.locks.if_usable(&self.state))?;
+        let queue = if self.json || self.csv { queue } else { abridged(&queue) };
         if self.batches {
             return batches::print(&queue, self.submitter.filter(&queue), self.limit(), self.json)
                 .await;

@@ -13,6 +13,7 @@ use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::COMMAND;
 use leasehold::domain::words::{plural, shortened};
+use leasehold::internal::abridged;
 use leasehold::store::Run;
 use leasehold::types::Batch;
 
@@ -116,7 +117,7 @@ impl Log {
     }
 
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
-        let queue = store.read_with(self.locks.if_usable(&self.state))?;
+        let queue = abridged(&store.read_with(self.locks.if_usable(&self.state))?);
         let found = match &self.task {
             Some(word) => tasks::lookup(&queue, word).await?,
             None => Found::Task(Box::new(newest(&queue).await?)),

@@ -11,7 +11,7 @@ use super::wait;
 use crate::cli::args::allow::AllowOption;
 use crate::cli::args::contract::check_command;
 use crate::cli::args::selection::SubmitterOption;
-use crate::cli::args::settings::variables;
+use crate::cli::args::settings::{variables, warn_if_shared};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::{environment, selection};
@@ -117,6 +117,7 @@ impl Discard {
 
 impl Options {
     fn open(&self, store: &StoreOption) -> Result<(Queue, MergeOptions), Failure> {
+        warn_if_shared(&self.variables, store);
         let mut options = MergeOptions::default();
         (options.env, options.caller) = (variables(&self.variables)?, Some(environment::caller()));
         Ok((store.write_existing(rules(&self.allow)?)?, options))

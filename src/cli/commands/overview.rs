@@ -16,6 +16,7 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
+use leasehold::internal::abridged;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use leasehold::{Error, Queue};
@@ -140,6 +141,7 @@ impl Overview {
     }
 
     async fn render(&self, queue: &Queue) -> Result<String, Error> {
+        let queue = &abridged(queue);
         let whole = queue.overview_with_batches(MOST_ENDED).await?;
         if self.form.json {
             return json::of(queue, &whole, self.locks.if_usable(&self.state)).await;

@@ -15,7 +15,7 @@ use super::list;
 use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::environment::caller;
 use crate::cli::args::selection::SubmitterOption;
-use crate::cli::args::settings::{WhenOptions, copied, variables};
+use crate::cli::args::settings::{WhenOptions, copied, variables, warn_if_shared};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{editor, selection, tasks};
@@ -99,6 +99,7 @@ pub(crate) struct Retry {
 
 impl Retry {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
+        warn_if_shared(&self.variables, store);
         if (self.edit || self.key.is_some()) && self.ids.len() > 1 {
             let flag = if self.edit { "--edit" } else { "--key" };
             let words =

@@ -9,6 +9,7 @@ use leasehold::domain::schedule::{Overlap, Times};
 use leasehold::domain::settings::TaskSettings;
 use leasehold::environment::Snapshot;
 use leasehold::internal::Sort;
+use leasehold::internal::abridged;
 use leasehold::store::{Mode, Schedule as Stored, StoreUrl};
 use leasehold::{Config, Draft, NewSchedule, NewTask, Queue};
 use serde::Serialize;
@@ -23,7 +24,7 @@ use crate::cli::args::limits::{make_missing, of_kind};
 use crate::cli::args::operator::connect;
 use crate::cli::args::order::UsesOption;
 use crate::cli::args::prompt::PromptArgument;
-use crate::cli::args::settings::AgentOptions;
+use crate::cli::args::settings::{AgentOptions, warn_if_shared};
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
 use crate::cli::input::position::Position;
@@ -242,9 +243,9 @@ impl Schedule {
         let answer = match &self.verb {
             Verb::Add(add) => return add.run(store).await,
             Verb::Edit(edit) => return edit.run(store).await,
-            Verb::List { json } => return list(&store.read()?, *json).await,
+            Verb::List { json } => return list(&abridged(&store.read()?), *json).await,
             Verb::Next { name, count, json } => {
-                return next(&store.read()?, name.as_deref(), *count, *json).await;
+                return next(&abridged(&store.read()?), name.as_deref(), *count, *json).await;
             }
             Verb::Pause { name } => {
                 queue()?.pause_schedule(name).await?;
@@ -298,6 +299,7 @@ impl Add {
     }
 
     async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+        warn_if_shared(&self.command.settings.variables, store);
         let mut schedule = NewSchedule::new(&self.schedule, &self.cron);
         schedule.zone = self.zone.clone().unwrap_or(schedule.zone);
         // Before the store is created.
@@ -320,6 +322,7 @@ impl Add {
         let added = queue.add_schedule(schedule, task).await;
         queue.release(snapshot).await;
         added?;
+        let queue = abridged(&queue);
         // Only the stored task shows whether an agent gets a worktree.
         let task = queue.draft_schedule(&self.schedule).await?.1.task;
         if task.settings.worktree.is_some() {
@@ -349,6 +352,7 @@ fn save_environment(
 
 impl Edit {
     async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+        warn_if_shared(&self.changes.settings.variables, store);
         let patch = self.changes.patch()?;
         let (allow_commands, own_kinds) = (self.allow.list()?, self.kinds.read()?);
         let queue =

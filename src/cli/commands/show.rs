@@ -13,6 +13,7 @@ use leasehold::domain::limit;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::{COMMAND, WORKFLOW};
+use leasehold::internal::abridged;
 use leasehold::store::{EndedAttempt, HistoryEntry, Notification, Run};
 use leasehold::types::AgentOutcome;
 use serde::Serialize;
@@ -87,13 +88,14 @@ struct Json<'a> {
 impl Show {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let locks = LockOption::default_if_usable();
-        let queue = store.read_with(locks.clone())?;
+        let whole = store.read_with(locks.clone())?;
+        let queue = if self.json { whole.clone() } else { abridged(&whole) };
         // Read before the detail, so that a terminal status in the JSON implies a complete result.
         let stored = match tasks::lookup(&queue, &self.id).await? {
             Found::Task(task) => *task,
             Found::Batch(batch) => return batch::show(&queue, &batch, locks, self.json).await,
         };
-        let detail = queue.detail(&stored.id).await?;
+        let detail = whole.detail(&stored.id).await?;
         let (task, reported) = (&detail.task, Reported::from(detail.result.clone()));
         let work = queue.task_result(&task.id).await?;
         if self.json {

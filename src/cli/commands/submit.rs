@@ -19,7 +19,7 @@ use super::wait;
 use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::limits;
 use crate::cli::args::order::OrderOptions;
-use crate::cli::args::settings::SettingsOptions;
+use crate::cli::args::settings::{SettingsOptions, warn_if_shared};
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{is_own, this_directory, traced, with_shell};
 use crate::cli::args::{agent_kinds, environment, task_args};
@@ -141,6 +141,7 @@ pub(crate) struct TaskOptions {
 
 impl Submit {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
+        warn_if_shared(&self.task.settings.variables, store);
         if let Some(source) = &self.many.from {
             return self.many.run(source, store, self.task.config()?).await;
         }

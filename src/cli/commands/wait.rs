@@ -15,6 +15,7 @@ use leasehold::domain::pause::Scope;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::internal::Sort;
+use leasehold::internal::abridged;
 use leasehold::store::Run;
 use leasehold::{Config, Error, Queue};
 
@@ -86,6 +87,7 @@ impl Wait {
                 failure::say(NO_TASKS);
                 return Ok(ExitCode::SUCCESS);
             };
+            let queue = abridged(&queue);
             let options = WaitOptions::default().timeout(self.timeout);
             let wait = async {
                 say_holds(&queue).await;
@@ -101,7 +103,7 @@ impl Wait {
                 "name a TASK, or use --all to wait for every task".into(),
             ));
         }
-        let queue = store.read_with(locks)?;
+        let queue = abridged(&store.read_with(locks)?);
         // Every argument is checked before the wait begins.
         let (mut parts, mut words) = (Vec::new(), Vec::new());
         for word in &self.tasks {

@@ -5,6 +5,7 @@ use leasehold::client::{Found, WhatIf};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, Short, Surroundings, View, explain, start};
+use leasehold::internal::abridged;
 use leasehold::process::machine_lock::LockState;
 use leasehold::store::Run;
 use leasehold::types::Batch;
@@ -80,7 +81,7 @@ impl Why {
     }
 
     async fn of_task(&self, store: &StoreOption) -> Result<Vec<Finding>, Failure> {
-        let queue = store.read_with(self.locks.if_usable(&self.state))?;
+        let queue = abridged(&store.read_with(self.locks.if_usable(&self.state))?);
         match tasks::lookup(&queue, self.task.kind()).await? {
             Found::Task(run) => self.of_run(&queue, &run).await,
             Found::Batch(batch) => self.of_batch(&queue, &batch).await,

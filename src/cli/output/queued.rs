@@ -11,6 +11,7 @@ use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
+use leasehold::internal::abridged;
 use leasehold::store::Run;
 use leasehold::types::Access;
 use leasehold::{NewTask, Queue, preview};
@@ -93,6 +94,7 @@ pub(crate) async fn warn_of_stored_bill(queue: &Queue, task: &Run) {
 
 /// Prints the base commit of a task's worktree on a terminal. Also warns about missing files and unexpected billing.
 pub(crate) async fn say_base(queue: &Queue, id: &str) {
+    let queue = &abridged(queue);
     let Ok(task) = queue.task(id).await else { return };
     warn_of_stored_bill(queue, &task).await;
     if let Some(this) = forwarded()
@@ -205,6 +207,7 @@ pub(crate) async fn warn_of_hosts(
 
 /// Tells people what keeps their task from starting, if something does.
 pub(crate) async fn say_why_it_waits(queue: &Queue, id: &str) {
+    let queue = &abridged(queue);
     let found = queue.why(id).await.unwrap_or_default();
     if let Some(finding) = found.iter().find(|finding| finding.check == HOST) {
         return failure::warn(&finding.what);

@@ -51,11 +51,12 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn task_result(&self, id: &str) -> Result<Option<TaskResult>, Error> {
-        let task = self.tasks_by_id(vec![id.into()]).await?.pop();
+        let queue = self.abridged();
+        let task = queue.tasks_by_id(vec![id.into()]).await?.pop();
         let has_tree =
             |task: &Run| task.execution_target.as_deref() == Some(TARGET) && !task.is_merge();
         let Some(task) = task.filter(has_tree) else { return Ok(None) };
-        let entry = self.inbox_of(vec![self.source_of(&task).await?]).await?.pop();
+        let entry = queue.inbox_of(vec![queue.source_of(&task).await?]).await?.pop();
         let is_result = |it: &Entry| it.stored.work.branch.is_some() && it.stored.task.has_ended();
         Ok(entry.filter(is_result).map(|entry| entry.result))
     }

@@ -118,7 +118,8 @@ impl Queue {
         takes_foreign: bool,
         clones: &mut HashMap<(String, PathBuf), Option<Checkout>>,
     ) -> Result<Destinations, Error> {
-        let settings = self.stored_task(&self.task(&tree.task_id).await?).await?.settings;
+        let queue = self.abridged();
+        let settings = queue.stored_task(&queue.task(&tree.task_id).await?).await?.settings;
         let source = settings.options().source.unwrap_or_default();
         let submitter = self.submitters(vec![tree.task_id.clone()]).await?.remove(&tree.task_id);
         let keys =
@@ -154,13 +155,17 @@ impl Queue {
         let mut session = self.read(session_worktrees(tree.tree_id.clone())).await?;
         let earlier = session.iter().rev().find_map(|it| it.imported.as_ref());
         let earlier = earlier.map(|imported| imported.branch.clone());
-        let tasks = self.tasks_by_id(session.iter().map(|it| it.task_id.clone()).collect()).await?;
+        let tasks = self
+            .abridged()
+            .tasks_by_id(session.iter().map(|it| it.task_id.clone()).collect())
+            .await?;
         session.retain(|it| tasks.iter().any(|task| task.id == it.task_id && task.has_ended()));
         let objects = Objects::of_checkout(repository);
         // The diff of an unfinished task needs its commit too.
         let latest = session.iter().rfind(|it| it.head != it.base).cloned();
         for wanted in [tree].into_iter().chain(&latest) {
-            if let Err(error) = obtain(&self.reader, &objects, &wanted.head).await {
+            let find = |commit| self.reader.read(find_bundle(commit));
+            if let Err(error) = obtain(find, &objects, &wanted.head).await {
                 let is_stored = self.read(find_bundle(wanted.head.clone())).await?.is_some();
                 return Ok(match (&latest, error) {
                     (None, _) => Ok(None),

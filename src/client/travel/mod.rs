@@ -8,15 +8,16 @@ pub(super) use submit::Sources;
 pub use submit::TravelNotes;
 
 use super::Queue;
+use crate::domain::remote::Bundle;
 use crate::error::Error;
 use crate::off_thread::off_thread;
-use crate::store::Reader;
-use crate::store::ops::{find_bundle, unused_bundles};
+use crate::store::StoreError;
+use crate::store::ops::unused_bundles;
 use crate::worktree::{Objects, WorktreeError};
 
-/// Unpacks the chain of bundles that leads to a commit, unless the repository has it.
-pub(crate) async fn obtain(
-    reader: &Reader,
+/// Unpacks the chain of bundles that leads to a commit, unless the repository has it. `find` reads the bundle of a commit.
+pub(crate) async fn obtain<F: Future<Output = Result<Option<Bundle>, StoreError>>>(
+    find: impl Fn(String) -> F,
     objects: &Objects,
     commit: &str,
 ) -> Result<(), WorktreeError> {
@@ -27,8 +28,10 @@ pub(crate) async fn obtain(
         if off_thread(move || repository.has(&wanted)).await?? {
             break;
         }
-        let found = reader.read(find_bundle(commit.clone())).await;
-        match found.map_err(|error| WorktreeError::Failed(error.to_string()))? {
+        match find(commit.clone())
+            .await
+            .map_err(|error| WorktreeError::Failed(error.to_string()))?
+        {
             Some(bundle) => {
                 next.clone_from(&bundle.base);
                 chain.push(bundle);

@@ -5,18 +5,23 @@ use std::path::PathBuf;
 
 use crate::client::{NewTask, Queue};
 use crate::config::host_name;
+use crate::domain::capability::{OPTION_PREFIX, host_of_worker};
 use crate::domain::contract::command_line;
+use crate::domain::merge::base_branch;
 use crate::domain::remote::{Repositories, Source};
 use crate::domain::secret::masked;
 use crate::domain::settings::TaskSettings;
-use crate::domain::worktree::Origin;
+use crate::domain::worktree::{Origin, Worktree};
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::process::file_system::network_name;
-use crate::store::Run;
-use crate::store::ops::{StoreBundle, StoredResult, host_reports, latest_worktree, stored_results};
+use crate::store::ops::{
+    StoreBundle, StoredResult, host_reports, latest_worktree, list_workers, stored_results,
+};
+use crate::store::{Run, Worker};
 use crate::worktree::{
-    Repository, WorktreeError, find_origin, left_behind, remote_named, sources_of, unpushed,
+    Repository, WorktreeError, branch_tip, find_origin, identity_of, left_behind, remote_named,
+    source_of, unpushed,
 };
 
 /// What the tasks of one call share.
@@ -90,11 +95,15 @@ impl Queue {
                 let rule = "run `leasehold start` here, or use --no-merge and merge the task's branch with git";
                 return Err(InvalidArgument { what: "a task", given, rule }.into());
             }
-        } else if settings.base_task().is_none() && known.sent.insert(origin.commit.clone()) {
+        } else if known.sent.insert(origin.commit.clone()) {
             let rule = "push the branch first, or start from a pushed one with --base";
             match self.send(origin.repository, origin.commit.clone(), remote, rule).await {
                 // Only a worker that shares the checkout can run the task.
                 Err(Error::Argument(_)) if !is_allowed => {}
+                // It starts from other work, and only its base branch is at this commit.
+                Err(Error::Argument(_)) if settings.base_task().is_some() => {
+                    known.sent.remove(&origin.commit);
+                }
                 sent => sent.inspect_err(|_| drop(known.sent.take(&origin.commit)))?,
             }
         }
@@ -125,17 +134,21 @@ impl Queue {
         }
     }
 
-    /// Gives a reply in a worker's clone the commits that the user has added to the imported branch, or the base that has taken it.
+    /// Gives a reply in a worker's clone the commits that the user has added to the imported branch, or the base that has taken it,
+    /// and the base branch as it is now. Returns a warning if that cannot be sent.
     pub(in crate::client) async fn send_continuation(
         &self,
         settings: &mut TaskSettings,
-    ) -> Result<(), Error> {
+    ) -> Result<Option<String>, Error> {
         let mut options = settings.options();
         let (Some(source), Some(first)) = (&mut options.source, settings.reply_to()) else {
-            return Ok(());
+            return Ok(None);
         };
         source.continuation = None;
-        let result = self.read(stored_results(Some(vec![first.into()]))).await?.pop();
+        let result = self.abridged().read(stored_results(Some(vec![first.into()]))).await?.pop();
+        let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
+        let branch = base_branch(origin.map_or(&source.branch, |origin| &origin.name)).to_owned();
+        let tip = self.find_base_tip(result.as_ref().map(|it| &it.tree), source, &branch).await?;
         let result = result.filter(|it| it.tree.is_imported() && self.is_here(&it.tree));
         if let Some(StoredResult { tree, work, base_branch, is_discarded: false, .. }) = result {
             let (checkout, url) = (tree.repository.clone(), source.url.clone());
@@ -149,8 +162,53 @@ impl Queue {
                 source.continuation = Some(continuation);
             }
         }
+        let (mut warning, sent) = (None, source.continuation.as_ref().map(|it| it.head.clone()));
+        options.base_tip = tip.as_ref().map(|(_, commit, _)| commit.clone());
+        if let Some((checkout, commit, remote)) = tip.filter(|_| options.base_tip != sent) {
+            match self.send(checkout, commit, remote, "push it first").await {
+                Err(Error::Argument(refusal)) => {
+                    warning = Some(format!("the reply lacks your {branch}: {refusal}"));
+                    options.base_tip = None;
+                }
+                sent => sent?,
+            }
+        }
         settings.set_options(&options);
-        Ok(())
+        Ok(warning)
+    }
+
+    /// Finds this host's checkout for a session, the tip of its base branch there, and the name of its remote.
+    async fn find_base_tip(
+        &self,
+        tree: Option<&Worktree>,
+        source: &Source,
+        branch: &str,
+    ) -> Result<Option<(String, String, String)>, Error> {
+        // A reply needs the host of its session, where a worker of an earlier release would leave it queued.
+        let mut workers = self.read(list_workers()).await?;
+        workers.retain(|it| tree.is_none_or(|tree| host_of_worker(&it.worker_id) == tree.host_id));
+        let token = format!("\"{OPTION_PREFIX}base_tip\"");
+        let is_able = |worker: &Worker| worker.advertised_capabilities.0.contains(&token);
+        let latest =
+            workers.iter().max_by(|a, b| a.last_heartbeat_at.total_cmp(&b.last_heartbeat_at));
+        let is_supported = match tree {
+            Some(tree) => tree.remote.is_some() && latest.is_none_or(is_able),
+            None => workers.iter().all(is_able),
+        };
+        let imported = tree.filter(|it| it.is_imported() && self.is_here(it));
+        let imported = imported.map(|tree| tree.repository.clone());
+        let (source, branch) = (source.clone(), branch.to_owned());
+        let find = move || {
+            // A colleague may have a clone at the same path.
+            let is_same = || {
+                identity_of(&source.checkout).is_some_and(|it| it.inode == source.identity.inode)
+            };
+            let checkout = imported.or_else(|| is_same().then(|| source.checkout.clone()))?;
+            let (tip, remote) =
+                (branch_tip(&checkout, &branch)?, remote_named(&checkout, &source.url)?);
+            Some((checkout, tip, remote))
+        };
+        Ok(if is_supported { off_thread(find).await.ok().flatten() } else { None })
     }
 
     async fn check_merge_of_reply(
@@ -274,9 +332,7 @@ pub struct TravelNotes {
     pub warnings: Vec<String>,
 }
 
-/// Prefers a remote that a worker may clone. In a fork, that is often not `origin`.
 async fn choose_source(origin: Origin, allowed: &Repositories) -> Option<(String, Source)> {
-    let sources = off_thread(move || sources_of(&origin)).await.ok()?.ok()?;
-    let index = sources.iter().position(|(_, source)| allowed.allows(&source.url));
-    sources.into_iter().nth(index.unwrap_or(0))
+    let allowed = allowed.clone();
+    off_thread(move || source_of(&origin, &allowed)).await.ok()?.ok()?
 }

@@ -15,7 +15,13 @@ pub(crate) enum Diagnosis {
     /// A running server keeps it from passing on the base. The port is known if the server runs from the checkout.
     Server(Option<u16>),
     /// The tree lacks these new dependencies.
-    Missing { packages: String, has_setup: bool },
+    Missing {
+        packages: String,
+        has_setup: bool,
+        /// Whether the tree is in a worker's clone, which has no merge queue.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_in_clone: bool,
+    },
 }
 
 impl Diagnosis {
@@ -34,12 +40,18 @@ impl Diagnosis {
                 "with CI=1 it also fails on the base, while a server is running{}; stop that server, or use `isolate = true`",
                 port.map(|port| format!(" from your checkout on port {port}")).unwrap_or_default()
             ),
-            Diagnosis::Missing { packages, has_setup: true } => {
+            Diagnosis::Missing { packages, has_setup: true, is_in_clone: true } => format!(
+                "the new dependency {packages} is not installed; if its registry was down, `leasehold reply TASK TEXT` tries again"
+            ),
+            Diagnosis::Missing { packages, has_setup: false, is_in_clone: true } => format!(
+                "its tree lacks the new dependency {packages}; install it with `leasehold reply TASK TEXT --setup CMD`"
+            ),
+            Diagnosis::Missing { packages, has_setup: true, .. } => {
                 format!(
                     "the new dependency {packages} is not installed; if its registry was down, `leasehold merge TASK` tries again"
                 )
             }
-            Diagnosis::Missing { packages, has_setup: false } => format!(
+            Diagnosis::Missing { packages, has_setup: false, .. } => format!(
                 "its tree lacks the new dependency {packages}; install it with `leasehold merge TASK --setup CMD`"
             ),
         }

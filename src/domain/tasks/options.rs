@@ -62,6 +62,8 @@ pub struct TaskOptions {
     pub(crate) repair: Option<MergeRequest>,
     /// Lets a worker without the checkout use its own clone.
     pub(crate) source: Option<Source>,
+    /// For a reply in a worker's clone, the commit at which its submitter had the base branch.
+    pub(crate) base_tip: Option<String>,
     #[cfg(test)]
     pub(crate) sample: Option<Vec<String>>,
 }
@@ -104,6 +106,7 @@ impl TaskOptions {
             merge_repository: _,
             repair,
             source: _,
+            base_tip: _,
             #[cfg(test)]
             sample,
         } = self;
@@ -163,6 +166,7 @@ impl TaskOptions {
             merge_repository: _,
             repair: _,
             source: _,
+            base_tip: _,
             #[cfg(test)]
             sample,
         } = self;
@@ -197,6 +201,7 @@ impl TaskOptions {
             merge_repository: self.merge_repository,
             repair: self.repair,
             source: self.source,
+            base_tip: self.base_tip,
             #[cfg(test)]
             sample: self.sample,
         }

@@ -62,7 +62,7 @@ fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Val
         settings.set_options(&TaskOptions { has_max_failures: false, ..settings.options() });
     }
     if settings.worktree.is_some() {
-        settings.set_options(&TaskOptions { source: None, ..settings.options() });
+        settings.set_options(&TaskOptions { source: None, base_tip: None, ..settings.options() });
     }
     let settings = &TaskSettings {
         worktree: settings.worktree.as_ref().and_then(WorktreeOptions::as_requested),

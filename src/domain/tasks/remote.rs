@@ -127,6 +127,22 @@ pub(crate) fn without_credentials(url: &str) -> Option<String> {
     Some(Url::parse(url)?.without_credentials())
 }
 
+/// What git gives to ssh for this URL: `[USER@]HOST`. Returns `None` for other protocols.
+pub(crate) fn ssh_destination(url: &str) -> Option<String> {
+    let url = Url::parse(url).filter(|url| !url.authority.is_empty())?;
+    let user = url.user.map(|user| format!("{user}@")).unwrap_or_default();
+    let is_ssh = url.scheme.is_none_or(|scheme| scheme.ends_with("ssh")) && !user.starts_with('-');
+    is_ssh.then(|| format!("{user}{}", url.host()))
+}
+
+/// The same URL on another host.
+pub(crate) fn with_host(url: &str, host: &str) -> Option<String> {
+    let url = Url::parse(url)?;
+    let host = if host.contains(':') { format!("[{host}]") } else { host.into() };
+    let authority = &format!("{host}{}", &url.authority[url.host().len()..]);
+    Some(Url { authority, ..url }.without_credentials())
+}
+
 /// The same text for all URLs of one repository.
 pub(crate) fn repository_key(url: &str) -> Option<String> {
     let location = Url::parse(url)?.location();

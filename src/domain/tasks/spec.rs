@@ -500,6 +500,7 @@ impl TaskOptions {
             merge_repository: self.merge_repository,
             repair: self.repair,
             source: self.source,
+            base_tip: self.base_tip,
             #[cfg(test)]
             sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
         }

@@ -3,6 +3,8 @@
 pub mod bashism;
 pub(crate) mod calendar_names;
 pub(crate) mod cause;
+#[cfg(feature = "postgres")]
+pub(crate) mod cut_json;
 pub mod decode;
 pub(crate) mod excerpt;
 pub(crate) mod fnv;

@@ -157,6 +157,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
         let query = request.uri().query().map(|query| format!("?{query}")).unwrap_or_default();
         return see_other(&format!("/batches/{}{query}", batch.id));
     }
+    let web = web.abridged();
     answer(&web, &request, async |reader| {
         let (batch, query) = (batch?, Fields::parse(request.query_string())?);
         let after = query.get("after").map_or(Ok(0), str::parse);

@@ -111,6 +111,8 @@ pub(super) async fn tasks(
     {
         return found;
     }
+    // A search looks at the whole text.
+    let web = if matches!(filter, TaskFilter::Text(_)) { web } else { Data::new(web.abridged()) };
     answer(&web, &request, async |reader| {
         let main = task_list(&web, &filter, wanted.cursor.as_deref(), reader).await?;
         Ok(Page { title: "Tasks".into(), main })
@@ -378,7 +380,7 @@ pub(super) async fn limits(web: Data<Web>, request: HttpRequest) -> HttpResponse
 
 pub(super) async fn schedules(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     answer(&web, &request, async |reader| {
-        let schedules = web.queue.schedules().await?;
+        let schedules = web.abridged().queue.schedules().await?;
         let mut last = HashMap::new();
         for id in schedules.iter().filter_map(|schedule| schedule.last_task_id.as_ref()) {
             last.extend(web.queue.task(id).await.ok().map(|task| (task.id, task.status)));

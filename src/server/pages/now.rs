@@ -40,6 +40,7 @@ const MOST_NAMED: usize = 3;
 const LONGEST: usize = 60;
 
 pub(super) async fn page(web: Data<Web>, request: HttpRequest) -> HttpResponse {
+    let web = web.abridged();
     answer(&web, &request, async |reader| {
         let is_refresh = request.headers().contains_key("x-refresh");
         Ok(Page { title: "Now".into(), main: main(&web, reader, is_refresh).await? })

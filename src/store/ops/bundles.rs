@@ -2,12 +2,15 @@
 
 use std::collections::HashMap;
 
+use diesel::upsert::excluded;
+
 use super::Operation;
 use super::tasks::settings_of;
+use crate::domain::options::TaskOptions;
 use crate::domain::remote::Bundle;
 use crate::domain::worktree::TARGET;
 use crate::store::encoding::fit;
-use crate::store::engine::{AnyConn, Query, on, query};
+use crate::store::engine::{AnyConn, Query, Upload, on, query};
 use crate::store::fragments::IDS_PER_STATEMENT;
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_bundles::dsl;
@@ -33,19 +36,23 @@ impl Operation for StoreBundle {
 }
 
 /// A submit replaces an earlier bundle of its commit, which may build on commits that the remote has dropped since.
+///
+/// Call this before any other write of a transaction. It then holds no lock, and delays no event, while the bundle is on its way.
 pub(super) fn store_bundle(conn: &mut AnyConn, bundle: &Bundle, at: f64) -> QueryResult<()> {
     let Bundle { commit, base, data } = bundle;
-    if base.is_none() {
-        diesel::delete(dsl::leasehold_bundles.find(commit)).execute(conn)?;
-    }
     let row =
         (dsl::commit_id.eq(commit), dsl::base.eq(base), dsl::stored_at.eq(at), dsl::data.eq(data));
     let insert = diesel::insert_into(dsl::leasehold_bundles).values(row);
-    on!(conn, c => insert.on_conflict_do_nothing().execute(c)).map(drop)
+    let new = (dsl::base.eq(base), dsl::stored_at.eq(at), dsl::data.eq(excluded(dsl::data)));
+    on!(conn, c => c.upload(data.len(), |c| match base {
+        Some(_) => insert.on_conflict_do_nothing().execute(c),
+        None => insert.on_conflict(dsl::commit_id).do_update().set(new).execute(c),
+    }))
+    .map(drop)
 }
 
 /// Reads the bundle that provides a commit.
-pub(crate) fn find_bundle(commit: String) -> impl Query<Output = Option<Bundle>> {
+pub(crate) fn find_bundle(commit: String) -> impl Query<Output = Option<Bundle>> + Clone {
     query("read a git bundle", move |conn| {
         let row = dsl::leasehold_bundles.find(&commit).select((dsl::base, dsl::data));
         let row: Option<(Option<String>, Vec<u8>)> = row.first(conn).optional()?;
@@ -84,7 +91,9 @@ fn commits_of_tasks(conn: &mut AnyConn) -> QueryResult<Vec<String>> {
         for settings in
             settings_of(ids.to_vec()).run(conn)?.into_values().flat_map(|it| it.settings)
         {
-            commits.extend(settings.options().source.and_then(|it| Some(it.continuation?.head)));
+            let TaskOptions { source, base_tip, .. } = settings.options();
+            commits.extend(source.and_then(|it| Some(it.continuation?.head)));
+            commits.extend(base_tip);
             commits.extend(settings.worktree.and_then(|it| Some(it.origin?.commit)));
         }
     }

@@ -12,9 +12,9 @@ mod statement;
 pub(crate) use batch::swap_members;
 pub(crate) use dispatch::{DispatchChange, swap_dispatch};
 pub(crate) use many::{Changes, swap_all};
-#[cfg(feature = "postgres")]
-pub(crate) use plain::make_plain_changes;
 pub use plain::{Made, PlainChange, PlainKind};
+#[cfg(feature = "postgres")]
+pub(crate) use plain::{is_large, make_plain_changes};
 use statement::update_task;
 
 use super::new_notification::leave_notification;

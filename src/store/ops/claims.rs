@@ -256,6 +256,9 @@ pub struct StartTask<C = Claim>(pub C);
 
 /// A claim, and the evidence for its transition: the slot of a kept lease, and the task's GPUs.
 trait WithEvidence {
+    /// Whether a large task comes without its arguments and settings. The actors read those while they renew its lease.
+    const LEAVES_LARGE_TASKS: bool = false;
+
     fn claim(&self) -> &Claim;
     fn references(&self) -> &[Map] {
         &[]
@@ -269,6 +272,8 @@ impl WithEvidence for Claim {
 }
 
 impl WithEvidence for (Claim, Vec<Map>) {
+    const LEAVES_LARGE_TASKS: bool = true;
+
     fn claim(&self) -> &Claim {
         &self.0
     }
@@ -319,8 +324,33 @@ impl<C: WithEvidence> Operation for StartTask<C> {
         let outcome = self.0.claim().run_with(conn, self.0.references().to_vec())?;
         let ClaimOutcome::Won { .. } = outcome else { return Ok((outcome, StoredTask::default())) };
         let id = &self.0.claim().task_id;
-        let args = find_args(id.clone()).run(conn)?;
-        Ok((outcome, StoredTask { args, settings: find_settings(id.clone()).run(conn)? }))
+        if C::LEAVES_LARGE_TASKS && is_large(conn, id)? {
+            return Ok((outcome, StoredTask::default()));
+        }
+        Ok((outcome, stored_task(id.clone()).run(conn)?))
+    }
+}
+
+/// Reads what the executor of a task needs.
+pub(crate) fn stored_task(task_id: String) -> impl Query<Output = StoredTask> + Clone {
+    query("read a claimed task", move |conn| {
+        let args = find_args(task_id.clone()).run(conn)?;
+        Ok(StoredTask { args, settings: find_settings(task_id.clone()).run(conn)? })
+    })
+}
+
+/// Whether a task may take long to download.
+fn is_large(conn: &mut AnyConn, task_id: &str) -> QueryResult<bool> {
+    let task = schedule_runs::table.find(task_id);
+    match conn {
+        #[cfg(feature = "postgres")]
+        AnyConn::Postgres(c) => {
+            Kept(task.select(sql::<Bool>(&super::change::is_large()))).get_result(c)
+        }
+        AnyConn::Sqlite(_) => {
+            let _ = task;
+            Ok(false)
+        }
     }
 }
 

@@ -105,7 +105,7 @@ pub use claims::{
     Claim, ClaimOutcome, Conditions, Outstanding, PageStart, StartTask, busy, busy_keys,
     claimable_tasks, conditions, count_ready, find_args, ready_classes, ready_tasks,
 };
-pub(crate) use claims::{busy_among, queue_head};
+pub(crate) use claims::{busy_among, queue_head, stored_task};
 pub use consistency::{Verified, Verify};
 pub(crate) use conversations::{Conversation, conversation_of, find_conversation};
 pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_of};
@@ -190,7 +190,7 @@ pub use tasks::{
     is_stored, leased_attempts, list_attempts, list_children, list_costs, list_tasks, list_workers,
     starts_of, stored_output, task_history,
 };
-pub(crate) use tasks::{settings_of, tasks_with_ids};
+pub(crate) use tasks::{settings_of, stdin_size, tasks_with_ids};
 pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};
 pub(crate) use turns::{Grouped, grouped_tasks, running_elsewhere, still_queued};
 pub(crate) use unbatched::{Unbatched, unbatched_ids};

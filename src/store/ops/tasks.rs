@@ -9,6 +9,7 @@ use crate::domain::run::Attempt;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::domain::transition::{Entity, Principal, PrincipalType};
+use crate::store::abridged::Stdin;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
 use crate::store::fragments::{After, Condition, Kept, START};
@@ -20,7 +21,8 @@ use crate::store::schema::{
 };
 use crate::store::sets::Ids;
 use crate::store::words::known_status;
-use diesel::dsl::exists;
+use diesel::dsl::{exists, sql};
+use diesel::sql_types::{Integer, Nullable};
 use diesel::sqlite::Sqlite;
 use std::collections::HashMap;
 
@@ -158,6 +160,16 @@ pub(crate) fn settings_of(
             leasehold_tasks::table.select((leasehold_tasks::task_id, SettingsRow::columns()));
         let rows: Vec<(String, SettingsRow)> = Kept(rows.filter(ids.have("task_id"))).load(conn)?;
         Ok(rows.into_iter().map(|(id, row)| (id, row.read())).collect())
+    })
+}
+
+/// Reads the size of a task's standard input in bytes.
+pub(crate) fn stdin_size(task_id: String) -> impl Query<Output = Option<usize>> {
+    query("read the size of a task's input", move |conn| {
+        let size = sql::<Nullable<Integer>>("length(stdin)");
+        let size: Option<Option<i32>> =
+            leasehold_tasks::table.find(&task_id).select(size).get_result(conn).optional()?;
+        Ok(size.flatten().and_then(|size| size.try_into().ok()))
     })
 }
 
@@ -444,6 +456,7 @@ pub(crate) fn count_lost_lease(conn: &mut AnyConn, task_id: &str) -> QueryResult
 pub(super) struct SettingsRow {
     settings: Option<JsonText>,
     variables: Option<JsonText>,
+    #[diesel(select_expression = Stdin, select_expression_type = Stdin)]
     stdin: Option<Vec<u8>>,
     cancel_requested_at: Option<f64>,
     wake_at: Option<f64>,

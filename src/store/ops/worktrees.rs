@@ -148,6 +148,7 @@ impl Operation for StoreWorktree {
         if latest > Some(*attempt) || !is_stored(Evidence::Run(task_id)).run(conn)? {
             return Ok(false);
         }
+        self.bundle.iter().try_for_each(|bundle| store_bundle(conn, bundle, self.at))?;
         // Only the latest task of a tree answers for its directory.
         let earlier = dsl::leasehold_worktrees
             .filter(dsl::tree_id.eq(tree_id).and(dsl::host_id.eq(host_id)))
@@ -165,7 +166,6 @@ impl Operation for StoreWorktree {
         if let Some(diff) = &self.diff {
             diesel::update(stored).set(dsl::diff.eq(JsonText(json::dumps(diff)))).execute(conn)?;
         }
-        self.bundle.iter().try_for_each(|bundle| store_bundle(conn, bundle, self.at))?;
         Ok(true)
     }
 }

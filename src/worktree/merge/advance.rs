@@ -18,6 +18,7 @@ impl Tree {
         (record.base, record.head) = (commit.into(), commit.into());
         record.subdirectory = subdirectory.into();
         self.create()?;
+        self.set_base_branch();
         Ok(fs::create_dir_all(self.directory())?)
     }
 

@@ -67,7 +67,7 @@ impl Objects {
         Objects { path: path.into(), remote: None }
     }
 
-    fn git(&self) -> Git {
+    pub(super) fn git(&self) -> Git {
         Git::at(&self.path)
     }
 
@@ -126,7 +126,7 @@ impl Objects {
         Err(WorktreeError::Failed(format!("the remote has no branch or tag {name:?}; push it")))
     }
 
-    fn fetch_all(&self) -> Result<()> {
+    pub(crate) fn fetch_all(&self) -> Result<()> {
         let specs = ["+refs/heads/*:refs/remotes/origin/*", "+refs/tags/*:refs/tags/*"];
         self.remote.as_ref().map_or(Ok(()), |url| self.fetch(url, &specs))
     }

@@ -3,10 +3,13 @@
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
+use super::aliases::{for_strangers, without_alias};
 use super::bundle;
 use crate::domain::erased::Sort;
 use crate::domain::paths::normalized;
-use crate::domain::remote::{Bundle, Identity, Source, repository_key, without_credentials};
+use crate::domain::remote::{
+    Bundle, Identity, Repositories, Source, repository_key, without_credentials,
+};
 use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
 use crate::worktree::git::{Git, fields, submodules};
@@ -28,29 +31,53 @@ pub(crate) fn identity_of(checkout: &str) -> Option<Identity> {
     Some(Identity { inode: directory.metadata().ok()?.ino(), configured_at })
 }
 
-/// The names of the remotes, each with its URL without credentials.
-fn remotes(checkout: &str) -> Result<Vec<(String, String)>> {
+/// The names of the remotes, each with a URL without credentials. The URLs that git uses come first, and then those in the
+/// configuration that `insteadOf` rewrites.
+fn remotes(checkout: &str, first: Option<&str>) -> Result<Vec<(String, String)>> {
     let git = git_at(checkout);
-    let with_url = |name: &str| {
-        let url = git.text(["remote", "get-url", "--", name]).ok()?;
+    let listed = git.text(["remote"])?;
+    let mut names: Vec<&str> = listed.lines().collect();
+    names.sort_on(|name| (Some(*name) != first, *name != "origin"));
+    let used = names.iter().map(|name| (name, git.text(["remote", "get-url", "--", name])));
+    let written = names
+        .iter()
+        .map(|name| (name, git.text(["config", "--get", &format!("remote.{name}.url")])));
+    let mut remotes = Vec::new();
+    for (name, url) in used.chain(written) {
+        let Ok(url) = url else { continue };
         let is_relative = !url.contains(':') && !url.starts_with('/');
         let path = || normalized(&Path::new(checkout).join(&url)).to_string_lossy().into_owned();
-        Some((name.to_owned(), without_credentials(&if is_relative { path() } else { url })?))
-    };
-    Ok(git.text(["remote"])?.lines().filter_map(with_url).collect())
+        let url = without_credentials(&if is_relative { path() } else { url });
+        remotes.extend(url.map(|url| (name.to_string(), url)).filter(|it| !remotes.contains(it)));
+    }
+    Ok(remotes)
 }
 
-/// Describes the repository once for each of its remotes, by name. That of the branch comes first, then `origin`.
-pub(crate) fn sources_of(origin: &Origin) -> Result<Vec<(String, Source)>> {
-    let (git, mut remotes) = (git_at(&origin.repository), remotes(&origin.repository)?);
-    if remotes.is_empty() {
-        return Ok(Vec::new());
-    }
+/// The first remote with a matching URL. ssh is asked about aliases only if no URL matches as it is.
+fn find_remote(
+    git: &Git,
+    remotes: &[(String, String)],
+    matches: impl Fn(&str) -> bool,
+) -> Option<(String, String)> {
+    let resolved = |(name, url): &(String, String)| Some((name.clone(), without_alias(git, url)?));
+    remotes.iter().cloned().chain(remotes.iter().filter_map(resolved)).find(|(_, url)| matches(url))
+}
+
+/// Describes the repository with one of its remotes, and names that. One that a worker may clone is preferred, which in a fork is
+/// often not `origin`. Then comes that of the branch, and then `origin`.
+pub(crate) fn source_of(
+    origin: &Origin,
+    allowed: &Repositories,
+) -> Result<Option<(String, Source)>> {
+    let git = git_at(&origin.repository);
     let setting = |key: &str| git.text(["config", "--get", key]).ok();
     let upstream = setting(&format!("branch.{}.remote", origin.name));
-    remotes.sort_on(|(name, _)| (Some(name) != upstream.as_ref(), name != "origin"));
+    let remotes = remotes(&origin.repository, upstream.as_deref())?;
+    let found = find_remote(&git, &remotes, |url| allowed.allows(url));
+    let first = || remotes.first().map(|(name, url)| (name.clone(), for_strangers(&git, url)));
+    let Some((name, url)) = found.or_else(first) else { return Ok(None) };
     let source = Source {
-        url: String::new(),
+        url,
         setup: None,
         continuation: None,
         checkout: origin.repository.clone(),
@@ -59,7 +86,13 @@ pub(crate) fn sources_of(origin: &Origin) -> Result<Vec<(String, Source)>> {
         identity: identity_of(&origin.repository).unwrap_or_default(),
         author: setting("user.name").filter(|name| !name.is_empty()).zip(setting("user.email")),
     };
-    Ok(remotes.into_iter().map(|(name, url)| (name, Source { url, ..source.clone() })).collect())
+    Ok(Some((name, source)))
+}
+
+/// The commit that a branch of the checkout, or of one of its remotes, has now.
+pub(crate) fn branch_tip(checkout: &str, branch: &str) -> Option<String> {
+    let tip = |kind| git_at(checkout).resolve(&format!("refs/{kind}/{branch}")).ok().flatten();
+    tip("heads").or_else(|| tip("remotes"))
 }
 
 /// Bundles the commits that the remote with this name is not known to have.
@@ -70,8 +103,8 @@ pub(crate) fn unpushed(checkout: &str, commit: &str, remote: &str) -> Result<Opt
 
 /// The name of the checkout's remote with this URL.
 pub(crate) fn remote_named(checkout: &str, url: &str) -> Option<String> {
-    let is_same = |(_, other): &(String, String)| repository_key(other) == repository_key(url);
-    Some(remotes(checkout).ok()?.into_iter().find(is_same)?.0)
+    let is_same = |other: &str| repository_key(other) == repository_key(url);
+    Some(find_remote(&git_at(checkout), &remotes(checkout, None).ok()?, is_same)?.0)
 }
 
 /// The root of the checkout that `directory` is in, if that has a remote with this URL.

@@ -3,9 +3,19 @@
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
+
+/// A transfer is large after so many bytes without an answer.
+const LARGE: usize = 300_000;
+
+/// The direction of a transfer.
+#[derive(Clone, Copy)]
+pub enum Way {
+    Up,
+    Down,
+}
 
 #[derive(Default)]
 struct State {
@@ -16,6 +26,9 @@ struct State {
     refusing: AtomicBool,
     /// Data has arrived during a silence.
     holding: AtomicBool,
+    /// For each [`Way`], whether large transfers stall, and how many bytes have passed.
+    stalling: [AtomicBool; 2],
+    carried: [AtomicUsize; 2],
 }
 
 pub struct Proxy {
@@ -46,6 +59,17 @@ impl Proxy {
 
     pub fn speak_again(&self) {
         self.state.silent.store(false, Ordering::SeqCst);
+        self.state.stalling.iter().for_each(|way| way.store(false, Ordering::SeqCst));
+    }
+
+    /// Large transfers stall until [`Proxy::speak_again`], as on a very slow link. Other connections keep working.
+    pub fn stall_large(&self, way: Way) {
+        self.state.stalling[way as usize].store(true, Ordering::SeqCst);
+    }
+
+    /// Returns the number of bytes since the last call.
+    pub fn take_count(&self, way: Way) -> usize {
+        self.state.carried[way as usize].swap(0, Ordering::SeqCst)
     }
 
     /// Ends all connections and refuses new ones, like a server during a restart.
@@ -92,15 +116,22 @@ fn accept(listener: &TcpListener, server: &str, state: &Arc<State>) {
         let server =
             if server.contains(':') { server.to_owned() } else { format!("{server}:5432") };
         let server = TcpStream::connect(server).unwrap();
-        for (from, to) in [(&client, &server), (&server, &client)] {
+        let unanswered = Arc::<[AtomicUsize; 2]>::default();
+        for (way, (from, to)) in [(&client, &server), (&server, &client)].into_iter().enumerate() {
             let (from, to) = (from.try_clone().unwrap(), to.try_clone().unwrap());
-            let state = state.clone();
-            thread::spawn(move || carry(from, to, &state, born));
+            let (state, unanswered) = (state.clone(), unanswered.clone());
+            thread::spawn(move || carry(from, to, &state, born, (way, &unanswered)));
         }
     }
 }
 
-fn carry(mut from: TcpStream, mut to: TcpStream, state: &State, born: u32) {
+fn carry(
+    mut from: TcpStream,
+    mut to: TcpStream,
+    state: &State,
+    born: u32,
+    (way, unanswered): (usize, &[AtomicUsize; 2]),
+) {
     from.set_read_timeout(Some(Duration::from_millis(10))).unwrap();
     let mut bytes = [0; 16 * 1024];
     while state.cuts.load(Ordering::SeqCst) == born {
@@ -112,8 +143,12 @@ fn carry(mut from: TcpStream, mut to: TcpStream, state: &State, born: u32) {
         match from.read(&mut bytes) {
             Ok(0) => break,
             Ok(count) => {
+                state.carried[way].fetch_add(count, Ordering::SeqCst);
+                unanswered[1 - way].store(0, Ordering::SeqCst);
+                let is_large = unanswered[way].fetch_add(count, Ordering::SeqCst) > LARGE;
                 // Bytes that were already read wait for the end of the silence.
-                while state.silent.load(Ordering::SeqCst)
+                while (state.silent.load(Ordering::SeqCst)
+                    || is_large && state.stalling[way].load(Ordering::SeqCst))
                     && state.cuts.load(Ordering::SeqCst) == born
                 {
                     state.holding.store(true, Ordering::SeqCst);

@@ -55,3 +55,18 @@ fn an_entry_that_would_match_nothing_is_refused() {
         assert!(Repositories::parse([entry]).unwrap_err().contains(advice), "{entry}");
     }
 }
+
+#[test]
+fn only_the_host_of_an_ssh_url_can_be_an_alias() {
+    for (url, destination, real) in [
+        ("git@job:team/app.git", "git@job", "git@git.example:team/app.git"),
+        ("job:app", "job", "git.example:app"),
+        ("ssh://git@job:2222/app", "git@job", "ssh://git@git.example:2222/app"),
+    ] {
+        assert_eq!(ssh_destination(url).as_deref(), Some(destination));
+        assert_eq!(with_host(url, "git.example").as_deref(), Some(real));
+    }
+    for url in ["https://job/app", "/srv/app", "file:///srv/app", "ssh://-oA=b@job/app"] {
+        assert_eq!(ssh_destination(url), None);
+    }
+}

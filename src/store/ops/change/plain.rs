@@ -63,12 +63,23 @@ pub struct Made {
     pub task: StoredTask,
 }
 
+/// The condition that a row of `schedule_runs` is a task with much to download.
+#[cfg(feature = "postgres")]
+pub(crate) fn is_large() -> String {
+    format!(
+        "(octet_length(action_args::text) + coalesce((SELECT coalesce(octet_length(stdin), 0)
+            + coalesce(octet_length(settings::text), 0) + coalesce(octet_length(variables::text), 0)
+          FROM leasehold_tasks WHERE task_id = schedule_runs.id), 0) > {})",
+        crate::store::LARGE_BYTES
+    )
+}
+
 /// The lateral queries find each task by its key. A join might read a whole table instead. PostgreSQL cannot look into the first
 /// array, because a subquery returns it. Otherwise it would make a new plan for each number of changes. The limit removes no row,
 /// but makes the planner expect only one. For more, the update would scan a table of some thousand tasks.
 ///
 /// Locked tasks are left out, so that nobody waits for them. So are tasks whose end needs more than this: a notification, or a
-/// row in lionagi's Studio. They are changed one by one. A trigger may still wait for a lock. The timeout is set here too, since
+/// row in lionagi's Studio. So are large ones, which would hold up the others. They are changed one by one. A trigger may still wait for a lock. The timeout is set here too, since
 /// a pooler may have dropped that of the connection.
 #[cfg(feature = "postgres")]
 static SQL: LazyLock<String> = LazyLock::new(|| {
@@ -79,6 +90,7 @@ static SQL: LazyLock<String> = LazyLock::new(|| {
         Part::Worker => "a.owner",
     });
     let (claimable, started) = (claimable.concat(), ReasonCode::STARTED.as_str());
+    let is_large = is_large();
     format!(
         r#"WITH asked AS (
   SELECT a.* FROM set_config('lock_timeout', '5000', true), unnest(
@@ -92,7 +104,7 @@ static SQL: LazyLock<String> = LazyLock::new(|| {
 ), held AS MATERIALIZED (
   SELECT a.*, a.attempt IS NULL AS is_claim FROM asked AS a CROSS JOIN LATERAL (
     SELECT FROM schedule_runs WHERE id = a.run_id AND CASE WHEN a.attempt IS NULL
-      THEN status = 'queued' {claimable}
+      THEN status = 'queued' {claimable} AND NOT {is_large}
       ELSE status = 'running' AND leased_by = a.owner AND lease_attempts = a.attempt AND invocation_id IS NULL
         AND (SELECT strpos(settings::text, '"notify"') > 0 FROM leasehold_tasks WHERE task_id = schedule_runs.id) IS NOT TRUE
       END
