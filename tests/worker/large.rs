@@ -76,7 +76,7 @@ fn commands_that_show_a_line_of_a_task_do_not_download_its_input() {
         small("add --name input --stdin input -- true");
         small("add --name long -- true first LONG");
         small("agent claude --allow-command claude --name prompt --after 1h --access read -");
-        for line in ["", "list", "report", "why input", "why long", "show input"] {
+        for line in ["", "list", "list --json", "report", "why input", "why long", "show input"] {
             small(line);
         }
         assert_has(small("show input"), "1000000 bytes");
@@ -89,6 +89,8 @@ fn commands_that_show_a_line_of_a_task_do_not_download_its_input() {
             small(line);
         }
         assert_has(small("report --json"), "true first ");
-        assert!(run("list --json").0.len() > SIZE / 3, "scripts get the whole arguments");
+        for line in ["--json", "list --csv", "show long --json"] {
+            assert!(run(line).0.len() > SIZE / 3, "{line} has whole commands");
+        }
     });
 }

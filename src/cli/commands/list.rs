@@ -174,7 +174,8 @@ impl List {
             return cost::list(&store.read()?, self.limit() as usize, self.json).await;
         }
         let queue = store.read_with(self.locks.if_usable(&self.state))?;
-        let queue = if self.json || self.csv { queue } else { abridged(&queue) };
+        // Only CSV has whole commands.
+        let queue = if self.csv { queue } else { abridged(&queue) };
         if self.batches {
             return batches::print(&queue, self.submitter.filter(&queue), self.limit(), self.json)
                 .await;

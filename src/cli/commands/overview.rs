@@ -141,7 +141,8 @@ impl Overview {
     }
 
     async fn render(&self, queue: &Queue) -> Result<String, Error> {
-        let queue = &abridged(queue);
+        // Only JSON has whole commands.
+        let queue = &if self.form.json { queue.clone() } else { abridged(queue) };
         let whole = queue.overview_with_batches(MOST_ENDED).await?;
         if self.form.json {
             return json::of(queue, &whole, self.locks.if_usable(&self.state)).await;
