@@ -54,7 +54,10 @@ impl Answer {
     /// Checks that the program succeeded without messages. Returns its output.
     #[track_caller]
     pub(crate) fn done(self) -> String {
-        assert_eq!((self.code, self.err.as_str()), (Some(0), ""), "{}", self.out);
+        // Each use of --env on PostgreSQL gets this warning, which has a test of its own.
+        let is_usual = |line: &&str| line.contains("can read the values of --env");
+        let err: String = self.err.split_inclusive('\n').filter(|line| !is_usual(line)).collect();
+        assert_eq!((self.code, err.as_str()), (Some(0), ""), "{}", self.out);
         self.out
     }
 

@@ -92,5 +92,7 @@ fn commands_that_show_a_line_of_a_task_do_not_download_its_input() {
         for line in ["--json", "list --csv", "show long --json"] {
             assert!(run(line).0.len() > SIZE / 3, "{line} has whole commands");
         }
+        small("remove prompt");
+        small("clean");
     });
 }

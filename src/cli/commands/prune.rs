@@ -11,6 +11,7 @@ use leasehold::domain::pruning::Pruning;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
+use leasehold::internal::abridged;
 use leasehold::{Config, Queue, Selection};
 
 use super::list;
@@ -124,7 +125,7 @@ fn age(text: &str) -> Result<Age, String> {
 impl Remove {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let full_disk = FullDisk::detect();
-        let queue = store.write_existing(Config::default())?;
+        let queue = abridged(&store.write_existing(Config::default())?);
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
         selection::warn_of_names(&queue, &tasks).await;
         let removable = selection::explained(&queue, queue.removable(&tasks).await).await?;
@@ -152,7 +153,7 @@ impl Prune {
         let statuses = pruning.chosen()?;
         self.confirm_unit()?;
         let full_disk = if self.dry_run { None } else { FullDisk::detect() };
-        let queue = store.read()?;
+        let queue = abridged(&store.read()?);
         let tasks = selection::of(&self.tasks, &statuses)
             .older_than(self.older_than.map(|age| age.seconds));
         let tasks = self.submitter.narrow(tasks, &queue);
@@ -184,7 +185,7 @@ impl Prune {
             disk.free(&queue, &removable, !is_narrowed).await?;
         }
         drop(queue);
-        let queue = store.write(Config::default())?;
+        let queue = abridged(&store.write(Config::default())?);
         let mut append;
         let history = match (&mut archive, self.history) {
             (Some(archive), _) => {
