@@ -162,23 +162,35 @@ class Host:
     def is_up(self):
         return (self.files / "pid").exists()
 
-    def command(self, *words):
-        """The command that runs `words` here. A single word is a shell line."""
+    @property
+    def directory(self):
+        """Where commands start."""
+        home = f"/home/{self.user}"
+        return f"{home}/app" if self == LAPTOP and (self.home / "app").is_dir() else home
+
+    def variables(self):
         home = f"/home/{self.user}"
         variables = {"HOME": home, "USER": self.user, "LOGNAME": self.user, "SHELL": "/bin/bash"}
         variables |= {"LANG": "C.UTF-8", "TERM": os.environ.get("TERM", "dumb")}
         variables["PATH"] = f"{home}/.local/bin:/opt/leasehold:{SYSTEM_PATH}"
         if self in SERVERS:
             variables["PATH"] = f"/opt/agents/bin:{variables['PATH']}"
-        if self != LAPTOP:
+        if self in WORKERS:
             variables |= model_variables()
+        return variables
+
+    def enter(self):
+        """The start of a command that runs here as root."""
         assert self.is_up, f"{self.name} was killed; start it with `team.py boot {self.name}`"
         pid = (self.files / "pid").read_text().strip()
-        directory = f"{home}/app" if self == LAPTOP and (self.home / "app").is_dir() else home
+        return ["nsenter", "--target", pid, "--mount", "--uts", "--ipc", "--pid"]
+
+    def command(self, *words):
+        """The command that runs `words` here. A single word is a shell line."""
         return [
-            *("nsenter", "--target", pid, "--mount", "--uts", "--ipc", "--pid"),
+            *self.enter(),
             *as_user(self.uid),
-            *("env", "-i", "-C", directory, *map("=".join, variables.items())),
+            *("env", "-i", "-C", self.directory, *map("=".join, self.variables().items())),
             *(("bash", "-c", *words) if len(words) == 1 else words),
         ]
 
@@ -351,14 +363,14 @@ def create_project():
     LAPTOP.run("git add . && git commit -m start && git push -u origin main")
 
 
-def replace_system_files():
+def replace_system_files(hosts, services):
     """Adds the users and host names in this namespace only, and hides any agents that the machine has."""
-    users = {"database": POSTGRES_UID} | {host.user: host.uid for host in HOSTS.values()}
+    users = services | {host.user: host.uid for host in hosts.values()}
     users |= {"root": 0, "nobody": 65534}
     for name, lines in {
         "passwd": [f"{user}:x:{uid}:{uid}::/home/{user}:/bin/bash" for user, uid in users.items()],
         "group": [f"{user}:x:{uid}:" for user, uid in users.items()],
-        "hosts": [f"127.0.0.1 {name}" for name in ("localhost", "db.example", "git.example", *HOSTS)],
+        "hosts": [f"127.0.0.1 {name}" for name in ("localhost", "db.example", "git.example", *hosts)],
     }.items():
         (ROOT / f"etc-{name}").write_text("\n".join(lines) + "\n")
         bind(ROOT / f"etc-{name}", f"/etc/{name}")
@@ -373,16 +385,20 @@ def use_postgres():
     os.environ.update(PGHOST=str(ROOT / "postgres"), PGUSER="postgres", PGDATABASE="leasehold")
 
 
-def start(binary, is_bare=False):
-    """Starts the team. It ends with the calling process, which `isolated` must have started."""
+def create_root():
     assert os.getppid() == 1 and os.environ.get("TEAM_INSIDE"), "this would mount over the machine's files"
     os.umask(0o022)
     run("ip", "link", "set", "lo", "up")
     run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", "/run")
     ROOT.mkdir()
+
+
+def start(binary, is_bare=False):
+    """Starts the team. It ends with the calling process, which `isolated` must have started."""
+    create_root()
     shutil.copyfile(binary, ROOT / "leasehold")
     (ROOT / "leasehold").chmod(0o755)
-    replace_system_files()
+    replace_system_files(HOSTS, {"database": POSTGRES_UID})
     use_postgres()
     start_postgres()
     start_model()
@@ -399,7 +415,7 @@ def start(binary, is_bare=False):
         host.run("leasehold start")
 
 
-def isolated(script, *arguments):
+def isolated(script, *arguments, needs=("AGENT_PATH", "TEST_POSTGRES_BIN")):
     """The command that runs a script in new namespaces. All its processes and mounts end with it."""
     if os.geteuid() != 0:
         sys.exit("the team needs root, for its users and namespaces")
@@ -407,7 +423,7 @@ def isolated(script, *arguments):
         "AGENT_PATH": 'install_agents >&2; echo "$agent_path"',
         "TEST_POSTGRES_BIN": "source .ci/lib/postgres.sh; server_programs",
     }.items():
-        if not os.environ.get(variable):
+        if variable in needs and not os.environ.get(variable):
             lookup = ("bash", "-c", f"source .ci/lib/common.sh; {line}")
             os.environ[variable] = run(*lookup, cwd=CHECKOUT, timeout=600).stdout.strip()
     return [
@@ -436,10 +452,9 @@ def first_process():
         return pid if identity(pid) == recorded else None
 
 
-def up(binary, *flags):
+def up(command, hosts):
     if first_process():
-        sys.exit("the team is already up; end it with `team.py down`, or set TEAM to another name")
-    command = isolated(__file__, "up", os.path.realpath(binary, strict=True), *flags)
+        sys.exit(f"the team is already up; end it with `{sys.argv[0]} down`, or set TEAM to another name")
     streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
     team = subprocess.Popen(command, start_new_session=True, text=True, **streams)
     try:
@@ -449,7 +464,7 @@ def up(binary, *flags):
     except BaseException:
         team.kill()
         raise
-    print("up:", *HOSTS)
+    print("up:", *hosts)
 
 
 def down():
@@ -465,22 +480,27 @@ def execute(command):
     os.execvp(command[0], command)
 
 
+def repeat_inside():
+    """Runs this script again, in the namespaces of the team that is up."""
+    pid = first_process() or sys.exit(f"no team is up; start one with `{sys.argv[0]} up BINARY`")
+    enter = ("nsenter", "--target", str(pid), "--net", "--mount", "--ipc", "--pid")
+    script = os.path.realpath(sys.argv[0])
+    execute([*enter, "env", "TEAM_INSIDE=1", sys.executable, "-B", script, *sys.argv[1:]])
+
+
 def main():
     is_inside = bool(os.environ.get("TEAM_INSIDE"))
     match sys.argv[1:]:
         case ["up", binary, *flags] if flags in ([], ["--bare"]):
             if not is_inside:
-                return up(binary, *flags)
+                return up(isolated(__file__, "up", os.path.realpath(binary, strict=True), *flags), HOSTS)
             start(binary, is_bare=bool(flags))
             print("up", flush=True)
             signal.pause()
         case ["down"]:
             down()
         case ["on" | "kill" | "boot", _, *_] if not is_inside:
-            pid = first_process() or sys.exit("no team is up; start one with `team.py up BINARY`")
-            enter = ("nsenter", "--target", str(pid), "--net", "--mount", "--ipc", "--pid")
-            script = os.path.realpath(__file__)
-            execute([*enter, "env", "TEAM_INSIDE=1", sys.executable, "-B", script, *sys.argv[1:]])
+            repeat_inside()
         case ["on", "outside", *words]:
             use_postgres()
             os.chdir(ROOT)
