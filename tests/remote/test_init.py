@@ -1,0 +1,171 @@
+"""`init --remote`, and which queue a command uses."""
+
+import json
+
+from pair import BOX, LAPTOP, PROGRAM, team
+from support import (
+    APP,
+    BANNER,
+    STATE,
+    PairTest,
+    Process,
+    RemoteTest,
+    Terminal,
+    checkouts,
+    git,
+    in_checkout,
+    leasehold,
+    names,
+    output,
+    tip,
+)
+
+INSTALLED = ".local/bin/leasehold"
+INIT = ("init", "--remote", "box", "--check", "true", "--no-try")
+# What the last release without `--remote` answers.
+OLD_PROGRAM = """#!/bin/sh
+case $1 in -V | --version) exec echo leasehold 0.9.0 ;; esac
+echo "leasehold: unrecognized subcommand '$1': see \\`leasehold --help\\`" >&2
+exit 2
+"""
+
+
+class InitTest(PairTest):
+    def test_init_prepares_the_box_and_writes_only_the_project_file_on_the_laptop(self):
+        configuration = (APP / ".git/config").read_text()
+        check = "test -f notes.txt && uname -n >>/home/bob/tried"
+        leasehold("init", "--remote", "box", "--check", check)
+        [checkout] = checkouts()
+        self.assertRegex(checkout, r"/app-\w+$")
+        self.assertEqual(in_checkout("git rev-parse HEAD"), tip("HEAD"))
+        self.assertEqual(set((BOX.home / "tried").read_text().split()), {"box"})
+        self.assertIn(check, (APP / ".leasehold.toml").read_text())
+        self.assertEqual(git("status", "--porcelain", "--ignored"), "?? .leasehold.toml")
+        self.assertEqual((APP / ".git/config").read_text(), configuration)
+        LAPTOP.run("grep", "-rqw", "box", LAPTOP.variables()["HOME"] + f"/{STATE}")
+        self.assert_no_local_queue()
+
+    def test_the_worker_survives_the_logout(self):
+        self.init()
+        self.link.cut()
+        team.until(lambda: BOX.run("pgrep -u bob sshd", code=None).returncode)
+        self.assertEqual(BOX.output("leasehold add --follow -- uname -n"), "box")
+
+    def test_a_second_init_keeps_the_checkout_and_the_worker(self):
+        def workers():
+            return [worker["worker_id"] for worker in json.loads(BOX.output("leasehold workers --json"))]
+
+        self.init()
+        before = checkouts(), workers()
+        leasehold("init", "--remote", "box", "--no-try")
+        self.assertEqual((checkouts(), workers()), before)
+        self.assertEqual(list(map(len, before)), [1, 1])
+
+    def test_init_remembers_no_host_that_does_not_exist(self):
+        self.assertIn("nowhere", leasehold("init", "--remote", "nowhere", code=1).stderr)
+        self.assertNotIn("queue on", leasehold("add", "true").stderr)
+
+    def test_a_host_is_never_read_as_an_option(self):
+        LAPTOP.write(".local/bin/ssh", "#!/bin/sh\ntouch ~/started\n", 0o755)
+        for command in "list", "init":
+            refusal = leasehold(command, "--remote=-V", code=None)
+            self.assertIn(refusal.returncode, (1, 2), refusal)
+            self.assertIn("-V", refusal.stderr)
+        self.assertFalse((LAPTOP.home / "started").exists())
+
+
+class ProgramTest(PairTest):
+    sshd_settings = "SetEnv PATH=/home/bob/from-sshd:/usr/local/bin:/usr/bin:/bin\n"
+
+    def setUp(self):
+        super().setUp()
+        (BOX.home / INSTALLED).unlink()
+
+    def assert_found_in(self, directory):
+        BOX.run(f"mkdir -p {directory} && ln -s {PROGRAM} {directory}")
+        self.init()
+        self.assertEqual(output("--", "uname", "-n"), "box\n")
+        self.assertFalse((BOX.home / INSTALLED).exists())
+
+    def assert_copied(self):
+        BOX.run("cmp", PROGRAM, INSTALLED)
+        self.assertEqual(output("--", "uname", "-n"), "box\n")
+
+    def test_it_is_found_where_cargo_installs_it(self):
+        self.assert_found_in(".cargo/bin")
+
+    def test_it_is_found_on_the_path(self):
+        self.assert_found_in("from-sshd")
+
+    def test_it_is_found_on_the_path_of_the_login_shell(self):
+        BOX.append(".profile", 'PATH="$HOME/tools:$PATH"\n')
+        self.assert_found_in("tools")
+
+    def test_a_missing_one_is_copied_only_with_consent(self):
+        self.assertIn("--install", self.init(code=1).stderr)
+        for answer, code in ("n", 1), ("y", 0):
+            self.assertFalse((BOX.home / INSTALLED).exists())
+            terminal = Terminal(*INIT)
+            terminal.until(lambda terminal=terminal: "y/n" in terminal.text.lower())
+            self.assertIn(INSTALLED, terminal.text)
+            terminal.press(f"{answer}\n")
+            terminal.ends(code)
+        self.assert_copied()
+
+    def test_an_old_one_is_replaced_with_install(self):
+        BOX.write(INSTALLED, OLD_PROGRAM, 0o755)
+        self.assertIn("--install", self.init(code=1).stderr)
+        self.assertEqual((BOX.home / INSTALLED).read_text(), OLD_PROGRAM)
+        self.init("--install")
+        self.assert_copied()
+
+
+class ChoiceTest(RemoteTest):
+    def local_names(self, *options, **more):
+        listed = leasehold("list", "--json", *options, **more)
+        return sorted(task["name"] for task in json.loads(listed.stdout))
+
+    def test_a_box_without_support_for_remote_names_the_upgrade(self):
+        BOX.write(INSTALLED, OLD_PROGRAM, 0o755)
+        self.assertIn("--install", leasehold("add", "true", code=1).stderr)
+        self.assert_no_local_queue()
+
+    def test_local_applies_to_one_command(self):
+        self.assertNotIn(BANNER, leasehold("--local", "add", "--name", "before", "true").stderr)
+        self.assertNotIn(BANNER, leasehold("add", "--local", "--name", "after", "true").stderr)
+        leasehold("add", "--name", "there", "true")
+        self.assertEqual((self.local_names("--local"), names()), (["after", "before"], ["there"]))
+
+    def test_init_local_forgets_the_host_and_remote_applies_to_one_command(self):
+        leasehold("init", "--local", "--no-try")
+        self.assertIn(BANNER, leasehold("--remote", "box", "add", "--name", "before", "true").stderr)
+        self.assertIn(BANNER, leasehold("add", "--remote", "box", "--name", "after", "true").stderr)
+        self.assertNotIn(BANNER, leasehold("add", "--name", "here", "true").stderr)
+        self.assertEqual((self.local_names(), sorted(names())), (["here"], ["after", "before"]))
+
+    def test_the_host_is_remembered_only_for_this_repository(self):
+        LAPTOP.run("mkdir deep && cd deep && leasehold add --name inside true")
+        LAPTOP.run("cd ~ && leasehold add --name outside true")
+        LAPTOP.run("git clone -q . ../other && cd ../other && leasehold add --name clone true")
+        self.assertEqual((self.local_names("--local"), names()), (["clone", "outside"], ["inside"]))
+        self.assertIn("inside", LAPTOP.output("cd ~ && leasehold --remote box list"))
+
+    def test_an_explicit_store_and_a_task_ignore_the_host(self):
+        store = "sqlite:/home/alice/own.db"
+        leasehold("add", "--store", store, "--name", "flag", "true")
+        leasehold("add", "--name", "variable", "true", env={"LEASEHOLD_STORE": store})
+        self.assertEqual(self.local_names("--store", store), ["flag", "variable"])
+        parent = leasehold("add", "--local", "--name", "parent", "true").stdout.strip()
+        leasehold("add", "--name", "child", "true", env={"LEASEHOLD_TASK_ID": parent})
+        self.assertEqual((self.local_names("--local"), names()), (["child", "parent"], []))
+
+    def test_worker_serve_demo_and_completions_stay_on_the_laptop(self):
+        self.link.cut()
+        demo = Process("demo")
+        self.assertIn("complete", leasehold("completions", "bash").stdout)
+        leasehold("add", "--local", "--name", "here", "--", "uname", "-n")
+        leasehold("worker", "--until-empty")
+        self.assertEqual(leasehold("log", "--local", "here").stdout, "laptop\n")
+        server = Process("serve", "--listen", "127.0.0.1:7420")
+        server.until(lambda: LAPTOP.output("ss -Hltn sport = 7420"))
+        demo.ends(0)
