@@ -365,6 +365,9 @@ def create_project():
 
 def replace_system_files(hosts, services):
     """Adds the users and host names in this namespace only, and hides any agents that the machine has."""
+    # A package that is installed meanwhile may replace /etc/passwd, which would remove a mount on that file.
+    run("cp", "-a", "/etc", ROOT / "etc")
+    run("mount", "--bind", ROOT / "etc", "/etc")
     users = services | {host.user: host.uid for host in hosts.values()}
     users |= {"root": 0, "nobody": 65534}
     for name, lines in {
