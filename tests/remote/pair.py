@@ -124,17 +124,21 @@ def create_key(file):
     return file.with_suffix(".pub").read_text()
 
 
-def start_sshd(settings):
+def configure_ssh(settings):
     directory = BOX.files / "opt/ssh"
     LAPTOP.write(".ssh/known_hosts", f"[{LINK[0]}]:{LINK[1]} {create_key(directory / 'key')}")
     BOX.write(".ssh/authorized_keys", create_key(ROOT / "key"))
     LAPTOP.write(".ssh/key", (ROOT / "key").read_text())
     LAPTOP.write(".ssh/config", SSH_CONFIGURATION)
     (directory / "config").write_text(SSHD_CONFIGURATION + settings)
+
+
+def start_sshd():
+    ready = BOX.files / "opt/ssh/pid"
+    ready.unlink(missing_ok=True)
     line = "mkdir /run/sshd && exec env -i /usr/sbin/sshd -D -e -f /opt/ssh/config"
     sshd = team.spawn(*BOX.enter(), "sh", "-c", line, log=SSHD_LOG)
-    team.until_written(directory / "pid", sshd, SSHD_LOG)
-    return sshd
+    team.until_written(ready, sshd, SSHD_LOG)
 
 
 def set_login_shell(shell):
@@ -171,7 +175,8 @@ class Pair:
         for host in HOSTS.values():
             host.boot()
         BOX.run(f"mkdir -p .local/bin && ln -s {PROGRAM} .local/bin")
-        self.sshd = start_sshd(sshd_settings)
+        configure_ssh(sshd_settings)
+        start_sshd()
         listener = laptop_socket()
         listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         listener.bind(LINK)

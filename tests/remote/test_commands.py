@@ -55,11 +55,11 @@ class OutputTest(RemoteTest):
         added = leasehold("add", "--name", "one", "echo out; echo err >&2")
         self.assertEqual((added.stdout, added.stderr), (show("one")["id"] + "\n", BANNER + "\n"))
         finish("one")
-        for command in "list", "show one", "history one":
-            for flags, errors in ([], BANNER + "\n"), (["--json"], ""):
-                remote = leasehold(*command.split(), *flags)
-                local = in_checkout(" ".join(["leasehold", command, *flags]))
-                self.assertEqual((remote.stdout.strip(), remote.stderr), (local, errors))
+        # The text of `list` differs, since it names a submitter other than the reader.
+        for command in "show one", "history one", "list --json", "show one --json", "history one --json":
+            remote = leasehold(*command.split())
+            self.assertEqual(remote.stdout.strip(), in_checkout(f"leasehold {command}"))
+            self.assertEqual(remote.stderr, "" if "--json" in command else BANNER + "\n")
         log = leasehold("log", "one")
         self.assertEqual(log.stdout, BOX.run("leasehold log one").stdout)
         self.assert_no_local_queue()
@@ -313,7 +313,7 @@ class TerminalTest(RemoteTest):
         self.assertNotIn("changed", terminal.text)
 
     def test_watch_is_live_until_q_or_ctrl_c(self):
-        for name, key in ("ended-by-q", "q"), ("ended-by-interrupt", "\x03"):
+        for name, key in ("quit-key", "q"), ("ctrl-key", "\x03"):
             local = Terminal("--local", "--watch")
             terminal = Terminal("--watch")
             terminal.until_printed("\x1b[")

@@ -22,7 +22,7 @@ from support import (
 )
 
 BRANCH = "leasehold/one"
-INCOMING = f"refs/leasehold/incoming/{BRANCH}"
+INCOMING = f"leasehold/incoming/{BRANCH}"
 AS_BOB = "git -c user.name=Bob -c user.email=bob@example.com"
 
 
@@ -39,6 +39,11 @@ def advance_on_box(branch):
     new = in_checkout(f"{AS_BOB} commit-tree -p {branch} -m later {branch}^{{tree}}")
     in_checkout(f"git update-ref refs/heads/{branch} {new}")
     return new
+
+
+def follow_advice(message):
+    """Runs the first command that the message names."""
+    LAPTOP.run(message.split("`")[1])
 
 
 def tip_on_box(name):
@@ -78,22 +83,22 @@ class BaseTest(RemoteTest):
         own = in_checkout(f"{AS_BOB} commit -q --allow-empty -m 'On the box' && git rev-parse HEAD")
         commit("new")
         refusal = leasehold("add", "--worktree", "--name", "refused", "true", code=1).stderr
-        self.assertRegex(refusal, r"git \w")
         self.assertEqual((tip_on_box("main"), names()), (own, ["one"]))
         # Reading must stay possible.
         self.assertIn("one", leasehold("show", "one").stdout)
-        in_checkout("git reset --hard HEAD~1")
+        follow_advice(refusal)
         work("two", "test -f new")
+        self.assertNotEqual(in_checkout(f"git for-each-ref --contains {own}"), "")
 
     def test_an_uncommitted_change_on_the_box_is_never_overwritten(self):
         for file in "notes.txt", "untracked":
             in_checkout(f"echo 'on the box' >{file}")
             commit(file, "on the laptop\n")
             refusal = leasehold("add", "--worktree", "--name", "refused", "true", code=1).stderr
-            self.assertRegex(refusal, r"git \w")
             self.assertEqual(in_checkout(f"cat {file}"), "on the box")
             self.assertNotIn("refused", names())
-            in_checkout(f"{AS_BOB} stash --include-untracked")
+            follow_advice(refusal)
+            self.assertIn(file, in_checkout("git stash show --include-untracked"))
             self.assertEqual(output("--worktree", f"cat {file}"), "on the laptop\n")
 
     def test_a_commit_of_40_mb_goes_out_and_comes_back(self):
@@ -180,7 +185,9 @@ class BranchTest(RemoteTest):
         own, theirs = commit_on_branch(), advance_on_box(BRANCH)
         for _ in range(2):
             self.assertIn(INCOMING, leasehold("report").stderr)
-            self.assertEqual((tip(BRANCH), tip(INCOMING), tip_on_box(BRANCH)), (own, theirs, theirs))
+            self.assertEqual(
+                (tip(BRANCH), tip(f"refs/{INCOMING}"), tip_on_box(BRANCH)), (own, theirs, theirs)
+            )
         LAPTOP.run(f"git switch {BRANCH} && git merge --no-edit {INCOMING} && git switch main")
         self.assertNotIn(INCOMING, leasehold("report").stderr)
         self.assertEqual(tip_on_box(BRANCH), tip(BRANCH))
@@ -194,7 +201,9 @@ class BranchTest(RemoteTest):
             LAPTOP.run(enter)
             before, theirs = tip(BRANCH), advance_on_box(BRANCH)
             self.assertIn(INCOMING, leasehold("report").stderr)
-            self.assertEqual((tip(BRANCH), tip(INCOMING), tip_on_box(BRANCH)), (before, theirs, theirs))
+            self.assertEqual(
+                (tip(BRANCH), tip(f"refs/{INCOMING}"), tip_on_box(BRANCH)), (before, theirs, theirs)
+            )
             LAPTOP.run(leave)
             leasehold("report")
             self.assertEqual(tip(BRANCH), theirs)

@@ -14,6 +14,7 @@ from support import (
     checkouts,
     git,
     in_checkout,
+    install_idle_claude,
     leasehold,
     names,
     output,
@@ -44,6 +45,15 @@ class InitTest(PairTest):
         self.assertEqual((APP / ".git/config").read_text(), configuration)
         LAPTOP.run("grep", "-rqw", "box", LAPTOP.variables()["HOME"] + f"/{STATE}")
         self.assert_no_local_queue()
+
+    def test_init_looks_for_the_login_of_an_agent_on_the_box(self):
+        install_idle_claude()
+        warning = "no login of Claude Code on box"
+        self.assertIn(warning, self.init(env={"ANTHROPIC_API_KEY": "dummy-laptop"}).stderr)
+        BOX.append(".bashrc", "export ANTHROPIC_API_KEY=dummy-box\n")
+        again = leasehold("init", "--remote", "box", "--no-try")
+        self.assertNotIn(warning, again.stderr)
+        self.assertIn("Claude Code", again.stdout)
 
     def test_the_worker_survives_the_logout(self):
         self.init()

@@ -1,10 +1,11 @@
 """The link may drop at any time."""
 
+import itertools
 import re
 import time
 
 from link import DOWN, UP
-from pair import BOX
+from pair import BOX, start_sshd
 from support import (
     APP,
     HOLD,
@@ -30,8 +31,8 @@ from support import (
 SUBMIT = ("add", "--worktree", "--name", "once", "echo run >>~/runs")
 # The promise is 15 s. The rest is for a busy machine.
 GIVES_UP_WITHIN = 20
-NOTHING_CHANGED = "nothing was (changed|queued)"
-CARRIED_OUT, NOT_CARRIED_OUT = "was carried out", "was not carried out"
+NOTHING_CHANGED = "nothing was queued or changed"
+CARRIED_OUT, NOT_CARRIED_OUT = "had succeeded", "had changed nothing"
 
 
 class LinkTest(RemoteTest):
@@ -58,7 +59,7 @@ class OutageTest(LinkTest):
         release()
         # The box needs no laptop.
         finish("held")
-        BOX.run("leasehold add --name queued-meanwhile --after 1h true")
+        BOX.run("leasehold add --name meanwhile --after 1h true")
         leasehold("list", code=1)
         wait.until(lambda: time.monotonic() > outlasted)
         self.link.restore()
@@ -68,7 +69,7 @@ class OutageTest(LinkTest):
             self.assertEqual(process.stdout.read_text(), "before\nafter\n")
         wait.ends(0)
         self.assertEqual(tip("leasehold/held"), show("held")["worktree"]["head"])
-        watch.until_printed("queued-meanwhile")
+        watch.until_printed("meanwhile")
         watch.press("q")
         watch.ends(0)
         url = re.search(r"http://\S+/sign-in/\S+", dashboard.text)[0]
@@ -87,6 +88,20 @@ class OutageTest(LinkTest):
         self.link.go_stale()
         leasehold(*SUBMIT)
         self.assert_ran_once()
+
+    def test_a_wait_outlasts_a_reboot_of_the_box(self):
+        leasehold("add", "--worktree", "--name", "later", "--after", "1h", "touch file")
+        wait = Process("wait", "later")
+        self.until_waiting(wait)
+        self.link.cut()
+        BOX.kill()
+        BOX.boot()
+        start_sshd()
+        self.link.restore()
+        leasehold("start")
+        leasehold("edit", "later", "--after", "0s")
+        wait.ends(0)
+        self.assertEqual(git("diff", "--name-only", "main", "leasehold/later"), "file")
 
     def test_ctrl_c_ends_a_wait_while_the_link_is_down(self):
         leasehold("add", "--name", "held", HOLD)
@@ -154,7 +169,7 @@ class GivingUpTest(LinkTest):
     def test_the_next_command_reports_a_submit_whose_answer_was_lost(self):
         self.lose_the_answer()
         self.assertIn(CARRIED_OUT, leasehold("list").stderr)
-        self.assertNotIn("carried out", leasehold("list").stderr)
+        self.assertNotIn("interrupted", leasehold("list").stderr)
         self.assert_ran_once()
 
     def test_repeating_a_submit_whose_answer_was_lost_queues_nothing(self):
@@ -176,16 +191,20 @@ class ResumeTest(LinkTest):
             queued[name] = added.stdout.strip()
 
         queued = {}
-        submit("first")
-        before = dict(self.link.bytes)
-        submit("measured")
-        sizes = {way: self.link.bytes[way] - before[way] for way in before}
-        for way, size in sizes.items():
-            for share in 5, 25, 45, 65, 85:
+        submit("whole")
+        for way in UP, DOWN:
+            before = self.link.bytes[way]
+            submit(f"measured-{way}")
+            step = (self.link.bytes[way] - before) // 6
+            # The cut moves on until it lies behind the end of a submit.
+            for offset in itertools.count(step // 3, step):
                 faults = self.link.faults
-                self.link.cut_after(size * share // 100, way, returns=True)
-                submit(f"{way}-{share}")
-                self.assertEqual(self.link.faults, faults + 1)
+                self.link.cut_after(offset, way, returns=True)
+                submit(f"{way}-{offset}")
+                if self.link.faults == faults:
+                    break
+            self.link.restore()
+        self.assertGreaterEqual(self.link.faults, 8)
         self.assertCountEqual([(task["name"], task["id"]) for task in tasks()], queued.items())
 
     def test_a_lost_answer_is_delivered_after_the_reconnect(self):
@@ -223,7 +242,7 @@ class ResumeTest(LinkTest):
         self.link.cut_after(600_000, DOWN)
         report = leasehold("report", code=None)
         self.assertIn(report.returncode, (1, 5), report)
-        self.assertNotIn("refs/heads/leasehold/one", refs())
+        self.assertNotIn(show("one")["worktree"]["head"], refs().values())
         git("fsck", "--strict")
         self.link.restore()
         leasehold("report")

@@ -112,7 +112,7 @@ class StoryTest(PairTest):
         self.link.restore()
 
     def first_morning(self):
-        self.assertNotIn("refs/heads/leasehold/todo.3", refs())
+        self.assertNotIn(show("todo.3")["worktree"]["head"], refs().values())
         faults = self.link.faults
         self.link.cut_after(300_000, DOWN, returns=True)
         report = leasehold("report").stdout
