@@ -48,7 +48,7 @@ def main():
         sys.exit(not run_inside(*sys.argv[1:]))
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binary", type=lambda path: Path(path).resolve(strict=True))
-    parser.add_argument("--agents", action="store_true", help="also the real agents, on $PROJECTS/python")
+    parser.add_argument("--agents", action="store_true", help="also the real agents, on $PROJECTS")
     parser.add_argument("-k", action="append", metavar="TEXT", help="only tests with this in their name")
     parser.add_argument("-j", type=int, default=6, metavar="N", help="how many tests run at once")
     options = parser.parse_args()

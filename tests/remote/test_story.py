@@ -61,18 +61,16 @@ class StoryTest(PairTest):
 
     def setUp(self):
         super().setUp()
-        project = Path(os.environ["PROJECTS"], "python")
+        projects = Path(os.environ["PROJECTS"])
         shutil.rmtree(APP)
-        shutil.copytree(project, APP, ignore=shutil.ignore_patterns(".venv"))
-        # Only the box can run the tests. It has the project's tools, but not the project.
-        BOX.run("/usr/bin/python3 -m venv --without-pip tools")
-        [packages] = project.glob(".venv/lib/*/site-packages")
-        copy = BOX.home / "tools" / packages.relative_to(project / ".venv")
-        shutil.copytree(packages, copy, ignore=shutil.ignore_patterns("itsdangerous*"), dirs_exist_ok=True)
-        BOX.write("tools/bin/pytest", '#!/bin/sh\nexec ~/tools/bin/python -m pytest "$@"\n', 0o755)
-        BOX.append(".bashrc", "export PATH=~/tools/bin:$PATH PYTHONPATH=src\n")
-        for host in LAPTOP, BOX:
-            team.run("chown", "-R", f"{host.uid}:{host.uid}", host.home)
+        shutil.copytree(projects / "python", APP, symlinks=True)
+        team.run("chown", "-R", f"{LAPTOP.uid}:{LAPTOP.uid}", APP)
+        # A virtual environment has its own path in several files.
+        origin = Path(next(APP.glob(".venv/lib/*/*/itsdangerous.pth")).read_text()).parent
+        LAPTOP.run(f"grep -rIlFZ {origin} .venv | xargs -0 sed -i 's|{origin}|/home/alice/app|g'")
+        # The box has none of the project's packages. This directory stands in for its package index.
+        shutil.copytree(projects / "wheels", BOX.home / "index")
+        BOX.write(".config/pip/pip.conf", "[global]\nno-index = true\nfind-links = /home/bob/index\n")
         (team.MODEL / "usage.json").write_text('{"five_hour": {"percent": 23}, "seven_day": {"percent": 41}}')
         LAPTOP.write(".local/bin/leasehold", WITH_KEY, 0o755)
 
@@ -87,13 +85,13 @@ class StoryTest(PairTest):
         keys = {request["key"] for request in requests()}
         self.assertEqual(keys, {"Bearer dummy-subscription", "Bearer dummy-openai"})
         self.assertEqual({task["lease_attempts"] for task in tasks()}, {1})
-        self.assertEqual(git("status", "--porcelain", "--ignored"), "")
+        self.assertEqual(git("status", "--porcelain", "--ignored"), "!! .venv/")
         git("fsck", "--strict")
         leasehold("verify")
         self.assert_no_local_queue()
 
     def first_night(self):
-        init = leasehold("init", "--remote", "box")
+        init = leasehold("init", "--remote", "box", "--install")
         self.assertRegex((APP / ".leasehold.toml").read_text(), r'(?m)^check = ".*pytest', init)
         leasehold("limit", "set", "claude", "3", "--reserve", "20%")
         plan(REMARK, QUESTION, SAMPLE)
