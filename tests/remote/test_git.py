@@ -102,6 +102,9 @@ class BaseTest(RemoteTest):
             self.assertEqual(output("--worktree", f"cat {file}"), "on the laptop\n")
 
     def test_a_commit_of_40_mb_goes_out_and_comes_back(self):
+        # Git would spend most of the test on compressing noise.
+        for host in LAPTOP, BOX:
+            host.run("git config --global core.compression 0")
         data = noise(40_000_000)
         commit("large.bin", data)
         work("one", r"LC_ALL=C tr '\000-\377' '\001-\377\000' <large.bin >result.bin")
