@@ -308,7 +308,8 @@ impl Pass {
         if self.elsewhere.borrow().contains(&task.id) {
             return Ok(false);
         }
-        let args = self.state.services.reader.read(find_args(task.id.clone())).await?;
+        let args =
+            self.state.services.reader.abridged(false).read(find_args(task.id.clone())).await?;
         let can = self.offer.can_start(&task.programs(args.as_deref()));
         if !can {
             debug!(task_id = %task.id, "this worker cannot start a step of this workflow");

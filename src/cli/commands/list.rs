@@ -14,8 +14,7 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
-use leasehold::internal::Sort;
-use leasehold::internal::abridged;
+use leasehold::internal::{Sort, abridged};
 use leasehold::store::Run;
 use leasehold::types::{Batch, HostName};
 

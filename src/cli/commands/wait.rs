@@ -14,8 +14,7 @@ use leasehold::domain::notation;
 use leasehold::domain::pause::Scope;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
-use leasehold::internal::Sort;
-use leasehold::internal::abridged;
+use leasehold::internal::{Sort, abridged};
 use leasehold::store::Run;
 use leasehold::{Config, Error, Queue};
 
