@@ -3,6 +3,7 @@
 from pair import BOX, LAPTOP
 from support import (
     APP,
+    HOLD,
     MERGED,
     Process,
     RemoteTest,
@@ -16,6 +17,7 @@ from support import (
     noise,
     output,
     refs,
+    release,
     show,
     tip,
     work,
@@ -41,9 +43,9 @@ def advance_on_box(branch):
     return new
 
 
-def follow_advice(message):
-    """Runs the first command that the message names."""
-    LAPTOP.run(message.split("`")[1])
+def follow_advice(message, number=1):
+    """Runs one of the commands that the message names."""
+    LAPTOP.run(message.split("`")[2 * number - 1])
 
 
 def tip_on_box(name):
@@ -97,9 +99,38 @@ class BaseTest(RemoteTest):
             refusal = leasehold("add", "--worktree", "--name", "refused", "true", code=1).stderr
             self.assertEqual(in_checkout(f"cat {file}"), "on the box")
             self.assertNotIn("refused", names())
-            follow_advice(refusal)
+            follow_advice(refusal, 2)
             self.assertIn(file, in_checkout("git stash show --include-untracked"))
             self.assertEqual(output("--worktree", f"cat {file}"), "on the laptop\n")
+
+    def test_the_advice_brings_a_change_on_the_box_to_the_laptop(self):
+        commit("list", "1\n2\n3\n4\n")
+        output("sed -i s/1/box/ list")
+        commit("list", "1\n2\n3\nlaptop\n")
+        for _ in "commit it there", "merge it here":
+            follow_advice(leasehold("add", "true", code=1).stderr)
+        self.assertEqual(output("cat list"), "box\n2\n3\nlaptop\n")
+
+    def test_work_that_a_rebase_has_dropped_stays_out(self):
+        for name in "one", "two":
+            work(name, f"touch {name}", "--merge")
+        LAPTOP.run(f"git reset --hard {MERGED} && git rebase --onto HEAD~2 HEAD~1")
+        self.assertFalse((APP / "one").exists())
+        work("three", "touch three", "--merge")
+        self.assertEqual(git("diff", "--name-only", "main", MERGED), "three")
+
+    def test_a_worktree_of_the_laptop_keeps_its_own_code(self):
+        side = "cd ~/side &&"
+        LAPTOP.run(f"git worktree add ../side -b side && {side} echo side >notes.txt && git commit -am side")
+        LAPTOP.run(f"{side} leasehold add --name held '{HOLD}; cat notes.txt'")
+        self.assertEqual(output("cat notes.txt"), "first\n")
+        release()
+        finish("held")
+        self.assertEqual(leasehold("log", "held").stdout, "side\n")
+        # Its branch also follows when the command comes from another worktree.
+        LAPTOP.run(f"{side} git commit --amend -m amended")
+        self.assertEqual(output("git rev-parse side").strip(), tip("side"))
+        LAPTOP.run(f"{side} leasehold add --merge --wait 'touch one' && git merge leasehold-merged/side")
 
     def test_a_commit_of_40_mb_goes_out_and_comes_back(self):
         # Git would spend most of the test on compressing noise.
@@ -144,6 +175,14 @@ class BranchTest(RemoteTest):
                 leasehold(command, *[command][: command != "report"])
             self.assertEqual(tip(f"leasehold/{command}"), show(command)["worktree"]["head"])
             self.assertEqual(tip_on_box("main"), base, command)
+
+    def test_a_command_that_shows_a_result_fetches_it(self):
+        for command in "list", "status":
+            leasehold("add", "--merge", "--name", command, f"{HOLD}; rm ~/released; touch {command}")
+            release()
+            finish(command)
+            leasehold(command)
+            self.assertEqual(tip(MERGED), tip_on_box(MERGED))
 
     def test_merge_retry_and_discard_synchronize_both_ways(self):
         work("one", "ls >listing")

@@ -146,6 +146,10 @@ class ChoiceTest(RemoteTest):
         leasehold("add", "--name", "there", "true")
         self.assertEqual((self.local_names("--local"), names()), (["after", "before"], ["there"]))
 
+    def test_a_local_worker_can_start_beside_the_box(self):
+        leasehold("--local", "start")
+        self.assertEqual(leasehold("add", "--local", "--follow", "uname -n").stdout, "laptop\n")
+
     def test_init_local_forgets_the_host_and_remote_applies_to_one_command(self):
         leasehold("init", "--local", "--no-try")
         self.assertIn(BANNER, leasehold("--remote", "box", "add", "--name", "before", "true").stderr)

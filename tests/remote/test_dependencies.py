@@ -1,0 +1,61 @@
+"""A task on the box gets what it would have on the laptop, or its submit says what is missing."""
+
+import zipfile
+
+from pair import BOX, LAPTOP
+from support import RemoteTest, commit, in_checkout, leasehold, output
+
+ACTIVE = {"VIRTUAL_ENV": "/home/alice/app/.venv"}
+
+
+def install(name):
+    """Makes a package look installed on the laptop, and offers it in the box's index."""
+    LAPTOP.write(f"app/.venv/lib/python3/site-packages/{name}-1.dist-info/METADATA", "")
+    with zipfile.ZipFile(BOX.home / f"index/{name}-1-py3-none-any.whl", "w") as wheel:
+        wheel.writestr(f"{name}.py", f"print('{name}')")
+        wheel.writestr(f"{name}-1.dist-info/METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n")
+        wheel.writestr(f"{name}-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
+        wheel.writestr(f"{name}-1.dist-info/RECORD", "")
+
+
+class DependencyTest(RemoteTest):
+    is_long = True
+
+    def test_the_virtual_environment_follows_the_laptop_once_the_user_has_agreed(self):
+        BOX.write(".config/pip/pip.conf", "[global]\nno-index = true\nfind-links = /home/bob/index\n")
+        BOX.run("mkdir ~/index")
+        commit(".gitignore", ".venv/\n")
+        LAPTOP.write("app/.venv/pyvenv.cfg", "")
+        install("first")
+        self.assertIn("--install", leasehold("add", "true").stderr)
+        in_checkout("test ! -e .venv")
+        leasehold("init", "--remote", "box", "--no-try", "--install")
+        install("second")
+        self.assertEqual(output("python -c 'import first, second'", env=ACTIVE), "first\nsecond\n")
+
+    def test_the_setup_installs_packages_unless_the_checkout_has_them(self):
+        commit("package.json", '{"dependencies": {"ms": "2"}}')
+        commit(".gitignore", "node_modules/\n")
+        task = ("--worktree", "--setup", "test $LEASEHOLD_INSTALLED || echo installed >setup", "ls")
+        self.assertIn("setup", output(*task))
+        in_checkout("mkdir -p node_modules/ms && echo {} >node_modules/ms/package.json")
+        self.assertNotIn("setup", output(*task))
+
+
+class WarningTest(RemoteTest):
+    def test_a_submit_names_the_file_or_variable_that_stays_behind(self):
+        commit(".gitignore", "*.csv\n")
+        LAPTOP.write("app/data.csv", "1\n")
+        for arguments, warning in [
+            (["wc data.csv"], "box has no data.csv"),
+            (["cat", "/home/alice/app/notes.txt"], "box has no /home/alice/app/notes.txt"),
+            (["--output-file", "/home/alice/x.log", "true"], "box has no /home/alice;"),
+            (["echo $SEED"], "does not get your SEED"),
+        ]:
+            self.assertIn(warning, leasehold("add", *arguments, env={"SEED": "7"}).stderr)
+
+    def test_what_travels_gets_no_warning(self):
+        LAPTOP.write("app/runs.csv", "n\n1\n")
+        options = ("--each", "runs.csv", "--env", "SEED", "--output-file", "/home/alice/app/x.log")
+        submit = leasehold("add", *options, "echo $SEED $HOME {n}; cat notes.txt", env={"SEED": "7"})
+        self.assertNotIn("warning", submit.stderr)
