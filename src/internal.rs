@@ -15,7 +15,8 @@ pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{die_of, with_terminal_signals_blocked};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
-    MIRRORS_MARK, Proposal, REBASED, checks_directory, git_command, included_files,
+    INSTALLED, MIRRORS_MARK, Proposal, REBASED, checks_directory, git_command, included_files,
+    lacks_packages,
 };
 
 /// The same queue for showing tasks: on PostgreSQL it reads only the beginning of large arguments, and no standard input.

@@ -280,6 +280,9 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         }
         return boxed(|| remote::laptop::run(&target, remote::Call(&cli.matches))).await;
     }
+    if let Some(this) = link::forwarded::forwarded().filter(|this| this.submits) {
+        boxed(|| remote::before_submit::run(this, store)).await;
+    }
     if !cli.verb.as_ref().is_some_and(Verb::needs_no_warning) {
         store.warn_of_network();
     }

@@ -183,7 +183,7 @@ impl Row {
     }
 }
 
-/// What takes the place of `leasehold merge` for the result of a worker's clone.
+/// The commands to advise instead of `leasehold merge` for a result from a worker's clone.
 fn ways_from_clone(task: &ReportedTask, result: &TaskResult, name: &str) -> Vec<String> {
     let tree = task.worktree.as_ref().filter(|tree| tree.is_of_clone);
     let Some(branch) = tree.and_then(|tree| tree.branch.as_ref()) else { return Vec::new() };

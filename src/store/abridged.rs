@@ -1,4 +1,4 @@
-//! Reads tasks without their large values, for those who show only a line of each.
+//! Reads tasks without their large values, for lists and reports.
 //!
 //! A prompt and a standard input may have 64 MiB each, which takes minutes on a slow link. Never build a new task from such a read.
 

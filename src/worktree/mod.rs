@@ -53,7 +53,7 @@ pub use merge::REBASED;
 pub(crate) use merge::{Foundation, Omitted, Replayed, Repository, Standing, live_diff};
 pub(crate) use open::{Request, Session, Start};
 pub(crate) use origin::{OriginError, committed_file, find_origin};
-pub use project::{MIRRORS_MARK, Proposal};
+pub use project::{INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};
 pub(crate) use relocate::has_old_paths;
 pub(crate) use shared::remove_config_lock;

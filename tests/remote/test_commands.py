@@ -118,6 +118,10 @@ class ShellTest(PairTest):
         rc = "printf Welcome; echo Note >&2\ncase $- in *i*) export FROM_RC='two words' ;; esac\n"
         self.assert_works("/bin/bash", {".bashrc": rc})
 
+    def test_bash_that_replaces_itself(self):
+        rc = "case $- in *i*) export FROM_RC='two words'; exec zsh ;; esac\n"
+        self.assert_works("/bin/bash", {".bashrc": rc})
+
     def test_zsh(self):
         files = {".zshenv": "printf Welcome; echo Note >&2\n", ".zshrc": "export FROM_RC='two words'\n"}
         self.assert_works("/usr/bin/zsh", files)

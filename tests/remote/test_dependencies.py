@@ -1,11 +1,17 @@
 """A task on the box gets what it would have on the laptop, or its submit says what is missing."""
 
+import json
 import zipfile
 
 from pair import BOX, LAPTOP
 from support import RemoteTest, commit, in_checkout, leasehold, output
 
 ACTIVE = {"VIRTUAL_ENV": "/home/alice/app/.venv"}
+
+
+def offer_index():
+    BOX.write(".config/pip/pip.conf", "[global]\nno-index = true\nfind-links = /home/bob/index\n")
+    BOX.run("mkdir ~/index")
 
 
 def install(name):
@@ -22,8 +28,7 @@ class DependencyTest(RemoteTest):
     is_long = True
 
     def test_the_virtual_environment_follows_the_laptop_once_the_user_has_agreed(self):
-        BOX.write(".config/pip/pip.conf", "[global]\nno-index = true\nfind-links = /home/bob/index\n")
-        BOX.run("mkdir ~/index")
+        offer_index()
         commit(".gitignore", ".venv/\n")
         LAPTOP.write("app/.venv/pyvenv.cfg", "")
         install("first")
@@ -32,6 +37,26 @@ class DependencyTest(RemoteTest):
         leasehold("init", "--remote", "box", "--no-try", "--install")
         install("second")
         self.assertEqual(output("python -c 'import first, second'", env=ACTIVE), "first\nsecond\n")
+
+    def test_an_active_environment_outside_the_clone_follows_too(self):
+        offer_index()
+        LAPTOP.write("app/.venv/pyvenv.cfg", "")
+        install("first")
+        LAPTOP.run("mv .venv ../outside")
+        active = {"VIRTUAL_ENV": "/home/alice/outside"}
+        leasehold("init", "--remote", "box", "--no-try", "--install", env=active)
+        self.assertEqual(output("python -c 'import first'", env=active), "first\n")
+        self.assertEqual(in_checkout("git status --porcelain --ignored"), "")
+
+    def test_a_submit_gives_the_checkout_a_new_dependency(self):
+        install_all = "for p in $(cat wanted); do mkdir -p node_modules/$p; echo {} >node_modules/$p/package.json; done"
+        commit(".gitignore", "node_modules/\n")
+        commit(".leasehold.toml", f"setup = 'test $LEASEHOLD_INSTALLED || {install_all}'")
+        leasehold("init", "--trust")
+        for packages in ["one"], ["one", "two"]:
+            commit("wanted", " ".join(packages))
+            commit("package.json", json.dumps({"dependencies": dict.fromkeys(packages, "1")}))
+            self.assertEqual(output("ls node_modules").split(), packages)
 
     def test_the_setup_installs_packages_unless_the_checkout_has_them(self):
         commit("package.json", '{"dependencies": {"ms": "2"}}')
@@ -53,6 +78,12 @@ class WarningTest(RemoteTest):
             (["echo $SEED"], "does not get your SEED"),
         ]:
             self.assertIn(warning, leasehold("add", *arguments, env={"SEED": "7"}).stderr)
+
+    def test_a_submit_from_another_branch_warns_of_waiting_tasks(self):
+        leasehold("add", "--after", "1h", "true")
+        LAPTOP.run("git switch -c side")
+        commit("new")
+        self.assertIn("has left main", leasehold("add", "--worktree", "true").stderr)
 
     def test_what_travels_gets_no_warning(self):
         LAPTOP.write("app/runs.csv", "n\n1\n")

@@ -170,6 +170,8 @@ class GivingUpTest(LinkTest):
         self.lose_the_answer()
         self.assertIn(CARRIED_OUT, leasehold("list").stderr)
         self.assertNotIn("interrupted", leasehold("list").stderr)
+        # The user may have missed that report.
+        self.assertIn(CARRIED_OUT, leasehold(*SUBMIT).stderr)
         self.assert_ran_once()
 
     def test_repeating_a_submit_whose_answer_was_lost_queues_nothing(self):

@@ -42,7 +42,7 @@ pub(super) async fn resolve(
 ) -> Result<Resolved, LaunchFailure> {
     let services = &state.services;
     if stored.args.is_none() && services.shares_a_server() {
-        // The claim of a large task brings nothing, since its lease could expire during the download.
+        // The claim of a large task does not return its contents, since its lease could expire during the download.
         let download = async || services.download(stored_task(task.id.clone())).await;
         *stored = Box::pin(until_answered("download the task", download)).await;
     }

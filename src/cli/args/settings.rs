@@ -328,7 +328,7 @@ pub(crate) fn copied(given: &[String]) -> impl Iterator<Item = &str> {
     given.iter().map(String::as_str).filter(|given| !given.contains('='))
 }
 
-/// The directory of the default store may not exist yet.
+/// Whether others can read the store. A SQLite file that does not exist yet will be private.
 fn is_shared(url: &StoreUrl) -> bool {
     let is_new = matches!(url, StoreUrl::Sqlite(file) if !file.exists());
     !is_new && url.check_private().is_err()

@@ -53,7 +53,7 @@ pub(crate) struct StoreOption {
     pub(crate) local: bool,
 }
 
-/// ssh would read a leading hyphen as an option, and its configuration may put the name into a shell line.
+/// Accepts only a plain host name. ssh would read a leading hyphen as an option, and a `ProxyCommand` puts the name into a shell line.
 fn host(text: &str) -> Result<String, &'static str> {
     let host = text.trim();
     let is_plain = |c: char| c.is_alphanumeric() || "-._@:/%+[]".contains(c);

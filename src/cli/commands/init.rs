@@ -69,7 +69,7 @@ pub(crate) struct Init {
 }
 
 impl Init {
-    /// Does the laptop's part of `init --remote`. Returns whether the box has a part too.
+    /// Runs the laptop's steps of `init --remote`. Returns whether the command must also run on the box.
     pub(crate) fn prepare_laptop(
         &self,
         target: &Target,
@@ -213,6 +213,6 @@ async fn try_existing(file: &ProjectFile, state_dir: &Path) -> Result<(), Failur
     let directory = file.path().parent().unwrap_or(file.path());
     let Some(plan) = Plan::of_file(directory, state_dir)? else { return Ok(()) };
     let level = file.spec(&ShellOption::default())?.isolate.unwrap_or(Isolation::Off);
-    let (plan, _) = Trials::new(state_dir, directory, Some(level))?.choose(vec![plan]).await?;
-    on_box::set_up(&plan, directory)
+    on_box::set_up(&plan, directory)?;
+    Trials::new(state_dir, directory, Some(level))?.choose(vec![plan]).await.map(drop)
 }

@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 
 use super::{Kind, Link, MAX_FRAME, WINDOW};
 
-/// No message comes near this. Files are sent apart from them.
+/// The largest message that is accepted. Files are sent separately and have no limit.
 const MAX_MESSAGE: u64 = 256 << 20;
 
 /// A stream in both directions. Dropping its last clone without [`Channel::finish`] makes the other side's read fail.
@@ -91,7 +91,7 @@ impl Write for Channel {
     }
 }
 
-/// Messages in JSON, and files, each after its length. Nothing is read ahead, so raw bytes can follow.
+/// Sends and receives JSON messages and files, each prefixed with its length. It never reads ahead, so raw bytes can follow.
 pub(crate) trait Talk: Read + Write + Sized {
     fn send(&mut self, message: &impl Serialize) -> io::Result<()> {
         write_message(self, message)

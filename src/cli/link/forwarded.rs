@@ -24,12 +24,16 @@ pub(crate) struct Forwarded {
     pub laptop: Laptop,
     /// The root of the box's checkout.
     pub root: PathBuf,
-    /// Only the relay's own child is forwarded, and no process that inherits the variable from it.
+    /// The relay's process id. Only its direct child counts as forwarded, although other processes may inherit the variable.
     pub relay: u32,
     /// The name of the relay's abstract socket.
     pub socket: String,
     /// The login shell's values of the variables that the laptop has replaced.
     pub replaced: BTreeMap<String, Option<String>>,
+    /// Whether the command queues or changes tasks.
+    pub submits: bool,
+    /// The branch that was checked out before, if this command has switched to another.
+    pub left_branch: Option<String>,
 }
 
 /// Present if this process runs a command for a laptop.
@@ -41,7 +45,7 @@ pub(crate) fn forwarded() -> Option<&'static Forwarded> {
     THIS.as_ref()
 }
 
-/// The place on the box for a path in the laptop's clone. Any other path stays.
+/// Translates a path in the laptop's clone to the box's checkout. Other paths are returned unchanged.
 pub(crate) fn on_box(path: &Path) -> PathBuf {
     let moved = |this: &Forwarded| {
         let own = this.laptop.roots.get(this.root.file_name()?.to_str()?)?;
@@ -50,7 +54,7 @@ pub(crate) fn on_box(path: &Path) -> PathBuf {
     forwarded().and_then(moved).unwrap_or_else(|| path.into())
 }
 
-/// The place on the laptop for a path in one of its checkouts. Any other path stays.
+/// Translates a path in one of the box's checkouts to the laptop's clone. Other paths are returned unchanged.
 pub(crate) fn on_laptop(path: &Path) -> PathBuf {
     let moved = |checkout: &Path| {
         let root = forwarded()?.laptop.roots.get(checkout.file_name()?.to_str()?)?;
@@ -60,7 +64,7 @@ pub(crate) fn on_laptop(path: &Path) -> PathBuf {
 }
 
 impl Forwarded {
-    /// Call it at the start of the process.
+    /// Prepares this process for running on behalf of the laptop. Call it first.
     pub(crate) fn set_up(&self) {
         use rustix::stdio::{stderr, stdin, stdout};
         let _ = SHELL_NAME.set(format!("the login shell on {}", self.laptop.host));

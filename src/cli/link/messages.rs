@@ -72,15 +72,15 @@ impl Request {
     }
 }
 
-/// A virtual environment of Python in the laptop's clone.
+/// A virtual environment of Python on the laptop.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Venv {
-    /// Relative to the root.
-    pub path: String,
+    /// Relative to the root. Absent if it is outside the clone.
+    pub path: Option<String>,
     /// The packages that came from an index, as `NAME==VERSION`.
     pub packages: Vec<String>,
-    /// Whether the project around it is installed in it.
+    /// Whether the project around it, or else that at the root, is installed in it.
     pub has_project: bool,
     pub is_active: bool,
 }
@@ -111,7 +111,7 @@ pub(crate) struct Laptop {
 #[serde(default)]
 pub(crate) struct Conduct {
     pub mirror: Mirroring,
-    /// Whether it may change the queue. It then starts only on the laptop's word, and leaves a [`Receipt`].
+    /// Whether it may change the queue. It then starts only after the laptop has confirmed, and leaves a [`Receipt`].
     pub changes: bool,
     /// Whether it waits for tasks, so that the box keeps it while the laptop sleeps.
     pub waits: bool,
@@ -142,7 +142,7 @@ pub(crate) enum Order {
     Leave,
 }
 
-/// The numbers of signals differ between systems.
+/// A signal, by name, since the numbers differ between systems.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Interrupt {
     Int,
@@ -199,7 +199,8 @@ pub(crate) enum Ask {
     Page(String),
     /// The command has taken over the screen.
     Keys,
-    /// Leads a port of the laptop to one of the box. The answer is the former, and the command for a further tunnel.
+    /// Forwards a port of the laptop to `port` on the box. The answer is the laptop's port, with an ssh command if the laptop is
+    /// itself used over ssh.
     Listen {
         wanted: u16,
         port: u16,
@@ -208,7 +209,7 @@ pub(crate) enum Ask {
     Browse(String),
 }
 
-/// What has become of a command that changes the queue.
+/// The recorded outcome of a command that changes the queue.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Receipt {

@@ -18,7 +18,7 @@ pub(crate) use channel::{Channel, Talk, pass, read_message, write_message};
 const MAX_FRAME: usize = 32 << 10;
 /// How much of a channel may be unread. This bounds the memory, and keeps a slow reader from blocking other channels.
 const WINDOW: usize = 1 << 20;
-/// A box cannot tell a sleeping laptop from an idle one by its socket.
+/// How often an idle side sends a frame, so that the box can tell it from a laptop that has gone.
 const HEARTBEAT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -172,7 +172,7 @@ impl Link {
         Ok(Channel::new(self.clone(), self.when(|state| state.arrivals.pop_front())?))
     }
 
-    /// Makes everything fail that waits for the other side.
+    /// Makes all blocked and future reads fail.
     pub(crate) fn abandon(&self) {
         self.change(|state| state.is_abandoned = true);
     }
@@ -215,7 +215,7 @@ impl Link {
         let mut reported = None;
         loop {
             let is_idle = |state: &mut State| {
-                // A few frames can wait for the next one that carries an acknowledgement anyway.
+                // Every frame carries an acknowledgement, so a separate one is sent only after eight received frames.
                 state.connection == connection
                     && !state.is_abandoned
                     && (state.sent == state.queued() || !state.is_in_step)
@@ -256,7 +256,7 @@ impl Link {
                 }
                 (state.sent, state.heard_at) = (state.sent.max(state.acknowledged), Instant::now());
                 state.is_in_step = true;
-                // Any other number has arrived on an earlier connection.
+                // A frame with a lower number is a repeat from after a reconnect.
                 if number == state.received + 1 {
                     state.received = number;
                     state.take(frame);
@@ -319,7 +319,9 @@ mod tests {
             io::copy(&mut echo.clone(), &mut echo.clone()).map(|_| echo.finish())
         });
         let ends = [laptop.clone(), server.clone()];
-        spawn(move || (1..).for_each(|round| connect([&ends[0], &ends[1]], 40_000 + round * 997)));
+        spawn(move || {
+            (1..999).for_each(|round| connect([&ends[0], &ends[1]], 40_000 + round * 997))
+        });
         let mut echoed = Vec::new();
         back.read_to_end(&mut echoed).unwrap();
         assert!(echoed == data);

@@ -16,7 +16,7 @@ const DEFAULT_SIZE: (usize, usize) = (80, 24);
 /// A heading, one line, and the count of the others.
 const MIN_PARAGRAPH: usize = 3;
 
-/// Single keys without an echo. It has the earlier modes of standard input, if that is a terminal, and restores them when dropped.
+/// Puts the terminal into a mode that reads single keys without an echo, and restores the earlier mode when dropped.
 pub(crate) struct Keys(Option<Termios>);
 
 impl Keys {
@@ -70,7 +70,7 @@ impl Screen {
 
     pub(crate) fn enter() -> Screen {
         let keys = Keys::silence();
-        // The keyboard is the laptop's. Without this only `q` is lost.
+        // On a box, the laptop reads the keys. If this request fails, Ctrl-C still works.
         let _ = forwarded().map(|this| this.begin(Ask::Keys));
         let _ = out::write(ENTER);
         Screen { keys, size: (0, 0), rows: Vec::new() }

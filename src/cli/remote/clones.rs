@@ -125,7 +125,7 @@ impl Repository {
         repository.remember(None).map(|()| Some(host))
     }
 
-    /// The name of this checkout on any box. A linked worktree is `CLONE.NAME`, and a linked worktree there too.
+    /// The name of the checkout on the box. For a linked worktree it is `CLONE.NAME`.
     pub(super) fn checkout(&self) -> Result<String, Failure> {
         let clone = self.record()?.1.checkout;
         Ok(self.worktree.as_ref().map_or(clone.clone(), |name| format!("{clone}.{name}")))
@@ -150,12 +150,12 @@ impl Repository {
         Ok(Some((path, record)))
     }
 
-    /// The record of this very clone. A copy gets its own, with the host of the original.
+    /// Finds or creates the record of this clone. A copied clone gets a new record with the same host.
     fn record(&self) -> Result<(PathBuf, Record), Failure> {
         if let Some(found) = self.read()?.filter(|(_, it)| it.common_dir == self.common_dir) {
             return Ok(found);
         }
-        // Two first commands must agree on one checkout.
+        // Without the lock, two concurrent first commands would create two records.
         let lock = fs::File::open(&self.common_dir)?;
         let _ = lock.lock();
         let (marker, common_dir) = (self.common_dir.join(MARKER), self.common_dir.clone());

@@ -4,6 +4,7 @@
 //! in step with the laptop's. The `laptop/` only shows the output, and lends its files, editor, pager and browser. The command keeps
 //! running when the connection drops, and the laptop resumes it.
 
+pub(crate) mod before_submit;
 pub(crate) mod clones;
 mod conduct;
 pub(crate) mod laptop;

@@ -12,21 +12,24 @@ use leasehold::environment::Variables;
 use super::clones::Repository;
 use crate::cli::link::messages::Venv;
 
-/// In the box's environment: the laptop's packages that it has tried to install. It exists once the user has agreed to that.
+/// A file in the box's virtual environment that lists the packages already tried.
 const TRIED: &str = "leasehold-packages";
-/// With these, the project's setup knows the packages.
+/// A project with one of these files gets its packages from its setup command instead.
 const LOCK_FILES: [&str; 3] = ["uv.lock", "poetry.lock", "pdm.lock"];
 
-/// The active environment if it is in the clone, or else the nearest with a usual name.
-pub(super) fn find(Repository { root, subdirectory, .. }: &Repository) -> Option<Venv> {
+/// The active environment, or else the nearest with a usual name.
+pub(super) fn find(Repository { root, common_dir, subdirectory, .. }: &Repository) -> Option<Venv> {
     let active =
         std::env::var_os("VIRTUAL_ENV").and_then(|path| Path::new(&path).canonicalize().ok());
     let usual = subdirectory
         .ancestors()
         .flat_map(|it| [".venv", "venv", "env"].map(|name| root.join(it).join(name)));
-    let mut candidates = active.clone().into_iter().chain(usual);
-    let path = candidates.find(|it| it.starts_with(root) && it.join("pyvenv.cfg").exists())?;
-    let own = format!("file://{}\"", path.parent()?.display());
+    let path = active.clone().into_iter().chain(usual).find(|it| it.join("pyvenv.cfg").exists())?;
+    let inside = path.strip_prefix(root).ok().and_then(Path::to_str).map(Into::into);
+    let projects =
+        if inside.is_some() { [path.parent(), None] } else { [Some(&**root), common_dir.parent()] };
+    let own =
+        Vec::from_iter(projects.iter().flatten().map(|it| format!("file://{}\"", it.display())));
     let children =
         |path: PathBuf| fs::read_dir(path).into_iter().flatten().flatten().map(|it| it.path());
     let mut venv = Venv { is_active: active.as_ref() == Some(&path), ..Venv::default() };
@@ -34,18 +37,20 @@ pub(super) fn find(Repository { root, subdirectory, .. }: &Repository) -> Option
         let stem = entry.file_name().and_then(|name| name.to_str()?.strip_suffix(".dist-info"));
         let Some((package, version)) = stem.and_then(|stem| stem.split_once('-')) else { continue };
         match fs::read_to_string(entry.join("direct_url.json")) {
-            Ok(origin) => venv.has_project |= origin.contains(&own),
+            Ok(origin) => venv.has_project |= own.iter().any(|url| origin.contains(url)),
             Err(_) if package == "pip" => {}
             Err(_) => venv.packages.push(format!("{package}=={version}")),
         }
     }
-    Some(Venv { path: path.strip_prefix(root).ok()?.to_str()?.into(), ..venv })
+    Some(Venv { path: inside, ..venv })
 }
 
-/// The box's side.
+/// Installs the packages on the box.
 pub(super) struct Installer<'a> {
     pub root: &'a Path,
     pub host: &'a str,
+    /// The directory for an environment that the laptop keeps outside its clone.
+    pub outside: PathBuf,
     /// Asks whether it may install this. The name of a private package may belong to a stranger in the box's index.
     pub agrees: &'a dyn Fn(&str) -> bool,
     pub say: &'a dyn Fn(String),
@@ -54,9 +59,10 @@ pub(super) struct Installer<'a> {
 impl Installer<'_> {
     /// Installs the packages that are new on the laptop, and activates the environment if the laptop's is active.
     pub fn follow(&self, venv: &Venv, variables: &mut Variables) {
-        let path = self.root.join(&venv.path);
-        if !LOCK_FILES.iter().any(|name| path.with_file_name(name).exists()) {
-            self.install(venv, &path, variables);
+        let path = self.path(venv);
+        let project = if venv.path.is_some() { path.with_file_name("") } else { self.root.into() };
+        if !LOCK_FILES.iter().any(|name| project.join(name).exists()) {
+            self.install(venv, &path, &project, variables);
         }
         if venv.is_active && path.join("pyvenv.cfg").exists() {
             let mut search = path.join("bin").into_os_string();
@@ -67,24 +73,26 @@ impl Installer<'_> {
         }
     }
 
-    fn install(&self, venv: &Venv, path: &Path, variables: &Variables) {
-        let (Installer { host, say, .. }, name) = (self, &venv.path);
-        let (project, python) = (path.with_file_name(""), path.join("bin/python"));
-        // The second of two submits must wait for the packages too.
-        let _lock = File::open(&project).inspect(|lock| drop(lock.lock()));
+    fn path(&self, venv: &Venv) -> PathBuf {
+        venv.path.as_ref().map_or(self.outside.clone(), |path| self.root.join(path))
+    }
+
+    fn install(&self, venv: &Venv, path: &Path, project: &Path, variables: &Variables) {
+        let (Installer { host, say, .. }, python) = (self, path.join("bin/python"));
+        let name = venv.path.as_deref().unwrap_or("virtual environment");
+        // A concurrent submit must also wait until the packages are installed.
+        let _lock = File::open(project).inspect(|lock| drop(lock.lock()));
         let tried = fs::read_to_string(path.join(TRIED)).ok();
         let known = BTreeSet::from_iter(tried.iter().flat_map(|tried| tried.lines()));
         let pins = venv.packages.iter().map(String::as_str);
         let pins = Vec::from_iter(pins.filter(|pin| !known.contains(pin)));
         let what = format!("{} of your {name} on {host}", plural(pins.len(), "package"));
-        if pins.is_empty() && path.exists()
-            || tried.is_none() && !pins.is_empty() && !(self.agrees)(&what)
-        {
+        if pins.is_empty() && path.exists() || !pins.is_empty() && !(self.agrees)(&what) {
             return;
         }
         let run = |program: &Path, arguments: &[&str]| {
             let mut command = Command::new(program);
-            command.args(arguments).current_dir(&project).env_clear().envs(variables);
+            command.args(arguments).current_dir(project).env_clear().envs(variables);
             command.stdin(Stdio::null()).output().is_ok_and(|output| output.status.success())
         };
         if !path.exists() && !run("python3".as_ref(), &["-m", "venv", &path.to_string_lossy()]) {
@@ -118,9 +126,8 @@ impl Installer<'_> {
         }
     }
 
-    /// Makes the next [`Installer::follow`] try every package again, without asking.
+    /// Makes the next [`Installer::follow`] try every package again.
     pub fn forget(&self, venv: &Venv) {
-        let file = self.root.join(&venv.path).join(TRIED);
-        let _ = file.exists().then(|| fs::write(file, ""));
+        let _ = fs::remove_file(self.path(venv).join(TRIED));
     }
 }

@@ -127,7 +127,7 @@ pub(crate) fn without_credentials(url: &str) -> Option<String> {
     Some(Url::parse(url)?.without_credentials())
 }
 
-/// What git gives to ssh for this URL: `[USER@]HOST`. Returns `None` for other protocols.
+/// The destination that git passes to ssh for this URL: `[USER@]HOST`. Returns `None` for other protocols.
 pub(crate) fn ssh_destination(url: &str) -> Option<String> {
     let url = Url::parse(url).filter(|url| !url.authority.is_empty())?;
     let user = url.user.map(|user| format!("{user}@")).unwrap_or_default();

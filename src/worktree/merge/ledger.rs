@@ -11,7 +11,7 @@ use crate::domain::worktree::DiffStat;
 use crate::worktree::Result;
 use crate::worktree::diff::{between, fork_point};
 
-/// The checkout of a laptop lacks its reflog. These references, named `COMMIT/BASE`, keep what a base had before each rebase.
+/// A box does not have the laptop's reflog. Instead these references, named `COMMIT/BASE`, record what a base had before each rebase.
 pub const REBASED: &str = "refs/leasehold/rebased/";
 
 pub(super) const MERGE: &str = "Leasehold-Merge: ";

@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::{ECOSYSTEMS, Project};
+use super::{Needs, own_variables};
 use crate::domain::fnv::fnv;
 use crate::worktree::disposable::head;
 use crate::worktree::git::fields;
+use crate::worktree::origin::checkout_of;
 use crate::worktree::tree::Tree;
 use crate::worktree::{Result, listed};
 
@@ -50,6 +52,15 @@ impl Project {
         let is_bare = self.is_mirror() && ECOSYSTEMS.iter().any(|it| it.is_bare(self));
         !is_bare && self.outdated().is_none()
     }
+}
+
+/// Whether the checkout of a directory lacks packages that its own commit needs. This blocks.
+pub fn lacks_packages(directory: &Path) -> bool {
+    let preview = |(checkout, subdirectory): (PathBuf, PathBuf)| {
+        let needs = Needs { is_trusted: true, ..Needs::default() };
+        Project::preview(&checkout, &subdirectory, own_variables(), needs).ok()
+    };
+    checkout_of(directory).and_then(preview).is_some_and(|project| !project.lends_packages())
 }
 
 impl Tree {

@@ -6,7 +6,7 @@ use super::{ECOSYSTEMS, files};
 use crate::process::check_program;
 
 /// A setup command has this variable if its tree needs no other packages than the checkout has.
-pub(super) const INSTALLED: &str = "LEASEHOLD_INSTALLED";
+pub const INSTALLED: &str = "LEASEHOLD_INSTALLED";
 
 /// The commands for one ecosystem in one directory.
 #[derive(Debug, Clone, Default)]

@@ -30,7 +30,7 @@ pub(super) fn for_strangers(git: &Git, url: &str) -> String {
     real.and_then(|real| with_host(url, &real)).unwrap_or_else(|| url.into())
 }
 
-/// `ssh -G` connects to nothing.
+/// Asks `ssh -G`, which only prints the configuration and does not connect.
 fn real_host(git: &Git, url: &str) -> Option<String> {
     let destination = ssh_destination(url)?;
     // Not the repository's own setting, which a task may have written.

@@ -17,6 +17,7 @@ use crate::cli::logind::logout_of;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::place::Place;
+use crate::cli::remote::before_submit::install_packages;
 use crate::view::harmless::harmless;
 
 pub(super) fn prepare(
@@ -92,18 +93,10 @@ fn is_replaced(worker: i32) -> bool {
     std::fs::read_link(format!("/proc/{worker}/exe")).is_ok_and(|program| !program.exists())
 }
 
-/// Runs the setup in the checkout too, for the tasks that have no worktree. pip would change an environment that the relay keeps.
+/// Installs the packages in the checkout too, for tasks without a worktree.
 pub(super) fn set_up(plan: &Plan, directory: &Path) -> Result<(), Failure> {
-    let is_wanted =
-        forwarded().is_some() && plan.setup().is_some_and(|it| !it.contains("pip install"));
-    let setup = plan.commands()?.0.filter(|_| is_wanted).unwrap_or_default();
-    let [program, arguments @ ..] = &setup[..] else { return Ok(()) };
-    let output =
-        Command::new(program).args(arguments).current_dir(directory).stdin(Stdio::null()).output();
-    if !output.is_ok_and(|output| output.status.success()) {
-        failure::warn(
-            "the setup fails in the checkout, so tasks without a worktree may lack packages",
-        );
+    if let Some((this, setup)) = forwarded().zip(plan.commands()?.0) {
+        install_packages(this, &setup, directory);
     }
     Ok(())
 }

@@ -98,7 +98,7 @@ impl<'a> Attempt<'a> {
         is_repeated: bool,
     ) -> Result<Attempt<'a>, Failure> {
         let (link, host) = (Link::of_laptop(), request.laptop.host.clone());
-        let earlier = Unsettled::left_for(&host);
+        let earlier = Unsettled::left_for(&request);
         let pager = (call.verb() == "diff").then(Pager::of_diffs).flatten();
         request.unsettled = earlier.iter().map(|it| it.id.clone()).collect();
         request.laptop.has_pager = pager.is_some();
@@ -164,7 +164,7 @@ impl<'a> Attempt<'a> {
     /// Starts the threads that connect, and that read from the box.
     fn begin(&self) -> io::Result<()> {
         let Request { conduct, unsettled, .. } = &self.request;
-        // Such a request has no secret, and whoever takes its session over can change nothing.
+        // These requests only read and contain no secret, so they can go on ssh's command line.
         let is_public = *conduct == Conduct::default()
             && unsettled.is_empty()
             && matches!(self.call.verb(), "status" | "list" | "log" | "history" | "workers")
@@ -341,7 +341,7 @@ impl<'a> Attempt<'a> {
         None
     }
 
-    /// Looks at everything that no event announces.
+    /// Checks the conditions that no event announces: completion, keys, a closed pipe and timeouts.
     fn check(&mut self) -> Option<Result<End, Failure>> {
         if let Some((code, fetched)) = self.code.zip(self.fetched.clone())
             && self.open_outputs == 0
@@ -410,7 +410,7 @@ impl<'a> Attempt<'a> {
         if self.request.conduct.changes { "; nothing was queued or changed" } else { "" }
     }
 
-    /// Ends without the box's last word, and says what is known.
+    /// Ends before the box has finished, and reports as much as is known.
     fn give_up(&mut self, why: &str) -> Result<End, Failure> {
         let (host, conduct) = (self.host(), self.request.conduct);
         match self.code {

@@ -11,7 +11,7 @@ use crate::cli::link::Link;
 use crate::cli::link::messages::{Greeting, Hello};
 
 const BACKOFF: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(3)];
-/// A shared connection that fails faster than this was reset, as after a sleep. That says nothing about the box.
+/// If the shared connection fails within this time, it was probably reset during a sleep, so a new one is tried.
 const RESET_WITHIN: Duration = Duration::from_secs(4);
 
 pub(super) enum News {

@@ -1,4 +1,4 @@
-//! Finds what a new task may expect of the laptop, so that the box can warn if it lacks that.
+//! Finds the laptop's files and variables that a new task seems to use, so that the box can warn if it lacks them.
 
 use std::path::Path;
 
@@ -28,7 +28,8 @@ pub(super) fn paths(call: Call<'_>) -> Vec<String> {
     paths.filter(|path| Path::new(path).exists()).map(Into::into).collect()
 }
 
-/// The names of the variables that the command mentions, or that programs commonly read. The agents have their own account there.
+/// The names of the variables that the command mentions, or that programs commonly read. Agents' keys are left out,
+/// since the box has its own login.
 pub(super) fn variables(call: Call<'_>) -> Vec<String> {
     if call.conduct().mirror != Mirroring::Checkout {
         return Vec::new();

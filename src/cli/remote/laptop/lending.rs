@@ -1,6 +1,6 @@
-//! Lends the laptop's files, variables and programs to the command on the box.
+//! Answers the box's requests for the laptop's files, variables, editor, pager and browser.
 //!
-//! A box gets only what the user's command line names, since tasks run there that nobody is watching.
+//! A box gets only what the user's command line names, because unattended tasks run there.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, IsTerminal, Read, Write, stdin};

@@ -16,7 +16,7 @@ use rustix::process::getuid;
 use crate::cli::link::messages::{Greeting, Hello, MARK, PROTOCOL, RELAY, digest};
 use crate::cli::link::{read_message, write_message};
 
-/// The user's configuration decides everything else.
+/// The options that override the user's ssh configuration.
 const OPTIONS: [&str; 11] = [
     "ForwardAgent=no",
     "ForwardX11=no",
@@ -105,13 +105,16 @@ fn socket_directory() -> io::Result<PathBuf> {
     }
 }
 
-/// What ssh has printed, and nobody has shown yet.
+/// The standard error of ssh that has not been shown yet.
 #[derive(Clone, Default)]
 pub(super) struct Remarks(Arc<Mutex<Vec<u8>>>);
 
 impl Remarks {
     pub fn show(&self) {
-        let _ = io::stderr().write_all(self.take().as_bytes());
+        let remarks = self.take();
+        // These are about our own shared connection, which is replaced by itself.
+        let lines = remarks.split_inclusive('\n').filter(|line| !line.starts_with("mux_client"));
+        let _ = io::stderr().write_all(String::from_iter(lines).as_bytes());
     }
 
     fn take(&self) -> String {

@@ -1,4 +1,4 @@
-//! Leads a port of the laptop to the dashboard on the box. It uses the link, so it needs no port forwarding and survives a drop.
+//! Forwards a port of the laptop to the dashboard on the box. It uses the link, so it needs no port forwarding and survives a drop.
 
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
@@ -13,7 +13,7 @@ use crate::cli::link::{Link, Talk, pass};
 
 pub(super) struct Tunnel {
     pub port: u16,
-    /// A ticket for a browser, and the sign-in link that it buys. Only this machine can tell who presents it.
+    /// The ticket in the browser's arguments, with its sign-in link. The laptop checks it, since only it can identify the client process.
     ticket: Mutex<Option<(String, String)>>,
 }
 

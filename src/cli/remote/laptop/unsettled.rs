@@ -14,7 +14,7 @@ use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::remote::clones::{create_private, directory};
 
-/// The same command within this time is taken for a second try. Later it is probably meant, as by cron.
+/// The same command within this time counts as a retry. A later one, such as from cron, is a new command.
 const RETRY_WINDOW: std::time::Duration = std::time::Duration::from_secs(3600);
 
 #[derive(Serialize, Deserialize)]
@@ -23,13 +23,18 @@ struct Entry {
     shown: String,
     /// The digest of the whole command line and its directory.
     key: String,
+    /// Whether it waits for its task. Otherwise the exit codes 1 and 2 mean that it was refused.
+    waits: bool,
+    /// Present once the outcome has been reported. The record then only serves to recognize a retry.
+    receipt: Option<Receipt>,
 }
 
-/// A file whose lock shows that some process is still dealing with its session.
+/// The record of one such command. It is locked while a process is running or settling that command.
 pub(super) struct Unsettled {
     pub id: String,
     path: PathBuf,
     file: File,
+    entry: Entry,
 }
 
 fn directory_of(host: &str) -> io::Result<PathBuf> {
@@ -42,6 +47,8 @@ fn entry_of(request: &Request) -> Entry {
     Entry {
         shown: excerpt(&masked(&line)),
         key: digest(format!("{checkout:?} {subdirectory:?} {line}")),
+        waits: request.conduct.waits,
+        receipt: None,
     }
 }
 
@@ -52,21 +59,33 @@ impl Unsettled {
         let path = directory.join(id);
         let mut file = File::create(&path)?;
         let _ = file.lock();
-        file.write_all(&serde_json::to_vec(&entry_of(request))?)?;
-        Ok(Unsettled { id: id.into(), path, file })
+        let entry = entry_of(request);
+        file.write_all(&serde_json::to_vec(&entry)?)?;
+        Ok(Unsettled { id: id.into(), path, file, entry })
     }
 
-    /// Takes over those whose process has exited.
-    pub fn left_for(host: &str) -> Vec<Unsettled> {
-        let entries = directory_of(host).and_then(fs::read_dir).into_iter().flatten().flatten();
-        let take = |entry: fs::DirEntry| {
-            // An empty one is just being created.
-            entry.metadata().ok().filter(|it| it.len() > 0)?;
-            let file = File::open(entry.path()).ok()?;
-            file.try_lock().ok().filter(|()| entry.path().exists())?;
-            Some(Unsettled { id: entry.file_name().into_string().ok()?, path: entry.path(), file })
+    /// Locks and returns the records whose process has exited, and that are unreported or that `request` repeats.
+    pub fn left_for(request: &Request) -> Vec<Unsettled> {
+        let files = directory_of(&request.laptop.host).and_then(fs::read_dir).into_iter().flatten();
+        let take = |found: fs::DirEntry| {
+            let (path, id) = (found.path(), found.file_name().into_string().ok()?);
+            let file = File::open(&path).ok()?;
+            // One that is just being created is still empty.
+            let entry: Entry = serde_json::from_slice(&fs::read(&path).ok()?).ok()?;
+            let is_needed = entry.receipt.is_none() || entry.key == entry_of(request).key;
+            let left = Unsettled { id, path, file, entry };
+            if left.entry.receipt.is_some() && !left.is_recent() {
+                left.remove();
+                return None;
+            }
+            (is_needed && left.file.try_lock().is_ok() && left.path.exists()).then_some(left)
         };
-        entries.filter_map(take).collect()
+        files.flatten().filter_map(take).collect()
+    }
+
+    fn is_recent(&self) -> bool {
+        let written = self.file.metadata().and_then(|file| file.modified());
+        written.is_ok_and(|time| time.elapsed().is_ok_and(|age| age < RETRY_WINDOW))
     }
 
     pub fn remove(self) {
@@ -79,16 +98,13 @@ impl Unsettled {
         receipt: Option<Receipt>,
         request: &Request,
     ) -> Option<Result<u8, Failure>> {
-        let entry: Option<Entry> = serde_json::from_reader(&self.file).ok();
-        let age =
-            self.file.metadata().and_then(|it| it.modified()).ok().and_then(|it| it.elapsed().ok());
-        self.remove();
-        let Entry { shown, key } = entry?;
-        let earlier = format!("the interrupted `leasehold {shown}`");
-        let Some(Receipt { code, output: [output, errors], had_input }) = receipt else {
+        let earlier = format!("the interrupted `leasehold {}`", self.entry.shown);
+        let Some(receipt) = self.entry.receipt.clone().or(receipt) else {
+            self.remove();
             failure::say(&format!("{earlier} had changed nothing"));
             return None;
         };
+        let Receipt { code, output: [output, errors], had_input } = receipt.clone();
         failure::say(&match code {
             Some(0) => format!("{earlier} had succeeded"),
             Some(code) => format!("{earlier} had run, and ended with exit code {code}"),
@@ -96,10 +112,14 @@ impl Unsettled {
                 format!("{earlier} was cut short on the box; `leasehold list` shows what is queued")
             }
         });
-        let was_refused = matches!(code, Some(1 | 2)) && !request.conduct.waits;
-        let is_retry = key == entry_of(request).key
-            && age.is_some_and(|age| age < RETRY_WINDOW)
-            && !was_refused;
+        let may_be_retried = self.is_recent() && (self.entry.waits || !matches!(code, Some(1 | 2)));
+        let is_retry = may_be_retried && self.entry.key == entry_of(request).key;
+        if may_be_retried && !is_retry {
+            let entry = Entry { receipt: Some(receipt), ..self.entry };
+            let _ = serde_json::to_vec(&entry).map(|json| fs::write(&self.path, json));
+        } else {
+            self.remove();
+        }
         let is_replayed = is_retry && code == Some(0) && !had_input;
         let quoted_lines = errors.lines().chain(output.lines().filter(|_| !is_replayed));
         for line in quoted_lines.take(10) {

@@ -24,7 +24,7 @@ const MEMORY: &str = ".git/leasehold-mirror";
 const HEAD: &str = "HEAD";
 const OUR_PATTERNS: [&str; 2] = ["refs/heads/leasehold*", "refs/heads/leasehold*/**"];
 
-/// What the box remembers in the git directory.
+/// The box's state for a clone, stored in its git directory.
 #[derive(Default, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 struct Memory {
@@ -37,12 +37,14 @@ struct Memory {
     mirrored: References,
 }
 
-/// What a round of the mirror has found.
+/// The result of one round of the mirror.
 #[derive(Default)]
 pub(crate) struct Mirrored {
     /// Why the checkout lacks the laptop's code.
     pub obstacles: Vec<String>,
     pub warnings: Vec<String>,
+    /// The branch that was checked out before, if another one is now.
+    pub left_branch: Option<String>,
     pub has_uncommitted: bool,
     pub approved: Vec<String>,
 }
@@ -114,7 +116,7 @@ impl Checkout {
             written: memory.written.entry(self.name.clone()).or_default(),
         };
         round.apply(has_head, &copies)?;
-        // A laptop that sleeps from here on must not block the next round.
+        // The remaining steps wait for the laptop, which may fall asleep, so they run without the lock.
         drop(lock);
         let Round { changes, mut found, own, .. } = round;
 
@@ -374,6 +376,10 @@ impl<'a> Round<'a> {
         }
         if let Some(commit) = commit.as_ref().filter(|_| is_switching) {
             is_switching = self.check_out(commit, copies)?;
+            let left = branch
+                .as_ref()
+                .filter(|_| wanted != branch && head.as_ref().is_some_and(|it| it != commit));
+            self.found.left_branch = left.map(|name| short(name).into());
         }
         self.move_references()?;
         if let Some(name) = wanted.filter(|it| is_switching && self.own.get(it) == commit.as_ref())

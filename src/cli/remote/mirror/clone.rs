@@ -19,7 +19,7 @@ use crate::cli::remote::clones::Repository;
 /// Its reflog keeps the commits of the branches that the box has deleted.
 const DELETED: &str = "refs/leasehold/deleted";
 
-/// What the command line names.
+/// The arguments that affect the mirror.
 #[derive(Default)]
 pub(crate) struct Named {
     /// The value of `--base`.
@@ -35,7 +35,7 @@ pub(crate) fn serve(
     host: &str,
     mut channel: Channel,
 ) -> io::Result<()> {
-    // An older offer must not arrive after a newer one.
+    // Rounds run one at a time, or an older offer could overwrite a newer one.
     let lock = File::create(repository.common_dir.join("leasehold-lock"))?;
     let _ = lock.lock();
     let (git, mut offer) = (Git(repository.root.clone()), Offer::default());

@@ -88,7 +88,7 @@ impl Copies<'_> {
                 status.is_some_and(|changes| changes.is_empty())
             };
             if own == wanted || !offered.contains_key(&path) && is_committed() {
-                // Nothing is left to write.
+                // The file is already right.
             } else if own.is_some() && own.as_ref() != written && !is_committed() {
                 kept.extend((wanted.is_some() && wanted.as_ref() != written).then_some(path));
                 continue;

@@ -69,7 +69,7 @@ struct Offer {
     notes: References,
     /// For each branch, the box's commits that it had before a rebase.
     rebased: BTreeMap<String, Vec<String>>,
-    /// The rest is only sent with the checkout.
+    /// The git identity. It and the following fields are set only if the box checks out `HEAD`.
     identity: Option<(String, String)>,
     excludes: String,
     /// The path and the commit of each submodule, the outer ones first.
@@ -81,7 +81,7 @@ struct Offer {
     approved: Vec<String>,
 }
 
-/// What the laptop does with one reference. A commit is absent where the reference is.
+/// An update of one reference on the laptop. `None` means that the reference does not exist.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 enum Change {
     /// Moves it, unless it has changed since the offer, and notes the new value as agreed.

@@ -17,7 +17,7 @@ use crate::cli::output::failure;
 
 /// As git's `unpackLimit`: smaller packs are unpacked, so that they do not pile up.
 const UNPACK_LIMIT: u32 = 100;
-/// A slow uplink needs several seconds for this.
+/// From this size on, the user is told about an upload, since it takes seconds on a slow link.
 const MIN_ANNOUNCED_MIB: u64 = 2;
 
 #[derive(Serialize, Deserialize)]

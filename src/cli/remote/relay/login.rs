@@ -35,14 +35,15 @@ fn is_among(name: &OsStr, prefixes: &[&str]) -> bool {
 /// The variables of an interactive login, since nvm and conda set themselves up only there. Also returns a warning.
 pub(super) fn variables() -> (Variables, Option<String>) {
     let shell = PathBuf::from(std::env::var_os("SHELL").unwrap_or_else(|| "/bin/sh".into()));
-    // An interactive shell may replace itself with tmux or with another shell.
-    let found = ask(&shell, true).or_else(|| ask(&shell, false));
-    let warning = found.is_none().then(|| {
+    let interactive = ask(&shell, true);
+    let warning = interactive.is_none().then(|| {
         format!(
-            "the login shell {} did not run a command, so its variables are missing",
-            shell.display()
+            "the box's {} did not answer as an interactive login within {} s, so tasks may lack its variables; let its startup files start tmux or ask questions only on a terminal",
+            shell.display(),
+            TIMEOUT.as_secs()
         )
     });
+    let found = interactive.or_else(|| ask(&shell, false));
     let mut variables = found.unwrap_or_else(|| std::env::vars_os().collect());
     variables.retain(|name, _| !is_among(name, &DROPPED));
     let locating = variables.iter().filter(|(name, _)| is_among(name, &LOCATING));
@@ -75,14 +76,15 @@ fn ask(shell: &Path, is_interactive: bool) -> Option<Variables> {
     let name = shell.file_name()?.to_str()?;
     command.arg0(format!("-{name}")).args(is_interactive.then_some("-i"));
     // With -c, tcsh does not count as interactive. Other shells would put a line from their input into the history.
-    let reads_input = is_interactive && name.ends_with("csh");
-    if !reads_input {
+    let is_csh = is_interactive && name.ends_with("csh");
+    if !is_csh {
         command.args(["-c", PRINT]);
     }
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).process_group(0);
     let mut child = command.spawn().ok()?;
-    if let Some(mut input) = child.stdin.take().filter(|_| reads_input) {
-        let _ = writeln!(input, "unset savehist; {PRINT}; exit");
+    // This also reaches the shell that a startup file starts with `exec zsh`.
+    if let Some(mut input) = child.stdin.take() {
+        let _ = writeln!(input, "{}{PRINT}; exit", if is_csh { "unset savehist; " } else { "" });
     }
     let (output, (sender, answer)) = (BufReader::new(child.stdout.take()?), mpsc::channel());
     // A daemon that the shell has started may keep the pipe open.

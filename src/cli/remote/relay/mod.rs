@@ -70,7 +70,7 @@ fn greet(output: &mut impl Write, has_session: bool) -> io::Result<()> {
     output.write_all(&bytes)
 }
 
-/// The name of a session that others may see. Only its id lets them take it over.
+/// The name of a session's socket and receipt. It is a hash, because anyone who knows the id can resume the session.
 fn public_name(id: &str) -> String {
     format!("leasehold-{:.32}", digest(id))
 }

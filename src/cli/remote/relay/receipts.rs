@@ -15,7 +15,7 @@ fn path(id: &str) -> io::Result<PathBuf> {
     Ok(directory()?.join("receipts").join(public_name(id)))
 }
 
-/// A full disk must not keep `cancel` or `prune` from running.
+/// Ignores errors, because `cancel` and `prune` must also run on a full disk.
 pub(super) fn write(id: &str, receipt: &Receipt) {
     let _ = path(id).and_then(|path| save(&path, receipt));
 }

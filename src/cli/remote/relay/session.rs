@@ -27,11 +27,12 @@ use crate::cli::link::messages::{
     Ask, Conduct, Interrupt, Mirroring, Order, Progress, Receipt, Request,
 };
 use crate::cli::link::{Channel, Link, Talk};
+use crate::cli::remote::clones::save;
 use crate::cli::remote::mirror;
 use crate::cli::remote::mirror::checkout::{Checkout, Mirrored};
 use crate::cli::remote::venv::Installer;
 
-/// How long a session outlives its laptop's last sign of life. A wait lasts through a long weekend.
+/// How long a session is kept after the last frame from its laptop: usually, and for a command that waits for tasks.
 const PATIENCE: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(4 * 86400)];
 /// How long a command may take to end by itself once its laptop has given up, and again after a signal.
 const GRACE: Duration = Duration::from_secs(3);
@@ -275,7 +276,7 @@ impl Session {
         locked(&self.checkout).as_ref().is_some_and(|(checkout, _)| checkout.has_news())
     }
 
-    /// Gives the laptop the branches that have changed since the last round. Whatever a command has shown can then be merged.
+    /// Sends the laptop the branches that have changed since the last round, so that the user can merge what the command has shown.
     fn send_news(&self) -> io::Result<()> {
         if self.has_news() { self.mirror(false).map(drop) } else { Ok(()) }
     }
@@ -283,7 +284,12 @@ impl Session {
     fn follow_venv(&self, variables: &mut Variables) -> io::Result<()> {
         let Request { venv, checkout, may_install, terminals, laptop, .. } = &self.request;
         let (Some(venv), Some(name), host) = (venv, checkout, &laptop.host) else { return Ok(()) };
+        let venvs = directory()?.join("venvs");
+        let consent = venvs.join(format!("{}-allowed", name.split('.').next().unwrap_or(name)));
         let agrees = |what: &str| {
+            if consent.exists() {
+                return true;
+            }
             let question =
                 Ask::Confirm(format!("Install {what}, and later ones, from its package index?"));
             let confirms = || self.open(&question).and_then(|mut it| it.result()).unwrap_or(false);
@@ -291,12 +297,16 @@ impl Session {
             let advice = format!(
                 "`leasehold init --remote {host} --install` installs {what}, where tasks may need them"
             );
-            self.warn((!agrees).then_some(advice));
+            match agrees {
+                true => drop(save(&consent, &true)),
+                false => self.warn([advice]),
+            }
             agrees
         };
         let root = checkout_path(name)?.canonicalize()?;
         let say = |note| self.report(&Progress::Note(note));
-        let installer = Installer { root: &root, host, agrees: &agrees, say: &say };
+        let installer =
+            Installer { root: &root, host, outside: venvs.join(name), agrees: &agrees, say: &say };
         if *may_install == Some(true) {
             installer.forget(venv);
         }
@@ -322,7 +332,7 @@ impl Session {
             variables.extend(value.iter().map(|value| (name.into(), value.into())));
             replaced.insert(name.clone(), old.and_then(|old| old.into_string().ok()));
         }
-        let mut laptop = laptop.clone();
+        let (mut laptop, left_branch) = (laptop.clone(), mirrored.left_branch);
         (laptop.has_uncommitted, laptop.approved) = (mirrored.has_uncommitted, mirrored.approved);
         let forwarded = Forwarded {
             laptop,
@@ -330,6 +340,8 @@ impl Session {
             relay: std::process::id(),
             socket: public_name(&self.id),
             replaced,
+            submits: conduct.changes && conduct.mirror == Mirroring::Checkout,
+            left_branch,
         };
         let mut command = Command::new(std::env::current_exe()?);
         command.args(arguments).current_dir(place).env_clear().envs(variables);

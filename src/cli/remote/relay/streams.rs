@@ -60,7 +60,7 @@ fn file(end: impl Into<OwnedFd>) -> File {
     end.into().into()
 }
 
-/// The master and the slave. They change no byte, since the laptop's terminal does that.
+/// Opens a pseudo-terminal in raw mode, since the laptop's terminal translates line ends. Returns the master and the slave.
 fn terminal((rows, columns): (u16, u16)) -> io::Result<(File, File)> {
     let flags = OpenptFlags::RDWR | OpenptFlags::NOCTTY | OpenptFlags::CLOEXEC;
     let master = file(openpt(flags)?);
@@ -77,7 +77,8 @@ pub(super) fn resize(terminal: &File, ws_row: u16, ws_col: u16) {
     let _ = tcsetwinsize(terminal, Winsize { ws_row, ws_col, ws_xpixel: 0, ws_ypixel: 0 });
 }
 
-/// Sends an output to the laptop, and returns its beginning. A daemon may have inherited it, so it ends with the command.
+/// Sends an output to the laptop, and returns its beginning. It stops when the command has exited, even if a daemon keeps the
+/// stream open.
 pub(super) fn send(mut output: File, mut channel: Channel, has_exited: &AtomicBool) -> String {
     let (mut kept, mut buffer) = (Vec::new(), vec![0; 32 << 10]);
     // When the laptop's reader exits, the command must see its own pipe close.

@@ -79,8 +79,8 @@ pub(crate) fn is_large() -> String {
 /// but makes the planner expect only one. For more, the update would scan a table of some thousand tasks.
 ///
 /// Locked tasks are left out, so that nobody waits for them. So are tasks whose end needs more than this: a notification, or a
-/// row in lionagi's Studio. So are large ones, which would hold up the others. They are changed one by one. A trigger may still wait for a lock. The timeout is set here too, since
-/// a pooler may have dropped that of the connection.
+/// row in lionagi's Studio. So are large ones, which would hold up the others. They are changed one by one.
+/// A trigger may still wait for a lock. The timeout is set here too, since a pooler may have dropped that of the connection.
 #[cfg(feature = "postgres")]
 static SQL: LazyLock<String> = LazyLock::new(|| {
     let claimable = CLAIMABLE.map(|part| match part {

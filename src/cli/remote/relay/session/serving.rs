@@ -1,4 +1,4 @@
-//! What `open` and `mcp` need, which take requests for as long as they run.
+//! Forwards requests to `open` and `mcp` while they run, and keeps git up to date between them.
 
 use std::fs::File;
 use std::io::{self, Read, Write};

@@ -1,4 +1,4 @@
-//! Serves those who connect to a relay's socket: its command, and later relays of its laptop.
+//! Handles connections to a relay's socket. They come from its command, and from later relays of the same laptop.
 
 use std::io::{self, BufReader, Read};
 use std::net::Shutdown;
@@ -55,7 +55,7 @@ impl Session {
         let mut answer = Answer(channel, false);
         let _ = pass(&mut answer, &command);
         if answer.1 && is_input {
-            // The end of the socket would look like the end of the data.
+            // If we only closed the socket, the command would take the truncated input for complete.
             self.signal(Signal::KILL);
             return Ok(());
         }
