@@ -102,7 +102,15 @@ impl State {
 
 /// One end of the connection.
 #[derive(Clone)]
-pub(crate) struct Link(Arc<(Mutex<State>, Condvar)>);
+pub(crate) struct Link(Arc<Shared>);
+
+struct Shared {
+    state: Mutex<State>,
+    /// Wakes the channels. It is separate from `outgoing`, since waking every thread for each frame slows down short commands.
+    incoming: Condvar,
+    /// Wakes the writer of the connection, and [`Link::flush`].
+    outgoing: Condvar,
+}
 
 impl Link {
     pub(crate) fn of_laptop() -> Link {
@@ -128,16 +136,17 @@ impl Link {
             next_foreign,
             is_abandoned: false,
         };
-        Link(Arc::new((Mutex::new(state), Condvar::new())))
+        let (incoming, outgoing) = Default::default();
+        Link(Arc::new(Shared { state: Mutex::new(state), incoming, outgoing }))
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.0.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn change<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
         let result = change(&mut self.state());
-        self.0.1.notify_all();
+        self.0.outgoing.notify_all();
         result
     }
 
@@ -145,13 +154,16 @@ impl Link {
     fn when<T>(&self, mut attempt: impl FnMut(&mut State) -> Option<T>) -> io::Result<T> {
         let mut state = self.state();
         loop {
+            let queued = state.queued();
             if let Some(result) = attempt(&mut state) {
-                self.0.1.notify_all();
+                if state.queued() > queued {
+                    self.0.outgoing.notify_all();
+                }
                 return Ok(result);
             } else if state.is_abandoned {
                 return Err(io::Error::new(io::ErrorKind::NotConnected, "the connection is lost"));
             }
-            state = self.0.1.wait(state).unwrap_or_else(PoisonError::into_inner);
+            state = self.0.incoming.wait(state).unwrap_or_else(PoisonError::into_inner);
         }
     }
 
@@ -175,6 +187,7 @@ impl Link {
     /// Makes all blocked and future reads fail.
     pub(crate) fn abandon(&self) {
         self.change(|state| state.is_abandoned = true);
+        self.0.incoming.notify_all();
     }
 
     /// How long the other side has sent nothing.
@@ -185,7 +198,11 @@ impl Link {
     /// Waits a moment for the last frames to leave, before the process exits.
     pub(crate) fn flush(&self) {
         let is_behind = |state: &mut State| state.sent < state.queued();
-        drop(self.0.1.wait_timeout_while(self.state(), Duration::from_millis(500), is_behind));
+        drop(self.0.outgoing.wait_timeout_while(
+            self.state(),
+            Duration::from_millis(500),
+            is_behind,
+        ));
     }
 
     /// The frames that are waiting for the first connection. They may be sent ahead of it, since repeats are ignored.
@@ -221,7 +238,7 @@ impl Link {
                     && (state.sent == state.queued() || !state.is_in_step)
                     && reported.is_some_and(|reported| state.received < reported + 8)
             };
-            let waited = self.0.1.wait_timeout_while(self.state(), HEARTBEAT, is_idle);
+            let waited = self.0.outgoing.wait_timeout_while(self.state(), HEARTBEAT, is_idle);
             let (state, _) = waited.unwrap_or_else(PoisonError::into_inner);
             if state.connection != connection || state.is_abandoned {
                 return Ok(());
@@ -262,6 +279,7 @@ impl Link {
                     state.take(frame);
                 }
             });
+            self.0.incoming.notify_all();
         }
     }
 }
