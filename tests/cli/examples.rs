@@ -3,7 +3,7 @@
 use crate::cli::desk::Desk;
 
 /// Examples with an invented id or host.
-const INVENTED: [&str; 4] = ["7f3a", "8f3a", " ID", "db.example"];
+const INVENTED: [&str; 5] = ["7f3a", "8f3a", " ID", "db.example", "--remote box"];
 
 /// Runs `before` and an example, for each example of this verb. Returns their outputs.
 #[track_caller]

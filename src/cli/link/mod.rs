@@ -106,7 +106,7 @@ pub(crate) struct Link(Arc<Shared>);
 
 struct Shared {
     state: Mutex<State>,
-    /// Wakes the channels. It is separate from `outgoing`, since waking every thread for each frame slows down short commands.
+    /// Wakes the readers and writers of channels.
     incoming: Condvar,
     /// Wakes the writer of the connection, and [`Link::flush`].
     outgoing: Condvar,
