@@ -72,8 +72,8 @@ impl OwnClone {
         Ok(Origin { repository, subdirectory, commit, name, has_uncommitted: false })
     }
 
-    /// Gets the commit for the task's base branch. `first` is the one that its session was submitted from. The task also runs
-    /// without it.
+    /// Fetches the commit that the base branch should point to in the task's worktree. `first` is the base commit of the session's
+    /// first task. Returns `None` on failure, since the task can run without the branch.
     pub(super) async fn base_tip(
         &self,
         services: &Services,
@@ -92,7 +92,7 @@ impl OwnClone {
                 Some(tip) => Ok(tip),
                 // A schedule's task has no commit of its submitter.
                 None if first.is_empty() => objects.current(&branch),
-                // It comes from a host without the checkout.
+                // The reply was submitted on a host that does not have the checkout.
                 None if is_reply => Ok(objects.at_least(first, &branch)),
                 None => Ok(first),
             }

@@ -62,7 +62,8 @@ struct State {
     received: u64,
     /// Counts the connections, so that the writer of an old one stops.
     connection: u64,
-    /// After a reconnect, the other side first says what it has. Otherwise a bad link could spend each connection on old frames.
+    /// False after a reconnect, until the other side's first acknowledgement arrives. We send no data before that, or a link that
+    /// keeps dropping would only ever carry frames that were already delivered.
     is_in_step: bool,
     heard_at: Instant,
     streams: HashMap<u32, Stream>,

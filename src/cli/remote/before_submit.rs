@@ -43,6 +43,7 @@ pub(crate) fn install_packages(this: &Forwarded, setup: &[String], directory: &P
     let Some((program, arguments)) = setup.split_first() else { return };
     // A concurrent submit must also wait until the packages are installed.
     let _lock = File::open(&this.root).inspect(|lock| drop(lock.lock()));
+    // The setup is the user's shell command, so only its text shows that it runs pip, which could change the box's own Python.
     if setup.iter().any(|word| word.contains("pip install")) || !lacks_packages(directory) {
         return;
     }

@@ -32,7 +32,7 @@ use crate::cli::remote::mirror::clone::Named;
 
 /// How long a command that does not wait tries to reach the box.
 const PATIENCE: Duration = Duration::from_secs(14);
-/// The longest request that goes on a command line.
+/// Requests below this size in bytes may be passed as an argument of ssh, which saves a round trip.
 const MAX_PUBLIC: usize = 2000;
 const TICK: Duration = Duration::from_millis(100);
 /// How long the box has to react to a signal before a dead connection is assumed.

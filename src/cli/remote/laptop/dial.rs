@@ -22,8 +22,9 @@ pub(super) enum News {
     Disconnected(Option<Problem>),
 }
 
-/// Connects the session `id` in the background, until `report` returns false. With `is_public` the first frames go on the command
-/// line, which is faster, but which every user of the box can see.
+/// Starts a thread that connects to the box, and reconnects until `report` returns false.
+///
+/// With `is_public`, the request is passed as an argument of ssh. That saves a round trip, but other users of the box can read it.
 pub(super) fn keep_connected(
     host: &str,
     id: &str,

@@ -1,4 +1,4 @@
-//! The commands that a laptop has let its box start, and whose end it has not seen.
+//! Tracks commands that were started on the box and whose outcome the laptop has not received.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -92,7 +92,8 @@ impl Unsettled {
         let _ = fs::remove_file(self.path);
     }
 
-    /// Reports what has become of the command. If `request` would repeat it, returns how that ends instead.
+    /// Prints the outcome of the interrupted command. If `request` is a retry of it, returns the result to exit with, so that it
+    /// does not run twice.
     pub fn settle(
         self,
         receipt: Option<Receipt>,

@@ -1,8 +1,9 @@
 //! Keeps a laptop's clone and its checkout on the box in step.
 //!
-//! The box asks for the laptop's [`Offer`], fetches what it lacks, and decides each reference (`checkout.rs`). The laptop then
-//! follows (`clone.rs`). The user's own branches only go to the box, and ours go both ways. Each side notes what it last took from
-//! the other, so a branch that has moved on both is never overwritten.
+//! The laptop sends its references as an [`Offer`]. The box fetches the missing commits and decides which side's version of each
+//! reference wins (`checkout.rs`), and the laptop applies the result (`clone.rs`). The user's branches are only copied to the box.
+//! leasehold's branches are copied in both directions. Both sides record the last synchronized commit, so they can detect a branch
+//! that has moved on both, and leave it alone.
 
 mod branches;
 pub(super) mod checkout;
@@ -39,16 +40,16 @@ fn short(name: &str) -> &str {
     name.strip_prefix(HEADS).or(name.strip_prefix("refs/")).unwrap_or(name)
 }
 
-/// What the box asks of the laptop.
+/// A request from the box to the laptop during one round.
 #[derive(Debug, Serialize, Deserialize)]
 enum Step {
-    /// For the [`Offer`]. It has the laptop's branches as the box last got them, and the tips of ours.
+    /// Asks for the [`Offer`]. `bases` are the user's references as the box last received them, and `tips` are the box's branch tips.
     Offer { bases: References, tips: Vec<String>, has_head: bool },
-    /// For commits of the offer, from the repository or from the submodule at this path.
+    /// Asks for offered commits, from the repository or from the submodule at this path.
     Commits(String),
-    /// For a file of the offer.
+    /// Asks for an offered file.
     File(String),
-    /// To fetch these commits and update its references.
+    /// Tells the laptop to fetch commits and update its references.
     Follow { generation: String, changes: Vec<Change> },
 }
 
