@@ -3,12 +3,16 @@
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
 pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::quotas::set_use_reserve;
+pub use crate::client::resources::size_warnings;
 pub use crate::client::studio::{
     account_variables, environment_of_run, refresh_keys_of_runs, submit_run,
 };
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
+pub use crate::domain::resources::OMP_THREADS;
+pub use crate::domain::sizes::{SIZE_FIELDS, parse_memory};
 pub use crate::domain::why::limits::of_limits;
+pub use crate::domain::why::resources::SIZE;
 pub use crate::environment::names::is_agents_variable;
 pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
 pub use crate::process::login::lasting;

@@ -107,6 +107,32 @@ pub(crate) fn idle(setup: &Setup) -> Measured<()> {
     Ok(())
 }
 
+/// A worker with a long queue of which no task fits, either because the tasks are too large or because another has the memory.
+pub(crate) fn unfit(setup: &Setup) -> Measured<()> {
+    let (count, seconds) = (setup.size(100_000), setup.size(60) as u64);
+    for (engine, server) in &setup.engines {
+        for (case, capacity) in [("too large", "512M"), ("waiting for memory", "64G")] {
+            let home = Home::new(setup, &setup.programs[0].1, server.as_deref())?;
+            let worker =
+                Killed(home.leasehold(&format!("worker --log error --mem {capacity}")).spawn()?);
+            // The task ends with the worker.
+            let script = format!("while kill -0 {}; do sleep 1; done 2>&-", worker.0.id());
+            timed(home.leasehold(&format!("add --mem {capacity} -- bash -c")).arg(script))?;
+            let rows = format!("--each gib=1..10 --each seed=1..{}", count / 10);
+            home.time(&format!("add {rows} --mem {{gib}}G -- true {{seed}}"))?;
+            sleep(Duration::from_secs(seconds / 10));
+            let before = cpu_seconds(&worker)?;
+            sleep(Duration::from_secs(seconds));
+            let percent = 100.0 * (cpu_seconds(&worker)? - before) / seconds as f64;
+            home.check("completed", 0)?;
+            println!(
+                "a worker on {engine} with {count} tasks {case}: {percent:.2} % of a core (goal: under 2)"
+            );
+        }
+    }
+    Ok(())
+}
+
 /// The processor time of the threads that the process has now.
 fn cpu_seconds(process: &Killed) -> Measured {
     let mut nanoseconds = 0.0;

@@ -1,6 +1,6 @@
 //! Compares leasehold with `xargs`, each installed peer and an earlier release. Runs them in turn and prints the medians.
 //!
-//! `cargo bench --bench peers -- run start bulk growth turns idle` chooses parts. These variables add contestants:
+//! `cargo bench --bench peers -- run start bulk growth turns idle unfit` chooses parts. These variables add contestants:
 //!
 //! | variable | contestant |
 //! |---|---|
@@ -83,13 +83,14 @@ fn main() -> Measured<()> {
         measures: std::env::args().any(|word| word == "--bench"),
     };
     type Part = fn(&Setup) -> Measured<()>;
-    let parts: [(&str, Part); 6] = [
+    let parts: [(&str, Part); 7] = [
         ("run", throughput::run),
         ("start", latency::start),
         ("bulk", throughput::bulk),
         ("growth", growth::all),
         ("turns", turns::all),
         ("idle", latency::idle),
+        ("unfit", latency::unfit),
     ];
     let wanted: Vec<String> =
         std::env::args().skip(1).filter(|word| !word.starts_with('-')).collect();

@@ -69,7 +69,9 @@ class _Changeable(ReplyFields, _AddressSpace, total=False):
     model: str | None
     budget: float | Decimal | None
     flags: Command | None
-    gpus: int | None
+    gpus: int | str | None
+    cpus: int | str | None
+    mem: int | str | None
     on_host: str | None
     no_prepare: bool | None
     squash: bool | None

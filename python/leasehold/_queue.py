@@ -275,6 +275,7 @@ class Queue:
         each: Each,
         max_parallel: int | None = None,
         halt_after: int | None = None,
+        stagger: Duration | None = None,
         append: bool = False,
         append_by: str | None = None,
         **task: Unpack[TaskFields],
@@ -288,7 +289,8 @@ class Queue:
         ``append`` adds only the rows that the batch with this ``name`` lacks, and ``affected`` counts them. With ``append_by``,
         a row is known by that column alone.
         """
-        body = _body({**task, "command": command, "max_parallel": max_parallel, "halt_after": halt_after})
+        of_batch = {"max_parallel": max_parallel, "halt_after": halt_after, "stagger": stagger}
+        body = _body({**task, "command": command, **of_batch})
         body["each"] = parameters(each)
         if append or append_by is not None:
             return cast(Batch, self._ask("POST", "/batches", {**body, "append": True, "append_by": append_by}))

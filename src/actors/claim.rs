@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 
 use actix::{Actor, AsyncContext, Context, Handler, Message, ResponseFuture, WrapFuture};
 use futures_util::future::join_all;
+use tokio::task::JoinHandle;
 use tracing::{Instrument, Span, debug, info, warn};
 
 pub(crate) use self::lending::Lend;
@@ -77,8 +78,8 @@ pub(crate) struct Claimed {
     pub lost: usize,
     /// Where the next pass of this round starts; nothing at the end of the round.
     pub next: Option<String>,
-    /// Whether some of the candidates need GPUs.
-    pub has_gpu_tasks: bool,
+    /// Whether some of the candidates need GPUs, CPUs or memory.
+    pub has_sized_tasks: bool,
     /// Whether a claim was refused for a pause, or for the unfinished cancel of its batch.
     pub was_refused: bool,
 }
@@ -112,6 +113,8 @@ struct Pass {
     /// Workflows with a step that this worker cannot start. Only their arguments say so, and those are read once.
     elsewhere: Rc<RefCell<HashSet<String>>>,
     skips: Rc<RefCell<obstacles::Skips>>,
+    /// Wakes the worker when a staggered batch may start its next task.
+    stagger_timer: Rc<Cell<Option<JoinHandle<()>>>>,
 }
 
 /// Tasks that a pass has read and not claimed.
@@ -136,6 +139,7 @@ impl ClaimActor {
             offer: Rc::new(state.services.current_offer()),
             elsewhere: Rc::default(),
             skips: Rc::default(),
+            stagger_timer: Rc::default(),
             state,
         };
         ClaimActor { pass, span: tracing::info_span!("claim"), _watch: watch }
@@ -204,7 +208,7 @@ impl Handler<Claim> for ClaimActor {
             if pauses.are_of_all() {
                 return Ok(Claimed::default());
             }
-            let Candidates { pass: mut candidates, known, next, has_gpu_tasks } =
+            let Candidates { pass: mut candidates, known, next, has_sized_tasks } =
                 pass.plan(after, &seen, &pauses, limit, gpu_slots).await?;
             if pass.state.is_stopping.get() {
                 return Ok(Claimed::default());
@@ -215,9 +219,9 @@ impl Handler<Claim> for ClaimActor {
             drop(round);
             pool.note_answer_used();
             let claimed = pass.claim_all(chosen).await;
-            // A refill would let later tasks pass one that waits for GPUs.
+            // A refill would let later tasks pass one that has a reservation.
             if let Some(count) =
-                known.checked_sub(limit).filter(|count| *count > 0 && !has_gpu_tasks)
+                known.checked_sub(limit).filter(|count| *count > 0 && !has_sized_tasks)
             {
                 pass.ahead.replace(Some(Ahead { pass: candidates, count, read_at }));
                 pass.state.knows_more.set(true);
@@ -228,7 +232,7 @@ impl Handler<Claim> for ClaimActor {
                 pass.awaited.look(dir).await;
             }
             let was_refused = pass.was_refused.take();
-            claimed.map(|(won, lost)| Claimed { won, lost, next, has_gpu_tasks, was_refused })
+            claimed.map(|(won, lost)| Claimed { won, lost, next, has_sized_tasks, was_refused })
         };
         Box::pin(claimed.instrument(self.span.clone()))
     }
@@ -435,6 +439,10 @@ impl Pass {
             requeue_unanswered(&self.state, task.id.clone());
         }
         let (outcome, stored) = answer?;
+        if task.stagger().is_some() {
+            // The next pass reads when the batch may start another task.
+            services.due.wake();
+        }
         match outcome {
             ClaimOutcome::Won { attempt } => {
                 let attempt = Attempt { task_id: task.id.clone(), attempt };

@@ -18,6 +18,7 @@ pub(super) mod retention;
 pub(super) mod sharing;
 mod silence;
 pub(crate) mod studio;
+mod timeout;
 mod usage;
 pub(super) mod worktrees;
 
@@ -192,7 +193,14 @@ pub(super) fn start(
     };
     let span = task_span("executor", &attempt, kind);
     let (told, started) = (Rc::clone(state), attempt.clone());
-    let (controls, orders) = Controls::new(kill_deadline, move || told.process_started(&started));
+    let checks = state.lease_checks.get();
+    let (controls, orders) = Controls::new(kill_deadline, move || {
+        told.process_started(&started);
+        // A check before the start could not pass on an extended timeout.
+        if told.lease_checks.get() != checks && told.has_timeout(&started) {
+            told.services.due.lease_check.notify_one();
+        }
+    });
     let child = Child::Executor(attempt.clone());
     let actor = ExecutorActor {
         state: Rc::clone(state),
@@ -220,6 +228,7 @@ pub(super) fn start(
             is_starting: matches!(work, Work::Claimed(..)).into(),
             dies_with_worker,
             is_over: false.into(),
+            timeout: matches!(work, Work::Adopted(_)).then_some(0.0).into(),
             has_gpus,
         };
         state.add_running(attempt, running);
@@ -269,6 +278,7 @@ impl ExecutorActor {
     fn launch(&mut self, start: TaskStart, orders: Orders, ctx: &mut Context<Self>) {
         info!("launch");
         let (limit, idle) = (start.settings.attempt_limit(), start.settings.idle_timeout);
+        self.state.set_timeout(&self.attempt, start.settings.timeout);
         let needs = start.task.required_capabilities.as_deref().unwrap_or_default();
         let may_use_limits = limit::used(needs).any(|name| !is_batch_limit(name));
         let services = &self.state.services;
@@ -282,7 +292,8 @@ impl ExecutorActor {
         };
         self.await_end(launched, may_use_limits, ctx);
         if let Some(limit) = limit {
-            let reached = tokio::time::sleep(Duration::from_secs_f64(limit));
+            let (state, attempt) = (Rc::clone(&self.state), self.attempt.clone());
+            let reached = timeout::reached(state, attempt, Duration::from_secs_f64(limit));
             self.while_running(ctx, reached, |actor| {
                 info!("the task reached its timeout");
                 actor.stop(EndedBy::Timeout, actor.grace);

@@ -1,5 +1,7 @@
 //! Shows that this worker is alive, and keeps the leases of its tasks.
 
+mod timeouts;
+
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
@@ -214,7 +216,7 @@ async fn renew(state: &State) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Stops the tasks that somebody cancelled, and those whose lease is gone.
+/// Stops the tasks that somebody cancelled, and those whose lease is gone. Also extends timeouts.
 async fn check_leases(state: &State) {
     loop {
         state.services.due.lease_check.notified().await;
@@ -233,6 +235,9 @@ async fn check_leases(state: &State) {
                 None => state.stop_task(attempt, StopTask::LeaseLost),
             }),
             Err(error) => warn!(%error, "cannot check for cancelled tasks and lost leases"),
+        }
+        if let Err(error) = timeouts::extend(state).await {
+            warn!(%error, "cannot check for extended timeouts");
         }
     }
 }

@@ -63,6 +63,8 @@ pub(crate) struct Running {
     /// Its process has ended, and its outcome is being stored. It takes no slot any more.
     pub is_over: Cell<bool>,
     pub has_gpus: bool,
+    /// The timeout that it is known to have, in seconds. For an adopted task that is 0 until its settings are read.
+    pub timeout: Cell<Option<f64>>,
 }
 
 /// Present while this machine has no resources to start a task.
@@ -214,12 +216,12 @@ impl State {
         }
     }
 
-    /// Whether waiting tasks should lend their slots, since the worker is healthy and has no other.
+    /// Whether waiting tasks should lend their slots: the worker is healthy, and is either full or holds tasks back for a reservation.
     pub fn may_lend(&self) -> bool {
         self.has_waiting_tasks.get()
             && !self.is_stopping.get()
             && self.trouble.borrow().is_none()
-            && self.free_slots() == 0
+            && (self.free_slots() == 0 || self.services.gpus.has_waiters())
     }
 
     /// How many tasks with GPUs a pass may try besides those that fit into the free slots.
@@ -280,6 +282,25 @@ impl State {
     /// Forgets an executor. Returns whether it was there.
     pub fn remove_running(&self, attempt: &Attempt) -> bool {
         self.running.borrow_mut().remove(attempt).is_some()
+    }
+
+    /// The running tasks that have a timeout, each with the one that is known.
+    pub fn timeouts(&self) -> Vec<(Attempt, f64)> {
+        let running = self.running.borrow();
+        running
+            .iter()
+            .filter_map(|(attempt, task)| Some((attempt.clone(), task.timeout.get()?)))
+            .collect()
+    }
+
+    pub fn has_timeout(&self, attempt: &Attempt) -> bool {
+        self.running.borrow().get(attempt).is_some_and(|task| task.timeout.get().is_some())
+    }
+
+    pub fn set_timeout(&self, attempt: &Attempt, timeout: Option<f64>) {
+        if let Some(task) = self.running.borrow().get(attempt) {
+            task.timeout.set(timeout);
+        }
     }
 
     /// Whether some running task is killed unless its lease is renewed.

@@ -129,7 +129,7 @@ impl Steps {
                 self.reaper.send(Reap).await??;
             }
             // The end of each task makes another tick.
-            let may_have_gpu_tasks = gpu_slots > 0 && (pass.has_gpu_tasks || pass.next.is_some());
+            let may_have_gpu_tasks = gpu_slots > 0 && (pass.has_sized_tasks || pass.next.is_some());
             if pass.won == free && !may_have_gpu_tasks {
                 return Ok(claimed);
             }

@@ -3,8 +3,10 @@
 use super::Queue;
 use crate::domain::gpus;
 use crate::domain::limit::{Limit, used};
+use crate::domain::resources::Amounts;
 use crate::domain::status::Status;
 use crate::domain::why::limits::of_limits;
+use crate::domain::why::resources::RESOURCES;
 use crate::domain::why::{Finding, SLOTS};
 use crate::domain::words::short_id;
 use crate::error::Error;
@@ -101,9 +103,11 @@ fn resources(task: &Run) -> Vec<Resource> {
     let limits = used(needs_of(task)).map(|name| ("limit", name));
     let key = task.concurrency_key.as_deref().map(|key| ("key", key));
     let gpus = gpus::are_mentioned(needs_of(task)).then_some(("gpus", ""));
+    let amounts = (!Amounts::needed(needs_of(task)).is_empty()).then_some((RESOURCES, ""));
     limits
         .chain(key)
         .chain(gpus)
+        .chain(amounts)
         .map(|(check, name)| Resource { check, name: name.into() })
         .collect()
 }

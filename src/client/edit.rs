@@ -1,6 +1,7 @@
 //! Changing tasks that have not started.
 
 mod many;
+mod running;
 
 use super::{Draft, NewTask, Queue};
 use crate::domain::settings::TaskSettings;

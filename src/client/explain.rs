@@ -11,9 +11,11 @@ use crate::domain::claim_plan::required_tokens;
 use crate::domain::limit::{Limit, used};
 use crate::domain::programs::Programs;
 use crate::domain::reason::ReasonCode;
+use crate::domain::resources::Amounts;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
+use crate::domain::why::resources::free_resources;
 use crate::domain::why::{
     Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain_with_quotas,
     full_workers, paused, unprepared_hosts,
@@ -86,6 +88,13 @@ impl Queue {
         if needs.any(|needs| gpus::are_mentioned(&needs.0)) {
             around.gpus = self.gpus().await?;
         }
+        let amounts = |task: &Run| {
+            task.required_capabilities.as_ref().map(|it| Amounts::needed(&it.0)).unwrap_or_default()
+        };
+        let reserved = match queued().all(|task| amounts(task).is_empty()) {
+            true => HashMap::new(),
+            false => self.reserved_by_worker(&around).await?,
+        };
         let has_snapshot = |task: &&Run| {
             task.required_capabilities.iter().any(|needs| needs.0.contains(SNAPSHOTS))
         };
@@ -127,7 +136,12 @@ impl Queue {
             };
             let full = with_slots.then(|| full_workers(&view, &around, slots_of)).flatten();
             let last_start = failed_start(task).filter(|_| hosts.is_empty());
+            let reserved_on =
+                |worker: &SeenWorker| reserved.get(&worker.id).copied().unwrap_or_default();
             let others = [held_gpus(task), last_start, full].into_iter().flatten().chain(hosts);
+            let others = free_resources(&view, amounts(task), &around, reserved_on)
+                .into_iter()
+                .chain(others);
             let mut found = explain_with_quotas(&view, &around, &quotas, Some(&task.id));
             for ended in found.iter_mut().filter(|it| it.check == "ended" && task.needs_reply()) {
                 ended.what =
@@ -221,7 +235,15 @@ impl Queue {
         view.key = spec.concurrency_key.map(|key| held(key, &circumstances));
         let queued_at = settings.when.place(around.now);
         view.ahead = self.read(count_ahead(queued_at)).await?;
-        Ok(WhatIf::New(explain_with_quotas(&view, &around, &quotas, None)))
+        let mut found = explain_with_quotas(&view, &around, &quotas, None);
+        let needed = settings.options().amounts();
+        if !needed.is_empty() {
+            let reserved = self.reserved_by_worker(&around).await?;
+            let reserved_on =
+                |worker: &SeenWorker| reserved.get(&worker.id).copied().unwrap_or_default();
+            found.extend(free_resources(&view, needed, &around, reserved_on));
+        }
+        Ok(WhatIf::New(found))
     }
 
     pub(super) fn surroundings(&self, seen: &Circumstances) -> Surroundings {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::Queue;
+use super::resources::Sizes;
 use crate::config::host_name;
 use crate::domain::host_name::HostName;
 use crate::domain::settings::TaskSettings;
@@ -20,7 +21,8 @@ impl Queue {
         Ok(self.read(known_hosts()).await?.unknown(name))
     }
 
-    /// Returns a warning for each `on_host` of these settings whose tasks no live worker would claim.
+    /// Returns a warning for each `on_host` of these settings whose tasks no live worker would claim. Also warns of
+    /// CPUs and memory that no worker has, and of memory that is not enforced.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
@@ -28,8 +30,10 @@ impl Queue {
         &self,
         settings: impl IntoIterator<Item = &'a TaskSettings>,
     ) -> Result<Vec<String>, Error> {
-        let names = settings.into_iter().filter_map(|settings| settings.options().host());
-        self.missing_hosts(names.collect()).await
+        let settings = Vec::from_iter(settings);
+        let names = settings.iter().filter_map(|settings| settings.options().host()).collect();
+        let sizes = Sizes::of(settings);
+        Ok([self.missing_hosts(names).await?, self.size_warnings(&sizes).await?].concat())
     }
 
     pub(super) async fn missing_hosts(

@@ -39,6 +39,7 @@ pub(crate) mod quotas;
 mod reconnect;
 mod reply;
 mod report;
+pub(crate) mod resources;
 mod retry;
 mod schedules;
 mod search;

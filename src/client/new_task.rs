@@ -14,6 +14,7 @@ use crate::domain::contract::Contract;
 use crate::domain::json::Value;
 use crate::domain::limit;
 use crate::domain::notification::Notify;
+use crate::domain::options::TaskOptions;
 use crate::domain::retry::RetryPolicy;
 use crate::domain::settings::{TaskSettings, When, is_traceparent};
 use crate::domain::spec::{NewTaskRefusal, Spec, Words};
@@ -118,6 +119,22 @@ impl NewTask {
     #[must_use]
     pub fn gpus(mut self, count: u32) -> NewTask {
         self.settings.gpus = Some(count).filter(|count| *count > 0);
+        self
+    }
+
+    /// Reserves this many CPUs of its worker, and sets thread variables such as `OMP_NUM_THREADS`.
+    #[must_use]
+    pub fn cpus(mut self, count: u32) -> NewTask {
+        let cpus = Some(count).filter(|count| *count > 0);
+        self.settings.set_options(&TaskOptions { cpus, ..self.settings.options() });
+        self
+    }
+
+    /// Reserves this many bytes of its worker's memory. A worker with a memory cgroup kills the task if it uses more.
+    #[must_use]
+    pub fn mem(mut self, bytes: u64) -> NewTask {
+        let mem = Some(bytes).filter(|bytes| *bytes > 0);
+        self.settings.set_options(&TaskOptions { mem, ..self.settings.options() });
         self
     }
 

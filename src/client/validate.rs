@@ -140,6 +140,7 @@ impl Validator {
 
 /// Drops derived capabilities left over from a stored task, sorts the rest, and sets the execution target.
 fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), SettingsRefusal> {
+    settings.resolve_sizes()?;
     let mut limits = HashSet::new();
     // A limit that is named twice is used once.
     app.required_capabilities.retain(|token| {

@@ -1,6 +1,6 @@
 //! Listing workers.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use serde::Serialize;
 
@@ -9,6 +9,7 @@ use crate::domain::allow::AllowList;
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::gpus::WorkerGpus;
 use crate::domain::obstacles::HostObstacle;
+use crate::domain::resources::{Amounts, ENFORCES_MEMORY, MIB};
 use crate::error::Error;
 use crate::store::Worker;
 use crate::store::ops::{
@@ -41,6 +42,12 @@ pub struct WorkerInfo {
     pub repositories: Vec<String>,
     /// Why it leaves some tasks to other hosts.
     pub obstacles: Vec<HostObstacle>,
+    /// How many CPUs tasks may reserve.
+    pub cpus: Option<u64>,
+    /// How much memory tasks may reserve, in bytes.
+    pub mem: Option<u64>,
+    /// Whether it kills a task that uses more memory than it has reserved.
+    pub enforces_mem: bool,
 }
 
 impl Queue {
@@ -56,7 +63,8 @@ impl Queue {
         let pauses = self.pauses().await?;
         let info = |worker: Worker| {
             let tokens = required_tokens(Some(&worker.advertised_capabilities.0));
-            let tokens = tokens.into_iter().flatten().collect();
+            let tokens: HashSet<String> = tokens.into_iter().flatten().collect();
+            let Amounts { cpus, mib } = Amounts::offered(&tokens);
             let is_paused = pauses.iter().any(|pause| pause.scope.stops(&tokens));
             let version = builds.remove(&worker.worker_id).map(|build| build.version);
             let WorkerReport { trouble, left_at, host, commands, .. } =
@@ -79,6 +87,9 @@ impl Queue {
                 commands,
                 repositories,
                 obstacles,
+                cpus: (cpus > 0).then_some(cpus),
+                mem: (mib > 0).then(|| mib.saturating_mul(MIB)),
+                enforces_mem: tokens.contains(ENFORCES_MEMORY),
             }
         };
         Ok(self.read(list_workers()).await?.into_iter().map(info).collect())

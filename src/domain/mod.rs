@@ -22,8 +22,8 @@ pub use notifications::{dispatch, notification};
 pub(crate) use scheduling::queue_time::QueueTime;
 pub use scheduling::{claim_plan, cron, gpus, limit, missed, pause, ready, retry, schedule};
 pub(crate) use scheduling::{
-    health, host_name, known_hosts, obstacles, outage, payer, quota, standing, submitter_index,
-    turns,
+    health, host_name, known_hosts, obstacles, outage, payer, quota, resources, stagger, standing,
+    submitter_index, turns,
 };
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,
@@ -32,7 +32,7 @@ pub use tasks::{
 };
 pub(crate) use tasks::{
     agent_outcome, checkouts, diagnosis, grounds, isolation, merge, moves, network, options,
-    remote, title,
+    remote, sizes, title,
 };
 #[cfg(feature = "postgres")]
 pub(crate) use text::cut_json;

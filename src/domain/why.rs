@@ -5,6 +5,7 @@ mod hosts;
 pub(crate) mod limits;
 mod obstacles;
 mod paths;
+pub(crate) mod resources;
 mod turns;
 mod view;
 
@@ -24,6 +25,8 @@ use crate::domain::scheduling::gpus::of_token as gpus_of;
 use crate::domain::scheduling::host_name::HostName;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
 use crate::domain::scheduling::pause::{Pause, TaskPause};
+use crate::domain::scheduling::resources::of_token as amount_of;
+use crate::domain::scheduling::stagger;
 use crate::domain::tasks::capability::{
     AGENTS, BATCHES, CapabilityClass, FORMATS, OURS, PAUSED, PERMITTED, SNAPSHOTS, WORKTREES,
     host_of_worker, host_token, is_derived, is_elsewhere, serves_target, studio_token,
@@ -185,6 +188,14 @@ impl Findings {
         if let Some(needed) = view.needs.iter().flatten().find_map(|token| gpus_of(token)) {
             self.gpus(needed, view.ahead, &able, around);
         }
+        if let Some(seconds) =
+            view.needs.iter().flatten().find_map(|token| stagger::of_token(token))
+        {
+            self.say(
+                "stagger",
+                format!("its batch starts at most one task every {}", length_in_words(seconds)),
+            );
+        }
         // Workers do not start the tasks of schedules, so these have no place in the queue.
         if !view.is_scheduled && !self.turns(&able) {
             self.place(view.ahead);
@@ -278,7 +289,10 @@ impl Findings {
             self.path(path, &live, of_live);
         }
         let is_advertised = |token: &&String| {
-            limit::of_token(token).is_none() && path_of(token).is_none() && *token != PAUSED
+            limit::of_token(token).is_none()
+                && path_of(token).is_none()
+                && stagger::of_token(token).is_none()
+                && *token != PAUSED
         };
         let needs: Vec<String> = needs.iter().filter(is_advertised).cloned().collect();
         let mut tokens: Vec<&String> = needs.iter().collect();
@@ -287,6 +301,10 @@ impl Findings {
             let count = live.iter().filter(|worker| worker.capabilities.contains(token)).count();
             // Every worker has these, unless something is wrong.
             if count > 0 && [OURS, PERMITTED].contains(&token.as_str()) {
+                continue;
+            }
+            if let Some((resource, needed)) = amount_of(token) {
+                self.size(resource, needed, &live);
                 continue;
             }
             if is_derived(token) {

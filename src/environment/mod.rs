@@ -23,6 +23,7 @@ pub(crate) use snapshot::{directory, state_dir_beside};
 use crate::agents::{AGENTS, Provider};
 use crate::domain::fnv::fnv;
 use crate::domain::gpus::VISIBLE_DEVICES;
+use crate::domain::resources::{TASK_CPUS, thread_variables};
 use crate::domain::settings::TaskSettings;
 use crate::process::{Inherit, is_withheld};
 use names::{OF_LOADERS, TOOLCHAIN, is_of_calling_agent, is_saved, looks_secret, matches};
@@ -57,6 +58,11 @@ impl Environment {
             && visible.split(',').any(|device| assigned.split(',').any(|own| own == device))
         {
             variables.retain(|name, _| !matches(&[VISIBLE_DEVICES, "CUDA_DEVICE_ORDER"], name));
+        }
+        // A task that queues others must not pass on the thread variables of its own `--cpus`.
+        if let Some(cpus) = variables.remove(OsStr::new(TASK_CPUS)) {
+            let names = thread_variables(|_| false);
+            variables.retain(|name, value| *value != cpus || !matches(&names, name));
         }
         variables.retain(|name, _| is_saved(name));
         Environment { variables, ..Environment::default() }

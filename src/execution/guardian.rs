@@ -12,6 +12,7 @@ use super::{LaunchFailure, Launched, Launcher, Orders, TaskEnd, TaskStart};
 use crate::domain::ending::{EndedBy, Usage};
 use crate::domain::kill_deadline::LeaseTimes;
 use crate::domain::run::Attempt;
+use crate::guardian::protocol::extension;
 use crate::guardian::{
     AttemptDir, Begun, ConnectError, ExitRecord, ForkServer, GapWatch, Guardian, GuardianEnd,
     GuardianSpec, StartError, TASK_DIR, TaskDir, kill_leftovers,
@@ -33,9 +34,17 @@ pub(crate) struct GuardianLauncher {
     /// The slot of this worker, then the slots of dead workers.
     slots: Vec<PathBuf>,
     log_cap: u64,
-    /// Each task gets a cgroup below this one.
-    cgroup: Option<PathBuf>,
+    cgroups: Cgroups,
     times: LeaseTimes,
+}
+
+/// The parents of the tasks' cgroups. They are the same if cgroup v2 has the memory controller.
+#[derive(Debug, Clone)]
+pub(crate) struct Cgroups {
+    /// For killing a task as a whole.
+    pub tasks: Option<PathBuf>,
+    /// For limiting its memory.
+    pub memory: Option<PathBuf>,
 }
 
 impl GuardianLauncher {
@@ -44,7 +53,7 @@ impl GuardianLauncher {
         program: GuardianProgram,
         slots: Vec<PathBuf>,
         log_cap: u64,
-        cgroup: Option<PathBuf>,
+        cgroups: Cgroups,
         times: LeaseTimes,
     ) -> GuardianLauncher {
         let server = Arc::new(Server { program, running: Mutex::default() });
@@ -52,7 +61,7 @@ impl GuardianLauncher {
         // Start the fork server now, so that the first task does not wait for it. If this fails, the first task tries
         // again and reports the error.
         drop(off_thread(move || early.get()));
-        GuardianLauncher { commands: Arc::new(commands), server, slots, log_cap, cgroup, times }
+        GuardianLauncher { commands: Arc::new(commands), server, slots, log_cap, cgroups, times }
     }
 }
 
@@ -83,7 +92,7 @@ impl Launcher for GuardianLauncher {
     fn launch(&self, start: TaskStart, mut orders: Orders) -> Launched {
         let (commands, server) = (Arc::clone(&self.commands), Arc::clone(&self.server));
         let slot = self.slots.first().cloned().unwrap_or_default();
-        let (log_cap, cgroup) = (self.log_cap, self.cgroup.clone());
+        let (log_cap, cgroups) = (self.log_cap, self.cgroups.clone());
         let lease_grace = Duration::from_secs_f64(self.times.grace);
         Box::pin(async move {
             if start.locks.len() > GuardianSpec::MOST_LOCKS {
@@ -104,7 +113,8 @@ impl Launcher for GuardianLauncher {
             let mut spec = GuardianSpec::new(command, orders.kill_deadline.now(), grace);
             spec.lease_grace = lease_grace;
             spec.timeout = settings.attempt_limit().map(Duration::from_secs_f64);
-            spec.cgroup = cgroup;
+            spec.cgroup = cgroups.tasks;
+            let memory = cgroups.memory.zip(settings.options().mem);
             spec.forwards_term = needs_runner(&task.action_kind, &settings);
             spec.limits = settings.limits.unwrap_or_default();
             spec.locks = locks;
@@ -124,8 +134,13 @@ impl Launcher for GuardianLauncher {
                     return Err(no_directory(&error));
                 }
                 dir.note_environment(&notes);
+                if spec.forwards_term && settings.timeout.is_some() {
+                    spec.command
+                        .env
+                        .push((extension::VARIABLE.into(), dir.extension_file().into()));
+                }
                 let inherited = std::mem::take(&mut spec.inherited);
-                let begun = Begun::with(&server, &dir, &spec, inherited, true, idle);
+                let begun = Begun::with(&server, &dir, &spec, inherited, memory, true, idle);
                 // The guardian holds the locks now. A copy here would still hold them after the task if this worker is
                 // frozen.
                 spec.locks.clear();

@@ -16,6 +16,7 @@ use crate::domain::ending::{EndedBy, ExecuteError};
 use crate::domain::gpus::VISIBLE_DEVICES;
 use crate::domain::json::{Map, Value};
 use crate::domain::kinds::need_li;
+use crate::domain::resources::{TASK_CPUS, thread_variables};
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::domain::task::{COMMAND, WORKFLOW};
@@ -261,9 +262,15 @@ ErrorKind::InvalidData => {
         settings: &TaskSettings,
         recorded: Option<RecordedCommand>,
     ) -> Result<TaskCommand, LaunchFailure> {
-        let mut variables = Variables::new();
+        let (mut variables, mut threads) = (Variables::new(), Variables::new());
+        let cpus = settings.options().cpus;
+        let mut set_threads = |saved: Option<&Environment>| {
+            threads = cpus.map(|cpus| thread_settings(cpus, settings, saved)).unwrap_or_default();
+        };
+        set_threads(None);
         if let Some(path) = settings.snapshot.as_ref().filter(|_| self.is_private) {
             let saved = Environment::load_for_launch(path).map_err(LaunchFailure::NotHere)?;
+            set_threads(Some(&saved));
             // A run of Studio gets nothing from the worker, as it would not without the queue.
             let worker = Inherit::All.variables().filter(|_| recorded.is_none());
             variables = saved.over(worker.collect(), &settings.env);
@@ -284,7 +291,7 @@ ErrorKind::InvalidData => {
         let directory = command.cwd.clone().or_else(|| std::env::current_dir().ok());
         variables.extend(directory.map(|directory| ("PWD".into(), directory.into())));
         variables.retain(|name, _| self.settings.inherit.admits(name));
-        variables.extend(self.for_nested_commands(settings));
+        variables.extend(threads.into_iter().chain(self.for_nested_commands(settings)));
         command.env.splice(..0, variables);
         Ok(command)
     }
@@ -379,6 +386,15 @@ ErrorKind::InvalidData => {
         command.env.extend(env);
         Ok(command)
     }
+}
+
+/// The thread variables of a task with this many CPUs. Those of its submitter stay, while those of the worker are replaced.
+fn thread_settings(cpus: u32, settings: &TaskSettings, saved: Option<&Environment>) -> Variables {
+    let is_set = |name: &str| {
+        settings.env.contains_key(name) || saved.is_some_and(|saved| saved.get(name).is_some())
+    };
+    let names = thread_variables(is_set).into_iter().chain([TASK_CPUS]);
+    names.map(|name| (name.into(), cpus.to_string().into())).collect()
 }
 
 /// Chooses the first command or the retry command, and fills in its placeholders.

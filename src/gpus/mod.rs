@@ -1,4 +1,4 @@
-//! Assigns whole GPUs to tasks.
+//! Assigns whole GPUs to tasks, and with the same reservations CPUs and memory.
 //!
 //! | file | purpose |
 //! |---|---|
@@ -6,7 +6,7 @@
 //! | `survey.rs` | keeps its answers, and decides when they are too old |
 //! | `locks.rs` | the machine locks of a device, which the task's guardian holds |
 //! | `health.rs` | records how attempts end, and sets aside a device that keeps failing them |
-//! | `round.rs` | chooses devices, and reserves them for the oldest waiting task |
+//! | `round.rs` | chooses devices, and reserves them and other resources for the oldest waiting task |
 //!
 //! Only the locks keep a device from being assigned twice. `nvidia-smi` runs on another thread, one query at a time, at the
 //! start, while a task is waiting for a device, and after one has failed.
@@ -35,6 +35,7 @@ use crate::clock::Clock;
 use crate::domain::gpus::{
     self, Device, EXCLUSIVE, Gpu, GpuState, Gpus, IgnoredProcesses, MAX_GPUS, WorkerGpus,
 };
+use crate::domain::resources::Amounts;
 use crate::off_thread::off_thread;
 use crate::process::Probes;
 use crate::process::bounded::Bounded;
@@ -57,6 +58,8 @@ pub(crate) struct Pool {
     dir: Option<LockDir>,
     store_id: String,
     probes: Arc<Probes>,
+    /// The CPUs and the memory that tasks may reserve.
+    amounts: Amounts,
     clock: Arc<dyn Clock>,
     runner: Bounded,
     ledger: Mutex<Ledger>,
@@ -77,18 +80,19 @@ struct Waiting {
     since: Option<Instant>,
 }
 
-/// What a worker's settings say about its GPUs.
+/// What a worker's settings say about its GPUs, CPUs and memory.
 #[derive(Debug)]
 pub(crate) struct Settings {
     pub selection: Gpus,
     pub ignored: IgnoredProcesses,
+    pub amounts: Amounts,
     /// Whether its start makes the probes of its devices due.
     pub probes_at_start: bool,
 }
 
 impl Pool {
     pub fn new(
-        Settings { selection, ignored, probes_at_start }: Settings,
+        Settings { selection, ignored, amounts, probes_at_start }: Settings,
         dir: Option<LockDir>,
         store_id: String,
         probes: &Arc<Probes>,
@@ -96,6 +100,7 @@ impl Pool {
     ) -> Arc<Pool> {
         Arc::new_cyclic(|this| Pool {
             this: this.clone(),
+            amounts,
             dir,
             store_id,
             probes: Arc::clone(probes),
@@ -348,6 +353,11 @@ impl Pool {
                 self.changed.notified().await;
             }
         }
+    }
+
+    /// Whether a waiting task keeps later ones from starting.
+    pub fn has_waiters(&self) -> bool {
+        !self.waiting().waiters.is_empty()
     }
 
     /// Withdraws all reservations.

@@ -1,7 +1,9 @@
-//! Assigns devices in one claim pass, oldest task first.
+//! Assigns devices, CPUs and memory in one claim pass, oldest task first.
 //!
 //! A task that cannot have its devices yet reserves them: later tasks of the pass get none, and its tickets keep the later
 //! tasks of other workers away. It reserves nothing while outside processes or faults leave too few devices for it.
+//!
+//! Once its devices are free, it reserves CPUs and memory in the same way. So a sweep that waits for GPUs leaves the CPUs to others.
 
 use std::io;
 use std::os::fd::OwnedFd;
@@ -15,21 +17,24 @@ use super::{Pool, Waiting};
 use crate::domain::claim_plan::Offer;
 use crate::domain::erased::Sort;
 use crate::domain::gpus::{self, Device, EXCLUSIVE};
+use crate::domain::resources::Amounts;
 use crate::domain::run::QueuedTask;
 use crate::process::machine_lock::{ByteLocks, LockDir};
 
-/// The devices of a task and their locks. Both are empty for a task without GPUs.
+/// The devices, CPUs and memory of a task, and their locks. All are empty for a task without a size.
 #[derive(Debug, Default)]
 pub(crate) struct Assignment {
     pub devices: Vec<String>,
+    pub amounts: Amounts,
     pub locks: Vec<OwnedFd>,
 }
 
-/// What a task needs of the GPUs.
+/// What a task needs of the machine.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Request {
     task_id: String,
     count: usize,
+    amounts: Amounts,
     is_exclusive: bool,
     /// Its place in the queue, in Unix seconds.
     since: f64,
@@ -40,18 +45,35 @@ pub(super) struct Request {
 impl Request {
     fn of(task: &QueuedTask, offer: &Offer) -> Option<Request> {
         let needs = task.required_capabilities.as_deref()?;
-        let count = gpus::needed(Some(needs));
+        let (count, amounts) = (gpus::needed(Some(needs)), Amounts::needed(needs));
         let is_exclusive =
             needs.contains(EXCLUSIVE) && offer.serialization_tokens(task).contains(EXCLUSIVE);
         let since = task.place().unwrap_or(0.0);
         let request = || Request {
             task_id: task.id.clone(),
             count,
+            amounts,
             is_exclusive,
             since,
             reserved: Vec::new(),
         };
-        (count > 0 || is_exclusive).then(request)
+        (count > 0 || is_exclusive || !amounts.is_empty()).then(request)
+    }
+
+    fn has_gpus(&self) -> bool {
+        self.count > 0 || self.is_exclusive
+    }
+
+    /// Whether this task must stay behind an earlier one of its pass.
+    fn is_behind(&self, (earlier, verdict): &(Request, Verdict)) -> bool {
+        let have_gpus = self.has_gpus() && earlier.has_gpus();
+        match verdict {
+            Verdict::Short(_) if self.amounts.overlaps(earlier.amounts) => true,
+            Verdict::Short(_) => have_gpus && (self.is_exclusive || earlier.is_exclusive),
+            Verdict::Yield => have_gpus && earlier.count <= self.count,
+            Verdict::Prefer(_) => self.is_exclusive,
+            _ => have_gpus,
+        }
     }
 }
 
@@ -64,6 +86,8 @@ pub(super) enum Verdict {
     Reserve(Vec<Device>),
     /// It reserves these devices, and leaves those on which it has failed to later tasks.
     Prefer(Vec<Device>),
+    /// It reserves these devices, and the CPUs and the memory that it needs.
+    Short(Vec<Device>),
     /// It waits for outside processes or a repair, and later tasks may pass it.
     Yield,
 }
@@ -105,6 +129,10 @@ impl Pool {
                 &opened
             }
         };
+        let has_room = || self.has_room(dir, seen, request);
+        if !request.has_gpus() {
+            return Ok(if has_room()? { Verdict::Start } else { Verdict::Short }(Vec::new()));
+        }
         let mut survey = self.survey();
         let (mut usable, mut free, mut must_ask) = (Vec::new(), Vec::new(), false);
         for device in &survey.devices {
@@ -138,15 +166,17 @@ impl Pool {
         let is_next = free.len() >= request.count
             && !seen.has_earlier_ticket(other_line, request.since)?
             && (request.is_exclusive || dir.share(EXCLUSIVE)?.is_some());
+        let is_short = is_next && !has_room()?;
         let is_unchecked = is_next && request.count > 0 && !survey.is_current();
-        if request.count > 0 && (must_ask || is_unchecked) {
+        if request.count > 0 && (must_ask || is_unchecked && !is_short) {
             self.ask(&mut survey, true);
         }
-        Ok(if is_next && !is_unchecked {
+        // While `nvidia-smi` answers, later tasks must not take the CPUs that this one has waited for.
+        Ok(if is_next && (!is_unchecked || !request.amounts.is_empty()) {
             free.sort_on(|device| health.rank(&request.task_id, device));
             free.truncate(request.count);
             usable.retain(|device| free.contains(device));
-            Verdict::Start(usable)
+            if is_short || is_unchecked { Verdict::Short(usable) } else { Verdict::Start(usable) }
         } else if request.count == 0 {
             Verdict::Reserve(Vec::new())
         } else if in_service >= request.count && is_choosy {
@@ -157,24 +187,32 @@ impl Pool {
             Verdict::Yield
         })
     }
+
+    /// Whether the CPUs and the memory of a task are free, and no earlier task of another worker is waiting for them.
+    fn has_room(&self, dir: &LockDir, seen: &ByteLocks, request: &Request) -> io::Result<bool> {
+        for (resource, _) in request.amounts.each() {
+            if seen.has_earlier_ticket(resource.name(), request.since)? {
+                return Ok(false);
+            }
+        }
+        let free = || dir.reserved().map(|reserved| self.amounts.minus(reserved));
+        Ok(request.amounts.is_empty() || request.amounts.fits_into(free()?))
+    }
 }
 
 impl Round<'_> {
-    /// Takes the devices of a task. Returns nothing if it must wait.
+    /// Takes the devices, CPUs and memory of a task. Returns nothing if it must wait.
     pub fn assign(&mut self, task: &QueuedTask, offer: &Offer) -> Option<Assignment> {
         let (Some(dir), Some(mut request)) = (&self.pool.dir, Request::of(task, offer)) else {
             return Some(Assignment::default());
         };
-        let is_behind = |(earlier, verdict): &(Request, Verdict)| match verdict {
-            Verdict::Yield => earlier.count <= request.count,
-            Verdict::Prefer(_) => request.is_exclusive,
-            _ => true,
-        };
-        if self.waiters.iter().any(is_behind) || self.locked_out.is_some() {
+        if self.waiters.iter().any(|earlier| request.is_behind(earlier))
+            || request.has_gpus() && self.locked_out.is_some()
+        {
             return None;
         }
         for (_, verdict) in &self.waiters {
-            if let Verdict::Prefer(devices) = verdict {
+            if let Verdict::Prefer(devices) | Verdict::Short(devices) = verdict {
                 request.reserved.extend_from_slice(devices);
             }
         }
@@ -182,13 +220,15 @@ impl Round<'_> {
             Ok(Ok(assignment)) => return Some(assignment),
             Ok(Err(verdict)) => verdict,
             // The task's other locks fail too, and are reported.
-            Err(_) if request.count == 0 => return Some(Assignment::default()),
+            Err(_) if request.count == 0 && request.amounts.is_empty() => {
+                return Some(Assignment::default());
+            }
             Err(error) => {
-                warn!(task_id = %task.id, %error, "cannot lock GPUs; tasks that need them stay queued");
-                Verdict::Yield
+                warn!(task_id = %task.id, %error, "cannot lock GPUs, CPUs or memory; tasks that need them stay queued");
+                if request.has_gpus() { Verdict::Yield } else { Verdict::Short(Vec::new()) }
             }
         };
-        debug!(task_id = %task.id, ?verdict, "waiting for GPUs");
+        debug!(task_id = %task.id, ?verdict, "waiting for GPUs, CPUs or memory");
         self.waiters.push((request, verdict));
         None
     }
@@ -202,8 +242,16 @@ impl Round<'_> {
         let verdict =
             self.pool.judge(dir, self.pool.waiting().tickets.as_ref(), request, &health)?;
         let Verdict::Start(devices) = verdict else { return Ok(Err(verdict)) };
+        let mut assignment = Assignment { amounts: request.amounts, ..Assignment::default() };
+        if !request.amounts.is_empty() {
+            match dir.reserve(request.amounts, self.pool.amounts)? {
+                Some(lock) => assignment.locks.push(lock),
+                // Another worker was faster.
+                None => return Ok(Err(Verdict::Short(devices))),
+            }
+        }
         if devices.is_empty() {
-            return Ok(Ok(Assignment::default()));
+            return Ok(Ok(assignment));
         }
         let (held, mut locks) = (dir.byte_locks()?, Vec::new());
         // A task that needs `gpu-exclusive` too takes that lock alone, with its other tokens.
@@ -221,8 +269,9 @@ impl Round<'_> {
             return Ok(Err(Verdict::Reserve(self.pool.survey().devices.clone())));
         }
         held.share(&locks::of_task(&request.task_id))?;
-        locks.extend(held.into_descriptors());
-        Ok(Ok(Assignment { devices: devices.into_iter().map(|it| it.id).collect(), locks }))
+        assignment.locks.extend(locks.into_iter().chain(held.into_descriptors()));
+        assignment.devices.extend(devices.into_iter().map(|it| it.id));
+        Ok(Ok(assignment))
     }
 
     /// Notes that a task has found `gpu-exclusive` locked. Later tasks get no devices, so that the lock becomes free.
@@ -236,7 +285,16 @@ impl Round<'_> {
             tickets.post_ticket(EXCLUSIVE_LINE, since)?;
         }
         for (request, verdict) in &self.waiters {
-            let (Verdict::Reserve(devices) | Verdict::Prefer(devices)) = verdict else { continue };
+            if let Verdict::Short(_) = verdict {
+                for (resource, _) in request.amounts.each() {
+                    tickets.post_ticket(resource.name(), request.since)?;
+                }
+            }
+            let devices = match verdict {
+                Verdict::Reserve(devices) | Verdict::Prefer(devices) => devices,
+                Verdict::Short(devices) if request.has_gpus() => devices,
+                _ => continue,
+            };
             let line = if request.is_exclusive { EXCLUSIVE_LINE } else { DEVICE_LINE };
             tickets.post_ticket(line, request.since)?;
             for device in devices {

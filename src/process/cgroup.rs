@@ -1,6 +1,6 @@
-//! Finds the cgroup below which each task can get its own cgroup.
+//! Finds the cgroups below which each task can get its own, to kill it as a whole and to limit its memory.
 
-use std::fs::read_to_string;
+use std::fs::{self, read_to_string};
 use std::path::{Path, PathBuf};
 
 use rustix::fs::{Access, access, getxattr, statfs};
@@ -10,6 +10,43 @@ const DELEGATED: [&str; 2] = ["user.delegate", "trusted.delegate"];
 
 /// The file system type of cgroup v2.
 const CGROUP2: i64 = 0x6367_7270;
+
+/// The `DelegateSubgroup` of our systemd unit. A cgroup of version 2 can limit its children only if it has no processes itself, so
+/// the worker runs beside its tasks, and not above them.
+const WORKER_SUBGROUP: &str = "leasehold-worker";
+
+/// The version of the hierarchy that has the memory controller.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Version {
+    One,
+    Two,
+}
+
+impl Version {
+    pub fn memory_limit(self) -> &'static str {
+        match self {
+            Version::One => "memory.limit_in_bytes",
+            Version::Two => "memory.max",
+        }
+    }
+}
+
+/// The memory cgroup of this process.
+pub(crate) fn memory_cgroup() -> Option<(PathBuf, Version)> {
+    let mounts = read_to_string("/proc/self/mountinfo").ok()?;
+    let cgroups = read_to_string("/proc/self/cgroup").ok()?;
+    let found = |version| Some((path_in(&mounts, &cgroups, version)?, version));
+    found(Version::One).or_else(|| found(Version::Two))
+}
+
+/// Returns the cgroup below which this process can create cgroups with a memory limit. It enables the controller if needed.
+pub(crate) fn memory_parent() -> Option<PathBuf> {
+    match memory_cgroup()? {
+        (own, Version::One) => access(&own, Access::WRITE_OK | Access::EXEC_OK).ok().map(|()| own),
+        (_, Version::Two) => delegated()
+            .filter(|parent| fs::write(parent.join("cgroup.subtree_control"), "+memory").is_ok()),
+    }
+}
 
 /// Whether the directory is a cgroup of version 2.
 pub(crate) fn is_cgroup(directory: &Path) -> bool {
@@ -29,6 +66,7 @@ pub fn delegated_to(process: &str) -> Option<PathBuf> {
         &read_to_string("/proc/self/mountinfo").ok()?,
         &read_to_string(format!("/proc/{process}/cgroup")).ok()?,
     )?;
+    let own = if own.ends_with(WORKER_SUBGROUP) { own.parent()?.to_owned() } else { own };
     let managed = Path::new("/run/systemd/system").exists();
     let may = is_cgroup(&own)
         && access(&own, Access::WRITE_OK | Access::EXEC_OK).is_ok()
@@ -48,11 +86,28 @@ fn is_delegated(cgroup: &Path) -> bool {
 
 /// Returns the path of this process's cgroup. The arguments are the texts of `mountinfo` and `cgroup` in `/proc/self`.
 fn own_path(mounts: &str, cgroups: &str) -> Option<PathBuf> {
-    let own = cgroups.lines().find_map(|line| line.strip_prefix("0::"))?;
+    path_in(mounts, cgroups, Version::Two)
+}
+
+/// In version 1, that is the hierarchy with the memory controller.
+fn path_in(mounts: &str, cgroups: &str, version: Version) -> Option<PathBuf> {
+    let has_memory = |list: &str| list.split(',').any(|name| name == "memory");
+    let own = cgroups.lines().find_map(|line| match version {
+        Version::Two => line.strip_prefix("0::"),
+        Version::One => {
+            let (controllers, path) = line.split_once(':')?.1.split_once(':')?;
+            has_memory(controllers).then_some(path)
+        }
+    })?;
     mounts.lines().find_map(|line| {
         // number parent device root place options ... - type source options
         let (before, after) = line.split_once(" - ")?;
-        if after.split(' ').next() != Some("cgroup2") {
+        let (kind, options) = (after.split(' ').next()?, after.rsplit(' ').next()?);
+        let is_wanted = match version {
+            Version::Two => kind == "cgroup2",
+            Version::One => kind == "cgroup" && has_memory(options),
+        };
+        if !is_wanted {
             return None;
         }
         let mut fields = before.split(' ').skip(3);
@@ -83,6 +138,8 @@ mod tests {
         ] {
             assert_eq!(own_path(mounts, cgroups).as_deref(), path.map(Path::new), "{cgroups}");
         }
+        let memory = path_in(hybrid, "5:cpu:/z\n4:memory:/x\n0::/y\n", Version::One);
+        assert_eq!(memory, Some("/sys/fs/cgroup/memory/x".into()));
     }
 
     #[test]

@@ -11,6 +11,7 @@
 //! Nothing here knows a database, a lease or an actor.
 
 pub(crate) mod boot_time;
+pub(crate) mod capacity;
 pub mod cgroup;
 pub(crate) mod children;
 mod files;

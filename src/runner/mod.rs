@@ -95,7 +95,7 @@ pub(crate) fn run() -> ! {
         findings: Findings::default(),
         is_silence_reported: false,
     };
-    let until = runner.script.timeout.map(|timeout| Instant::now() + timeout);
+    let until = runner.script.timeout.map(|timeout| runner.process.start_timeout(timeout));
     let result = runner.enter_worktree(until).and_then(|mut locked| {
         if let Some((tree, wanted)) = &mut locked
             && let Some(candidate) = tree.record.candidate.clone()

@@ -21,6 +21,7 @@ use crate::agents::{Summary, Turn};
 use crate::domain::settings::TaskLimits;
 use crate::guardian::process::task::Plan;
 use crate::guardian::process::tree::Tree;
+use crate::guardian::protocol::extension::{self, Extension};
 use crate::guardian::protocol::spec::{Encoder, Terms};
 use crate::process::shutdown::{next_sender, result_delay};
 use crate::process::spawn::Prepared;
@@ -95,6 +96,8 @@ pub(crate) struct RunnerProcess {
     is_stopped_by_parent: bool,
     buffer: Box<[u8]>,
     pub output_file: Option<OutputFile>,
+    /// When the task's timeout began, and when it would end without an extension.
+    timeout: Option<(Instant, Instant)>,
     /// The outputs of the current step that pass through the runner, the standard output first.
     copies: Vec<OutputCopy>,
 }
@@ -119,9 +122,23 @@ impl RunnerProcess {
             is_stopped_by_parent: false,
             buffer: vec![0; BUFFER].into_boxed_slice(),
             output_file: None,
+            timeout: None,
             copies: Vec::new(),
         };
         Ok((process, script))
+    }
+
+    /// Starts the task's timeout, and returns its end.
+    pub(crate) fn start_timeout(&mut self, timeout: Duration) -> Instant {
+        let now = Instant::now();
+        self.timeout.insert((now, now + timeout)).1
+    }
+
+    /// The new end of a time limit, if it is the task's timeout and an edit has extended that.
+    fn extended(&self, until: Instant) -> Option<Instant> {
+        let (began, _) = self.timeout.filter(|(_, end)| *end == until)?;
+        let file = std::env::var_os(extension::VARIABLE)?;
+        began.checked_add(Extension::read(rustix::fs::CWD, file.as_ref())?.timeout)
     }
 
     /// Whether the runner was told to stop.
@@ -157,15 +174,18 @@ impl RunnerProcess {
         self.copies = copies;
         // `kill_at` is set only when the step has reached its time limit.
         let (mut is_term_sent, mut kill_at) = (false, None);
-        let began = Instant::now();
+        let (began, mut until) = (Instant::now(), limits.until);
         let end = loop {
             // Check the end first: a step that ended by itself keeps its result, even if a signal came since.
             if let Some(end) = tree.leader_end() {
                 break end;
             }
             let now = Instant::now();
+            if until.is_some_and(|at| now >= at) && !is_term_sent {
+                until = until.max(limits.until.and_then(|at| self.extended(at)));
+            }
             // A second TERM could interrupt the step's checkpoint.
-            let term_at = self.signalled_at.map(|at| at + limits.grace).or(limits.until);
+            let term_at = self.signalled_at.map(|at| at + limits.grace).or(until);
             if !is_term_sent && (self.is_stopped_by_parent || term_at.is_some_and(|at| now >= at)) {
                 is_term_sent = true;
                 // The guardian or worker that stops the runner also kills it after the grace.

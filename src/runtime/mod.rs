@@ -39,8 +39,8 @@ use crate::client::Queue;
 use crate::clock::{Clock, SystemClock};
 use crate::config::{RuntimeConfig, host_name};
 use crate::domain::capability::{
-    AGENTS, BATCHES, BILLED, CHECK_ONLY, FAIR, FORMATS, OURS, PATHS, PERMITTED, QUOTAS, REJECTED,
-    SNAPSHOTS, WORKTREES, host_of_worker, host_token, studio_token,
+    AGENTS, BATCHES, BILLED, CHECK_ONLY, EXTENDS, FAIR, FORMATS, OURS, PATHS, PERMITTED, QUOTAS,
+    REJECTED, SNAPSHOTS, WORKTREES, host_of_worker, host_token, studio_token,
 };
 use crate::domain::claim_plan::Offer;
 use crate::domain::gpus::IgnoredProcesses;
@@ -50,6 +50,7 @@ use crate::domain::kinds::Kinds;
 use crate::domain::notification::DefaultReceiver;
 use crate::domain::options;
 use crate::domain::remote::Repositories;
+use crate::domain::resources::ENFORCES_MEMORY;
 use crate::error::{Error, InvalidArgument};
 pub use crate::execution::{
     KillDeadline, LaunchFailure, Launched, Launcher, Orders, Stop, StopOrder, TaskEnd, TaskStart,
@@ -58,6 +59,7 @@ use crate::gpus::{self, Pool};
 use crate::ids::{IdSource, RandomIds};
 use crate::notify::Sender;
 use crate::process::Probes;
+use crate::process::capacity;
 use crate::process::machine_lock::LockDir;
 use crate::process::presence::Presence;
 use crate::store::ops::{BeginAnnouncing, store_id};
@@ -95,6 +97,10 @@ pub struct RuntimeOptions {
     pub fair: bool,
     /// Whether the worker holds a sleep inhibitor while tasks are running, or due within 12 hours.
     pub keep_awake: bool,
+    /// How many CPUs the tasks of this machine may reserve. The default is what the affinity and the cgroups of this process allow.
+    pub cpus: Option<u32>,
+    /// How much memory they may reserve, in bytes. The default is that of the machine, or the limit of this process's cgroup.
+    pub mem: Option<u64>,
 }
 
 /// How long a drop of [`Runtime`] waits. The actors give up earlier, unless they hang.
@@ -182,7 +188,15 @@ impl Runtime {
     pub(crate) fn services(
         mut config: RuntimeConfig,
         outside: Outside,
-        RuntimeOptions { receiver, ignored_gpu_processes, repositories, fair, keep_awake }: RuntimeOptions,
+        RuntimeOptions {
+            receiver,
+            ignored_gpu_processes,
+            repositories,
+            fair,
+            keep_awake,
+            cpus,
+            mem,
+        }: RuntimeOptions,
     ) -> Result<(Arc<Services>, Store), Error> {
         config.check()?;
         config.launch.run_permitted &= config.store.check_private().is_ok();
@@ -221,6 +235,11 @@ impl Runtime {
         config.advertise.extend(options::known_tokens(!supervised.slots.is_empty()));
         config.advertise.extend(HostName::all_of(&host_name()).map(|name| name.token()));
         config.advertise.extend(fair.then(|| FAIR.into()));
+        // Reservations are machine locks.
+        let amounts =
+            locks.as_ref().map(|_| capacity::detect().overridden(cpus, mem)).unwrap_or_default();
+        config.advertise.extend(amounts.capacity_tokens());
+        config.advertise.extend(supervised.enforces_memory.then(|| ENFORCES_MEMORY.into()));
         if config.launch.run_permitted {
             config.advertise.push(PERMITTED.into());
         }
@@ -228,7 +247,7 @@ impl Runtime {
             config.advertise.push(SNAPSHOTS.into());
         }
         if !supervised.slots.is_empty() {
-            config.advertise.extend([AGENTS, WORKTREES, QUOTAS].map(Into::into));
+            config.advertise.extend([AGENTS, WORKTREES, QUOTAS, EXTENDS].map(Into::into));
             config.advertise.push(studio_token(host_of_worker(&supervised.worker_id)));
             if matches!(config.store, StoreUrl::Postgres(_)) {
                 config.advertise.push(host_token(host_of_worker(&supervised.worker_id)));
@@ -262,6 +281,7 @@ impl Runtime {
         let gpus = gpus::Settings {
             selection: config.gpus.clone(),
             ignored: ignored_gpu_processes,
+            amounts,
             // A worker that makes one tick may be started every minute, and each probe may cost a task.
             probes_at_start: config.own_ticks,
         };

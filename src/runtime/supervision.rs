@@ -11,7 +11,7 @@ use crate::domain::task::WORKFLOW;
 use crate::error::{Error, InvalidArgument};
 use crate::execution::Launcher;
 use crate::execution::child::ChildLauncher;
-use crate::execution::guardian::GuardianLauncher;
+use crate::execution::guardian::{Cgroups, GuardianLauncher};
 use crate::execution::prepare::Commands;
 use crate::guardian::{Facility, Retention};
 use crate::ids::IdSource;
@@ -32,6 +32,8 @@ pub(crate) struct Supervised {
     pub retention: Retention,
     /// The kinds that the launcher can run.
     pub kinds: Vec<&'static str>,
+    /// Whether a task that exceeds its memory is killed.
+    pub enforces_memory: bool,
 }
 
 /// Looks whether this kernel has what the supervision needs, before anything is written. Says what is weaker where it
@@ -79,6 +81,7 @@ pub(crate) fn supervise(
             trees: None,
             retention: Retention::default(),
             kinds: kinds::launched().chain(workflow).collect(),
+            enforces_memory: false,
         });
     };
     let unusable = |error: std::io::Error| InvalidArgument {
@@ -118,7 +121,9 @@ pub(crate) fn supervise(
         info!("cannot create cgroups here: a task may fork faster than it is killed");
     }
     let times = LeaseTimes::of(config.queue.lease_ttl);
-    let launcher = GuardianLauncher::new(commands, program, paths, *log_cap, cgroup, times);
+    let cgroups = Cgroups { tasks: cgroup, memory: cgroup::memory_parent() };
+    let enforces_memory = cgroups.memory.is_some();
+    let launcher = GuardianLauncher::new(commands, program, paths, *log_cap, cgroups, times);
     Ok(Supervised {
         launcher: Arc::new(launcher),
         worker_id,
@@ -126,5 +131,6 @@ pub(crate) fn supervise(
         trees: Some(Trees::new(state_dir, &store_id)),
         retention: *retention,
         kinds: kinds::launched().chain([WORKFLOW]).collect(),
+        enforces_memory,
     })
 }

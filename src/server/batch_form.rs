@@ -1,11 +1,14 @@
 //! The JSON form of a batch: the fields of a task as its template, and a few more.
 
 use std::borrow::Cow;
+use std::time::Duration;
 
 use leasehold::client::{MAX_BATCH_BYTES, NewBatch};
 use leasehold::domain::json::{self, Map, Value};
 use leasehold::domain::nearest::hint;
 use leasehold::domain::notation::excerpt;
+use leasehold::domain::spec::Seconds;
+use leasehold::internal::SIZE_FIELDS;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters, SubmitRefusal};
 use leasehold::{Error, NewTask, NewTaskRefusal, Spec};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
@@ -14,8 +17,8 @@ use serde_json::json;
 use super::problem::{Answer, Problem};
 
 /// The fields that a task lacks.
-pub(crate) const BATCH_FIELDS: [&str; 5] =
-    ["each", "max_parallel", "halt_after", "append", "append_by"];
+pub(crate) const BATCH_FIELDS: [&str; 6] =
+    ["each", "max_parallel", "halt_after", "stagger", "append", "append_by"];
 /// Each task costs time for each column, and the checks of a grid are quadratic.
 const MAX_COLUMNS: usize = 1000;
 
@@ -25,6 +28,7 @@ pub(crate) struct BatchForm {
     parameters: Parameters,
     max_parallel: Option<u32>,
     halt_after: Option<u32>,
+    stagger: Option<Duration>,
     pub appends: bool,
     pub append_by: Option<String>,
 }
@@ -36,7 +40,7 @@ impl BatchForm {
         let Value::Object(mut fields) = json::parse_unique(text).map_err(not_json)? else {
             return Err(Problem::invalid_task("not_an_object", "a batch is a JSON object"));
         };
-        let [each, max_parallel, halt_after, append, append_by] =
+        let [each, max_parallel, halt_after, stagger, append, append_by] =
             BATCH_FIELDS.map(|name| fields.shift_remove(name).unwrap_or_default());
         let text = Value::Object(fields).to_string();
         let template = Spec::from_json(&text).map_err(with_batch_fields)?;
@@ -60,6 +64,7 @@ impl BatchForm {
             parameters,
             max_parallel: count("max_parallel", &max_parallel)?,
             halt_after: count("halt_after", &halt_after)?,
+            stagger: duration("stagger", &stagger)?,
         })
     }
 
@@ -86,7 +91,7 @@ impl BatchForm {
         let mut template = build(self.template)?;
         template.settings.cwd = cwd.or(template.settings.cwd);
         let batch = NewBatch::new(template, self.parameters);
-        Ok(batch.max_parallel(self.max_parallel).halt_after(self.halt_after))
+        Ok(batch.max_parallel(self.max_parallel).halt_after(self.halt_after).stagger(self.stagger))
     }
 }
 
@@ -108,6 +113,13 @@ fn count(field: &'static str, value: &Value) -> Answer<Option<u32>> {
             Err(Problem::invalid_task(field, detail))
         }
     }
+}
+
+fn duration(field: &'static str, value: &Value) -> Answer<Option<Duration>> {
+    let detail = format!("{field} is invalid: give a duration such as 3s, or a number of seconds");
+    let seconds: Option<Seconds> = serde_json::from_str(&value.to_string())
+        .map_err(|_| Problem::invalid_task(field, detail))?;
+    Ok(seconds.map(|seconds| Duration::from_secs_f64(seconds.0)))
 }
 
 fn invalid<T>(why: impl Into<String>) -> Result<T, BatchRefusal> {
@@ -212,12 +224,18 @@ impl JsonSchema for BatchForm {
             each,
             count("How many of its tasks may run at once."),
             count("Cancel the waiting tasks after this many failures."),
+            json!({ "description": "Start its tasks at least this far apart: a duration such as 3s, or a number of seconds.", "type": ["string", "number", "null"] }),
             json!({ "description": "Add only the rows that the batch with this name lacks, or create it.", "type": ["boolean", "null"] }),
             json!({ "description": "As append, but a row is known by this column alone.", "type": ["string", "null"] }),
         ];
         let mut schema = Spec::json_schema(generator);
         if let Some(fields) = schema.get_mut("properties").and_then(|all| all.as_object_mut()) {
             fields.extend(BATCH_FIELDS.map(String::from).into_iter().zip(schemas));
+            for (_, size) in
+                fields.iter_mut().filter(|(name, _)| SIZE_FIELDS.contains(&name.as_str()))
+            {
+                *size = json!({ "description": size["description"], "type": ["integer", "string", "null"] });
+            }
         }
         let about = "A batch. The fields of a task are its template, in which {column} and {index} are replaced, also as in {seed:02d}, {author.login} and {file.stem}. The name, the key and the notification belong to the whole batch.";
         let example = json!({ "command": ["make", "SEED={seed}"], "each": { "seed": [1, 2, 3] }, "name": "sweep" });

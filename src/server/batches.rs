@@ -63,8 +63,10 @@ impl Web {
             for task in limited.iter().chain([&batch.template]) {
                 web.create_limits(task).await?;
             }
-            warnings.extend(web.warnings(&batch.template).await);
+            // The sizes are checked for all rows below.
+            warnings.extend(web.warnings(&batch.template.clone().cpus(0).mem(0)).await);
             warnings.extend(batch.warnings());
+            warnings.extend(web.queue.batch_size_warnings(&batch).await.unwrap_or_default());
             let snapshots = web.save_environment(std::slice::from_mut(&mut batch.template))?;
             let stored = match appends {
                 true => web

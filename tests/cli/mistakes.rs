@@ -95,7 +95,7 @@ fn a_guess_is_answered_by_its_meaning_and_never_with_harm_by_its_spelling() {
         ("add --time=10 true", "use --timeout DURATION"),
         ("agent claude --retries 2 x", "use --max-failures N"),
         ("add -j4 true", "or `leasehold parallel N`"),
-        ("add --cpus 4 true", "sets how many tasks run at once"),
+        ("add --cores 4 true", "--cpus"),
         ("start --jobs 4", "use --concurrency N"),
         ("list --watch", "use `leasehold --watch`"),
         ("list --status done", "did you mean completed?"),

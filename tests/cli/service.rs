@@ -75,7 +75,9 @@ fn systemd_accepts_the_unit() {
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{errors}");
     // The output may also contain warnings about other units of the machine.
-    assert!(!errors.contains("leasehold"), "{errors}");
+    // Before version 254, systemd ignores `DelegateSubgroup`.
+    let is_ours = |line: &str| line.contains("leasehold") && !line.contains("'DelegateSubgroup'");
+    assert!(!errors.lines().any(is_ours), "{errors}");
 }
 
 /// A stand-in for systemd, which starts nothing: it writes down what it is asked for, and fails to start while the file

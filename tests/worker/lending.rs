@@ -40,6 +40,7 @@ fn why_names_a_full_worker() {
 fn why_names_a_deadlock_between_a_task_and_its_child() {
     for (of_parent, of_child, cause) in [
         (["--gpus", "1"], ["--gpus", "1"], "holds the gpus"),
+        (["--cpus", "1"], ["--cpus", "1"], "holds the resources"),
         (["--uses", "db"], ["--uses", "db"], "holds the limit"),
         (["--name", "parent"], ["--after-task", "parent"], "is also its dependency"),
     ] {
@@ -48,7 +49,7 @@ fn why_names_a_deadlock_between_a_task_and_its_child() {
             let script = format!("'{}' wait child", env!("CARGO_BIN_EXE_leasehold"));
             bench.submit_script(&of_parent, &script);
             bench.submit_script(&[["--name", "child"], of_child].concat(), "true");
-            let _worker = bench.worker(&["-j", "1", "--gpus", "0"]);
+            let _worker = bench.worker(&["-j", "1", "--gpus", "0", "--cpus", "1"]);
             until(|| {
                 let why = printed(bench, &["why", "child"]);
                 check(why.contains(cause) && !why.contains("parallel"), &why)

@@ -51,6 +51,7 @@ mod pausing;
 mod pruning;
 mod reading;
 mod rebooting;
+mod resources;
 mod restoring;
 mod results;
 mod reusing;

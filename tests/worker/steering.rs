@@ -6,7 +6,7 @@ use testkit::bench::{Bench, on_engines, on_sqlite};
 use testkit::gpus::{FAIL_ON_BAD_GPU, worker};
 use testkit::polling::{check, until};
 
-use crate::worker::support::{assert_says, done};
+use crate::worker::support::{assert_says, done, until_logged_times};
 
 /// Runs what can run, and returns the lines that it added to the file `ran`.
 fn ran(bench: &Bench) -> String {
@@ -231,5 +231,66 @@ fn a_sweep_on_four_gpus_with_a_bad_one_is_steered_to_its_winner() {
         assert_eq!(bench.lines("logs/4-03.log").last().unwrap(), r#"{"acc": 0.43}"#);
         assert!(done(bench, "lh report").contains("GPU 2"));
         bench.assert_consistent();
+    });
+}
+
+#[test]
+fn the_starts_of_a_staggered_batch_are_spaced_across_workers() {
+    on_engines(|bench| {
+        let job = "'echo >>began; until [ -e end ]; do sleep 0.1; done'";
+        done(bench, &format!("lh add --name s --stagger 400ms --each n=1..4 {job}"));
+        let _workers = [(); 2].map(|()| bench.worker(&["-j", "2"]));
+        until(|| check(bench.lines("began").len() == 4, format!("{:?}", bench.statuses())));
+        let claimed_at = |id: &str| {
+            bench
+                .history(id)
+                .into_iter()
+                .find(|entry| entry.status == "running")
+                .unwrap()
+                .created_at
+        };
+        let mut starts = Vec::from_iter(bench.runs().iter().map(|run| claimed_at(&run.id)));
+        starts.sort_by(f64::total_cmp);
+        assert!(starts.windows(2).all(|pair| pair[1] - pair[0] > 0.399), "{starts:?}");
+        assert_says(bench, "lh add --delay 3s --each n=1,2 'echo {n}'", 0, "--stagger");
+        assert_says(bench, "lh add --stagger 3s true", 2, "applies to a batch");
+    });
+}
+
+#[test]
+fn a_batch_gets_a_cap_while_it_runs_and_its_retries_keep_it() {
+    on_engines(|bench| {
+        let job = "'mkdir busy || echo {n} >>crowded; sleep 0.2; rmdir busy; [ -e fixed ]'";
+        done(bench, &format!("lh add --name s --each n=1..4 {job}"));
+        done(bench, "lh cancel s.1 s.2");
+        assert_eq!(done(bench, "lh edit s --max-parallel 1"), "s: at most 1 task at once\n");
+        bench.work(&["--until-empty", "-j", "4"]);
+        done(bench, "touch fixed; lh retry s --status cancelled --status failed");
+        bench.work(&["--until-empty", "-j", "4"]);
+        assert_eq!(bench.lines("crowded"), [""; 0]);
+        done(bench, "lh wait s; lh edit s --max-parallel 3");
+        assert!(done(bench, "lh show s").contains("max parallel: 3"));
+        assert_says(bench, "lh edit s.1 --max-parallel 2", 2, "applies to a batch");
+        bench.assert_consistent();
+    });
+}
+
+#[test]
+fn an_edit_extends_the_timeout_of_running_tasks() {
+    on_engines(|bench| {
+        let first = bench.worker(&["-j", "4"]);
+        let job = "'echo >>began; until [ -e end ]; do sleep 0.1; done'";
+        // A runner enforces the timeout of a task with a check.
+        for options in ["--name plain", "--name checked --check true", "--name rows --each n=1"] {
+            done(bench, &format!("lh add --timeout 10s {options} {job}"));
+        }
+        done(bench, &format!("lh add --name unchanged --timeout 11s {job}"));
+        until(|| check(bench.lines("began").len() == 4, "not all have started"));
+        done(bench, "lh edit plain checked rows --timeout 1h");
+        assert_says(bench, "lh edit plain --timeout 30m", 1, "cannot be shortened");
+        assert_says(bench, "lh edit plain --timeout 2h --name other", 1, "the task is running");
+        until_logged_times(&first, "the timeout was extended", 3);
+        until(|| check(bench.statuses().contains_key("timed_out"), "none has timed out"));
+        done(bench, "touch end; lh wait plain checked rows");
     });
 }

@@ -5,11 +5,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use tokio::task::JoinHandle;
 use tracing::debug;
 
 use super::Pass;
 use crate::domain::capability::REJECTED;
-use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer, PAGE_ROWS, in_queue_order};
+use crate::domain::claim_plan::{ClaimPass, ClaimPlan, Offer, PAGE_ROWS, has_size, in_queue_order};
 use crate::domain::erased::Sort;
 use crate::domain::gpus::{self, EXCLUSIVE};
 use crate::domain::limit;
@@ -37,8 +38,8 @@ pub(super) struct Candidates {
     pub known: usize,
     /// Where the next pass of this round starts.
     pub next: Option<String>,
-    /// Whether some need devices or `gpu-exclusive`.
-    pub has_gpu_tasks: bool,
+    /// Whether some need devices, CPUs, memory or `gpu-exclusive`.
+    pub has_sized_tasks: bool,
 }
 
 /// When the first task of a class was queued.
@@ -46,12 +47,13 @@ fn queue_time(class: &ReadyClass) -> f64 {
     class.head().and_then(|head| head.place()).unwrap_or(f64::NEG_INFINITY)
 }
 
-/// Whether a class needs the full plan: its name is truncated, or its tasks are workflows or need GPUs.
+/// Whether a class needs the full plan: its name is truncated, or its tasks are workflows or reserve something.
 fn is_special(class: &ReadyClass) -> bool {
-    class.is_cut()
-        || class.kind() == WORKFLOW
-        || gpus::are_mentioned(class.name())
-        || class.name().contains(EXCLUSIVE)
+    class.kind() == WORKFLOW || reserves(class)
+}
+
+fn reserves(class: &ReadyClass) -> bool {
+    class.is_cut() || has_size(class.name()) || class.name().contains(EXCLUSIVE)
 }
 
 impl Pass {
@@ -79,6 +81,11 @@ impl Pass {
     }
 
     fn room(&mut self, mut room: Room) -> Room {
+        if let Some(at) = room.next_start {
+            let left = (at - self.state.services.clock.now()).max(0.0);
+            let timer = self.state.wake_after(Duration::from_secs_f64(left));
+            self.stagger_timer.replace(Some(timer)).iter().for_each(JoinHandle::abort);
+        }
         if !room.full.is_empty() {
             let full_limits = Some(std::mem::take(&mut room.full));
             self.offer = Rc::new(Offer { full_limits, ..Offer::clone(&self.offer) });
@@ -121,9 +128,8 @@ impl Pass {
         self.keep_claimable(&mut classes, &busy, &room, pauses).await;
         let has_devices = |class: &ReadyClass| class.is_cut() || gpus::are_mentioned(class.name());
         classes.retain(|class| slots > 0 || has_devices(class));
-        let has_gpu_tasks =
-            classes.iter().any(|class| has_devices(class) || class.name().contains(EXCLUSIVE));
-        let limit = if has_gpu_tasks { slots + gpu_slots } else { slots };
+        let has_sized_tasks = classes.iter().any(reserves);
+        let limit = if has_sized_tasks { slots + gpu_slots } else { slots };
         let adopting = self.in_flight();
         // The first `limit` classes in this order contain the `limit` oldest tasks. For the other classes, the first task is
         // enough.
@@ -157,7 +163,7 @@ impl Pass {
         if let Some((turns, submitters)) = order {
             pass.in_turns(turns, &submitters);
         }
-        Ok(Candidates { pass, known, next, has_gpu_tasks })
+        Ok(Candidates { pass, known, next, has_sized_tasks })
     }
 
     /// As [`plan`](Self::plan), from the first tasks of the queue. If most tasks have a class of their own, as with a limit for
@@ -185,7 +191,7 @@ impl Pass {
             pass: plan.into_pass(),
             known,
             next: Some(String::new()),
-            has_gpu_tasks: false,
+            has_sized_tasks: false,
         })
     }
 

@@ -38,7 +38,7 @@ pub(super) async fn resolve(
     task: QueuedTask,
     attempt: i32,
     mut stored: Box<StoredTask>,
-    Assignment { devices, locks }: Assignment,
+    Assignment { devices, amounts, locks }: Assignment,
 ) -> Result<Resolved, LaunchFailure> {
     let services = &state.services;
     if stored.args.is_none() && services.shares_a_server() {
@@ -59,6 +59,9 @@ pub(super) async fn resolve(
     }
     if settings.gpus.unwrap_or(0) as usize != devices.len() {
         return Err(LaunchFailure::NotHere("its number of GPUs was just changed".into()));
+    }
+    if settings.options().amounts() != amounts {
+        return Err(LaunchFailure::NotHere("its CPUs or its memory were just changed".into()));
     }
     if !devices.is_empty() {
         info!(gpus = devices.join(","), "assigned");

@@ -29,6 +29,7 @@ async fn with_task(stage: &Stage) -> Task {
         is_starting: false.into(),
         is_over: false.into(),
         has_gpus: false,
+        timeout: None.into(),
     };
     stage.state.add_running(stage.lease(stage.us(), &id), running);
     stage.start(HeartbeatActor::new);

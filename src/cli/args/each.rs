@@ -3,14 +3,18 @@
 mod command_list;
 pub(crate) mod plan;
 
+use std::time::Duration;
+
 use leasehold::NewTask;
 use leasehold::client::NewBatch;
+use leasehold::domain::notation;
 use leasehold::internal::Sort;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 
+use super::sizes::advise_python;
 use crate::cli::input::rows::{MAX_COLUMNS, at_least};
 use crate::cli::input::source::Source;
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 
 const HEADING: &str = "Batches";
 /// Combining them takes quadratic time.
@@ -38,6 +42,9 @@ pub(crate) struct BatchOptions {
     /// Run at most N tasks of the batch at once
     #[arg(long, value_name = "N", help_heading = HEADING, value_parser = count)]
     max_parallel: Option<u32>,
+    /// Start the tasks of the batch at least this far apart, such as 3s
+    #[arg(long, value_name = "DURATION", help_heading = HEADING, value_parser = notation::length)]
+    stagger: Option<Duration>,
     /// Cancel the waiting tasks of the batch after N failures
     #[arg(long, value_name = "N", help_heading = HEADING, value_parser = count)]
     halt_after: Option<u32>,
@@ -46,7 +53,7 @@ pub(crate) struct BatchOptions {
     pub(crate) dry_run: bool,
 }
 
-fn count(text: &str) -> Result<u32, &'static str> {
+pub(crate) fn count(text: &str) -> Result<u32, &'static str> {
     let number = text.trim().parse::<i32>().ok().filter(|number| *number > 0);
     number.map(i32::unsigned_abs).ok_or("give a whole number from 1 to 2147483647")
 }
@@ -65,6 +72,7 @@ impl BatchOptions {
         let (flag, advice) = match (self.max_parallel, self.halt_after) {
             (Some(_), _) => ("--max-parallel", "to cap separate tasks, use --uses LIMIT"),
             (_, Some(_)) => ("--halt-after", "to retry one task, use --max-failures"),
+            _ if self.stagger.is_some() => ("--stagger", "to delay one task, use --after"),
             _ if self.appends() => ("--append", "to queue one task only once, use --key"),
             _ => return Ok(()),
         };
@@ -126,6 +134,29 @@ impl BatchOptions {
     }
 
     fn limited(&self, batch: NewBatch) -> NewBatch {
-        batch.max_parallel(self.max_parallel).halt_after(self.halt_after)
+        batch.max_parallel(self.max_parallel).halt_after(self.halt_after).stagger(self.stagger)
+    }
+
+    /// Gives the advice that depends on how many tasks of the batch start together.
+    pub(crate) fn advise(&self, batch: &NewBatch) {
+        if self.max_parallel == Some(1) {
+            return;
+        }
+        advise_python(batch);
+        // In GNU parallel, --delay is the time between two starts.
+        let has_delay = || {
+            let mut words = std::env::args_os().take_while(|word| word != "--");
+            words.any(|word| {
+                word.to_str().is_some_and(|word| word.split('=').next() == Some("--delay"))
+            })
+        };
+        if self.stagger.is_none()
+            && batch.template.settings.when.not_before.is_some()
+            && has_delay()
+        {
+            failure::say(
+                "--delay postpones the whole batch, whose tasks then start together; --stagger spaces them out",
+            );
+        }
     }
 }

@@ -9,7 +9,7 @@ use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure;
 
 /// Our options that other programs rarely have, or whose loss the user would not notice.
-const OPTIONS: &str = "--each --max-parallel --halt-after --after-task --after-end --gpus --priority --timeout --idle-timeout \
+const OPTIONS: &str = "--each --max-parallel --halt-after --after-task --after-end --gpus --cpus --mem --stagger --priority --timeout --idle-timeout \
     --max-failures --retry-command --expect-file --expect-json --notify --uses --needs --worktree --dry-run";
 /// Programs that have such options too.
 const OWNERS: &str = "leasehold docker podman srun sbatch parallel";
@@ -76,7 +76,7 @@ pub(crate) fn warn_about(words: &[String], has_each: bool) {
     let is_count = |word: &str| word.parse::<u8>().is_ok();
     if before.windows(2).any(|pair| pair[0] == "--cpu" && pair[1].to_str().is_some_and(is_count)) {
         failure::warn(
-            "--cpu is a limit in seconds of CPU time, not a number of cores: remove it, or add a unit",
+            "--cpu is a limit in seconds of CPU time, not a number of cores: use --cpus for those, or add a unit",
         );
     }
     if all().next() == Some("$") {

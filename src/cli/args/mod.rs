@@ -21,6 +21,7 @@ pub(crate) mod quota;
 pub(crate) mod selection;
 pub(crate) mod settings;
 pub(crate) mod shell;
+pub(crate) mod sizes;
 pub(crate) mod store;
 pub(crate) mod submitter;
 pub(crate) mod task_args;

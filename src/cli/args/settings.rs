@@ -20,6 +20,7 @@ use super::contract::ContractOptions;
 use super::moment::Moment;
 use super::notify::NotifyOptions;
 use super::shell::ShellOption;
+use super::sizes::{self, Size};
 use super::store::StoreOption;
 use super::submitter::{directory_text, this_directory};
 use super::task_args::read_input;
@@ -40,8 +41,19 @@ pub(crate) struct SettingsOptions {
     /// Give the task N whole GPUs
     ///
     /// The worker sets CUDA_VISIBLE_DEVICES to their indexes, and no other task gets them while this one is running.
-    #[arg(long, alias = "gpu", value_name = "N", value_parser = gpu_count)]
-    gpus: Option<u32>,
+    #[arg(long, alias = "gpu", value_name = "N", value_parser = sizes::gpus)]
+    gpus: Option<Size>,
+    /// Reserve N CPUs, and use N threads
+    ///
+    /// The task starts when its worker has that many free. It gets OMP_NUM_THREADS and similar variables, unless it has them. In a
+    /// batch, --cpus, --mem and --gpus take placeholders. In an edit, 0 removes the reservation.
+    #[arg(long, alias = "cpus-per-task", value_name = "N", value_parser = sizes::cpus)]
+    cpus: Option<Size>,
+    /// Reserve this much memory, such as 16G
+    ///
+    /// The task starts when its worker has that much unreserved. A worker with a memory cgroup kills the task if it uses more.
+    #[arg(long, alias = "memory", value_name = "SIZE", value_parser = sizes::memory)]
+    mem: Option<Size>,
     /// Run the task only on this host
     ///
     /// `leasehold workers` lists the hosts. Letter case does not matter, and gpu1 also matches gpu1.example.org. In an edit, '*'
@@ -299,12 +311,6 @@ impl AgentOptions {
         (spec.access, spec.model, spec.budget) = (self.access, self.model.clone(), self.budget);
         spec.network.clone_from(&self.network.network);
     }
-}
-
-fn gpu_count(text: &str) -> Result<u32, &'static str> {
-    text.trim()
-        .parse()
-        .map_err(|_| "give the number of GPUs, such as 1; the worker chooses the devices")
 }
 
 fn host(text: &str) -> Result<String, &'static str> {

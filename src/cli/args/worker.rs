@@ -18,11 +18,11 @@ use leasehold::types::Repositories;
 use leasehold::{Config, LeaseLoss, RuntimeConfig, Supervision};
 
 use super::allow::{AdapterOption, AllowOption};
-use super::kinds;
 use super::locks::LockOption;
 use super::notify::OutboxOptions;
 use super::store::{StateOption, StoreOption, names_in, variable};
 use super::web::WebOptions;
+use super::{each, kinds, sizes};
 use crate::cli::config;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::logging::LogOptions;
@@ -93,6 +93,16 @@ pub(crate) struct WorkerOptions {
     /// nvidia-smi lists]
     #[arg(long, value_name = "LIST", allow_negative_numbers = true)]
     gpus: Option<Gpus>,
+    /// The CPUs that tasks may reserve [default: detected]
+    ///
+    /// The default follows the affinity and the cgroup limits of the worker. This is also the default of --concurrency.
+    #[arg(long, value_name = "N", value_parser = each::count)]
+    pub(crate) cpus: Option<u32>,
+    /// The memory that tasks may reserve [default: detected]
+    ///
+    /// The default is all memory of the machine, or the limit of the worker's cgroup.
+    #[arg(long, alias = "memory", value_name = "SIZE", value_parser = sizes::capacity)]
+    pub(crate) mem: Option<u64>,
     /// Share a GPU with outside processes below this size [default: 512M]
     ///
     /// A process outside the queue keeps tasks from its GPU if it uses at least this much GPU memory, or an unknown amount.
@@ -246,7 +256,8 @@ impl WorkerOptions {
         config.tick = self.tick;
         config.own_ticks = !self.once;
         config.limit = self.limit;
-        config.concurrency = self.concurrency.unwrap_or(config.concurrency);
+        config.concurrency =
+            self.concurrency.or(self.cpus.map(|cpus| cpus as usize)).unwrap_or(config.concurrency);
         config.concurrency_includes_gpus = self.concurrency.is_some();
         config.advertise.clone_from(&self.advertise);
         config.targets.clone_from(&self.target);

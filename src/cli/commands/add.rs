@@ -6,6 +6,7 @@ use std::process::ExitCode;
 
 use clap::Args as _;
 use leasehold::agents::Agent;
+use leasehold::client::NewBatch;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::describe::describe;
 use leasehold::internal::abridged;
@@ -23,6 +24,7 @@ use crate::cli::args::locks::LockOption;
 use crate::cli::args::operator::connect;
 use crate::cli::args::order::OrderOptions;
 use crate::cli::args::settings::{SettingsOptions, warn_if_shared};
+use crate::cli::args::sizes::warn_of_threads;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{Admission, shell, this_directory, traced};
 use crate::cli::config::project::ProjectFile;
@@ -31,7 +33,8 @@ use crate::cli::output::dry_run;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::guesses;
 use crate::cli::output::queued::{
-    print_batch, print_id, say_base, say_merge, say_why_it_waits, warn_of_repeats,
+    print_batch, print_id, say_base, say_merge, say_why_batch_waits, say_why_new_task_waits,
+    warn_of_repeats,
 };
 
 const EXAMPLES: &str = "\
@@ -143,7 +146,7 @@ impl Add {
             ));
         }
         say_base(&queue, &id).await;
-        say_why_it_waits(&queue, &id).await;
+        say_why_new_task_waits(&queue, &id).await;
         self.queueing.finish(queue, &id).await
     }
 
@@ -210,6 +213,7 @@ impl QueueOptions {
     ) -> Result<ExitCode, Failure> {
         if self.batch.dry_run {
             batch.clone().dry_run(&config).await.map_err(|error| labels.explain(error))?;
+            self.batch.advise(&batch);
             if self.batch.appends() {
                 return self.preview_append(url, config, &batch).await;
             }
@@ -234,6 +238,7 @@ impl QueueOptions {
         let id = id.map_err(|error| labels.explain(error))?;
         let first = print_batch(&queue, &id, since, self.follow).await?;
         warn_of_repeats(&queue, &batch, &id).await;
+        self.advise(&queue, &batch).await;
         if let Some(older) = older.filter(|older| older.id != id && !older.has_ended()) {
             failure::say(&format!(
                 "warning: an older batch named {} has not ended; the name now means the new one, and the older is {:.8}",
@@ -242,9 +247,16 @@ impl QueueOptions {
         }
         if let Some(first) = first {
             say_base(&queue, &first).await;
-            say_why_it_waits(&queue, &first).await;
+            say_why_batch_waits(&queue, &first).await;
         }
         self.finish(queue, &id).await
+    }
+
+    /// Says what the user should know about the sizes and the starts of a stored batch.
+    async fn advise(&self, queue: &Queue, batch: &NewBatch) {
+        queue.batch_size_warnings(batch).await.iter().flatten().for_each(|it| failure::warn(it));
+        warn_of_threads(&batch.template);
+        self.batch.advise(batch);
     }
 
     async fn finish(&self, queue: Queue, id: &str) -> Result<ExitCode, Failure> {
@@ -267,6 +279,7 @@ impl QueueOptions {
         let queue = connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
         let mut task = self.order.ordered(task, &queue).await?;
         let snapshot = environment::save(&queue, &self.state, &mut task.settings)?;
+        warn_of_threads(&task);
         let id = queue.submit(task).await;
         queue.release(snapshot).await;
         Ok((queue, id?))

@@ -39,7 +39,7 @@ use crate::cli::config::project::{ProjectFile, note_if_not_isolated, without_pla
 use crate::cli::config::{self, Kind};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::queued::{print_id, say_base, say_why_it_waits};
+use crate::cli::output::queued::{print_id, say_base, say_why_new_task_waits};
 use crate::view::harmless::Terminal;
 
 const EXAMPLES: &str = "\
@@ -473,7 +473,7 @@ async fn report(
     }
     warnings.into_iter().for_each(|warning| failure::say(&warning));
     say_base(&queue, id).await;
-    say_why_it_waits(&queue, id).await;
+    say_why_new_task_waits(&queue, id).await;
     if let Some(state) = follows {
         return follow::to_end(queue, id, state).await;
     }

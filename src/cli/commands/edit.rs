@@ -17,7 +17,7 @@ use crate::cli::args::selection::{self, SubmitterOption};
 use crate::cli::args::settings::warn_if_shared;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
-use crate::cli::args::{environment, tasks};
+use crate::cli::args::{each, environment, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::warn_of_hosts;
@@ -29,9 +29,9 @@ Examples:
   leasehold edit sweep --timeout 4h
   leasehold edit train -- ./train.sh --epochs 5";
 
-/// Change tasks that have not started
+/// Change waiting tasks, or extend a timeout
 ///
-/// Only what is given changes. Without options, the command or prompt, the directory and the name of one task open in $VISUAL
+/// Only what is given changes. --timeout alone also extends the timeout of running tasks. Without options, the command or prompt, the directory and the name of one task open in $VISUAL
 /// or $EDITOR.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
@@ -46,6 +46,9 @@ pub(crate) struct Edit {
     statuses: Vec<Status>,
     #[command(flatten)]
     submitter: SubmitterOption,
+    /// Run at most N tasks of the batch at once. Running tasks continue
+    #[arg(long, value_name = "N", value_parser = each::count)]
+    max_parallel: Option<u32>,
     /// Replace the saved environment with that of this shell
     #[arg(long)]
     refresh_env: bool,
@@ -71,8 +74,14 @@ impl Edit {
         let queue = store.write_existing(config)?;
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
         selection::warn_of_names(&queue, &tasks).await;
-        if patch.is_none() && !self.refresh_env && !self.reserve.read()? {
-            return self.in_editor(&queue).await.map(|()| ExitCode::SUCCESS);
+        let is_unchanged = patch.is_none() && !self.refresh_env && !self.reserve.read()?;
+        match self.max_parallel {
+            Some(count) => self.set_max_parallel(&queue, count).await?,
+            None if is_unchanged => self.in_editor(&queue).await?,
+            None => {}
+        }
+        if is_unchanged {
+            return Ok(ExitCode::SUCCESS);
         }
         let mut snapshots = Vec::new();
         let report = self.update(&queue, &patch.unwrap_or_default(), &mut snapshots).await;
@@ -91,6 +100,27 @@ impl Edit {
             out::print(&format!("{count}changed\n"))?;
         }
         Ok(selection::report("changed", &skipped, &left_out))
+    }
+
+    async fn set_max_parallel(&self, queue: &Queue, count: u32) -> Result<(), Failure> {
+        let mut batches = Vec::new();
+        for word in &self.tasks {
+            let Found::Batch(batch) = tasks::lookup(queue, word).await? else {
+                return Err(Failure::WrongWord(format!(
+                    "--max-parallel applies to a batch, and {word} is a task: give the name of its batch"
+                )));
+            };
+            batches.push(batch);
+        }
+        for batch in batches {
+            queue.set_max_parallel(&batch, count).await?;
+            out::print(&format!(
+                "{}: at most {} at once\n",
+                batch.name,
+                plural(count as usize, "task")
+            ))?;
+        }
+        Ok(())
     }
 
     /// `snapshots` collects the saved environments. Tasks with the same variables share one.

@@ -26,7 +26,7 @@ use crate::cli::args::{agent_kinds, environment, task_args};
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::queued::{say_base, say_why_it_waits};
+use crate::cli::output::queued::{say_base, say_why_new_task_waits};
 use many::FromOptions;
 use report::explained;
 
@@ -166,7 +166,7 @@ impl Submit {
             say_base(&queue, &id).await;
         }
         if has_host || std::io::stderr().is_terminal() {
-            say_why_it_waits(&queue, &id).await;
+            say_why_new_task_waits(&queue, &id).await;
         }
         // A key outlives its task.
         if self.task.key.is_some() && queue.task(&id).await.is_err_and(|error| error.is_not_found())

@@ -124,6 +124,7 @@ async fn work_on(
     more.ignored_gpu_processes = options.ignored_gpu_processes()?;
     more.repositories = options.repositories()?;
     more.fair = options.fair;
+    (more.cpus, more.mem) = (options.cpus, options.mem);
     more.keep_awake = options.keep_awake;
     let Some(runtime) = start(config, more, parallel, &mut signals).await else {
         info!("stopped before the store was open");

@@ -4,6 +4,7 @@ use leasehold::client::WorkerInfo;
 use leasehold::domain::capability::OURS;
 use leasehold::domain::gpus;
 use leasehold::domain::json::Value;
+use leasehold::domain::notation::size_in_words;
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
@@ -25,6 +26,11 @@ const COLUMNS: &[Column<WorkerInfo>] = &[
     ("CAPABILITIES", |listed| tokens(&listed.worker.advertised_capabilities.value())),
     ("ALLOWS", allows),
     ("GPUS", |listed| text::or_none(listed.gpus.as_ref().map(|gpus| gpus.devices.len()))),
+    ("CPUS", |listed| text::or_none(listed.cpus)),
+    ("MEMORY", |listed| {
+        let note = if listed.enforces_mem { "" } else { " (counted)" };
+        text::or_none(listed.mem.map(|bytes| size_in_words(bytes) + note))
+    }),
     ("TASK", |listed| text::or_none(listed.worker.leased_run_id.as_ref())),
     ("TROUBLE", trouble),
 ];
@@ -58,14 +64,14 @@ fn trouble(listed: &WorkerInfo) -> String {
 /// List the workers, by name
 ///
 /// LAST SEEN is the time of the last heartbeat. TROUBLE shows why a worker cannot start tasks; it retries automatically.
-/// ALLOWS has its allowed commands. A second table shows who holds each GPU, and which are set aside. Below that are the reasons why a
+/// ALLOWS has its allowed commands. CPUS and MEMORY are what tasks may reserve; memory that is only counted is not enforced. A second table shows who holds each GPU, and which are set aside. Below that are the reasons why a
 /// host leaves tasks to others.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Workers {
     /// Include workers that have stopped or died
     #[arg(long)]
     all: bool,
-    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at, host, paused, gpus, commands, repositories and obstacles
+    /// Print a JSON array of all rows, with the column names of the table workers, trouble, left_at, host, paused, gpus, commands, repositories, obstacles, cpus, mem and enforces_mem
     ///
     /// Times are in Unix seconds.
     #[arg(long)]

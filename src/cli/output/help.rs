@@ -44,6 +44,8 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "after",
             "after_task",
             "gpus",
+            "cpus",
+            "mem",
             "timeout",
             "max_failures",
             "next",
@@ -93,9 +95,17 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
         "discard" => &["merged", "wait", "variables", "json"],
         "why" => &["what_if", "json"],
         "retry" => &["edit", "resume", "timeout", "statuses", "since", "after"],
-        "edit" => {
-            &["after", "name", "prompt", "cwd", "variables", "timeout", "max_failures", "next"]
-        }
+        "edit" => &[
+            "after",
+            "name",
+            "prompt",
+            "cwd",
+            "variables",
+            "timeout",
+            "max_failures",
+            "max_parallel",
+            "next",
+        ],
         _ => return None,
     })
 }

@@ -11,7 +11,7 @@ use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
-use leasehold::internal::abridged;
+use leasehold::internal::{SIZE, abridged, size_warnings};
 use leasehold::store::Run;
 use leasehold::types::Access;
 use leasehold::{NewTask, Queue, preview};
@@ -207,10 +207,29 @@ pub(crate) async fn warn_of_hosts(
 
 /// Tells people what keeps their task from starting, if something does.
 pub(crate) async fn say_why_it_waits(queue: &Queue, id: &str) {
+    say_obstacle(queue, id, false).await;
+}
+
+/// The same for the first task of a new batch, whose sizes have their own warnings.
+pub(crate) async fn say_why_batch_waits(queue: &Queue, first: &str) {
+    say_obstacle(queue, first, true).await;
+}
+
+/// The same for a new task, with warnings about its size.
+pub(crate) async fn say_why_new_task_waits(queue: &Queue, id: &str) {
+    size_warnings(queue, id).await.iter().flatten().for_each(|warning| failure::warn(warning));
+    say_obstacle(queue, id, true).await;
+}
+
+async fn say_obstacle(queue: &Queue, id: &str, is_new: bool) {
     let queue = &abridged(queue);
     let found = queue.why(id).await.unwrap_or_default();
     if let Some(finding) = found.iter().find(|finding| finding.check == HOST) {
         return failure::warn(&finding.what);
+    }
+    // The submit has warned of that.
+    if found.iter().any(|finding| finding.check == SIZE) && is_new {
+        return;
     }
     let mut blocking = found.iter().filter(|finding| finding.blocks && finding.check != SLOTS);
     let Some(mut finding) = blocking.next() else { return };

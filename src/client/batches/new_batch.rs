@@ -4,6 +4,7 @@ mod advice;
 
 use std::fmt;
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::client::NewTask;
 use crate::domain::batch::{
@@ -11,6 +12,7 @@ use crate::domain::batch::{
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
+use crate::domain::options::TaskOptions;
 use crate::domain::placeholders::braced_in;
 use crate::domain::secret::{is_secret, masked};
 use crate::domain::settings::TaskSettings;
@@ -21,7 +23,8 @@ pub const MAX_BATCH_BYTES: usize = 256 << 20;
 /// A batch to submit: one task for each row of parameters.
 ///
 /// `{column}` is replaced in the command or the prompt, and in the directory, the variables, the check, the expected files, the
-/// retry command, the model, the flags, the base, the setup, the output file and the dependencies. `{index}` is the number of the task. `{seed:02d}` formats a
+/// retry command, the model, the flags, the base, the setup, the output file, the dependencies, and the `cpus`, `mem` and `gpus` of a
+/// [`Spec`](crate::Spec). `{index}` is the number of the task. `{seed:02d}` formats a
 /// value, `{author.login}` takes a field of JSON, and `{file.stem}` a part of a path. In the line of `sh -c`,
 /// values are quoted. Where they are parsed again, such as after `ssh` or `eval`, one that could execute something needs
 /// the option `trust_values`. The name, the key and the notification of the template belong to the whole batch.
@@ -102,6 +105,14 @@ impl NewBatch {
     /// Cancels its waiting tasks once this many have failed or timed out. Running tasks finish.
     pub fn halt_after(self, failures: impl Into<Option<u32>>) -> NewBatch {
         NewBatch { halt_after: failures.into(), ..self }
+    }
+
+    /// Starts its tasks at least this far apart, on all workers together. Retries count as starts too.
+    pub fn stagger(mut self, between: impl Into<Option<Duration>>) -> NewBatch {
+        let stagger = between.into().filter(|it| !it.is_zero()).map(|it| it.as_secs_f64());
+        let settings = &mut self.template.settings;
+        settings.set_options(&TaskOptions { stagger, ..settings.options() });
+        self
     }
 
     /// Changes each task after its placeholders are filled. Limits that `finish` adds must exist.

@@ -189,9 +189,12 @@ fn visit(spec: &mut Spec, is_filled_again: bool, each: &mut Visitor<'_>) {
         .iter_mut()
         .flatten()
         .for_each(|(name, value)| each(&mut [value], Role::Variable(name)));
-    let Spec { prompt, cwd, model, output_file, flags, contract, .. } = spec;
-    let mut texts: Vec<&mut String> =
-        [prompt, cwd, model, output_file].into_iter().flatten().collect();
+    let Spec { prompt, cwd, model, output_file, flags, contract, size_texts, .. } = spec;
+    let mut texts: Vec<&mut String> = [prompt, cwd, model, output_file]
+        .into_iter()
+        .flatten()
+        .chain(size_texts.values_mut())
+        .collect();
     match flags {
         Some(Words::One(flag)) => texts.push(flag),
         Some(Words::Many(flags)) => texts.extend(flags),

@@ -4,10 +4,12 @@ use std::collections::{BTreeSet, HashMap};
 
 use jiff::tz::TimeZone;
 
+use super::running::Extended;
 use crate::client::batches::{BYPASSED, OutputFiles, Patches};
 use crate::client::copy::as_submitted;
 use crate::client::left_out::{ChangeReport, LeftOutReason, TaskRef};
 use crate::client::merge::{Targets, check_target};
+use crate::client::resources::Sizes;
 use crate::client::selection::Selected;
 use crate::client::validate::{Rechecks, Validator};
 use crate::client::{Draft, Queue, Selection};
@@ -41,6 +43,7 @@ struct Known {
 
 impl Queue {
     /// Applies a patch to the selected tasks that are waiting, and reports the tasks left out.
+    /// A patch with nothing but a longer timeout also applies to running tasks.
     ///
     /// For a task of a batch, placeholders such as `{lr}` are filled from its row. A notification belongs to the batch if that
     /// is selected, and else to each task.
@@ -81,7 +84,9 @@ impl Queue {
         mut finish: impl FnMut(&mut Draft) -> Result<(), E>,
     ) -> Result<ChangeReport, E> {
         let (mut report, at) = (ChangeReport::default(), self.shared.clock.now());
-        let tasks = self.waiting_tasks(selection, patch, &mut report).await?;
+        let mut tasks = self.select_unfinished(selection, &mut report).await?;
+        let extended = self.take_extended(&mut tasks, patch, &mut report).await?;
+        let tasks = waiting_tasks(tasks, patch, &mut report)?;
         let mut patches = Patches::new(patch, at);
         let mut known = Known {
             validator: self.shared.validator(),
@@ -137,6 +142,13 @@ impl Queue {
         report.warnings.extend(bypassed.map(|names| format!("{names}: {BYPASSED}")));
         let host = patch.on_host.iter().filter_map(|name| name.parse().ok());
         report.warnings.extend(self.missing_hosts(host.collect()).await?);
+        if patch.gpus.or(patch.cpus).is_some()
+            || patch.mem.is_some()
+            || !patch.size_texts.is_empty()
+        {
+            let sizes = Sizes::of(edits.iter().map(|(_, edit)| &edit.settings));
+            report.warnings.extend(self.size_warnings(&sizes).await?);
+        }
         let is_next = patch.next == Some(true) && patch.after.is_none();
         let delayed = named(&|one, _| is_next && one.task.state() != Some(Status::Queued));
         report.warnings.extend(delayed.map(|names| {
@@ -144,44 +156,11 @@ impl Queue {
                 "{names}: still waiting for a time or a dependency; after (--after 0s) ends a delay"
             )
         }));
-        let batches = self.batch_edits(&tasks, patch, &patches, &mut report).await?;
+        let batches = self.batch_edits(&tasks, &extended, patch, &patches, &mut report).await?;
+        self.store_extended(extended, &mut report).await?;
         self.store_all(edits, batches, at, &mut report).await?;
         self.release_paths(known.snapshots.into_iter().collect()).await;
         Ok(report)
-    }
-
-    /// Returns the selected tasks that are waiting. Those that would start first come first.
-    async fn waiting_tasks(
-        &self,
-        selection: &Selection,
-        patch: &Patch,
-        report: &mut ChangeReport,
-    ) -> Result<Vec<Selected>, Error> {
-        let mut tasks = self.select_unfinished(selection, report).await?;
-        let is_waiting =
-            |one: &Selected| one.task.state().is_some_and(|it| Status::WAITING.contains(&it));
-        for one in tasks.extract_if(.., |one| !is_waiting(one)) {
-            report.leave_out(&one, LeftOutReason::Started);
-        }
-        for left in &report.left_out {
-            let status = match left.reason {
-                LeftOutReason::Started => Status::Running,
-                LeftOutReason::Ended(status) => status,
-                _ => continue,
-            };
-            return Err(EditRefusal::Started(status.to_string()).into());
-        }
-        if patch.name.is_some()
-            && (tasks.len() > 1 || tasks.iter().any(|one| one.of_batch.is_some()))
-        {
-            let given = "changed for a batch, or for several tasks".into();
-            return Err(InvalidArgument { what: "the name", given, rule: "edit one task" }.into());
-        }
-        let place = |one: &Selected| one.task.queued_at.unwrap_or(0.0);
-        tasks.sort_with(|a, b| {
-            place(a).total_cmp(&place(b)).then_with(|| a.task.id.cmp(&b.task.id))
-        });
-        Ok(tasks)
     }
 
     async fn checked_edit(&self, id: &str, draft: Draft, known: &mut Known) -> Result<Edit, Error> {
@@ -198,6 +177,7 @@ impl Queue {
     async fn batch_edits(
         &self,
         tasks: &[Selected],
+        extended: &Extended,
         patch: &Patch,
         patches: &Patches,
         report: &mut ChangeReport,
@@ -218,7 +198,8 @@ impl Queue {
                 self.read(batch_members(id.to_owned(), Vec::new(), 0, ADVISED_ROWS)).await?;
             report.warnings.extend(patches.warnings(&batch.columns, &first));
             let others = batch.counts.total.saturating_sub(
-                tasks.iter().filter(|one| one.of_batch.as_deref() == Some(id)).count(),
+                tasks.iter().filter(|one| one.of_batch.as_deref() == Some(id)).count()
+                    + extended.count_in(id),
             );
             let is_lasting = patch.command.is_some() || patch.timeout.is_some();
             if is_lasting && others > batch.counts.completed {
@@ -265,4 +246,32 @@ impl Queue {
         }
         Ok(())
     }
+}
+
+/// Returns the selected tasks that are waiting. Those that would start first come first.
+fn waiting_tasks(
+    mut tasks: Vec<Selected>,
+    patch: &Patch,
+    report: &mut ChangeReport,
+) -> Result<Vec<Selected>, Error> {
+    let is_waiting =
+        |one: &Selected| one.task.state().is_some_and(|it| Status::WAITING.contains(&it));
+    for one in tasks.extract_if(.., |one| !is_waiting(one)) {
+        report.leave_out(&one, LeftOutReason::Started);
+    }
+    for left in &report.left_out {
+        let status = match left.reason {
+            LeftOutReason::Started => Status::Running,
+            LeftOutReason::Ended(status) => status,
+            _ => continue,
+        };
+        return Err(EditRefusal::Started(status.to_string()).into());
+    }
+    if patch.name.is_some() && (tasks.len() > 1 || tasks.iter().any(|one| one.of_batch.is_some())) {
+        let given = "changed for a batch, or for several tasks".into();
+        return Err(InvalidArgument { what: "the name", given, rule: "edit one task" }.into());
+    }
+    let place = |one: &Selected| one.task.queued_at.unwrap_or(0.0);
+    tasks.sort_with(|a, b| place(a).total_cmp(&place(b)).then_with(|| a.task.id.cmp(&b.task.id)));
+    Ok(tasks)
 }

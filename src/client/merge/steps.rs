@@ -65,6 +65,8 @@ impl NewTask {
             no_prepare: old.options().no_prepare,
             squash: old.options().squash,
             isolate: old.options().isolate,
+            cpus: old.options().cpus,
+            mem: old.options().mem,
             ..TaskOptions::default()
         };
         let check = old.contract.and_then(|contract| contract.check).filter(|_| !request.is_revert);

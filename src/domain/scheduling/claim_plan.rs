@@ -7,6 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+use super::resources::Amounts;
 use super::standing::Standing;
 use super::turns::Turns;
 use super::{gpus, limit};
@@ -116,6 +117,11 @@ impl Offer {
     }
 }
 
+/// Whether stored capabilities, or the name of a class, ask for GPUs, CPUs or memory.
+pub(crate) fn has_size(needs: &str) -> bool {
+    gpus::are_mentioned(needs) || !Amounts::needed(needs).is_empty()
+}
+
 /// Returns `targets`, or `host` if there are none.
 pub fn targets_or_host(targets: &[String]) -> Vec<String> {
     if targets.is_empty() { vec!["host".into()] } else { targets.to_vec() }
@@ -189,10 +195,9 @@ impl<'a> ClaimPlan<'a> {
         self.scanned += page.len();
         for task in page {
             if let Some(score) = self.offer.score(&task) {
-                // Devices go to the oldest task, so a preference must not move one ahead.
-                let has_gpus =
-                    task.required_capabilities.as_deref().is_some_and(gpus::are_mentioned);
-                let score = if has_gpus { 0 } else { score };
+                // Reservations go to the oldest task, so a preference must not move one ahead.
+                let has_size = task.required_capabilities.as_deref().is_some_and(has_size);
+                let score = if has_size { 0 } else { score };
                 self.add(is_spare, score, task);
             }
         }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use super::{paths, worktree};
 use crate::domain::scheduling::host_name::HostName;
-use crate::domain::scheduling::{gpus, limit};
+use crate::domain::scheduling::{gpus, limit, resources, stagger};
 
 pub(crate) const OPTION_PREFIX: &str = "leasehold:option:";
 
@@ -75,6 +75,9 @@ pub const PATHS: &str = "leasehold:paths";
 /// The token of workers that obey and measure the quotas of limits. Older workers lack it, and so do those without guardians.
 pub(crate) const QUOTAS: &str = "leasehold:quotas";
 
+/// The token of workers that extend the timeout of a running task after an edit. No task requires it.
+pub(crate) const EXTENDS: &str = "leasehold:extends";
+
 /// The token of workers that take turns between submitters. No task requires it.
 pub(crate) const FAIR: &str = "leasehold:fair";
 
@@ -100,6 +103,8 @@ pub(crate) fn is_derived(token: &str) -> bool {
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
         || gpus::of_token(token).is_some()
+        || resources::of_token(token).is_some()
+        || stagger::of_token(token).is_some()
         || HostName::of_token(token).is_some()
         || option_of(token).is_some()
         || paths::of_token(token).is_some()
@@ -185,7 +190,13 @@ impl CapabilityClasses {
 
     /// Whether `advertised` has every required token except affinity tokens.
     pub fn can_serve(&self, required: &[String], advertised: &HashSet<String>) -> bool {
-        self.matching_tokens(required).into_iter().all(|token| advertised.contains(token))
+        let is_served = |token| {
+            advertised.contains(token)
+                || resources::is_within(token, advertised)
+                // The token of the option keeps such a task from older workers.
+                || stagger::of_token(token).is_some()
+        };
+        self.matching_tokens(required).into_iter().all(is_served)
     }
 
     fn of_class<'a>(

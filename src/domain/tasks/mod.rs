@@ -28,6 +28,7 @@ pub mod redrive;
 pub(crate) mod remote;
 pub mod run;
 pub mod settings;
+pub(crate) mod sizes;
 pub mod spec;
 pub mod status;
 pub mod submitter;

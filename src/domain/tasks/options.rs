@@ -7,6 +7,8 @@
 
 pub(super) mod carrier;
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use thiserror::Error;
@@ -18,9 +20,12 @@ use super::network::Network;
 use super::remote::Source;
 use crate::domain::results::check_metrics;
 use crate::domain::scheduling::host_name::{HostName, InvalidHostName};
+use crate::domain::scheduling::stagger;
 use crate::domain::text::notation::abridged;
 
 const MAX_CHECKS: u32 = 100;
+/// In seconds.
+const MAX_STAGGER: f64 = 7.0 * 86_400.0;
 
 /// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`](super::spec::Spec) with the
 /// same names set them.
@@ -48,6 +53,14 @@ pub struct TaskOptions {
     pub output_file: Option<String>,
     /// Whether the values of its batch may execute something.
     pub trust_values: bool,
+    /// How many CPUs the task reserves.
+    pub cpus: Option<u32>,
+    /// How much memory the task reserves, in bytes.
+    pub mem: Option<u64>,
+    /// The least time between two starts of its batch, in seconds.
+    pub stagger: Option<f64>,
+    /// The sizes that have placeholders, by field. They become numbers before the task is stored.
+    pub(crate) size_texts: BTreeMap<String, String>,
     /// Whether an agent's `max_failures` was given. It is set only if the value equals the default, and so cannot show that.
     pub(crate) has_max_failures: bool,
     /// Whether it may start although the reserve of a limit is reached. A `Spec` cannot set it, and retries and replies drop it.
@@ -94,6 +107,10 @@ impl TaskOptions {
             on_host,
             output_file,
             parallel_checks,
+            stagger,
+            cpus: _,
+            mem: _,
+            size_texts: _,
             isolate: _,
             has_max_failures: _,
             use_reserve,
@@ -110,6 +127,11 @@ impl TaskOptions {
             #[cfg(test)]
             sample,
         } = self;
+        self.check_sizes()?;
+        if let Some(seconds) = stagger.filter(|seconds| !(0.0..=MAX_STAGGER).contains(seconds)) {
+            let (given, rule) = (format!("{seconds} s"), "give a duration of at most 7d");
+            return Err(SettingsRefusal { setting: "stagger", given, rule });
+        }
         if *use_reserve && repair.is_some() {
             let (given, rule) =
                 ("given to a repair".into(), "lower the reserve, or wait for its reset");
@@ -153,6 +175,10 @@ impl TaskOptions {
             metric: _,
             on_host: _,
             parallel_checks: _,
+            stagger: _,
+            cpus: _,
+            mem: _,
+            size_texts,
             isolate: _,
             has_max_failures: _,
             use_reserve: _,
@@ -177,7 +203,7 @@ impl TaskOptions {
         let plain = [output_file];
         Texts {
             commands: commands.into_iter().flatten().collect(),
-            plain: plain.into_iter().flatten().collect(),
+            plain: plain.into_iter().flatten().chain(size_texts.values_mut()).collect(),
         }
     }
 
@@ -188,6 +214,10 @@ impl TaskOptions {
             metric: Vec::new(),
             on_host: None,
             parallel_checks: None,
+            cpus: None,
+            mem: None,
+            stagger: None,
+            size_texts: BTreeMap::new(),
             isolate: self.isolate,
             has_max_failures: false,
             use_reserve: false,
@@ -231,7 +261,8 @@ impl TaskOptions {
 
     /// The capabilities that a task with these options requires.
     pub(crate) fn tokens(&self) -> impl Iterator<Item = String> + use<> {
-        tokens_of(self.given()).chain(self.host().map(|host| host.token()))
+        let values = self.amounts().need_tokens().chain(self.stagger.map(stagger::token));
+        values.chain(tokens_of(self.given())).chain(self.host().map(|host| host.token()))
     }
 }
 
@@ -241,6 +272,7 @@ pub(crate) const NEED_GUARDIANS: [&str; 2] = ["metric", "resumes"];
 /// The capabilities for all options that a worker of this version supports.
 pub(crate) fn known_tokens(has_guardians: bool) -> impl Iterator<Item = String> {
     let mut options = TaskOptions::default().fields();
+    options.remove("size_texts");
     options.retain(|name, _| has_guardians || !NEED_GUARDIANS.contains(&name.as_str()));
     tokens_of(options)
 }

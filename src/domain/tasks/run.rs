@@ -2,8 +2,8 @@
 
 use super::ending::ExecuteError;
 use super::programs::Programs;
-use crate::domain::scheduling::limit;
 use crate::domain::scheduling::queue_time::QueueTime;
+use crate::domain::scheduling::{limit, stagger};
 use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::{self, Map, Value};
 
@@ -56,6 +56,11 @@ impl QueuedTask {
     /// The limits that the task uses.
     pub fn limits(&self) -> impl Iterator<Item = &str> {
         limit::used(self.required_capabilities.as_deref().unwrap_or_default())
+    }
+
+    /// The least time between two starts of its batch, in seconds.
+    pub(crate) fn stagger(&self) -> Option<f64> {
+        stagger::needed(self.required_capabilities.as_deref()?)
     }
 
     /// The programs that the task needs, given its stored arguments. Unreadable arguments name no command: the task

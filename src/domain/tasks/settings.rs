@@ -237,6 +237,16 @@ impl TaskSettings {
         carrier::set(&mut self.parameter_env, options);
     }
 
+    /// Turns the sizes that a batch has filled into numbers.
+    pub(crate) fn resolve_sizes(&mut self) -> Result<(), SettingsRefusal> {
+        let mut options = self.options();
+        if !options.size_texts.is_empty() {
+            options.resolve_sizes(&mut self.gpus)?;
+            self.set_options(&options);
+        }
+        Ok(())
+    }
+
     /// The URL of the remote that a worker may clone for the task.
     #[doc(hidden)]
     pub fn remote(&self) -> Option<String> {

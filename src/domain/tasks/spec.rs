@@ -84,6 +84,13 @@ pub struct Spec {
     /// How many whole GPUs the task needs. It gets their indexes in CUDA_VISIBLE_DEVICES.
     #[schemars(range(max = 64))]
     pub gpus: Option<u32>,
+    /// How many CPUs the task reserves. It also sets thread variables such as OMP_NUM_THREADS. 0 reserves none.
+    pub cpus: Option<u32>,
+    /// How much memory the task reserves: bytes, or a size such as 16G. A worker with a memory cgroup enforces it. 0 reserves none.
+    pub mem: Option<Bytes>,
+    /// The values of `cpus`, `gpus` and `mem` that have placeholders.
+    #[serde(skip)]
+    pub(crate) size_texts: BTreeMap<String, String>,
     /// An idempotency key. Submitting the same task with the same key again returns the existing task.
     pub key: Option<String>,
     /// The same as key.
@@ -493,6 +500,10 @@ impl TaskOptions {
             trust_values: spec.trust_values.unwrap_or(self.trust_values),
             isolate: spec.isolate.or(self.isolate),
             parallel_checks: spec.parallel_checks.or(self.parallel_checks),
+            cpus: spec.cpus.or(self.cpus).filter(|count| *count > 0),
+            mem: spec.mem.map(|size| size.0).or(self.mem).filter(|size| *size > 0),
+            stagger: self.stagger,
+            size_texts: self.size_texts.into_iter().chain(spec.size_texts.clone()).collect(),
             has_max_failures: self.has_max_failures,
             use_reserve: self.use_reserve,
             resumes: self.resumes,

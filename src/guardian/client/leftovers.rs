@@ -17,7 +17,7 @@ use super::AttemptDir;
 use crate::guardian::protocol::files::CGROUP;
 use crate::off_thread::off_thread;
 use crate::process::LockTable;
-use crate::process::cgroup::{delegated, is_cgroup};
+use crate::process::cgroup::{Version, delegated, is_cgroup, memory_cgroup};
 use crate::process::children::{children_of, has_left, processes, stat_of};
 use crate::process::tag::Tag;
 
@@ -112,6 +112,9 @@ fn sweep(dir: &AttemptDir) -> Result<Leftovers, LeftoversError> {
         }
     }
     remove_cgroup(dir, sweep.found.is_empty());
+    if let Some((parent, Version::One)) = memory_cgroup() {
+        let _ = std::fs::remove_dir(parent.join(dir.cgroup_name()));
+    }
     // No guardian can start the task any more: this function holds the lock.
     let begun = dir.has_begun()?;
     Ok(Leftovers { begun, killed, unkillable: sweep.found.into_keys().collect() })

@@ -7,6 +7,7 @@ mod connect;
 mod damage;
 mod excerpts;
 mod exit_record;
+mod extension;
 mod fork_server;
 mod gaps;
 mod handle;

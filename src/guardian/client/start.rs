@@ -54,16 +54,18 @@ impl Begun {
         dir: &AttemptDir,
         spec: &GuardianSpec,
     ) -> Result<Begun, StartError> {
-        Begun::with(server, dir, spec, spec.inherited.clone(), false, None)
+        Begun::with(server, dir, spec, spec.inherited.clone(), None, false, None)
     }
 
     /// Like [`new`](Self::new), but uses the `idle` guardian if there is one. `inherited` replaces the spec's field, which
-    /// saves a copy. With `may_stay`, the guardian may be [released](Guardian::release) for another attempt.
+    /// saves a copy. With `may_stay`, the guardian may be [released](Guardian::release) for another attempt. `memory` is the
+    /// parent of a memory cgroup, with a limit in bytes.
     pub(crate) fn with(
         server: &ForkServer,
         dir: &AttemptDir,
         spec: &GuardianSpec,
         inherited: Vec<(OsString, OsString)>,
+        memory: Option<(PathBuf, u64)>,
         may_stay: bool,
         idle: Option<StdStream>,
     ) -> Result<Begun, StartError> {
@@ -78,7 +80,7 @@ impl Begun {
         for (name, value) in dir.process_marks() {
             prepared.env.insert(name.into(), value.into());
         }
-        let body = encode(dir, spec, &prepared, may_stay)?;
+        let body = encode(dir, spec, &prepared, memory, may_stay)?;
         if body.len() as u64 > MAX_SPEC_BYTES {
             // The kernel would refuse it with the same error.
             return Err(prepared.exec_error(Errno::TOOBIG.into()).into());
@@ -163,6 +165,7 @@ fn encode(
     dir: &AttemptDir,
     spec: &GuardianSpec,
     prepared: &Prepared,
+    memory: Option<(PathBuf, u64)>,
     may_stay: bool,
 ) -> Result<Vec<u8>, StartError> {
     let mut encoder = Encoder::new(&Terms {
@@ -181,6 +184,10 @@ fn encode(
     encoder.string(&[cgroup.unwrap_or_default().as_os_str().as_bytes()]);
     let may_stay = may_stay && encoder.0.len() <= SMALL_SPEC;
     encoder.reuse(Reuse { may_stay, defers_files: dir.is_deferred() });
+    if let Some((parent, bytes)) = memory {
+        encoder.string(&[parent.join(dir.cgroup_name()).as_os_str().as_bytes()]);
+        encoder.number(bytes);
+    }
     Ok(encoder.0)
 }
 

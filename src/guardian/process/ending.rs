@@ -13,9 +13,11 @@ use super::settling::make_logs;
 use super::watch::{Phase, Watch};
 use super::{clock_now, record};
 use crate::domain::ending::EndedBy;
+use crate::guardian::protocol::extension::{self, Extension};
 use crate::guardian::protocol::files::{SOCKET, STOPPING, TASK_FILE};
 use crate::guardian::protocol::messages::{Message, Summary};
 use crate::process::End;
+use crate::process::boot_time::nanos;
 use crate::process::children::is_descendant;
 use crate::process::shutdown::{next_sender, result_delay};
 use crate::process::stretch::stretched_nanos;
@@ -128,7 +130,7 @@ impl Watch {
                     let own = self.terms.grace;
                     let (cause, grace) = if now >= self.terms.kill_deadline {
                         (EndedBy::LostLease, own.min(self.terms.lease_grace))
-                    } else if self.timeout_at.is_some_and(|at| now >= at) {
+                    } else if self.has_timed_out(now) {
                         (EndedBy::Timeout, own)
                     } else {
                         return false;
@@ -179,6 +181,14 @@ impl Watch {
                 return false;
             }
         }
+    }
+
+    fn has_timed_out(&mut self, now: u64) -> bool {
+        let Some(at) = self.timeout_at.as_mut().filter(|at| now >= **at) else { return false };
+        if let Some(extension) = Extension::read(&self.directory, extension::FILE.as_ref()) {
+            *at = self.started_at.saturating_add(nanos(extension.attempt_limit));
+        }
+        now >= *at
     }
 
     fn has_tree_exited(&mut self) -> bool {

@@ -22,6 +22,7 @@ pub(crate) mod facilities;
 pub(crate) mod fork_server;
 mod heritage;
 mod link;
+mod memory_limit;
 mod opening;
 pub(crate) mod output;
 mod program;

@@ -92,7 +92,7 @@ fn supervise(
     if clock_now() >= terms.kill_deadline {
         return Err((StartStep::KILL_DEADLINE, Errno::TIMEDOUT));
     }
-    let Started { pid, exec_result } =
+    let Started { pid, exec_result, memory_limit: _memory_limit } =
         plan.start([stdin, stdout, stderr], cgroup.as_ref()).map_err(at(StartStep::FORK))?;
     let now = clock_now();
     let mut watch = Watch {

@@ -8,6 +8,7 @@ use rustix::pipe::{PipeFlags, pipe_with};
 use rustix::process::{Pid, getpid};
 
 use super::cgroup::Cgroup;
+use super::memory_limit::MemoryLimit;
 use crate::guardian::protocol::spec::{Decoder, Reuse, Terms};
 use crate::process::launch::Launch;
 use crate::process::sys::{self, Pointers};
@@ -20,6 +21,8 @@ pub(crate) struct Plan {
     /// The path of the cgroup to make for the task. Empty means none.
     pub(crate) cgroup: CString,
     pub(crate) reuse: Reuse,
+    /// The path of a memory cgroup, and its limit in bytes.
+    memory: Option<(CString, u64)>,
 }
 
 /// The first process of a task.
@@ -27,6 +30,7 @@ pub(crate) struct Started {
     pub(crate) pid: Pid,
     /// Ends without data once the program runs. Otherwise it holds the failed step and the errno.
     pub(crate) exec_result: OwnedFd,
+    pub(super) memory_limit: Option<MemoryLimit>,
 }
 
 impl Plan {
@@ -50,6 +54,7 @@ impl Plan {
             // A worker that is older than this guardian sends neither.
             cgroup: decoder.string().unwrap_or_default().into(),
             reuse: decoder.reuse().unwrap_or_default(),
+            memory: decoder.string().map(CString::from).zip(decoder.number()),
         })
     }
 
@@ -61,9 +66,14 @@ impl Plan {
     ) -> Result<Started, Errno> {
         let (exec_result, report) = pipe_with(PipeFlags::CLOEXEC | PipeFlags::NONBLOCK)?;
         let (descriptors, guardian) = ([stdin, stdout, stderr, report], getpid());
+        let memory_limit =
+            self.memory.as_ref().and_then(|(path, bytes)| MemoryLimit::create(path, *bytes));
         match cgroup.map_or_else(sys::fork, Cgroup::fork)? {
-            Some(pid) => Ok(Started { pid, exec_result }),
-            None => self.launch.run(descriptors.each_ref().map(AsFd::as_fd), guardian),
+            Some(pid) => Ok(Started { pid, exec_result, memory_limit }),
+            None => {
+                memory_limit.iter().for_each(MemoryLimit::enter);
+                self.launch.run(descriptors.each_ref().map(AsFd::as_fd), guardian)
+            }
         }
     }
 }

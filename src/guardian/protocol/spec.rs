@@ -133,7 +133,7 @@ impl<'a> Decoder<'a> {
         Some(Reuse { may_stay: self.number()? != 0, defers_files: self.number()? != 0 })
     }
 
-    fn number(&mut self) -> Option<u64> {
+    pub(crate) fn number(&mut self) -> Option<u64> {
         Some(u64::from_le_bytes(self.take(8)?.try_into().ok()?))
     }
 

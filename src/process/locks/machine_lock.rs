@@ -10,8 +10,9 @@
 //! case somebody else removes them, tokens and GPUs also have backup locks.
 //!
 //! Each task and each worker also has a lock for its id, in the file `ids`. While the lock of a task is held, a process
-//! of that task may be alive on this machine. The locks of GPUs are in that file too.
+//! of that task may be alive on this machine. The reservations of GPUs, CPUs and memory are in that file too.
 
+mod amounts;
 mod backup;
 mod bytes;
 mod holder;

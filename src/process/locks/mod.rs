@@ -7,6 +7,7 @@
 //! | `TOKEN.lock` in the lock directory | a task's worker or guardian | serializes tasks with this token | [`machine_lock`] |
 //! | a byte of `ids`, for an id | a worker, or a task's guardian | shows that the worker or task may still be running | `machine_lock::id_lock` |
 //! | a byte of `ids`, for a GPU or a ticket | a guardian, or a waiting worker | assigns or reserves a GPU | `machine_lock::bytes` |
+//! | a range of `ids`, for CPUs or memory | a task's worker or guardian | counts towards the machine's capacity | `machine_lock::amounts` |
 //! | `gpu-health-UID.json` in the lock directory, briefly | a worker | serializes updates of the GPUs' health | `machine_lock::own_file` |
 //! | a byte of `/`, for a token or a GPU | the holder of that lock | keeps it held if its file is deleted | `machine_lock::backup` |
 //! | a wait file in a task's directory | a process of the task that waits for other tasks | lends them its slot | `guardian::client::waits` |

@@ -32,6 +32,8 @@ const OPTIONS: &[(&str, Form, &str, &str)] = &[
     ("timeout", Form::Text, "Time limit", "2h"),
     ("after_task", Form::List, "After these tasks or batches", "prepare, sweep"),
     ("gpus", Form::Number, "GPUs", "0"),
+    ("cpus", Form::Number, "CPUs", "0"),
+    ("mem", Form::Text, "Memory", "16G"),
     ("priority", Form::Number, "Priority, from -100 to 100", "0"),
     ("max_failures", Form::Number, "Retry until this many failures", ""),
 ];

@@ -25,6 +25,7 @@ use crate::domain::pause::Pauses;
 use crate::domain::ready::{ReadyClass, may_claim};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::QueuedTask;
+use crate::domain::stagger;
 use crate::domain::status::Status;
 use crate::domain::task::WORKFLOW;
 use crate::domain::transition::{Patch, Precondition, Principal};
@@ -65,7 +66,7 @@ pub struct Claim {
     pub task_id: String,
     /// The task's concurrency key, which never changes while the task is queued.
     pub concurrency_key: Option<String>,
-    /// The capabilities of the limits that the task uses, as in `limit:claude`. These never change either.
+    /// The capabilities of the limits that the task uses, as in `limit:claude`, and the one that staggers its batch.
     pub limits: Vec<String>,
     /// The new owner.
     pub worker_id: String,
@@ -136,7 +137,7 @@ impl Claim {
         Claim {
             task_id: task.id.clone(),
             concurrency_key: task.concurrency_key.clone(),
-            limits: task.limits().map(token).collect(),
+            limits: task.limits().map(token).chain(task.stagger().map(stagger::token)).collect(),
             worker_id: worker_id.to_owned(),
             machine: None,
             lease_expires_at,
@@ -181,6 +182,9 @@ impl Claim {
         }
         if attempt.is_some() {
             begin_probe(conn, &probed, &self.task_id, self.at)?;
+            if let Some(seconds) = self.limits.iter().find_map(|token| stagger::of_token(token)) {
+                limits::stagger(conn, &limits, self.at + seconds)?;
+            }
         }
         Ok(match attempt {
             Some(attempt) => ClaimOutcome::Won { attempt },
@@ -359,7 +363,10 @@ pub fn busy(
     machine: Option<String>,
 ) -> impl Query<Output = (HashSet<String>, Vec<(Limit, usize)>)> {
     let keys = busy_keys(machine);
-    query("read what is busy", move |conn| Ok((keys.run(conn)?, limits_in_use(conn, None)?)))
+    query("read what is busy", move |conn| {
+        let limits = limits::all(conn)?;
+        Ok((keys.run(conn)?, limits_in_use(conn, limits)?))
+    })
 }
 
 /// Reads [`busy_keys`] and the free slots of the limits. With `names`, only those limits are read.
@@ -370,21 +377,19 @@ pub(crate) fn busy_among(
 ) -> impl Query<Output = (HashSet<String>, Room)> {
     let keys = busy_keys(machine);
     query("read what is busy", move |conn| {
-        let mut limits = limits_in_use(conn, names.as_ref())?;
+        let rows = match &names {
+            Some(names) => limits::named_rows(conn, names)?,
+            None => limits::all_rows(conn)?,
+        };
+        let (limits, next_start) = limits::staggered(rows, now);
+        let mut limits = limits_in_use(conn, limits)?;
         let probed = admit_probes(conn, &mut limits, now)?;
-        let room = Room { probed, ..Room::of(conn, &limits, now)? };
+        let room = Room { probed, next_start, ..Room::of(conn, &limits, now)? };
         Ok((keys.run(conn)?, room))
     })
 }
 
-fn limits_in_use(
-    conn: &mut AnyConn,
-    names: Option<&BTreeSet<String>>,
-) -> QueryResult<Vec<(Limit, usize)>> {
-    let limits = match names {
-        Some(names) => limits::named(conn, names)?,
-        None => limits::all(conn)?,
-    };
+fn limits_in_use(conn: &mut AnyConn, limits: Vec<Limit>) -> QueryResult<Vec<(Limit, usize)>> {
     let mut limits = limits::with_use(conn, limits)?;
     empty_halted(conn, limits.iter_mut().map(|(limit, _)| limit))?;
     Ok(limits)

@@ -197,7 +197,7 @@ pub(super) fn admit(
     names: &[&str],
     now: f64,
 ) -> QueryResult<Option<Vec<String>>> {
-    let limits = named(conn, names)?;
+    let (limits, _) = staggered(named_rows(conn, names)?, now);
     let mut limits = with_use(conn, limits)?;
     empty_halted(conn, limits.iter_mut().map(|(limit, _)| limit))?;
     let probed = admit_probes(conn, &mut limits, now)?;
@@ -226,6 +226,8 @@ pub(crate) struct Room {
     pub full: HashSet<String>,
     /// The limits whose next task probes their account.
     pub probed: Vec<String>,
+    /// When the next task of a staggered batch may start, in Unix seconds.
+    pub next_start: Option<f64>,
 }
 
 impl Room {
@@ -317,7 +319,7 @@ pub fn next_opening(now: f64) -> impl Query<Output = Option<f64>> {
 }
 
 /// A [`Limit`] lacks the last three columns.
-type Row =
+pub(super) type Row =
     (String, Option<i32>, Option<f64>, Option<String>, Option<f64>, Option<String>, Option<i32>);
 
 fn limit_of((name, slots, closed_until, reason, ..): Row) -> Limit {
@@ -325,8 +327,37 @@ fn limit_of((name, slots, closed_until, reason, ..): Row) -> Limit {
 }
 
 pub(super) fn all(conn: &mut AnyConn) -> QueryResult<Vec<Limit>> {
-    let rows: Vec<Row> = leasehold_limits::table.order(leasehold_limits::name.asc()).load(conn)?;
-    Ok(rows.into_iter().map(limit_of).collect())
+    Ok(all_rows(conn)?.into_iter().map(limit_of).collect())
+}
+
+pub(super) fn all_rows(conn: &mut AnyConn) -> QueryResult<Vec<Row>> {
+    leasehold_limits::table.order(leasehold_limits::name.asc()).load(conn)
+}
+
+/// Keeps further tasks of a batch from starting before this Unix time.
+///
+/// The column `probe_at` holds it. Accounts use that column too, but only while their limit is closed.
+pub(super) fn stagger(conn: &mut AnyConn, names: &[&str], until: f64) -> QueryResult<()> {
+    for name in names.iter().filter(|name| is_batch_limit(name)) {
+        let limit = leasehold_limits::table.find(name);
+        diesel::update(limit).set(leasehold_limits::probe_at.eq(until)).execute(conn)?;
+    }
+    Ok(())
+}
+
+/// Takes the slots from the batches whose last start is too recent. Also returns when the first of them may start a task.
+pub(super) fn staggered(rows: Vec<Row>, now: f64) -> (Vec<Limit>, Option<f64>) {
+    let mut starts = Vec::new();
+    let limit = |mut row: Row| {
+        let (name, slots, _, _, next_start, ..) = &mut row;
+        if let Some(at) = next_start.filter(|at| *at > now && is_batch_limit(name)) {
+            *slots = Some(0);
+            starts.push(at);
+        }
+        limit_of(row)
+    };
+    let limits = rows.into_iter().map(limit).collect();
+    (limits, starts.into_iter().min_by(f64::total_cmp))
 }
 
 /// Reads the limits with these names. Unknown names are skipped.
@@ -334,6 +365,13 @@ pub(super) fn named(
     conn: &mut AnyConn,
     names: impl IntoIterator<Item = impl AsRef<str>>,
 ) -> QueryResult<Vec<Limit>> {
+    Ok(named_rows(conn, names)?.into_iter().map(limit_of).collect())
+}
+
+pub(super) fn named_rows(
+    conn: &mut AnyConn,
+    names: impl IntoIterator<Item = impl AsRef<str>>,
+) -> QueryResult<Vec<Row>> {
     let mut names: Vec<String> = names.into_iter().map(|name| name.as_ref().to_owned()).collect();
     // No limit has such a name, and PostgreSQL would refuse the statement.
     names.retain(|name| !name.contains('\0'));
@@ -342,7 +380,7 @@ pub(super) fn named(
         let limits = leasehold_limits::table.filter(leasehold_limits::name.eq_any(names));
         rows.extend(Kept(limits).load::<Row>(conn)?);
     }
-    Ok(rows.into_iter().map(limit_of).collect())
+    Ok(rows)
 }
 
 /// Reads the limits whose `closed_until` is at or after `time`.

@@ -46,6 +46,7 @@ mod removed_costs;
 mod report;
 mod results;
 mod retries;
+mod running_edits;
 mod schedules;
 mod selection;
 mod snapshots;
@@ -169,6 +170,7 @@ pub(crate) use results::{
 pub(crate) use retries::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,
 };
+pub(crate) use running_edits::{ExtendTimeouts, SetMaxParallel};
 pub(crate) use schedules::EditSchedule;
 pub use schedules::{
     AddSchedule, ChangeSchedule, Fire, Fired, ScheduleChange, due_schedules, list_schedules,

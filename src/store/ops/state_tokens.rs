@@ -6,8 +6,8 @@
 use super::Operation;
 use super::tasks::load_locked;
 use crate::domain::claim_plan::required_tokens;
-use crate::domain::json;
 use crate::domain::status::Status;
+use crate::domain::{json, limit};
 use crate::store::columns::JsonText;
 use crate::store::engine::AnyConn;
 use crate::store::fragments::Kept;
@@ -39,17 +39,38 @@ pub(super) fn set_token(
     token: &str,
     is_set: bool,
 ) -> QueryResult<Vec<String>> {
+    change_tokens(conn, task_ids, |status, needs| {
+        let was_set = needs.extract_if(.., |other| other == token).count() > 0;
+        needs.extend(is_set.then(|| token.to_owned()));
+        was_set != is_set && !status.is_terminal()
+    })
+}
+
+/// Makes tasks use a limit. It goes first, because the indexes store only the beginning of the capabilities.
+pub(super) fn add_limit(conn: &mut AnyConn, task_ids: &[String], name: &str) -> QueryResult<()> {
+    let token = limit::token(name);
+    let add = |_, needs: &mut Vec<String>| {
+        let is_new = !needs.contains(&token);
+        needs.insert(0, token.clone());
+        is_new
+    };
+    change_tokens(conn, task_ids, add).map(drop)
+}
+
+/// `edit` returns whether its result is to be stored.
+fn change_tokens(
+    conn: &mut AnyConn,
+    task_ids: &[impl AsRef<str>],
+    edit: impl Fn(Status, &mut Vec<String>) -> bool,
+) -> QueryResult<Vec<String>> {
     use schedule_runs::dsl;
     let ids = Ids::new(conn, task_ids);
     let rows = dsl::schedule_runs.select((dsl::id, dsl::status, dsl::required_capabilities));
     let rows: Vec<(String, String, Option<JsonText>)> =
         load_locked!(conn, rows.filter(ids.have("id")))?;
     let change = |(id, status, needs): (String, String, Option<JsonText>)| {
-        Status::parse(&status).filter(|status| !status.is_terminal())?;
         let mut needs = required_tokens(needs.as_ref().map(|text| text.0.as_str()))?;
-        let was_set = needs.extract_if(.., |other| other == token).count() > 0;
-        needs.extend(is_set.then(|| token.to_owned()));
-        (was_set != is_set).then(|| (id, json::dumps(&needs)))
+        edit(Status::parse(&status)?, &mut needs).then(|| (id, json::dumps(&needs)))
     };
     let changes: Vec<_> = rows.into_iter().filter_map(change).collect();
     let update = Bulk {

@@ -82,7 +82,7 @@ impl Operation for PauseTasks {
 }
 
 /// On PostgreSQL, workers look at the queue only after an event or a notification.
-fn wake_workers(conn: &mut AnyConn) -> QueryResult<()> {
+pub(super) fn wake_workers(conn: &mut AnyConn) -> QueryResult<()> {
     match conn {
         AnyConn::Sqlite(_) => Ok(()),
         #[cfg(feature = "postgres")]

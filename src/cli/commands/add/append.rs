@@ -13,7 +13,7 @@ use crate::cli::args::environment;
 use crate::cli::args::operator::connect;
 use crate::cli::commands::{follow, wait};
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::{say_base, say_why_it_waits, warn_of_repeats};
+use crate::cli::output::queued::{say_base, say_why_batch_waits, warn_of_repeats};
 use crate::cli::output::{dry_run, out};
 
 impl QueueOptions {
@@ -38,8 +38,9 @@ impl QueueOptions {
             queue.batch_tasks(&stored, &[], before, u32::try_from(appended.added.len())?).await?;
         if let Some(first) = added.first() {
             queue.chain_warning(&stored).await.iter().flatten().for_each(|it| failure::warn(it));
+            self.advise(&queue, &batch).await;
             say_base(&queue, &first.task_id).await;
-            say_why_it_waits(&queue, &first.task_id).await;
+            say_why_batch_waits(&queue, &first.task_id).await;
         }
         if before == 0 && appended.known.is_empty() {
             warn_of_repeats(&queue, &batch, &stored.id).await;

@@ -112,8 +112,10 @@ pub(super) async fn show(
 
 fn max_parallel(batch: &Batch) -> Option<String> {
     let slots = batch.max_parallel?;
-    Some(match batch.limit.as_ref().filter(|_| !batch.has_ended()) {
-        Some(limit) => format!("{slots}; change it with `leasehold limit set {limit} N`"),
-        None => slots.to_string(),
+    Some(match batch.has_ended() {
+        false => {
+            format!("{slots}; change it with `leasehold edit {} --max-parallel N`", batch.name)
+        }
+        true => slots.to_string(),
     })
 }

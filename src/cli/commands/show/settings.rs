@@ -80,12 +80,13 @@ fn in_words(path: &str, value: &Value) -> Option<String> {
         "timeout"
         | "idle_timeout"
         | "grace"
+        | "stagger"
         | "retry.base"
         | "retry.cap"
         | "limits.cpu"
         | "notify.within"
         | "contract.check.timeout" => value.as_number().map(exact_duration),
-        "limits.as" => value.as_number().map(size_in_words),
+        "limits.as" | "mem" => value.as_number().map(size_in_words),
         "agent.budget" => value.as_number().map(|dollars: f64| {
             let cents = format!("{dollars:.2}");
             if cents.parse() == Ok(dollars) { format!("${cents}") } else { format!("${dollars}") }

@@ -144,6 +144,8 @@ pub(super) const FLAGS: &[(&str, &str)] = &[
     ("-i --immediate --urgent --first --now", "next"),
     ("--nice --prio", "priority"),
     ("--gres --gpus-per-task --gpus-per-node -G", "gpus"),
+    ("--cores --ncpus --num-cpus", "cpus"),
+    ("--ram --mem-per-cpu --mem-per-gpu", "mem"),
     ("--time --time-limit --walltime --max-time --deadline -t", "timeout"),
     ("--begin --at --start --in", "after"),
     ("--dependency --depends --depends-on --deps --afterok --requires -a", "after-task"),
@@ -240,12 +242,6 @@ pub(super) const FLAG_ADVICE: &[(&str, &str, &str)] = &[
         QUEUEING,
         "--stashed --hold --paused",
         "queue it with --after 365d, and release it with `leasehold edit TASK --after 0s`",
-    ),
-    // --cpu is a time limit, and --as breaks CUDA.
-    (
-        "add agent submit edit schedule",
-        "--cpus --cpus-per-task --cores --mem --memory",
-        "CPUs and memory are not reserved; `leasehold parallel N` sets how many tasks run at once",
     ),
     ("worker serve", "-d --daemon --daemonize --detach", "use `leasehold start`"),
     (

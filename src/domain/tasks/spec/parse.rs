@@ -1,5 +1,6 @@
 //! Reads a spec from JSON, and explains what is wrong with a field.
 
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use schemars::{Schema, schema_for};
@@ -9,6 +10,7 @@ use serde_path_to_error::{Error as PathError, Segment};
 use super::Spec;
 use super::refusal::{NewTaskRefusal, invalid, without_position};
 use super::values::ADVICE;
+use crate::domain::tasks::sizes::SIZE_FIELDS;
 use crate::domain::tasks::task::SubmitRefusal;
 use crate::domain::text::json::{self, Map, Value};
 use crate::domain::text::notation::{abridged, excerpt};
@@ -65,6 +67,16 @@ impl Spec {
 
     /// `fields` is the parsed `text`.
     pub(super) fn read(text: &str, fields: &Map) -> Result<Spec, NewTaskRefusal> {
+        let template = |name: &str| {
+            let text = fields.get(name)?.as_str().filter(|text| text.contains('{'))?;
+            Some((name.to_owned(), text.to_owned()))
+        };
+        let size_texts = BTreeMap::from_iter(SIZE_FIELDS.into_iter().filter_map(template));
+        if !size_texts.is_empty() {
+            let mut rest = fields.clone();
+            rest.retain(|name, _| !size_texts.contains_key(name));
+            return Ok(Spec { size_texts, ..Spec::read(&json::dumps(&rest), &rest)? });
+        }
         let mut deserializer = serde_json::Deserializer::from_str(text);
         serde_path_to_error::deserialize(&mut deserializer).map_err(|error| explain(&error, fields))
     }

@@ -10,7 +10,11 @@ pub(crate) const FILE: &str = "ids";
 
 /// Takes the lock of `id`. Returns false if it is held.
 pub(crate) fn take(file: BorrowedFd<'_>, id: &str) -> io::Result<bool> {
-    match command(file, libc::F_OFD_SETLK, libc::F_WRLCK, byte_of(id), 1) {
+    take_range(file, byte_of(id), 1)
+}
+
+pub(super) fn take_range(file: BorrowedFd<'_>, start: i64, length: i64) -> io::Result<bool> {
+    match command(file, libc::F_OFD_SETLK, libc::F_WRLCK, start, length) {
         Ok(_) => Ok(true),
         Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(false),
         Err(error) => Err(error),
@@ -45,6 +49,19 @@ pub(super) fn conflicts(
 ) -> io::Result<bool> {
     let found = command(file, libc::F_OFD_GETLK, kind, start, length)?;
     Ok(i32::from(found.l_type) != libc::F_UNLCK)
+}
+
+/// The start and the end of some lock of another opening, cut to the given range.
+pub(super) fn held_range(
+    file: BorrowedFd<'_>,
+    start: i64,
+    end: i64,
+) -> io::Result<Option<(i64, i64)>> {
+    let found = command(file, libc::F_OFD_GETLK, libc::F_WRLCK, start, end - start)?;
+    // A length of 0 reaches to the end of the file.
+    let to =
+        if found.l_len == 0 { end } else { found.l_start.saturating_add(found.l_len).min(end) };
+    Ok((i32::from(found.l_type) != libc::F_UNLCK).then_some((found.l_start.max(start), to)))
 }
 
 /// Uses `F_OFD_*` locks. Unlike `F_SETLK` locks, they stay when the descriptor is passed to a guardian.

@@ -1,0 +1,78 @@
+//! The checks of a task that reserves CPUs or memory.
+
+use super::{Finding, Findings, MAX_NAMED_WORKERS, SeenWorker, Surroundings, View};
+use crate::domain::scheduling::resources::{Amounts, ENFORCES_MEMORY, Resource};
+use crate::domain::tasks::status::Status;
+
+/// The check for free CPUs and memory.
+pub const RESOURCES: &str = "resources";
+/// The check for a worker that is large enough.
+pub const SIZE: &str = "size";
+
+/// Says that the largest worker has less than is needed, and what to do.
+pub(crate) fn too_large(resource: Resource, needed: u64, most: u64) -> String {
+    let needs = resource.in_words(needed);
+    match most {
+        0 => format!(
+            "it needs {needs}, which the workers are too old to reserve: run `leasehold restart`"
+        ),
+        _ => format!(
+            "it needs {needs}, and the largest has {}; lower it with `leasehold edit TASK {}`, or give a worker more with `leasehold restart {}`",
+            resource.in_words(most),
+            resource.as_flag(most),
+            resource.as_flag(needed)
+        ),
+    }
+}
+
+impl Findings {
+    /// Explains that no live worker has this much, if that is so.
+    pub(super) fn size(&mut self, resource: Resource, needed: u64, live: &[&SeenWorker]) {
+        let capacities =
+            live.iter().map(|worker| Amounts::offered(&worker.capabilities).of(resource));
+        if let Some(most) = capacities.max().filter(|most| *most < needed) {
+            let what =
+                format!("no live worker can ever fit it: {}", too_large(resource, needed, most));
+            self.block(SIZE, what, format!("no worker has {}", resource.in_words(needed)));
+        }
+    }
+}
+
+/// Shows what is free on the workers that could run a queued task. `reserved_on` gives what the tasks of a worker's machine hold.
+pub(crate) fn free_resources(
+    view: &View,
+    needed: Amounts,
+    around: &Surroundings,
+    reserved_on: impl Fn(&SeenWorker) -> Amounts,
+) -> Vec<Finding> {
+    if needed.is_empty() || view.status != Status::Queued {
+        return Vec::new();
+    }
+    let able = Findings::default().workers(view, around).unwrap_or_default();
+    let capacity = |worker: &SeenWorker| Amounts::offered(&worker.capabilities);
+    let free = |worker: &SeenWorker| capacity(worker).minus(reserved_on(worker));
+    let blocks = able.iter().all(|worker| !needed.fits_into(free(worker)));
+    let mut found = Findings::default();
+    for worker in able.into_iter().take(MAX_NAMED_WORKERS) {
+        let (host, free) = (worker.host.as_ref().unwrap_or(&worker.id), free(worker));
+        let missing =
+            Amounts::from_fn(|it| if needed.of(it) > free.of(it) { needed.of(it) } else { 0 });
+        let part = |(resource, _): (Resource, u64)| {
+            format!(
+                "{} of {}",
+                resource.amount(free.of(resource)),
+                resource.in_words(capacity(worker).of(resource))
+            )
+        };
+        let parts = Vec::from_iter(needed.each().map(part)).join(" and ");
+        let mut what = format!("it needs {}, and {host} has {parts} free", needed.in_words());
+        if missing.is_empty() && view.ahead > 0 {
+            what += ", which older tasks get first";
+        }
+        if needed.mib > 0 && !worker.capabilities.contains(ENFORCES_MEMORY) {
+            what += "; memory is only counted there";
+        }
+        found.block_if(blocks, RESOURCES, what, format!("waiting for {}", missing.in_words()));
+    }
+    found.0
+}
