@@ -130,7 +130,7 @@ fn a_size_that_no_worker_has_is_named_at_the_submit() {
     on_sqlite(|bench| {
         assert_says(bench, "lh add --mem 60T true", 0, "no worker can ever fit the task");
         let _worker = bench.worker(&["--cpus", "2", "--mem", "1G"]).ready();
-        until_printed(bench, &["workers"], "1.0 GiB");
+        until_printed(bench, &["workers"], "1 GiB");
         let advice = "it needs 3 CPUs, and the largest has 2 CPUs; lower it with";
         assert_says(bench, "lh add --name big --cpus 3 true", 0, advice);
         assert!(printed(bench, &["why", "big"]).contains(advice));
@@ -163,21 +163,33 @@ fn sizes_take_placeholders_and_set_the_threads() {
     });
 }
 
+/// Runs a task that exceeds its memory. Returns whether the worker claims to enforce the limit.
+fn check_memory_limit(bench: &Bench) -> bool {
+    const HOG: &str = "--wait 'head -c 200M /dev/zero | tail -n 1 >/dev/null'";
+    let _worker = bench.worker(&[]).ready();
+    until_printed(bench, &["workers", "--json"], "enforces_mem");
+    let workers: serde_json::Value =
+        serde_json::from_str(&printed(bench, &["workers", "--json"])).unwrap();
+    let is_enforced = workers[0]["enforces_mem"] == true;
+    let (code, _, notes) = typed(bench, &format!("lh add --mem 30M {HOG}"));
+    assert_eq!(code != 0, is_enforced, "{notes}");
+    assert_eq!(notes.contains("out of memory"), is_enforced, "{notes}");
+    assert_eq!(notes.contains("--mem is only counted"), !is_enforced, "{notes}");
+    done(bench, &format!("lh add --mem 400M {HOG}"));
+    is_enforced
+}
+
 #[test]
-fn memory_is_enforced_or_said_to_be_only_counted() {
+fn memory_is_either_enforced_or_said_to_be_only_counted() {
     on_sqlite(|bench| {
-        let _worker = bench.worker(&[]).ready();
-        until_printed(bench, &["workers", "--json"], "enforces_mem");
-        let workers: serde_json::Value =
-            serde_json::from_str(&printed(bench, &["workers", "--json"])).unwrap();
-        let line =
-            "lh add --name hog --mem 30M --wait 'head -c 200M /dev/zero | tail -n 1 >/dev/null'";
-        let (code, _, notes) = typed(bench, line);
-        if workers[0]["enforces_mem"] == true {
-            assert!(code != 0 && !notes.contains("only counted"), "{code}: {notes}");
-            done(bench, "lh add --mem 400M --wait 'head -c 200M /dev/zero | tail -n 1 >/dev/null'");
-        } else {
-            assert!(code == 0 && notes.contains("--mem is only counted"), "{code}: {notes}");
+        check_memory_limit(bench);
+    });
+}
+
+#[test]
+fn as_root_memory_is_enforced() {
+    on_sqlite(|bench| {
+        if !check_memory_limit(bench) {
             skip("enforcing --mem: this user cannot create a memory cgroup");
         }
     });

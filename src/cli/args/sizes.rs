@@ -3,7 +3,7 @@
 use leasehold::NewTask;
 use leasehold::client::NewBatch;
 use leasehold::domain::describe::describe;
-use leasehold::internal::{OMP_THREADS, parse_memory};
+use leasehold::internal::{OMP_THREADS, TASK_CPUS, parse_memory};
 use serde::Serialize;
 
 use crate::cli::output::failure;
@@ -51,7 +51,7 @@ pub(crate) fn warn_of_threads(task: &NewTask) {
     // Inside a task, the variable may come from that task's own --cpus, and is then not passed on.
     let is_inherited = task.settings.snapshot.is_some()
         && !task.settings.env.contains_key(OMP_THREADS)
-        && std::env::var_os("LEASEHOLD_TASK_CPUS").is_none();
+        && std::env::var_os(TASK_CPUS).is_none();
     if let Some((threads, cpus)) = threads
         .zip(task.settings.options().cpus)
         .filter(|(threads, cpus)| threads != cpus && is_inherited)

@@ -4,7 +4,7 @@ use leasehold::client::WorkerInfo;
 use leasehold::domain::capability::OURS;
 use leasehold::domain::gpus;
 use leasehold::domain::json::Value;
-use leasehold::domain::notation::size_in_words;
+use leasehold::internal::memory_in_words;
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
@@ -29,7 +29,7 @@ const COLUMNS: &[Column<WorkerInfo>] = &[
     ("CPUS", |listed| text::or_none(listed.cpus)),
     ("MEMORY", |listed| {
         let note = if listed.enforces_mem { "" } else { " (counted)" };
-        text::or_none(listed.mem.map(|bytes| size_in_words(bytes) + note))
+        text::or_none(listed.mem.map(|bytes| memory_in_words(bytes) + note))
     }),
     ("TASK", |listed| text::or_none(listed.worker.leased_run_id.as_ref())),
     ("TROUBLE", trouble),

@@ -5,7 +5,6 @@
 
 use std::collections::HashSet;
 
-use crate::domain::text::notation::size_in_words;
 use crate::domain::text::words::plural;
 
 pub(crate) const MIB: u64 = 1 << 20;
@@ -15,7 +14,7 @@ pub(crate) const MAX_AMOUNT: u64 = (1 << 26) - 1;
 pub(crate) const ENFORCES_MEMORY: &str = "leasehold:enforces-mem";
 
 /// The number of CPUs that a task has reserved.
-pub(crate) const TASK_CPUS: &str = "LEASEHOLD_TASK_CPUS";
+pub const TASK_CPUS: &str = "LEASEHOLD_TASK_CPUS";
 /// OpenMP's number of threads.
 pub const OMP_THREADS: &str = "OMP_NUM_THREADS";
 /// Their libraries fall back to [`OMP_THREADS`], so setting them would override a user's value of that.
@@ -71,7 +70,7 @@ impl Resource {
         }
     }
 
-    /// `4 CPUs`, `8.0 GiB of memory`.
+    /// `4 CPUs`, `8 GiB of memory`.
     pub fn in_words(self, amount: u64) -> String {
         match self {
             Resource::Cpus => plural(amount as usize, "CPU"),
@@ -79,11 +78,11 @@ impl Resource {
         }
     }
 
-    /// `4`, `8.0 GiB`.
+    /// `4`, `8 GiB`.
     pub fn amount(self, amount: u64) -> String {
         match self {
             Resource::Cpus => amount.to_string(),
-            Resource::Memory => size_in_words(amount.saturating_mul(MIB)),
+            Resource::Memory => memory_in_words(amount.saturating_mul(MIB)),
         }
     }
 
@@ -167,10 +166,18 @@ impl Amounts {
         self.each().map(|(resource, amount)| format!("{}{amount}", resource.capacity_prefix()))
     }
 
-    /// `4 CPUs and 8.0 GiB of memory`.
+    /// `4 CPUs and 8 GiB of memory`.
     pub fn in_words(self) -> String {
         Vec::from_iter(self.each().map(|(resource, amount)| resource.in_words(amount)))
             .join(" and ")
+    }
+}
+
+/// Rounds down, so that a machine with 15.6 GiB does not seem to fit a task of 16 GiB.
+pub fn memory_in_words(bytes: u64) -> String {
+    match bytes / MIB {
+        mib @ ..1024 => format!("{mib} MiB"),
+        mib => format!("{} GiB", (mib * 10 / 1024) as f64 / 10.0),
     }
 }
 
@@ -210,6 +217,12 @@ mod tests {
         let needs = r#"["leasehold:option:cpus", "leasehold:cpus:4", "leasehold:mem:2048"]"#;
         assert_eq!(Amounts::needed(needs), Amounts { cpus: 4, mib: 2048 });
         assert!(Amounts::needed(r#"["my-leasehold:cpus:4", "leasehold:mem:20"#).is_empty());
+    }
+
+    #[test]
+    fn memory_is_never_rounded_up() {
+        let words = [1023, 1024, 16_383].map(|mib| memory_in_words(mib * MIB));
+        assert_eq!(words, ["1023 MiB", "1 GiB", "15.9 GiB"]);
     }
 
     #[test]
