@@ -3,6 +3,8 @@
 //! With `--remote`, the files that the command line names and standard input are the laptop's.
 
 pub(crate) mod arguments;
+mod data_frame;
+mod front_matter;
 mod markdown;
 pub(crate) mod paths;
 pub(crate) mod position;

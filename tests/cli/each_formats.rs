@@ -118,11 +118,67 @@ fn a_derived_placeholder_finds_its_column_in_a_file() {
 #[test]
 fn plain_lines_lose_their_code_fence_and_report_a_comment() {
     let home = Home::new();
-    home.write("f", "```\na\n# b\n```\n");
-    let answer = dry_run(&home, "f", "{line}");
-    assert_eq!(printed(&answer), "a / '# b'");
-    assert!(answer.err.contains("line 3 looks like a comment"), "{answer}");
+    for fence in ["```", "~~~"] {
+        home.write("f", format!("{fence}\na\n# b\n{fence}\n").as_str());
+        let answer = dry_run(&home, "f", "{line}");
+        assert_eq!(printed(&answer), "a / '# b'");
+        assert!(answer.err.contains("line 3 looks like a comment"), "{answer}");
+    }
     assert_eq!(dry_run(&home, "lines:f", "{line}").done().lines().count(), 4);
+}
+
+#[test]
+fn a_table_from_pandas_has_one_task_for_each_row() {
+    let home = Home::new();
+    for text in [
+        r#"{"lr":{"0":0.10,"7":1e-3},"m":{"0":"a\/b","7":null}}"#,
+        r#"{"x":{"lr":0.10,"m":"a/b"},"y":{"lr":1e-3,"m":null}}"#,
+        r#"{"columns":["lr","m"],"index":[0,1],"data":[[0.10,"a/b"],[1e-3,null]]}"#,
+        r#"{"schema":{},"data":[{"index":0,"lr":0.10,"m":"a/b"},{"index":1,"lr":1e-3,"m":null}]}"#,
+    ] {
+        home.write("f.json", text);
+        let answer = dry_run(&home, "f.json", "{lr} {m}");
+        assert_eq!(printed(&answer), "0.10 a/b / 1e-3 ''", "{text}");
+        assert!(answer.err.contains("a pandas table with 2 rows"), "{answer}");
+        assert!(answer.err.contains("{m} is empty in row 2"), "{answer}");
+    }
+    for (text, template, is_doubted) in [
+        (r#"{"lr":{"x":1,"y":2}}"#, "{lr}", true),
+        (r#"{"lr":{"x":1,"y":2}}"#, "{lr.x}", false),
+        (r#"{"lr":{"0":1,"1":2}}"#, "{lr.0}", false),
+        (r#"[{"lr":{"0":1,"1":2}}]"#, "{lr}", false),
+        (r#"{"columns":["a"],"data":[[1],[2]]}"#, "{data}", false),
+    ] {
+        home.write("f.json", text);
+        let answer = dry_run(&home, "f.json", template);
+        assert_eq!(answer.out.lines().count(), 1, "{answer}");
+        assert_eq!(answer.err.contains("orient=\"records\""), is_doubted, "{answer}");
+    }
+}
+
+#[test]
+fn a_command_that_overrides_its_gpus_is_named() {
+    let home = Home::new();
+    home.write("jobs", "echo 1\nCUDA_VISIBLE_DEVICES=0 echo 2\n");
+    for (words, place) in [
+        ("--from jobs", "jobs: line 2: "),
+        (
+            "--each v=A=1,CUDA_VISIBLE_DEVICES=1 -- env {v} true",
+            "row 2 (v=CUDA_VISIBLE_DEVICES=1): ",
+        ),
+        ("--each g=0,1 'CUDA_VISIBLE_DEVICES={g} true'", "row 1 (g=0): "),
+        ("'true;CUDA_VISIBLE_DEVICES=1 true'", ""),
+    ] {
+        let warning = format!("{place}the command sets CUDA_VISIBLE_DEVICES");
+        for (gpus, count) in [("--gpus 1", 1), ("", 0)] {
+            let answer = home.sh(&format!("leasehold add --dry-run {gpus} {words}"));
+            assert_eq!(
+                (answer.code, answer.err.matches(&warning).count()),
+                (Some(0), count),
+                "{answer}"
+            );
+        }
+    }
 }
 
 #[test]

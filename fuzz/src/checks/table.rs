@@ -1,5 +1,9 @@
 //! The files of `--each`. Their readers are private to the program, so they are compiled here once more.
 
+#[path = "../../../src/cli/input/data_frame.rs"]
+mod data_frame;
+#[path = "../../../src/cli/input/front_matter.rs"]
+mod front_matter;
 #[path = "../../../src/cli/input/table.rs"]
 mod reader;
 #[path = "../../../src/cli/input/rows.rs"]

@@ -63,16 +63,6 @@ pub(crate) fn warn_about(words: &[String], has_each: bool) {
             "the exit code of a pipeline is that of tee, so a failure would count as completed: use --output-file instead",
         );
     }
-    let has_gpus = before.iter().any(|word| word.to_string_lossy().starts_with("--gpu"));
-    if has_gpus
-        && all().any(|word| {
-            word.strip_prefix("CUDA_VISIBLE_DEVICES=").is_some_and(|it| !it.contains('$'))
-        })
-    {
-        failure::warn(
-            "the command sets CUDA_VISIBLE_DEVICES, and so ignores the GPUs that it is given: remove that",
-        );
-    }
     let is_count = |word: &str| word.parse::<u8>().is_ok();
     if before.windows(2).any(|pair| pair[0] == "--cpu" && pair[1].to_str().is_some_and(is_count)) {
         failure::warn(

@@ -4,6 +4,7 @@ pub(crate) mod agent_kinds;
 pub(crate) mod allow;
 pub(crate) mod billing;
 pub(crate) mod contract;
+pub(crate) mod devices;
 pub(crate) mod each;
 pub(crate) mod editor;
 pub(crate) mod environment;

@@ -15,6 +15,7 @@ use leasehold::{Config, NewTask, Queue, Spec};
 
 use super::{follow, wait};
 use crate::cli::args::allow::AllowOption;
+use crate::cli::args::devices;
 use crate::cli::args::each::BatchOptions;
 use crate::cli::args::each::plan::Plan;
 use crate::cli::args::environment;
@@ -309,6 +310,7 @@ impl CommandOptions {
         let admission = Admission::new(store, self.allow.list()?, is_dry_run)?;
         admission.check(&program, &task.settings)?;
         admission.warn_if_missing(&program, &task.settings);
+        devices::warn_if_overridden(&task);
         if !admission.is_private() && !is_dry_run {
             ProjectFile::set_up_clones(&mut task.settings, state, &self.settings.shell);
         }

@@ -1,7 +1,9 @@
 //! Reads a Markdown list, such as a `TODO.md`, as one row for each open item.
 
+use leasehold::domain::decode::is_fence;
 use leasehold::domain::words::plural;
 
+use super::front_matter::front_matter;
 use super::rows::{LINE, Rows, check_count};
 
 /// The text after the marker of a list item.
@@ -30,25 +32,44 @@ fn is_ticked(line: &str) -> bool {
     })
 }
 
+/// Each line, and whether it belongs to a fenced code block. A fence in a comment opens none.
+fn with_code(text: &str) -> impl Iterator<Item = (&str, bool)> {
+    // Tildes also underline headings, so they open a block only if others follow.
+    let last_tildes = text.rfind("~~~").map_or(0, |at| text.as_ptr().addr() + at);
+    let (mut open, mut is_comment) = (None::<&str>, false);
+    text.lines().map(str::trim_end).map(move |line| {
+        let (start, was_open) = (line.trim_start(), open.is_some());
+        is_comment |= !was_open && start.starts_with("<!--");
+        let marker = &start[..start.len() - start.trim_start_matches(['`', '~']).len()];
+        let may_open =
+            || marker.starts_with('`') || line.as_ptr().addr() + line.len() < last_tildes;
+        open = match open {
+            Some(fence) => (start != marker || !marker.starts_with(fence)).then_some(fence),
+            None => (!is_comment && is_fence(start) && may_open()).then_some(marker),
+        };
+        is_comment &= !line.contains("-->");
+        (line, was_open || open.is_some())
+    })
+}
+
 /// Returns `None` for plain lines. A checklist in a Markdown file always counts. A checklist in another file, and a list
 /// without boxes in a Markdown file, count if the file has little else.
-pub(super) fn of_list(text: &str, file: &str) -> Option<Result<Rows, String>> {
-    let is_checklist = text.lines().any(|line| item(line.trim_start()).is_some_and(has_box));
+pub(super) fn of_list(whole: &str, file: &str) -> Option<Result<Rows, String>> {
+    let filled = |text: &str| text.lines().filter(|line| !line.trim().is_empty()).count();
+    let (head, text) = whole.split_at(front_matter(whole).len());
+    let prose = || with_code(text).filter(|(_, is_code)| !is_code).map(|(line, _)| line);
+    let is_checklist = prose().any(|line| item(line.trim_start()).is_some_and(has_box));
     let file = file.to_lowercase();
     let is_markdown = file.ends_with(".md") || file.ends_with(".markdown");
     (is_checklist || is_markdown).then_some(())?;
     let indent_of = |line: &str| line.len() - line.trim_start_matches([' ', '\t']).len();
-    let indent =
-        text.lines().filter(|line| item(line.trim_start()).is_some()).map(indent_of).min()?;
-    let (mut items, mut plain, mut skipped) = (Vec::<String>::new(), 0, 0);
-    let (mut is_open, mut follows_blank, mut is_fenced, mut is_comment) =
-        (false, false, false, false);
+    let indent = prose().filter(|line| item(line.trim_start()).is_some()).map(indent_of).min()?;
+    let (mut items, mut plain, mut skipped) = (Vec::<String>::new(), 0, filled(head));
+    let (mut is_open, mut follows_blank, mut is_comment) = (false, false, false);
     let (mut item_indent, mut ticked) = (indent, 0);
-    for line in text.lines().map(str::trim_end) {
+    for (line, is_code) in with_code(text) {
         let (start, depth) = (line.trim_start(), indent_of(line));
-        is_comment |= !is_fenced && start.starts_with("<!--");
-        let is_code = is_fenced || start.starts_with("```");
-        is_fenced ^= !is_comment && start.starts_with("```");
+        is_comment |= !is_code && start.starts_with("<!--");
         let is_inner = is_code || line.is_empty() || depth > item_indent;
         // An open box counts also below a ticked one.
         let is_item = |text: &str| !is_inner || !is_code && !is_open && text.starts_with("[ ]");
@@ -79,11 +100,11 @@ pub(super) fn of_list(text: &str, file: &str) -> Option<Result<Rows, String>> {
         plural(ticked, "ticked item"),
         plural(skipped, "other line"),
     );
-    let differs = values.len() != text.lines().filter(|line| !line.trim().is_empty()).count();
+    let differs = values.len() != filled(whole);
     (differs && all > 0 && (is_checklist && is_markdown || all >= plain)).then(|| {
         check_count(0, values.iter())?;
 
-        Ok(Rows { columns: vec![LINE.into()], values, notes: vec![note], has_gap: false })
+        Ok(Rows { columns: vec![LINE.into()], values, notes: vec![note], ..Rows::default() })
     })
 }
 
@@ -101,6 +122,24 @@ mod tests {
         assert!(super::of_list(text, "-").is_none());
         assert_eq!(super::of_list("- [x] a\n- [ ] b\n", "-").unwrap().unwrap().values, ["- [ ] b"]);
         assert!(super::of_list("# a\n- b\n", "-").is_none());
+    }
+
+    #[test]
+    fn front_matter_and_code_blocks_have_no_items() {
+        for head in [
+            "---\ntags:\n- x\n- y\n---\n",
+            "---\n# note\ndue date: today\ntags:\n  - x\n...\n",
+            "+++\ntitle = 'x'\n+++\n",
+            "~~~\n- [ ] x\n~~~\n",
+            "~~~~ md\n- x\n~~~\n- y\n```\n- z\n~~~~\n",
+            "````\n```\n- x\n```\n````\n",
+            "<!--\n~~~\n-->\n",
+            "Plan\n~~~~\n",
+            "---\n",
+        ] {
+            let rows = of_list(&format!("{head}- a: 1\n- b\n\n---\n")).unwrap().unwrap();
+            assert_eq!(rows.values, ["- a: 1", "- b"], "{head}");
+        }
     }
 
     #[test]

@@ -4,9 +4,13 @@ use leasehold::domain::batch::MAX_ROW_BYTES;
 use leasehold::domain::decode::{is_fence, json_advice, line_at};
 use leasehold::domain::json::{self, Value};
 use leasehold::domain::notation::excerpt;
+use leasehold::domain::words::plural;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
+
+use super::data_frame::{self, Frame};
+use super::front_matter::front_matter;
 
 /// The column of plain lines.
 pub(crate) const LINE: &str = "line";
@@ -26,6 +30,8 @@ pub(crate) struct Rows {
     /// Parts of the input that were skipped, or may not mean what their author thinks.
     pub notes: Vec<String>,
     pub has_gap: bool,
+    /// Whether messages count rows, since the file does not have each on its own line.
+    pub counts_rows: bool,
 }
 
 impl Rows {
@@ -40,7 +46,11 @@ impl Rows {
         if !self.has_gap
             && let Some((name, _)) = self.columns.iter().zip(&values).find(is_gap)
         {
-            self.notes.push(format!("{{{name}}} is empty in line {}", line()));
+            self.notes.push(format!(
+                "{{{name}}} is empty in {} {}",
+                unit(self.counts_rows),
+                line()
+            ));
             self.has_gap = true;
         }
         self.values.push(values.join("\0"));
@@ -56,6 +66,10 @@ impl Rows {
             self.notes.push(note);
         }
     }
+}
+
+fn unit(counts_rows: bool) -> &'static str {
+    if counts_rows { "row" } else { "line" }
 }
 
 /// Refuses too many rows: those that are `counted`, and the `rest`.
@@ -92,10 +106,12 @@ pub(crate) fn of_lines(text: &str) -> Result<Rows, String> {
 /// As [`of_lines`], with a note for the first line that is probably not meant as a value.
 pub(crate) fn of_typed_lines(text: &str) -> Result<Rows, String> {
     let mut rows = of_lines(text)?;
+    let has_front_matter = !front_matter(text).is_empty();
     let oddity = |line: &str| match line {
         _ if line.starts_with("# ") || line.starts_with("#!") => Some("looks like a comment"),
         _ if line.trim_start().starts_with("- [x] ") => Some("is a ticked item"),
         _ if is_fence(line) => Some("is a Markdown code fence"),
+        "---" | "+++" if has_front_matter => Some("begins the front matter of a Markdown file"),
         _ if line.trim().is_empty() => None,
         _ => line.ends_with([' ', '\u{a0}']).then_some("ends with a space"),
     };
@@ -122,6 +138,10 @@ pub(crate) fn is_json(text: &str) -> bool {
 
 /// One row for each object. The columns are the keys of the first. Only keys that are not `wanted` may be missing.
 pub(crate) fn of_json(text: &str, wanted: &[String]) -> Result<Rows, String> {
+    of_objects(text, wanted, false)
+}
+
+fn of_objects(text: &str, wanted: &[String], counts_rows: bool) -> Result<Rows, String> {
     let is_comment =
         |line: &str| line.trim_start().starts_with('#') || line.trim_start().starts_with("//");
     let lines = text.split_inclusive('\n').map(|line| if is_comment(line) { "\n" } else { line });
@@ -144,8 +164,25 @@ pub(crate) fn of_json(text: &str, wanted: &[String]) -> Result<Rows, String> {
     .map_err(syntax)?;
     check_count(0, items.iter())?;
     let line_of = |item: &RawValue| line_of(item.get(), text);
-    let at = |item: &RawValue, problem: &str| format!("line {}: {problem}", line_of(item));
-    let mut rows = Rows::default();
+    let at = |item: &RawValue, problem: &str| {
+        format!("{} {}: {problem}", unit(counts_rows), line_of(item))
+    };
+    let mut rows = Rows { counts_rows, ..Rows::default() };
+    let is_one_object = items.len() == 1 && text.trim_start().starts_with('{');
+    match is_one_object.then(|| data_frame::read(text, wanted)).flatten() {
+        Some(Frame::Rows(table)) => {
+            let mut rows = of_objects(&table, wanted, true)?;
+            rows.note(format!(
+                "read as a pandas table with {}; put the object in [ ] if it is one task",
+                plural(rows.values.len(), "row")
+            ));
+            return Ok(rows);
+        }
+        Some(Frame::Ambiguous) => rows.note(
+            "one object is one task; if it is a pandas table, write it with to_json(orient=\"records\"), and otherwise put it in [ ]".into(),
+        ),
+        None => {}
+    }
     for (index, item) in items.iter().enumerate() {
         if item.get().len() > MAX_ROW_BYTES {
             return Err(at(item, TOO_LONG));
@@ -168,7 +205,10 @@ pub(crate) fn of_json(text: &str, wanted: &[String]) -> Result<Rows, String> {
                 ));
             }
             rows.columns = object.keys().cloned().collect();
-            if items.len() == 1 && object.values().any(|value| value.as_array().is_some()) {
+            if items.len() == 1
+                && !counts_rows
+                && object.values().any(|value| value.as_array().is_some())
+            {
                 rows.note("one object is one task, and its lists stay whole; for a grid, write --each a=1,2 --each b=3,4".into());
             }
         }

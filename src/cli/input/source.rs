@@ -191,7 +191,10 @@ impl<'a> Source<'a> {
 
 /// Text from a chat or a README often keeps its code fence. The lines keep their numbers.
 fn unfenced(text: &str) -> &str {
-    let inside = text.strip_prefix("```").and_then(|rest| rest.trim_end().strip_suffix("```"));
+    let between = |fence: &str| text.strip_prefix(fence)?.trim_end().strip_suffix(fence);
+    // With further tildes, the text begins and ends with different blocks.
+    let tildes = between("~~~").map(|it| it.trim_end_matches('~'));
+    let inside = between("```").or(tildes.filter(|it| !it.contains("\n~~~")));
     inside.and_then(|inside| inside.get(inside.find('\n')?..)).unwrap_or(text)
 }
 

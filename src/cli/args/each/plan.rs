@@ -5,6 +5,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 
 use leasehold::client::NewBatch;
+use leasehold::domain::gpus::VISIBLE_DEVICES;
 use leasehold::domain::json::Value;
 use leasehold::domain::notation::excerpt;
 use leasehold::domain::secret::{HIDDEN, is_secret, masked};
@@ -15,8 +16,8 @@ use leasehold::{Error, NewTask};
 
 use super::BatchOptions;
 use super::command_list::{self, CommandList, program_in_line};
-use crate::cli::args::limits;
 use crate::cli::args::settings::SettingsOptions;
+use crate::cli::args::{devices, limits};
 use crate::cli::input::rows::LINE;
 use crate::cli::input::source::shown;
 use crate::cli::output::failure::{self, Failure};
@@ -38,8 +39,8 @@ pub(crate) enum Labels {
 }
 
 impl Labels {
-    fn refusal(&self, index: usize, why: &str) -> Failure {
-        let label = match self {
+    fn of(&self, index: usize) -> String {
+        match self {
             Labels::Lines { file, lines } => format!("{file}: line {}", lines[index]),
             Labels::Rows(parameters) => {
                 let pair = |(name, value): (&String, &str)| {
@@ -52,8 +53,11 @@ impl Labels {
                     parameters.columns().iter().zip(parameters.row(index)).map(pair).collect();
                 format!("row {} ({})", index + 1, excerpt(&pairs.join(", ")))
             }
-        };
-        Failure::Refused(format!("{label}: {why}; nothing was queued"))
+        }
+    }
+
+    fn refusal(&self, index: usize, why: &str) -> Failure {
+        Failure::Refused(format!("{}: {why}; nothing was queued", self.of(index)))
     }
 
     /// Explains an error of the library.
@@ -112,6 +116,7 @@ impl Plan {
             labels: Labels::Rows(parameters),
         };
         plan.check_programs(&context, context.has_programs, check)?;
+        plan.warn_of_devices();
         Ok(plan)
     }
 
@@ -141,6 +146,7 @@ impl Plan {
         let batch = context.attach(options.limited(NewBatch::of_commands(template, commands)?));
         let mut plan =
             Plan { batch, limited: Vec::new(), labels: Labels::Lines { file: shown(file), lines } };
+        plan.warn_of_devices();
         if Context::has_places(&plan.batch.template) {
             plan.check_programs(&context, true, check)?;
             return Ok(plan);
@@ -182,6 +188,20 @@ impl Plan {
             keep_limits(&mut self.limited, task);
         }
         Ok(())
+    }
+
+    /// Names the first task that overrides its GPUs. Tasks are only built if the template or their values have the variable.
+    fn warn_of_devices(&self) {
+        let (parameters, args) = (self.batch.parameters(), &self.batch.template.app.args);
+        let in_row = |index| parameters.row(index).iter().any(|it| it.contains(VISIBLE_DEVICES));
+        let in_template = args.values().any(|it| it.to_string().contains(VISIBLE_DEVICES));
+        if (in_template || (0..parameters.count()).any(in_row))
+            && let Ok(mut tasks) = self.batch.tasks()
+            && let Some(index) =
+                tasks.position(|it| it.is_ok_and(|it| devices::are_overridden(&it)))
+        {
+            failure::warn(&format!("{}: {}", self.labels.of(index), devices::OVERRIDDEN));
+        }
     }
 
     /// Checks the first task, or all of them.
