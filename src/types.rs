@@ -24,6 +24,7 @@ pub use crate::{
         notification::{DefaultReceiver, NotifyOn, ReceiverRefusal},
         obstacles::HostObstacle,
         options::TaskOptions,
+        out_of_memory::OutOfMemory,
         pause::{Pause, PauseRefusal, Scope, TaskPause},
         payer::Payer,
         pruning::{PruneRefusal, Pruning},

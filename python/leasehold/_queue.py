@@ -114,6 +114,10 @@ class _Details(TypedDict, total=False):
     agent_outcome: str | None
     title: str | None
     total_cost: dict[str, Any] | None
+    total_seconds: float | None
+    cpu_seconds: float | None
+    peak_memory_kib: int | None
+    out_of_memory: str | None
     interrupted: bool
     args: dict[str, Any]
     settings: dict[str, Any]

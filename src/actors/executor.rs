@@ -7,6 +7,7 @@
 mod agent;
 mod bounds;
 mod clones;
+mod exit_record;
 mod host;
 mod merges;
 mod outage;

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::{BatchTask, Queue, ReportCost};
+use super::{BatchTask, Queue, ReportCost, TaskUsage};
 use crate::config::host_name;
 use crate::domain::capability::PAUSED;
 use crate::domain::claim_plan::required_tokens;
@@ -42,6 +42,8 @@ pub struct TaskSummary {
     pub is_foreign: bool,
     /// When the latest attempt started, in Unix seconds.
     pub started_at: Option<f64>,
+    /// The time and the memory of its attempts.
+    pub usage: TaskUsage,
     /// The host of the worker that has the task, or had it last.
     pub host: Option<String>,
     /// Whether that host is another machine than this one.
@@ -187,8 +189,8 @@ impl Queue {
         let interrupted = self.interrupted(tasks.clone()).await?;
         let length = self.short_length(&ids).await?;
         let names = self.names(&ids).await?;
-        let submitters = self.submitters(ids.clone()).await?;
-        let starts = self.read(starts_of(ids)).await?;
+        let submitters = self.submitters(ids).await?;
+        let usage = self.usage_of(&tasks, &interrupted).await?;
         let prompts = tasks.iter().filter(|task| task.has_prompt()).map(|task| task.id.clone());
         let items = self.abridged().read(work_items(Vec::from_iter(prompts))).await?;
         let item = |task: &Run| items.get(&task.id).filter(|item| item.is_agent);
@@ -216,7 +218,8 @@ impl Queue {
                 || resumed.contains_key(&task.id),
             submitter: submitters.get(&task.id).cloned(),
             is_foreign: self.is_foreign(submitters.get(&task.id).map(String::as_str)),
-            started_at: starts.get(&task.id).copied(),
+            started_at: usage.get(&task.id).and_then(|usage| usage.started_at),
+            usage: usage.get(&task.id).copied().unwrap_or_default(),
             host: host(task).map(str::to_owned),
             is_remote: host(task).is_some_and(|host| host != here),
             is_interrupted: interrupted.contains(&task.id),

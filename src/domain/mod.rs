@@ -32,7 +32,7 @@ pub use tasks::{
 };
 pub(crate) use tasks::{
     agent_outcome, checkouts, diagnosis, grounds, isolation, merge, moves, network, options,
-    remote, sizes, title,
+    out_of_memory, remote, sizes, title,
 };
 #[cfg(feature = "postgres")]
 pub(crate) use text::cut_json;

@@ -275,6 +275,7 @@ fn error_of(ending: &Ending) -> Option<String> {
     let detail = ending.error_detail.as_deref().unwrap_or_default();
     let is_related = ending.reason.code == ReasonCode::EXIT_NONZERO
         && !UNRELATED_EXITS.contains(&ending.exit_code)
+        && ending.reason.grounds().out_of_memory.is_none()
         && start_failure(detail).is_none();
     let earlier = EarlierCause::of_evidence(&json::dumps(&ending.reason.evidence_refs));
     let line = earlier.map(|it| it.cause).or_else(|| cause(detail, ending.exit_code));

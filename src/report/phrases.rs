@@ -74,6 +74,8 @@ fn unmasked_outcome(task: &Run) -> Option<String> {
         ("failed", Some(code)) if code != 0 => {
             let how =
                 if code < 0 { format!("signal {}", -code) } else { format!("exit code {code}") };
+            let memory = task.grounds().out_of_memory.map(|it| format!(" ({})", it.in_words()));
+            let how = how + &memory.unwrap_or_default();
             let earlier = task
                 .status_evidence_refs
                 .as_ref()

@@ -171,7 +171,7 @@ impl ReportedTask {
             command: cut(&command_of(task), MAX_LINE),
             retry_of: task.chain_parent_id.clone(),
             reply_to: facts.settings.reply_to().map(str::to_owned),
-            ended_at: task.updated_at.unwrap_or(task.created_at),
+            ended_at: task.ended_at.or(task.updated_at).unwrap_or(task.created_at),
             seconds: facts.seconds,
             attempts,
             reason: reason_of(task, &grounds, of_check.as_ref())

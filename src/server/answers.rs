@@ -5,7 +5,7 @@ mod batch;
 use jiff::Timestamp;
 use std::collections::BTreeMap;
 
-use leasehold::client::{ReportCost, TaskDetail, TaskResult, TaskSummary};
+use leasehold::client::{ReportCost, TaskDetail, TaskResult, TaskSummary, TaskUsage};
 use leasehold::domain::event::EventId;
 use leasehold::domain::gpus::WorkerGpus;
 use leasehold::domain::json::{Map, Value};
@@ -113,8 +113,13 @@ pub(crate) struct Task {
     /// When the latest attempt started.
     pub started_at: Option<Time>,
     pub changed_at: Option<Time>,
+    /// When it ended, which may be long before a worker stored that change.
+    #[serde(skip)]
+    pub ended_at: Option<Time>,
     /// How long the latest attempt has run.
     pub seconds: Option<f64>,
+    #[serde(flatten)]
+    pub usage: TaskUsage,
     /// The task that this one is a retry of.
     pub retry_of: Option<String>,
     /// Whether it has completed, but with a warning, such as a denied tool or a removed test. `reason` says which.
@@ -190,7 +195,9 @@ impl Task {
             submitted_at: Time::of(task.created_at),
             started_at: summary.started_at.and_then(Time::of),
             changed_at: task.updated_at.and_then(Time::of),
+            ended_at: task.ended_at.filter(|_| task.has_ended()).and_then(Time::of),
             seconds,
+            usage: summary.usage,
             retry_of: task.chain_parent_id.clone(),
             needs_attention: attention_of(task).is_some(),
             agent_outcome: task.agent_outcome(),

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use leasehold::client::{LinkedTask, MOST_COUNTED, Overview, TaskGroup, TaskSummary};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::json::Value;
+use leasehold::domain::notation::size_in_words;
 use leasehold::domain::schedule::ScheduledTask;
 use leasehold::domain::status::Status;
 use leasehold::domain::submitter::user_of;
@@ -38,9 +39,9 @@ impl Labels {
         self.0.get(&task.id).map_or(&task.id, |summary| &summary.short_id).clone()
     }
 
-    /// How long the latest attempt has run, in seconds.
+    /// How long all attempts have run, in seconds.
     pub(crate) fn duration(&self, task: &Run) -> Option<f64> {
-        duration_of(task, self.0.get(&task.id)?)
+        self.0.get(&task.id)?.usage.total_seconds
     }
 
     /// `train`, or `train (ada)` for a task of another submitter. The host would not fit into a narrow column.
@@ -73,8 +74,13 @@ pub(crate) fn status_of(task: &Run) -> &str {
 /// How long the latest attempt has run, in seconds.
 pub(crate) fn duration_of(task: &Run, summary: &TaskSummary) -> Option<f64> {
     let is_running = task.state() == Some(Status::Running);
-    let end = if is_running { Some(SystemClock.now()) } else { task.updated_at };
-    Some(end? - summary.started_at?)
+    let end = if is_running { Some(SystemClock.now()) } else { task.ended_at.or(task.updated_at) };
+    Some(summary.usage.stopped_at.or(end)? - summary.started_at?)
+}
+
+/// The peak memory of a task's largest process, such as `1.5 GiB`.
+pub(crate) fn peak_memory_of(summary: &TaskSummary) -> Option<String> {
+    Some(size_in_words(u64::try_from(summary.usage.peak_memory_kib?).ok()?.saturating_mul(1024)))
 }
 
 /// The name of a task, or a prefix of its id.

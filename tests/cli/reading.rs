@@ -114,6 +114,10 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "result",
             "devices",
             "paused",
+            "total_seconds",
+            "cpu_seconds",
+            "peak_memory_kib",
+            "out_of_memory",
         ];
         let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial"];
         let summary = [

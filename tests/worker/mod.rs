@@ -70,6 +70,7 @@ mod support;
 mod trying;
 mod turns;
 mod unprepared;
+mod usage;
 mod waiting;
 mod waking;
 mod workflows;

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::rc::Rc;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use crate::actors::services::patience::{PAUSES, wait};
 use crate::domain::json::Map;
@@ -12,7 +13,7 @@ use tracing::{debug, info, warn};
 
 use super::results::Sources;
 use super::retention::retain_logs;
-use super::{host, merges, outage, output, results, sharing, worktrees};
+use super::{exit_record, host, merges, outage, output, results, sharing, worktrees};
 use crate::actors::services::Services;
 use crate::actors::state::{State, TaskEnded};
 use crate::domain::ending::{EndedBy, Ending, Execution};
@@ -37,6 +38,8 @@ use crate::store::{Evidence, Lane, StoreError};
 
 /// After so many refusals the outcome is stored without the task's own words.
 const MOST_REFUSALS: u32 = 12;
+/// The outcome of a shorter attempt cannot be late by much, so its exit record is not read again.
+const SHORT_ATTEMPT: Duration = Duration::from_secs(1);
 
 /// Returns the arguments, the settings and the standard input of a claimed task.
 pub(crate) fn parts_of(
@@ -80,6 +83,8 @@ pub(crate) struct Belongings {
     results: Sources,
     /// Only on a shared store.
     traits: Option<Traits>,
+    /// When this worker started the attempt.
+    begun: Option<Instant>,
 }
 
 impl Belongings {
@@ -90,6 +95,7 @@ impl Belongings {
         runner: true,
         results: Sources::Settings,
         traits: None,
+        begun: None,
     };
 
     pub fn of(settings: &TaskSettings, traits: Option<Traits>) -> Belongings {
@@ -100,6 +106,7 @@ impl Belongings {
             runner: needs_runner(COMMAND, settings),
             results: Sources::of(settings),
             traits,
+            begun: Some(Instant::now()),
         }
     }
 }
@@ -177,6 +184,11 @@ async fn conclude(
     let is_silent = output::is_silent(services, attempt);
     let setup = found.as_ref().and_then(|found| found.failed_setup(&outcome));
     let has_failed = matches!(&outcome, Outcome::Ended(ending) if ending.exit_code != 0);
+    let is_short = belongings.begun.is_some_and(|begun| begun.elapsed() < SHORT_ATTEMPT);
+    let record = match end.is_some() && (has_failed || !is_short) {
+        true => exit_record::read(services, attempt).await.map(Box::new),
+        false => None,
+    };
     let Findings { unmet, start, .. } = match belongings.runner && has_failed && end.is_some() {
         true => findings(services, &attempt.task_id).await,
         false => Findings::default(),
@@ -195,6 +207,10 @@ async fn conclude(
         && ending.reason.code == ReasonCode::EXIT_NONZERO
     {
         ending.reason.set_grounds(&Grounds { unmet, ..Grounds::default() });
+    }
+    if let Some(end) = end.as_ref().filter(|_| has_failed) {
+        let (task_id, seen) = (&attempt.task_id, (end, record.as_deref()));
+        Box::pin(exit_record::note_out_of_memory(services, task_id, seen, &mut outcome)).await;
     }
     if belongings.gpus {
         let ending = if let Outcome::Ended(ending) = &mut outcome { Some(ending) } else { None };
@@ -225,7 +241,8 @@ async fn conclude(
         at: services.clock.now(),
         transition_id: services.ids.transition_id(),
     };
-    let status = store(services, finish, report, last_output, &sequel, results).await;
+    let ended_at = exit_record::earlier_end(record.as_deref(), finish.at);
+    let status = store(services, finish, ended_at, report, last_output, &sequel, results).await;
     if sequel.is_some() {
         services.due.wake();
     }
@@ -249,6 +266,7 @@ async fn findings(services: &Services, task_id: &str) -> Findings {
 async fn store(
     services: &Services,
     mut finish: Finish,
+    ended_at: Option<f64>,
     mut report: Option<AgentReport>,
     mut last_output: Option<LastOutput>,
     sequel: &Option<Box<Sequel>>,
@@ -264,6 +282,7 @@ async fn store(
             last_output.clone(),
             sequel,
             results.clone(),
+            ended_at,
         );
         match services.writer.write_grouped(write, Lane::First).await {
             Ok(Some(status)) => {

@@ -280,7 +280,8 @@ fn interrupted(seen: &Seen, labels: &Labels) -> Section {
 fn ended(seen: &Seen, labels: &Labels, worktrees: &HashMap<String, Worktree>) -> Section {
     let now = SystemClock.now();
     let line = |task: &Run| {
-        let ago = format!("{} ago", text::length(now - task.updated_at.unwrap_or(now)));
+        let ended_at = task.ended_at.or(task.updated_at).unwrap_or(now);
+        let ago = format!("{} ago", text::length(now - ended_at));
         let is_retried = labels.summary(task).is_retried;
         let how = with_retried(is_retried, outcome_of(task));
         Line {

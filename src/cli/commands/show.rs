@@ -3,7 +3,7 @@
 mod batch;
 mod settings;
 
-use leasehold::client::{Found, LinkedTask, ReportCost, TaskDetail, TaskResult};
+use leasehold::client::{Found, LinkedTask, ReportCost, TaskDetail, TaskResult, TaskUsage};
 use leasehold::domain::batch::is_batch_limit;
 use leasehold::domain::capability::OURS;
 use leasehold::domain::describe::quoted;
@@ -31,7 +31,7 @@ use crate::view::reasons::reasons;
 use crate::view::results::{Definition, Reported, results_in_words};
 use crate::view::tasks::{
     AFTER_INTERRUPTION, INTERRUPTED, attention_of, command_of, duration_of, has_failed, label_of,
-    outcome_of, status_of,
+    outcome_of, peak_memory_of, status_of,
 };
 use crate::view::times::now;
 use crate::view::worktrees::{NO_CHANGES, NOT_COMMITTED, TaskWorktree, directory_of};
@@ -71,6 +71,8 @@ struct Json<'a> {
     name: Option<&'a str>,
     title: Option<&'a str>,
     total_cost: Option<ReportCost>,
+    #[serde(flatten)]
+    usage: TaskUsage,
     submitter: Option<&'a str>,
     host: Option<&'a str>,
     command: String,
@@ -108,6 +110,7 @@ impl Show {
                 name: detail.summary.name.as_deref(),
                 title: detail.summary.title.as_deref(),
                 total_cost: detail.summary.total_cost,
+                usage: detail.summary.usage,
                 submitter: detail.summary.submitter.as_deref(),
                 host: detail.summary.host.as_deref(),
                 command: command_of(task),
@@ -216,6 +219,7 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
     let outcome =
         || outcome_of(task).filter(|_| detail.status != Some(Status::Completed) || task.is_merge());
     let duration = duration_of(task, summary).filter(|_| is_running || task.has_ended());
+    let total = summary.usage.total_seconds.filter(|_| task.lease_attempts > 1);
     // A worktree implies its target.
     let has_worktree = detail.settings.as_ref().is_some_and(|settings| settings.worktree.is_some());
     let target = task.execution_target.clone().filter(|target| target != "host" && !has_worktree);
@@ -241,6 +245,9 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
         ("started", time(summary.started_at)),
         ("ended", time(task.ended_at.or(task.updated_at).filter(|_| task.has_ended()))),
         ("duration", duration.map(text::length)),
+        ("duration of all attempts", total.map(text::length)),
+        ("CPU time", summary.usage.cpu_seconds.map(text::length)),
+        ("peak memory", peak_memory_of(summary)),
         ("not before", time(detail.wake_at)),
         ("expires", time(detail.expires_at)),
         ("host", summary.host.clone()),

@@ -181,8 +181,11 @@ impl Ending {
     /// ```
     #[must_use]
     pub fn at(self, place: &Place<'_>) -> Ending {
-        let detail = self.error_detail.unwrap_or(self.reason.summary);
-        Ending::failed(ReasonCode::EXIT_NONZERO, self.exit_code, format!("{place}: {detail}"))
+        let out_of_memory = self.reason.grounds().out_of_memory;
+        let detail = format!("{place}: {}", self.error_detail.unwrap_or(self.reason.summary));
+        let mut ending = Ending::failed(ReasonCode::EXIT_NONZERO, self.exit_code, detail);
+        ending.reason.set_grounds(&Grounds { out_of_memory, ..Grounds::default() });
+        ending
     }
 
     /// Mentions the processes that a successful task left running.

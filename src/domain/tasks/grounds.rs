@@ -7,6 +7,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::diagnosis::Diagnosis;
+use super::out_of_memory::OutOfMemory;
 use super::reason::Reason;
 use crate::domain::scheduling::outage::Outage;
 use crate::domain::text::json::{self, Map, Value};
@@ -46,6 +47,9 @@ pub(crate) struct Grounds {
     /// Present if its model has not answered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outage: Option<Outage>,
+    /// Present if it may have been killed for lack of memory.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub out_of_memory: Option<OutOfMemory>,
 }
 
 /// How a check or a setup command has failed.

@@ -19,6 +19,7 @@ pub(crate) mod merge;
 pub(crate) mod moves;
 pub(crate) mod network;
 pub(crate) mod options;
+pub(crate) mod out_of_memory;
 pub mod paths;
 pub mod payload;
 pub mod programs;

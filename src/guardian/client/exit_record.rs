@@ -5,6 +5,7 @@ use std::io;
 use serde::Deserialize;
 
 use crate::domain::ending::EndedBy;
+use crate::domain::out_of_memory::OomKills;
 use crate::guardian::protocol::files::LogStream;
 use crate::guardian::protocol::messages::Summary;
 use crate::process::{End, Ending, Tail};
@@ -23,6 +24,9 @@ pub struct ExitRecord {
     pub system_seconds: f64,
     /// The largest memory use of a single process, in KiB.
     pub max_rss_kib: u64,
+    /// Guardians of earlier releases record none.
+    #[serde(default)]
+    pub(crate) oom_kills: OomKills,
     /// When the task was started, in seconds since 1970 by the clock of this machine.
     pub started_at: f64,
     /// When the task had ended, in seconds since 1970.
@@ -96,6 +100,7 @@ impl ExitRecord {
             user_seconds: seconds(summary.user_micros),
             system_seconds: seconds(summary.system_micros),
             max_rss_kib: summary.max_rss_kib,
+            oom_kills: OomKills::default(),
             started_at: seconds(summary.started_micros),
             ended_at: seconds(summary.ended_micros),
             leftovers_killed: summary.leftovers,

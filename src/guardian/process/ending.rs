@@ -249,13 +249,14 @@ impl Watch {
             // The locks must be free before the worker hears of the end: it may start the next task that needs them.
             self.locks.clear();
         }
-        let summary = self.summary();
+        let (summary, kills) = (self.summary(), self.oom_kills());
         let directory = self.directory.as_fd();
         // A connected worker stores the end within milliseconds, or else syncs the record itself. Without a worker, the
         // record is the only evidence.
         let is_synced = self.link.is_none();
-        let written = record::encode(&mut self.buffer, &summary, &self.unkillable, &self.outputs)
-            .and_then(|record| self.draft.publish(directory, record, is_synced));
+        let written =
+            record::encode(&mut self.buffer, &summary, kills, &self.unkillable, &self.outputs)
+                .and_then(|record| self.draft.publish(directory, record, is_synced));
         if written.is_ok() {
             for output in &mut self.outputs {
                 output.remove_segments(directory);

@@ -23,6 +23,7 @@ pub(crate) mod fork_server;
 mod heritage;
 mod link;
 mod memory_limit;
+mod oom;
 mod opening;
 pub(crate) mod output;
 mod program;

@@ -120,6 +120,7 @@ fn supervise(
         is_gone: false,
         unkillable: Vec::new(),
         started_micros: wall_micros(),
+        earlier_oom_kills: None,
         buffer,
         settles_at: Some(now.saturating_add(stretched_nanos(SHORT_TASK))),
         heritage,

@@ -11,6 +11,7 @@ use rustix::fs::{
 use rustix::io::Errno;
 
 use super::output::{Output, create};
+use crate::domain::out_of_memory::OomKills;
 use crate::guardian::protocol::files::{RECORD, RECORD_BYTES, RECORD_DRAFT};
 use crate::guardian::protocol::messages::Summary;
 use crate::process::End;
@@ -78,6 +79,7 @@ fn sync_parents(directory: BorrowedFd<'_>) -> io::Result<()> {
 pub(crate) fn encode<'b>(
     buffer: &'b mut [u8],
     end: &Summary,
+    kills: OomKills,
     unkillable: &[i32],
     outputs: &[Output; 2],
 ) -> io::Result<&'b [u8]> {
@@ -100,6 +102,11 @@ pub(crate) fn encode<'b>(
         write!(out, ",\"{name}\":{}.{:06}", micros / 1_000_000, micros % 1_000_000)?;
     }
     write!(out, ",\"max_rss_kib\":{}", end.max_rss_kib)?;
+    match (kills.cgroup, kills.machine) {
+        (Some(count), _) => write!(out, ",\"oom_kills\":{{\"cgroup\":{count}}}")?,
+        (None, Some(count)) => write!(out, ",\"oom_kills\":{{\"machine\":{count}}}")?,
+        (None, None) => {}
+    }
     write!(out, ",\"leftovers_killed\":{},\"unkillable\":[", end.leftovers)?;
     for (index, pid) in unkillable.iter().enumerate() {
         write!(out, "{}{pid}", if index == 0 { "" } else { "," })?;

@@ -8,6 +8,7 @@ use std::os::fd::{AsFd, BorrowedFd};
 use rustix::io::Errno;
 use rustix::process::chdir;
 
+use super::oom::machine_kills;
 use super::output::{Order, Output, create, write_all};
 use super::watch::Watch;
 use super::{clock_now, opening};
@@ -26,6 +27,7 @@ impl Watch {
             return;
         }
         self.heritage = None;
+        self.earlier_oom_kills = self.earlier_oom_kills.or_else(|| machine_kills(&mut self.buffer));
         // Leaves the worker's directory, so that its file system can be unmounted.
         let _ = chdir("/");
         if self.listener.is_none() && self.make_deferred_files().is_err() {

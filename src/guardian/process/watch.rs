@@ -88,6 +88,8 @@ pub(crate) struct Watch {
     /// Some of the processes that survived KILL.
     pub(crate) unkillable: Vec<i32>,
     pub(crate) started_micros: u64,
+    /// The machine's count of OOM kills near the start of the task. A short task does not pay for reading it.
+    pub(crate) earlier_oom_kills: Option<u64>,
     /// Shared by all reads, so that the main loop allocates no buffers.
     pub(crate) buffer: Box<[u8]>,
     /// When [`settle`](Self::settle) is due. `None` once it is done.

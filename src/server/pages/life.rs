@@ -1,7 +1,7 @@
 //! The life of a task as one line: when it waited, ran and was parked.
 
 use leasehold::domain::reason::ReasonCode;
-use leasehold::store::{HistoryEntry, Run};
+use leasehold::store::{EndedAttempt, HistoryEntry, Run};
 use maud::{Markup, html};
 
 use super::length;
@@ -37,7 +37,7 @@ impl Part {
     }
 }
 
-fn parts(task: &Run, history: &[HistoryEntry], now: f64) -> Vec<Part> {
+fn parts(task: &Run, history: &[HistoryEntry], ends: &[f64], now: f64) -> Vec<Part> {
     let first = history.first().and_then(|change| change.previous_status.as_deref());
     let mut changes = vec![(task.created_at, first.unwrap_or(&task.status), "")];
     changes.extend(
@@ -54,15 +54,14 @@ fn parts(task: &Run, history: &[HistoryEntry], now: f64) -> Vec<Part> {
         let is_running = *status == "running";
         attempt += i32::from(is_running);
         let pause = if *code == ReasonCode::PARKED.as_str() { "parked" } else { "" };
+        // An attempt may have ended long before a worker stored its transition.
+        let to = ends.iter().copied().filter(|end| is_running && end > from).fold(*to, f64::min);
         match parts.last_mut() {
             // A task passes through the queue when a pause is over.
-            Some(last) if !is_running && last.attempt.is_none() => last.to = *to,
-            _ => parts.push(Part {
-                from: *from,
-                to: *to,
-                attempt: is_running.then_some(attempt),
-                pause,
-            }),
+            Some(last) if !is_running && last.attempt.is_none() => last.to = to,
+            _ => {
+                parts.push(Part { from: *from, to, attempt: is_running.then_some(attempt), pause })
+            }
         }
     }
     parts.drain(..parts.len().saturating_sub(MOST));
@@ -70,8 +69,9 @@ fn parts(task: &Run, history: &[HistoryEntry], now: f64) -> Vec<Part> {
 }
 
 /// Draws the life of a task.
-pub(super) fn line(task: &Run, history: &[HistoryEntry]) -> Markup {
-    let (parts, is_open) = (parts(task, history, now()), !task.has_ended());
+pub(super) fn line(task: &Run, history: &[HistoryEntry], attempts: &[EndedAttempt]) -> Markup {
+    let ends: Vec<f64> = attempts.iter().map(|attempt| attempt.ended_at).collect();
+    let (parts, is_open) = (parts(task, history, &ends, now()), !task.has_ended());
     let all: f64 = parts.iter().map(|part| part.to - part.from).sum::<f64>().max(0.001);
     let room = WIDTH - NARROWEST * parts.len() as f64;
     // A short life needs seconds.
@@ -133,13 +133,13 @@ mod tests {
         };
         let history = [
             change(60.0, "queued", "running", ""),
-            change(180.0, "running", "retry_wait", ReasonCode::PARKED.as_str()),
+            change(240.0, "running", "retry_wait", ReasonCode::PARKED.as_str()),
             change(300.0, "retry_wait", "queued", ""),
             change(301.0, "queued", "running", ""),
         ];
         let task = Run { status: "running".into(), created_at: 0.0, ..Run::default() };
         let words = |task: &Run, history: &[HistoryEntry]| -> Vec<String> {
-            let parts = parts(task, history, 361.0);
+            let parts = parts(task, history, &[180.0], 361.0);
             parts.iter().map(|part| part.words(part.to == 361.0)).collect()
         };
         assert_eq!(

@@ -368,7 +368,8 @@ fn row(
     let last = with_retried(task.retried, last.map(str::to_owned));
     let cost = task.total_cost.and_then(|cost| cost.in_words());
     let last = change.into_iter().chain(cost).chain(last).collect::<Vec<_>>().join(" · ");
-    let changed = seconds_of(task.changed_at.or(task.submitted_at));
+    let changed_at = task.ended_at.or(task.changed_at);
+    let changed = seconds_of(changed_at.or(task.submitted_at));
     html! {
         div.row {
             (task_mark(task))
@@ -385,10 +386,10 @@ fn row(
             }
             span.soft.where {
                 @if let Some(host) = task.host.as_ref().filter(|_| !is_over) { (harmless(host)) }
-                @else if let Some(at) = changed { (if is_over { "ended " } else { "since " }) (moment(task.changed_at, at)) }
+                @else if let Some(at) = changed { (if is_over { "ended " } else { "since " }) (moment(changed_at, at)) }
                 @if let Some(host) = task.remote_host().filter(|_| is_over) { " on " (harmless(host)) }
             }
-            span.num { @if let Some(seconds) = task.seconds { (length(seconds)) } }
+            span.num { @if let Some(seconds) = task.usage.total_seconds { (length(seconds)) } }
             @if !reader.may_operate() { span {} }
             @else if is_over { (button_unless("Retry", &format!("/tasks/{}/retry", task.id), no_retry)) }
             @else { (button("Cancel", &format!("/tasks/{}/cancel", task.id), Some("Really cancel?"))) }

@@ -26,7 +26,7 @@ use crate::server::logs::{LogPart, USUAL, Wanted};
 use crate::server::problem::{Problem, without_advice};
 use crate::view::harmless::{harmless, last_redraw, one_line};
 use crate::view::merges::INTERNAL_OPTIONS;
-use crate::view::tasks::label_of;
+use crate::view::tasks::{label_of, peak_memory_of};
 use crate::view::times::{exact_clock, now, short_time, time};
 use crate::view::worktrees::directory_of;
 
@@ -109,7 +109,7 @@ async fn main(
             @if reader.may_operate() { (actions(task, waits, no_retry.as_ref())) }
         }
         (result(web, detail, task, &turns, round, reader).await?)
-        section.card.life data-part="life" tabindex="0" aria-label="Timeline" { (life::line(run, &history)) }
+        section.card.life data-part="life" tabindex="0" aria-label="Timeline" { (life::line(run, &history, &detail.attempts)) }
         @if (waits || task.interrupted) && !found.is_empty() { (why(&found)) }
         div.two {
             (output(task, &log, attempt))
@@ -247,8 +247,6 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
     let timeout = settings.and_then(|settings| settings.timeout);
     let stops = timeout.zip(detail.summary.started_at).map(|(timeout, at)| at + timeout);
     let stops = stops.filter(|at| task.is_running() && *at > now());
-    let memory = detail.attempts.last().and_then(|attempt| attempt.max_rss_kib);
-    let memory = memory.map(|kib| format!("{:.0} MiB", kib as f64 / 1024.0));
     let limits: Vec<&str> = detail.needs.iter().filter_map(|need| limit::of_token(need)).collect();
     let link = |other: &LinkedTask| {
         let status = words(other.status.map_or("removed", Status::as_str));
@@ -277,14 +275,15 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
             @if !detail.dependencies.is_empty() { dt { "After" } dd { @for other in &detail.dependencies { (link(other)) } } }
             @if let Some(old) = &detail.retry_of { dt { "Retry of" } dd { (link(old)) } }
             @if !detail.retries.is_empty() { dt { "Retried as" } dd { @for retry in &detail.retries { (link(retry)) } } }
-            @if task.attempts > 1 { dt { "Attempts" } dd.num { (task.attempts) } }
+            @if task.attempts > 1 { dt { "Attempts" } dd.num { (task.attempts) @if let Some(total) = task.usage.total_seconds { ", " (length(total)) " in total" } } }
             @if let Some(timeout) = timeout {
                 dt { "Time limit" } dd.num { (length(timeout)) @if let Some(at) = stops { ", at " (short_time(at)) } }
             }
             @for (name, value) in settings.iter().flat_map(|settings| settings.options().given()).filter(|(name, _)| !INTERNAL_OPTIONS.contains(&name.as_str())) {
                 dt { (name) } dd { code { (harmless(&value.to_string())) } }
             }
-            @if let Some(memory) = memory { dt { "Memory" } dd.num { (memory) } }
+            @if let Some(seconds) = task.usage.cpu_seconds { dt { "CPU time" } dd.num { (length(seconds)) } }
+            @if let Some(memory) = peak_memory_of(&detail.summary) { dt { "Peak memory" } dd.num { (memory) } }
             @if let Some(cost) = whole.reported.cost() { dt { "Cost" } dd { (cost) } }
             @if let Some(session) = &whole.reported.session_id { dt { "Session" } dd { code { (harmless(session)) } } }
             @if let Some(notification) = &detail.notification {

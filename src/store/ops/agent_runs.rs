@@ -64,6 +64,8 @@ pub(crate) struct FinishWith(
     pub Option<LastOutput>,
     pub Option<Box<Sequel>>,
     pub Option<Map>,
+    /// When the attempt ended, if that was before its outcome is stored.
+    pub Option<f64>,
 );
 
 impl Operation for FinishWith {
@@ -85,7 +87,9 @@ impl Operation for FinishWith {
     }
 
     fn plain_change(&self) -> Option<PlainChange<'_>> {
-        self.0.plain_change().filter(|_| matches!(self, FinishWith(_, None, None, None, None)))
+        self.0
+            .plain_change()
+            .filter(|_| matches!(self, FinishWith(_, None, None, None, None, None)))
     }
 
     fn after_plain_change(&self, made: Made) -> Option<Self::Output> {
@@ -93,7 +97,7 @@ impl Operation for FinishWith {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        let status = self.0.run(conn)?;
+        let status = self.0.store(conn, self.5.unwrap_or(self.0.at))?;
         if let (Some(_), Some(output)) = (status, &self.2) {
             output.store(conn, &self.0.attempt)?;
         }

@@ -49,6 +49,8 @@ pub(crate) struct Change<'a> {
     pub error_detail: Option<&'a str>,
     /// In Unix seconds: the row's `updated_at` and the transition's `created_at`.
     pub at: f64,
+    /// The row's `ended_at` after a terminal status, if that is not `at`.
+    pub ended_at: Option<f64>,
     pub transition_id: &'a str,
     /// The machine of the worker that claims the task.
     pub machine: &'a str,
@@ -107,6 +109,7 @@ impl<'a> Change<'a> {
             exit_code: None,
             error_detail: None,
             at,
+            ended_at: None,
             transition_id,
             machine: "",
         }

@@ -169,6 +169,7 @@ impl Claim {
             exit_code: None,
             error_detail: None,
             at: self.at,
+            ended_at: None,
             transition_id: &self.transition_id,
             machine: self.machine.as_deref().unwrap_or_default(),
         };

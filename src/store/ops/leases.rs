@@ -206,6 +206,7 @@ impl Operation for Reap {
             precondition: &precondition,
             principal: &Principal::system("task_worker_reaper"),
             at: self.at,
+            ended_at: self.at,
             transition_id: &self.transition_id,
         };
         let max = self.max_attempts;

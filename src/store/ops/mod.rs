@@ -63,6 +63,7 @@ mod transitions;
 mod turns;
 mod unbatched;
 mod upcoming;
+mod usage;
 mod waking;
 mod work_items;
 mod workers;
@@ -197,6 +198,7 @@ pub use transitions::{ChangeDispatch, ChangeStatus, Exit, Rejected};
 pub(crate) use turns::{Grouped, grouped_tasks, running_elsewhere, still_queued};
 pub(crate) use unbatched::{Unbatched, unbatched_ids};
 pub(crate) use upcoming::has_work_within;
+pub(crate) use usage::attempts_of;
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
 pub(crate) use work_items::{description_of, resumed_totals, turns_of, work_items};
 pub use workers::{

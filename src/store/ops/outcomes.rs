@@ -130,6 +130,14 @@ impl Operation for Finish {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
+        self.store(conn, self.at)
+    }
+}
+
+impl Finish {
+    /// Stores the outcome of an attempt that ended at `ended_at`. The transition keeps the time at which it is stored, so that
+    /// readers of recent changes do not miss it.
+    pub(super) fn store(&self, conn: &mut AnyConn, ended_at: f64) -> QueryResult<Option<Status>> {
         let worker = Principal::system(WORKER);
         let owned = Precondition {
             leased_by: Some(self.owner.clone()),
@@ -141,6 +149,7 @@ impl Operation for Finish {
             precondition: &owned,
             principal: &worker,
             at: self.at,
+            ended_at,
             transition_id: &self.transition_id,
         };
         let mut end = self.end.clone();
@@ -220,24 +229,22 @@ impl Operation for Finish {
             Outcome::Lost { loss, max } => change.lose(conn, *loss, *max)?,
         };
         if let (Some(_), Some(end)) = (status, &end) {
-            self.store_end(conn, end)?;
+            self.store_end(conn, end, ended_at)?;
             if end.usage.cost.is_some() {
                 add_cost(conn, &self.attempt.task_id, &self.transition_id)?;
             }
         }
         Ok(status)
     }
-}
 
-impl Finish {
-    fn store_end(&self, conn: &mut AnyConn, end: &AttemptEnd) -> QueryResult<()> {
+    fn store_end(&self, conn: &mut AnyConn, end: &AttemptEnd, at: f64) -> QueryResult<()> {
         use leasehold_attempts::dsl;
         let usage = &end.usage;
         let row = (
             dsl::task_id.eq(&self.attempt.task_id),
             dsl::attempt.eq(self.attempt.attempt),
             dsl::owner.eq(&self.owner),
-            dsl::ended_at.eq(self.at),
+            dsl::ended_at.eq(at),
             dsl::ended_by.eq(end.ended_by.as_str()),
             dsl::exit_code.eq((end.exit_code >= 0).then_some(end.exit_code)),
             dsl::signal.eq((end.exit_code < 0).then_some(-end.exit_code)),
@@ -306,6 +313,8 @@ pub(crate) struct FromRunning<'a> {
     /// Who makes the change, unless a requested cancel decides it.
     pub principal: &'a Principal,
     pub at: f64,
+    /// When the attempt ended.
+    pub ended_at: f64,
     pub transition_id: &'a str,
 }
 
@@ -421,9 +430,11 @@ impl FromRunning<'_> {
             Some(resource) => format!("failure on {resource}, not counted"),
             None => format!("failure {failures} of {most}"),
         };
+        let Grounds { unmet, diagnosis, out_of_memory, .. } = ending.reason.grounds();
+        let what = what + &out_of_memory.map_or(String::new(), |it| format!(", {}", it.in_words()));
         let summary = format!("{which} ({what}): next attempt in {pause:.1} s");
-        let Grounds { unmet, diagnosis, .. } = ending.reason.grounds();
-        let grounds = Grounds { failure: Some(what), unmet, diagnosis, ..Grounds::default() };
+        let grounds =
+            Grounds { failure: Some(what), unmet, diagnosis, out_of_memory, ..Grounds::default() };
         let reason = Reason::new(ReasonCode::BACKOFF, summary).with_grounds(&grounds);
         let status = self.move_to(conn, Status::RetryWait, &reason, self.principal, None)?;
         if status.is_some() {
@@ -510,6 +521,7 @@ impl FromRunning<'_> {
             exit_code: ending.map(|ending| ending.exit_code),
             error_detail: ending.and_then(|ending| ending.error_detail.as_deref()),
             at: self.at,
+            ended_at: Some(self.ended_at),
             transition_id: self.transition_id,
             machine: "",
         };

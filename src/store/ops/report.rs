@@ -7,19 +7,16 @@ use diesel::sql_types::{BigInt, Double, Integer, Nullable, Text};
 
 use super::lineage::NOT_RETRIED;
 use super::submitters::has_submitter;
+use super::usage::attempts_of;
 use crate::domain::ending::{ATTENTION, rounded_usd};
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
-use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
-use crate::domain::transition::Entity;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::{LISTED, NO_MERGE, NOT_DISCARDED};
 use crate::store::prelude::*;
-use crate::store::schema::{
-    leasehold_agent_runs, leasehold_attempts, leasehold_tasks, status_transitions,
-};
+use crate::store::schema::{leasehold_agent_runs, leasehold_attempts, leasehold_tasks};
 
 /// A task that somebody has replied to after it had ended.
 const REPLIED_TO: &str = "EXISTS (
@@ -246,34 +243,13 @@ pub(crate) fn task_facts(
     answer_chars: usize,
 ) -> impl Query<Output = HashMap<String, TaskFacts>> {
     query("read the results of tasks", move |conn| {
-        let mut facts = HashMap::new();
-        add_durations(conn, &ids, &mut facts)?;
+        let mut facts: HashMap<String, TaskFacts> = HashMap::new();
+        for (id, attempts) in attempts_of(ids.clone()).run(conn)? {
+            facts.entry(id).or_default().seconds = attempts.seconds;
+        }
         add_results(conn, &ids, answer_chars, &mut facts)?;
         Ok(facts)
     })
-}
-
-fn add_durations(
-    conn: &mut AnyConn,
-    ids: &[String],
-    facts: &mut HashMap<String, TaskFacts>,
-) -> QueryResult<()> {
-    use status_transitions::dsl;
-    let transitions: Vec<(String, String, f64)> = dsl::status_transitions
-        .select((dsl::entity_id, dsl::status, dsl::created_at))
-        .filter(dsl::entity_type.eq(Entity::ScheduleRun.as_str()))
-        .filter(dsl::entity_id.eq_any(ids))
-        .order((dsl::created_at.asc(), dsl::id.asc()))
-        .load(conn)?;
-    let mut starts = HashMap::new();
-    for (id, status, at) in transitions {
-        if status == Status::Running.as_str() {
-            starts.entry(id).or_insert(at);
-        } else if let Some(start) = starts.remove(&id) {
-            *facts.entry(id).or_default().seconds.get_or_insert(0.0) += at - start;
-        }
-    }
-    Ok(())
 }
 
 fn add_results(

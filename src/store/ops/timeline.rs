@@ -17,7 +17,7 @@ const OPEN: &str = "'queued', 'running', 'waiting_dependency', 'retry_wait'";
 /// A task shares its lane with its replies, and all merges share one. As in the report, a batch stands for its commands.
 fn tasks() -> String {
     let select = format!(
-        "SELECT id, status, action_kind, execution_target, created_at, updated_at FROM schedule_runs WHERE {LISTED}"
+        "SELECT id, status, action_kind, execution_target, created_at, updated_at, ended_at FROM schedule_runs WHERE {LISTED}"
     );
     format!(
         "SELECT recent.*, CASE WHEN action_kind = '{KIND}' THEN action_kind WHEN is_own = 1 THEN coalesce(conversation, id)
@@ -57,7 +57,7 @@ pub(crate) struct Lane {
 /// Lists up to `limit` lanes. Batches, agents and branches are preferred, and then the longest.
 pub(crate) fn lanes(since: f64, limit: usize) -> impl Query<Output = Vec<Lane>> {
     query("read the rows of a timeline", move |conn| {
-        let last = "max(coalesce(updated_at, created_at))";
+        let last = "max(coalesce(ended_at, updated_at, created_at))";
         let statement = format!(
             "SELECT lane, coalesce(min(CASE WHEN id = lane THEN id END), min(id)) AS task_id, min(created_at) AS first_at, count(*) OVER () AS total,
                     CASE WHEN count(CASE WHEN status IN ({OPEN}) THEN 1 END) = 0 THEN {last} END AS last_at
@@ -94,12 +94,15 @@ pub(crate) fn spans(
         let tasks = format!("({}) AS tasks", tasks());
         let (wanted, entity, parked) =
             (wanted.join(", "), Entity::ScheduleRun.as_str(), ReasonCode::PARKED);
+        // An attempt may have ended long before a worker stored its transition.
+        let stop = "coalesce((SELECT min(ended_at) FROM leasehold_attempts
+                              WHERE periods.status = 'running' AND task_id = periods.id AND ended_at > at AND ended_at < stop), stop)";
         // A submit has no transition, so the next one names the first status.
         let statement = format!(
             "SELECT lane, phase, min(start) AS start, max(stop) AS stop FROM (
-               SELECT lane, stop, CASE WHEN at < $1 THEN $1 ELSE at END AS start,
+               SELECT lane, {stop} AS stop, CASE WHEN at < $1 THEN $1 ELSE at END AS start,
                       CASE WHEN status = 'running' THEN 2 WHEN code = '{parked}' THEN 1 ELSE 0 END AS phase FROM (
-                 SELECT lane, at, code, coalesce(status, lead(previous) OVER life, latest) AS status,
+                 SELECT lane, id, at, code, coalesce(status, lead(previous) OVER life, latest) AS status,
                         coalesce(lead(at) OVER life, CASE WHEN latest IN ({OPEN}) THEN {until:?} ELSE updated_at END) AS stop FROM (
                    SELECT lane, id, status AS latest, updated_at, created_at AS at, '' AS change, NULL AS previous, NULL AS status, '' AS code
                    FROM {tasks} WHERE lane IN ({wanted})
@@ -108,7 +111,7 @@ pub(crate) fn spans(
                    WHERE entity_type = '{entity}' AND entity_id = tasks.id AND lane IN ({wanted})) AS changes
                  WINDOW life AS (PARTITION BY id ORDER BY change <> '', at, change)) AS periods
                WHERE status IN ({OPEN}) AND stop > $1 AND stop > at) AS spans
-             GROUP BY lane, phase, CAST((start - $1) / {step:?} AS BIGINT) ORDER BY 3"
+             WHERE stop > start GROUP BY lane, phase, CAST((start - $1) / {step:?} AS BIGINT) ORDER BY 3"
         );
         on!(conn, c => bound!(&statement, since, lanes).load(c))
     })

@@ -154,6 +154,7 @@ impl ChangeStatus {
             exit_code: self.exit.as_ref().map(|exit| exit.code),
             error_detail: self.exit.as_ref().and_then(|exit| exit.error_detail.as_deref()),
             at: self.at,
+            ended_at: None,
             transition_id: &self.transition_id,
             machine: "",
         };

@@ -74,13 +74,14 @@ where
                 }
             };
         }
-        let Change { patch, precondition, at, .. } = self.change;
+        let Change { patch, precondition, at, ended_at, .. } = self.change;
         push!("UPDATE schedule_runs SET status = ", Text, Some(self.change.to.as_str()));
         push!(", updated_at = ", Double, Some(at));
         push!(", status_reason_code = ", Text, Some(self.change.reason.code.as_str()));
         push!(", status_reason_summary = ", Text, Some(&*self.summary));
         push!(", status_evidence_refs = ", Json, Some(&self.evidence));
-        push!(", ended_at = ", Double, self.change.to.is_terminal().then_some(at));
+        let ended_at = ended_at.as_ref().unwrap_or(at);
+        push!(", ended_at = ", Double, self.change.to.is_terminal().then_some(ended_at));
         push!(", exit_code = ", Integer, &self.change.exit_code);
         push!(", error_detail = ", Text, self.detail.as_deref());
         patch!(", leased_by = ", Text, patch.leased_by.as_ref().map(Option::as_deref));
