@@ -23,7 +23,7 @@ pub(crate) use scheduling::queue_time::QueueTime;
 pub use scheduling::{claim_plan, cron, gpus, limit, missed, pause, ready, retry, schedule};
 pub(crate) use scheduling::{
     health, host_name, known_hosts, obstacles, outage, payer, quota, resources, stagger, standing,
-    submitter_index, turns,
+    submitter_index, symptom, turns,
 };
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,

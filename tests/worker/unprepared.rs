@@ -1,5 +1,6 @@
 //! Tasks from another host, on workers that lack a directory, a program or a login.
 
+use serde_json::Value;
 use testkit::bench::Bench;
 use testkit::hosts::among_hosts;
 use testkit::polling::{check, until};
@@ -92,6 +93,30 @@ fn a_host_that_fails_what_another_runs_is_set_aside() {
         done(bench, "lh add --wait 'exit 0'; touch go");
         typed(bench, "lh wait --all");
         assert_eq!(bench.statuses()["failed"], 3);
+    });
+}
+
+#[test]
+fn rows_that_fail_alike_on_two_hosts_set_neither_aside() {
+    among_hosts(|bench| {
+        let train = "case $1 in 1) touch ~/began; until test -e ~/go; do sleep 0.1; done;; 40) ;;
+            *) echo \"CUDA out of memory. Tried to allocate $1 GiB\" >&2; exit 1;; esac";
+        for host in ["busy", "free"] {
+            bench.install(host, "train", train);
+        }
+        done(bench, "lh add -n s --each n=1..1 'train {n}'");
+        let _busy = bench.worker_on("busy", &[], &["-j", "2"]);
+        until(|| check(bench.file("began").exists(), "nothing runs on the busy host"));
+        let _free = bench.worker_on("free", &[], &["-j", "1"]).ready();
+        // Only then does this attempt show that the batch works on a host where others fail.
+        until(|| {
+            let task: Value = serde_json::from_str(&done(bench, "lh show s.1 --json")).unwrap();
+            check(task["total_seconds"].as_f64() > Some(12.0), "it has not run for long")
+        });
+        done(bench, "lh add -n s --append --each n=1..40 'train {n}'");
+        until_shown(bench, "lh show s.40", "status: completed");
+        until(|| check(!done(bench, "lh workers").contains("set aside"), "a host is set aside"));
+        done(bench, "touch go");
     });
 }
 

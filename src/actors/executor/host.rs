@@ -7,12 +7,11 @@ use tracing::{info, warn};
 use crate::actors::services::Services;
 use crate::agents::{Agent, Cause, Summary};
 use crate::config::host_name;
-use crate::domain::cause::cause;
 use crate::domain::describe::describe;
 use crate::domain::ending::storable;
 use crate::domain::grounds::{Grounds, StartFault};
 use crate::domain::health::LONG_RUN;
-use crate::domain::obstacles::{Traits, start_problem};
+use crate::domain::obstacles::{Traits, error_of, start_problem};
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
@@ -225,8 +224,8 @@ pub(super) async fn judge(
         return;
     }
     let hosts = services.read(|| siblings(traits.family, host_name(), now)).await;
-    let error = cause(ending.error_detail.as_deref().unwrap_or_default(), ending.exit_code);
-    let error = reason(&error.unwrap_or_else(|| format!("exit code {}", ending.exit_code)));
+    let detail = ending.error_detail.as_deref().unwrap_or_default();
+    let error = reason(&error_of(detail, ending.exit_code));
     let Some(failed) = services.obstacles().blame(traits, (&error, duration), &hosts, now) else {
         return;
     };

@@ -2,6 +2,7 @@
 //!
 //! A broken resource fails tasks faster than the others finish them, so it would get most of the queue. Broken tasks look the
 //! same at first. So a resource is blamed only while a sibling of its tasks works on another one, and is probed from time to time.
+//! It is not blamed for a [`Symptom`] that the siblings have on another one too.
 //!
 //! Resources, tasks and families of siblings are names, and times are Unix seconds.
 
@@ -10,6 +11,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::retry::Excuse;
+use super::symptom::Symptom;
 use crate::domain::tasks::describe::describe;
 use crate::domain::tasks::payload::canonical_hash;
 use crate::domain::text::json::Map;
@@ -42,6 +44,8 @@ pub(crate) struct Health {
 struct Record {
     /// The quick failures in a row.
     streak: u32,
+    /// How many of them are forgiven: all up to the last one whose error also occurred elsewhere.
+    forgiven: u32,
     /// When the last of them started and ended.
     last_failure: (f64, f64),
     /// When an attempt last succeeded, or ended after a long run.
@@ -86,6 +90,8 @@ pub(crate) struct Run {
 struct Failure {
     task: String,
     resources: Vec<String>,
+    family: String,
+    symptom: Symptom,
     at: f64,
     is_quick: bool,
     /// Whether it counts towards the task's limit of failures.
@@ -164,6 +170,8 @@ impl Health {
             let working = |name: &String| (name.clone(), Record::working(&run.family, now));
             self.resources.extend(run.resources.iter().map(working));
         }
+        let symptom =
+            if let End::Failed(error) = end { Symptom::of(error) } else { Symptom::default() };
         let is_suspect = match end {
             End::Other => return Excuse::default(),
             End::Succeeded => {
@@ -187,9 +195,17 @@ impl Health {
             earlier.is_counted = !(earlier.is_quick && is_aside(&earlier.resources));
             excuse.refunded += u32::from(!earlier.is_counted);
         }
-        let Run { task, resources, is_long, .. } = run;
+        let Run { task, resources, family, is_long, .. } = run;
         let (is_quick, is_counted) = (!is_long, !excuse.is_excused);
-        self.failures.push(Failure { task, resources, at: now, is_quick, is_counted });
+        self.failures.push(Failure {
+            task,
+            resources,
+            family,
+            symptom,
+            at: now,
+            is_quick,
+            is_counted,
+        });
         self.failures.drain(..self.failures.len().saturating_sub(MAX_FAILURES));
         excuse
     }
@@ -206,13 +222,18 @@ impl Health {
             }
             let (started_at, ended_at) = record.last_failure;
             (record.streak, record.last_failure) = (record.streak + 1, (run.started_at, now));
-            is_suspect |= record.streak > 1
+            let elsewhere = self.symptoms_beside(run, started_at.max(run.started_at - LONG_RUN));
+            if Symptom::of(error).blames_tasks(record.streak, &elsewhere) {
+                (record.forgiven, record.aside) = (record.streak, None);
+            }
+            let counted = record.streak.saturating_sub(record.forgiven);
+            is_suspect |= counted > 1
                 && self.working_since(ended_at, Some(run)).any(|other| other.streak == 0);
             // If all tasks are broken, no attempt elsewhere outlives two of them.
             let is_outlived = self.working_since(started_at, Some(run)).next().is_some();
             match &mut record.aside {
                 Some(aside) => aside.failed_probes += i32::from(run.started_at >= aside.since),
-                None if record.streak >= MAX_STREAK && is_outlived => {
+                None if counted >= MAX_STREAK && is_outlived => {
                     record.aside =
                         Some(Aside { since: now, compared_since: started_at, ..Aside::default() });
                 }
@@ -229,6 +250,15 @@ impl Health {
         is_suspect
     }
 
+    /// The errors with which siblings of an attempt have failed quickly on other resources, since this time.
+    fn symptoms_beside(&self, run: &Run, time: f64) -> Vec<Symptom> {
+        let recent = self.failures.iter().filter(|it| it.is_quick && it.at >= time);
+        let is_beside = |it: &&Failure| {
+            it.family == run.family && !run.resources.iter().any(|name| it.is_on(name))
+        };
+        recent.filter(is_beside).map(|failure| failure.symptom).collect()
+    }
+
     /// Takes back the blame of other resources, if this quick failure shows that the tasks are at fault.
     fn acquit(&mut self, run: &Run, error: &str) {
         if self.is_probe(run) {
@@ -238,11 +268,11 @@ impl Health {
             self.resources.get(name).is_some_and(|it| it.streak == 0 && it.worked_at.is_some())
         };
         let is_on_good_resources = run.resources.iter().all(has_just_worked);
-        // Errors name devices, sizes and addresses.
-        let letters = |text: &str| text.replace(|c: char| c.is_ascii_digit(), "");
         let is_acquitted = |name: &String, aside: &Aside| {
             let is_telling = !error.is_empty() || self.failure_of(&run.task, name).is_some();
-            is_on_good_resources && is_telling && letters(error) == letters(&aside.error)
+            // However long the streak, a resource that has just worked is unlikely to have the same fault.
+            let streak = if is_on_good_resources { 0 } else { aside.failures };
+            is_telling && Symptom::of(&aside.error).blames_tasks(streak, &[Symptom::of(error)])
                 || self.working_since(aside.compared_since, None).next().is_none()
         };
         let names = self.resources.keys();
@@ -317,10 +347,12 @@ impl Health {
         (self.aside(resource).is_some(), self.failure_of(task, resource).is_some(), streak)
     }
 
-    /// Whether a task had better wait for another resource. As a probe of one on which it has failed, it would prove nothing.
+    /// Whether a task had better wait for another resource. One that has failed anywhere would prove nothing as a probe.
     pub fn avoids(&self, task: &str, resource: &str, now: f64) -> bool {
-        self.failure_of(task, resource).filter(|it| it.is_quick).is_some_and(|failure| {
-            self.aside(resource).is_some() || (0.0..RETRY_PATIENCE).contains(&(now - failure.at))
+        let is_probe = self.aside(resource).is_some();
+        self.failures.iter().filter(|it| it.task == task && it.is_quick).any(|failure| {
+            is_probe
+                || failure.is_on(resource) && (0.0..RETRY_PATIENCE).contains(&(now - failure.at))
         })
     }
 

@@ -21,4 +21,5 @@ pub mod schedule;
 pub(crate) mod stagger;
 pub mod standing;
 pub(crate) mod submitter_index;
+pub(crate) mod symptom;
 pub(crate) mod turns;

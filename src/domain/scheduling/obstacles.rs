@@ -8,7 +8,8 @@ use std::collections::HashMap;
 use serde::{Deserialize, Serialize};
 
 use super::health::{LONG_RUN, MAX_STREAK, family_of, probe_delay};
-use crate::domain::compat::stored_text::{spawn_error, start_fault};
+use super::symptom::Symptom;
+use crate::domain::compat::stored_text::{silent_exit, spawn_error, start_fault};
 use crate::domain::erased::Sort;
 use crate::domain::tasks::describe::describe;
 use crate::domain::tasks::ending::Ending;
@@ -16,6 +17,7 @@ use crate::domain::tasks::grounds::{CommandEnd, StartFault};
 use crate::domain::tasks::kinds::COMMAND;
 use crate::domain::tasks::reason::ReasonCode;
 use crate::domain::tasks::settings::TaskSettings;
+use crate::domain::text::cause::cause;
 use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::Map;
 
@@ -29,6 +31,8 @@ const MEMORY: f64 = 3600.0;
 const DOUBT: f64 = 10.0;
 /// Beside a quick failure, an attempt on the same host may just be slow to start.
 const SLOW_START: f64 = 1.0;
+/// How long a probe waits for a task that has not failed here yet.
+const PROBE_PATIENCE: f64 = 60.0;
 
 /// What a task has in common with others, as hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -123,6 +127,11 @@ pub(crate) fn start_problem(
     }
 }
 
+/// The error of an attempt by which hosts are compared. `detail` is the end of its output.
+pub(crate) fn error_of(detail: &str, exit_code: i32) -> String {
+    cause(detail, exit_code).unwrap_or_else(|| silent_exit(exit_code))
+}
+
 /// Why a worker leaves some tasks to other hosts.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -144,6 +153,8 @@ pub(crate) struct Siblings {
     pub running_for: Option<f64>,
     /// Whether the last one that ended has succeeded.
     pub has_succeeded: Option<bool>,
+    /// The error of the last one that failed, and how long ago that was.
+    pub failure: Option<(Symptom, f64)>,
 }
 
 impl Siblings {
@@ -159,6 +170,13 @@ impl Siblings {
     }
 }
 
+/// The errors on other hosts during about the last three failures of this duration.
+fn symptoms_elsewhere(hosts: &[Siblings], duration: f64) -> Vec<Symptom> {
+    let failures = hosts.iter().filter(|host| !host.is_here).filter_map(|host| host.failure);
+    let recent = failures.filter(|(_, age)| *age <= f64::from(MAX_STREAK) * duration + DOUBT);
+    recent.map(|(symptom, _)| symptom).collect()
+}
+
 #[derive(Debug)]
 struct Obstacle {
     reason: String,
@@ -169,10 +187,23 @@ struct Obstacle {
     aside: Option<Aside>,
 }
 
+impl Obstacle {
+    /// When it stops holding back a task, or all tasks. One that has failed here would prove nothing as a probe.
+    fn end(&self, task: Option<u64>) -> f64 {
+        let has_failed = |it: &Aside| task.is_none_or(|task| it.failed.contains(&task));
+        let waits = self.aside.as_ref().is_some_and(|it| it.probe.is_none() && has_failed(it));
+        self.until + if waits { PROBE_PATIENCE } else { 0.0 }
+    }
+}
+
 #[derive(Debug)]
 struct Aside {
-    /// How long the last failure took.
+    /// How long the last failure took, and its error.
     duration: f64,
+    symptom: Symptom,
+    /// The number of failures in a row, and the latest of their tasks.
+    streak: u32,
+    failed: Vec<u64>,
     /// The task that is running as a probe.
     probe: Option<u64>,
 }
@@ -180,8 +211,10 @@ struct Aside {
 /// What a family has met on this host since its last success.
 #[derive(Debug, Default)]
 struct Streak {
-    /// The ids of the latest tasks that failed quickly.
-    failed: Vec<String>,
+    /// The latest tasks that failed quickly and are not forgiven, by their ids and hashes.
+    failed: Vec<(String, u64)>,
+    /// The number of all quick failures.
+    length: u32,
     refusals: u32,
     at: f64,
 }
@@ -195,12 +228,12 @@ pub(crate) struct Obstacles {
 
 impl Obstacles {
     pub fn are_active(&self, now: f64) -> bool {
-        self.all.values().any(|obstacle| now < obstacle.until)
+        self.all.values().any(|obstacle| now < obstacle.end(None))
     }
 
     /// Why the worker must not claim this task now.
     pub fn reason_for(&self, traits: Traits, now: f64) -> Option<&str> {
-        let active = |key| self.all.get(&key).filter(|obstacle| now < obstacle.until);
+        let active = |key| self.all.get(&key).filter(|it| now < it.end(Some(traits.task)));
         traits.keys().into_iter().find_map(active).map(|obstacle| obstacle.reason.as_str())
     }
 
@@ -249,10 +282,10 @@ impl Obstacles {
 
     /// Records a quick failure. Returns whether there were enough in a row to compare this host with the others.
     pub fn failed(&mut self, traits: Traits, task_id: &str, now: f64) -> bool {
-        let Streak { failed, at, .. } = self.streaks.entry(traits.family).or_default();
-        failed.push(task_id.into());
+        let Streak { failed, length, at, .. } = self.streaks.entry(traits.family).or_default();
+        failed.push((task_id.into(), traits.task));
         failed.drain(..failed.len().saturating_sub(MAX_STREAK as usize));
-        *at = now;
+        (*length, *at) = (length.saturating_add(1), now);
         failed.len() == MAX_STREAK as usize
     }
 
@@ -264,6 +297,14 @@ impl Obstacles {
         hosts: &[Siblings],
         now: f64,
     ) -> Option<Vec<String>> {
+        let (streak, symptom) = (self.streaks.get_mut(&traits.family)?, Symptom::of(error));
+        if symptom.blames_tasks(streak.length, &symptoms_elsewhere(hosts, duration)) {
+            streak.failed.clear();
+            self.all.retain(|key, it| *key != traits.family || it.aside.is_none());
+            return None;
+        }
+        let (ids, failed) = streak.failed.iter().cloned().unzip();
+        let aside = Aside { duration, symptom, streak: streak.length, failed, probe: None };
         let works = |here| hosts.iter().any(|host| host.is_here == here && host.work(duration));
         let before = self.all.get(&traits.family).and_then(|it| Some((it, it.aside.as_ref()?)));
         let retries = match before {
@@ -276,10 +317,10 @@ impl Obstacles {
             let reason = format!(
                 "it is set aside, since such tasks keep failing there but work on another host: {error}"
             );
-            let (until, aside) = (now + probe_delay(retries), Aside { duration, probe: None });
+            let until = now + probe_delay(retries);
             self.all.insert(traits.family, Obstacle { reason, until, retries, aside: Some(aside) });
         }
-        Some(self.streaks.get(&traits.family)?.failed.clone())
+        Some(ids)
     }
 
     /// The families for which this host is set aside.
@@ -287,14 +328,16 @@ impl Obstacles {
         self.all.iter().filter(|(_, it)| it.aside.is_some()).map(|(family, _)| *family).collect()
     }
 
-    /// Takes the blame back if the family now fails on the other hosts too.
+    /// Takes the blame back if the family now fails on the other hosts too, or with the same error on one.
     pub fn review(&mut self, family: u64, hosts: &[Siblings]) {
         let Some(Obstacle { aside: Some(aside), .. }) = self.all.get(&family) else { return };
         let others = || hosts.iter().filter(|host| !host.is_here);
-        if others().any(|host| host.has_succeeded == Some(false))
-            && !others().any(|host| host.work(aside.duration))
-        {
+        let fails_everywhere = others().any(|host| host.has_succeeded == Some(false))
+            && !others().any(|host| host.work(aside.duration));
+        let elsewhere = symptoms_elsewhere(hosts, aside.duration);
+        if fails_everywhere || aside.symptom.blames_tasks(aside.streak, &elsewhere) {
             self.all.remove(&family);
+            self.streaks.entry(family).and_modify(|streak| streak.failed.clear());
         }
     }
 

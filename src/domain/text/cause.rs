@@ -71,6 +71,14 @@ pub(crate) fn cause(detail: &str, exit_code: i32) -> Option<String> {
     found.map(|(_, line)| line).or_else(|| last_line(first))
 }
 
+/// Whether an error reports a failed allocation, in the words of CUDA, PyTorch, TensorFlow, JAX, Python or C++.
+pub(crate) fn is_out_of_memory(error: &str) -> bool {
+    let letters = error.replace(|c: char| !c.is_ascii_alphabetic(), "").to_ascii_lowercase();
+    ["outofmemory", "memoryerror", "resourceexhausted", "allocfailed", "badalloc"]
+        .iter()
+        .any(|words| letters.contains(words))
+}
+
 /// Why a check has failed. Test runners indent their errors, and may end with the tests that have passed.
 pub fn cause_of_check(output: &str) -> Option<String> {
     // The runner's own remarks follow the output.

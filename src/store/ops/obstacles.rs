@@ -3,10 +3,12 @@
 use std::collections::{HashMap, HashSet};
 
 use super::Operation;
-use super::tasks::{settings_of, tasks_with_ids};
+use super::tasks::{settings_of, stored_output, tasks_with_ids};
 use crate::domain::ending::EndedBy;
 use crate::domain::json::{self, Map};
-use crate::domain::obstacles::{HostObstacle, Siblings, Traits};
+use crate::domain::obstacles::{HostObstacle, Siblings, Traits, error_of};
+use crate::domain::secret::masked;
+use crate::domain::symptom::Symptom;
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::Condition;
 use crate::store::prelude::*;
@@ -111,17 +113,30 @@ pub(crate) fn siblings(family: u64, here: String, now: f64) -> impl Query<Output
                 *longest = longest.max(now - since);
             }
         }
-        for (id, owner, exit_code) in &ended {
-            if let Some(host) = host_of(id, owner) {
-                found.entry(host).or_default().has_succeeded = Some(*exit_code == Some(0));
+        let mut last_failures = HashMap::new();
+        for (id, owner, exit_code, attempt, ended_at) in &ended {
+            let Some(host) = host_of(id, owner) else { continue };
+            found.entry(host).or_default().has_succeeded = Some(*exit_code == Some(0));
+            if let Some(code) = exit_code.filter(|code| *code != 0 && *host != here) {
+                last_failures.insert(host, (id, *attempt, code, now - ended_at));
             }
+        }
+        for (host, (id, attempt, exit_code, age)) in last_failures {
+            // A task that is retried keeps no error, but the output of each attempt.
+            let output = stored_output(id.clone(), attempt).run(conn)?;
+            let bytes = output.map(|it| [it.stderr, it.stdout].join(&b"\n[stdout]\n"[..]));
+            let error = error_of(&String::from_utf8_lossy(&bytes.unwrap_or_default()), exit_code);
+            found.entry(host).or_default().failure = Some((Symptom::of(&masked(&error)), age));
         }
         Ok(found.into_iter().map(|(host, it)| Siblings { is_here: *host == here, ..it }).collect())
     })
 }
 
-/// The task, the worker and the exit code of the attempts that have lately ended by themselves, oldest first.
-fn recent_attempts(conn: &mut AnyConn) -> QueryResult<Vec<(String, String, Option<i32>)>> {
+/// The task, the worker, the exit code, the number and the end time of an attempt.
+type Ended = (String, String, Option<i32>, i32, f64);
+
+/// The attempts that have lately ended by themselves, oldest first.
+fn recent_attempts(conn: &mut AnyConn) -> QueryResult<Vec<Ended>> {
     use leasehold_attempts::dsl as attempts;
     use leasehold_events::dsl as events;
     let latest = events::leasehold_events.select(events::task_id).limit(SAMPLE);
@@ -131,7 +146,13 @@ fn recent_attempts(conn: &mut AnyConn) -> QueryResult<Vec<(String, String, Optio
         AnyConn::Sqlite(c) => latest.order(events::number.desc()).load(c),
     }?;
     attempts::leasehold_attempts
-        .select((attempts::task_id, attempts::owner, attempts::exit_code))
+        .select((
+            attempts::task_id,
+            attempts::owner,
+            attempts::exit_code,
+            attempts::attempt,
+            attempts::ended_at,
+        ))
         .filter(attempts::task_id.eq_any(ids).and(attempts::ended_by.eq(EndedBy::Task.as_str())))
         .order(attempts::ended_at.asc())
         .load(conn)

@@ -1,6 +1,8 @@
 use super::*;
 
 const CUDA: End<'_> = End::Failed("CUDA error: device 2 is unavailable");
+const ECC: End<'_> = End::Failed("CUDA error: uncorrectable ECC error encountered");
+const OOM: End<'_> = End::Failed("CUDA out of memory. Tried to allocate 2.00 GiB");
 const TYPO: End<'_> = End::Failed("NameError: name 'lr' is not defined");
 
 /// Each letter is a resource.
@@ -106,10 +108,36 @@ fn the_blame_is_taken_back_if_the_tasks_fail_elsewhere_too() {
         machine.run(task, "a", 1.0, error);
         assert_eq!(machine.aside(), aside, "{error:?}");
     }
+}
 
+#[test]
+fn the_same_error_on_two_resources_blames_the_tasks() {
     let mut machine = Machine::with_bad_c();
-    machine.fail(&["4", "5", "6"], "d");
-    assert_eq!(machine.aside(), "cd", "a resource that has never worked acquits no other");
+    machine.fail(&["4"], "d");
+    assert_eq!(machine.aside(), "");
+
+    let mut machine = Machine::busy("a");
+    for (row, name) in names("bcd").iter().cycle().take(300).enumerate() {
+        assert_eq!(machine.run(&row.to_string(), name, 1.0, OOM), Excuse::default());
+        assert_eq!(machine.aside(), "");
+    }
+    machine.run("good", "b", 1.0, End::Succeeded);
+    machine.fail(&["other"], "c");
+    assert_eq!(machine.aside(), "", "the earlier failures stay forgiven");
+    machine.fail(&["second", "third"], "c");
+    assert_eq!(machine.aside(), "c");
+}
+
+#[test]
+fn two_resources_with_the_same_fault_are_set_aside_later() {
+    let mut machine = Machine::busy("ab");
+    for round in 1..=13 {
+        assert_eq!(machine.aside(), "", "round {round}");
+        for name in names("cd") {
+            machine.run(&format!("{name}{round}"), &name, 1.0, CUDA);
+        }
+    }
+    assert_eq!(machine.aside(), "cd");
 }
 
 #[test]
@@ -135,7 +163,9 @@ fn probes_back_off_and_run_one_at_a_time_until_one_works() {
 #[test]
 fn the_last_usable_resource_is_never_set_aside() {
     let mut machine = Machine::with_bad_c();
-    machine.fail(&["4", "5", "6"], "d");
+    for task in ["4", "5", "6"] {
+        machine.run(task, "d", 30.0, ECC);
+    }
     let aside = |usable| String::from_iter(machine.health.set_aside(&names(usable)).into_keys());
     assert_eq!(["acd", "cd", "c", ""].map(aside), ["cd", "c", "", ""]);
 
@@ -170,7 +200,7 @@ fn no_failure_on_a_bad_resource_counts_in_the_end() {
 #[test]
 fn a_retry_prefers_another_resource_and_waits_for_it_briefly() {
     let mut machine = Machine::busy("a");
-    machine.fail(&["other"], "c");
+    machine.run("other", "c", 30.0, ECC);
     machine.fail(&["1"], "b");
     let mut order = names("bcd");
     order.sort_by_key(|name| machine.health.rank("1", name));
@@ -181,6 +211,7 @@ fn a_retry_prefers_another_resource_and_waits_for_it_briefly() {
 
     machine.fail(&["2", "3"], "b");
     assert!(avoids(&machine, "1", MAX_BACKOFF) && !avoids(&machine, "4", 0.0));
+    assert!(avoids(&machine, "other", 0.0), "a task that has failed elsewhere is no probe");
 }
 
 #[test]

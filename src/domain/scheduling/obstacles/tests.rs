@@ -14,9 +14,9 @@ fn row(number: u32) -> Traits {
     traits(&number.to_string(), &format!("train {number}"), "/srv", Some("sweep"))
 }
 
-const WORKS: Siblings = Siblings { is_here: false, running_for: Some(5.0), has_succeeded: None };
-const FAILS: Siblings =
-    Siblings { is_here: false, running_for: Some(0.5), has_succeeded: Some(false) };
+const WORKS: Siblings =
+    Siblings { is_here: false, running_for: Some(5.0), has_succeeded: None, failure: None };
+const FAILS: Siblings = Siblings { running_for: Some(0.5), has_succeeded: Some(false), ..WORKS };
 
 /// Fails one task in 0.1 s, and returns whether the host is then set aside.
 fn fail(obstacles: &mut Obstacles, number: u32, hosts: &[Siblings], now: f64) -> bool {
@@ -106,6 +106,30 @@ fn the_blame_ends_when_the_tasks_fail_everywhere() {
         obstacles.review(row(1).family, hosts);
         assert_eq!(obstacles.are_active(1.0), is_aside, "{hosts:?}");
     }
+}
+
+#[test]
+fn the_same_error_on_another_host_blames_the_tasks() {
+    let failed = |error, age| [Siblings { failure: Some((Symptom::of(error), age)), ..WORKS }];
+    for (hosts, is_blamed) in [
+        (failed("no module", 1.0), false),
+        (failed("no module", 60.0), true),
+        (failed("bad value", 1.0), true),
+    ] {
+        let mut obstacles = Obstacles::default();
+        assert_eq!((1..=10).any(|number| fail(&mut obstacles, number, &hosts, 0.0)), is_blamed);
+        assert!((11..=13).any(|number| fail(&mut obstacles, number, &hosts, 0.0)));
+        let mut obstacles = set_aside();
+        obstacles.review(row(1).family, &hosts);
+        assert_eq!(obstacles.are_active(1.0), is_blamed, "{hosts:?}");
+    }
+}
+
+#[test]
+fn a_probe_waits_for_a_task_that_has_not_failed_here() {
+    let mut obstacles = set_aside();
+    assert!(obstacles.are_active(60.0) && obstacles.admit(row(3), 60.0).is_err());
+    assert!(obstacles.admit(row(3), 60.0 + PROBE_PATIENCE).is_ok());
 }
 
 #[test]
