@@ -349,6 +349,8 @@ impl Runner {
                     .map_err(|error| format!("{} cannot be read: {error}", json.subject()))?
             }
         };
+        // PowerShell and Python's utf-8-sig begin a file with a byte order mark.
+        let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
         let Some(text) = str::from_utf8(bytes).ok().filter(|_| self.script.has_results) else {
             return json.judge(bytes);
         };

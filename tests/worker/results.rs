@@ -52,7 +52,7 @@ fn results_are_ranked_beside_their_parameters() {
 #[test]
 fn a_document_and_metrics_give_results() {
     on_sqlite(|bench| {
-        let script = r#"echo "{\"acc\": $1, \"loss\": NaN}" >out.json; echo '{"acc": 0}'"#;
+        let script = r#"echo "{\"acc\": $1, \"loss\": NaN}" >plain; printf '\357\273\277' | cat - plain >out.json; echo '{"acc": 0}'"#;
         fs::write(bench.file("doc.sh"), script).unwrap();
         done(
             bench,

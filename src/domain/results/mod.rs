@@ -46,7 +46,7 @@ pub(crate) fn with_quoted_nan(text: &str) -> Cow<'_, str> {
 
 /// Returns the scalar fields of a text, if it is a JSON object.
 pub(crate) fn of_document(text: &str) -> Option<Map> {
-    let text = text.trim();
+    let text = text.trim_start_matches('\u{feff}').trim();
     let text = with_quoted_nan(text.starts_with('{').then_some(text)?);
     let Value::Object(fields) = json::parse(&text).ok()? else { return None };
     Some(bounded(flattened(fields)))
