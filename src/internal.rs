@@ -1,5 +1,8 @@
 //! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
 
+pub use crate::client::batches::{
+    Comparison, Configuration, Configurations, Statistic, changed_rows,
+};
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
 pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::quotas::set_use_reserve;

@@ -53,27 +53,63 @@ class Batch(_Changes):
     ended_at: str | None
 
 
+class _EarlierRun(TypedDict):
+    id: str
+    results: dict[str, float | str | bool]
+    changed: str | None
+    results_inferred: bool
+
+
 class BatchPlace(TypedDict):
-    """The batch of a task, with the task's number and parameters."""
+    """The batch of a task, with the task's number and parameters.
+
+    ``changed`` is what a retry or an edit has changed. ``earlier`` is the last completed run, while a rerun has not completed.
+    """
 
     id: str
     name: str
     number: int
     parameters: dict[str, str]
+    changed: str | None
+    results_inferred: bool
+    earlier: _EarlierRun | None
 
 
 def flat_row(task: Mapping[str, Any]) -> dict[str, Any]:
     """Returns the name, the status, the parameters and the results of a task in one dict."""
     row = {"task": task["name"], "status": task["status"]}
-    parameters = (task["batch"] or {}).get("parameters", {})
+    place = task["batch"] or {}
+    earlier = place.get("earlier")
+    run = earlier or {**place, "results": task["results"]}
     results = {
         name: float(value) if value in ("NaN", "Infinity", "-Infinity") else value
-        for name, value in task["results"].items()
+        for name, value in run["results"].items()
     }
-    for prefix, fields in (("param_", parameters), ("result_", results)):
-        for name, value in fields.items():
-            heading = name
-            while heading in row:
-                heading = prefix + heading
-            row[heading] = value
+    caveats = {
+        "changed": run.get("changed"),
+        "results_from": earlier and earlier["id"],
+        "results_inferred": run.get("results_inferred"),
+    }
+    _add(row, "param_", place.get("parameters", {}))
+    _add(row, "result_", results)
+    _add(row, "task_", {name: value for name, value in caveats.items() if value})
     return row
+
+
+def flat_configuration(configuration: Mapping[str, Any]) -> dict[str, Any]:
+    """Returns the counts, the parameters and the statistics of a configuration in one dict."""
+    row = {"n": configuration["count"]}
+    row |= {name: it for name, it in configuration.items() if name not in ("count", "parameters", "results")}
+    _add(row, "param_", configuration["parameters"])
+    for name, of in configuration["results"].items():
+        statistics = {"mean": of["mean"], "std": of["std"], "n": of["count"]}
+        _add(row, "result_", {f"{name}_{part}": value for part, value in statistics.items()})
+    return row
+
+
+def _add(row: dict[str, Any], prefix: str, fields: Mapping[str, Any]) -> None:
+    for name, value in fields.items():
+        heading = name
+        while heading in row:
+            heading = prefix + heading
+        row[heading] = value

@@ -18,7 +18,7 @@ from types import EllipsisType
 from typing import Any, TypedDict, cast, overload
 from urllib.parse import quote, urlencode, urlsplit
 
-from ._batch import Batch, BatchPlace, Each, flat_row
+from ._batch import Batch, BatchPlace, Each, flat_configuration, flat_row
 from ._durations import seconds
 from ._fields import encode, is_past, moment, parameters, task_id, task_ids
 from ._limits import Limit, LimitFields
@@ -51,6 +51,7 @@ BULK_REQUESTS = ("/batches", "/cancel", "/retry", "/merge", "/discard", "/pause"
 BULK_SILENCE = 600
 PAGE_SIZE = 100
 MAX_PAGE_SIZE = 1000
+MAX_ROWS = 100_000
 # In seconds: the delay between the polls of an async wait doubles up to the maximum.
 INITIAL_POLL = 0.05
 MAX_POLL = 1.0
@@ -309,13 +310,28 @@ class Queue:
         return cast("list[Batch]", self._ask("GET", f"/batches?{urlencode({'limit': limit})}"))
 
     def results(
-        self, batch: str | Batch, *, sort: str | None = None, limit: int | None = None
+        self,
+        batch: str | Batch | Iterable[str | Batch],
+        *,
+        over: str | Iterable[str] | None = None,
+        sort: str | None = None,
+        limit: int | None = None,
     ) -> builtins.list[dict[str, Any]]:
-        """Returns a flat row for each task of a batch: ``task``, ``status``, its parameters and its results.
+        """Returns a flat row for each task of some batches or a pattern: ``task``, ``status``, its parameters and its results.
 
         ``sort="-acc"`` puts the largest ``acc`` first. The rows suit ``pandas.DataFrame``: NaN is a float, and parameters are
-        text. A name that is taken gets the prefix ``param_`` or ``result_``.
+        text. A name that is taken gets the prefix ``param_`` or ``result_``. A row has ``changed``, ``results_from`` or
+        ``results_inferred`` if its command was changed, its rerun has not completed, or its last line was not JSON.
+
+        With ``over="seed"``, each row is a configuration, with fields such as ``acc_mean``, ``acc_std``, ``n`` and ``runs``.
         """
+        several = task_ids(batch)
+        batch = task_id(batch) if several is None else ",".join(several)
+        if over is not None:
+            names = over if isinstance(over, str) else ",".join(over)
+            fields = _body({"over": names, "sort": sort, "limit": max(1, min(MAX_ROWS, limit or MAX_ROWS))})
+            found = self._ask("GET", f"/batches/{quote(batch, '')}/results?{urlencode(fields)}")
+            return [flat_configuration(it) for it in found["configurations"][:limit]]
         size = MAX_PAGE_SIZE if limit is None else max(1, min(MAX_PAGE_SIZE, limit))
         query = _body({"batch": batch, "sort": sort, "limit": size})
         return [flat_row(task) for task in islice(self._tasks(self._page(query), query), limit)]

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use super::{BatchTask, Queue, ReportCost, TaskUsage};
 use crate::config::host_name;
 use crate::domain::capability::PAUSED;
+use crate::domain::changes;
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::json::{Map, Value};
 use crate::domain::kinds::need_li;
@@ -303,7 +304,10 @@ impl Mask {
 
     /// Masks the JSON form, so that a new setting is covered without a change here.
     fn settings(&self, settings: &TaskSettings) -> Option<TaskSettings> {
-        let json = Value::of(&settings.without_values()).ok()?.to_string();
+        let mut shown = settings.without_values();
+        // The task's place in its batch reports this.
+        shown.parameter_env.remove(changes::KEY);
+        let json = Value::of(&shown).ok()?.to_string();
         let masked = TaskSettings::parse(&self.json(&json).0).ok()?;
         Some(TaskSettings { name: settings.name.clone(), ..masked })
     }

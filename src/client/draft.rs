@@ -67,6 +67,11 @@ impl Draft {
         Ok(())
     }
 
+    /// Marks a task of a batch that no longer runs what its row did. `template` is the new command or prompt before it was filled.
+    pub(super) fn record_changes(&mut self, template: Option<&str>) {
+        self.task.record_changes(&self.stored, template);
+    }
+
     /// Whether other code may run after the change. If not, the task needs no allow-list, since it was accepted before.
     pub fn changes_what_runs(&self) -> bool {
         self.is_rewritten || what_runs(&self.task) != what_runs(&self.stored)

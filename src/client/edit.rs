@@ -50,7 +50,8 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::update`].
-    pub async fn save(&self, id: &str, draft: Draft) -> Result<(), Error> {
+    pub async fn save(&self, id: &str, mut draft: Draft) -> Result<(), Error> {
+        draft.record_changes(None);
         let priority = draft.priority;
         super::merge::check_target(&draft.task, &mut Default::default()).await?;
         match self.replace(id, self.checked_draft(draft)?, priority).await? {
@@ -68,9 +69,14 @@ impl Queue {
     pub async fn edit(
         &self,
         id: &str,
-        task: NewTask,
+        mut task: NewTask,
         priority: Option<i32>,
     ) -> Result<Edited, Error> {
+        if task.settings.batch.is_some()
+            && let Ok(old) = self.task(id).await
+        {
+            task.record_changes(&self.stored_task(&old).await?, None);
+        }
         self.replace(id, self.shared.checked(task)?, priority).await
     }
 

@@ -3,6 +3,7 @@
 mod attempt;
 mod chunk;
 mod elsewhere;
+mod metrics;
 mod options;
 mod shared;
 mod tail;

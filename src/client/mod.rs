@@ -1,7 +1,7 @@
 //! The [`Queue`], with the options and results of its operations. Every interface uses this one client.
 
 mod batch_overview;
-mod batches;
+pub(crate) mod batches;
 pub(crate) mod billing;
 mod cancel;
 mod changes;

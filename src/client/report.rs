@@ -28,8 +28,8 @@ use crate::report::{
 };
 use crate::store::Run;
 use crate::store::ops::{
-    Ended, Group, Section, count_tasks, ended_since, newest_tasks, spent_since, stored_results,
-    task_facts, tasks_with_ids,
+    Ended, Group, Section, changed_members, count_tasks, ended_since, newest_tasks, spent_since,
+    stored_results, task_facts, tasks_with_ids,
 };
 
 /// The most tasks that are listed as done, and as needing attention.
@@ -286,6 +286,9 @@ impl Queue {
                 Err(error) if error.is_not_found() => {}
                 Err(error) => return Err(error),
             }
+        }
+        for (_, batch) in &mut batches {
+            batch.changed = self.read(changed_members(batch.id.clone())).await?.len();
         }
         batches.sort_with(|(a, _), (b, _)| a.total_cmp(b));
         report.batches = batches.into_iter().map(|(_, batch)| batch).collect();

@@ -12,7 +12,7 @@ use futures_util::future::join;
 use resume::Checkpoints;
 
 use super::batches::{BYPASSED, Patches};
-use super::copy::{check_retryable, copy_of};
+use super::copy::{as_submitted, check_retryable, copy_of};
 use super::environment::{Queued, Renewed};
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
@@ -267,6 +267,11 @@ impl Queue {
             }),
             began_at: self.shared.clock.now(),
         };
+        if let Some(template) = run.patches.as_ref().and_then(Patches::template) {
+            let dropped =
+                self.dropped_columns(&Vec::from_iter(run.selected.clone()), template).await?;
+            run.report.warnings.extend(dropped.iter().map(|warning| format!("warning: {warning}")));
+        }
         // Boxed because this future is large enough to overflow the stack in debug builds.
         let done = Box::pin(self.retry_all(named, matched, &mut run)).await;
         self.release_renewed(&mut run).await;
@@ -445,6 +450,7 @@ impl Queue {
             report.warnings.extend(warnings.map(|warning| format!("warning: {warning}")));
         }
         let members: HashMap<_, _> = members.iter().map(|it| (&it.task_id, it)).collect();
+        let template = patches.as_ref().and_then(Patches::template).map(str::to_owned);
         for mut candidate in candidates {
             let id = candidate.task.id.clone();
             let (settings, is_selected) = (settings_in(&candidate), selected.contains(&id));
@@ -487,7 +493,8 @@ impl Queue {
                         members.get(&id).and_then(|it| Some((*it, batches.get(&it.batch_id)?)));
                     Ok(patches.apply(Draft::of(new), row, is_named, false)?.task)
                 };
-                self.copy(candidate, is_selected.then_some(changes), env, options, renewed).await
+                let changes = is_selected.then_some(changes);
+                self.copy(candidate, changes, template.as_deref(), env, options, renewed).await
             };
             match copy.await {
                 Ok(mut copy) => {
@@ -548,6 +555,7 @@ impl Queue {
         &self,
         Candidate { task, stored, when: old, .. }: Candidate,
         changes: Option<impl AsyncFnOnce(NewTask) -> Result<NewTask, Error>>,
+        template: Option<&str>,
         env: BTreeMap<String, String>,
         options: &RetryOptions,
         renewed: &mut Renewed,
@@ -560,6 +568,9 @@ impl Queue {
         let old = When { not_before: ahead(old.not_before), expires: ahead(old.expires), ..old };
         let caller = options.caller.as_ref();
         let copied: Vec<_> = options.copied.iter().filter(|name| env.contains_key(*name)).collect();
+        let may_differ = !env.is_empty() || options.changes_what_runs();
+        let original =
+            may_differ.then(|| as_submitted(task.clone(), stored.clone()).ok()).flatten();
         let mut new = match options.replacement.clone().filter(|_| is_selected) {
             Some(draft) => {
                 let mut new = draft.task;
@@ -581,6 +592,9 @@ impl Queue {
         };
         if let Some(changes) = changes {
             new = changes(new).await?;
+        }
+        if let Some((original, _)) = original {
+            new.record_changes(&original, template);
         }
         let mut submit = match is_selected && options.changes_what_runs() {
             true => self.shared.checked_among(new, &mut renewed.rechecks)?,
@@ -784,6 +798,12 @@ fn variables_for(
     let mut env = options.env.clone();
     env.retain(|name, value| {
         let differs = old.and_then(|old| old.was_given(name, value)) == Some(false);
+        let of_row = old.and_then(|old| old.parameter_env.get(name));
+        if of_row.is_some_and(|of_row| of_row != value) && is_selected {
+            warnings.push(format!(
+                "warning: {name} was filled from a column: these rows still show their old value, and are marked as changed"
+            ));
+        }
         let whose = match (is_selected, restated.contains(name)) {
             (true, false) => return true,
             (false, true) => return !differs && old.is_some_and(|old| old.env.contains_key(name)),

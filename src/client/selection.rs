@@ -400,7 +400,7 @@ impl Queue {
 }
 
 /// Whether a glob pattern matches the whole name.
-fn matches(pattern: &[char], name: &str) -> bool {
+pub(super) fn matches(pattern: &[char], name: &str) -> bool {
     let name: Vec<char> = name.chars().collect();
     let (mut p, mut n) = (0, 0);
     // Only the last `*` ever needs to take more, which keeps the time quadratic.

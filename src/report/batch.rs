@@ -26,6 +26,8 @@ pub struct ReportedBatch {
     pub completed: usize,
     /// How many have failed or timed out.
     pub failed: usize,
+    /// How many no longer run what their row first did, because of a retry or an edit.
+    pub changed: usize,
     /// Whether its waiting tasks were cancelled after too many failures.
     pub is_halted: bool,
     /// The part of the report's `counts` that this entry stands for. These tasks are in no other list.
@@ -55,6 +57,7 @@ impl ReportedBatch {
             total: batch.counts.total,
             completed: batch.counts.completed,
             failed: batch.counts.failed,
+            changed: 0,
             is_halted: batch.is_halted,
             counts,
             failures: Vec::new(),
@@ -65,6 +68,7 @@ impl ReportedBatch {
     /// Such as `58 completed, 2 failed`, with why it is waiting or what to type.
     pub fn in_words(&self) -> String {
         let mut text = self.summary.clone();
+        text.extend((self.changed > 0).then(|| format!("; {} changed", self.changed)));
         text.extend(self.is_halted.then_some("; halted"));
         text.extend(self.waiting_reason.iter().map(|reason| format!(": {reason}")));
         if self.counts.attention > 0 {

@@ -31,7 +31,7 @@ pub(super) use actions::resume_hint;
 use actions::{
     cancel, cancel_batch, discard, discard_batch, merge, merge_batch, reply, retry, retry_batch,
 };
-use batches::{batch, batch_tasks, batches, submit_batch};
+use batches::{batch, batch_results, batch_tasks, batches, submit_batch};
 use diffs::{diff, raw_diff};
 use logs::{live_log, log, raw_log};
 pub(crate) use report::Period;
@@ -200,6 +200,12 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
             Read,
             "List the tasks of a batch with their results, by their numbers or sorted",
             batch_tasks,
+        ),
+        Endpoint::new(
+            get("/batches/{batch}/results"),
+            Read,
+            "Average the results of one or more batches over some parameters",
+            batch_results,
         ),
         Endpoint::new(
             post("/batches/{batch}/cancel"),

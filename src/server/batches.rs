@@ -3,9 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use indexmap::IndexSet;
 use leasehold::client::{Appended, BatchTask, LeftOutReason, NewBatch, Selection, WaitOptions};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::Finding;
+use leasehold::internal::{Comparison, Configurations};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, NewTask, Spec};
@@ -17,6 +19,7 @@ use super::answers::{ShownBatch, Tasks};
 use super::batch_form::BatchForm;
 use super::forms::RetryForm;
 use super::problem::{Answer, Problem};
+use crate::view::comparison::averaged;
 
 /// An operation on a whole batch holds all of its tasks in memory, so the others wait for their turn.
 static BULK_OPERATIONS: Semaphore = Semaphore::const_new(2);
@@ -164,17 +167,48 @@ impl Web {
         }
     }
 
-    /// Lists a page of the tasks of a batch, by their numbers or in the order of `sort`. No status means any.
+    /// Finds the batch with this name, or else those of a list of names and patterns with commas.
+    pub(super) async fn compared(&self, words: &str) -> Answer<Vec<Batch>> {
+        match self.queue.batch(words).await {
+            Err(error) if error.is_not_found() => {}
+            batch => return Ok(vec![batch?]),
+        }
+        let mut batches = Vec::new();
+        for word in words.split(',').collect::<IndexSet<_>>() {
+            match Comparison::matching(&self.queue, word).await? {
+                found if found.is_empty() => batches.push(self.queue.batch(word).await?),
+                found => batches.extend(found),
+            }
+        }
+        Ok(batches)
+    }
+
+    /// `over` lists parameters with commas.
+    pub(super) async fn averaged(
+        &self,
+        batches: Vec<Batch>,
+        statuses: &[Status],
+        over: &str,
+        sort: Option<&str>,
+        limit: u32,
+    ) -> Answer<Configurations> {
+        let over: Vec<String> =
+            over.split(',').filter(|name| !name.is_empty()).map(Into::into).collect();
+        let comparison = Comparison::of(batches, statuses, sort.unwrap_or_default());
+        Ok(averaged(&self.queue, &comparison, &over, limit as usize).await?)
+    }
+
+    /// Lists a page of the tasks of batches, by their numbers or in the order of `sort`. No status means any.
     pub(super) async fn batch_page(
         &self,
-        batch: &Batch,
+        batches: &[Batch],
         statuses: &[Status],
         sort: Option<&str>,
         cursor: Option<&str>,
         limit: u32,
     ) -> Answer<Tasks> {
         let after = cursor.map_or(Ok(0), str::parse).map_err(|_| Problem::invalid_cursor())?;
-        let (members, next) = self.members(batch, statuses, sort, after, limit.max(1)).await?;
+        let (members, next) = self.members(batches, statuses, sort, after, limit.max(1)).await?;
         let next = next.map(|after| after.to_string());
         let ids = members.into_iter().map(|member| member.task_id).collect();
         Ok(Tasks {
@@ -184,26 +218,31 @@ impl Web {
         })
     }
 
-    /// Also returns the `after` of the next page: the number of a task, or with `sort` a rank.
+    /// Also returns the `after` of the next page: the number of a task, or a rank with `sort` or several batches.
     pub(super) async fn members(
         &self,
-        batch: &Batch,
+        batches: &[Batch],
         statuses: &[Status],
         sort: Option<&str>,
         after: u32,
         limit: u32,
     ) -> Answer<(Vec<BatchTask>, Option<u32>)> {
-        let mut members = match sort {
-            Some(sort) => {
-                let (offset, limit) = (after as usize, limit as usize + 1);
-                self.queue.batch_results(batch, statuses, sort, offset, limit).await?.tasks
+        let is_ranked = sort.is_some() || batches.len() != 1;
+        let mut members = match batches {
+            [batch] if !is_ranked => {
+                self.queue.batch_tasks(batch, statuses, after, limit + 1).await?
             }
-            None => self.queue.batch_tasks(batch, statuses, after, limit + 1).await?,
+            _ => {
+                let comparison =
+                    Comparison::of(batches.to_vec(), statuses, sort.unwrap_or_default());
+                comparison.ranked(&self.queue, after as usize, limit as usize + 1).await?.tasks
+            }
         };
         let has_more = members.len() > limit as usize;
         members.truncate(limit as usize);
         let next = members.last().filter(|_| has_more);
-        let next = next.map(|last| if sort.is_some() { after + limit } else { last.number });
+        let next =
+            next.map(|last| if is_ranked { after.saturating_add(limit) } else { last.number });
         Ok((members, next))
     }
 

@@ -158,10 +158,12 @@ struct ReadDiff {
 struct List {
     /// queued, running, failed and so on. The default is all.
     status: Option<String>,
-    /// Only the tasks of this batch, by their numbers and with their parameters and results.
+    /// Only the tasks of these batches (a,b or a*), with their parameters and results.
     batch: Option<String>,
     /// Sort that batch by a result or a parameter, such as -acc for the largest first.
     sort: Option<String>,
+    /// Average its results over these parameters, such as seed.
+    over: Option<String>,
     /// Only the tasks of this USER, USER@HOST or token.
     submitter: Option<String>,
     /// Only your own tasks.
@@ -476,6 +478,14 @@ impl Mcp {
         let status = wanted.status.as_deref().map(status).transpose().map_err(Problem::invalid)?;
         let limit = wanted.limit.unwrap_or(LISTED).min(200);
         let submitter = self.web.submitter(wanted.submitter.as_deref(), wanted.mine)?;
+        if let Some(over) = &wanted.over {
+            let batch =
+                wanted.batch.as_deref().filter(|_| submitter.is_none() && wanted.host.is_none());
+            let batch = batch.ok_or_else(|| {
+                Problem::invalid("over needs a batch, without a submitter or a host")
+            })?;
+            return self.averages((batch, wanted.sort.as_deref()), status, over, limit).await;
+        }
         let page = self
             .web
             .tasks(
@@ -598,6 +608,7 @@ fn line(task: &Shown) -> String {
     if !task.results.is_empty() {
         command += &format!(" | {:.400}", harmless(&results_in_words(&task.results)));
     }
+    command.extend(task.batch.iter().map(|place| batches::caveats_in_words(&place.caveats)));
     let warnings: String =
         task.warnings.iter().map(|warning| format!("\nwarning: {warning}")).collect();
     format!(

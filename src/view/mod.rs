@@ -1,5 +1,6 @@
 //! What the command line and the web pages show alike.
 
+pub(crate) mod comparison;
 pub(crate) mod merges;
 pub(crate) mod outputs;
 pub(crate) mod patch;

@@ -30,7 +30,8 @@ fn the_examples_for_commands_work() {
     let desk = Desk::new();
     desk.sh("leasehold start; leasehold add -n plot-1 true");
     for verb in ["add", "wait", "log", "list", "why", "report", "restart", "runs", "stop"] {
-        run_examples(&desk, verb, "");
+        let seeds = "leasehold add -wn sweep --each seed=1,2 -- ./train.sh --seed {seed}";
+        run_examples(&desk, verb, if verb == "list" { seeds } else { "" });
     }
     let queue = "leasehold add -n train ./train.sh; leasehold add -n plot-1 false
         leasehold add -n sweep --each lr=1 false {lr}";

@@ -99,3 +99,24 @@ class Batches(Scenario):
         self.assertTrue(math.isnan(last["acc"]))
         listed = self.drivers["mcp"].tool("list", batch="ranked", sort="-acc", limit=1)
         self.assertRegex(listed, r"ranked\.3 .* v=2 \| acc=2 status=true")
+
+    def test_batches_are_compared_and_averaged(self) -> None:
+        queue = self.drivers["python"].queue
+        command = ["sh", "-c", """echo "{'acc': $0}" """, "{seed}"]
+        for name, seeds in (("mean-a", [1, 2]), ("mean-b", [3, 4])):
+            queue.submit_batch(command, name=name, each={"seed": seeds, "lr": ["<i>"]}, after="1h")
+        queue.edit("mean-b.2", command=[*command[:-1], "9"])
+        for name in ("mean-a", "mean-b"):
+            queue.edit(name, after="0s")
+            self.assertEqual(self.counts(name)["completed"], 2)
+        [best] = queue.results("mean-*", sort="-acc", limit=1)
+        self.assertEqual((best["acc"], best["results_inferred"]), (9, True))
+        self.assertRegex(best["changed"], " 9$")
+        means = queue.results(["mean-a", "mean-b"], over="seed", sort="acc")
+        self.assertEqual(
+            [(row["acc_mean"], row["acc_std"], row["n"], row["changed"]) for row in means],
+            [(2, 1, 3, None), (9, None, 1, best["changed"])],
+        )
+        mcp = self.drivers["mcp"]
+        self.assertRegex(mcp.tool("list", batch="mean-*", sort="-acc", limit=1), r"acc=9 \| inferred .* \| changed: ")
+        self.assertIn("lr=<i> | n=3 of 4 | acc=2.00 ± 1.00", mcp.tool("list", batch="mean-*", over="seed"))

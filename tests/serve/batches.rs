@@ -46,7 +46,8 @@ fn a_grid_keeps_its_order_and_its_values_stay_text() {
         let second = server.get(&format!("/tasks?batch=grid&limit=3&cursor={next}"));
         assert_eq!(names(&second), ["grid.4", "grid.5", "grid.6"]);
         assert_eq!(second["next"], Value::Null);
-        let place = json!({ "id": batch["id"], "name": "grid", "number": 4, "parameters": { "z": "007", "a": "0.10" } });
+        let place = json!({ "id": batch["id"], "name": "grid", "number": 4, "parameters": { "z": "007", "a": "0.10" },
+            "changed": null, "results_inferred": false, "earlier": null });
         assert_eq!(second["tasks"][0]["batch"], place);
         assert_eq!(server.get("/tasks/grid.4")["batch"], place);
         assert_eq!(server.get("/tasks/last")["batch"], Value::Null);
@@ -247,10 +248,30 @@ fn a_batch_is_steered_and_ranked() {
             )
             .body;
         assert!(
-            page.contains("<title>s.2: n = 3, &lt;b&gt; = 3</title>")
+            page.contains("<title>s.2: n = 3, &lt;b&gt; = 3; changed: ")
                 && page.contains("sort=-%3Cb%3E"),
             "{page}"
         );
         assert!(page.find(">s.3<") < page.find(">s.1<"), "{page}");
+    });
+}
+
+#[test]
+fn the_page_of_a_batch_marks_changed_rows_and_averages_the_others() {
+    on_sqlite(|bench| {
+        let server = Server::start(bench, &[]);
+        let command = ["sh", "-c", r#"echo "{\"acc\": $0}""#, "{seed}"];
+        let each = json!({ "seed": [1, 2, 3], "lr": ["<i>"] });
+        let batch = json!({ "name": "s", "command": command, "each": each, "after": "1h" });
+        let id = post(&server, "/batches", batch).with(201)["id"].take();
+        let edit = json!({ "command": [command[0], command[1], command[2], "9"] });
+        server.ask("PATCH", "/api/v1/tasks/s.2", &edit.to_string()).with(200);
+        server.ask("PATCH", "/api/v1/batches/s", r#"{"after": "0s"}"#).with(200);
+        assert_eq!(server.ended("s")["status"], "completed");
+        let path = format!("/batches/{}?over=seed&sort=seed", id.as_str().unwrap());
+        let page = server.ask("GET", &path, "").body;
+        for part in ["2.00 ± 1.41", "<small>changed: sh", "class=\"hollow\"", "&lt;i&gt;"] {
+            assert!(page.contains(part) && !page.contains("<i>"), "{part}: {page}");
+        }
     });
 }

@@ -15,6 +15,7 @@ mod batch_templates;
 mod batches;
 mod chatting;
 mod clocks;
+mod comparing;
 mod continuing;
 mod contracts;
 mod copies;

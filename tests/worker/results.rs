@@ -23,7 +23,7 @@ fn results_are_ranked_beside_their_parameters() {
             2) echo '{"acc": NaN}';;
             3) echo '{"acc": 0.99}'; exit 1;;
             4) echo '{"acc": 0.7}'; echo;;
-            5) echo '{"acc": 1}'; echo done;;
+            5) echo done;;
         esac"#;
         fs::write(bench.file("t.sh"), script).unwrap();
         done(bench, "lh add --name s --each n=1..5 -- sh t.sh {n}");
@@ -42,7 +42,6 @@ fn results_are_ranked_beside_their_parameters() {
             serde_json::from_str(&done(bench, "lh list s --sort=-acc --json")).unwrap();
         assert_eq!(rows[0]["results"], json!({ "acc": 0.7 }));
         assert_says(bench, "lh list s --sort=-ac", 1, "it has n, acc, status");
-        assert_says(bench, "lh list s.1 --results", 2, "one batch");
         assert_says(bench, "lh wait s", 1, "leasehold list s --results");
         done(bench, "lh remove s");
         assert_eq!(bench.texts("SELECT task_id AS value FROM leasehold_task_results"), [""; 0]);

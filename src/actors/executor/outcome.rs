@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use crate::actors::services::patience::{PAUSES, wait};
 use crate::domain::json::Map;
+use crate::domain::results::TaskResults;
 use crate::environment::cleanup;
 use metrics::counter;
 use tracing::{debug, info, warn};
@@ -270,7 +271,7 @@ async fn store(
     mut report: Option<AgentReport>,
     mut last_output: Option<LastOutput>,
     sequel: &Option<Box<Sequel>>,
-    mut results: Option<Map>,
+    mut results: Option<TaskResults>,
 ) -> Option<Status> {
     let attempt = &finish.attempt.clone();
     let (mut pause, mut tries, mut refusals) = (PAUSES.0, 0, 0);

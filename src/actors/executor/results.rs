@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use tracing::warn;
 
 use crate::actors::services::Services;
-use crate::domain::json::Map;
-use crate::domain::results::{self, Metric};
+use crate::domain::results::{self, Metric, TaskResults};
 use crate::domain::run::Attempt;
 use crate::domain::settings::TaskSettings;
-use crate::guardian::{AttemptDir, Findings, LogStream, TaskDir};
+use crate::domain::status::Status;
+use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::off_thread::off_thread;
 use crate::store::ops::{Outcome, find_settings};
 
@@ -45,6 +45,8 @@ impl Sources {
 struct Search {
     metrics: Vec<Metric>,
     reads_last_line: bool,
+    /// Whether any object near the end of the output counts, if nothing else is found.
+    may_infer: bool,
 }
 
 /// Returns the results to store, if there are any to store or to replace. Adds the runner's warning to the outcome.
@@ -55,11 +57,11 @@ pub(super) async fn collect(
     is_silent: bool,
     is_agent: bool,
     outcome: &mut Outcome,
-) -> Option<Map> {
+) -> Option<TaskResults> {
     let mut search = match sources {
         Sources::None => return None,
         Sources::LastLine if is_silent => return None,
-        Sources::LastLine => Search { reads_last_line: true, ..Search::default() },
+        Sources::LastLine => Search { reads_last_line: true, may_infer: true, ..Search::default() },
         Sources::Settings => {
             let stored = services.read(|| find_settings(attempt.task_id.clone())).await;
             let settings = stored?.settings.ok().filter(|it| Sources::of(it) != Sources::None)?;
@@ -71,23 +73,31 @@ pub(super) async fn collect(
                     .flat_map(|it| Metric::parse(it))
                     .collect(),
                 reads_last_line: settings.has_results(),
+                may_infer: settings.batch.is_some()
+                    && settings.contract.as_ref().is_none_or(|contract| contract.json.is_none()),
             }
         }
     };
     // The last line of an agent is one of its events.
     search.reads_last_line &= !is_agent;
+    // The last object of a failed task is usually its configuration or part of an error message.
+    search.may_infer &= !is_agent
+        && matches!(outcome, Outcome::Ended(ending) if ending.status == Status::Completed);
     let (slots, of) = (services.slot_paths(), attempt.clone());
-    let Findings { results, warning, .. } =
-        off_thread(move || search.run(&slots, &of)).await.ok()??;
+    let (results, warning) = off_thread(move || search.run(&slots, &of)).await.ok()??;
     if let (Outcome::Ended(ending), Some(warning)) = (outcome, warning) {
         ending.add_attention(vec![warning]);
     }
-    results.filter(|results| !results.is_empty() || attempt.attempt > 1)
+    Some(results).filter(|results| !results.fields.is_empty() || attempt.attempt > 1)
 }
 
 impl Search {
-    /// This blocks. Returns nothing if the attempt has no directory, and so never started.
-    fn run(&self, slots: &[PathBuf], Attempt { task_id, attempt }: &Attempt) -> Option<Findings> {
+    /// This blocks. Returns the results and the runner's warning, or nothing if the attempt never started.
+    fn run(
+        &self,
+        slots: &[PathBuf],
+        Attempt { task_id, attempt }: &Attempt,
+    ) -> Option<(TaskResults, Option<String>)> {
         let find =
             |slot: &PathBuf| AttemptDir::find(slot, task_id, (*attempt).into()).ok().flatten();
         let (slot, dir) = slots.iter().find_map(|slot| Some((slot, find(slot)?)))?;
@@ -111,7 +121,11 @@ impl Search {
         let matches =
             matches.inspect_err(|error| warn!(%error, "cannot search the output for metrics"));
         let fields = noted.results.take().or_else(last_line).unwrap_or_default();
-        let results = results::bounded(matches.unwrap_or_default().into_iter().chain(fields));
-        Some(Findings { results: Some(results), ..noted })
+        let fields = results::bounded(matches.unwrap_or_default().into_iter().chain(fields));
+        let inferred = (self.may_infer && fields.is_empty())
+            .then(|| dir.last_object(noted.check_bytes).ok().flatten())
+            .flatten();
+        let is_inferred = inferred.is_some();
+        Some((TaskResults { fields: inferred.unwrap_or(fields), is_inferred }, noted.warning))
     }
 }

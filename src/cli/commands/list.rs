@@ -1,10 +1,11 @@
 //! `leasehold list`.
 
 mod batches;
+mod configurations;
 mod export;
 mod results;
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leasehold::Queue;
@@ -14,7 +15,7 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
-use leasehold::internal::{Sort, abridged};
+use leasehold::internal::{Comparison, Sort, abridged};
 use leasehold::store::Run;
 use leasehold::types::{Batch, HostName};
 
@@ -26,6 +27,7 @@ use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::text::{self, Column};
 use crate::cli::output::{cost, out};
+use crate::view::comparison::change_in_words;
 use crate::view::reasons::reasons;
 use crate::view::results::Reported;
 use crate::view::tasks::{
@@ -38,6 +40,8 @@ Examples:
   leasehold list --mine
   leasehold list sweep --status failed
   leasehold list sweep --results --sort=-acc -n 5
+  leasehold list sweep --over seed --sort=-acc
+  leasehold list 'sweep*' --metric 'f1=f1: (\\S+)'
   leasehold list sweep --results --csv > results.csv
   leasehold list --group waiting";
 
@@ -62,10 +66,11 @@ pub(crate) struct List {
     /// attention also takes a batch.
     #[arg(long, value_name = "GROUP", value_parser = group(), conflicts_with = "statuses")]
     group: Option<TaskGroup>,
-    /// Show the results of a batch beside its parameters
+    /// Show the results of batches beside their parameters
     ///
     /// They are the fields of a task's --expect-json document, or else of its last line of output if that is a JSON object, and
-    /// the values of its --metric. CSV and JSON have all digits.
+    /// the values of its --metric. Without those, the last object near the end of the output counts. A pattern selects all
+    /// batches with such a name. CSV and JSON have all digits.
     #[arg(long, requires = "tasks", conflicts_with = "group")]
     results: bool,
     /// Sort a batch by a result; -acc puts the largest first
@@ -79,12 +84,34 @@ pub(crate) struct List {
         conflicts_with = "group"
     )]
     sort: Option<String>,
+    /// Average the results over these parameters, such as seed
+    ///
+    /// Each row is then a configuration, with the mean, the sample standard deviation and the number of its runs. --sort and
+    /// --limit apply to those rows.
+    #[arg(
+        long,
+        value_name = "NAME",
+        value_delimiter = ',',
+        requires = "tasks",
+        conflicts_with = "group"
+    )]
+    over: Vec<String>,
+    /// Search the logs of ended tasks for a result. Can be repeated
+    ///
+    /// The value is the first group of the last match, as with `add --metric`. It is not stored.
+    #[arg(
+        long = "metric",
+        value_name = "NAME=REGEX",
+        requires = "tasks",
+        conflicts_with = "group"
+    )]
+    metrics: Vec<String>,
     #[command(flatten)]
     submitter: SubmitterOption,
     /// Only tasks of this host
     ///
     /// These are the tasks that run or last ran there, and those that wait for it with --host.
-    #[arg(long, value_name = "NAME", value_parser = host_name, conflicts_with_all = ["results", "sort", "batches", "cost"])]
+    #[arg(long, value_name = "NAME", value_parser = host_name, conflicts_with_all = ["results", "sort", "over", "metrics", "batches", "cost"])]
     host: Option<HostName>,
     /// List at most COUNT tasks [default: 100, or all with --csv]
     #[arg(long, short = 'n', value_name = "COUNT", allow_negative_numbers = true)]
@@ -95,7 +122,7 @@ pub(crate) struct List {
     /// status_reason_summary, since they may hold secrets.
     #[arg(long)]
     json: bool,
-    /// Print CSV with parameters, status and duration, safe to open in a spreadsheet
+    /// Print CSV with parameters, results and status, safe to open in a spreadsheet
     ///
     /// Text that would be a formula gets an apostrophe in front. Times are in UTC.
     #[arg(long, conflicts_with_all = ["json", "cost"])]
@@ -121,6 +148,7 @@ struct Row {
     why: Option<String>,
     worktree: Option<Worktree>,
     place: Option<BatchTask>,
+    results: Map,
 }
 
 const COLUMNS: &[Column<Row>] = &[
@@ -139,8 +167,9 @@ const COLUMNS: &[Column<Row>] = &[
         let note = row.why.clone().or_else(|| outcome_of(&row.task));
         let left = row.worktree.as_ref().and_then(|tree| left_by(&row.task, tree));
         let cost = row.summary.total_cost.and_then(|cost| cost.in_words());
-        let note =
-            note.into_iter().chain(left).chain(cost).reduce(|note, left| format!("{note}; {left}"));
+        let changed = change_in_words(row.place.as_ref().and_then(|place| place.changed.as_ref()));
+        let notes = changed.into_iter().chain(note).chain(left).chain(cost);
+        let note = notes.reduce(|note, left| format!("{note}; {left}"));
         text::or_none(with_retried(row.summary.is_retried, note))
     }),
 ];
@@ -182,22 +211,32 @@ impl List {
         if let Some(host) = &self.host {
             queue.unknown_host(host).await?.inspect(|warning| failure::warn(warning));
         }
-        let batches = self.submitter.batches(&queue, &self.tasks).await?;
-        let (tasks, omitted, results) = match (self.has_results(), self.only(&batches)) {
-            (true, Some(batch)) => results::read(&queue, batch, self).await?,
-            (true, None) => {
-                return Err(self.needs_batch(&queue, "--results and --sort need").await);
+        let (tasks, omitted, batches, compared, results) = if self.has_results() {
+            let comparison = results::comparison(&queue, self).await?;
+            if !self.over.is_empty() {
+                return configurations::print(&queue, &comparison, self).await;
             }
-            (false, _) => self
-                .read(&queue, &batches)
-                .await
-                .map(|(tasks, omitted)| (tasks, omitted, Vec::new()))?,
+            let found = results::read(&queue, &comparison, self).await?;
+            let ids = found.tasks.iter().map(|row| row.task_id.clone()).collect();
+            let omitted = found.total - found.tasks.len();
+            (
+                queue.tasks_by_id(ids).await?,
+                omitted,
+                comparison.batches,
+                found.tasks,
+                Some(found.columns),
+            )
+        } else {
+            let batches = self.submitter.batches(&queue, &self.tasks).await?;
+            let (tasks, omitted) = self.read(&queue, &batches).await?;
+            let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
+            (tasks, omitted, batches, Comparison::rows(&queue, &ids).await?, None)
         };
+        let mut compared: HashMap<String, BatchTask> =
+            compared.into_iter().map(|row| (row.task_id.clone(), row)).collect();
         if self.csv {
-            return export::print(&queue, &tasks, &batches, &results).await;
+            return export::print(&queue, &tasks, &compared, &batches, results).await;
         }
-        let mut places =
-            queue.batch_places(tasks.iter().map(|task| task.id.clone()).collect()).await?;
         let found = queue.why_each(&tasks).await?;
         let reasons = reasons(self.locks.if_usable(&self.state), &tasks, found);
         let labels = Labels::of(&queue, &tasks).await?;
@@ -206,17 +245,17 @@ impl List {
             summary: labels.summary(&task),
             why: why.map(|why| masked(&why)),
             worktree: worktrees.remove(&task.id),
-            place: places.remove(&task.id),
+            results: compared.get(&task.id).map(|row| row.results.clone()).unwrap_or_default(),
+            place: compared.remove(&task.id).filter(is_placed),
             task,
         };
         let rows: Vec<Row> = tasks.into_iter().zip(reasons).map(row).collect();
         if self.json {
             let ids: Vec<String> = rows.iter().map(|row| row.task.id.clone()).collect();
             let mut answers = queue.agent_results(&ids).await?;
-            let mut results = queue.results(ids).await?;
             let json = |row: &Row| {
                 let reported = answers.remove(&row.task.id).map(Reported::from);
-                as_json(row, &reported.unwrap_or_default(), results.remove(&row.task.id))
+                as_json(row, &reported.unwrap_or_default())
             };
             let rows = rows.iter().map(json).collect::<Result<Vec<_>, _>>()?;
             if omitted > 0 && !batches.is_empty() && self.limit.is_none() {
@@ -236,11 +275,11 @@ impl List {
                 (None, false) => "no task has this status\n",
             });
         }
-        if !batches.is_empty() {
+        if !batches.is_empty() || results.is_some() {
             let more = format!("… and {omitted} more: see --limit, --status and --csv\n");
-            let table = match self.has_results() {
-                true => results::table(&rows, &batches[0], &results),
-                false => with_parameters(&rows, &batches),
+            let table = match &results {
+                Some(columns) => results::table(&queue, &rows, &batches, columns).await?,
+                None => with_parameters(&rows, &batches),
             };
             return out::print(&(table + if omitted > 0 { &more } else { "" }));
         }
@@ -252,7 +291,7 @@ impl List {
     }
 
     fn has_results(&self) -> bool {
-        self.results || self.sort.is_some()
+        self.results || self.sort.is_some() || !self.over.is_empty() || !self.metrics.is_empty()
     }
 
     /// The batch, if nothing else is named.
@@ -260,13 +299,11 @@ impl List {
         batches.first().filter(|_| self.tasks.len() == 1)
     }
 
-    async fn needs_batch(&self, queue: &Queue, subject: &str) -> Failure {
+    async fn needs_batch(&self, queue: &Queue) -> Failure {
         let found =
             selection::explained(queue, queue.select(&selection::of(&self.tasks, &[])).await).await;
-        let words = format!(
-            "{subject} one batch: see `leasehold list --batches`, or `leasehold show TASK`"
-        );
-        found.err().unwrap_or(Failure::WrongWord(words))
+        let words = "--group attention takes one batch: see `leasehold list --batches`, or `leasehold show TASK`";
+        found.err().unwrap_or(Failure::WrongWord(words.into()))
     }
 
     fn limit(&self) -> u32 {
@@ -291,7 +328,7 @@ impl List {
                 return Ok((queue.tasks_by_id(ids).await?, omitted));
             }
             (None, Some(TaskGroup::Attention)) if !self.tasks.is_empty() => {
-                return Err(self.needs_batch(queue, "--group attention takes").await);
+                return Err(self.needs_batch(queue).await);
             }
             (_, Some(_)) if !self.tasks.is_empty() => {
                 return Err(Failure::WrongWord("this group takes no TASK: use --status".into()));
@@ -401,12 +438,16 @@ fn with_parameters(rows: &[Row], batches: &[Batch]) -> String {
     text::table_of(columns.into_iter())
 }
 
+fn is_placed(row: &BatchTask) -> bool {
+    row.number > 0
+}
+
 fn parameter(row: &Row, name: &str) -> String {
     let mut parameters = row.place.iter().flat_map(|place| &place.parameters);
     text::or_none(parameters.find(|(other, _)| other == name).map(|(_, value)| value))
 }
 
-fn as_json(row: &Row, reported: &Reported, results: Option<Map>) -> Result<Value, Failure> {
+fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
     let mut value = Value::of(&row.task)?;
     if let (Value::Object(columns), Value::Object(result)) = (&mut value, Value::of(reported)?) {
         columns.retain(|name, _| !UNLISTED.contains(&name.as_str()));
@@ -426,7 +467,7 @@ fn as_json(row: &Row, reported: &Reported, results: Option<Map>) -> Result<Value
         columns.insert("retried".into(), Value::Bool(row.summary.is_retried));
         let branch = row.worktree.as_ref().and_then(|tree| tree.branch.clone());
         columns.insert("branch".into(), text(&branch));
-        columns.insert("results".into(), Value::Object(results.unwrap_or_default()));
+        columns.insert("results".into(), Value::Object(row.results.clone()));
         if let Some(place) = &row.place {
             columns.insert("batch".into(), Value::of(&PlaceJson::of(place))?);
         }

@@ -154,9 +154,10 @@ impl Log {
             let values =
                 place.parameters.iter().map(|(name, value)| format!(" {name}={}", quoted(value)));
             failure::say(&format!(
-                "==> {}{} <==",
+                "==> {}{}{} <==",
                 place.name(),
-                shortened(&values.collect::<String>(), MAX_HEADING)
+                shortened(&values.collect::<String>(), MAX_HEADING),
+                if place.changed.is_some() { " (changed)" } else { "" }
             ));
             let mut printer = Printer::new(self.follow);
             match self.print(queue, &place.task_id, &mut printer).await {

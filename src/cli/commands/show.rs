@@ -25,6 +25,7 @@ use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::outline::{has_parts, outline};
 use crate::cli::output::{cost, out, text};
+use crate::view::comparison::origin_of_results;
 use crate::view::harmless::{Terminal, harmless, last_redraw};
 use crate::view::merges::standing;
 use crate::view::reasons::reasons;
@@ -235,7 +236,9 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
             detail.batch.as_ref().map(|place| format!("{}, task {}", place.batch, place.number)),
         ),
         ("parameters", parameters(detail)),
+        ("changed", detail.batch.as_ref().and_then(|place| place.changed.clone())),
         ("results", (!has_nested_results(detail)).then(|| results_in_words(&detail.results))),
+        ("results note", detail.batch.as_ref().and_then(origin_of_results)),
         ("directory", directory_of(detail)),
         ("id", Some(task.id.clone())),
         ("kind", Some(task.action_kind.clone()).filter(|kind| kind != COMMAND)),

@@ -9,6 +9,7 @@ use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 use serde::Serialize;
 
+use crate::view::comparison::Caveats;
 use crate::view::tasks::outcome_of;
 
 pub(crate) const FAILED: [Status; 2] = [Status::Failed, Status::TimedOut];
@@ -191,11 +192,19 @@ pub(crate) struct PlaceJson<'a> {
     name: &'a str,
     number: u32,
     parameters: indexmap::IndexMap<&'a String, &'a String>,
+    #[serde(flatten)]
+    caveats: Caveats,
 }
 
 impl PlaceJson<'_> {
     pub(crate) fn of(place: &BatchTask) -> PlaceJson<'_> {
         let parameters = place.parameters.iter().map(|(name, value)| (name, value)).collect();
-        PlaceJson { id: &place.batch_id, name: &place.batch, number: place.number, parameters }
+        PlaceJson {
+            id: &place.batch_id,
+            name: &place.batch,
+            number: place.number,
+            parameters,
+            caveats: Caveats::of(place),
+        }
     }
 }

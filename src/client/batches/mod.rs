@@ -1,6 +1,9 @@
 //! Batches: submitting them, and reading their progress.
 
 mod append;
+mod changed;
+mod comparison;
+mod configurations;
 mod dry_run;
 mod moved;
 mod new_batch;
@@ -14,6 +17,9 @@ mod submit;
 use std::collections::HashMap;
 
 pub use append::{Appended, KnownRow};
+pub use changed::changed_rows;
+pub use comparison::Comparison;
+pub use configurations::{Configuration, Configurations, Statistic};
 pub use new_batch::{MAX_BATCH_BYTES, NewBatch};
 pub(super) use output_files::OutputFiles;
 pub(super) use patches::{BYPASSED, Patches};
@@ -29,8 +35,8 @@ use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
-    Member, batch_members, count_stored_members, members_among, members_with_results,
-    preferred_batch, read_batch, recent_batches, tasks_with_ids,
+    Member, RowResults, batch_members, count_stored_members, members_among, preferred_batch,
+    read_batch, recent_batches, row_results, tasks_with_ids,
 };
 use crate::store::sets::TASKS_PER_TRANSACTION;
 
@@ -52,6 +58,12 @@ pub struct BatchTask {
     pub parameters: Vec<(String, String)>,
     /// The results of its latest attempt: numbers, short texts and booleans, by name.
     pub results: Map,
+    /// Whether its results come from an object near the end of its output, since its last line was not JSON.
+    pub is_inferred: bool,
+    /// What a retry or an edit has changed, such as its new command. Its parameters may then not be the ones that it ran with.
+    pub changed: Option<String>,
+    /// The last task of this row that completed, if this one is a rerun that has not.
+    pub earlier: Option<Box<BatchTask>>,
 }
 
 impl BatchTask {
@@ -60,19 +72,34 @@ impl BatchTask {
         task_name(&self.batch, self.number)
     }
 
-    fn of((member, results): (Member, Map), batch: &str, columns: &[String]) -> BatchTask {
+    /// The task whose results count for this row: this one, or the [`earlier`](Self::earlier) one if that has results.
+    pub fn compared(&self) -> &BatchTask {
+        self.earlier.as_deref().filter(|earlier| !earlier.results.is_empty()).unwrap_or(self)
+    }
+
+    /// Takes the results of the member out of `known`.
+    fn of(member: Member, known: &mut RowResults, batch: &str, columns: &[String]) -> BatchTask {
+        let earlier = known.earlier.remove(&member.task_id).map(|task_id| {
+            let member =
+                Member { task_id, status: Status::Completed.as_str().into(), ..member.clone() };
+            Box::new(BatchTask::of(member, known, batch, columns))
+        });
+        let results = known.results.remove(&member.task_id).unwrap_or_default();
         let values: Vec<String> = serde_json::from_str(&member.parameters.0).unwrap_or_default();
         let shown = |(column, value): (&String, String)| {
             (column.clone(), if is_secret(column) { HIDDEN.into() } else { masked(&value) })
         };
         BatchTask {
+            changed: known.changes.remove(&member.task_id),
             batch_id: member.batch_id,
             batch: batch.to_owned(),
             number: member.number.unsigned_abs(),
             task_id: member.task_id,
             status: Status::parse(&member.status),
             parameters: columns.iter().zip(values).map(shown).collect(),
-            results,
+            results: results.fields,
+            is_inferred: results.is_inferred,
+            earlier,
         }
     }
 }
@@ -124,9 +151,22 @@ impl Queue {
         limit: u32,
     ) -> Result<Vec<BatchTask>, Error> {
         let after = i32::try_from(after).unwrap_or(i32::MAX);
-        let members = members_with_results(batch.id.clone(), statuses.to_vec(), after, limit);
-        let members = self.read(members).await?.into_iter();
-        Ok(members.map(|member| BatchTask::of(member, &batch.name, &batch.columns)).collect())
+        let members = batch_members(batch.id.clone(), statuses.to_vec(), after, limit);
+        self.rows_of(batch, self.read(members).await?).await
+    }
+
+    async fn rows_of(&self, batch: &Batch, members: Vec<Member>) -> Result<Vec<BatchTask>, Error> {
+        let mut known = self.row_results(&members).await?;
+        let row = |member| BatchTask::of(member, &mut known, &batch.name, &batch.columns);
+        Ok(members.into_iter().map(row).collect())
+    }
+
+    async fn row_results(&self, members: &[Member]) -> Result<RowResults, Error> {
+        if members.is_empty() {
+            Ok(RowResults::default())
+        } else {
+            self.read(row_results(members)).await
+        }
     }
 
     /// Reads the first `limit` tasks of a batch that were not removed, and counts the others. No status means any.
@@ -166,15 +206,13 @@ impl Queue {
         ids: Vec<String>,
     ) -> Result<HashMap<String, BatchTask>, Error> {
         let (members, rows) = self.read(members_among(ids)).await?;
-        let mut results =
-            self.results(members.iter().map(|it| it.task_id.clone()).collect()).await?;
+        let mut known = self.row_results(&members).await?;
         let columns = |text: &str| serde_json::from_str::<Vec<String>>(text).unwrap_or_default();
         let batches: HashMap<_, _> =
             rows.iter().map(|(id, row)| (id, (&row.name, columns(&row.column_names.0)))).collect();
         let place = |member: Member| {
             let (name, columns) = batches.get(&member.batch_id)?;
-            let results = results.remove(&member.task_id).unwrap_or_default();
-            Some((member.task_id.clone(), BatchTask::of((member, results), name, columns)))
+            Some((member.task_id.clone(), BatchTask::of(member, &mut known, name, columns)))
         };
         Ok(members.into_iter().filter_map(place).collect())
     }

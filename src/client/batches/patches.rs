@@ -24,6 +24,7 @@ pub(in crate::client) struct Patches {
     /// Relative times count from here, in Unix seconds.
     now: f64,
     zone: TimeZone,
+    template: Option<String>,
     has_braces: bool,
     /// Whether some of the braces hold a name.
     has_placeholders: bool,
@@ -50,7 +51,8 @@ impl Patches {
             has_braces |= texts.iter().any(|text| text.contains('{'));
         });
         let zone = if spec.needs_zone() { TimeZone::system() } else { TimeZone::UTC };
-        Patches { spec, now, zone, has_braces, has_placeholders, parsed: HashMap::new() }
+        let template = Patches::description(patch);
+        Patches { spec, now, zone, template, has_braces, has_placeholders, parsed: HashMap::new() }
     }
 
     /// Whether [`Patches::apply`] needs the rows.
@@ -92,7 +94,11 @@ impl Patches {
     }
 
     /// The new command or prompt, as a batch shows it.
-    pub fn description(patch: &Patch) -> Option<String> {
+    pub fn template(&self) -> Option<&str> {
+        self.template.as_deref()
+    }
+
+    fn description(patch: &Patch) -> Option<String> {
         let mut app = TaskApplication::default();
         app.set_command(&patch.command.as_ref().map(Words::shell_line).unwrap_or_default());
         let command = patch.command.as_ref().map(|_| describe(COMMAND, &app.args));

@@ -2,19 +2,17 @@
 
 use std::collections::HashMap;
 
-use super::BatchTask;
+use indexmap::IndexSet;
+
+use super::{BatchTask, Comparison};
 use crate::client::Queue;
 use crate::domain::batch::Batch;
 use crate::domain::erased::Sort;
 use crate::domain::json::Map;
-use crate::domain::notation::abridged;
 use crate::domain::results::{MAX_RESULTS, ResultColumn, ResultColumns, SortKey, SortOrder};
 use crate::domain::status::Status;
-use crate::error::{Error, InvalidArgument};
+use crate::error::Error;
 use crate::store::ops::{members_needing_attention, results_of};
-
-/// How many tasks are read at once.
-const PAGE: u32 = 1000;
 
 /// A part of the table of a batch's parameters and results.
 #[derive(Debug, Clone, Default)]
@@ -30,6 +28,10 @@ pub struct BatchResults {
     pub unranked: usize,
     /// How many of them have 64 results, the maximum. Any further fields were dropped.
     pub at_limit: usize,
+    /// How many of them have [inferred](BatchTask::is_inferred) results.
+    pub inferred: usize,
+    /// How many logs were gone, and so could not be searched for a metric.
+    pub unsearched: usize,
 }
 
 impl Queue {
@@ -38,13 +40,18 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn results(&self, ids: Vec<String>) -> Result<HashMap<String, Map>, Error> {
-        if ids.is_empty() { Ok(HashMap::new()) } else { self.read(results_of(ids)).await }
+        if ids.is_empty() {
+            return Ok(HashMap::new());
+        }
+        let found = self.read(results_of(ids)).await?.into_iter();
+        Ok(found.map(|(id, results)| (id, results.fields)).collect())
     }
 
     /// Sorts the tasks of a batch, and returns up to `limit` that follow the first `offset`. No status means any.
     ///
     /// `sort` lists results and parameters, such as `-acc,loss`. A minus sign puts the largest value first. In both directions,
     /// completed tasks come before the others, and missing values and NaN come last. Ties keep the order of the batch.
+    /// A row is ranked by the results of [`BatchTask::compared`].
     ///
     /// # Errors
     /// [`Error::Argument`] if the tasks have results, but none with a name in `sort`.
@@ -56,46 +63,7 @@ impl Queue {
         offset: usize,
         limit: usize,
     ) -> Result<BatchResults, Error> {
-        let (order, wanted) = (SortOrder::parse(sort), offset.saturating_add(limit));
-        let (mut columns, mut best) = (ResultColumns::default(), Vec::<(Vec<SortKey>, u32)>::new());
-        let mut unknown: Vec<&str> = order.headings().collect();
-        unknown.retain(|heading| !batch.columns.iter().any(|column| column == heading));
-        let (mut tasks, mut total, mut unranked, mut after) = (HashMap::new(), 0, 0, Some(0));
-        let mut at_limit = 0;
-        while let Some(number) = after {
-            let page = self.batch_tasks(batch, statuses, number, PAGE).await?;
-            after = page.last().filter(|_| page.len() == PAGE as usize).map(|task| task.number);
-            total += page.len();
-            for task in page {
-                columns.add(&task.parameters, &task.results);
-                at_limit += usize::from(task.results.len() >= MAX_RESULTS);
-                let is_completed = task.status == Some(Status::Completed);
-                let keys = order.keys(&task.parameters, &task.results, is_completed);
-                unranked +=
-                    usize::from(is_completed && keys.first().is_some_and(SortKey::is_missing));
-                best.push((keys, task.number));
-                tasks.insert(task.number, task);
-            }
-            // Only the best are kept, so the memory does not grow with the batch.
-            if after.is_none() || best.len() > wanted.saturating_mul(2) {
-                best.sort_with(|(a, _), (b, _)| order.compare(a, b));
-                best.drain(wanted.min(best.len())..)
-                    .for_each(|(_, number)| drop(tasks.remove(&number)));
-            }
-        }
-        let columns = columns.columns();
-        unknown.retain(|heading| {
-            !columns.iter().any(|it| [&it.heading, &it.name].contains(&&heading.to_string()))
-        });
-        if let Some(heading) = unknown.first().filter(|_| !columns.is_empty()) {
-            let known = batch.columns.iter().chain(columns.iter().map(|it| &it.heading));
-            let known = abridged(&known.map(String::as_str).collect::<Vec<_>>().join(", "));
-            let given = format!("sorted by {heading:?} (it has {known})");
-            let rule = "give a parameter or a result, with a minus sign for the largest first";
-            return Err(InvalidArgument { what: "this batch", given, rule }.into());
-        }
-        let tasks = best.into_iter().skip(offset).filter_map(|(_, number)| tasks.remove(&number));
-        Ok(BatchResults { columns, tasks: tasks.collect(), total, unranked, at_limit })
+        Comparison::of(vec![batch.clone()], statuses, sort).ranked(self, offset, limit).await
     }
 
     /// Lists the completed tasks of a batch that need attention, in order.
@@ -104,12 +72,52 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn batch_attention(&self, batch: &Batch) -> Result<Vec<BatchTask>, Error> {
         let members = self.read(members_needing_attention(batch.id.clone())).await?;
-        let mut results =
-            self.results(members.iter().map(|it| it.task_id.clone()).collect()).await?;
-        let rows =
-            members.into_iter().map(|it| (results.remove(&it.task_id).unwrap_or_default(), it));
-        Ok(rows
-            .map(|(results, it)| BatchTask::of((it, results), &batch.name, &batch.columns))
-            .collect())
+        self.rows_of(batch, members).await
+    }
+}
+
+impl Comparison {
+    /// As [`Queue::batch_results`].
+    ///
+    /// # Errors
+    /// As [`Queue::batch_results`], and [`Error::Argument`] for an invalid metric.
+    pub async fn ranked(
+        &self,
+        queue: &Queue,
+        offset: usize,
+        limit: usize,
+    ) -> Result<BatchResults, Error> {
+        let (order, wanted) = (SortOrder::parse(&self.sort), offset.saturating_add(limit));
+        let (mut columns, mut best) = (ResultColumns::default(), Vec::new());
+        let mut parameters: IndexSet<String> =
+            self.batches.iter().flat_map(|batch| batch.columns.clone()).collect();
+        let keep_best = |best: &mut Vec<(Vec<SortKey>, BatchTask)>| {
+            best.sort_with(|(a, _), (b, _)| order.compare(a, b));
+            best.truncate(wanted);
+        };
+        let mut found = BatchResults::default();
+        let mut add = |row: BatchTask, _: Vec<String>| {
+            let run = row.compared();
+            columns.add(&run.parameters, &run.results);
+            parameters.extend(run.parameters.iter().map(|(name, _)| name.clone()));
+            let is_completed = run.status == Some(Status::Completed);
+            let keys = order.keys(&run.parameters, &run.results, is_completed);
+            found.total += 1;
+            found.at_limit += usize::from(run.results.len() >= MAX_RESULTS);
+            found.inferred += usize::from(run.is_inferred);
+            found.unranked +=
+                usize::from(is_completed && keys.first().is_some_and(SortKey::is_missing));
+            best.push((keys, row));
+            // Only the best are kept, so the memory does not grow with the batch.
+            if best.len() > wanted.saturating_mul(2).max(1000) {
+                keep_best(&mut best);
+            }
+        };
+        let unsearched = self.scan(queue, &mut add).await?;
+        keep_best(&mut best);
+        let columns = columns.columns();
+        self.check_order(&order, parameters.iter(), &columns)?;
+        let tasks = best.into_iter().skip(offset).map(|(_, row)| row).collect();
+        Ok(BatchResults { columns, tasks, unsearched, ..found })
     }
 }

@@ -113,6 +113,7 @@ impl Queue {
                 let edit = match draft {
                     Ok(mut draft) => {
                         finish(&mut draft)?;
+                        draft.record_changes(patches.template());
                         self.checked_edit(id, draft, &mut known).await
                     }
                     Err(error) => Err(error),
@@ -156,6 +157,10 @@ impl Queue {
                 "{names}: still waiting for a time or a dependency; after (--after 0s) ends a delay"
             )
         }));
+        if let Some(template) = patches.template() {
+            let ids: Vec<String> = edits.iter().map(|(one, _)| one.task.id.clone()).collect();
+            report.warnings.extend(self.dropped_columns(&ids, template).await?);
+        }
         let batches = self.batch_edits(&tasks, &extended, patch, &patches, &mut report).await?;
         self.store_extended(extended, &mut report).await?;
         self.store_all(edits, batches, at, &mut report).await?;
@@ -208,11 +213,11 @@ impl Queue {
                     batch.name
                 ));
             }
-            let description = match Patches::description(patch) {
+            let description = match patches.template() {
                 Some(new) if others > 0 => {
                     format!("{new} (earlier tasks: {})", shortened(&row.description, MAX_EARLIER))
                 }
-                new => new.unwrap_or(row.description),
+                new => new.map_or(row.description, str::to_owned),
             };
             edits.push(BatchEdit {
                 id: row.id,

@@ -32,7 +32,7 @@ pub(super) struct Location {
 }
 
 impl Location {
-    fn find(&self) -> io::Result<Option<AttemptDir>> {
+    pub fn find(&self) -> io::Result<Option<AttemptDir>> {
         // A new worker may have created a slot since the last lookup.
         let slots = Slot::paths(&self.state_dir, &self.store_id)?;
         AttemptDir::locate(&slots, &self.task_id, self.attempt.into())

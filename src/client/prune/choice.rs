@@ -11,7 +11,7 @@ use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
     Member, Needs, START, count_stored_members, ended_tasks, having_results, members_among, needs,
-    unanswered,
+    standing_in, unanswered,
 };
 
 impl Queue {
@@ -178,7 +178,11 @@ impl Queue {
         if with_results.is_empty() {
             return Ok(Vec::new());
         }
-        let (members, rows) = self.read(members_among(ids.to_vec())).await?;
+        let mut earlier = self.read(standing_in(with_results.iter().cloned().collect())).await?;
+        let selected: HashSet<&String> = ids.iter().collect();
+        let reruns = earlier.keys().filter(|id| !selected.contains(id));
+        let (members, rows) =
+            self.read(members_among(ids.iter().chain(reruns).cloned().collect())).await?;
         let mut batches = HashMap::new();
         for (id, row) in rows {
             let stored = self.read(count_stored_members(id.clone(), Vec::new())).await?;
@@ -195,7 +199,8 @@ impl Queue {
             let Some(batch) = batches.get_mut(&batch_id) else { continue };
             let counts = status == Status::Completed.as_str() && with_results.contains(&task_id);
             batch.with_results.extend(counts.then(|| task_id.clone()));
-            batch.selected.push(task_id);
+            batch.with_results.extend(earlier.remove(&task_id));
+            batch.selected.extend(selected.contains(&task_id).then_some(task_id));
         }
         Ok(batches.into_values().collect())
     }

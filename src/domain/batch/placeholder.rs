@@ -5,7 +5,7 @@ mod step;
 
 use std::borrow::Cow;
 use std::cell::LazyCell;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::ops::Range;
 use std::sync::LazyLock;
 
@@ -47,6 +47,11 @@ impl<'a> Columns<'a> {
     /// The placeholders in a text.
     pub fn placeholders_in(&self, text: &str) -> Vec<Placeholder> {
         braced(text).filter_map(|it| self.find(it.text, it.is_in_python)).collect()
+    }
+
+    /// The positions of the columns that a text uses.
+    pub fn used_in(&self, text: &str) -> BTreeSet<usize> {
+        self.placeholders_in(text).iter().map(|placeholder| placeholder.column).collect()
     }
 
     /// The names that a column could have to fill more of the braces in a text. A column may replace [`INDEX`].

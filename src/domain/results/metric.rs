@@ -80,7 +80,7 @@ fn exponent_length(text: &str) -> usize {
     if rest.len() < digits.len() { text.len() - rest.len() } else { 0 }
 }
 
-fn value_of(text: &str) -> Value {
+pub(super) fn value_of(text: &str) -> Value {
     // The punctuation of a sentence or a Python dictionary.
     let digits = text.trim_end_matches(['.', ',', ';', ')', ']', '}']);
     let is_grouped = GROUPED.as_ref().is_some_and(|it| it.is_match(digits));

@@ -2,12 +2,14 @@
 
 mod metric;
 mod order;
+mod printed;
 
 use std::borrow::Cow;
 
 pub(crate) use metric::{Metric, check_metrics};
 pub use order::{ResultColumn, ResultColumns};
 pub(crate) use order::{SortKey, SortOrder};
+pub(crate) use printed::last_object;
 
 use crate::domain::text::json::{self, Map, Value};
 use crate::domain::text::secret::{HIDDEN, is_secret, masked};
@@ -22,6 +24,14 @@ const MAX_VISITED: usize = 1000;
 
 /// How Python writes the numbers that JSON lacks. Results keep them as text.
 const NOT_FINITE: [&str; 3] = ["NaN", "Infinity", "-Infinity"];
+
+/// The results of one task.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct TaskResults {
+    pub fields: Map,
+    /// Whether they come from [`last_object`], and so may be something else that the task has printed.
+    pub is_inferred: bool,
+}
 
 /// Puts quotes around `NaN` and `Infinity`, so that the text parses as JSON.
 pub(crate) fn with_quoted_nan(text: &str) -> Cow<'_, str> {

@@ -28,6 +28,33 @@ fn the_scalar_fields_of_the_last_line_are_the_results() {
 }
 
 #[test]
+fn the_last_object_near_the_end_is_found_among_other_text() {
+    let far = format!("{{\"acc\": 1}}{}", "\nepoch".repeat(51));
+    for (output, expected) in [
+        ("{\"lr\": 1}\n{\"acc\": 0.710}\nSaved {}.\n", r#"{"acc":0.710}"#),
+        (
+            "{\n  \"val\": {\n    \"acc\": 0.72\n  },\n  \"n\": [\n 1, 2]\n}\n",
+            r#"{"val.acc":0.72}"#,
+        ),
+        ("[10:00][INFO] {a} - \u{1b}[1m{\"by\": \"\\u00e9}\"}\u{1b}[0m", r#"{"by":"é}"}"#),
+        (
+            r#"{'acc': np.float64(0.73), 'loss': tensor(nan, device='cuda:0'), 'ok': True, 3: "it's",}"#,
+            r#"{"acc":0.73,"loss":"NaN","ok":true,"3":"it's"}"#,
+        ),
+        (
+            "{'net': <Net at 0x7f>, 'pool': Pool(2, 3), 'tags': {'a', 'b}'}, 'no': None, 'f1': 1e-05}",
+            r#"{"f1":1e-05}"#,
+        ),
+        ("{'api_token': 'abc'}", r#"{"api_token":"***"}"#),
+        ("{\"acc\": 0.5}\n{\"acc\": 0.", r#"{"acc":0.5}"#),
+        ("int main() { return 0; } {'a' 1} {'é", "none"),
+        (&far, "none"),
+    ] {
+        assert_eq!(shown(last_object(output).map(|(_, fields)| fields)), expected, "{output}");
+    }
+}
+
+#[test]
 fn results_are_bounded() {
     let long = (0..500).map(|n| (format!("f{n}"), Value::String("é".repeat(5000))));
     let kept = bounded([("x".repeat(101), Value::Bool(true))].into_iter().chain(long));

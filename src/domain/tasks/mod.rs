@@ -4,6 +4,7 @@ pub mod agent_options;
 pub(crate) mod agent_outcome;
 pub mod allow;
 pub mod capability;
+pub(crate) mod changes;
 pub(crate) mod checkouts;
 pub mod contract;
 pub mod describe;

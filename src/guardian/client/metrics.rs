@@ -1,15 +1,17 @@
-//! Finds the last matches of metrics in the output of an attempt.
+//! Finds the last matches of metrics, or the last object, in the output of an attempt.
 
 use std::io;
 use std::time::{Duration, Instant};
 
 use super::{AttemptDir, LogPiece, LogStream};
 use crate::domain::harmless::last_line;
-use crate::domain::json::Value;
-use crate::domain::results::Metric;
+use crate::domain::json::{Map, Value};
+use crate::domain::results::{Metric, last_object};
 
 /// How much of the end of the output is searched.
 const MAX_BYTES: u64 = 32 << 20;
+/// The same for an object.
+const MAX_OBJECT_BYTES: usize = 64 << 10;
 /// The outcome waits for the search. A metric that is not found by then is missing.
 const MAX_TIME: Duration = Duration::from_secs(30);
 
@@ -28,7 +30,27 @@ impl AttemptDir {
         metrics: &[Metric],
         skipped: [usize; 2],
     ) -> io::Result<Vec<(String, Value)>> {
-        let mut logs = self.both_logs_from(self.place_before_end(MAX_BYTES)?);
+        let until = Instant::now() + MAX_TIME;
+        let ends = self.ends(MAX_BYTES, skipped)?;
+        let [stdout, stderr] = ends.map(|end| end.last_matches(metrics, until));
+        let latest = |(metric, (a, b)): (&Metric, (Option<(usize, Value)>, _))| {
+            let (_, value) = a.into_iter().chain(b).max_by_key(|(number, _)| *number)?;
+            Some((metric.name.clone(), value))
+        };
+        Ok(metrics.iter().zip(stdout.into_iter().zip(stderr)).filter_map(latest).collect())
+    }
+
+    /// Returns the fields of the last object near the end of either output, since loggers write to standard error.
+    pub(crate) fn last_object(&self, skipped: [usize; 2]) -> io::Result<Option<Map>> {
+        // The margin keeps a progress bar on one output from pushing the other out of reach.
+        let bytes = 16 * MAX_OBJECT_BYTES + skipped.iter().sum::<usize>();
+        let ends = self.ends(bytes as u64, skipped)?;
+        let found = ends.iter().filter_map(End::last_object);
+        Ok(found.max_by_key(|(number, _)| *number).map(|(_, fields)| fields))
+    }
+
+    fn ends(&self, bytes: u64, skipped: [usize; 2]) -> io::Result<[End; 2]> {
+        let mut logs = self.both_logs_from(self.place_before_end(bytes)?);
         let (mut ends, mut buffer) = (<[End; 2]>::default(), vec![0; 64 << 10]);
         for number in 0.. {
             let (stream, piece) = logs.read(&mut buffer)?;
@@ -45,25 +67,32 @@ impl AttemptDir {
         for (end, skipped) in ends.iter_mut().zip(skipped) {
             end.bytes.truncate(end.bytes.len().saturating_sub(skipped));
         }
-        let until = Instant::now() + MAX_TIME;
-        let [stdout, stderr] = ends.map(|end| end.last_matches(metrics, until));
-        let latest = |(metric, (a, b)): (&Metric, (Option<(usize, Value)>, _))| {
-            let (_, value) = a.into_iter().chain(b).max_by_key(|(number, _)| *number)?;
-            Some((metric.name.clone(), value))
-        };
-        Ok(metrics.iter().zip(stdout.into_iter().zip(stderr)).filter_map(latest).collect())
+        Ok(ends)
     }
 }
 
 impl End {
+    /// The number of the piece that has this byte.
+    fn piece_at(&self, offset: usize) -> usize {
+        let piece = self.pieces.partition_point(|(end, _)| *end <= offset);
+        self.pieces.get(piece).map_or(0, |(_, number)| *number)
+    }
+
+    fn last_object(&self) -> Option<(usize, Map)> {
+        let tail = &self.bytes[self.bytes.len().saturating_sub(MAX_OBJECT_BYTES)..];
+        let (lines_after, fields) = last_object(&String::from_utf8_lossy(tail))?;
+        let lines = tail.rsplit(|byte| *byte == b'\n').take(lines_after);
+        let after: usize = lines.map(|line| line.len() + 1).sum();
+        Some((self.piece_at(self.bytes.len().saturating_sub(after + 1)), fields))
+    }
+
     /// Returns the value of each metric, with the number of its piece.
     fn last_matches(&self, metrics: &[Metric], until: Instant) -> Vec<Option<(usize, Value)>> {
         let (mut found, mut start) = (vec![None; metrics.len()], self.bytes.len() + 1);
         for line in self.bytes.rsplit(|byte| matches!(byte, b'\n' | b'\r')) {
             start -= line.len() + 1;
             let Some(line) = last_line(&String::from_utf8_lossy(line)) else { continue };
-            let piece = self.pieces.partition_point(|(end, _)| *end <= start);
-            let number = self.pieces.get(piece).map_or(0, |(_, number)| *number);
+            let number = self.piece_at(start);
             for (metric, found) in metrics.iter().zip(&mut found).filter(|(_, it)| it.is_none()) {
                 *found = metric.find(&line).map(|value| (number, value));
             }

@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::Time;
+use crate::view::comparison::Caveats;
 
 /// The answer of a route that also takes the name or the id of a batch. Only a batch has `is_batch`.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -169,11 +170,14 @@ pub(crate) struct BatchPlace {
     /// The value of each column, as text. Values that look secret are hidden.
     #[schemars(with = "BTreeMap<String, String>")]
     pub parameters: IndexMap<String, String>,
+    #[serde(flatten)]
+    pub caveats: Caveats,
 }
 
 impl From<BatchTask> for BatchPlace {
     fn from(task: BatchTask) -> BatchPlace {
+        let caveats = Caveats::of(&task);
         let parameters = task.parameters.into_iter().collect();
-        BatchPlace { id: task.batch_id, name: task.batch, number: task.number, parameters }
+        BatchPlace { id: task.batch_id, name: task.batch, number: task.number, parameters, caveats }
     }
 }

@@ -2,6 +2,7 @@
 
 use leasehold::NewTask;
 use leasehold::domain::status::Status;
+use leasehold::internal::Configurations;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -59,7 +60,34 @@ pub(super) struct BatchTasksQuery {
 
 pub(super) async fn batch_tasks(input: Input<BatchTasksQuery, Nothing>) -> Answer<Tasks> {
     let BatchTasksQuery { status, sort, limit, cursor } = input.query;
-    let (batch, limit) =
-        (input.web.queue.batch(&input.name).await?, limit.map_or(100, Within::count));
-    input.web.batch_page(&batch, status.as_slice(), sort.as_deref(), cursor.as_deref(), limit).await
+    let (batches, limit) =
+        (input.web.compared(&input.name).await?, limit.map_or(100, Within::count));
+    input
+        .web
+        .batch_page(&batches, status.as_slice(), sort.as_deref(), cursor.as_deref(), limit)
+        .await
+}
+
+/// How to average results. Several batches are separated by commas, or given as a pattern such as sweep*.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct BatchResultsQuery {
+    /// The parameters to average over, such as seed. Separate several with commas. By default only equal rows are averaged.
+    over: Option<String>,
+    /// Sort by means or parameters, such as -acc for the largest first.
+    sort: Option<String>,
+    /// The maximum number of configurations. The default is 100.
+    limit: Option<Within<1, 100_000>>,
+}
+
+pub(super) async fn batch_results(
+    input: Input<BatchResultsQuery, Nothing>,
+) -> Answer<Configurations> {
+    let BatchResultsQuery { over, sort, limit } = input.query;
+    let (batches, limit) =
+        (input.web.compared(&input.name).await?, limit.map_or(100, Within::count));
+    input
+        .web
+        .averaged(batches, &[], over.as_deref().unwrap_or_default(), sort.as_deref(), limit)
+        .await
 }

@@ -76,7 +76,7 @@ pub(crate) struct TasksQuery {
     #[serde(default, deserialize_with = "parsed")]
     #[schemars(with = "Option<String>", extend("examples" = Status::ALL.map(Status::as_str)))]
     status: Option<Status>,
-    /// Only the tasks of this batch, by their numbers.
+    /// Only the tasks of this batch, by their numbers. It also takes several batches with commas, and patterns such as sweep*.
     batch: Option<String>,
     /// Sort that batch by results or parameters, such as -acc for the largest first.
     sort: Option<String>,
@@ -154,8 +154,14 @@ impl Web {
                 Err(Problem::invalid("a batch has one submitter: leave out submitter and mine"))
             }
             (Some(batch), None) => {
-                let batch = self.queue.batch(batch).await?;
-                self.batch_page(&batch, status.as_slice(), sort, cursor, limit).await
+                self.batch_page(
+                    &self.compared(batch).await?,
+                    status.as_slice(),
+                    sort,
+                    cursor,
+                    limit,
+                )
+                .await
             }
         }
     }

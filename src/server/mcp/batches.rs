@@ -9,12 +9,14 @@ use leasehold::types::Batch;
 use rmcp::model::{CallToolResult, ContentBlock, Tool, ToolAnnotations};
 use serde_json::Value;
 
-use super::{Mcp, Told, findings, input_schema, lack_in, line, tool_with_schema, unfinished};
+use super::{LOG, Mcp, Told, findings, input_schema, lack_in, line, tool_with_schema, unfinished};
 use crate::server::access::Scope;
 use crate::server::answers::ShownBatch;
 use crate::server::batch_form::{BATCH_FIELDS, BatchForm};
 use crate::server::problem::Answer;
+use crate::view::comparison::{Caveats, INFERRED, change_in_words, columns_of};
 use crate::view::harmless::harmless;
+use crate::view::results::results_in_words;
 
 /// How many failed tasks a summary names.
 const MAX_FAILURES: u32 = 5;
@@ -51,7 +53,45 @@ pub(super) fn changed(verb: &str, batch: &ShownBatch) -> String {
     format!("{verb} {affected} of {total} tasks\n{}", batch_line(batch))
 }
 
+/// What follows the results in the line of a task.
+pub(super) fn caveats_in_words(Caveats { changed, results_inferred, earlier }: &Caveats) -> String {
+    let mut notes = Vec::from_iter(results_inferred.then(|| INFERRED.to_owned()));
+    notes.extend(change_in_words(changed.as_ref()));
+    notes.extend(earlier.as_ref().map(|run| {
+        let mark = if run.changed.is_some() { "changed " } else { "" };
+        format!("ranked by the {mark}earlier run {:.8}: {}", run.id, results_in_words(&run.results))
+    }));
+    notes.iter().map(|note| format!(" | {:.400}", harmless(note))).collect()
+}
+
 impl Mcp {
+    /// A line for each configuration.
+    pub(super) async fn averages(
+        &self,
+        (batch, sort): (&str, Option<&str>),
+        status: Option<Status>,
+        over: &str,
+        limit: u32,
+    ) -> Told {
+        let batches = self.web.compared(batch).await?;
+        let has_several = batches.len() > 1;
+        let found = self.web.averaged(batches, status.as_slice(), over, sort, limit).await?;
+        let (columns, mut text, mut shown) =
+            (columns_of(&found.configurations, has_several), String::new(), 0);
+        while shown < found.configurations.len() && text.len() < LOG {
+            let cell = |(heading, values): &(String, Vec<Option<String>>)| {
+                Some(format!("{heading}={:.300}", values.get(shown)?.as_ref()?))
+            };
+            let cells: Vec<String> = columns.iter().filter_map(cell).collect();
+            let _ = writeln!(text, "{:.2000}", harmless(&cells.join(" | ")));
+            shown += 1;
+        }
+        if found.configurations.iter().any(|it| it.inferred > 0) {
+            let _ = writeln!(text, "[some results were {INFERRED}]");
+        }
+        Ok(text + &format!("[{shown} of {} configurations]", found.total))
+    }
+
     pub(super) async fn submit_batch(&self, arguments: &Value, trace: Option<String>) -> Told {
         self.need(Scope::Submit)?;
         let mcp = self.clone();
@@ -94,7 +134,11 @@ impl Mcp {
     async fn summary(&self, batch: &Batch, shown: &ShownBatch) -> Told {
         let mut text = batch_line(shown);
         let failed = [Status::Failed, Status::TimedOut];
-        let failures = self.web.batch_page(batch, &failed, None, None, MAX_FAILURES).await?.tasks;
+        let failures = self
+            .web
+            .batch_page(std::slice::from_ref(batch), &failed, None, None, MAX_FAILURES)
+            .await?
+            .tasks;
         for task in &failures {
             let _ = write!(text, "\n{:.600}", harmless(&line(task)));
         }

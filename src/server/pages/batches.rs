@@ -1,5 +1,6 @@
 //! The list of batches, and the page of one.
 
+mod averages;
 mod results;
 
 use std::collections::HashMap;
@@ -25,6 +26,7 @@ use crate::server::access::Scope;
 use crate::server::answers::{Task, Time};
 use crate::server::problem::{Answer, Problem};
 use crate::server::{Web, allowed};
+use crate::view::comparison::{INFERRED, durations, note_on};
 use crate::view::harmless::harmless;
 use crate::view::results::rounded;
 
@@ -164,7 +166,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
         let after = after.map_err(|_| Problem::invalid("invalid `after`: give a task's number"))?;
         let tab = Tab::of(&query)?;
         let view = View { status: tab.key, after, ..View::of(&query) };
-        let (places, next) = web.members(&batch, tab.statuses, view.sort, after, PAGE).await?;
+        let (places, next) = web.members(std::slice::from_ref(&batch), tab.statuses, view.sort, after, PAGE).await?;
         let results = Results::read(&web, &batch, &places).await?;
         let has_branches = batch.counts.completed > 0 && web.has_worktrees(&batch).await?;
         let has_merge = has_branches && reader.may_operate();
@@ -173,6 +175,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
             (head(&batch, has_branches, no_merge.as_ref(), reader))
             (attention(&web, &batch, reader).await?)
             (results.plot(&batch, &view))
+            (averages::section(&web, &batch, &view, !results.columns.is_empty()).await?)
             nav.tabs aria-label="Status" data-part="tabs" data-scroll {
                 @for other in TABS.iter().filter(|other| other.key == tab.key || (other.count)(&batch.counts) > 0) {
                     a href=(View { status: other.key, after: 0, ..view }.url(&batch.id)) aria-current=[(other.key == tab.key).then_some("page")] {
@@ -258,6 +261,8 @@ async fn tasks(
     let ids = places.iter().map(|place| place.task_id.clone()).collect();
     let shown = web.shown(&web.queue.tasks_by_id(ids).await?).await?;
     let by_id: HashMap<&String, &Task> = shown.iter().map(|task| (&task.id, task)).collect();
+    let compared = places.iter().map(|place| place.compared().task_id.clone());
+    let seconds = durations(&web.queue, compared.collect()).await?;
     let table = html! {
         div.card.table tabindex="0" role="group" aria-label="Tasks of the batch" data-scroll {
             table {
@@ -269,7 +274,7 @@ async fn tasks(
                     @for column in results { (view.heading(batch, &column.heading, true)) }
                     th.end scope="col" { "Duration" }
                 } }
-                tbody { @for place in places { (row(place, results, by_id.get(&place.task_id).copied(), reader)) } }
+                tbody { @for place in places { (row(place, results, by_id.get(&place.task_id).copied(), seconds.get(&place.compared().task_id), reader)) } }
             }
         }
     };
@@ -285,6 +290,7 @@ fn row(
     place: &BatchTask,
     results: &[ResultColumn],
     task: Option<&Task>,
+    seconds: Option<&f64>,
     reader: &Reader,
 ) -> Markup {
     let name = harmless(&task.and_then(|task| task.name.clone()).unwrap_or_else(|| place.name()));
@@ -296,6 +302,8 @@ fn row(
                 td {
                     span.state { (task_mark(task)) (words(state_of(task))) }
                     @if let Some(reason) = task.reason.as_ref().filter(|_| task.is_over()) { small { (harmless(&shortened(reason, MAX_VALUE))) } }
+                    @if let Some(note) = note_on(place) { small { (harmless(&note)) } }
+                    @if place.compared().is_inferred { small title=(INFERRED) { "results inferred" } }
                 }
             } @else {
                 th.soft scope="row" { (name) }
@@ -303,10 +311,10 @@ fn row(
             }
             @for (_, value) in &place.parameters { td { code { (harmless(&shortened(value, MAX_VALUE))) } } }
             @for column in results {
-                @let value = place.results.get(&column.name);
+                @let value = place.compared().results.get(&column.name);
                 td.num.end title=[value.map(|it| harmless(&text_of(it)))] { (harmless(&shortened(&value.map(rounded).unwrap_or_default(), MAX_VALUE))) }
             }
-            td.num.end { @if let Some(seconds) = task.and_then(|task| task.seconds) { (length(seconds)) } }
+            td.num.end { @if let Some(seconds) = seconds { (length(*seconds)) } }
         }
     }
 }

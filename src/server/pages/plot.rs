@@ -41,6 +41,7 @@ pub(super) struct Point<'a> {
     pub y: f64,
     pub about: String,
     pub link: String,
+    pub is_hollow: bool,
 }
 
 /// The place of each value and of each label, from 0 to 1.
@@ -114,7 +115,7 @@ pub(super) fn scatter(points: &[Point<'_>], about: &str) -> Markup {
             }
             @for (at, label) in &x.ticks { text x=(across(*at)) y="100%" dy="16" text-anchor="middle" { (harmless(label)) } }
             @for ((point, x), y) in points.iter().zip(x.places).zip(y.places) {
-                a href=(point.link) tabindex="-1" { circle cx=(across(x)) cy=(up(y)) r="5" { title { (harmless(&point.about)) } } }
+                a href=(point.link) tabindex="-1" { circle.hollow[point.is_hollow] cx=(across(x)) cy=(up(y)) r="5" { title { (harmless(&point.about)) } } }
             }
         }
     }

@@ -24,6 +24,7 @@ use crate::server::Web;
 use crate::server::answers::{Task, WholeTask};
 use crate::server::logs::{LogPart, USUAL, Wanted};
 use crate::server::problem::{Problem, without_advice};
+use crate::view::comparison::origin_of_results;
 use crate::view::harmless::{harmless, last_redraw, one_line};
 use crate::view::merges::INTERNAL_OPTIONS;
 use crate::view::tasks::{label_of, peak_memory_of};
@@ -259,6 +260,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
                 dt { "Batch" } dd { a href={ "/batches/" (place.batch_id) } { (harmless(&place.batch)) } ", task " (place.number) }
                 dt { "Parameters" }
                 dd { @for (column, value) in &place.parameters { div { code { (harmless(column)) " = " (harmless(value)) } } } }
+                @if let Some(change) = &place.changed { dt { "Changed" } dd { code { (harmless(change)) } } }
             } @else if let Some(batch) = settings.and_then(|settings| settings.batch.as_ref()) {
                 dt { "Batch" } dd { a href={ "/batches/" (batch) } { "before a retry" } }
             }
@@ -266,6 +268,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
                 dt { "Results" }
                 dd { @for (name, value) in &detail.results { div { code { (harmless(name)) " = " (harmless(&text_of(value))) } } } }
             }
+            @if let Some(origin) = detail.batch.as_ref().and_then(origin_of_results) { dt { "Results note" } dd { (harmless(&origin)) } }
             @if let Some(by) = &task.submitter { dt { "Submitter" } dd { (super::submitter_link(by)) } }
             dt { "Kind" } dd { (harmless(&task.kind)) }
             @if let Some(host) = &task.host { dt { "Host" } dd { (harmless(host)) } }

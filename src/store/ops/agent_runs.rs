@@ -12,8 +12,8 @@ use super::results::Sequel;
 use super::task_results::store_results;
 use super::tasks::{AttemptCost, list_attempts, lost_leases};
 use crate::domain::ending::Cost;
-use crate::domain::json::Map;
 use crate::domain::payer::Payer;
+use crate::domain::results::TaskResults;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
@@ -63,7 +63,7 @@ pub(crate) struct FinishWith(
     pub Option<AgentReport>,
     pub Option<LastOutput>,
     pub Option<Box<Sequel>>,
-    pub Option<Map>,
+    pub Option<TaskResults>,
     /// When the attempt ended, if that was before its outcome is stored.
     pub Option<f64>,
 );

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 
 use diesel::dsl::exists;
 
+use crate::domain::status::Status;
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::{Condition, IDS_PER_STATEMENT, Kept};
 use crate::store::prelude::*;
@@ -88,9 +89,27 @@ pub(super) fn lineages(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<V
     Ok(task_ids.iter().map(|id| links.lineage(id)).collect())
 }
 
+/// Returns those of the tasks that are retries. It is much cheaper than reading their lineages.
+pub(super) fn retries_among(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<Vec<String>> {
+    let ids = Ids::new(conn, task_ids);
+    let stored = schedule_runs::table.select(schedule_runs::id).filter(ids.have("id"));
+    // The cast keeps the planner from scanning the index of all retries.
+    let stored = stored.filter(Condition("CAST(chain_parent_id AS TEXT) IS NOT NULL"));
+    let saved = leasehold_lineage::table.select(leasehold_lineage::task_id);
+    let mut found: Vec<String> = Kept(stored).load(conn)?;
+    found.extend(Kept(saved.filter(ids.have("task_id"))).load::<String>(conn)?);
+    Ok(found)
+}
+
 /// As [`lineages`], for one task.
 pub(super) fn lineage(conn: &mut AnyConn, id: &str) -> QueryResult<Vec<Member>> {
     Ok(lineages(conn, &[id.to_owned()])?.concat())
+}
+
+/// Returns the newest member that has completed and is still stored.
+pub(super) fn last_completed(members: &[Member]) -> Option<&Member> {
+    let is_completed = |it: &&Member| !it.is_removed && it.status == Status::Completed.as_str();
+    members.iter().filter(is_completed).max_by(|a, b| a.created_at.total_cmp(&b.created_at))
 }
 
 /// Returns the member that stands for a lineage. The links decide before the times do, since clocks differ between hosts.

@@ -89,9 +89,9 @@ pub(crate) use awaited::awaited_tasks;
 pub(crate) use batches::{
     AppendBatch, BatchName, BatchRow, BatchedTask, Common, EndBatch, ForgetBatches, HaltBatch,
     Member, PlacedBatch, SubmitBatch, batch_beginning_with, batch_members, batch_names,
-    batch_notification, count_stored_members, due_batches, earlier_tries, find_batch_row,
-    members_among, members_needing_attention, read_batch, recent_batches, similar_batches,
-    waiting_members,
+    batch_notification, batches_named, count_stored_members, due_batches, earlier_tries,
+    find_batch_row, members_among, members_needing_attention, read_batch, recent_batches,
+    similar_batches, waiting_members,
 };
 pub(crate) use bundles::{RecordImport, StoreBundle, find_bundle, unused_bundles};
 pub use cancelling::{Cancel, Cancelled};
@@ -186,7 +186,9 @@ pub(crate) use submits::insert_together;
 pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
 pub(crate) use submitters::{newest_of, submitters_of};
 pub(crate) use task_pauses::{PauseTasks, task_pauses};
-pub(crate) use task_results::{having_results, members_with_results, results_of};
+pub(crate) use task_results::{
+    RowResults, changed_members, having_results, results_of, row_results, standing_in,
+};
 pub(crate) use tasks::recent_settings;
 pub use tasks::{
     AttemptCost, AttemptEnd, KeepHome, StoredSettings, StoredTask, find_settings, find_task,

@@ -2,22 +2,32 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::batches::{Member, batch_members};
-use crate::domain::json::{self, Map, Value};
+use super::batches::Member;
+use super::lineage::{last_completed, latest, lineages, retries_among};
+use crate::domain::json::{self, Value};
+use crate::domain::results::TaskResults;
+use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on, query};
-use crate::store::fragments::Kept;
+use crate::store::fragments::{Condition, Kept};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_task_results::dsl;
+use crate::store::schema::{leasehold_batch_tasks, leasehold_tasks};
 use crate::store::sets::Ids;
 
 /// Replaces the results of a task. Without any, those of an earlier attempt go.
-pub(super) fn store_results(conn: &mut AnyConn, task_id: &str, results: &Map) -> QueryResult<()> {
-    if results.is_empty() {
+pub(super) fn store_results(
+    conn: &mut AnyConn,
+    task_id: &str,
+    TaskResults { fields, is_inferred }: &TaskResults,
+) -> QueryResult<()> {
+    if fields.is_empty() {
         return diesel::delete(dsl::leasehold_task_results.find(task_id)).execute(conn).map(drop);
     }
-    let fields = dsl::fields.eq(JsonText(json::dumps(results)));
+    // Inferred results are wrapped in an array. Earlier releases cannot mark them, and ignore that form.
+    let text = if *is_inferred { json::dumps(&[fields]) } else { json::dumps(fields) };
+    let fields = dsl::fields.eq(JsonText(text));
     on!(conn, c => {
         let insert = diesel::insert_into(dsl::leasehold_task_results).values((dsl::task_id.eq(task_id), &fields));
         insert.on_conflict(dsl::task_id).do_update().set(fields.clone()).execute(c).map(drop)
@@ -25,14 +35,20 @@ pub(super) fn store_results(conn: &mut AnyConn, task_id: &str, results: &Map) ->
 }
 
 /// Reads the results of those tasks that have some.
-pub(crate) fn results_of(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, Map>> {
+pub(crate) fn results_of(
+    task_ids: Vec<String>,
+) -> impl Query<Output = HashMap<String, TaskResults>> {
     query("read the results of tasks", move |conn| {
         let ids = Ids::new(conn, &task_ids);
         let rows: Vec<(String, JsonText)> =
             Kept(dsl::leasehold_task_results.filter(ids.have("task_id"))).load(conn)?;
-        let parsed = |(id, text): (_, JsonText)| match text.value() {
-            Value::Object(fields) => Some((id, fields)),
-            _ => None,
+        let parsed = |(id, text): (_, JsonText)| {
+            let (value, is_inferred) = match text.value() {
+                Value::Array(mut wrapped) => (wrapped.pop()?, true),
+                value => (value, false),
+            };
+            let Value::Object(fields) = value else { return None };
+            Some((id, TaskResults { fields, is_inferred }))
         };
         Ok(rows.into_iter().filter_map(parsed).collect())
     })
@@ -47,22 +63,61 @@ pub(crate) fn having_results(task_ids: Vec<String>) -> impl Query<Output = HashS
     })
 }
 
-/// As [`batch_members`], each with its results.
-pub(crate) fn members_with_results(
-    id: String,
-    statuses: Vec<Status>,
-    after: i32,
-    limit: u32,
-) -> impl Query<Output = Vec<(Member, Map)>> {
-    let members = batch_members(id, statuses, after, limit);
+/// What is known about the runs of some rows, by task id.
+#[derive(Debug, Default)]
+pub(crate) struct RowResults {
+    pub results: HashMap<String, TaskResults>,
+    pub changes: HashMap<String, String>,
+    /// For a rerun that has not completed, the id of the last task of its row that did.
+    pub earlier: HashMap<String, String>,
+}
+
+/// Reads the results and the changes of these members, and of their earlier runs.
+pub(crate) fn row_results(members: &[Member]) -> impl Query<Output = RowResults> + use<> {
+    const IS_CHANGED: Condition = Condition(r#"CAST(settings AS TEXT) LIKE '%"changed=":%'"#);
+    let id = |member: &Member| member.task_id.clone();
+    let open = members.iter().filter(|member| member.status != Status::Completed.as_str());
+    let (all, open): (Vec<_>, Vec<_>) = (members.iter().map(id).collect(), open.map(id).collect());
     query("read the results of a batch", move |conn| {
-        let members = members.run(conn)?;
-        let ids = members.iter().map(|member| member.task_id.clone()).collect();
-        let mut results = results_of(ids).run(conn)?;
-        let row = |member: Member| {
-            let results = results.remove(&member.task_id).unwrap_or_default();
-            (member, results)
+        let (reruns, mut earlier) = (retries_among(conn, &open)?, HashMap::new());
+        for (id, lineage) in reruns.iter().zip(lineages(conn, &reruns)?) {
+            let completed = last_completed(&lineage).filter(|task| task.id != *id);
+            earlier.extend(completed.map(|task| (id.clone(), task.id.clone())));
+        }
+        let all: Vec<String> = all.iter().chain(earlier.values()).cloned().collect();
+        let ids = Ids::new(conn, &all);
+        let rows = leasehold_tasks::table
+            .select((leasehold_tasks::task_id, leasehold_tasks::settings.assume_not_null()))
+            .filter(ids.have("task_id"))
+            .filter(IS_CHANGED);
+        let rows: Vec<(String, JsonText)> = Kept(rows).load(conn)?;
+        let change =
+            |(id, text): (_, JsonText)| Some((id, TaskSettings::parse(&text.0).ok()?.changes()?));
+        let changes = rows.into_iter().filter_map(change).collect();
+        Ok(RowResults { results: results_of(all).run(conn)?, changes, earlier })
+    })
+}
+
+/// Finds those of the tasks whose results stand in for a rerun that has not completed. Returns them by the id of the rerun.
+pub(crate) fn standing_in(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
+    query("find the reruns of tasks", move |conn| {
+        let rerun = |(id, lineage): (&String, Vec<_>)| {
+            last_completed(&lineage).filter(|task| task.id == *id)?;
+            Some((latest(&lineage).filter(|task| task.id != *id)?.id.clone(), id.clone()))
         };
-        Ok(members.into_iter().map(row).collect())
+        Ok(task_ids.iter().zip(lineages(conn, &task_ids)?).filter_map(rerun).collect())
+    })
+}
+
+/// Lists the ids of the changed tasks of a batch, in order.
+pub(crate) fn changed_members(batch_id: String) -> impl Query<Output = Vec<String>> {
+    use leasehold_batch_tasks as members;
+    const IS_CHANGED: Condition = Condition(
+        r#"EXISTS (SELECT 1 FROM leasehold_tasks AS t WHERE t.task_id = leasehold_batch_tasks.task_id
+           AND CAST(t.settings AS TEXT) LIKE '%"changed=":%')"#,
+    );
+    query("find the changed tasks of a batch", move |conn| {
+        let tasks = members::table.filter(members::batch_id.eq(&batch_id)).filter(IS_CHANGED);
+        tasks.order(members::number.asc()).select(members::task_id).load(conn)
     })
 }

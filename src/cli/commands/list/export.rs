@@ -1,17 +1,19 @@
 //! `leasehold list --csv`.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use indexmap::IndexSet;
 use leasehold::Queue;
-use leasehold::client::TaskSummary;
-use leasehold::domain::results::{ResultColumn, text_of};
+use leasehold::client::{BatchTask, TaskSummary};
+use leasehold::domain::results::{ResultColumn, ResultColumns, text_of};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 
+use super::is_placed;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::spreadsheet::Spreadsheet;
 use crate::cli::output::text::exact_time;
+use crate::view::comparison::earlier_of;
 use crate::view::tasks::{command_of, duration_of, outcome_of};
 
 type Column = (&'static str, fn(&Run, &TaskSummary) -> Option<String>);
@@ -38,25 +40,46 @@ const COMMAND: Column = ("command", |task, _| Some(command_of(task)));
 const SUBMITTER: Column = ("submitter", |_, summary| summary.submitter.clone());
 const HOST: Column = ("host", |_, summary| summary.host.clone());
 
-/// Prints the tasks with their parameters and these results. The `batches` that were named have their columns even without tasks.
+type RowColumn = (&'static str, fn(&BatchTask) -> Option<String>);
+
+/// The last columns of an export with tasks of batches. New ones go to the end, since scripts rely on the positions.
+const TRAILING: &[RowColumn] = &[
+    ("changed", |row| row.compared().changed.clone()),
+    ("results_from", |row| earlier_of(row).map(|run| run.task_id.clone())),
+    ("results_inferred", |row| row.compared().is_inferred.then(|| "true".into())),
+    ("batch_id", |row| Some(row.batch_id.clone())),
+];
+
+/// Prints the tasks with the parameters and results of their `rows`. The `batches` that were named have their columns even
+/// without tasks.
+///
+/// The `leading` results follow the parameters. Without them, the results follow the other columns, whose positions are released.
 pub(super) async fn print(
     queue: &Queue,
     tasks: &[Run],
+    rows: &HashMap<String, BatchTask>,
     batches: &[Batch],
-    results: &[ResultColumn],
+    leading: Option<Vec<ResultColumn>>,
 ) -> Result<(), Failure> {
     let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
     let mut task_names = queue.names(&ids).await?;
     let starts = queue.start_times(ids.clone()).await?;
-    let mut submitters = queue.submitters(ids.clone()).await?;
-    let places = queue.batch_places(ids).await?;
+    let mut submitters = queue.submitters(ids).await?;
+    let listed = || tasks.iter().filter_map(|task| rows.get(&task.id));
+    let placed = listed().filter(|row| is_placed(row)).count();
+    let mut following = ResultColumns::default();
+    for run in listed().filter(|_| leading.is_none()).map(BatchTask::compared) {
+        following.add(&run.parameters, &run.results);
+    }
+    let (leading, following) = (leading.unwrap_or_default(), following.columns());
+    let trailing = if placed > 0 || !batches.is_empty() { TRAILING } else { &[] };
     let parameters_of =
-        |task: &Run| places.get(&task.id).map_or(&[][..], |place| &place.parameters[..]);
+        |task: &Run| rows.get(&task.id).map_or(&[][..], |place| &place.parameters[..]);
     let mut names: IndexSet<&String> = batches.iter().flat_map(|batch| &batch.columns).collect();
     names.extend(tasks.iter().flat_map(parameters_of).map(|(name, _)| name));
     let mut columns = COLUMNS.to_vec();
     // In a batch, the parameters tell the tasks apart.
-    columns.extend((batches.is_empty() || places.len() < tasks.len()).then_some(COMMAND));
+    columns.extend((batches.is_empty() || placed < tasks.len()).then_some(COMMAND));
     // As in the table, and so that the exports of a single user keep their columns.
     let has_foreign = submitters.values().any(|submitter| queue.is_foreign(Some(submitter)));
     columns.extend(has_foreign.then_some(SUBMITTER));
@@ -65,7 +88,12 @@ pub(super) async fn print(
     let mut hosts = hosts.into_iter().flatten();
 
     let mut sheet = Spreadsheet::new();
-    sheet.add_row(headings(&names, results, &columns).into_iter())?;
+    let mut headings = headings(&names, &leading, &columns);
+    let mut taken = headings.iter().map(|heading| heading.to_lowercase()).collect();
+    let last: Vec<_> =
+        trailing.iter().map(|(heading, _)| unique(&mut taken, "task_", heading)).collect();
+    headings.extend(following.iter().map(|it| unique(&mut taken, "result_", &it.heading)));
+    sheet.add_row(headings.into_iter().chain(last))?;
     for task in tasks {
         let mut summary = TaskSummary::default();
         summary.name = task_names.remove(&task.id);
@@ -79,9 +107,13 @@ pub(super) async fn print(
                 .map(|(_, value)| value.clone())
         });
         let facts = columns.iter().map(|(_, value)| value(task, &summary));
-        let reported =
-            results.iter().map(|it| places.get(&task.id)?.results.get(&it.name).map(text_of));
-        sheet.add_row(values.chain(reported).chain(facts).map(Option::unwrap_or_default))?;
+        let row = rows.get(&task.id);
+        let result = |it: &ResultColumn| row?.compared().results.get(&it.name).map(text_of);
+        let cells = values.chain(leading.iter().map(result)).chain(facts);
+        let cells = cells
+            .chain(following.iter().map(result))
+            .chain(trailing.iter().map(|(_, value)| value(row?)));
+        sheet.add_row(cells.map(Option::unwrap_or_default))?;
     }
     sheet.print()
 }
@@ -95,21 +127,20 @@ fn headings(
     let ours = || columns.iter().map(|(heading, _)| (*heading).to_owned());
     let mut taken: HashSet<String> =
         names.iter().map(|name| name.to_lowercase()).chain(ours()).collect();
-    let heading = |name: &&String| {
-        let mut heading = (*name).clone();
-        if ours().any(|ours| ours.eq_ignore_ascii_case(name)) {
-            while !taken.insert(heading.to_lowercase()) {
-                heading.insert_str(0, "param_");
-            }
-        }
-        heading
+    let heading = |name: &&String| match ours().any(|ours| ours.eq_ignore_ascii_case(name)) {
+        true => unique(&mut taken, "param_", name),
+        false => (*name).clone(),
     };
     let mut headings: Vec<String> = names.iter().map(heading).collect();
-    for mut heading in results.iter().map(|result| result.heading.clone()) {
-        while !taken.insert(heading.to_lowercase()) {
-            heading.insert_str(0, "result_");
-        }
-        headings.push(heading);
-    }
+    headings.extend(results.iter().map(|result| unique(&mut taken, "result_", &result.heading)));
     headings.into_iter().chain(ours()).collect()
+}
+
+/// Adds the prefix until the heading is not among those `taken`, which are in lower case.
+pub(super) fn unique(taken: &mut HashSet<String>, prefix: &str, heading: &str) -> String {
+    let mut heading = heading.to_owned();
+    while !taken.insert(heading.to_lowercase()) {
+        heading.insert_str(0, prefix);
+    }
+    heading
 }

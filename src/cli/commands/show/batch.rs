@@ -3,6 +3,7 @@
 use leasehold::Queue;
 use leasehold::domain::secret::masked;
 use leasehold::domain::words::plural;
+use leasehold::internal::changed_rows;
 use leasehold::process::machine_lock::LockDir;
 use leasehold::types::Batch;
 use serde::Serialize;
@@ -18,6 +19,9 @@ use crate::cli::output::{out, text};
 use crate::view::harmless::harmless;
 use crate::view::reasons::reasons;
 
+/// Further changed rows are only counted.
+const MAX_CHANGED: usize = 5;
+
 #[derive(Serialize)]
 struct Json<'a> {
     #[serde(flatten)]
@@ -25,6 +29,7 @@ struct Json<'a> {
     why: Option<String>,
     failures: Vec<Failed>,
     attention: Vec<Failed>,
+    changed: usize,
 }
 
 pub(super) async fn show(
@@ -35,6 +40,7 @@ pub(super) async fn show(
 ) -> Result<(), Failure> {
     let failures = first_failures(queue, batch).await?;
     let attention = first_attention(queue, batch).await?;
+    let (first_changed, changed) = changed_rows(queue, batch, MAX_CHANGED).await?;
     let waiting = queue.first_waiting(batch).await?;
     let found = queue.why_each(waiting.as_slice()).await?;
     let why = reasons(locks, &waiting, found).pop().flatten().map(|why| masked(&why));
@@ -44,6 +50,7 @@ pub(super) async fn show(
             why,
             failures,
             attention,
+            changed,
         })?);
     }
     // One task stands for the needs and dependencies of all.
@@ -81,12 +88,16 @@ pub(super) async fn show(
         ("needs", detail.map(chosen_needs)),
         ("notification", notified.as_ref().map(notification)),
     ]);
-    let first = |tasks: &[Failed], count: usize| {
-        let mut lines: Vec<String> = tasks.iter().map(|task| harmless(&task.in_words())).collect();
-        let more = count.saturating_sub(tasks.len());
+    let first = |lines: Vec<String>, count: usize| {
+        let mut lines: Vec<String> = lines.iter().map(|line| harmless(line)).collect();
+        let more = count.saturating_sub(lines.len());
         lines.extend((more > 0).then(|| format!("… and {more} more")));
         lines.join("\n")
     };
+    let in_words = |tasks: &[Failed]| tasks.iter().map(Failed::in_words).collect();
+    let changes = first_changed
+        .iter()
+        .filter_map(|row| Some(format!("{}: {}", row.name(), row.changed.as_ref()?)));
 
     let name = argument(queue, &batch.id, &batch.name).await;
     let mut next = vec![(format!("leasehold list {name}"), "lists its tasks; --csv exports them")];
@@ -101,9 +112,10 @@ pub(super) async fn show(
         facts,
         block(
             if batch.counts.questions > 0 { "needs you" } else { "failures" },
-            Some(&first(&failures, batch.counts.failed)),
+            Some(&first(in_words(&failures), batch.counts.failed)),
         ),
-        block("attention", Some(&first(&attention, batch.counts.attention))),
+        block("attention", Some(&first(in_words(&attention), batch.counts.attention))),
+        block("changed", Some(&first(changes.collect(), changed))),
         block("next", Some(&next.join("\n"))),
     ];
     let paragraphs: Vec<String> = paragraphs.into_iter().filter(|text| !text.is_empty()).collect();

@@ -11,6 +11,7 @@ use crate::server::Web;
 use crate::server::pages::plot::{Point, scatter};
 use crate::server::pages::post::Fields;
 use crate::server::problem::Answer;
+use crate::view::comparison::{change_in_words, earlier_of};
 use crate::view::harmless::harmless;
 use crate::view::results::rounded;
 
@@ -26,13 +27,16 @@ pub(super) struct View<'a> {
     /// The parameter and the result of the plot.
     pub x: Option<&'a str>,
     pub y: Option<&'a str>,
+    /// The parameters to average over, with commas.
+    pub over: Option<&'a str>,
     /// The number of the last task on the previous page, or its rank if they are sorted.
     pub after: u32,
 }
 
 impl<'a> View<'a> {
     pub fn of(query: &'a Fields) -> View<'a> {
-        View { sort: query.get("sort"), x: query.get("x"), y: query.get("y"), ..View::default() }
+        let [sort, x, y, over] = ["sort", "x", "y", "over"].map(|name| query.get(name));
+        View { sort, x, y, over, ..View::default() }
     }
 
     pub fn url(&self, batch_id: &str) -> String {
@@ -43,6 +47,7 @@ impl<'a> View<'a> {
             ("sort", self.sort),
             ("x", self.x),
             ("y", self.y),
+            ("over", self.over),
             ("after", after.as_deref()),
         ];
         let field = |(name, value): (&str, Option<&str>)| {
@@ -77,11 +82,15 @@ pub(super) struct Results {
 impl Results {
     /// `listed` are the tasks in the table.
     pub async fn read(web: &Web, batch: &Batch, listed: &[BatchTask]) -> Answer<Results> {
-        let completed = web.queue.batch_tasks(batch, &[Status::Completed], 0, MAX_POINTS).await?;
+        let mut completed =
+            web.queue.batch_tasks(batch, &[Status::Completed], 0, MAX_POINTS).await?;
+        let others = Vec::from_iter(Status::ALL.into_iter().filter(|it| *it != Status::Completed));
+        let reruns = web.queue.batch_tasks(batch, &others, 0, MAX_POINTS).await?;
+        completed.extend(reruns.iter().filter_map(earlier_of).cloned());
         let mut columns = ResultColumns::default();
         completed
             .iter()
-            .chain(listed)
+            .chain(listed.iter().map(BatchTask::compared))
             .for_each(|task| columns.add(&task.parameters, &task.results));
         Ok(Results { columns: columns.columns(), completed })
     }
@@ -114,12 +123,15 @@ impl Results {
             .filter_map(|task| {
                 let (given, value) =
                     (&task.parameters.get(x)?.1, rounded(task.results.get(&y.name)?));
-                let about =
+                let mut about =
                     format!("{}: {parameter} = {given}, {} = {value}", task.name(), y.heading);
+                about
+                    .extend(change_in_words(task.changed.as_ref()).map(|note| format!("; {note}")));
                 Some(Point {
                     x: given,
                     y: number(task, &y.name)?,
                     about,
+                    is_hollow: task.changed.is_some(),
                     link: format!("/tasks/{}", task.task_id),
                 })
             })
@@ -135,6 +147,9 @@ impl Results {
                     @for name in &batch.columns { (choice(name, parameter, View { x: Some(name), ..*view })) }
                 }
                 (scatter(&points, &format!("{} by {parameter}", y.heading)))
+                @if points.iter().any(|point| point.is_hollow) {
+                    p.soft { "Hollow points are changed rows, which may have run with other values." }
+                }
                 @if points.len() < batch.counts.completed {
                     p.soft { (points.len()) " of " (batch.counts.completed) " completed tasks" }
                 }

@@ -74,6 +74,17 @@ pub(crate) fn batch_beginning_with(start: String) -> impl Query<Output = Option<
     })
 }
 
+/// Lists the ids of the batches whose names are wanted, oldest first.
+pub(crate) fn batches_named<F: Fn(&str) -> bool + Send + 'static>(
+    is_wanted: F,
+) -> impl Query<Output = Vec<String>> {
+    query("find batches by their names", move |conn| {
+        let all = batches::table.select(BatchName::as_select()).order(batches::created_at.asc());
+        let all: Vec<BatchName> = all.load(conn)?;
+        Ok(all.into_iter().filter(|batch| is_wanted(&batch.name)).map(|batch| batch.id).collect())
+    })
+}
+
 /// Reads the names of those ids that belong to batches.
 pub(crate) fn batch_names(ids: Vec<String>) -> impl Query<Output = HashMap<String, String>> {
     query("read the names of batches", move |conn| {

@@ -1,0 +1,66 @@
+//! The results on the page of a batch, averaged over some of its parameters.
+
+use leasehold::domain::batch::Batch;
+use leasehold::domain::words::shortened;
+use maud::{Markup, html};
+
+use super::results::View;
+use super::{MAX_VALUE, PAGE};
+use crate::server::Web;
+use crate::server::problem::Answer;
+use crate::view::comparison::columns_of;
+use crate::view::harmless::harmless;
+
+/// A link for each parameter, which adds it to those to average over or removes it, and the table of configurations.
+pub(super) async fn section(
+    web: &Web,
+    batch: &Batch,
+    view: &View<'_>,
+    has_results: bool,
+) -> Answer<Markup> {
+    if !has_results {
+        return Ok(html! { section data-part="averages" hidden {} });
+    }
+    let over: Vec<&str> = view.over.iter().flat_map(|over| over.split(',')).collect();
+    let found = match view.over {
+        None => Default::default(),
+        Some(names) => {
+            // The order is shared with the tasks, which can also be sorted by text and by the averaged parameters.
+            let averaged = |sort| web.averaged(vec![batch.clone()], &[], names, sort, PAGE);
+            match averaged(view.sort).await {
+                Ok(found) => found,
+                Err(_) => averaged(None).await?,
+            }
+        }
+    };
+    let (all, columns) = (&found.configurations, columns_of(&found.configurations, false));
+    let toggled = |name: &str| {
+        let others = over.iter().copied().filter(|other| *other != name);
+        let names = Vec::from_iter(others.chain((!over.contains(&name)).then_some(name))).join(",");
+        View { over: Some(names.as_str()).filter(|names| !names.is_empty()), ..*view }
+            .url(&batch.id)
+    };
+    let is_result = |heading: &String| all.iter().any(|it| it.results.contains_key(heading));
+    Ok(html! {
+        section.card.scatter data-part="averages" {
+            nav aria-label="Parameters to average over" {
+                span.soft { "Average over" }
+                @for name in &batch.columns { a href=(toggled(name)) aria-current=[over.contains(&name.as_str()).then_some("true")] { (harmless(name)) } }
+            }
+            @if !all.is_empty() {
+                div.table tabindex="0" role="group" aria-label="Mean and standard deviation of each configuration" data-scroll {
+                    table {
+                        thead { tr { @for (heading, _) in &columns {
+                            @if is_result(heading) { (view.heading(batch, heading, true)) }
+                            @else { th scope="col" { (match heading.as_str() { "TIME" => "Duration".into(), "NOTE" => "Note".into(), name => harmless(name) }) } }
+                        } } }
+                        tbody { @for at in 0..all.len() { tr { @for (heading, values) in &columns {
+                            td.num.end[is_result(heading)] { (harmless(&shortened(values[at].as_deref().unwrap_or_default(), MAX_VALUE))) }
+                        } } } }
+                    }
+                }
+                @if all.len() < found.total { p.soft { (all.len()) " of " (found.total) " configurations" } }
+            }
+        }
+    })
+}

@@ -1,0 +1,200 @@
+//! Tables of results: the notes on their rows, their durations, and averages per configuration.
+
+use std::collections::{BTreeMap, HashMap};
+
+use indexmap::IndexSet;
+use leasehold::client::{BatchTask, TaskSummary};
+use leasehold::domain::json::Map;
+use leasehold::domain::words::short_id;
+use leasehold::internal::{Comparison, Configuration, Configurations, Statistic};
+use leasehold::store::Run;
+use leasehold::{Error, Queue};
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::results::{results_in_words, significant};
+use super::tasks::duration_of;
+use super::times::length;
+
+pub(crate) const INFERRED: &str = "inferred from an object near the end of the output";
+
+/// How far the results of a row can be trusted.
+#[derive(Debug, Clone, Serialize, JsonSchema)]
+pub(crate) struct Caveats {
+    /// What a retry or an edit has changed, such as the command. The task may then have run with other values than its parameters.
+    pub changed: Option<String>,
+    /// Whether its results come from an object near the end of its output, instead of its last line.
+    pub results_inferred: bool,
+    /// For a rerun that has not completed, the last run of its row that did. Rankings use the results of that run.
+    pub earlier: Option<EarlierRun>,
+}
+
+/// A completed run of a row that was run again.
+#[derive(Debug, Clone, Serialize, JsonSchema)]
+pub(crate) struct EarlierRun {
+    /// The id of its task.
+    pub id: String,
+    /// Its results.
+    #[schemars(with = "BTreeMap<String, serde_json::Value>")]
+    pub results: Map,
+    /// What was changed in that run.
+    pub changed: Option<String>,
+    /// Whether its results are inferred.
+    pub results_inferred: bool,
+}
+
+impl Caveats {
+    pub(crate) fn of(row: &BatchTask) -> Caveats {
+        let earlier = earlier_of(row).map(|run| EarlierRun {
+            id: run.task_id.clone(),
+            results: run.results.clone(),
+            changed: run.changed.clone(),
+            results_inferred: run.is_inferred,
+        });
+        Caveats { changed: row.changed.clone(), results_inferred: row.is_inferred, earlier }
+    }
+}
+
+/// The earlier run whose results a row shows.
+pub(crate) fn earlier_of(row: &BatchTask) -> Option<&BatchTask> {
+    Some(row.compared()).filter(|run| run.task_id != row.task_id)
+}
+
+pub(crate) fn change_in_words(changed: Option<&String>) -> Option<String> {
+    changed.map(|change| format!("changed: {change}"))
+}
+
+/// The note beside the results of a row.
+pub(crate) fn note_on(row: &BatchTask) -> Option<String> {
+    let earlier =
+        earlier_of(row).map(|run| format!("results of the earlier run {}", short_id(&run.task_id)));
+    joined(change_in_words(row.compared().changed.as_ref()).into_iter().chain(earlier))
+}
+
+/// For the description of one task: whether its results are inferred, or which ones count instead.
+pub(crate) fn origin_of_results(row: &BatchTask) -> Option<String> {
+    let Some(run) = earlier_of(row) else { return row.is_inferred.then(|| INFERRED.into()) };
+    let results = format!(
+        "rankings use the earlier run {}: {}",
+        short_id(&run.task_id),
+        results_in_words(&run.results)
+    );
+    joined([results].into_iter().chain(change_in_words(run.changed.as_ref())))
+}
+
+fn joined(notes: impl Iterator<Item = String>) -> Option<String> {
+    notes.reduce(|all, note| format!("{all}; {note}"))
+}
+
+/// The seconds that tables of results show for these tasks, by id.
+pub(crate) async fn durations(
+    queue: &Queue,
+    ids: Vec<String>,
+) -> Result<HashMap<String, f64>, Error> {
+    let starts = queue.start_times(ids.clone()).await?;
+    let seconds = |task: Run| {
+        let mut summary = TaskSummary::default();
+        summary.started_at = starts.get(&task.id).copied();
+        duration_of(&task, &summary).map(|seconds| (task.id, seconds))
+    };
+    Ok(queue.tasks_by_id(ids).await?.into_iter().filter_map(seconds).collect())
+}
+
+/// As [`Comparison::averaged`], with the mean durations.
+pub(crate) async fn averaged(
+    queue: &Queue,
+    comparison: &Comparison,
+    over: &[String],
+    limit: usize,
+) -> Result<Configurations, Error> {
+    let mut found = comparison.averaged(queue, over, limit).await?;
+    let ids = found.configurations.iter().flat_map(|it| it.task_ids.clone());
+    let durations = durations(queue, ids.collect()).await?;
+    for it in &mut found.configurations {
+        let known: Vec<f64> =
+            it.task_ids.iter().filter_map(|id| durations.get(id).copied()).collect();
+        it.seconds = (!known.is_empty()).then(|| known.iter().sum::<f64>() / known.len() as f64);
+    }
+    Ok(found)
+}
+
+/// The names of the parameters that any of these configurations has.
+pub(crate) fn parameter_names(all: &[Configuration]) -> IndexSet<&String> {
+    all.iter().flat_map(|it| it.parameters.keys()).collect()
+}
+
+/// The columns of a table of configurations, each with its heading. A column without any value is left out.
+pub(crate) fn columns_of(
+    all: &[Configuration],
+    has_several_batches: bool,
+) -> Vec<(String, Vec<Option<String>>)> {
+    let mut columns = Vec::new();
+    let mut add = |heading: &str, value: &dyn Fn(&Configuration) -> Option<String>| {
+        let values: Vec<_> = all.iter().map(value).collect();
+        columns.extend(values.iter().any(Option::is_some).then(|| (heading.to_owned(), values)));
+    };
+    add("BATCH", &|it| has_several_batches.then(|| it.batches.join(", ")));
+    for name in parameter_names(all) {
+        add(name, &|it| it.parameters.get(name).cloned());
+    }
+    add("n", &|it| match it.count == it.runs {
+        true => Some(it.count.to_string()),
+        false => Some(format!("{} of {}", it.count, it.runs)),
+    });
+    for name in all.iter().take(1).flat_map(|it| it.results.keys()) {
+        add(name, &|it| statistic_in_words(it.results.get(name)?, it.count));
+    }
+    add("TIME", &|it| it.seconds.map(length));
+    add("NOTE", &|it| {
+        let counts = [
+            (it.failed, "failed"),
+            (it.unfinished, "unfinished"),
+            (it.replaced, "changed and listed separately"),
+            (it.runs - it.count - it.failed - it.unfinished - it.replaced, "without results"),
+            (it.earlier, "from before a rerun"),
+        ];
+        let counts = counts.into_iter().filter(|(count, _)| *count > 0);
+        let counts = counts.map(|(count, what)| format!("{count} {what}"));
+        joined(change_in_words(it.changed.as_ref()).into_iter().chain(counts))
+    });
+    columns
+}
+
+/// Such as `0.929 ± 0.002`, with the number of values if some of the `counted` runs have none.
+fn statistic_in_words(statistic: &Statistic, counted: usize) -> Option<String> {
+    let Some(mean) = statistic.mean else { return (counted > 0).then(|| "(n=0)".into()) };
+    let decimals =
+        |number: f64, digits: f64| (digits - 1.0 - number.abs().log10().floor()).max(0.0);
+    let text = match statistic.std {
+        None => significant(mean, 6),
+        Some(std) => match decimals(std, 1.0).max(decimals(mean, 3.0)) {
+            decimals if decimals <= 6.0 && mean.abs() < 1e9 => {
+                format!("{mean:.0$} ± {std:.0$}", decimals as usize)
+            }
+            _ => format!("{} ± {}", significant(mean, 6), significant(std, 2)),
+        },
+    };
+    Some(if statistic.count < counted { format!("{text} (n={})", statistic.count) } else { text })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mean_has_as_many_digits_as_its_deviation_needs() {
+        for (mean, std, count, expected) in [
+            (Some(0.92912), Some(0.0021), 3, "0.929 ± 0.002"),
+            (Some(0.72), Some(0.01), 3, "0.720 ± 0.010"),
+            (Some(1234.56), Some(31.2), 2, "1235 ± 31 (n=2)"),
+            (Some(2e-7), Some(1.23e-8), 3, "2e-7 ± 1.2e-8"),
+            (Some(0.0), Some(0.0), 3, "0 ± 0"),
+            (Some(0.5), None, 1, "0.5 (n=1)"),
+            (None, None, 0, "(n=0)"),
+        ] {
+            let mut statistic = Statistic::default();
+            (statistic.mean, statistic.std, statistic.count) = (mean, std, count);
+            assert_eq!(statistic_in_words(&statistic, 3).unwrap(), expected);
+        }
+    }
+}

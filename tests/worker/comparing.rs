@@ -1,0 +1,193 @@
+//! Comparing the rows of batches that were changed, run again or extended.
+
+use std::fs;
+
+use serde_json::{Value, json};
+use testkit::bench::{Bench, on_engines, on_sqlite};
+
+use crate::worker::support::{assert_says, done};
+
+/// Reports its first argument as acc, unless that is `fail` or the file `broken` exists.
+fn write_script(bench: &Bench) {
+    let script = r#"[ "$1" != fail ] && [ ! -e broken ] && echo "{\"acc\": $1}""#;
+    fs::write(bench.file("t.sh"), script).unwrap();
+}
+
+fn drain(bench: &Bench) {
+    bench.work(&["--until-empty", "-j", "2"]);
+}
+
+fn json_of(bench: &Bench, line: &str) -> Value {
+    serde_json::from_str(&done(bench, &format!("{line} --json"))).unwrap()
+}
+
+/// The cells of a CSV export under these headings, with a line for each row.
+fn cells(bench: &Bench, line: &str, headings: &str) -> String {
+    let text = done(bench, &format!("{line} --csv"));
+    let mut reader = csv::Reader::from_reader(text.as_bytes());
+    let all = reader.headers().unwrap().clone();
+    let position = |heading| all.iter().position(|it| it == heading).expect(&text);
+    let row = |row: csv::StringRecord| {
+        headings.split(',').map(|heading| &row[position(heading)]).collect::<Vec<_>>().join(",")
+    };
+    reader.records().map(|record| row(record.unwrap()) + "\n").collect()
+}
+
+#[test]
+fn a_row_with_a_new_command_is_marked_until_it_is_changed_back() {
+    on_engines(|bench| {
+        write_script(bench);
+        done(bench, "lh add --name s --each v=1,fail --each seed=1,2 -- sh t.sh {v} {seed}");
+        drain(bench);
+        assert_says(bench, "lh retry s -- sh t.sh fail {seed} x", 0, "2 tasks retried");
+        drain(bench);
+        assert_says(bench, "lh retry s.4 -- sh t.sh 9 {seed}", 0, "does not use {v}");
+        done(bench, "lh retry s.3 -- sh t.sh {v} {seed}");
+        drain(bench);
+        done(bench, "lh retry s.4");
+        drain(bench);
+        let change = "sh t.sh 9 '{seed}'";
+        assert_eq!(
+            cells(bench, "lh list s --sort=-acc", "acc,changed"),
+            format!("9,{change}\n1,\n1,\n,\n")
+        );
+        assert_eq!(
+            cells(bench, "lh list s --over seed", "v,n,runs,changed"),
+            format!("1,2,2,\nfail,0,2,\nfail,1,1,{change}\n")
+        );
+        assert_eq!(json_of(bench, "lh show s.4")["batch"]["changed"], change);
+        for view in ["list s", "list s --results", "list s --over seed", "show s", "show s.4"] {
+            let text = done(bench, &format!("lh {view}"));
+            assert!(text.contains("changed") && text.contains(change), "{view}: {text}");
+        }
+        assert!(done(bench, "lh report").contains("1 changed"));
+    });
+}
+
+#[test]
+fn every_way_to_change_what_a_row_runs_marks_it() {
+    on_sqlite(|bench| {
+        done(bench, "lh add --name s --each v=1..6 --env V={v} -- false {v}");
+        done(bench, "lh edit s --timeout 1h; lh edit s.1 --env OTHER=1");
+        assert_says(bench, "lh edit s.2 -- false 7", 0, "does not use {v}");
+        done(bench, "lh edit s.3 --env V=private");
+        done(bench, "VISUAL='sed -i s/false/true/' lh edit s.4");
+        drain(bench);
+        assert_says(bench, "lh retry s.5 --env V=0", 0, "V was filled from a column");
+        done(
+            bench,
+            "lh retry s.1 --env OTHER=2; VISUAL='sed -i s/false/true/' lh retry --edit s.6",
+        );
+        let changes = cells(bench, "lh list s", "v,changed");
+        let changes: Vec<_> =
+            changes.lines().map(|line| line.split(" (#").next().unwrap()).collect();
+        assert_eq!(changes, ["1,", "2,false 7", "3,$V", "4,true 4", "5,$V", "6,true 6"]);
+    });
+}
+
+#[test]
+fn a_rerun_that_does_not_complete_leaves_the_result_in_the_ranking() {
+    on_engines(|bench| {
+        write_script(bench);
+        done(bench, "lh add --name s --each v=1..3 -- sh t.sh {v}");
+        drain(bench);
+        let first = json_of(bench, "lh show s.3")["id"].take();
+        done(bench, "lh retry s.2; lh cancel s.2; lh retry s.3 -- sh t.sh fail {v}");
+        drain(bench);
+        let removed = json_of(bench, "lh show s.3")["id"].take();
+        done(bench, "lh retry s.3");
+        drain(bench);
+        done(bench, &format!("lh remove {removed}"));
+        done(bench, "lh clean --keep-failed");
+        let ranked = cells(bench, "lh list s --sort=-acc -n 1", "acc,status,changed,results_from");
+        assert_eq!(ranked, format!("3,failed,,{}\n", first.as_str().unwrap()));
+        let rerun = json_of(bench, "lh show s.3");
+        assert_eq!(
+            (&rerun["results"], &rerun["batch"]["earlier"]["results"]),
+            (&json!({}), &json!({ "acc": 3 }))
+        );
+        assert_eq!(cells(bench, "lh list s --over v", "acc_mean,n,earlier"), "2,3,2\n");
+        assert!(done(bench, "lh list s --results").contains("results of the earlier run"));
+    });
+}
+
+#[test]
+fn averages_count_the_runs_that_have_no_value() {
+    on_sqlite(|bench| {
+        write_script(bench);
+        let rows = "lr,seed,v\na,1,1\na,2,2\na,3,3\nb,1,5\nb,2,NaN\nb,3,fail\nc,1,fail\n";
+        fs::write(bench.file("runs.csv"), rows).unwrap();
+        done(bench, "lh add --name s --each runs.csv -- sh t.sh {v} {lr} {seed}");
+        drain(bench);
+        let list = "lh list s --over seed,v --sort=-acc";
+        assert_eq!(
+            cells(bench, list, "lr,acc_mean,acc_std,acc_n,n,runs,failed"),
+            "b,5,,1,2,3,1\na,2,1,3,3,3,0\nc,,,0,0,1,1\n"
+        );
+        let table = done(bench, &format!("{list} -n 2"));
+        for part in ["2 of 3", "5 (n=1)", "1 failed", "2.00 ± 1.00", "and 1 more"] {
+            assert!(table.contains(part), "{table}");
+        }
+        assert_eq!(
+            json_of(bench, list)[1]["results"]["acc"],
+            json!({ "mean": 2.0, "std": 1.0, "count": 3 })
+        );
+        assert_says(bench, "lh list s --over sed", 1, "its parameters are lr, seed, v");
+        assert_says(bench, "lh list s --over seed --sort seed", 1, "it has lr, v, acc");
+    });
+}
+
+#[test]
+fn batches_share_a_table_and_are_averaged_together_only_if_they_add_runs() {
+    on_sqlite(|bench| {
+        write_script(bench);
+        done(bench, "lh add --name s1 --each seed=1 -- sh t.sh {seed}");
+        done(bench, "lh add --name s1 --append --each seed=1,2 -- sh t.sh {seed}");
+        done(bench, "lh add --name s2 --each seed=3 -- sh t.sh {seed}");
+        done(bench, "lh add --name s3 --each seed=4 --each batch=8 -- sh t.sh {seed} {batch}");
+        done(bench, "lh add --name again --each seed=1 -- sh t.sh {seed}");
+        done(bench, "lh add --name other --each seed=5 -- sh t.sh {seed} other");
+        drain(bench);
+        assert_eq!(
+            cells(bench, "lh list 's*' s1 --sort=-acc", "name,batch,acc"),
+            "s3.1,8,4\ns2.1,,3\ns1.2,,2\ns1.1,,1\n"
+        );
+        let means =
+            |batches| cells(bench, &format!("lh list {batches} --over seed"), "batches,acc_mean");
+        assert_eq!(means("'s*' other"), "s1, s2,2\ns3,4\nother,5\n");
+        assert_eq!(means("s1 again"), "s1,1.5\nagain,1\n");
+        done(bench, "lh add --name again --each seed=2 -- sh t.sh {seed}");
+        assert_says(bench, "lh list again --results", 0, "give 'again*' to compare them all");
+        let export = done(bench, "lh list s2 --csv");
+        let released = "seed,status,exit_code,duration_seconds,attempts,submitted_at,started_at,ended_at,name,id,reason,";
+        assert!(export.strip_prefix(released).unwrap().starts_with("acc,"), "{export}");
+    });
+}
+
+#[test]
+fn a_printed_result_is_inferred_or_searched_for() {
+    on_sqlite(|bench| {
+        let script = r#"case $1 in
+            1) echo '{"acc": 1}';;
+            2) echo "INFO {'acc': 2}" >&2; echo 'f1: 0.2';;
+            3) echo "Error: {'acc': 3}" >&2; echo 'f1: 0.3'; exit 1;;
+        esac"#;
+        fs::write(bench.file("t.sh"), script).unwrap();
+        done(
+            bench,
+            "lh add --name s --each n=1..3 -- sh t.sh {n}; lh add --name alone -- sh t.sh 2",
+        );
+        done(
+            bench,
+            "echo {} >o.json; lh add --name doc --each n=2 --expect-json o.json --expect-old -- sh t.sh {n}",
+        );
+        drain(bench);
+        assert_eq!(cells(bench, "lh list s doc", "acc,results_inferred"), "1,\n2,true\n,\n,\n");
+        assert_says(bench, "lh list s --results", 0, "the results of 1 task were inferred");
+        assert!(done(bench, "lh show s.2").contains("inferred"));
+        let list = r"lh list s alone --metric 'f1=f1: (\S+)' --sort=-f1";
+        assert_eq!(cells(bench, list, "name,f1,acc"), "s.2,0.2,2\nalone,0.2,\ns.3,0.3,\ns.1,,1\n");
+        assert_says(bench, "lh list s --metric f1", 1, "give NAME=REGEX");
+        assert_says(bench, &format!("{list} --state-dir empty"), 0, "not searched: 4 tasks");
+    });
+}
