@@ -142,6 +142,8 @@ class RetryFields(TypedDict, total=False):
     resume: bool | None
     update_base: bool | None
     timeout: Duration | None
+    cpus: int | None
+    mem: int | str | None
     next: bool | None
 
 

@@ -56,6 +56,10 @@ pub struct RetryOptions {
     pub priority: Option<i32>,
     /// The timeout of the selected tasks, in seconds. By default they keep theirs.
     pub timeout: Option<f64>,
+    /// The CPUs of the selected tasks. By default they keep theirs, and 0 reserves none.
+    pub cpus: Option<u32>,
+    /// Their memory in bytes, in the same way.
+    pub mem: Option<u64>,
     /// A new command for the selected tasks. For a task of a batch, its placeholders are filled. The allow-list applies.
     pub command: Option<Vec<String>>,
     /// Whether the new command accepts values of a batch that could execute something.
@@ -480,6 +484,8 @@ impl Queue {
                             .extend(Box::pin(base::old_base_warning(&new, origins)).await),
                     }
                     new.settings.timeout = options.timeout.or(new.settings.timeout);
+                    new = options.cpus.into_iter().fold(new, NewTask::cpus);
+                    new = options.mem.into_iter().fold(new, NewTask::mem);
                     if resumes.is_some() {
                         new.settings.set_resumed(resumes);
                     }

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::marker::PhantomData;
 
 use leasehold::domain::notation::excerpt;
-use leasehold::domain::spec::Seconds;
+use leasehold::domain::spec::{Bytes, Seconds};
 use leasehold::domain::status::Status;
 use leasehold::{NewTask, Patch, Spec};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -118,6 +118,10 @@ pub(crate) struct RetryForm {
     pub update_base: bool,
     /// A new timeout.
     pub timeout: Option<Seconds>,
+    /// A new number of CPUs to reserve.
+    pub cpus: Option<u32>,
+    /// A new amount of memory to reserve.
+    pub mem: Option<Bytes>,
     /// Start before all tasks that are waiting now.
     #[serde(default)]
     pub next: bool,

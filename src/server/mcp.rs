@@ -379,6 +379,8 @@ impl Mcp {
                 self.need(Scope::Operate)?;
                 let Retry { task, statuses, resume, update_base, timeout } = read(arguments)?;
                 let form = RetryForm {
+                    cpus: None,
+                    mem: None,
                     statuses,
                     env: Default::default(),
                     resume,

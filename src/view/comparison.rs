@@ -3,17 +3,15 @@
 use std::collections::{BTreeMap, HashMap};
 
 use indexmap::IndexSet;
-use leasehold::client::{BatchTask, TaskSummary};
+use leasehold::client::BatchTask;
 use leasehold::domain::json::Map;
 use leasehold::domain::words::short_id;
 use leasehold::internal::{Comparison, Configuration, Configurations, Statistic};
-use leasehold::store::Run;
 use leasehold::{Error, Queue};
 use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::results::{results_in_words, significant};
-use super::tasks::duration_of;
 use super::times::length;
 
 pub(crate) const INFERRED: &str = "inferred from an object near the end of the output";
@@ -86,18 +84,13 @@ fn joined(notes: impl Iterator<Item = String>) -> Option<String> {
     notes.reduce(|all, note| format!("{all}; {note}"))
 }
 
-/// The seconds that tables of results show for these tasks, by id.
+/// How long all attempts of these tasks have run, in seconds by id.
 pub(crate) async fn durations(
     queue: &Queue,
     ids: Vec<String>,
 ) -> Result<HashMap<String, f64>, Error> {
-    let starts = queue.start_times(ids.clone()).await?;
-    let seconds = |task: Run| {
-        let mut summary = TaskSummary::default();
-        summary.started_at = starts.get(&task.id).copied();
-        duration_of(&task, &summary).map(|seconds| (task.id, seconds))
-    };
-    Ok(queue.tasks_by_id(ids).await?.into_iter().filter_map(seconds).collect())
+    let usage = queue.usage(&queue.tasks_by_id(ids).await?).await?;
+    Ok(usage.into_iter().filter_map(|(id, usage)| Some((id, usage.total_seconds?))).collect())
 }
 
 /// As [`Comparison::averaged`], with the mean durations.

@@ -241,7 +241,7 @@ fn exported_cells_are_no_formulas() {
     let piped = run(&cli, &["list", "odd", "--csv"]).done();
     assert_eq!(
         piped.lines().next().unwrap(),
-        "param_param_Status,param_status,status,exit_code,duration_seconds,attempts,submitted_at,started_at,ended_at,name,id,reason,changed,results_from,results_inferred,batch_id"
+        "param_param_Status,param_status,status,exit_code,duration_seconds,attempts,submitted_at,started_at,ended_at,name,id,reason,changed,results_from,results_inferred,batch_id,total_seconds,cpu_seconds,peak_memory_kib"
     );
     let mut reader = csv::Reader::from_reader(piped.as_bytes());
     let read: Vec<String> = reader.records().map(|row| row.unwrap()[0].to_owned()).collect();

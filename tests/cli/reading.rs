@@ -114,10 +114,6 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "result",
             "devices",
             "paused",
-            "total_seconds",
-            "cpu_seconds",
-            "peak_memory_kib",
-            "out_of_memory",
         ];
         let cost = ["input_tokens", "output_tokens", "cost_usd", "is_cost_partial"];
         let summary = [
@@ -132,6 +128,10 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "results",
             "title",
             "total_cost",
+            "total_seconds",
+            "cpu_seconds",
+            "peak_memory_kib",
+            "out_of_memory",
         ];
         let mut expected = cli.columns_of("schedule_runs");
         expected.extend(only_shown.into_iter().chain(cost).chain(summary).map(String::from));

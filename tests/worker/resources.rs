@@ -171,11 +171,11 @@ fn check_memory_limit(bench: &Bench) -> bool {
     let workers: serde_json::Value =
         serde_json::from_str(&printed(bench, &["workers", "--json"])).unwrap();
     let is_enforced = workers[0]["enforces_mem"] == true;
-    let (code, _, notes) = typed(bench, &format!("lh add --mem 30M {HOG}"));
+    let (code, _, notes) = typed(bench, &format!("lh add --name hog --mem 30M {HOG}"));
     assert_eq!(code != 0, is_enforced, "{notes}");
     assert_eq!(notes.contains("out of memory"), is_enforced, "{notes}");
     assert_eq!(notes.contains("--mem is only counted"), !is_enforced, "{notes}");
-    done(bench, &format!("lh add --mem 400M {HOG}"));
+    done(bench, "lh retry hog --mem 400M && lh wait hog");
     is_enforced
 }
 

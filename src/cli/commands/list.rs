@@ -31,7 +31,7 @@ use crate::view::comparison::change_in_words;
 use crate::view::reasons::reasons;
 use crate::view::results::Reported;
 use crate::view::tasks::{
-    INTERRUPTED, Labels, attention_of, duration_of, outcome_of, purpose_of, status_of, with_retried,
+    INTERRUPTED, Labels, attention_of, outcome_of, purpose_of, status_of, with_retried,
 };
 use crate::view::worktrees::{left_by, worktrees_of};
 
@@ -162,7 +162,7 @@ const COLUMNS: &[Column<Row>] = &[
     (HOST, |row| text::or_none(row.summary.host.as_ref())),
     ("COMMAND", |row| purpose_of(&row.task, &row.summary)),
     ("ADDED", |row| text::short_time(row.task.created_at)),
-    ("TOOK", |row| text::or_none(duration_of(&row.task, &row.summary).map(text::length))),
+    ("TOOK", |row| text::or_none(row.summary.usage.total_seconds.map(text::length))),
     ("NOTE", |row| {
         let note = row.why.clone().or_else(|| outcome_of(&row.task));
         let left = row.worktree.as_ref().and_then(|tree| left_by(&row.task, tree));
@@ -455,6 +455,7 @@ fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
         columns.insert("name".into(), text(&row.summary.name));
         columns.insert("title".into(), text(&row.summary.title));
         columns.insert("total_cost".into(), Value::of(&row.summary.total_cost)?);
+        columns.extend(Value::of(&row.summary.usage)?.as_object().cloned().unwrap_or_default());
         columns.insert("submitter".into(), text(&row.summary.submitter));
         columns.insert("host".into(), text(&row.summary.host));
         columns.insert(INTERRUPTED.into(), Value::Bool(row.summary.is_interrupted));

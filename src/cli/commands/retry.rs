@@ -8,6 +8,7 @@ use leasehold::client::{
 use leasehold::domain::notation::seconds;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
+use leasehold::internal::parse_memory;
 use leasehold::types::Batch;
 use leasehold::{Config, Queue};
 
@@ -20,7 +21,9 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{editor, selection, tasks};
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::{warn_of_hosts, warn_of_stored_bill, warn_of_uncommitted};
+use crate::cli::output::queued::{
+    warn_of_hosts, warn_of_size, warn_of_stored_bill, warn_of_uncommitted,
+};
 use crate::cli::output::{batch, out};
 
 const EXAMPLES: &str = "\
@@ -62,6 +65,12 @@ pub(crate) struct Retry {
     /// A new timeout for the new tasks, such as 8h
     #[arg(long, value_name = "DURATION", value_parser = seconds)]
     timeout: Option<f64>,
+    /// Reserve this many CPUs for the new tasks
+    #[arg(long, value_name = "N")]
+    cpus: Option<u32>,
+    /// Reserve this much memory for the new tasks, such as 32G
+    #[arg(long, value_name = "SIZE", value_parser = parse_memory)]
+    mem: Option<u64>,
     /// Only tasks with this status that were not retried yet. Can be repeated
     #[arg(long = "status", value_name = "STATUS", value_parser = list::status())]
     statuses: Vec<Status>,
@@ -128,6 +137,7 @@ impl Retry {
             && let Ok(task) = queue.task(&first.new_id).await
         {
             warn_of_stored_bill(&queue, &task).await;
+            warn_of_size(&queue, &task.id).await;
             warn_of_uncommitted();
         }
         let code = selection::report("retried", &report.skipped, &report.left_out);
@@ -187,6 +197,7 @@ impl Retry {
         options.not_before = when.not_before;
         options.expires = when.expires;
         (options.priority, options.timeout) = (self.when.rank(), self.timeout);
+        (options.cpus, options.mem) = (self.cpus, self.mem);
         (options.resume, options.state_dir) = (self.resume, self.state.directory().ok());
         options.command =
             (!self.words.is_empty()).then(|| self.shell.command_line(&self.words)).transpose()?;

@@ -217,8 +217,13 @@ pub(crate) async fn say_why_batch_waits(queue: &Queue, first: &str) {
 
 /// The same for a new task, with warnings about its size.
 pub(crate) async fn say_why_new_task_waits(queue: &Queue, id: &str) {
-    size_warnings(queue, id).await.iter().flatten().for_each(|warning| failure::warn(warning));
+    warn_of_size(queue, id).await;
     say_obstacle(queue, id, true).await;
+}
+
+/// Warns if no worker has the CPUs or the memory of a stored task, or if its memory is not enforced.
+pub(crate) async fn warn_of_size(queue: &Queue, id: &str) {
+    size_warnings(queue, id).await.iter().flatten().for_each(|warning| failure::warn(warning));
 }
 
 async fn say_obstacle(queue: &Queue, id: &str, is_new: bool) {

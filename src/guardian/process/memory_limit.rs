@@ -39,6 +39,11 @@ impl MemoryLimit {
         }
     }
 
+    /// The file that counts OOM kills in version 1. In version 2, the task's own cgroup has the count.
+    pub(crate) fn oom_control(&self) -> Option<PathBuf> {
+        (self.version == Version::One).then(|| self.path.join("memory.oom_control"))
+    }
+
     fn set(&self, file: &str, value: &str) -> Option<()> {
         let mut file = OpenOptions::new().write(true).open(self.path.join(file)).ok()?;
         file.write_all(value.as_bytes()).ok()

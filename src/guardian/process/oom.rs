@@ -6,6 +6,7 @@ use std::os::fd::{AsFd, BorrowedFd};
 
 use rustix::fs::{CWD, Mode, OFlags, openat};
 
+use super::memory_limit::MemoryLimit;
 use super::watch::Watch;
 use crate::domain::out_of_memory::OomKills;
 use crate::process::End;
@@ -34,9 +35,13 @@ impl Watch {
             return OomKills::default();
         }
         let (cgroup, buffer) = (self.tree.cgroup.as_ref(), &mut self.buffer);
-        OomKills {
+        let in_cgroup = match self.memory_limit.as_ref().and_then(MemoryLimit::oom_control) {
+            Some(file) => file.to_str().and_then(|file| counter(CWD, file, buffer)),
             // The file exists only if the cgroup has the memory controller.
-            cgroup: cgroup.and_then(|it| counter(it.open().ok()?.as_fd(), "memory.events", buffer)),
+            None => cgroup.and_then(|it| counter(it.open().ok()?.as_fd(), "memory.events", buffer)),
+        };
+        OomKills {
+            cgroup: in_cgroup,
             machine: self.earlier_oom_kills.and_then(|it| machine_kills(buffer)?.checked_sub(it)),
         }
     }

@@ -92,7 +92,7 @@ fn supervise(
     if clock_now() >= terms.kill_deadline {
         return Err((StartStep::KILL_DEADLINE, Errno::TIMEDOUT));
     }
-    let Started { pid, exec_result, memory_limit: _memory_limit } =
+    let Started { pid, exec_result, memory_limit } =
         plan.start([stdin, stdout, stderr], cgroup.as_ref()).map_err(at(StartStep::FORK))?;
     let now = clock_now();
     let mut watch = Watch {
@@ -121,6 +121,7 @@ fn supervise(
         unkillable: Vec::new(),
         started_micros: wall_micros(),
         earlier_oom_kills: None,
+        memory_limit,
         buffer,
         settles_at: Some(now.saturating_add(stretched_nanos(SHORT_TASK))),
         heritage,

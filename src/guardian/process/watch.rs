@@ -13,6 +13,7 @@ use rustix::time::{Itimerspec, TimerfdTimerFlags, Timespec, timerfd_settime};
 use super::clock_now;
 use super::heritage::Heritage;
 use super::link::{Link, Received};
+use super::memory_limit::MemoryLimit;
 use super::output::{Order, Output};
 use super::record::Draft;
 use super::tree::Tree;
@@ -90,6 +91,7 @@ pub(crate) struct Watch {
     pub(crate) started_micros: u64,
     /// The machine's count of OOM kills near the start of the task. A short task does not pay for reading it.
     pub(crate) earlier_oom_kills: Option<u64>,
+    pub(super) memory_limit: Option<MemoryLimit>,
     /// Shared by all reads, so that the main loop allocates no buffers.
     pub(crate) buffer: Box<[u8]>,
     /// When [`settle`](Self::settle) is due. `None` once it is done.

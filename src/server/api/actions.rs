@@ -98,6 +98,7 @@ impl Web {
         (options.env, options.caller) = (form.env, self.caller_variables());
         (options.resume, options.state_dir) = (form.resume, Some(self.state_dir.clone()));
         options.update_base = form.update_base;
+        (options.cpus, options.mem) = (form.cpus, form.mem.map(|size| size.0));
         (options.timeout, options.priority) =
             (form.timeout.map(f64::from), form.next.then_some(When::NEXT));
         options

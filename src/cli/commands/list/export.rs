@@ -42,12 +42,19 @@ const HOST: Column = ("host", |_, summary| summary.host.clone());
 
 type RowColumn = (&'static str, fn(&BatchTask) -> Option<String>);
 
-/// The last columns of an export with tasks of batches. New ones go to the end, since scripts rely on the positions.
+/// These follow the results in an export with tasks of batches.
 const TRAILING: &[RowColumn] = &[
     ("changed", |row| row.compared().changed.clone()),
     ("results_from", |row| earlier_of(row).map(|run| run.task_id.clone())),
     ("results_inferred", |row| row.compared().is_inferred.then(|| "true".into())),
     ("batch_id", |row| Some(row.batch_id.clone())),
+];
+
+/// The last columns of every export. New ones go to the end, since scripts rely on the positions.
+const USAGE: &[Column] = &[
+    ("total_seconds", |_, summary| summary.usage.total_seconds.map(|it| format!("{it:.3}"))),
+    ("cpu_seconds", |_, summary| summary.usage.cpu_seconds.map(|it| format!("{it:.3}"))),
+    ("peak_memory_kib", |_, summary| summary.usage.peak_memory_kib.map(|it| it.to_string())),
 ];
 
 /// Prints the tasks with the parameters and results of their `rows`. The `batches` that were named have their columns even
@@ -63,7 +70,7 @@ pub(super) async fn print(
 ) -> Result<(), Failure> {
     let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
     let mut task_names = queue.names(&ids).await?;
-    let starts = queue.start_times(ids.clone()).await?;
+    let usage = queue.usage(tasks).await?;
     let mut submitters = queue.submitters(ids).await?;
     let listed = || tasks.iter().filter_map(|task| rows.get(&task.id));
     let placed = listed().filter(|row| is_placed(row)).count();
@@ -90,8 +97,8 @@ pub(super) async fn print(
     let mut sheet = Spreadsheet::new();
     let mut headings = headings(&names, &leading, &columns);
     let mut taken = headings.iter().map(|heading| heading.to_lowercase()).collect();
-    let last: Vec<_> =
-        trailing.iter().map(|(heading, _)| unique(&mut taken, "task_", heading)).collect();
+    let last = trailing.iter().map(|it| it.0).chain(USAGE.iter().map(|it| it.0));
+    let last = Vec::from_iter(last.map(|heading| unique(&mut taken, "task_", heading)));
     headings.extend(following.iter().map(|it| unique(&mut taken, "result_", &it.heading)));
     sheet.add_row(headings.into_iter().chain(last))?;
     for task in tasks {
@@ -99,7 +106,8 @@ pub(super) async fn print(
         summary.name = task_names.remove(&task.id);
         summary.submitter = submitters.remove(&task.id);
         summary.host = hosts.next().flatten();
-        summary.started_at = starts.get(&task.id).copied();
+        summary.usage = usage.get(&task.id).copied().unwrap_or_default();
+        summary.started_at = summary.usage.started_at;
         let values = names.iter().map(|name| {
             parameters_of(task)
                 .iter()
@@ -112,7 +120,8 @@ pub(super) async fn print(
         let cells = values.chain(leading.iter().map(result)).chain(facts);
         let cells = cells
             .chain(following.iter().map(result))
-            .chain(trailing.iter().map(|(_, value)| value(row?)));
+            .chain(trailing.iter().map(|(_, value)| value(row?)))
+            .chain(USAGE.iter().map(|(_, value)| value(task, &summary)));
         sheet.add_row(cells.map(Option::unwrap_or_default))?;
     }
     sheet.print()
