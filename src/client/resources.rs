@@ -42,9 +42,7 @@ impl Queue {
         if template.options().size_texts.is_empty() {
             sizes.add(template, batch.parameters().count());
         } else {
-            for mut task in batch.tasks()?.flatten() {
-                task.settings.resolve_sizes().iter().for_each(|()| sizes.add(&task.settings, 1));
-            }
+            batch.tasks()?.flatten().for_each(|task| sizes.add(&task.settings, 1));
         }
         self.size_warnings(&sizes).await
     }

@@ -78,11 +78,7 @@ pub(crate) fn advise_python(batch: &NewBatch) {
     let has_threads = std::env::var_os(OMP_THREADS).is_some()
         || settings.env.contains_key(OMP_THREADS)
         || line.contains(OMP_THREADS);
-    let has_size = settings
-        .options()
-        .given()
-        .keys()
-        .any(|name| ["cpus", "mem", "size_texts"].contains(&name.as_str()));
+    let has_size = settings.options().cpus.is_some() || settings.options().mem.is_some();
     if settings.agent.is_none()
         && batch.parameters().count() > 1
         && !has_threads

@@ -37,12 +37,10 @@ use crate::view::worktrees::{left_by, worktrees_of};
 
 const EXAMPLES: &str = "\
 Examples:
-  leasehold list --mine
   leasehold list sweep --status failed
   leasehold list sweep --results --sort=-acc -n 5
   leasehold list sweep --over seed --sort=-acc
-  leasehold list 'sweep*' --metric 'f1=f1: (\\S+)'
-  leasehold list sweep --results --csv > results.csv
+  leasehold list 'sweep*' --results --csv > results.csv
   leasehold list --group waiting";
 
 /// List the running tasks and the newest others

@@ -235,6 +235,8 @@ impl NewBatch {
         if let Some(commands) = &self.commands {
             task.app.set_command(&commands[index]);
         }
+        // The submit refuses a size that is not valid, and names its row.
+        let _ = task.settings.resolve_sizes();
         task.settings.name = task.settings.name.map(|name| task_name(&name, &number));
         Ok(match &self.finish {
             Some(Finish(finish)) => finish(task),
