@@ -61,9 +61,11 @@ impl Queue {
         let usage = |task: &&Run| {
             let attempts = all.remove(&task.id).unwrap_or_default();
             let stopped_at = recorded.get(&task.id).copied().or(attempts.stopped_at);
-            let is_open = task.state() == Some(Status::Running) && attempts.stopped_at.is_none();
-            let open =
-                attempts.started_at.filter(|_| is_open).map(|at| stopped_at.unwrap_or(now) - at);
+            // Another program may have changed the status without a transition.
+            let is_running = task.state() == Some(Status::Running);
+            let end = stopped_at.or(task.updated_at.filter(|_| !is_running)).unwrap_or(now);
+            let open = attempts.started_at.filter(|_| attempts.stopped_at.is_none());
+            let open = open.map(|start| end - start);
             let total = attempts.seconds.into_iter().chain(open).reduce(|a, b| a + b);
             let usage = TaskUsage {
                 total_seconds: total.filter(|it| it.is_finite()).map(|it| it.max(0.0)),

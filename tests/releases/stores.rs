@@ -85,6 +85,18 @@ fn read_everything(store: &Fixture) -> Vec<Value> {
     all
 }
 
+/// The duration of a running task grows between two reads.
+fn without_elapsed_time(mut answer: Value) -> Value {
+    match &mut answer {
+        Value::Array(all) => all.iter_mut().for_each(|it| *it = without_elapsed_time(it.take())),
+        Value::Object(task) if task.get("status").is_some_and(|it| it == "running") => {
+            task.remove("total_seconds");
+        }
+        _ => {}
+    }
+    answer
+}
+
 #[test]
 fn readers_see_the_same_before_and_after_the_migration() {
     on_all(|store| {
@@ -92,10 +104,9 @@ fn readers_see_the_same_before_and_after_the_migration() {
         let before = read_everything(store);
         assert_eq!(schema(&store.place), unmigrated, "a reader has changed the store");
         drop(store.place.queue());
-        before
-            .iter()
-            .zip(read_everything(store))
-            .for_each(|(before, after)| assert_eq!(before, &after));
+        for (before, after) in before.into_iter().zip(read_everything(store)) {
+            assert_eq!(without_elapsed_time(before), without_elapsed_time(after));
+        }
     });
 }
 
