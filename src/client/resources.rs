@@ -64,10 +64,10 @@ impl Queue {
             let sizes = sizes.iter().filter(|((gpus, amounts), _)| is_too_large(*gpus, *amounts));
             match sizes.map(|(_, count)| count).sum() {
                 0 => None,
-                _ if total == 1 => Some("no worker can ever fit the task: ".to_owned()),
-                count => Some(format!(
-                    "no worker can ever fit {count} of the tasks, such as the largest: "
-                )),
+                _ if total == 1 => Some("no worker can ever fit the task: it needs ".to_owned()),
+                count => {
+                    Some(format!("no worker can ever fit {count} of the tasks: they need up to "))
+                }
             }
         };
         let mut warnings = Vec::new();
@@ -80,17 +80,24 @@ impl Queue {
             warnings.extend(start.map(|start| start + &too_large(resource, needed, most)));
         }
         if warnings.is_empty() && !capacities.is_empty() {
-            let start = unfit(&|_, amounts| !capacities.iter().any(|it| amounts.fits_into(*it)));
-            warnings.extend(start.map(|start| {
-                start + "no worker has both its CPUs and its memory; see `leasehold workers`"
-            }));
+            let is_unfit = |amounts: Amounts| !capacities.iter().any(|it| amounts.fits_into(*it));
+            let largest =
+                sizes.keys().map(|(_, amounts)| *amounts).filter(|it| is_unfit(*it)).max();
+            warnings.extend(unfit(&|_, amounts| is_unfit(amounts)).zip(largest).map(
+                |(start, needed)| {
+                    format!(
+                        "{start}{}, and no worker has both; see `leasehold workers`",
+                        needed.in_words()
+                    )
+                },
+            ));
         }
         let tokens = live.iter().flat_map(|worker| &worker.capabilities);
         if let Some(most) = tokens.filter_map(|token| gpus::of_token(token)).max() {
             let needed = gpus::in_words(sizes.keys().map(|(gpus, _)| *gpus).max().unwrap_or(0));
             let start = unfit(&|gpus, _| gpus > most).filter(|_| sizes.len() > 1);
             warnings.extend(
-                start.map(|start| format!("{start}it needs {needed}, and the largest has {most}")),
+                start.map(|start| format!("{start}{needed}, and the largest worker has {most}")),
             );
         }
         let only_counts = |worker: &&&SeenWorker| {

@@ -78,9 +78,10 @@ pub(crate) fn duration_of(task: &Run, summary: &TaskSummary) -> Option<f64> {
     Some(summary.usage.stopped_at.or(end)? - summary.started_at?)
 }
 
-/// The peak memory of a task's largest process, such as `1.5 GiB`.
+/// The peak memory of a task's largest process, such as `1.5 GiB (largest process)`.
 pub(crate) fn peak_memory_of(summary: &TaskSummary) -> Option<String> {
-    Some(size_in_words(u64::try_from(summary.usage.peak_memory_kib?).ok()?.saturating_mul(1024)))
+    let bytes = u64::try_from(summary.usage.peak_memory_kib?).ok()?.saturating_mul(1024);
+    Some(size_in_words(bytes) + " (largest process)")
 }
 
 /// The name of a task, or a prefix of its id.

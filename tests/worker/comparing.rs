@@ -67,8 +67,11 @@ fn a_row_with_a_new_command_is_marked_until_it_is_changed_back() {
 #[test]
 fn every_way_to_change_what_a_row_runs_marks_it() {
     on_sqlite(|bench| {
-        done(bench, "lh add --name s --each v=1..6 --env V={v} -- false {v}");
-        done(bench, "lh edit s --timeout 1h; lh edit s.1 --env OTHER=1");
+        done(bench, "lh add --name s --each v=1..8 --env V={v} -- false {v}");
+        done(
+            bench,
+            "lh edit s --timeout 1h; lh edit s.1 --env API_TOKEN=1; lh edit s.7 --env BS=1",
+        );
         assert_says(bench, "lh edit s.2 -- false 7", 0, "does not use {v}");
         done(bench, "lh edit s.3 --env V=private");
         done(bench, "VISUAL='sed -i s/false/true/' lh edit s.4");
@@ -76,12 +79,17 @@ fn every_way_to_change_what_a_row_runs_marks_it() {
         assert_says(bench, "lh retry s.5 --env V=0", 0, "V was filled from a column");
         done(
             bench,
-            "lh retry s.1 --env OTHER=2; VISUAL='sed -i s/false/true/' lh retry --edit s.6",
+            "lh retry s.1 --env API_TOKEN=2; lh retry s.8 --env BS=2; VISUAL='sed -i s/false/true/' lh retry --edit s.6",
         );
         let changes = cells(bench, "lh list s", "v,changed");
         let changes: Vec<_> =
             changes.lines().map(|line| line.split(" (#").next().unwrap()).collect();
-        assert_eq!(changes, ["1,", "2,false 7", "3,$V", "4,true 4", "5,$V", "6,true 6"]);
+        assert_eq!(changes[..6], ["1,", "2,false 7", "3,$V", "4,true 4", "5,$V", "6,true 6"]);
+        assert_eq!(changes[6..], ["7,env BS", "8,env BS"]);
+        done(bench, "lh add --name same --each n=1 --env BS=1 -- false {n}");
+        drain(bench);
+        done(bench, "lh retry same --env BS=1");
+        assert_eq!(cells(bench, "lh list same", "n,changed"), "1,\n");
     });
 }
 
@@ -169,7 +177,7 @@ fn a_printed_result_is_inferred_or_searched_for() {
     on_sqlite(|bench| {
         let script = r#"case $1 in
             1) echo '{"acc": 1}';;
-            2) echo "INFO {'acc': 2}" >&2; echo 'f1: 0.2';;
+            2) echo '{"lr": 9}'; echo "INFO {'acc': 2}" >&2; echo 'f1: 0.2';;
             3) echo "Error: {'acc': 3}" >&2; echo 'f1: 0.3'; exit 1;;
         esac"#;
         fs::write(bench.file("t.sh"), script).unwrap();
@@ -185,9 +193,29 @@ fn a_printed_result_is_inferred_or_searched_for() {
         assert_eq!(cells(bench, "lh list s doc", "acc,results_inferred"), "1,\n2,true\n,\n,\n");
         assert_says(bench, "lh list s --results", 0, "the results of 1 task were inferred");
         assert!(done(bench, "lh show s.2").contains("inferred"));
+        assert_eq!(cells(bench, "lh list alone --results", "acc,lr"), "2,9\n");
         let list = r"lh list s alone --metric 'f1=f1: (\S+)' --sort=-f1";
-        assert_eq!(cells(bench, list, "name,f1,acc"), "s.2,0.2,2\nalone,0.2,\ns.3,0.3,\ns.1,,1\n");
+        assert_eq!(cells(bench, list, "name,f1,acc"), "s.2,0.2,2\nalone,0.2,2\ns.3,0.3,\ns.1,,1\n");
         assert_says(bench, "lh list s --metric f1", 1, "give NAME=REGEX");
         assert_says(bench, &format!("{list} --state-dir empty"), 0, "not searched: 4 tasks");
+    });
+}
+
+#[test]
+fn batches_in_other_directories_or_with_other_variables_are_not_averaged_together() {
+    on_sqlite(|bench| {
+        let add = |seed, options| {
+            let command = "-- sh t.sh {seed}";
+            done(bench, &format!("lh add --name s{seed} --each seed={seed} {options} {command}"))
+        };
+        write_script(bench);
+        done(bench, "mkdir other; cp t.sh other");
+        for (seed, options) in
+            [(1, ""), (2, ""), (3, "--cwd other"), (4, "--env EP=1"), (5, "--env EP=2")]
+        {
+            add(seed, options);
+        }
+        drain(bench);
+        assert_eq!(cells(bench, "lh list 's*' --over seed", "n"), "2\n1\n1\n1\n");
     });
 }

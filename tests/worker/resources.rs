@@ -131,7 +131,7 @@ fn a_size_that_no_worker_has_is_named_at_the_submit() {
         assert_says(bench, "lh add --mem 60T true", 0, "no worker can ever fit the task");
         let _worker = bench.worker(&["--cpus", "2", "--mem", "1G"]).ready();
         until_printed(bench, &["workers"], "1 GiB");
-        let advice = "it needs 3 CPUs, and the largest has 2 CPUs; lower it with";
+        let advice = "it needs 3 CPUs, and the largest worker has 2 CPUs; lower it with";
         assert_says(bench, "lh add --name big --cpus 3 true", 0, advice);
         assert!(printed(bench, &["why", "big"]).contains(advice));
         assert_says(bench, "lh edit big --cpus 9", 0, "it needs 9 CPUs");

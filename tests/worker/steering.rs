@@ -263,7 +263,8 @@ fn a_batch_gets_a_cap_while_it_runs_and_its_retries_keep_it() {
         let job = "'mkdir busy || echo {n} >>crowded; sleep 0.2; rmdir busy; [ -e fixed ]'";
         done(bench, &format!("lh add --name s --each n=1..4 {job}"));
         done(bench, "lh cancel s.1 s.2");
-        assert_eq!(done(bench, "lh edit s --max-parallel 1"), "s: at most 1 task at once\n");
+        let edited = done(bench, "lh edit s --max-parallel 1 --timeout 1h");
+        assert_eq!(edited, "2 tasks changed\ns: at most 1 task at once\n", "the cap comes last");
         bench.work(&["--until-empty", "-j", "4"]);
         done(bench, "touch fixed; lh retry s --status cancelled --status failed");
         bench.work(&["--until-empty", "-j", "4"]);

@@ -68,8 +68,7 @@ fn the_usage_covers_all_attempts() {
         let usage = ["total_seconds", "cpu_seconds", "peak_memory_kib"].map(|it| task[it].as_f64());
         assert_eq!(usage, [50.0, 7.0, 4096.0].map(Some));
         let text = done(bench, &format!("lh show {id}"));
-        let facts =
-            "duration: 20 s\nduration of all attempts: 50 s\nCPU time: 7 s\npeak memory: 4.0 MiB\n";
+        let facts = "duration: 20 s\nduration of all attempts: 50 s\nCPU time: 7 s\npeak memory: 4.0 MiB (largest process)\n";
         assert!(text.contains(facts), "{text}");
     });
 }

@@ -7,6 +7,7 @@ use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::environment::Snapshot;
 use leasehold::internal::set_use_reserve;
+use leasehold::types::Batch;
 use leasehold::{Config, Draft, Patch, Queue};
 
 use super::list;
@@ -74,17 +75,26 @@ impl Edit {
         let queue = store.write_existing(config)?;
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
         selection::warn_of_names(&queue, &tasks).await;
-        let is_unchanged = patch.is_none() && !self.refresh_env && !self.reserve.read()?;
-        match self.max_parallel {
-            Some(count) => self.set_max_parallel(&queue, count).await?,
-            None if is_unchanged => self.in_editor(&queue).await?,
-            None => {}
+        let capped = self.batches_to_cap(&queue).await?;
+        let code = match patch.is_none() && !self.refresh_env && !self.reserve.read()? {
+            true if capped.is_empty() => {
+                self.in_editor(&queue).await.map(|()| ExitCode::SUCCESS)?
+            }
+            true => ExitCode::SUCCESS,
+            false => self.change(&queue, patch).await?,
+        };
+        // Last, since a higher cap starts tasks that the other changes must reach first.
+        for (batch, count) in capped {
+            queue.set_max_parallel(&batch, count).await?;
+            let tasks = plural(count as usize, "task");
+            out::print(&format!("{}: at most {tasks} at once\n", batch.name))?;
         }
-        if is_unchanged {
-            return Ok(ExitCode::SUCCESS);
-        }
+        Ok(code)
+    }
+
+    async fn change(&self, queue: &Queue, patch: Option<Patch>) -> Result<ExitCode, Failure> {
         let mut snapshots = Vec::new();
-        let report = self.update(&queue, &patch.unwrap_or_default(), &mut snapshots).await;
+        let report = self.update(queue, &patch.unwrap_or_default(), &mut snapshots).await;
         queue.release(snapshots.into_iter().filter_map(|(_, snapshot)| snapshot)).await;
         let ChangeReport { changed, skipped, left_out, warnings, .. } = report?;
         warnings.iter().for_each(|warning| failure::warn(warning));
@@ -102,25 +112,20 @@ impl Edit {
         Ok(selection::report("changed", &skipped, &left_out))
     }
 
-    async fn set_max_parallel(&self, queue: &Queue, count: u32) -> Result<(), Failure> {
-        let mut batches = Vec::new();
+    /// The batches that `--max-parallel` applies to, each with its number.
+    async fn batches_to_cap(&self, queue: &Queue) -> Result<Vec<(Box<Batch>, u32)>, Failure> {
+        let (Some(count), mut batches) = (self.max_parallel, Vec::new()) else {
+            return Ok(Vec::new());
+        };
         for word in &self.tasks {
             let Found::Batch(batch) = tasks::lookup(queue, word).await? else {
                 return Err(Failure::WrongWord(format!(
                     "--max-parallel applies to a batch, and {word} is a task: give the name of its batch"
                 )));
             };
-            batches.push(batch);
+            batches.push((batch, count));
         }
-        for batch in batches {
-            queue.set_max_parallel(&batch, count).await?;
-            out::print(&format!(
-                "{}: at most {} at once\n",
-                batch.name,
-                plural(count as usize, "task")
-            ))?;
-        }
-        Ok(())
+        Ok(batches)
     }
 
     /// `snapshots` collects the saved environments. Tasks with the same variables share one.

@@ -13,6 +13,7 @@ use crate::domain::json::Map;
 use crate::domain::notation::abridged;
 use crate::domain::results::{Metric, ResultColumn, SortOrder, bounded, check_metrics};
 use crate::domain::status::Status;
+use crate::domain::task::COMMAND;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{batch_members, batches_named};
 
@@ -33,7 +34,7 @@ pub struct Comparison {
     pub sort: String,
     /// Metrics, as `NAME=REGEX`, to search for in the logs of ended tasks. Their values are not stored.
     pub metrics: Vec<String>,
-    /// The state directory that has those logs.
+    /// The state directory that has the logs.
     pub state_dir: PathBuf,
 }
 
@@ -130,6 +131,16 @@ impl Comparison {
         for (mut row, task) in Comparison::rows(queue, &ids).await?.into_iter().zip(tasks) {
             if !seen.contains(&row.batch_id) {
                 row.status = task.state();
+                // Workers collect results only in batches, but a baseline is often a single task.
+                if row.number == 0
+                    && row.results.is_empty()
+                    && row.status == Some(Status::Completed)
+                    && task.action_kind == COMMAND
+                    && let Some(fields) =
+                        Box::pin(queue.last_object_in_log(&task.id, &self.state_dir)).await
+                {
+                    (row.results, row.is_inferred) = (fields, true);
+                }
                 unsearched += self.search(queue, &mut row, &metrics).await?;
                 let values = row.parameters.iter().map(|(_, value)| value.clone()).collect();
                 each(row, values);

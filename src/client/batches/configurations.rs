@@ -8,12 +8,15 @@ use serde::Serialize;
 
 use super::{BatchTask, Comparison};
 use crate::client::Queue;
+use crate::domain::batch::Batch;
 use crate::domain::erased::Sort;
 use crate::domain::json::{Map, Value};
 use crate::domain::notation::abridged;
 use crate::domain::results::{ResultColumn, ResultColumns, SortOrder, number_in, text_of};
+use crate::domain::secret::is_secret;
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
+use crate::store::ops::{batch_members, settings_of};
 
 /// The configurations of a sweep, in the order asked for.
 #[derive(Debug, Clone, Default, Serialize, JsonSchema)]
@@ -104,8 +107,10 @@ impl Comparison {
         over: &[String],
         limit: usize,
     ) -> Result<Configurations, Error> {
-        let commands: HashMap<&String, &String> =
-            self.batches.iter().map(|batch| (&batch.id, &batch.description)).collect();
+        let mut commands = HashMap::new();
+        for batch in &self.batches {
+            commands.insert(&batch.id, queue.experiment_of(batch).await?);
+        }
         let mut names: IndexSet<String> =
             self.batches.iter().flat_map(|it| it.columns.clone()).collect();
         let (mut groups, mut columns) = (IndexMap::<_, Vec<Run>>::new(), ResultColumns::default());
@@ -121,7 +126,7 @@ impl Comparison {
             names.extend(own());
             let (varied, fixed): (BTreeMap<_, _>, _) =
                 own().zip(values).partition(|(name, _)| over.contains(name));
-            let command = commands.get(&row.batch_id).copied().unwrap_or(&row.batch_id).clone();
+            let command = commands.get(&row.batch_id).unwrap_or(&row.batch_id).clone();
             // The original configuration still counts a changed row, or a retry would hide its failures.
             if run.changed.is_some() {
                 let original = (fixed.clone(), command.clone(), None);
@@ -200,6 +205,29 @@ impl Comparison {
             task_ids: counted.iter().map(|run| run.task_id.clone()).collect(),
             ..all
         }
+    }
+}
+
+impl Queue {
+    /// A text that is equal for batches with the same command, directory and variables.
+    ///
+    /// Most values of variables are erased, so a batch with such a variable of its own equals no other.
+    async fn experiment_of(&self, batch: &Batch) -> Result<String, Error> {
+        let first = self.read(batch_members(batch.id.clone(), Vec::new(), 0, 1)).await?;
+        let stored =
+            self.read(settings_of(first.into_iter().map(|it| it.task_id).collect())).await?;
+        let Some(Ok(settings)) = stored.into_values().next().map(|it| it.settings) else {
+            return Ok(batch.id.clone());
+        };
+        let (of_row, kept) =
+            (settings.row_variables(), BTreeMap::from_iter(settings.kept_variables()));
+        let is_known =
+            |name: &String| of_row.contains(name) || kept.contains_key(name) || is_secret(name);
+        let own = Vec::from_iter(kept.iter().filter(|(name, _)| !of_row.contains(name)));
+        Ok(match settings.env.keys().all(is_known) {
+            true => format!("{:?}", (&batch.description, &settings.cwd, own)),
+            false => batch.id.clone(),
+        })
     }
 }
 

@@ -1,16 +1,26 @@
-//! Searches the kept log of an ended task for metrics.
+//! Searches the kept log of an ended task for metrics, or for its last object.
 
 use std::path::Path;
 
 use super::{LogEntry, LogOptions};
 use crate::client::Queue;
 use crate::domain::harmless::uncoloured;
-use crate::domain::json::Value;
+use crate::domain::json::{Map, Value};
 use crate::domain::results::Metric;
 use crate::error::Error;
 use crate::off_thread::off_thread;
 
 impl Queue {
+    /// Returns the last object in the output of the task's latest attempt, if that output is on this machine.
+    pub(in crate::client) async fn last_object_in_log(
+        &self,
+        id: &str,
+        state_dir: &Path,
+    ) -> Option<Map> {
+        let location = self.logs(id, LogOptions::new(state_dir)).await.ok()?.location();
+        off_thread(move || location.find().ok()??.last_object([0; 2]).ok()?).await.ok()?
+    }
+
     /// Returns the last match of each metric in the output of the task's latest attempt, or `None` if that output is gone.
     pub(in crate::client) async fn search_log(
         &self,

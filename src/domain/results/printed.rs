@@ -9,8 +9,8 @@ use crate::domain::text::json::{self, Map, Value};
 const MAX_LINES_AFTER: usize = 50;
 const MAX_DEPTH: usize = 8;
 
-/// Returns the number of line breaks after the last object near the end of an output, and its scalar fields.
-pub(crate) fn last_object(output: &str) -> Option<(usize, Map)> {
+/// Returns the scalar fields of the last object near the end of an output.
+pub(crate) fn last_object(output: &str) -> Option<Map> {
     let text = uncoloured(output);
     let (mut rest, mut last) = (text.as_str(), None);
     while let Some(at) = rest.find('{') {
@@ -19,12 +19,14 @@ pub(crate) fn last_object(output: &str) -> Option<(usize, Map)> {
         let Some(fields) = reader.fields(0) else { continue };
         rest = reader.0;
         let fields = bounded(flattened(fields));
-        if !fields.is_empty() {
+        // An object in the middle of a sentence is no result. Optuna logs the parameters of each trial that way.
+        let mut rest_of_line = rest.chars().take_while(|c| !matches!(c, '\n' | '\r'));
+        if !fields.is_empty() && rest_of_line.all(|c| c == '.' || c.is_whitespace()) {
             last = Some((rest, fields));
         }
     }
     let (after, fields) = last?;
-    Some((after.matches('\n').count(), fields)).filter(|(lines, _)| *lines <= MAX_LINES_AFTER)
+    (after.matches('\n').count() <= MAX_LINES_AFTER).then_some(fields)
 }
 
 /// The text that is not read yet.

@@ -48,9 +48,11 @@ fn the_last_object_near_the_end_is_found_among_other_text() {
         ("{'api_token': 'abc'}", r#"{"api_token":"***"}"#),
         ("{\"acc\": 0.5}\n{\"acc\": 0.", r#"{"acc":0.5}"#),
         ("int main() { return 0; } {'a' 1} {'é", "none"),
+        ("Trial 2 finished with parameters: {'x': 1}. Best is trial 1.", "none"),
+        (r#"[{"acc": 0.9}, {"acc": 0.1}]"#, "none"),
         (&far, "none"),
     ] {
-        assert_eq!(shown(last_object(output).map(|(_, fields)| fields)), expected, "{output}");
+        assert_eq!(shown(last_object(output)), expected, "{output}");
     }
 }
 

@@ -9,15 +9,13 @@ pub const RESOURCES: &str = "resources";
 /// The check for a worker that is large enough.
 pub const SIZE: &str = "size";
 
-/// Says that the largest worker has less than is needed, and what to do.
+/// Completes "it needs": the amount, what the largest worker has, and what to do.
 pub(crate) fn too_large(resource: Resource, needed: u64, most: u64) -> String {
     let needs = resource.in_words(needed);
     match most {
-        0 => format!(
-            "it needs {needs}, which the workers are too old to reserve: run `leasehold restart`"
-        ),
+        0 => format!("{needs}, which the workers are too old to reserve: run `leasehold restart`"),
         _ => format!(
-            "it needs {needs}, and the largest has {}; lower it with `leasehold edit TASK {}`, or give a worker more with `leasehold restart {}`",
+            "{needs}, and the largest worker has {}; lower it with `leasehold edit TASK {}`, or give a worker more with `leasehold restart {}`",
             resource.in_words(most),
             resource.as_flag(most),
             resource.as_flag(needed)
@@ -31,8 +29,10 @@ impl Findings {
         let capacities =
             live.iter().map(|worker| Amounts::offered(&worker.capabilities).of(resource));
         if let Some(most) = capacities.max().filter(|most| *most < needed) {
-            let what =
-                format!("no live worker can ever fit it: {}", too_large(resource, needed, most));
+            let what = format!(
+                "no live worker can ever fit it: it needs {}",
+                too_large(resource, needed, most)
+            );
             self.block(SIZE, what, format!("no worker has {}", resource.in_words(needed)));
         }
     }

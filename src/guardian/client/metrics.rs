@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use super::{AttemptDir, LogPiece, LogStream};
 use crate::domain::harmless::last_line;
 use crate::domain::json::{Map, Value};
-use crate::domain::results::{Metric, last_object};
+use crate::domain::results::{Metric, bounded, last_object};
 
 /// How much of the end of the output is searched.
 const MAX_BYTES: u64 = 32 << 20;
@@ -40,13 +40,17 @@ impl AttemptDir {
         Ok(metrics.iter().zip(stdout.into_iter().zip(stderr)).filter_map(latest).collect())
     }
 
-    /// Returns the fields of the last object near the end of either output, since loggers write to standard error.
+    /// Returns the fields of the last object near the end of each output, since loggers write to standard error.
+    ///
+    /// Either one may be a configuration, and the order between the outputs is not exact. So both count, standard output first.
     pub(crate) fn last_object(&self, skipped: [usize; 2]) -> io::Result<Option<Map>> {
         // The margin keeps a progress bar on one output from pushing the other out of reach.
         let bytes = 16 * MAX_OBJECT_BYTES + skipped.iter().sum::<usize>();
         let ends = self.ends(bytes as u64, skipped)?;
-        let found = ends.iter().filter_map(End::last_object);
-        Ok(found.max_by_key(|(number, _)| *number).map(|(_, fields)| fields))
+        let [stdout, stderr] = ends.map(|end| end.last_object().unwrap_or_default());
+        let others =
+            Vec::from_iter(stderr.into_iter().filter(|(name, _)| !stdout.contains_key(name)));
+        Ok(Some(bounded(stdout.into_iter().chain(others))).filter(|fields| !fields.is_empty()))
     }
 
     fn ends(&self, bytes: u64, skipped: [usize; 2]) -> io::Result<[End; 2]> {
@@ -72,18 +76,9 @@ impl AttemptDir {
 }
 
 impl End {
-    /// The number of the piece that has this byte.
-    fn piece_at(&self, offset: usize) -> usize {
-        let piece = self.pieces.partition_point(|(end, _)| *end <= offset);
-        self.pieces.get(piece).map_or(0, |(_, number)| *number)
-    }
-
-    fn last_object(&self) -> Option<(usize, Map)> {
+    fn last_object(&self) -> Option<Map> {
         let tail = &self.bytes[self.bytes.len().saturating_sub(MAX_OBJECT_BYTES)..];
-        let (lines_after, fields) = last_object(&String::from_utf8_lossy(tail))?;
-        let lines = tail.rsplit(|byte| *byte == b'\n').take(lines_after);
-        let after: usize = lines.map(|line| line.len() + 1).sum();
-        Some((self.piece_at(self.bytes.len().saturating_sub(after + 1)), fields))
+        last_object(&String::from_utf8_lossy(tail))
     }
 
     /// Returns the value of each metric, with the number of its piece.
@@ -92,7 +87,8 @@ impl End {
         for line in self.bytes.rsplit(|byte| matches!(byte, b'\n' | b'\r')) {
             start -= line.len() + 1;
             let Some(line) = last_line(&String::from_utf8_lossy(line)) else { continue };
-            let number = self.piece_at(start);
+            let piece = self.pieces.partition_point(|(end, _)| *end <= start);
+            let number = self.pieces.get(piece).map_or(0, |(_, number)| *number);
             for (metric, found) in metrics.iter().zip(&mut found).filter(|(_, it)| it.is_none()) {
                 *found = metric.find(&line).map(|value| (number, value));
             }

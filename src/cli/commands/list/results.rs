@@ -55,7 +55,7 @@ pub(super) async fn comparison(queue: &Queue, list: &List) -> Result<Comparison,
         comparison.task_ids =
             selection::explained(queue, tasks).await?.into_iter().map(|task| task.id).collect();
     }
-    if !list.metrics.is_empty() {
+    if !list.metrics.is_empty() || !comparison.task_ids.is_empty() {
         (comparison.metrics, comparison.state_dir) =
             (list.metrics.clone(), list.state.directory()?);
     }
@@ -110,9 +110,7 @@ pub(super) fn explain(
     }
     if inferred > 0 {
         let tasks = plural(inferred, "task");
-        failure::say(&format!(
-            "the results of {tasks} were {INFERRED}, since the last line was not JSON"
-        ));
+        failure::say(&format!("the results of {tasks} were {INFERRED}"));
     }
     if unsearched > 0 {
         failure::say(&format!(
