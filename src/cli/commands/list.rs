@@ -37,6 +37,7 @@ use crate::view::worktrees::{left_by, worktrees_of};
 
 const EXAMPLES: &str = "\
 Examples:
+  leasehold list --mine
   leasehold list sweep --status failed
   leasehold list sweep --results --sort=-acc -n 5
   leasehold list sweep --over seed --sort=-acc
@@ -71,7 +72,7 @@ pub(crate) struct List {
     /// batches with such a name. CSV and JSON have all digits.
     #[arg(long, requires = "tasks", conflicts_with = "group")]
     results: bool,
-    /// Sort a batch by a result; -acc puts the largest first
+    /// Sort by a result; -acc puts the largest first
     ///
     /// It also takes parameters, and several names with commas. Tasks that have not completed come after the others, and missing values and NaN last.
     #[arg(
@@ -82,7 +83,7 @@ pub(crate) struct List {
         conflicts_with = "group"
     )]
     sort: Option<String>,
-    /// Average the results over these parameters, such as seed
+    /// Average over these parameters, such as seed
     ///
     /// Each row is then a configuration, with the mean, the sample standard deviation and the number of its runs. --sort and
     /// --limit apply to those rows.
@@ -94,9 +95,9 @@ pub(crate) struct List {
         conflicts_with = "group"
     )]
     over: Vec<String>,
-    /// Search the logs of ended tasks for a result. Can be repeated
+    /// Search the logs of ended tasks for a result
     ///
-    /// The value is the first group of the last match, as with `add --metric`. It is not stored.
+    /// The value is the first group of the last match, as with `add --metric`. It is not stored. Can be repeated.
     #[arg(
         long = "metric",
         value_name = "NAME=REGEX",
@@ -111,7 +112,7 @@ pub(crate) struct List {
     /// These are the tasks that run or last ran there, and those that wait for it with --host.
     #[arg(long, value_name = "NAME", value_parser = host_name, conflicts_with_all = ["results", "sort", "over", "metrics", "batches", "cost"])]
     host: Option<HostName>,
-    /// List at most COUNT tasks [default: 100, or all with --csv]
+    /// At most COUNT rows [default: 100; all with --csv]
     #[arg(long, short = 'n', value_name = "COUNT", allow_negative_numbers = true)]
     limit: Option<u32>,
     /// Print a JSON array of rows
@@ -120,9 +121,9 @@ pub(crate) struct List {
     /// status_reason_summary, since they may hold secrets.
     #[arg(long)]
     json: bool,
-    /// Print CSV with parameters, results and status, safe to open in a spreadsheet
+    /// Print CSV with parameters, results and status
     ///
-    /// Text that would be a formula gets an apostrophe in front. Times are in UTC.
+    /// It is safe to open in a spreadsheet: text that would be a formula gets an apostrophe in front. Times are in UTC.
     #[arg(long, conflicts_with_all = ["json", "cost"])]
     csv: bool,
     /// List batches instead of tasks

@@ -91,10 +91,6 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "concurrency",
             "allow_command",
         ],
-        "list" => &[
-            "statuses", "group", "results", "sort", "over", "metrics", "mine", "limit", "json",
-            "csv", "batches", "cost",
-        ],
         "merge" => &["wait", "variables", "json"],
         "discard" => &["merged", "wait", "variables", "json"],
         "why" => &["what_if", "json"],
