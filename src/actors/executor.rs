@@ -197,7 +197,7 @@ pub(super) fn start(
     let checks = state.lease_checks.get();
     let (controls, orders) = Controls::new(kill_deadline, move || {
         told.process_started(&started);
-        // A check before the start could not pass on an extended timeout.
+        // A timeout that was extended during the set-up could not be written yet, so check again.
         if told.lease_checks.get() != checks && told.has_timeout(&started) {
             told.services.due.lease_check.notify_one();
         }

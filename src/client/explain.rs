@@ -22,7 +22,7 @@ use crate::domain::why::{
 };
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
-use crate::domain::{gpus, payload};
+use crate::domain::{QueueTime, gpus, payload};
 use crate::error::Error;
 use crate::process::machine_lock::LockState;
 use crate::store::ops::{
@@ -138,8 +138,11 @@ impl Queue {
             let last_start = failed_start(task).filter(|_| hosts.is_empty());
             let reserved_on =
                 |worker: &SeenWorker| reserved.get(&worker.id).copied().unwrap_or_default();
+            let place = task.queued_at.map_or(0.0, |at| QueueTime(at).place());
+            let is_behind =
+                |worker: &SeenWorker| self.is_behind_reservation(worker, amounts(task), place);
             let others = [held_gpus(task), last_start, full].into_iter().flatten().chain(hosts);
-            let others = free_resources(&view, amounts(task), &around, reserved_on)
+            let others = free_resources(&view, amounts(task), &around, reserved_on, is_behind)
                 .into_iter()
                 .chain(others);
             let mut found = explain_with_quotas(&view, &around, &quotas, Some(&task.id));
@@ -241,7 +244,9 @@ impl Queue {
             let reserved = self.reserved_by_worker(&around).await?;
             let reserved_on =
                 |worker: &SeenWorker| reserved.get(&worker.id).copied().unwrap_or_default();
-            found.extend(free_resources(&view, needed, &around, reserved_on));
+            let is_behind =
+                |worker: &SeenWorker| self.is_behind_reservation(worker, needed, queued_at);
+            found.extend(free_resources(&view, needed, &around, reserved_on, is_behind));
         }
         Ok(WhatIf::New(found))
     }

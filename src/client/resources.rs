@@ -115,6 +115,22 @@ impl Queue {
         Ok(warnings)
     }
 
+    /// Whether the worker is on this machine, and a task from before this place in the queue has reserved one of these resources.
+    pub(super) fn is_behind_reservation(
+        &self,
+        worker: &SeenWorker,
+        needed: Amounts,
+        place: f64,
+    ) -> bool {
+        let locks =
+            self.shared.locks.as_ref().filter(|locks| locks.machine().ok() == worker.machine);
+        locks.and_then(|locks| locks.byte_locks().ok()).is_some_and(|seen| {
+            needed.each().any(|(resource, _)| {
+                seen.has_earlier_ticket(resource.name(), place).unwrap_or(false)
+            })
+        })
+    }
+
     /// What is reserved on the machine of each worker, by its id. For other machines, only the tasks of this store are known.
     pub(super) async fn reserved_by_worker(
         &self,

@@ -574,7 +574,8 @@ impl Queue {
         let old = When { not_before: ahead(old.not_before), expires: ahead(old.expires), ..old };
         let caller = options.caller.as_ref();
         let copied: Vec<_> = options.copied.iter().filter(|name| env.contains_key(*name)).collect();
-        let may_differ = !env.is_empty() || options.changes_what_runs();
+        let is_refilled = stored.iter().any(|stored| !stored.removed_variables.is_empty());
+        let may_differ = !env.is_empty() || is_refilled || options.changes_what_runs();
         let original =
             may_differ.then(|| as_submitted(task.clone(), stored.clone()).ok()).flatten();
         let mut new = match options.replacement.clone().filter(|_| is_selected) {

@@ -30,7 +30,7 @@ async def calls(queue: leasehold.Queue) -> None:
     queue.agent("claude", "Fix it", access="write")  # type: ignore[arg-type]
     queue.set_limit("claude", reserve=20)  # type: ignore[call-arg]
     queue.submit("make", timout="1h")  # type: ignore[call-arg]
-    queue.submit("make", gpus="two")  # type: ignore[arg-type]
+    queue.submit("make", gpus=1.5)  # type: ignore[arg-type]
     queue.submit_batch("make", each=[], timout="1h")  # type: ignore[call-arg]
     queue.agent("claude", "Fix it", timout="1h")  # type: ignore[call-arg]
     queue.reply(task, "More", chek="make")  # type: ignore[call-arg]

@@ -90,6 +90,10 @@ fn every_way_to_change_what_a_row_runs_marks_it() {
         drain(bench);
         done(bench, "lh retry same --env BS=1");
         assert_eq!(cells(bench, "lh list same", "n,changed"), "1,\n");
+        done(bench, "BS=1 lh add --name shell --each n=1 --env BS=1 -- false {n}");
+        drain(bench);
+        done(bench, "BS=2 lh retry shell");
+        assert!(cells(bench, "lh list shell", "changed").starts_with("env BS"));
     });
 }
 
@@ -217,5 +221,13 @@ fn batches_in_other_directories_or_with_other_variables_are_not_averaged_togethe
         }
         drain(bench);
         assert_eq!(cells(bench, "lh list 's*' --over seed", "n"), "2\n1\n1\n1\n");
+        done(bench, "lh add --name a -- sh t.sh 8; lh add --name b -- sh t.sh 9");
+        let append = "lh add --name s1 --append --each seed=1,7 --env EP=1 -- sh t.sh {seed}";
+        assert_says(bench, append, 0, "another --env EP");
+        drain(bench);
+        assert_eq!(
+            cells(bench, "lh list s2 a b --over seed", "batches,acc_mean"),
+            "s2,2\na,8\nb,9\n"
+        );
     });
 }

@@ -90,6 +90,7 @@ fn a_large_task_is_not_starved_and_why_names_what_is_missing() {
         until_printed(bench, &["why", "big"], "! resources: it needs 4 CPUs, and ");
         assert!(printed(bench, &["why", "big"]).contains(" has 3 of 4 CPUs free"));
         assert!(printed(bench, &["list"]).contains("waiting for 4 CPUs"));
+        until_printed(bench, &["why", "small"], "reserved for an older task");
         end(bench, "a");
         assert_eq!(started(bench, 4), "a big memory plain");
         end(bench, "big");

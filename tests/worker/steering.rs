@@ -238,7 +238,8 @@ fn a_sweep_on_four_gpus_with_a_bad_one_is_steered_to_its_winner() {
 fn the_starts_of_a_staggered_batch_are_spaced_across_workers() {
     on_engines(|bench| {
         let job = "'echo >>began; until [ -e end ]; do sleep 0.1; done'";
-        done(bench, &format!("lh add --name s --stagger 400ms --each n=1..4 {job}"));
+        done(bench, &format!("lh add --name s --stagger 400ms --each n=1..2 {job}"));
+        done(bench, &format!("lh add --name s --append --each n=1..4 {job}"));
         let _workers = [(); 2].map(|()| bench.worker(&["-j", "2"]));
         until(|| check(bench.lines("began").len() == 4, format!("{:?}", bench.statuses())));
         let claimed_at = |id: &str| {

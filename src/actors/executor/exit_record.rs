@@ -1,4 +1,4 @@
-//! What only the guardian's exit record shows: when an attempt really ended, and whether memory ran out.
+//! Reads from the guardian's exit record when an attempt really ended, and whether it ran out of memory.
 
 use super::host::read_settings;
 use crate::actors::services::Services;
@@ -10,7 +10,7 @@ use crate::guardian::{AttemptDir, ExitRecord};
 use crate::off_thread::off_thread;
 use crate::store::ops::{AttemptEnd, Outcome};
 
-/// An outcome that is this many seconds late gets its own end time. That rules out the shared statement of plain completions.
+/// An outcome that is this many seconds late gets its own end time, which costs an extra statement.
 const MIN_DELAY: f64 = 0.25;
 
 pub(super) async fn read(services: &Services, attempt: &Attempt) -> Option<ExitRecord> {

@@ -45,7 +45,7 @@ pub(super) fn capacity(text: &str) -> Parsed<u64> {
     Some(parse_memory(text)?).filter(|bytes| *bytes > 0).ok_or("give a size such as 64G")
 }
 
-/// Warns if this shell's number of threads would override a smaller `--cpus`.
+/// Warns if this shell's number of threads would override `--cpus`.
 pub(crate) fn warn_of_threads(task: &NewTask) {
     let threads = std::env::var(OMP_THREADS).ok().and_then(|text| text.parse::<u32>().ok());
     // Inside a task, the variable may come from that task's own --cpus, and is then not passed on.

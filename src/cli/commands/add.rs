@@ -253,7 +253,7 @@ impl QueueOptions {
         self.finish(queue, &id).await
     }
 
-    /// Says what the user should know about the sizes and the starts of a stored batch.
+    /// Prints the warnings about the sizes and the starts of a stored batch.
     async fn advise(&self, queue: &Queue, batch: &NewBatch) {
         queue.batch_size_warnings(batch).await.iter().flatten().for_each(|it| failure::warn(it));
         warn_of_threads(&batch.template);

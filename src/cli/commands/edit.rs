@@ -32,8 +32,8 @@ Examples:
 
 /// Change waiting tasks, or extend a timeout
 ///
-/// Only what is given changes. --timeout alone also extends the timeout of running tasks. Without options, the command or prompt, the directory and the name of one task open in $VISUAL
-/// or $EDITOR.
+/// Only what is given changes. --timeout alone also extends the timeout of running tasks. Without options, the command or prompt,
+/// the directory and the name of one task open in $VISUAL or $EDITOR.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Edit {

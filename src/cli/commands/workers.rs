@@ -64,8 +64,9 @@ fn trouble(listed: &WorkerInfo) -> String {
 /// List the workers, by name
 ///
 /// LAST SEEN is the time of the last heartbeat. TROUBLE shows why a worker cannot start tasks; it retries automatically.
-/// ALLOWS has its allowed commands. CPUS and MEMORY are what tasks may reserve; memory that is only counted is not enforced. A second table shows who holds each GPU, and which are set aside. Below that are the reasons why a
-/// host leaves tasks to others.
+/// ALLOWS has its allowed commands. CPUS and MEMORY are what tasks may reserve; memory that is only counted is not enforced.
+/// A second table shows who holds each GPU, and which are set aside. Below that are the reasons why a host
+/// leaves tasks to others.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Workers {
     /// Include workers that have stopped or died

@@ -232,7 +232,7 @@ async fn say_obstacle(queue: &Queue, id: &str, is_new: bool) {
     if let Some(finding) = found.iter().find(|finding| finding.check == HOST) {
         return failure::warn(&finding.what);
     }
-    // The submit has warned of that.
+    // The size warning has already said that no worker is large enough.
     if found.iter().any(|finding| finding.check == SIZE) && is_new {
         return;
     }

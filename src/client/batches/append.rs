@@ -9,14 +9,15 @@ use crate::client::{Queue, TaskRef};
 use crate::domain::batch::{BatchRefusal, MAX_BATCH_TASKS, Parameters, RowKey, loosely, task_name};
 use crate::domain::checkouts::{Checkouts, Home};
 use crate::domain::notation::excerpt;
-use crate::domain::secret::masked;
+use crate::domain::options::TaskOptions;
+use crate::domain::secret::{is_secret, masked};
 use crate::domain::status::Status;
 use crate::domain::title::has_ticked_box;
 use crate::domain::words::plural;
 use crate::error::Error;
 use crate::store::ops::{
-    AppendBatch, BatchRow, Member, PlacedBatch, batch_members, discarded, similar_batches,
-    unanswered,
+    AppendBatch, BatchRow, Member, PlacedBatch, batch_members, discarded, settings_of,
+    similar_batches, unanswered,
 };
 use crate::worktree::listed;
 
@@ -41,6 +42,8 @@ pub struct Appended {
     pub lookalikes: Vec<TaskRef>,
     /// The names of the new tasks whose rows are ticked off. The CLI skips such items in a list, but other clients may send them.
     ticked: Vec<String>,
+    /// The variables in which the new rows differ from the earlier ones.
+    other_variables: Vec<String>,
     moved: Option<Moved>,
 }
 
@@ -104,10 +107,14 @@ impl Appended {
         ));
         let ticked = listed(&self.ticked)
             .map(|names| format!("queued although ticked: {names}; cancel what is done"));
+        let variables = listed(&self.other_variables).map(|names| format!(
+            "the new rows have another --env {names} than the earlier ones, but are compared with them; for another experiment, use another name"
+        ));
         let others = [
             (self.repeated > 0).then_some(repeated),
             alike,
             ticked,
+            variables,
             self.moved.as_ref().map(Moved::warning),
         ];
         named.chain(others.into_iter().flatten()).collect()
@@ -292,14 +299,47 @@ impl Queue {
             None if total == 0 => appended.id.extend(batches.first().map(|it| &*it.row.id)),
             _ => {}
         }
-        let missing =
+        let mut missing =
             (total > offset).then(|| batch.continuing(earlier, offset, &places)).transpose()?;
+        if let Some((earlier, missing)) = earlier.zip(missing.as_mut()) {
+            appended.other_variables = self.follow_last_row(earlier, offset, missing).await?;
+        }
         Ok(Choice {
             appended,
             missing,
             places,
             namesakes: similar.into_iter().map(|it| it.row.id).collect(),
         })
+    }
+
+    /// Gives new rows the stagger of an unfinished batch of `count` rows. Returns the variables in which they differ from its last row.
+    async fn follow_last_row(
+        &self,
+        earlier: &BatchRow,
+        count: usize,
+        new: &mut NewBatch,
+    ) -> Result<Vec<String>, Error> {
+        let after = i32::try_from(count).unwrap_or(i32::MAX) - 1;
+        let last = self.read(batch_members(earlier.id.clone(), Vec::new(), after, 1)).await?;
+        let stored =
+            self.read(settings_of(last.into_iter().map(|it| it.task_id).collect())).await?;
+        let Some(Ok(old)) = stored.into_values().next().map(|it| it.settings) else {
+            return Ok(Vec::new());
+        };
+        let settings = &mut new.template.settings;
+        let stagger = settings
+            .options()
+            .stagger
+            .or(old.options().stagger.filter(|_| earlier.ended_at.is_none()));
+        settings.set_options(&TaskOptions { stagger, ..settings.options() });
+        let of_row = old.row_variables();
+        let changed = settings.env.iter().filter(|(name, value)| old.lacks_value(name, value));
+        let dropped =
+            old.env.keys().filter(|name| !settings.env.contains_key(*name) && !is_secret(name));
+        let names =
+            changed.map(|(name, _)| name).chain(dropped).filter(|name| !of_row.contains(name));
+        // A changed row does not show what the batch was queued with, and agents have no results to compare.
+        Ok(names.filter(|_| old.changes().is_none() && old.agent.is_none()).cloned().collect())
     }
 
     /// Finds the rows that the input `lacks` now, and that a new row at one of the `places` resembles.

@@ -8,7 +8,6 @@ use crate::domain::batch::{Batch, Columns};
 use crate::domain::changes::Part;
 use crate::domain::describe::{describe, quoted};
 use crate::domain::json;
-use crate::domain::secret::{is_secret, masked};
 use crate::error::Error;
 use crate::store::ops::{changed_members, members_among};
 use crate::store::sets::TASKS_PER_TRANSACTION;
@@ -42,13 +41,9 @@ impl NewTask {
         }
         let of_row = old.settings.row_variables();
         for (name, value) in self.settings.env.iter().filter(|(name, _)| !of_row.contains(name)) {
-            // A retry restates erased values, and a new key or a value from the shell is not another experiment.
-            let is_same = old.settings.was_given(name, value) == Some(true)
-                || old.settings.is_copied(name)
-                || is_secret(name)
-                || masked(value) != *value;
+            let differs = old.settings.lacks_value(name, value);
             let variable = |task: &NewTask| task.settings.env.get(name).cloned();
-            parts.extend((!is_same).then(|| part(&format!("env {name}"), false, &variable)));
+            parts.extend(differs.then(|| part(&format!("env {name}"), false, &variable)));
         }
         for name in of_row {
             // An ended task has the value of its row only in `parameter_env`.

@@ -15,6 +15,7 @@ use crate::domain::notation::abridged;
 use crate::domain::results::{ResultColumn, ResultColumns, SortOrder, number_in, text_of};
 use crate::domain::secret::is_secret;
 use crate::domain::status::Status;
+use crate::domain::words::short_id;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{batch_members, settings_of};
 
@@ -126,7 +127,8 @@ impl Comparison {
             names.extend(own());
             let (varied, fixed): (BTreeMap<_, _>, _) =
                 own().zip(values).partition(|(name, _)| over.contains(name));
-            let command = commands.get(&row.batch_id).unwrap_or(&row.batch_id).clone();
+            let own_group = if row.number == 0 { &row.task_id } else { &row.batch_id };
+            let command = commands.get(&row.batch_id).unwrap_or(own_group).clone();
             // The original configuration still counts a changed row, or a retry would hide its failures.
             if run.changed.is_some() {
                 let original = (fixed.clone(), command.clone(), None);
@@ -144,10 +146,25 @@ impl Comparison {
         let (order, mut columns) = (SortOrder::parse(&self.sort), columns.columns());
         columns.retain(|column| numeric.contains(&column.name));
         self.check_order(&order, names.iter().filter(|it| !over.contains(it)), &columns)?;
+        let task_names = queue.names(&self.task_ids).await?;
         let mut configurations = Vec::new();
         for ((_, _, changed), runs) in groups {
             let parts = split_repeats(runs).into_iter();
-            let parts = parts.map(|runs| self.summarized(&runs, changed.clone(), over, &columns));
+            let parts = parts.map(|runs| {
+                let mut summary = self.summarized(&runs, changed.clone(), over, &columns);
+                // A single task is a configuration of its own, and is listed under its name.
+                if let [(row, _)] = &runs[..]
+                    && row.number == 0
+                {
+                    summary.batches = vec![
+                        task_names
+                            .get(&row.task_id)
+                            .cloned()
+                            .unwrap_or_else(|| short_id(&row.task_id)),
+                    ];
+                }
+                summary
+            });
             configurations.extend(parts.filter(|it| it.replaced < it.runs));
         }
         let keyed = |configuration: Configuration| {

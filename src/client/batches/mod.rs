@@ -58,7 +58,7 @@ pub struct BatchTask {
     pub parameters: Vec<(String, String)>,
     /// The results of its latest attempt: numbers, short texts and booleans, by name.
     pub results: Map,
-    /// Whether its results come from an object near the end of its output, since its last line was not JSON.
+    /// Whether its results come from an object near the end of its output, and so may be something else that it printed.
     pub is_inferred: bool,
     /// What a retry or an edit has changed, such as its new command. Its parameters may then not be the ones that it ran with.
     pub changed: Option<String>,

@@ -17,7 +17,7 @@ pub(crate) const ENFORCES_MEMORY: &str = "leasehold:enforces-mem";
 pub const TASK_CPUS: &str = "LEASEHOLD_TASK_CPUS";
 /// OpenMP's number of threads.
 pub const OMP_THREADS: &str = "OMP_NUM_THREADS";
-/// Their libraries fall back to [`OMP_THREADS`], so setting them would override a user's value of that.
+/// These take precedence over [`OMP_THREADS`], so they are left unset if the user has set that one.
 const OVERRIDE_OMP: [&str; 3] = ["MKL_NUM_THREADS", "NUMEXPR_NUM_THREADS", "OPENBLAS_NUM_THREADS"];
 const OTHER_THREADS: [&str; 11] = [
     OMP_THREADS,

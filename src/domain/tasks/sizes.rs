@@ -71,7 +71,9 @@ impl TaskOptions {
 mod tests {
     use super::*;
 
-    fn resolved(texts: [&str; 3]) -> Result<(Option<u32>, Option<u32>, Option<u64>), &'static str> {
+    type Sizes = (Option<u32>, Option<u32>, Option<u64>);
+
+    fn resolved(texts: [&str; 3]) -> Result<Sizes, &'static str> {
         let size_texts = SIZE_FIELDS.map(String::from).into_iter().zip(texts.map(String::from));
         let mut options = TaskOptions { size_texts: size_texts.collect(), ..Default::default() };
         let mut gpus = Some(9);

@@ -138,6 +138,19 @@ impl TaskSettings {
         Some(placeholder(salt, name, value) == *stored)
     }
 
+    /// Whether the task is known to have run without this value. Secrets do not count, since a new key changes no result.
+    pub(crate) fn lacks_value(&self, name: &str, value: &str) -> bool {
+        let differs = match self.env.get(name) {
+            None => true,
+            Some(stored) if stored.starts_with(COMPARED) => *stored != fingerprint(name, value),
+            Some(stored) if stored.starts_with(HIDDEN) => {
+                self.was_given(name, value) == Some(false)
+            }
+            Some(stored) => stored != value,
+        };
+        differs && !is_secret(name) && masked(value) == value
+    }
+
     /// The harmless settings, whose values stay stored when the task ends.
     pub(crate) fn kept_variables(&self) -> impl Iterator<Item = (&String, &String)> {
         self.env.iter().filter(|(name, value)| is_harmless(name, value))

@@ -9,7 +9,7 @@ pub const RESOURCES: &str = "resources";
 /// The check for a worker that is large enough.
 pub const SIZE: &str = "size";
 
-/// Completes "it needs": the amount, what the largest worker has, and what to do.
+/// Describes an amount that no worker has, and what to do. The text follows "it needs".
 pub(crate) fn too_large(resource: Resource, needed: u64, most: u64) -> String {
     let needs = resource.in_words(needed);
     match most {
@@ -39,11 +39,13 @@ impl Findings {
 }
 
 /// Shows what is free on the workers that could run a queued task. `reserved_on` gives what the tasks of a worker's machine hold.
+/// `is_behind` tells whether an older task is known to be waiting for the same resources there.
 pub(crate) fn free_resources(
     view: &View,
     needed: Amounts,
     around: &Surroundings,
     reserved_on: impl Fn(&SeenWorker) -> Amounts,
+    is_behind: impl Fn(&SeenWorker) -> bool,
 ) -> Vec<Finding> {
     if needed.is_empty() || view.status != Status::Queued {
         return Vec::new();
@@ -51,7 +53,7 @@ pub(crate) fn free_resources(
     let able = Findings::default().workers(view, around).unwrap_or_default();
     let capacity = |worker: &SeenWorker| Amounts::offered(&worker.capabilities);
     let free = |worker: &SeenWorker| capacity(worker).minus(reserved_on(worker));
-    let blocks = able.iter().all(|worker| !needed.fits_into(free(worker)));
+    let blocks = able.iter().all(|worker| !needed.fits_into(free(worker)) || is_behind(worker));
     let mut found = Findings::default();
     for worker in able.into_iter().take(MAX_NAMED_WORKERS) {
         let (host, free) = (worker.host.as_ref().unwrap_or(&worker.id), free(worker));
@@ -66,13 +68,17 @@ pub(crate) fn free_resources(
         };
         let parts = Vec::from_iter(needed.each().map(part)).join(" and ");
         let mut what = format!("it needs {}, and {host} has {parts} free", needed.in_words());
-        if missing.is_empty() && view.ahead > 0 {
+        let mut short = format!("waiting for {}", missing.in_words());
+        if missing.is_empty() && is_behind(worker) {
+            what += ", reserved for an older task of this or another store";
+            short = "behind a larger task".into();
+        } else if missing.is_empty() && view.ahead > 0 {
             what += ", which older tasks get first";
         }
         if needed.mib > 0 && !worker.capabilities.contains(ENFORCES_MEMORY) {
             what += "; memory is only counted there";
         }
-        found.block_if(blocks, RESOURCES, what, format!("waiting for {}", missing.in_words()));
+        found.block_if(blocks, RESOURCES, what, short);
     }
     found.0
 }

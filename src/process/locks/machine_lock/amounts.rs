@@ -1,7 +1,7 @@
 //! Reservations of CPUs and memory, as byte locks in the file `ids`.
 //!
 //! Each resource has a region of lanes. A task locks as many bytes of one lane as it reserves units, so the sum of all lengths is
-//! what the machine has promised. A guardian keeps the lock through the death of its worker, and the kernel frees it with the task.
+//! the reserved total. The guardian holds the lock, so it survives a dead worker and is released when the task ends.
 
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
@@ -12,7 +12,7 @@ use crate::domain::resources::{Amounts, MAX_AMOUNT, Resource};
 const LANE: i64 = MAX_AMOUNT as i64 + 1;
 const LANES: i64 = 1 << 14;
 
-/// The regions lie among the bytes of ids. One id in two million falls into them, and then counts as one unit.
+/// The locks of ids use the whole file. One id in two million hashes into a region, and is then counted as one unit.
 fn region(resource: Resource) -> (i64, i64) {
     let start = match resource {
         Resource::Cpus => 1 << 61,
@@ -30,7 +30,7 @@ impl LockDir {
 
     /// Reserves these amounts until the descriptor is closed. Returns nothing if the total would exceed the capacity.
     ///
-    /// The lock comes before the count. Of two workers that reserve at once, at least one therefore sees the other.
+    /// It locks first and counts afterwards. If two workers reserve at once, at least one of them sees the other's lock.
     pub(crate) fn reserve(
         &self,
         wanted: Amounts,
