@@ -445,7 +445,7 @@ mod tests {
             let alone = clap::Arg::new("value").value_parser(option.get_value_parser().clone());
             let alone = clap::Command::new("test").arg(alone);
             let is_valid = |value: &&str| alone.clone().try_get_matches_from(["", value]).is_ok();
-            let value = ["1s", "75", "a=b"].into_iter().find(is_valid).unwrap_or("word");
+            let value = ["1s", "75", "a=b", "1G"].into_iter().find(is_valid).unwrap_or("word");
             let mut words = vec!["leasehold", "submit", "--from", "-"];
             let long = option.get_long().map(|long| format!("--{long}"));
             match &long {

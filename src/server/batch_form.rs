@@ -234,7 +234,10 @@ impl JsonSchema for BatchForm {
             for (_, size) in
                 fields.iter_mut().filter(|(name, _)| SIZE_FIELDS.contains(&name.as_str()))
             {
-                *size = json!({ "description": size["description"], "type": ["integer", "string", "null"] });
+                // The type of `mem` has alternatives instead, which include a string.
+                if let Some(kinds) = size.get_mut("type").and_then(|it| it.as_array_mut()) {
+                    kinds.push("string".into());
+                }
             }
         }
         let about = "A batch. The fields of a task are its template, in which {column} and {index} are replaced, also as in {seed:02d}, {author.login} and {file.stem}. The name, the key and the notification belong to the whole batch.";

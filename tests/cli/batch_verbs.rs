@@ -59,7 +59,7 @@ fn a_batch_with_failures_is_waited_for_shown_reported_and_retried() {
             &shown,
             &[
                 "tasks: 4 waiting\n",
-                "max parallel: 2; change it with `leasehold limit set batch:sweep:",
+                "max parallel: 2; change it with `leasehold edit sweep --max-parallel N`",
             ],
         );
         assert_has(

@@ -179,6 +179,9 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "commands",
             "repositories",
             "obstacles",
+            "cpus",
+            "mem",
+            "enforces_mem",
         ]
         .map(str::to_owned);
         let mut expected = cli.columns_of("workers");

@@ -129,7 +129,7 @@ fn lists_show_and_filter_by_the_submitter() {
             "{table}"
         );
         assert!(ada.out("status").contains("train (bob)"));
-        assert!(ada.out("list --csv").lines().next().unwrap().ends_with(",submitter"));
+        assert!(ada.out("list --csv").lines().next().unwrap().contains(",submitter,"));
         assert!(ada.out(&format!("show {his}")).contains(&format!("\nsubmitter: {BOB}\n")));
         assert_eq!(ada.json("list")[1]["submitter"], json!(BOB));
         for (options, expected) in [
