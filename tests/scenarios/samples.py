@@ -47,6 +47,8 @@ def tasks(
             "expires": Sample("2099-01-02T00:00:00Z", {"expires_at": 4070995200}),
             "priority": Sample(-7, {"priority": -7}),
             "gpus": Sample(2, {"gpus": 2}),
+            "cpus": Sample(2, {"cpus": 2}),
+            "mem": Sample("1G", {"mem": 1 << 30}),
             "on_host": Sample("gpu1", {"on_host": "gpu1"}),
             "uses": Sample(["pool"], {"needs": ["limit:pool"]}),
             "notify": Sample(f"{webhook}/sample", {"notify.to": f"{webhook}/sample"}),
