@@ -193,13 +193,15 @@ class ResumeTest(LinkTest):
             queued[name] = added.stdout.strip()
 
         queued = {}
-        submit("whole")
         for way in UP, DOWN:
+            submit(f"whole-{way}")
             before = self.link.bytes[way]
             submit(f"measured-{way}")
             step = (self.link.bytes[way] - before) // 6
             # The cut moves on until it lies behind the end of a submit.
             for offset in itertools.count(step // 3, step):
+                # A cut at the very end of a submit leaves no connection, and a first one is not retried.
+                leasehold("list")
                 faults = self.link.faults
                 self.link.cut_after(offset, way, returns=True)
                 submit(f"{way}-{offset}")
