@@ -1,4 +1,4 @@
-//! What the workers have of CPUs and memory, compared with what tasks need.
+//! Compares the workers' CPUs and memory with the needs of tasks.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -131,7 +131,7 @@ impl Queue {
         })
     }
 
-    /// What is reserved on the machine of each worker, by its id. For other machines, only the tasks of this store are known.
+    /// The reservations on each worker's machine, by worker id. On other machines, only this store's tasks are counted.
     pub(super) async fn reserved_by_worker(
         &self,
         around: &Surroundings,

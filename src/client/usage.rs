@@ -16,7 +16,7 @@ use crate::process::slot::Slot;
 use crate::store::Run;
 use crate::store::ops::{attempts_of, store_id};
 
-/// What the attempts of a task have used.
+/// The resource usage of a task's attempts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct TaskUsage {

@@ -35,7 +35,7 @@ pub(crate) struct EarlierRun {
     /// Its results.
     #[schemars(with = "BTreeMap<String, serde_json::Value>")]
     pub results: Map,
-    /// What was changed in that run.
+    /// How a retry or an edit changed that run.
     pub changed: Option<String>,
     /// Whether its results are inferred.
     pub results_inferred: bool,

@@ -38,7 +38,7 @@ impl Findings {
     }
 }
 
-/// Shows what is free on the workers that could run a queued task. `reserved_on` gives what the tasks of a worker's machine hold.
+/// Shows the free CPUs and memory of each worker that could run the task. `reserved_on` returns a machine's reservations.
 /// `is_behind` tells whether an older task is known to be waiting for the same resources there.
 pub(crate) fn free_resources(
     view: &View,

@@ -66,7 +66,7 @@ pub struct Claim {
     pub task_id: String,
     /// The task's concurrency key, which never changes while the task is queued.
     pub concurrency_key: Option<String>,
-    /// The capabilities of the limits that the task uses, as in `limit:claude`, and the one that staggers its batch.
+    /// The task's limits, such as `limit:claude`. A batch's stagger counts as one.
     pub limits: Vec<String>,
     /// The new owner.
     pub worker_id: String,

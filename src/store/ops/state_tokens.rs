@@ -57,7 +57,7 @@ pub(super) fn add_limit(conn: &mut AnyConn, task_ids: &[String], name: &str) -> 
     change_tokens(conn, task_ids, add).map(drop)
 }
 
-/// `edit` returns whether its result is to be stored.
+/// Edits the tokens of each task, and saves them if `edit` returns true.
 fn change_tokens(
     conn: &mut AnyConn,
     task_ids: &[impl AsRef<str>],

@@ -63,7 +63,7 @@ pub(crate) fn having_results(task_ids: Vec<String>) -> impl Query<Output = HashS
     })
 }
 
-/// What is known about the runs of some rows, by task id.
+/// The results, changes and earlier runs of batch rows, by task id.
 #[derive(Debug, Default)]
 pub(crate) struct RowResults {
     pub results: HashMap<String, TaskResults>,

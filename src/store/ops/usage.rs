@@ -1,4 +1,4 @@
-//! Reads how long the attempts of tasks have run, and what they have used.
+//! Reads the duration, CPU time and peak memory of attempts.
 
 use std::collections::HashMap;
 

@@ -22,7 +22,7 @@ fn region(resource: Resource) -> (i64, i64) {
 }
 
 impl LockDir {
-    /// What the running tasks of this machine have reserved.
+    /// The total reserved by this machine's running tasks.
     pub(crate) fn reserved(&self) -> io::Result<Amounts> {
         let file = self.ids()?;
         Ok(Amounts { cpus: total(&file, Resource::Cpus)?, mib: total(&file, Resource::Memory)? })
