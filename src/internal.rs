@@ -7,6 +7,10 @@ pub use crate::client::billing::{billing_warning, missing_login, overridden_logi
 pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::quotas::set_use_reserve;
 pub use crate::client::resources::size_warnings;
+pub use crate::client::review::{
+    MergedCommit, MergedResult, MergedReview, Reviewed, last_turn, mark_reviewed, merged_branches,
+    merged_review, range_of, reviewed,
+};
 pub use crate::client::studio::{
     account_variables, environment_of_run, refresh_keys_of_runs, submit_run,
 };
@@ -22,11 +26,14 @@ pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{die_of, with_terminal_signals_blocked};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
-    INSTALLED, MIRRORS_MARK, Proposal, REBASED, checks_directory, git_command, included_files,
-    lacks_packages,
+    DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PatchOptions, Proposal, REBASED,
+    checks_directory, git_command, included_files, lacks_packages,
 };
 
 /// The same queue for showing tasks: on PostgreSQL it reads only the beginning of large arguments, and no standard input.
 pub fn abridged(queue: &crate::Queue) -> crate::Queue {
     queue.abridged()
 }
+
+/// Begins the name of each merged branch.
+pub const MERGED_PREFIX: &str = crate::domain::merge::MERGED_PREFIX;

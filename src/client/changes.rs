@@ -4,13 +4,14 @@ use std::fmt;
 use std::path::Path;
 
 use super::merge::inbox::Entry;
+use super::worktrees::read_diff;
 use super::{Queue, TaskDetail};
 use crate::config::host_name;
 use crate::domain::worktree::{Diff, TreeState, Worktree, WorktreeOptions};
 use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::ops::StoredResult;
-use crate::worktree::{RawDiff, Repository};
+use crate::worktree::{DiffRange, RawDiff, Repository};
 
 /// What [`Queue::changes`] has found.
 #[derive(Debug, Clone)]
@@ -26,9 +27,22 @@ pub struct Changes {
     pub includes_uncommitted: bool,
     /// Why git cannot show the diff. It is then the copy in the store.
     pub git_error: Option<String>,
+    pub(super) range: Option<DiffRange>,
 }
 
 impl Changes {
+    fn from_git(worktree: Worktree, raw: RawDiff, includes_uncommitted: bool) -> Changes {
+        let (bytes, range) = (raw.patch.clone(), Some(raw.range.clone()));
+        Changes {
+            worktree,
+            diff: raw.decoded(),
+            bytes,
+            includes_uncommitted,
+            git_error: None,
+            range,
+        }
+    }
+
     /// Whether the tree may have work that the diff lacks, for example because it is on another host.
     pub fn lacks_uncommitted(&self) -> bool {
         !self.worktree.is_committed && !self.includes_uncommitted
@@ -107,15 +121,9 @@ impl Queue {
             latest.as_ref().filter(|entry| is_committed && entry.standing.is_open())
             && let Some((raw, head)) = open_diff(entry.stored.clone(), limit).await
         {
-            let (bytes, diff) = (raw.patch.clone(), raw.decoded());
-            let worktree = Worktree { head, stat: diff.stat, ..worktree };
-            return Ok(Ok(Changes {
-                worktree,
-                diff,
-                bytes,
-                includes_uncommitted: false,
-                git_error: None,
-            }));
+            let mut changes = Changes::from_git(Worktree { head, ..worktree }, raw, false);
+            changes.worktree.stat = changes.diff.stat;
+            return Ok(Ok(changes));
         }
         let changes = self.changes_of(worktree, limit).await?;
         // The attempt may have ended meanwhile, and its tree may have been deleted under git.
@@ -132,13 +140,12 @@ impl Queue {
         worktree: Worktree,
         limit: Option<usize>,
     ) -> Result<Result<Changes, NoDiff>, Error> {
-        let why = match self.diff_from_git(&worktree, limit).await {
-            Ok((diff, bytes)) => {
+        let why = match read_diff(&worktree, limit).await {
+            Ok(raw) => {
                 let includes_uncommitted = !worktree.is_committed
                     && worktree.state != TreeState::Removed
                     && Path::new(&worktree.path).is_dir();
-                let git_error = None;
-                return Ok(Ok(Changes { worktree, diff, bytes, includes_uncommitted, git_error }));
+                return Ok(Ok(Changes::from_git(worktree, raw, includes_uncommitted)));
             }
             Err(_) if worktree.remote.is_some() && !self.is_here(&worktree) => {
                 "its branch is not imported here".into()
@@ -161,7 +168,14 @@ impl Queue {
             diff.is_truncated = true;
         }
         let (bytes, git_error) = (diff.patch.clone().into_bytes(), Some(why));
-        Ok(Ok(Changes { worktree, diff, bytes, includes_uncommitted: false, git_error }))
+        Ok(Ok(Changes {
+            worktree,
+            diff,
+            bytes,
+            includes_uncommitted: false,
+            git_error,
+            range: None,
+        }))
     }
 
     async fn why_no_diff(&self, id: &str) -> Result<NoDiff, Error> {

@@ -41,6 +41,7 @@ mod reply;
 mod report;
 pub(crate) mod resources;
 mod retry;
+pub(crate) mod review;
 mod schedules;
 mod search;
 mod selection;

@@ -22,7 +22,7 @@ use crate::store::ops::{
 };
 use crate::store::relocation::pending;
 use crate::worktree::{
-    OriginError, Record, Tree, WorktreeError, committed_diff, find_origin, live_diff,
+    OriginError, RawDiff, Record, Tree, WorktreeError, committed_diff, find_origin, live_diff,
     locate_branches,
 };
 
@@ -53,6 +53,18 @@ pub struct RemovedWorktrees {
     pub removed: Vec<Worktree>,
     /// The trees that stay, each with the reason.
     pub skipped: Vec<(Worktree, String)>,
+}
+
+pub(super) async fn read_diff(
+    worktree: &Worktree,
+    limit: Option<usize>,
+) -> Result<RawDiff, String> {
+    let (worktree, limit) = (worktree.clone(), limit.unwrap_or(usize::MAX));
+    let read = move || {
+        let live = if worktree.is_committed { None } else { live_diff(&worktree, limit)? };
+        live.map_or_else(|| committed_diff(&worktree, limit), Ok)
+    };
+    off_thread(read).await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
 }
 
 impl Queue {
@@ -155,17 +167,9 @@ impl Queue {
         worktree: &Worktree,
         limit: Option<usize>,
     ) -> Result<(Diff, Vec<u8>), String> {
-        let (worktree, limit) = (worktree.clone(), limit.unwrap_or(usize::MAX));
-        let read = move || {
-            let live = if worktree.is_committed { None } else { live_diff(&worktree, limit)? };
-            let raw = live.map_or_else(|| committed_diff(&worktree, limit), Ok)?;
-            let patch = raw.patch.clone();
-            Ok::<_, WorktreeError>((raw.decoded(), patch))
-        };
-        off_thread(read)
-            .await
-            .map_err(|error| error.to_string())?
-            .map_err(|error| error.to_string())
+        let raw = read_diff(worktree, limit).await?;
+        let patch = raw.patch.clone();
+        Ok((raw.decoded(), patch))
     }
 
     /// Lists the worktrees that [`Queue::remove_worktrees`] would delete.

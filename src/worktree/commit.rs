@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::Result;
-use super::diff::{MAX_STORED_BYTES, since};
+use super::diff::{MAX_READ_BYTES, since};
 use super::git::Git;
 use super::links::make_relative;
 use super::shared::remove_lock_in;
@@ -62,7 +62,7 @@ impl Tree {
         let (git, record) = (self.repository_git(), &mut self.record);
         // The work is safe, also if its diff cannot be shown.
         let diff =
-            since(&git, &record.base, record.diff_base.as_ref(), &record.head, MAX_STORED_BYTES)
+            since(&git, &record.base, record.diff_base.as_ref(), &record.head, MAX_READ_BYTES)
                 .map_or_else(
                     |_| Diff { is_truncated: true, ..Diff::default() },
                     |diff| diff.stored(),

@@ -75,7 +75,18 @@ pub(super) struct Git {
     variables: Vec<(OsString, OsString)>,
     config: Vec<(OsString, OsString)>,
     lock: Option<Arc<File>>,
+    _scratch: Option<Arc<Scratch>>,
     timeout: Duration,
+}
+
+/// A directory that is deleted with its last user.
+#[derive(Debug)]
+struct Scratch(PathBuf);
+
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        let _ = std::fs::remove_dir_all(&self.0);
+    }
 }
 
 /// What a call printed.
@@ -89,7 +100,8 @@ struct Output {
 impl Git {
     pub(super) fn at(directory: impl Into<PathBuf>) -> Git {
         let (variables, config) = (Vec::new(), Vec::new());
-        Git { directory: directory.into(), variables, config, lock: None, timeout: TIMEOUT }
+        let directory = directory.into();
+        Git { directory, variables, config, lock: None, _scratch: None, timeout: TIMEOUT }
     }
 
     pub(super) fn variable(mut self, name: impl AsRef<OsStr>, value: impl AsRef<OsStr>) -> Git {
@@ -109,6 +121,12 @@ impl Git {
     /// Each call holds this lock, also after this process has been killed.
     pub(super) fn holding(self, lock: &Arc<File>) -> Git {
         Git { lock: Some(Arc::clone(lock)), ..self }
+    }
+
+    /// New objects go to this directory, which is deleted when the last clone of this value is dropped.
+    pub(super) fn writing_to(self, scratch: PathBuf) -> Git {
+        let git = self.variable("GIT_OBJECT_DIRECTORY", &scratch);
+        Git { _scratch: Some(Arc::new(Scratch(scratch))), ..git }
     }
 
     /// Reads the settings that name filter programs or hooks.

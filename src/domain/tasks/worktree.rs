@@ -212,7 +212,7 @@ pub struct Diff {
     pub files: Vec<FileChange>,
     /// The patch in git's format. Bytes that are not UTF-8 are replaced.
     pub patch: String,
-    /// Whether `patch` lacks its end.
+    /// Whether `patch` lacks lines. In a stored diff, the largest files lack their ends.
     pub is_truncated: bool,
 }
 

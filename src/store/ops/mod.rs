@@ -46,6 +46,7 @@ mod removed_costs;
 mod report;
 mod results;
 mod retries;
+mod reviews;
 mod running_edits;
 mod schedules;
 mod selection;
@@ -171,6 +172,7 @@ pub(crate) use results::{
 pub(crate) use retries::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,
 };
+pub(crate) use reviews::{MarkReviewed, reviewed_commits};
 pub(crate) use running_edits::{ExtendTimeouts, SetMaxParallel};
 pub(crate) use schedules::EditSchedule;
 pub use schedules::{

@@ -8,7 +8,7 @@ use crate::domain::merge::{Work, merged_branch};
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::worktree::Worktree;
 use crate::worktree::Result;
-use crate::worktree::diff::{RawDiff, compare, fork_point, since};
+use crate::worktree::diff::{DiffRange, RawDiff, compare, fork_point, since};
 use crate::worktree::git::Git;
 use crate::worktree::stage::Snapshot;
 use crate::worktree::tree::{Record, Stage};
@@ -75,6 +75,25 @@ impl Repository {
         let known = Work { base, ..work.clone() };
         let start = self.diff_base(&known, &[&head], [&target.base_branch, base_name])?;
         Ok((since(&self.git, &known.base, start.as_ref(), &head, limit)?, head))
+    }
+
+    /// The part of a diff that came after the commit `earlier` of the same work, without what the work has taken in from its
+    /// base since. `None` if that is the whole diff.
+    pub(crate) fn changes_after(
+        &self,
+        earlier: &str,
+        whole: &DiffRange,
+    ) -> Result<Option<DiffRange>> {
+        let DiffRange { from, to, .. } = whole;
+        if self.git.is_ancestor(earlier, from).unwrap_or(false) {
+            return Ok(None);
+        }
+        // The start may be a temporary commit that only the reader of the whole diff can see.
+        let start = match self.can_merge && !self.git.is_ancestor(from, earlier).unwrap_or(true) {
+            true => self.merge(None, [earlier, from])?.files,
+            false => earlier.into(),
+        };
+        Ok(Some(DiffRange::new(&self.git, &start, to)))
     }
 
     /// The base of work, with what `heads` have taken in from the base branch, a base task or the merged branch. `None` if

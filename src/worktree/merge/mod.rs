@@ -7,6 +7,7 @@ mod adjacent;
 mod advance;
 mod candidate;
 mod change;
+mod commits;
 mod content;
 mod discard;
 mod edits;
@@ -20,6 +21,7 @@ mod standing;
 
 pub(crate) use candidate::Foundation;
 pub(crate) use change::live_diff;
+pub(crate) use commits::Logged;
 pub use ledger::REBASED;
 pub(crate) use replay::{Omitted, Replayed};
 pub(crate) use repository::Repository;

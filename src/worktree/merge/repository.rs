@@ -36,8 +36,6 @@ pub(crate) struct Repository {
     pub(super) histories: RefCell<HashMap<String, Rc<History>>>,
     pub(super) edits: RefCell<HashMap<String, Rc<Edits>>>,
     author: OnceCell<Git>,
-    /// Receives the objects of a reader.
-    scratch: Option<PathBuf>,
 }
 
 /// For each path, the commits that have changed it, numbered from the oldest.
@@ -85,12 +83,10 @@ impl Repository {
         let name = format!("leasehold-{:016x}", RandomState::new().build_hasher().finish());
         let scratch = std::path::absolute(temp_dir())?.join(name);
         DirBuilder::new().mode(0o700).create(&scratch)?;
-        repository.scratch = Some(scratch.clone());
+        repository.git = repository.git.timeout(TIMEOUT).writing_to(scratch.clone());
         fs::create_dir(scratch.join("info"))?;
         let objects = repository.common_dir.join("objects");
         fs::write(scratch.join("info/alternates"), objects.as_os_str().as_bytes())?;
-        let git = repository.git.clone().timeout(TIMEOUT);
-        repository.git = git.variable("GIT_OBJECT_DIRECTORY", scratch);
         Ok(repository)
     }
 
@@ -134,7 +130,6 @@ impl Repository {
             histories: RefCell::default(),
             edits: RefCell::default(),
             author: OnceCell::new(),
-            scratch: None,
         })
     }
 
@@ -282,13 +277,5 @@ impl Repository {
         let mut files = self.changed(from, to, &options)?;
         files.retain(|path| count(to, path).is_none_or(|new| new > count(from, path).unwrap_or(0)));
         Ok(files)
-    }
-}
-
-impl Drop for Repository {
-    fn drop(&mut self) {
-        if let Some(scratch) = &self.scratch {
-            let _ = fs::remove_dir_all(scratch);
-        }
     }
 }

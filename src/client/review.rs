@@ -1,0 +1,182 @@
+//! Reviewing results: the changes of the last turn, the user's marks, and a merged branch as a whole.
+
+use std::collections::HashMap;
+
+use super::{Changes, MergedBranch, Queue};
+use crate::domain::checkouts::Home;
+use crate::domain::merge::Work;
+use crate::domain::secret::masked;
+use crate::domain::worktree::Worktree;
+use crate::error::{Error, InvalidArgument};
+use crate::off_thread::off_thread;
+use crate::store::ops::{MarkReviewed, reviewed_commits, stored_results, work_items};
+use crate::worktree::{DiffRange, Logged, Repository};
+
+/// Whether the user has reviewed a result.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Reviewed {
+    /// It has no mark.
+    No,
+    /// Another version has the mark, such as the one before a reply or a repair.
+    Outdated,
+    /// This version has the mark.
+    Yes,
+}
+
+impl Reviewed {
+    fn of(marks: &HashMap<String, String>, tree_id: &str, head: &str) -> Reviewed {
+        match marks.get(tree_id) {
+            None => Reviewed::No,
+            Some(commit) if commit == head => Reviewed::Yes,
+            Some(_) => Reviewed::Outdated,
+        }
+    }
+}
+
+/// A merged branch with its commits.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct MergedReview {
+    /// Its check and its size.
+    pub branch: MergedBranch,
+    /// Oldest first.
+    pub commits: Vec<MergedCommit>,
+    /// Its whole diff.
+    pub range: DiffRange,
+}
+
+/// A commit of a merged branch.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct MergedCommit {
+    /// The id of the commit.
+    pub id: String,
+    /// Its first line.
+    pub subject: String,
+    /// Absent for a revert, a reverted result and a commit by hand.
+    pub result: Option<MergedResult>,
+}
+
+/// The result that a commit brings. After a reply, two commits have the same one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MergedResult {
+    /// The id of its latest merged task.
+    pub task_id: String,
+    /// The name of its work.
+    pub name: String,
+    /// The title of its work, if an agent did it.
+    pub title: Option<String>,
+    /// The commit of its own branch that was merged.
+    pub head: String,
+    /// Whether that commit was reviewed.
+    pub reviewed: Reviewed,
+}
+
+/// The ends of a task's diff. `None` for the copy in the store.
+pub fn range_of(changes: &Changes) -> Option<DiffRange> {
+    changes.range.clone()
+}
+
+/// The changes since the user's last reply, with the repairs that followed it. `None` if the whole diff has nothing else, or git
+/// cannot tell.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn last_turn(queue: &Queue, changes: &Changes) -> Result<Option<DiffRange>, Error> {
+    let Worktree { task_id, tree_id, repository, base, .. } = &changes.worktree;
+    let Some(whole) = changes.range.clone().filter(|_| task_id != tree_id) else { return Ok(None) };
+    let mut turns = queue.conversation(task_id).await?;
+    turns.truncate(turns.iter().position(|turn| turn.task.id == *task_id).map_or(0, |at| at + 1));
+    let reply = turns.iter().rposition(|turn| !turn.is_repair && turn.task.retry_of.is_none());
+    let ids: Vec<String> =
+        turns.into_iter().take(reply.unwrap_or(0)).map(|it| it.task.id).collect();
+    let mut trees = queue.worktrees(ids.clone()).await?;
+    let earlier = ids.iter().rev().find_map(|id| trees.remove(id));
+    // A reply to work that the user has taken starts from a new base.
+    let Some(earlier) = earlier.filter(|tree| tree.base == *base) else { return Ok(None) };
+    let repository = repository.clone();
+    let read = move || Repository::read(&repository)?.changes_after(&earlier.head, &whole);
+    Ok(off_thread(read).await.ok().and_then(Result::ok).flatten())
+}
+
+/// Whether the commit `head` of this worktree was reviewed.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn reviewed(queue: &Queue, tree: &Worktree) -> Result<Reviewed, Error> {
+    let marks = queue.read(reviewed_commits(vec![tree.tree_id.clone()])).await?;
+    Ok(Reviewed::of(&marks, &tree.tree_id, &tree.head))
+}
+
+/// Marks the commit that the user has read of a task's work as reviewed. Without a commit, removes the mark.
+///
+/// # Errors
+/// [`Error::Invalid`] when the task has no worktree, [`Error::Store`] when the store cannot be written.
+pub async fn mark_reviewed(
+    queue: &Queue,
+    task_id: &str,
+    commit: Option<&str>,
+) -> Result<(), Error> {
+    let is_id =
+        |id: &str| matches!(id.len(), 40 | 64) && id.bytes().all(|it| it.is_ascii_hexdigit());
+    let Some(tree) = queue.worktree(task_id).await?.filter(|_| commit.is_none_or(is_id)) else {
+        let rule = "name a task with a worktree, and a commit of its branch";
+        return Err(
+            InvalidArgument { what: "a review", given: "without a result".into(), rule }.into()
+        );
+    };
+    Ok(queue.write(MarkReviewed { tree_id: tree.tree_id, commit: commit.map(Into::into) }).await?)
+}
+
+/// Reads the merged branches with work that the user has not taken. If the queue's directory is in a repository, only those of
+/// that repository.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn merged_branches(queue: &Queue) -> Result<Vec<MergedBranch>, Error> {
+    let (queue, here) = (queue.abridged(), queue.checkouts());
+    let mut results = queue.read(stored_results(None)).await?;
+    results.retain(|it| !here.excludes(&Home::Root(it.tree.repository.clone())));
+    let mut branches = queue.inbox(results, f64::INFINITY).await?.branches;
+    let is_ambiguous = here.is_ambiguous(branches.iter().map(|it| &it.repository));
+    branches.iter_mut().for_each(|branch| branch.is_elsewhere = is_ambiguous);
+    Ok(branches)
+}
+
+/// Reads the commits of a merged branch. The inner error says why git cannot show them.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn merged_review(
+    queue: &Queue,
+    branch: MergedBranch,
+) -> Result<Result<MergedReview, String>, Error> {
+    let (path, base) = (branch.repository.clone(), branch.base_branch.clone());
+    let read = move || {
+        let repository = Repository::read(&path)?;
+        repository.merged_commits(&repository.target(&base)?)
+    };
+    let (logged, range) = match off_thread(read).await.unwrap_or_else(|error| Err(error.into())) {
+        Ok(found) => found,
+        Err(error) => return Ok(Err(error.to_string())),
+    };
+    let works = || logged.iter().filter_map(|commit| commit.work.as_ref());
+    let marks =
+        queue.read(reviewed_commits(works().map(|it| it.tree_id.clone()).collect())).await?;
+    let items = queue.read(work_items(works().map(|it| it.task_id.clone()).collect())).await?;
+    let result = |Work { name, tree_id, task_id, head, .. }: Work| MergedResult {
+        title: items.get(&task_id).filter(|item| item.is_agent).map(|item| item.title.clone()),
+        reviewed: Reviewed::of(&marks, &tree_id, &head),
+        task_id,
+        name,
+        head,
+    };
+    let commit = |Logged { id, subject, work }: Logged| {
+        let result = work.map(result);
+        let title = || result.as_ref().map(|it| it.title.as_ref().unwrap_or(&it.name).clone());
+        MergedCommit { id, subject: masked(&subject.or_else(title).unwrap_or_default()), result }
+    };
+    Ok(Ok(MergedReview { branch, commits: logged.into_iter().map(commit).collect(), range }))
+}
