@@ -1,6 +1,7 @@
 //! What the command line and the web pages show alike.
 
 pub(crate) mod comparison;
+pub(crate) mod merged_branch;
 pub(crate) mod merges;
 pub(crate) mod outputs;
 pub(crate) mod patch;

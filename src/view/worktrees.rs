@@ -271,7 +271,7 @@ pub(crate) struct TaskDiff {
     pub files: Vec<ChangedFile>,
     /// The patch in git's format. Bytes that are not UTF-8 are replaced.
     pub patch: String,
-    /// Whether `patch` lacks its end.
+    /// Whether `patch` lacks lines. In the copy in the store, the largest files lack their ends.
     pub is_truncated: bool,
     /// Whether it includes work that is not on the branch.
     pub includes_uncommitted: bool,
@@ -294,23 +294,23 @@ pub(crate) struct ChangedFile {
     pub deletions: Option<u64>,
 }
 
+impl From<FileChange> for ChangedFile {
+    fn from(FileChange { path, old_path, insertions, deletions, .. }: FileChange) -> ChangedFile {
+        ChangedFile { path, old_path, insertions, deletions }
+    }
+}
+
 impl TaskDiff {
     pub(crate) fn of(changes: Changes, task: &Run) -> TaskDiff {
         let notes = notes(&changes, task);
         let Changes { worktree, diff, includes_uncommitted, git_error, .. } = changes;
-        let file = |FileChange { path, old_path, insertions, deletions, .. }| ChangedFile {
-            path,
-            old_path,
-            insertions,
-            deletions,
-        };
         TaskDiff {
             branch: worktree.branch,
             base: worktree.base,
             base_name: worktree.base_name,
             head: worktree.head,
             stat: diff.stat.into(),
-            files: diff.files.into_iter().map(file).collect(),
+            files: diff.files.into_iter().map(Into::into).collect(),
             patch: diff.patch,
             is_truncated: diff.is_truncated,
             includes_uncommitted,

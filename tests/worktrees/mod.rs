@@ -20,6 +20,7 @@ mod moving;
 mod naming;
 mod preparing;
 mod projects;
+mod reviewing;
 pub(crate) mod support;
 mod tampering;
 mod week;

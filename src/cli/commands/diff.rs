@@ -1,11 +1,13 @@
 //! `leasehold diff`.
 
+mod merged;
+
+use leasehold::Config;
 use leasehold::client::{Changes, NoDiff};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::{Diff as Changed, FileChange, Worktree};
-use leasehold::internal::abridged;
-use leasehold::store::Run;
+use leasehold::internal::{MERGED_PREFIX, abridged, last_turn, mark_reviewed};
 use unicode_width::UnicodeWidthStr;
 
 use super::wait::branches::{import_branches, say_import};
@@ -22,8 +24,9 @@ use crate::view::worktrees::{NO_CHANGES, TaskDiff, notes};
 const EXAMPLES: &str = "\
 Examples:
   leasehold diff login
-  leasehold diff login --stat
-  leasehold diff login | git apply";
+  leasehold diff login --last-turn
+  leasehold diff login | git apply
+  leasehold diff --merged --stat";
 
 const MAX_PAGED_BYTES: usize = 32 << 20;
 /// How much of a patch a terminal gets without a pager.
@@ -33,7 +36,7 @@ const DEFAULT_WIDTH: usize = 80;
 /// Long names leave at least this many columns to the graph of `--stat`.
 const MIN_GRAPH: usize = 10;
 
-/// Show what a task has changed in its git worktree
+/// Show what a task has changed in its git worktree, or the merged branch
 ///
 /// The diff is what a merge would bring: the work of all replies, your own commits on an open branch, and the uncommitted work
 /// of a running task, without commits of the base. A pipe or a file gets git's exact patch, with binary files.
@@ -45,8 +48,22 @@ const MIN_GRAPH: usize = 10;
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Diff {
     /// The task: its id, a prefix of its id, or its name
-    #[arg(value_name = "TASK")]
-    task: String,
+    #[arg(value_name = "TASK", required_unless_present_any = ["merged", "description"])]
+    task: Option<String>,
+    /// Show the merged branch: its commits, its check and its whole diff
+    ///
+    /// TASK may then name the branch or its base. If the output is a patch for a pipe or a file, the commits go to standard error.
+    #[arg(long)]
+    merged: bool,
+    /// Print a description of the merged branch for a pull request, in Markdown
+    #[arg(long, conflicts_with_all = ["stat", "name_only", "json", "last_turn", "mark_reviewed"])]
+    description: bool,
+    /// Show only what has changed since your last reply
+    #[arg(long, conflicts_with = "merged")]
+    last_turn: bool,
+    /// Mark the result as reviewed, instead of showing it
+    #[arg(long, conflicts_with_all = ["merged", "stat", "name_only", "json", "last_turn"])]
+    mark_reviewed: bool,
     /// Show the number of changed lines in each file
     #[arg(long, conflicts_with = "name_only")]
     stat: bool,
@@ -63,96 +80,164 @@ pub(crate) struct Diff {
     no_pager: bool,
 }
 
+/// A diff to print.
+struct Printed<'a> {
+    diff: &'a Changed,
+    /// Lines before the diff, which a terminal pages with it.
+    heading: &'a str,
+    /// The arguments of `leasehold diff` that select it.
+    arguments: String,
+    /// Where all of it is, if this is the copy in the store.
+    original: Option<String>,
+}
+
 impl Diff {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let queue = abridged(&store.read()?);
-        let task = tasks::find(&queue, &self.task).await?;
-        import_branches(&queue, vec![task.id.clone()]).await.iter().for_each(say_import);
         let pager = (!self.no_pager && !self.json).then(Pager::of_diffs).flatten();
-        let limit = match self.stat || self.name_only {
+        let limit = match self.stat || self.name_only || self.mark_reviewed {
             true => Some(0),
             false if pager.is_some() => Some(MAX_PAGED_BYTES),
             false => (out::is_terminal() && !self.json).then_some(MAX_SHOWN_BYTES),
         };
-        let changes = queue.changes(&task.id, limit).await?.map_err(|why| self.refusal(&why))?;
+        let word = self.task.as_deref().unwrap_or_default();
+        let is_branch = word.starts_with(MERGED_PREFIX) && !self.last_turn && !self.mark_reviewed;
+        if self.merged || self.description || is_branch && queue.find(word).await.is_err() {
+            return self.run_merged(&queue, limit, pager.as_ref()).await;
+        }
+        let task = tasks::find(&queue, word).await?;
+        import_branches(&queue, vec![task.id.clone()]).await.iter().for_each(say_import);
+        let mut changes =
+            queue.changes(&task.id, limit).await?.map_err(|why| refusal(word, &why))?;
+        if self.mark_reviewed {
+            return mark(store, word, &changes.worktree).await;
+        } else if self.last_turn {
+            match last_turn(&queue, &changes).await? {
+                Some(range) => {
+                    (changes.diff, changes.bytes) = range.read(limit).map_err(Failure::Refused)?
+                }
+                None => failure::say(
+                    "showing the whole diff, since git has no earlier turn of it to compare with",
+                ),
+            }
+        }
         if self.json {
             return out::print(&text::json_object(&TaskDiff::of(changes, &task))?);
         }
-        let printed = self.print(&changes, &task, pager.as_ref());
+        let printed = Printed {
+            diff: &changes.diff,
+            heading: "",
+            arguments: quoted(word) + if self.last_turn { " --last-turn" } else { "" },
+            original: changes.git_error.as_ref().map(|_| where_to_get(&changes)),
+        };
+        // A stored diff that git could not even list is empty and truncated.
+        let printed = match changes.diff.stat.files == 0 && !changes.diff.is_truncated {
+            true if changes.lacks_uncommitted() => {
+                Err(Failure::Refused("nothing is committed yet".into()))
+            }
+            true => {
+                failure::say(&format!(
+                    "{NO_CHANGES}{}",
+                    if task.has_ended() { "" } else { " so far" }
+                ));
+                Ok(())
+            }
+            false if self.is_piped_patch() => pipe(&changes),
+            false => self.print(&printed, pager.as_ref()),
+        };
         // After the diff, where they do not scroll out of sight.
         notes(&changes, &task).iter().for_each(|note| failure::say(note));
         printed
     }
 
-    fn refusal(&self, why: &NoDiff) -> Failure {
-        let task = quoted(&self.task);
-        let advice = match why {
-            NoDiff::NoWorktree => "tasks get one with --worktree".into(),
-            NoDiff::NotStarted => format!("see `leasehold why {task}`"),
-            _ => format!("see `leasehold show {task}`"),
-        };
-        Failure::Refused(format!("{why}; {advice}"))
+    fn is_piped_patch(&self) -> bool {
+        !self.stat && !self.name_only && !out::is_terminal()
     }
 
-    fn print(&self, changes: &Changes, task: &Run, pager: Option<&Pager>) -> Result<(), Failure> {
-        let diff = &changes.diff;
-        // A stored diff that git could not even list is empty and truncated.
-        if diff.stat.files == 0 && !diff.is_truncated {
-            if changes.lacks_uncommitted() {
-                return Err(Failure::Refused("nothing is committed yet".into()));
-            }
-            failure::say(&format!("{NO_CHANGES}{}", if task.has_ended() { "" } else { " so far" }));
-            return Ok(());
-        }
+    fn print(&self, printed: &Printed<'_>, pager: Option<&Pager>) -> Result<(), Failure> {
+        let Printed { diff, heading, original, .. } = printed;
         if !self.stat && !self.name_only {
-            return if out::is_terminal() { self.show(changes, pager) } else { self.pipe(changes) };
+            return show(printed, pager);
         }
         let name = |file: &FileChange| quoted_path(&file.path) + "\n";
-        let files = if self.stat { stat(diff) } else { diff.files.iter().map(name).collect() };
+        let files = if self.stat {
+            format!("{heading}{}", stat(diff))
+        } else {
+            diff.files.iter().map(name).collect()
+        };
         if !pager.map_or(Ok(false), |pager| pager.show(&files))? {
             out::print(&files)?;
         }
-        if diff.files.is_empty() || (diff.files.len() as u64) < diff.stat.files {
-            let (listed, rest) = (diff.files.len(), where_to_get(changes));
-            return Err(Failure::Refused(format!("the store lists only {listed} files; {rest}")));
+        match original {
+            Some(rest) if diff.files.is_empty() || (diff.files.len() as u64) < diff.stat.files => {
+                Err(Failure::Refused(format!(
+                    "the store lists only {} files; {rest}",
+                    diff.files.len()
+                )))
+            }
+            _ => Ok(()),
         }
-        Ok(())
     }
+}
 
-    fn show(&self, changes: &Changes, pager: Option<&Pager>) -> Result<(), Failure> {
-        let mut shown: Vec<String> = patch::lines(&changes.diff.patch).map(coloured).collect();
-        let total = shown.len();
-        if !pager.map_or(Ok(false), |pager| pager.show(&shown.concat()))? {
-            shown.truncate(MAX_SHOWN_LINES);
-            out::print(&shown.concat())?;
-        }
-        if changes.diff.is_truncated || shown.len() < total {
-            let rest = match changes.git_error.is_some() && changes.diff.is_truncated {
-                true => where_to_get(changes),
-                false => {
-                    format!("run `leasehold diff {} | less` for all of it", quoted(&self.task))
-                }
-            };
-            let count = plural(shown.len(), "line");
-            failure::say(&format!("the diff is cut after {count}; {rest}"));
-        }
-        Ok(())
+fn refusal(task: &str, why: &NoDiff) -> Failure {
+    let task = quoted(task);
+    let advice = match why {
+        NoDiff::NoWorktree => "tasks get one with --worktree".into(),
+        NoDiff::NotStarted => format!("see `leasehold why {task}`"),
+        _ => format!("see `leasehold show {task}`"),
+    };
+    Failure::Refused(format!("{why}; {advice}"))
+}
+
+async fn mark(store: &StoreOption, name: &str, tree: &Worktree) -> Result<(), Failure> {
+    if !tree.is_committed || tree.branch.is_none() {
+        return Err(Failure::Refused(format!(
+            "{} has no committed changes to review",
+            quoted(name)
+        )));
     }
+    mark_reviewed(&store.write_existing(Config::default())?, &tree.task_id, Some(&tree.head))
+        .await?;
+    out::print(&format!("Marked {} as reviewed\n", harmless(name)))
+}
 
-    fn pipe(&self, changes: &Changes) -> Result<(), Failure> {
-        let rest = where_to_get(changes);
-        // The next program of a pipeline does not see the exit code.
-        if changes.is_unsafe_to_apply() {
-            let fault = if changes.diff.is_truncated { "is cut" } else { "is not exact" };
-            return Err(Failure::Refused(format!(
-                "the stored patch {fault}, so only a terminal or --json gets it; {rest}"
-            )));
+fn show(printed: &Printed<'_>, pager: Option<&Pager>) -> Result<(), Failure> {
+    let Printed { diff, heading, arguments, original } = printed;
+    let mut shown: Vec<String> = patch::lines(&diff.patch).map(coloured).collect();
+    let total = shown.len();
+    if !pager.map_or(Ok(false), |pager| pager.show(&format!("{heading}{}", shown.concat())))? {
+        shown.truncate(MAX_SHOWN_LINES);
+        out::print(&format!("{heading}{}", shown.concat()))?;
+    }
+    let count = plural(shown.len(), "line");
+    match original {
+        Some(rest) if diff.is_truncated => {
+            failure::say(&format!("the diff is cut to {count}; {rest}"))
         }
-        let is_closed = out::copy(&changes.bytes)?;
-        match changes.lacks_binary_files() && !is_closed {
-            true => Err(Failure::Refused(format!("the stored patch lacks binary files; {rest}"))),
-            false => Ok(()),
+        _ if diff.is_truncated || shown.len() < total => {
+            failure::say(&format!(
+                "the diff is cut after {count}; run `leasehold diff {arguments} | less` for all of it"
+            ));
         }
+        _ => {}
+    }
+    Ok(())
+}
+
+fn pipe(changes: &Changes) -> Result<(), Failure> {
+    let rest = where_to_get(changes);
+    // The next program of a pipeline does not see the exit code.
+    if changes.is_unsafe_to_apply() {
+        let fault = if changes.diff.is_truncated { "is cut" } else { "is not exact" };
+        return Err(Failure::Refused(format!(
+            "the stored patch {fault}, so only a terminal or --json gets it; {rest}"
+        )));
+    }
+    let is_closed = out::copy(&changes.bytes)?;
+    match changes.lacks_binary_files() && !is_closed {
+        true => Err(Failure::Refused(format!("the stored patch lacks binary files; {rest}"))),
+        false => Ok(()),
     }
 }
 

@@ -1,0 +1,120 @@
+//! `leasehold diff --merged`.
+
+use std::io::Write;
+
+use leasehold::Queue;
+use leasehold::client::MergedBranch;
+use leasehold::domain::describe::quoted;
+use leasehold::internal::{
+    MergedCommit, MergedReview, Reviewed, git_command, merged_branches, merged_review,
+};
+use serde_json::json;
+use unicode_width::UnicodeWidthStr;
+
+use super::{Diff, Printed};
+use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::out;
+use crate::cli::output::pager::Pager;
+use crate::cli::output::text::{self, Colour, paint};
+use crate::view::harmless::harmless;
+use crate::view::merged_branch::{description, progress, reviewed_in_words};
+use crate::view::worktrees::{ChangedFile, Stat};
+
+impl Diff {
+    pub(super) async fn run_merged(
+        &self,
+        queue: &Queue,
+        limit: Option<usize>,
+        pager: Option<&Pager>,
+    ) -> Result<(), Failure> {
+        let branch = choose(merged_branches(queue).await?, self.task.as_deref())?;
+        let review = merged_review(queue, branch).await?.map_err(Failure::Refused)?;
+        if self.description {
+            if !review.branch.is_sound() || !review.branch.earlier_versions.is_empty() {
+                failure::warn(&format!("{}: {}", review.branch.branch, review.branch.in_words()));
+            }
+            return out::print(&description(&review));
+        }
+        let (diff, bytes) = review.range.read(limit).map_err(Failure::Refused)?;
+        if self.json {
+            let object = json!({
+                "merged_branch": review.branch,
+                "commits": Vec::from_iter(review.commits.iter().map(commit_json)),
+                "stat": Stat::from(diff.stat),
+                "files": Vec::from_iter(diff.files.into_iter().map(ChangedFile::from)),
+                "patch": diff.patch,
+            });
+            return out::print(&text::json_object(&object)?);
+        }
+        let heading = &heading(&review);
+        if self.is_piped_patch() {
+            let _ = std::io::stderr().write_all(heading.as_bytes());
+            return out::copy(&bytes).map(drop);
+        }
+        let arguments = format!("--merged {}", quoted(&review.branch.base_branch));
+        self.print(&Printed { diff: &diff, heading, arguments, original: None }, pager)
+    }
+}
+
+/// The branch with this name or base. Without a name it is the only one, or else that of the current branch.
+fn choose(mut branches: Vec<MergedBranch>, name: Option<&str>) -> Result<MergedBranch, Failure> {
+    let current = || {
+        let mut git = git_command(".".as_ref(), None).ok()?;
+        let output = git.args(["branch", "--show-current"]).output().ok()?;
+        Some(String::from_utf8_lossy(&output.stdout).trim().to_owned())
+    };
+    let all: Vec<String> =
+        branches.iter().map(|it| format!("{} in {}", it.branch, it.repository)).collect();
+    let wanted = name.map(str::to_owned).or_else(|| current().filter(|_| all.len() > 1));
+    branches.retain(|it| {
+        wanted.as_ref().is_none_or(|name| [&it.branch, &it.base_branch].contains(&name))
+    });
+    match branches.pop() {
+        Some(branch) if branches.is_empty() => Ok(branch),
+        _ if all.is_empty() => Err(Failure::Refused(
+            "no merged branch has work that you have not taken; `leasehold report` lists the open results".into(),
+        )),
+        _ => Err(Failure::Refused(format!(
+            "name one of the merged branches, from its repository: {}",
+            all.join(", ")
+        ))),
+    }
+}
+
+fn commit_json(MergedCommit { id, subject, result, .. }: &MergedCommit) -> serde_json::Value {
+    let result = result.as_ref();
+    json!({
+        "id": id,
+        "subject": subject,
+        "task_id": result.map(|it| &it.task_id),
+        "name": result.map(|it| &it.name),
+        "is_reviewed": result.is_some_and(|it| it.reviewed == Reviewed::Yes),
+    })
+}
+
+fn heading(review: &MergedReview) -> String {
+    let branch = &review.branch;
+    let name = |commit: &MergedCommit| harmless(commit.result.as_ref().map_or("-", |it| &it.name));
+    let width = review.commits.iter().map(|commit| name(commit).width()).max().unwrap_or(0);
+    let line = |commit: &MergedCommit| {
+        let (name, subject) = (name(commit), harmless(&commit.subject));
+        let state = commit.result.as_ref().map(|it| {
+            let colour = if it.reviewed == Reviewed::Yes { Colour::Green } else { Colour::Dim };
+            paint(&format!("  ({})", reviewed_in_words(it.reviewed)), colour)
+        });
+        format!(
+            "  {:.7}  {name}{}  {subject}{}\n",
+            commit.id,
+            " ".repeat(width - name.width()),
+            state.unwrap_or_default()
+        )
+    };
+    format!(
+        "{}: {}\n\n{}\n{}. Take it with: {}\n\n",
+        paint(&harmless(&branch.branch), Colour::Bold),
+        harmless(&branch.in_words()),
+        review.commits.iter().map(line).collect::<String>(),
+        progress(review),
+        harmless(&branch.command()),
+    )
+}
