@@ -2,7 +2,7 @@
 
 mod actions;
 mod batches;
-mod diffs;
+pub(super) mod diffs;
 mod logs;
 mod report;
 mod schedules;

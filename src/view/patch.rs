@@ -1,10 +1,10 @@
 //! Splits a patch in git's format into its files and lines.
 
-use leasehold::domain::worktree::{Diff, FileChange};
-
 use super::harmless::harmless;
 
 const FILE_HEADER: &str = "diff --git ";
+/// The mode of a file that does not exist.
+pub(crate) const NO_FILE: &str = "000000";
 
 /// What a line of a patch is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,6 +26,17 @@ pub(crate) struct Line<'a> {
     pub text: &'a str,
     /// Its number in the new file, or for a removed line in the old one.
     pub number: Option<u64>,
+}
+
+impl<'a> Line<'a> {
+    pub(crate) fn is_change(&self) -> bool {
+        matches!(self.kind, Kind::Added | Kind::Removed)
+    }
+
+    /// The text without its sign.
+    pub(crate) fn code(&self) -> &'a str {
+        self.text.get(1..).unwrap_or_default()
+    }
 }
 
 /// The lines of a patch. Only their position tells `--- a/file` from a removed line that begins with `--`.
@@ -64,69 +75,50 @@ pub(crate) fn harmless_code(text: &str) -> String {
 }
 
 /// The part of a patch that belongs to one file.
-#[derive(Debug)]
-pub(crate) struct File<'a> {
-    pub change: &'a FileChange,
-    /// Empty if the patch was cut before this file.
-    pub header: Vec<&'a str>,
+#[derive(Debug, Default)]
+pub(crate) struct Section<'a> {
+    header: Vec<&'a str>,
     pub hunks: Vec<Line<'a>>,
-    /// Whether the patch lacks some of its changed lines.
-    pub is_cut: bool,
 }
 
-impl File<'_> {
-    fn field(&self, name: &str) -> Option<&str> {
-        self.header.iter().find_map(|line| line.strip_prefix(name))
+impl Section<'_> {
+    fn fields(&self, name: &'static str) -> impl DoubleEndedIterator<Item = &str> {
+        self.header.iter().filter_map(move |line| line.strip_prefix(name))
     }
 
-    pub(crate) fn is_deleted(&self) -> bool {
-        self.field("deleted file mode ").is_some() && self.field("new file mode ").is_none()
+    /// The ids of the file's contents before and after.
+    pub(crate) fn blobs(&self) -> [String; 2] {
+        let pairs =
+            || self.fields("index ").filter_map(|it| it.split(' ').next()?.split_once(".."));
+        let ids = [pairs().next().map(|(old, _)| old), pairs().next_back().map(|(_, new)| new)];
+        ids.map(|id| id.unwrap_or_default().into())
     }
 
-    /// What has happened besides a change of lines, such as `added` and `binary`.
-    pub(crate) fn labels(&self) -> Vec<String> {
-        let (added, deleted) = (self.field("new file mode "), self.field("deleted file mode "));
-        let what = match (added, deleted) {
-            (Some(_), Some(_)) => Some("type changed"),
-            (Some(_), None) => Some("added"),
-            (None, Some(_)) => Some("deleted"),
-            (None, None) => self.change.old_path.as_ref().map(|_| "renamed"),
-        };
-        let unchanged = || self.field("index ")?.split(' ').nth(1);
-        let kind = match added.or(deleted).or_else(unchanged) {
-            Some("120000") => Some("symlink"),
-            Some("160000") => Some("submodule"),
-            _ => self.change.insertions.is_none().then_some("binary"),
-        };
-        let modes = self.field("old mode ").zip(self.field("new mode "));
-        let mode = modes.map(|(old, new)| format!("mode {old} → {new}"));
-        what.into_iter().chain(kind).map(str::to_owned).chain(mode).collect()
+    /// The file's modes before and after.
+    pub(crate) fn modes(&self) -> [String; 2] {
+        let field = |name| self.fields(name).next();
+        let (deleted, added) = (field("deleted file mode "), field("new file mode "));
+        let same = field("index ").and_then(|index| index.split(' ').nth(1));
+        let old = deleted.or(field("old mode ")).or(added.map(|_| NO_FILE));
+        let new = added.or(field("new mode ")).or(deleted.map(|_| NO_FILE));
+        [old, new].map(|mode| mode.or(same).unwrap_or_default().into())
     }
 }
 
-/// Pairs each file with its lines. git lists both in the same order, so no quoted name needs parsing.
-pub(crate) fn files(diff: &Diff) -> Vec<File<'_>> {
-    let mut parts: Vec<(Vec<&str>, Vec<Line<'_>>)> = Vec::new();
-    for line in lines(&diff.patch) {
+/// Splits a patch by file, in the order in which git lists the files.
+pub(crate) fn sections(patch: &str) -> Vec<Section<'_>> {
+    let mut sections: Vec<Section<'_>> = Vec::new();
+    for line in lines(patch) {
         // A file that becomes a symlink is deleted and then added, under the same header.
-        let continues = |(header, _): &(Vec<&str>, _)| matches!(header[..], [first, second, ..] if first == line.text && second.starts_with("deleted "));
-        if line.text.starts_with(FILE_HEADER) && !parts.last().is_some_and(continues) {
-            parts.push(Default::default());
+        let continues = |last: &Section<'_>| matches!(last.header[..], [first, second, ..] if first == line.text && second.starts_with("deleted "));
+        if line.text.starts_with(FILE_HEADER) && !sections.last().is_some_and(continues) {
+            sections.push(Section::default());
         }
-        match parts.last_mut() {
-            Some((header, _)) if line.kind == Kind::Header => header.push(line.text),
-            Some((_, hunks)) => hunks.push(line),
+        match sections.last_mut() {
+            Some(last) if line.kind == Kind::Header => last.header.push(line.text),
+            Some(last) => last.hunks.push(line),
             None => {}
         }
     }
-    let mut parts = parts.into_iter();
-    let mut files = Vec::with_capacity(diff.files.len());
-    for change in &diff.files {
-        let (header, hunks) = parts.next().unwrap_or_default();
-        let changed = hunks.iter().filter(|line| matches!(line.kind, Kind::Added | Kind::Removed));
-        let expected = change.insertions.unwrap_or(0).saturating_add(change.deletions.unwrap_or(0));
-        let is_cut = (changed.count() as u64) < expected;
-        files.push(File { change, header, hunks, is_cut });
-    }
-    files
+    sections
 }

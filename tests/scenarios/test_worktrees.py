@@ -90,8 +90,29 @@ class Worktrees(Scenario):
         told = self.drivers["mcp"].tool("diff", task=task)
         self.assertIn("numbers +100000 −0\n[the patch is cut", told)
         self.assertLess(len(told), 25_000)
-        self.assertIn("too large", self.pages.page(f"/tasks/{task}").one(".diff").one(".cut").text)
+        self.assertEqual(self.pages.page(f"/tasks/{task}").one(".diff").one(".load").text, "Show the changes")
         self.assertLess(len(self.pages.html(f"/tasks/{task}")), 100_000)
+
+    def test_no_file_hides_another_on_the_page_with_or_without_git(self) -> None:
+        project = self.server.repository("locked")
+        (self.server.home / "locked/.gitattributes").write_text("gen.py linguist-generated\nb.lock -linguist-generated\n")
+        command = "seq 100000 | tee a.lock >big; echo 1 | tee b.lock gen.py >':(z)*'"
+        task = self.http.submit(command=command, worktree=True, cwd=project)
+        self.reach(task, *ENDED)
+
+        def files():
+            cards = [node for node in self.pages.page(f"/tasks/{task}").descendants() if "data-path" in node.attributes]
+            return {card.attributes["data-path"]: card for card in cards}
+
+        def added(card):
+            page = self.pages.page(card.one(".load").attributes["href"])
+            return [line.text for line in page.descendants() if line.tag == "ins"]
+
+        cards = files()
+        self.assertEqual([path for path, card in cards.items() if "open" not in card.attributes], ["a.lock", "gen.py"])
+        self.assertEqual((added(cards[":(z)*"]), len(added(cards["big"]))), (["+1"], 1000))
+        (self.server.home / "locked").rename(self.server.home / "unlocked")
+        self.assertEqual(added(files()["gen.py"]), ["+1"])
 
     def test_a_partial_patch_is_no_download(self) -> None:
         project = self.server.repository("gone")

@@ -14,6 +14,43 @@ def parse(text):
     return datetime.strptime(text, "%d.%m.%Y").date()
 `;
 
+const AUTH = `"""Who may do what in the shop."""
+from dataclasses import dataclass
+
+
+@dataclass
+class User:
+    name: str
+    role: str = "guest"
+
+
+def may_view(user: User, order) -> bool:
+    return user.role == "admin" or order.owner == user.name
+
+
+def may_cancel(user: User, order) -> bool:
+    # A shipped order can only be returned.
+    return may_view(user, order) and order.status == "open"
+`;
+
+// The files of the project before and after the task that adds refunds.
+const lock = version => Array.from({ length: 4000 }, (_, index) => `"package-${index}": "${version}",\n`).join('');
+const BEFORE = { 'auth.py': AUTH, 'api-lock.json': lock('1.0'), 'page.html': '<ul>\n<li>Orders</li>\n</ul>\n' };
+const AFTER = {
+  'auth.py': `${AUTH.replace('status == "open"', 'status in ("open", "paid")')}
+
+def may_refund(user: User, amount: float) -> bool:
+    return user.role != "guest" and amount <= 500
+`,
+  'banner.js': `export function showRefund(order) {
+  const banner = document.querySelector('#banner');
+  banner.innerHTML = '<img src=x onerror="window.harmed=1">' + order.reason;
+}
+`,
+  'api-lock.json': lock('2.0'),
+  'page.html': '<ul>\n  <li>Orders</li>\n</ul>\n',
+};
+
 // By a part of the prompt: what the agent runs, its answer, and its cost.
 const TURNS = {
   'ISO dates': [
@@ -33,8 +70,21 @@ const TURNS = {
     'echo broken >export.py',
     'Added `--json`. <img src=x onerror="window.harmed=1"> ![plot](https://example.invalid/a.png) [run](javascript:alert(1))', 0.4,
   ],
+  'Address these 2 review comments': [
+    String.raw`printf %s "$prompt" >~/reply; sed -i 's/!= "guest"/== "admin"/' auth.py; sed -i 's/innerHTML/textContent/' banner.js`,
+    'Only admins may refund now, and the banner is set as text.', 0.22,
+  ],
+  'refunds': [
+    'cp -r ~/refunds/. .',
+    'Added `refund`, and a banner that confirms it.\n\nCOMMIT SUBJECT: Let staff refund an order\nOUTCOME: done', 0.61,
+  ],
   'a licence': ['echo MIT >LICENSE', 'Added.', 0.05],
 };
+
+const NIGHT = `leasehold agent claude --name dates 'Switch the importer to ISO dates'
+  leasehold agent claude --name login 'Fix the flaky login test'
+  leasehold agent claude --name export --max-failures 1 'Add --json to the export'
+  leasehold add --name sweep --each seed=1,2,3 -- echo {seed}`;
 
 export class Night {
   home = mkdtempSync(join(tmpdir(), 'leasehold-night.'));
@@ -45,8 +95,9 @@ export class Night {
     return (await promisify(execFile)('sh', ['-ec', script], { cwd: this.project, env: this.env })).stdout.trim();
   }
 
-  async run() {
-    for (const name of ['bin', 'shop']) mkdirSync(join(this.home, name));
+  // `script` queues the tasks.
+  async run(script = NIGHT) {
+    for (const name of ['bin', 'shop', 'refunds']) mkdirSync(join(this.home, name));
     const program = (name, text) => writeFileSync(join(this.home, 'bin', name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
     const cases = Object.entries(TURNS).map(([words, [script, result, total_cost_usd]], index) => {
       const usage = { input_tokens: 1000, output_tokens: 100 };
@@ -58,15 +109,13 @@ export class Night {
     for (const name of ['bwrap', 'socat']) program(name, 'true');
     program('browser', 'echo "$1" >~/url');
     symlinkSync(resolve(process.env.LEASEHOLD), join(this.home, 'bin/leasehold'));
-    writeFileSync(join(this.project, 'dates.py'), DATES);
+    for (const [name, text] of Object.entries({ 'dates.py': DATES, ...BEFORE })) writeFileSync(join(this.project, name), text);
+    for (const [name, text] of Object.entries(AFTER)) writeFileSync(join(this.home, 'refunds', name), text);
     await this.sh(String.raw`git init -qb main; git config user.name t; git config user.email t@example.com
       echo 'log_in()' >login.py; echo 'check = "sh test.sh"' >.leasehold.toml
       printf '%s\n' 'if grep -q broken *.py; then printf "\033[31mFAILED\033(B\033[m test_export\n"; exit 1; fi' >test.sh
       git add .; git commit -qm First; leasehold init --trust
-      leasehold agent claude --name dates 'Switch the importer to ISO dates'
-      leasehold agent claude --name login 'Fix the flaky login test'
-      leasehold agent claude --name export --max-failures 1 'Add --json to the export'
-      leasehold add --name sweep --each seed=1,2,3 -- echo {seed}
+      ${script}
       leasehold start; leasehold wait --all || true`);
     return this;
   }

@@ -80,6 +80,7 @@ for (const width of [1280, 390]) test(`a night is reviewed at ${width} pixels`, 
   await inspect('result');
   await decide('m');
   await page.getByText('git merge leasehold-merged/main').waitFor();
+  await page.getByRole('button', { name: 'Reviewed', pressed: true }).waitFor();
   await next('1 merged, 4 done');
   await page.getByText('You have seen every result').waitFor();
   assert.equal(await night.sh('git merge -q leasehold-merged/main; tail -n 1 login.py; git branch --list "*export"'), 'wait_for_cookie()');

@@ -22,22 +22,29 @@ const TIMEOUT: Duration = Duration::from_secs(45);
 /// Limits the runs of git, so that a flood of requests takes nothing from the tasks.
 static GIT: Semaphore = Semaphore::const_new(4);
 
+/// Runs something that calls git, when it is its turn.
+pub(crate) async fn with_git<T: Send + 'static>(
+    read: impl Future<Output = T> + Send + 'static,
+) -> Answer<T> {
+    let read = async {
+        let permit = GIT.acquire().await;
+        // git keeps running when the client has left, so the permit must outlive the request.
+        let read = async move {
+            let _permit = permit;
+            read.await
+        };
+        tokio::spawn(read).await.ok()
+    };
+    let found = tokio::time::timeout(TIMEOUT, read).await.ok().flatten();
+    found.ok_or_else(|| Problem::new(503, "no_diff", "git did not answer in time; try again"))
+}
+
 impl Web {
     /// Reads the changes of a task, with at most `limit` bytes of the patch.
     pub(crate) async fn changes(&self, task: &Run, limit: Option<usize>) -> Answer<Changes> {
         let (queue, id) = (self.queue.clone(), task.id.clone());
-        let read = async {
-            let permit = GIT.acquire().await;
-            // git keeps running when the client has left, so the permit must outlive the request.
-            let read = async move {
-                let _permit = permit;
-                queue.changes(&id, limit).await
-            };
-            tokio::spawn(read).await.ok()
-        };
-        let found = tokio::time::timeout(TIMEOUT, read).await.ok().flatten();
-        let late = || Problem::new(503, "no_diff", "git did not answer in time; try again");
-        found.ok_or_else(late)??.map_err(|why| match why {
+        let found = with_git(async move { queue.changes(&id, limit).await }).await??;
+        found.map_err(|why| match why {
             NoDiff::NoWorktree => Problem::new(409, "no_worktree", why),
             _ => Problem::new(409, "no_diff", why),
         })

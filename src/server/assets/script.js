@@ -53,12 +53,30 @@ function focusedIn(old, part) {
 
 const scrollers = part => [part, ...part.querySelectorAll('[data-scroll]')];
 
+// Gives `old` the children of `fresh`, but leaves those in place whose key it has already, and those that the script has added.
+function reconcile(old, fresh, keyOf) {
+  const served = [...old.children].filter(child => !child.matches('[data-own]'));
+  const known = new Map(served.map(child => [keyOf(child), child]));
+  const wanted = new Set([...fresh.children].map(child => {
+    const kept = known.get(keyOf(child));
+    known.delete(keyOf(child));
+    return kept ?? child;
+  }));
+  served.filter(child => !wanted.has(child)).forEach(child => child.remove());
+  [...wanted].reduceRight((next, child) => child.parentElement === old ? child : old.insertBefore(child, next), null);
+}
+
 function replace(fresh) {
   const known = new Map([...document.querySelectorAll('[data-part]')].map(part => [part.dataset.part, part]));
   let before = null;
   for (const part of fresh.querySelectorAll('[data-part]')) {
     const old = known.get(part.dataset.part);
     known.delete(part.dataset.part);
+    if (old?.matches('.diff')) {
+      updateDiff(old, part);
+      before = old;
+      continue;
+    }
     if (old) keepDetails(old, part);
     part.querySelectorAll('[data-select]').forEach(showSelection);
     if (old && (old.isEqualNode(part) || isInUse(old))) {
@@ -286,12 +304,15 @@ function visit(task) {
   if (task.warnings?.length) sessionStorage.setItem('warning', task.warnings.join('; '));
   // The rest of the query says how far a review has come.
   const url = new URL(`${root}/tasks/${task.id}${location.search}`, location);
-  url.searchParams.delete('attempt');
+  for (const name of ['attempt', 'all_turns']) url.searchParams.delete(name);
   location.assign(url);
 }
 
 if (sessionStorage.getItem('warning')) say(sessionStorage.getItem('warning'), true);
 sessionStorage.removeItem('warning');
+
+// A merge would leave unsent comments behind.
+const questionOf = ({ dataset }) => dataset.ask ?? (dataset.post?.endsWith('/merge') && writtenComments().length ? 'Merge without your comments?' : undefined);
 
 // Lets a button ask before it acts.
 function arm(button, question) {
@@ -312,7 +333,8 @@ function disarm() {
 document.addEventListener('click', async event => {
   const button = event.target.closest('button');
   if (!button) return;
-  const { post, ask, open } = button.dataset;
+  const { post, open } = button.dataset;
+  const ask = questionOf(button);
   if (open) return document.getElementById(open).showModal();
   if ('close' in button.dataset) return button.closest('dialog').close();
   if (!post) return;
@@ -326,6 +348,8 @@ document.addEventListener('click', async event => {
     const told = await send('POST', post);
     const verb = post.split('/').pop();
     if (verb === 'retry' && isOfThisPage) return visit(told);
+    // Somebody who merges a result from its page has accepted it.
+    if (verb === 'merge') document.querySelector('.reply [data-review][aria-pressed=false]')?.click();
     report(outcome(verb, told), told.warnings);
   } catch (error) { say(error.message, true); }
   button.disabled = false;
@@ -342,14 +366,18 @@ const forms = {
     form.closest('dialog').close();
     report('Saved', task.warnings);
   },
-  reply: async ({ text }, form) => {
+  reply: async (fields, form) => {
+    const comments = writtenComments();
+    const text = replyText(fields.text, comments);
+    if (!text.trim()) throw new Error('Write a reply, or comment on a line of the diff');
     const given = [...form.querySelectorAll('[data-variable]')].filter(input => input.value);
     const env = Object.fromEntries(given.map(input => [input.dataset.variable, input.value]));
     const button = form.querySelector('button');
     // A double click must not pay for two replies.
     button.disabled = true;
     const task = await send('POST', form.dataset.reply, { text, env }).finally(() => { button.disabled = false; });
-    sessionStorage.removeItem(form.elements.text.dataset.draft);
+    comments.forEach(deleteComment);
+    remember(draftKey('reply'), undefined);
     form.reset();
     visit(task);
   },
@@ -384,41 +412,6 @@ document.addEventListener('submit', async event => {
     if (inside) write(inside, error.message);
     else say(error.message, true);
   }
-});
-
-/* --- Reviewing --------------------------------------------------------------------------------------------------- */
-
-// An unsent reply survives Next and a reload.
-for (const box of document.querySelectorAll('[data-draft]')) box.value = sessionStorage.getItem(box.dataset.draft) ?? '';
-document.addEventListener('input', ({ target }) => {
-  if (target.dataset.draft) sessionStorage.setItem(target.dataset.draft, target.value);
-});
-
-document.addEventListener('click', ({ target }) => {
-  const link = target.closest('.files a');
-  if (link) document.querySelector(link.hash).open = true;
-});
-
-let typedAt = -Infinity;
-document.addEventListener('keydown', event => {
-  const { key, target, timeStamp } = event;
-  if (event.repeat || event.isComposing) return;
-  if (target.matches('[data-draft]')) {
-    if (key === 'Enter' && (event.ctrlKey || event.metaKey)) target.form.querySelector('button').click();
-    if (key === 'Escape') target.blur();
-  }
-  if (event.ctrlKey || event.metaKey || event.altKey || target.closest('input, select, textarea, dialog')) return;
-  const control = document.querySelector(`[aria-keyshortcuts="${CSS.escape(key)}"]`);
-  if (!(control ?? target).matches('.armed') || key === 'Escape') disarm();
-  // Somebody who types a reply outside its box must not merge or discard.
-  const isProse = !control || timeStamp - typedAt < 1000;
-  if (isProse && /^\S$/.test(key)) typedAt = timeStamp;
-  if (isProse) return;
-  event.preventDefault();
-  if (control.disabled) say(control.title, true);
-  else if (control.matches('textarea')) control.focus();
-  else if (control.matches('button:not(.armed)')) arm(control, control.dataset.ask ?? `${control.textContent}? Press again`);
-  else control.click();
 });
 
 /* --- Opening a page ---------------------------------------------------------------------------------------------- */

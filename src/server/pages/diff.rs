@@ -1,205 +1,174 @@
-//! The branch and the diff on the page of a task.
+//! A diff to review, of a task or of a merged branch.
+//!
+//! A page is fetched again after each event, so it has only the list of files and the plain lines of the first small ones. The
+//! script loads each file as it comes into view, with its colours and its expandable context.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
+mod code;
+pub(super) mod file;
+mod listing;
+mod syntax;
+mod words;
 
-use leasehold::client::TaskDetail;
-use leasehold::domain::secret::masked;
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use actix_web::HttpRequest;
+use actix_web::web::Query;
 use leasehold::domain::words::plural;
-use leasehold::domain::worktree::Diff;
+use leasehold::internal::{DiffFile, PatchOptions};
 use maud::{Markup, html};
+use serde::Deserialize;
 
-use crate::server::answers::WholeTask;
-use crate::server::merges::GIT_TIMEOUT;
-use crate::server::problem::Answer;
-use crate::server::{ROOT, Web};
+use self::code::Code;
+pub(super) use self::listing::Listing;
+use self::listing::{blocking, changed_lines, id_of, section_of};
 use crate::view::harmless::harmless;
-use crate::view::patch::{self, File, Kind, Line, harmless_code};
+use crate::view::patch;
 use crate::view::results::grouped;
-use crate::view::worktrees::{Stat, notes};
+use crate::view::worktrees::Stat;
 
-/// These keep the page light, since it is fetched again after each event.
-const MAX_BYTES: usize = 256 << 10;
-const MAX_FILES: usize = 300;
-const MAX_LINES: usize = 3000;
-/// A generated file must not crowd out the others.
-const MAX_FILE_LINES: usize = 1000;
-const MAX_LINE_CHARS: usize = 1000;
-/// A longer file starts collapsed.
-const MAX_OPEN_LINES: usize = 300;
+/// The changed lines that come with the page, of one file and of all. Each file counts its context too.
+const MAX_INLINE_FILE_LINES: usize = 300;
+const MAX_INLINE_LINES: usize = 600;
+const CONTEXT_LINES: usize = 10;
+const MAX_INLINE_BYTES: usize = 256 << 10;
 
-/// The diff of a page, and what the reader must know about it.
-#[derive(Default)]
-pub(super) struct Shown {
-    diff: Option<Diff>,
-    notes: Vec<String>,
+/// How the reader has asked to see a diff.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct View {
+    pub all_turns: bool,
+    hide_whitespace: bool,
+    /// The path and the query of the page.
+    #[serde(skip)]
+    page: (String, String),
 }
 
-/// Committed work comes from the store. Only git knows the rest.
-pub(super) async fn read(web: &Web, detail: &TaskDetail) -> Answer<Shown> {
-    let Some(tree) = &detail.worktree else { return Ok(Shown::default()) };
-    let mut missing = Vec::new();
-    let live = web.changes(&detail.task, Some(MAX_BYTES));
-    if let Ok(Ok(changes)) = tokio::time::timeout(GIT_TIMEOUT, live).await
-        && (changes.git_error.is_none() || !tree.is_committed)
-    {
-        return Ok(Shown { notes: notes(&changes, &detail.task), diff: Some(changes.diff) });
+impl View {
+    pub(super) fn of(request: &HttpRequest) -> View {
+        let view = Query::from_query(request.query_string()).map(Query::into_inner);
+        View {
+            page: (request.path().into(), request.query_string().into()),
+            ..view.unwrap_or_default()
+        }
     }
-    if !tree.is_committed {
-        missing.push(format!("uncommitted work in {} on {} is not shown", tree.path, tree.host));
+
+    /// The URL of the same page's diff, with one flag changed.
+    pub(super) fn with(&self, flag: &str, is_set: bool) -> String {
+        let (path, query) = &self.page;
+        let set = format!("{flag}=true");
+        let others = query
+            .split('&')
+            .filter(|field| !field.is_empty() && field.split('=').next() != Some(flag));
+        format!("{path}?{}#diff", Vec::from_iter(others.chain(is_set.then_some(&*set))).join("&"))
     }
-    Ok(Shown { diff: web.queue.diff(&tree.task_id).await?, notes: missing })
 }
 
-/// The branch, its base, and how to merge it.
-pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, shown: &Shown) -> Markup {
-    let Some(tree) = &whole.definition.worktree else { return html! {} };
-    let has_ended = detail.task.has_ended();
-    // No event announces the removal of a tree, so the script polls for it.
-    let is_settling = has_ended && tree.state == "active";
-    let stat = shown.diff.as_ref().map_or(tree.stat, |diff| diff.stat.into());
+pub(super) fn size(stat: Stat) -> Markup {
+    html! { span { (plural(stat.files, "file")) " " (file::counts(stat.insertions, stat.deletions)) } }
+}
+
+pub(super) fn file_list(listing: &Listing) -> Markup {
     html! {
-        section.card.branch data-part="branch" data-settling[is_settling] {
-            h2 {
-                @match &tree.branch_in_words {
-                    Some(branch) => { "Branch " code { (harmless(branch)) } },
-                    None if tree.is_committed => "No changes",
-                    None if has_ended => "No branch",
-                    None => "No branch yet",
+        @if !listing.files.is_empty() {
+            nav.files aria-label="Changed files" data-scroll {
+                @for each in &listing.files {
+                    a href={ "#" (id_of(each)) } { code { bdi { (harmless(&each.change.path)) } } (file::about(each)) }
                 }
-                @if stat.files > 0 { (size(stat)) a href="#output" { "Output ↓" } }
             }
-            @if let Some(diff) = shown.diff.as_ref().filter(|diff| diff.stat.files > 0) { (file_list(diff)) }
-            dl {
-                @if let Some(result) = &whole.result {
-                    dt { "State" }
-                    dd {
-                        (harmless(&masked(&result.in_words())))
-                        @if let Some(id) = result.merge_task.as_ref().filter(|id| **id != detail.task.id) { " · " a href={ "/tasks/" (id) } { "details" } }
+        }
+    }
+}
+
+/// The diff on a page.
+pub(super) struct Shown<'a> {
+    pub listing: Option<&'a Arc<Listing>>,
+    /// Where its files are loaded from.
+    pub url: String,
+    pub notes: &'a [String],
+    /// The links to other diffs of the page.
+    pub tabs: Markup,
+    pub download: Option<String>,
+    /// The command that shows all of it.
+    pub command: String,
+}
+
+impl Shown<'_> {
+    /// The part exists while it is empty, so that a refresh can fill it.
+    pub(super) async fn render(&self, view: &View) -> Markup {
+        let (files, unlisted) = self.listing.map_or((&[][..], 0), |it| (&it.files, it.unlisted));
+        let from_git = self.listing.is_some_and(|listing| !listing.is_stored());
+        let hides_whitespace = view.hide_whitespace && from_git;
+        let mut inline = HashMap::new();
+        if let Some(listing) = self.listing.map(Arc::clone) {
+            listing.remember(&self.url);
+            let url = self.url.clone();
+            inline = blocking(move || first_lines(&listing, &url, hides_whitespace))
+                .await
+                .unwrap_or_default();
+        }
+        html! {
+            section #diff.diff data-part="diff" aria-label="Diff" hidden[files.is_empty() && unlisted == 0 && self.notes.is_empty()] {
+                @for note in self.notes { p.soft.remark { (harmless(note)) } }
+                @if !files.is_empty() {
+                    div.tools {
+                        (self.tabs)
+                        span.hint.soft {
+                            span.by-mouse { "Click or drag line numbers to comment. " }
+                            span.by-touch { "Tap a line to comment." }
+                            span.by-key { kbd { "j" } kbd { "k" } " lines " kbd { "[" } kbd { "]" } " files " span.by-mouse { kbd { "c" } " comment " } kbd { "x" } " viewed" }
+                        }
+                        @if from_git {
+                            a.button href=(view.with("hide_whitespace", !hides_whitespace)) aria-keyshortcuts="w" {
+                                (if hides_whitespace { "Show whitespace" } else { "Hide whitespace" })
+                            }
+                        }
                     }
                 }
-                dt { "Base" } dd { (harmless(&tree.base_in_words(detail))) }
-                @if let Some(repository) = &tree.repository { dt { "Repository" } dd { code { (harmless(repository)) } } }
-                @if let Some(import) = tree.import_command(detail) { dt { "Import" } dd { code.copy { (import) } " in your repository" } }
-                @if let Some(merge) = tree.merge_command(whole.result.as_ref()) { dt { "Merge" } dd { code.copy { (harmless(&merge)) } } }
-                @if let Some(setup) = tree.setup_in_words() { dt { "Setup" } dd { code { (harmless(&setup)) } } }
-                @if let Some(path) = &tree.path { dt { "Worktree" } dd { code { (harmless(path)) } } }
-                @if let Some(kept) = tree.kept_in_words() {
-                    dt { "Kept" }
-                    dd { (harmless(&kept)) div.soft { "Remove it and the task with " code.copy { "leasehold clean --worktrees " (detail.summary.short_id) } } }
+                @for (index, each) in files.iter().enumerate() {
+                    (file::card(each, &file::url(&self.url, each, hides_whitespace), inline.remove(&index), !file::is_folded(each)))
                 }
-            }
-        }
-    }
-}
-
-fn file_list(diff: &Diff) -> Markup {
-    html! {
-        nav.files aria-label="Changed files" data-scroll {
-            @for file in patch::files(diff).iter().take(MAX_FILES) {
-                a href={ "#" (id_of(file)) } { code { bdi { (harmless(&file.change.path)) } } (about(file)) }
-            }
-        }
-    }
-}
-
-/// It stays the same after a refresh, also when other files have come before this one.
-fn id_of(file: &File<'_>) -> String {
-    let mut id = DefaultHasher::new();
-    file.change.path.hash(&mut id);
-    format!("file-{:x}", id.finish())
-}
-
-fn about(file: &File<'_>) -> Markup {
-    let lines = file.change.insertions.zip(file.change.deletions).filter(|lines| *lines != (0, 0));
-    html! {
-        span.about {
-            @for label in file.labels() { span.soft { (harmless(&label)) } " " }
-            @if let Some((insertions, deletions)) = lines { (counts(insertions, deletions)) }
-        }
-    }
-}
-
-fn size(stat: Stat) -> Markup {
-    html! { span { (plural(stat.files, "file")) " " (counts(stat.insertions, stat.deletions)) } }
-}
-
-fn counts(insertions: u64, deletions: u64) -> Markup {
-    html! { span.counts.num { b.plus { "+" (insertions) } " " b.minus { "−" (deletions) } } }
-}
-
-/// The diff, file by file. The part exists while it is empty, so that a refresh can fill it.
-pub(super) fn diff(detail: &TaskDetail, shown: &Shown) -> Markup {
-    let empty = Diff::default();
-    let diff = shown.diff.as_ref().unwrap_or(&empty);
-    let mut room = MAX_LINES;
-    let mut is_cut = diff.is_truncated;
-    let mut files = Vec::new();
-    for part in patch::files(diff).iter().take(MAX_FILES) {
-        let lines = part.hunks.len().min(MAX_FILE_LINES).min(room);
-        room -= lines;
-        is_cut |= lines < part.hunks.len() || part.hunks.iter().any(|line| excess(line).is_some());
-        files.push(file(part, lines));
-    }
-    let unlisted = diff.stat.files.saturating_sub(files.len() as u64);
-    let is_cut = is_cut || unlisted > 0;
-    let has_patch = is_cut || !files.is_empty();
-    let download = format!("{ROOT}/tasks/{}/diff/raw", detail.task.id);
-    html! {
-        section.diff data-part="diff" aria-label="Diff" hidden[!has_patch && shown.notes.is_empty()] {
-            @for note in &shown.notes { p.soft.remark { (harmless(note)) } }
-            @if is_cut {
-                p.cut {
-                    "This diff is too large to show in full. " a href=(download) { "Download the patch" } ", or run "
-                    code.copy { "leasehold diff " (detail.summary.short_id) } "."
+                @if unlisted > 0 {
+                    p.cut { "… and " (plural(grouped(unlisted as i64), "more file")) ". Run " code.copy { (harmless(&self.command)) } " for all of them." }
                 }
-            }
-            @for file in &files { (file) }
-            @if unlisted > 0 { p.cut { "… and " (plural(grouped(unlisted.cast_signed()), "more file")) } }
-            @if has_patch && !is_cut { p.more.soft { a href=(download) { "Download the patch" } } }
-        }
-    }
-}
-
-/// One file, with its first `count` lines.
-fn file(file: &File<'_>, count: usize) -> Markup {
-    let change = file.change;
-    let is_open = count > 0 && file.hunks.len() <= MAX_OPEN_LINES && !file.is_deleted();
-    html! {
-        details.card.file id=(id_of(file)) open[is_open] {
-            summary {
-                code.path {
-                    @if let Some(old) = &change.old_path { bdi.soft { (harmless(old)) } " → " }
-                    bdi { (harmless(&change.path)) }
-                }
-                (about(file))
-            }
-            @if count > 0 { div.code.mono { @for shown in &file.hunks[..count] { (line(shown)) } } }
-            @if file.is_cut || count < file.hunks.len() {
-                p.note.soft { (if count == 0 { "Not shown: the diff is too large." } else { "The rest of this file is not shown." }) }
-            } @else if count == 0 {
-                p.note.soft { (if change.insertions.is_none() { "Binary files are not shown." } else { "No lines changed." }) }
+                @if let Some(url) = self.download.as_ref().filter(|_| !files.is_empty()) { p.more.soft { a href=(url) { "Download the patch" } } }
             }
         }
     }
 }
 
-/// Where a line is cut, if it is too long.
-fn excess(line: &Line<'_>) -> Option<usize> {
-    line.text.char_indices().nth(MAX_LINE_CHARS).map(|(end, _)| end)
-}
-
-fn line(line: &Line<'_>) -> Markup {
-    let (start, rest) = line.text.split_at(excess(line).unwrap_or(line.text.len()));
-    let text = html! {
-        (harmless_code(start))
-        @if !rest.is_empty() { i { " … " (rest.chars().count()) " more characters" } }
+/// The lines of the first small files, by the index of the file. This blocks.
+fn first_lines(
+    listing: &Listing,
+    url: &str,
+    hides_whitespace: bool,
+) -> Result<HashMap<usize, Markup>, String> {
+    let mut room = MAX_INLINE_LINES;
+    let small = listing
+        .files
+        .iter()
+        .enumerate()
+        .filter(|(_, it)| !file::is_folded(it) && changed_lines(it) <= MAX_INLINE_FILE_LINES);
+    let fits = |(_, it): &(usize, &DiffFile)| {
+        room.checked_sub(changed_lines(it) + CONTEXT_LINES).map(|left| room = left).is_some()
     };
-    html! {
-        @match line.kind {
-            Kind::Added => ins data-n=[line.number] { (text) },
-            Kind::Removed => del data-n=[line.number] { (text) },
-            Kind::Context => div data-n=[line.number] { (text) },
-            Kind::Header | Kind::Hunk | Kind::Remark => div.hunk { (text) },
-        }
+    let (indexes, files): (Vec<usize>, Vec<&DiffFile>) = small.take_while(fits).unzip();
+    if files.is_empty() {
+        return Ok(HashMap::new());
     }
+    let mut options = PatchOptions::default();
+    options.ignores_whitespace = hides_whitespace;
+    let read = listing.read(&files, options, Some(MAX_INLINE_BYTES))?;
+    let sections = patch::sections(&read.patch);
+    let render = |(index, each): (usize, &DiffFile)| {
+        let is_complete = |lines: &&Vec<_>| {
+            file::has_all_changes(lines, each) || hides_whitespace && !read.is_cut
+        };
+        let lines =
+            section_of(&sections, each).map(|section| &section.hunks).filter(is_complete)?;
+        let url = &file::url(url, each, hides_whitespace);
+        Some((index, Code { lines, gap: None, shows_all: true, coloured: None, url }.render()))
+            .filter(|_| lines.len() <= MAX_INLINE_LINES)
+    };
+    Ok(indexes.into_iter().zip(files).filter_map(render).collect())
 }

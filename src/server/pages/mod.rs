@@ -2,6 +2,7 @@
 
 mod batches;
 mod bulk;
+mod changes;
 mod conversation;
 mod diff;
 mod gpus;
@@ -9,6 +10,7 @@ mod graph;
 mod life;
 mod lists;
 mod markdown;
+mod merged;
 mod new_task;
 mod now;
 mod pauses;
@@ -40,8 +42,14 @@ use crate::view::harmless::harmless;
 use crate::view::tasks::{AFTER_INTERRUPTION, number, with_retried};
 use crate::view::times;
 
-const STYLE: &str = include_str!("../assets/style.css");
-const SCRIPT: &str = include_str!("../assets/script.js");
+const STYLE: &str =
+    concat!(include_str!("../assets/style.css"), include_str!("../assets/diff.css"));
+const SCRIPT: &str = concat!(
+    include_str!("../assets/script.js"),
+    include_str!("../assets/diff.js"),
+    include_str!("../assets/comments.js"),
+    include_str!("../assets/keys.js"),
+);
 const ICON: &str = include_str!("../assets/icon.svg");
 
 const PAGES: [(&str, &str); 8] = [
@@ -104,6 +112,14 @@ pub(super) fn routes(config: &mut ServiceConfig) {
         .route(round::PATH, web::get().to(review::next))
         .route("/tasks", web::get().to(lists::tasks))
         .route("/tasks/{task}", web::get().to(task::page))
+        .route("/tasks/{task}/file", web::get().to(changes::file))
+        .route(round::MERGED_PATH, web::get().to(merged::page))
+        .route(merged::FILE_PATH, web::get().to(merged::file))
+        .route("/reviewed", web::post().to(review::mark))
+        .route(
+            "/assets/licenses.md",
+            web::get().to(async || two_face::acknowledgement::listing().to_md()),
+        )
         .route("/batches", web::get().to(batches::list))
         .route("/batches/{batch}", web::get().to(batches::page))
         .service(web::resource(new_task::PATH).get(new_task::page).post(new_task::post))
@@ -282,6 +298,11 @@ fn with_code(text: &str) -> Markup {
             @if index.is_multiple_of(2) { (part) } @else { code { (part) } }
         }
     }
+}
+
+/// A command with a button that copies it.
+fn copyable(command: &str) -> Markup {
+    html! { code.copy { (harmless(command)) } " " button.small type="button" data-copy { "Copy" } }
 }
 
 /// The sign of a status. Its shape says the same as its colour.

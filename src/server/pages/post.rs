@@ -49,6 +49,8 @@ pub(super) enum Reply {
     /// A page with its HTTP status.
     Page(u16, Page),
     Redirect(String),
+    /// Nothing to show, for a form that the script has sent.
+    Done,
 }
 
 /// Checks the sender of a form, reads it, and responds.
@@ -67,6 +69,7 @@ pub(super) async fn receive(
     let response = match (reply.await, reader) {
         (_, Err(_)) => see_other("/sign-in"),
         (Ok(Reply::Redirect(url)), _) => see_other(&url),
+        (Ok(Reply::Done), _) => HttpResponse::NoContent().finish(),
         (Ok(Reply::Page(status, page)), Ok(reader)) => {
             respond(web, request, &reader, status, &page, None).await
         }

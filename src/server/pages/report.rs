@@ -82,7 +82,7 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>) -> Markup {
                 @if report.attention_count() == 0 { p.soft { "Nothing needs your attention." } }
                 p #reviewed {
                     "You have seen every result that is listed here. "
-                    @if !report.merged_branches.is_empty() { a href="#ready" { "Take the merged work" } }
+                    @if let Some(branch) = report.merged_branches.first() { a href=(round::merged_url(&branch.repository, &branch.branch)) { "Take the merged work" } }
                 }
             }
             @if let count @ 1.. = round::results(report).count() {
@@ -111,7 +111,7 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>) -> Markup {
                 div.card {
                     div.entry {
                         (mark(if branch.is_sound() { "completed" } else { "attention" }))
-                        div { code.copy { (harmless(&branch.command())) } p.soft { (harmless(&branch.in_words())) } }
+                        div { code.copy { (harmless(&branch.command())) } p.soft { (harmless(&branch.in_words())) " · " a href=(round::merged_url(&branch.repository, &branch.branch)) { "Review the merged branch" } } }
                     }
                     @for task in report.tasks_of(branch) { (result(task)) }
                 }

@@ -1,10 +1,13 @@
-//! Reviewing one result after another: the bar with Reply, Merge, Discard and Next.
+//! Reviewing one result after another: the bar with Reply, Merge, Discard, Reviewed and Next.
 
-use actix_web::web::Data;
+use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{ResultState, Turn};
+use leasehold::domain::worktree::Worktree;
+use leasehold::internal::{Reviewed, mark_reviewed, reviewed};
 use maud::{Markup, html};
 
+use super::post::{Reply, receive};
 use super::round::{PATH, Round, results};
 use super::{Reader, answer, refusal, report, see_other, tooltip};
 use crate::server::access::Scope;
@@ -32,6 +35,23 @@ pub(super) async fn next(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     match url.await {
         Ok(url) => see_other(&url),
         Err(problem) => answer(&web, &request, async |_| Err(problem)).await,
+    }
+}
+
+/// Sets or removes the mark of a result.
+pub(super) async fn mark(web: Data<Web>, request: HttpRequest, body: Payload) -> HttpResponse {
+    receive(&web, &request, body, Scope::Operate, async |fields| {
+        let task = web.find(fields.text("task")).await?;
+        mark_reviewed(&web.queue, &task.id, fields.get("commit")).await?;
+        Ok(Reply::Done)
+    })
+    .await
+}
+
+/// The button that marks a result as reviewed. It names the commit on the page, so a newer one is not marked unseen.
+pub(super) fn toggle(task_id: &str, commit: &str, reviewed: Reviewed, key: Option<&str>) -> Markup {
+    html! {
+        button type="button" data-review=(task_id) data-commit=(commit) aria-pressed=(reviewed == Reviewed::Yes) aria-keyshortcuts=[key] { "Reviewed" }
     }
 }
 
@@ -76,6 +96,7 @@ async fn choices(web: &Web, whole: &WholeTask, last: &Turn) -> Vec<Choice> {
 pub(super) async fn bar(
     web: &Web,
     whole: &WholeTask,
+    tree: Option<&Worktree>,
     turns: &[Turn],
     round: &Round,
     reader: &Reader,
@@ -92,6 +113,14 @@ pub(super) async fn bar(
         Some(caller) => web.queue.changed_key(&last.task.id, &caller).await,
         None => None,
     };
+    let is_reviewable =
+        |tree: &&Worktree| last.has_ended && tree.branch.is_some() && reader.may_operate();
+    let toggle = match tree.filter(is_reviewable) {
+        Some(tree) => {
+            toggle(&tree.task_id, &tree.head, reviewed(&web.queue, tree).await?, Some("v"))
+        }
+        None => html! {},
+    };
     let path = format!("{ROOT}/tasks/{}", last.task.id);
     Ok(html! {
         div.refusals data-part="refusals" {
@@ -105,6 +134,7 @@ pub(super) async fn bar(
                     strong { "another account" } ". To avoid that, start it in the shell that queued the task."
                 }
             }
+            p.pending role="status" {}
             @if has_reply { (reply(web, &path, &turns[0], no_reply.as_ref())) }
             div.buttons data-part="decide" {
                 @if is_stuck { span.soft { "No worker is running: run " code { "leasehold start" } } }
@@ -114,6 +144,7 @@ pub(super) async fn bar(
                         title=[refusal.as_ref().map(tooltip)]
                         aria-keyshortcuts=[(*verb != "cancel").then(|| &verb[..1])] { (name) }
                 }
+                (toggle)
                 a.button href=(round.after(turns).url(PATH)) aria-keyshortcuts="n" {
                     "Next" @if let Some(left @ 1..) = round.left { span.soft.num { " (" (left) " left)" } }
                 }
@@ -128,7 +159,7 @@ fn reply(web: &Web, path: &str, first: &Turn, refusal: Option<&Problem>) -> Mark
     html! {
         form data-reply={ (path) "/reply" } data-part="reply" {
             label {
-                textarea name="text" rows="1" required disabled[is_refused] data-draft=(first.task.id) aria-keyshortcuts="r"
+                textarea name="text" rows="1" disabled[is_refused] data-draft=(first.task.id) aria-keyshortcuts="r"
                     title=[refusal.map(tooltip)]
                     aria-label="Reply in the same session" placeholder=(if is_refused { "Reply is unavailable" } else { "Reply in the same session" }) {}
             }

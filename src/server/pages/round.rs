@@ -10,6 +10,14 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 
 pub(super) const PATH: &str = "/review";
+pub(super) const MERGED_PATH: &str = "/merged";
+
+/// The page of a merged branch, where a review ends.
+pub(super) fn merged_url(repository: &str, branch: &str) -> String {
+    let [repository, branch] =
+        [repository, branch].map(|it| utf8_percent_encode(it, NON_ALPHANUMERIC));
+    format!("{MERGED_PATH}?repository={repository}&branch={branch}")
+}
 
 /// Each decision reorders the report, so this tracks the visited tasks instead of a position.
 #[derive(Debug, Clone, Default, Deserialize)]

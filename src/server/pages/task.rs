@@ -14,11 +14,12 @@ use maud::{Markup, html};
 use serde::Deserialize;
 
 use super::conversation::conversation;
+use super::diff::View;
 use super::review;
 use super::round::Round;
 use super::{
-    DAY, Page, Reader, answer, button, button_unless, diff, graph, length, life, mark_of, refusal,
-    shown_status, task_mark, with_code, words,
+    DAY, Page, Reader, answer, button, button_unless, changes, graph, length, life, mark_of,
+    refusal, shown_status, task_mark, with_code, words,
 };
 use crate::server::Web;
 use crate::server::answers::{Task, WholeTask};
@@ -61,8 +62,7 @@ pub(super) async fn page(
             .name
             .clone()
             .unwrap_or_else(|| whole.task.purpose.chars().take(60).collect());
-        let main =
-            main(&web, &detail, &whole, &title, attempt, &Round::of(&request), reader).await?;
+        let main = main(&web, &detail, &whole, &title, attempt, &request, reader).await?;
         Ok(Page { main, title })
     })
     .await
@@ -74,10 +74,10 @@ async fn main(
     whole: &WholeTask,
     title: &str,
     attempt: Option<i32>,
-    round: &Round,
+    request: &HttpRequest,
     reader: &Reader,
 ) -> Result<Markup, Problem> {
-    let (task, run) = (&whole.task, &detail.task);
+    let (task, run, round) = (&whole.task, &detail.task, &Round::of(request));
     let history = web.queue.history(&run.id).await?;
     let mut found = if task.is_over() { Vec::new() } else { web.why(run).await? };
     // The head says the status already.
@@ -109,14 +109,14 @@ async fn main(
             }
             @if reader.may_operate() { (actions(task, waits, no_retry.as_ref())) }
         }
-        (result(web, detail, task, &turns, round, reader).await?)
+        (result(web, detail, task, &turns, round, &View::of(request), reader).await?)
         section.card.life data-part="life" tabindex="0" aria-label="Timeline" { (life::line(run, &history, &detail.attempts)) }
         @if (waits || task.interrupted) && !found.is_empty() { (why(&found)) }
         div.two {
             (output(task, &log, attempt))
             aside {
                 section.card data-part="facts" { (facts(detail, whole)) }
-                section.card data-part="history" { (changes(task, &history)) }
+                section.card data-part="history" { (transitions(task, &history)) }
             }
         }
         (graph::picture(&web.queue.dependency_graph(&run.id).await?))
@@ -131,6 +131,7 @@ async fn result(
     task: &Task,
     turns: &[Turn],
     round: &Round,
+    view: &View,
     reader: &Reader,
 ) -> Result<Markup, Problem> {
     let trees =
@@ -141,15 +142,15 @@ async fn result(
     };
     let result = web.task_result(&detail.task).await?;
     let whole = WholeTask { result, ..WholeTask::of(detail, None) };
-    let changes = diff::read(web, detail).await?;
+    let changes = changes::read(web, detail, view).await?;
     Ok(html! {
         div.review {
             p.cut data-part="unmerged" {
                 @if let Some(problem) = whole.result.as_ref().and_then(|result| result.problem.as_ref()) { strong { (with_code(problem)) } }
             }
-            div.outcome { (conversation(task, turns)) (diff::branch(detail, &whole, &changes)) }
-            @if whole.definition.worktree.is_some() { (diff::diff(detail, &changes)) }
-            (review::bar(web, &whole, turns, round, reader).await?)
+            div.outcome { (conversation(task, turns)) (changes::branch(detail, &whole, &changes)) }
+            @if whole.definition.worktree.is_some() { (changes::files(detail, &changes, view).await) }
+            (review::bar(web, &whole, changes.tree.as_ref(), turns, round, reader).await?)
         }
     })
 }
@@ -296,7 +297,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
     }
 }
 
-fn changes(task: &Task, history: &[HistoryEntry]) -> Markup {
+fn transitions(task: &Task, history: &[HistoryEntry]) -> Markup {
     html! {
         h2 { "History" }
         @if history.is_empty() { p.note.soft { "No transitions yet." } }

@@ -1,0 +1,186 @@
+
+/* --- Comments on lines, which become one reply ------------------------------------------------------------------- */
+
+const MAX_QUOTED = 40;
+const replyBox = () => document.querySelector('[data-draft]:enabled');
+// All turns of a conversation share its draft. Each comment has its own key, so that two tabs do not overwrite each other.
+const draftKey = name => `draft ${document.querySelector('[data-draft]')?.dataset.draft} ${name}`;
+
+// The comments by their key. Each has its `saved` data and its `box`.
+const comments = new Map();
+const isWritten = ({ saved }) => Boolean(saved.text.trim());
+const writtenComments = () => [...comments.values()].filter(isWritten)
+  .sort(({ saved: a }, { saved: b }) => a.path.localeCompare(b.path) || a.rows[0].n - b.rows[0].n);
+
+// The selected rows: from the one where the selection began to the cursor.
+let selected = [];
+let anchor = null;
+
+function select(from, to = from) {
+  selected.forEach(row => row.classList.remove('selected'));
+  const rows = [...to?.parentElement.children ?? []].filter(row => row.matches(ROW));
+  anchor = rows.includes(from) ? from : to;
+  const [start, end] = [anchor, to].map(row => rows.indexOf(row)).sort((a, b) => a - b);
+  selected = rows.slice(start, end + 1);
+  selected.forEach(row => row.classList.add('selected'));
+}
+
+function moveCursor(stop, { extend, preventScroll } = {}) {
+  const isRow = stop.matches(ROW);
+  if (isRow) stop.tabIndex = -1;
+  select(extend ? anchor : stop, isRow ? stop : null);
+  stop.focus({ preventScroll: true });
+  if (!preventScroll) stop.scrollIntoView({ block: 'nearest' });
+}
+
+// Removed lines have only the numbers of the old file, so they count only if nothing else is selected.
+function linesInWords({ rows }) {
+  const kept = rows.filter(row => !row.text.startsWith('-'));
+  const numbers = (kept.length ? kept : rows).map(row => row.n);
+  const span = numbers.length > 1 ? `lines ${numbers[0]}-${numbers.at(-1)}` : `line ${numbers[0]}`;
+  return kept.length ? span : `removed ${span}`;
+}
+
+function quote({ rows }) {
+  const lines = rows.flatMap(row => row.isAfterGap ? ['...', row.text] : [row.text]);
+  if (lines.length > MAX_QUOTED) lines.splice(MAX_QUOTED / 2, lines.length - MAX_QUOTED, '...');
+  return lines.join('\n');
+}
+
+function replyText(text, written) {
+  if (!written.length) return text;
+  const parts = written.map(({ saved }, index) => {
+    const code = quote(saved);
+    const fence = '`'.repeat(Math.max(2, ...(code.match(/`+/g) ?? []).map(run => run.length)) + 1);
+    return `${index + 1}. ${saved.path}, ${linesInWords(saved)}:\n${fence}diff\n${code}\n${fence}\n${saved.text.trim()}`;
+  });
+  const request = `Address ${written.length > 1 ? `these ${written.length} review comments` : 'this review comment'} on your diff.`;
+  return [text.trim(), `${request} Paths start at the root of the repository.`, ...parts].filter(Boolean).join('\n\n');
+}
+
+function addComment(key, saved) {
+  const place = `${saved.path}, ${linesInWords(saved)}`;
+  const input = create('textarea', { value: saved.text, rows: 2, ariaLabel: `Comment on ${place}` });
+  input.placeholder = matchMedia('(hover: none)').matches ? 'Comment, or tap another line to extend' : 'Comment';
+  const [finish, remove] = ['Done', 'Delete'].map(name => create('button', { type: 'button', className: 'small' }, name));
+  const box = create('div', { className: 'comment-box' },
+    create('p', { className: 'soft' }, place), create('pre', {}, quote(saved)), input, create('div', { className: 'buttons' }, remove, finish));
+  box.dataset.own = '';
+  const comment = { key, saved, box, input, rows: [] };
+  const leave = shouldDelete => {
+    const stop = comment.rows.at(-1) ?? box.closest('.file')?.querySelector('summary');
+    if (shouldDelete || !isWritten(comment)) deleteComment(comment);
+    if (stop) moveCursor(stop, { preventScroll: true });
+    else input.blur();
+  };
+  input.addEventListener('input', () => {
+    saved.text = input.value;
+    remember(key, isWritten(comment) ? saved : undefined);
+    countComments();
+  });
+  input.addEventListener('keydown', event => {
+    if (!event.isComposing && (event.key === 'Escape' || event.key === 'Enter' && (event.ctrlKey || event.metaKey))) leave();
+  });
+  finish.addEventListener('click', () => leave());
+  remove.addEventListener('click', () => isWritten(comment) && !remove.matches('.armed') ? arm(remove, 'Really delete?') : leave(true));
+  comments.set(key, comment);
+  return comment;
+}
+
+function deleteComment({ key, box }) {
+  comments.delete(key);
+  remember(key, undefined);
+  box.remove();
+  placeComments();
+}
+
+function commentOnSelection() {
+  if (!replyBox() || !selected[0]?.isConnected) return;
+  [...comments.values()].filter(comment => !isWritten(comment)).forEach(deleteComment);
+  const same = [...comments.values()].find(({ rows }) => rows[0] === selected[0] && rows.at(-1) === selected.at(-1));
+  const rows = selected.map((row, index) => (
+    { n: Number(row.dataset.n), text: row.textContent, isAfterGap: index > 0 && row.previousElementSibling.matches('.gap, .hunk') }));
+  const { path } = selected[0].closest('.file').dataset;
+  const { input } = same ?? addComment(draftKey(`comment ${Date.now()} ${Math.random()}`), { path, rows, text: '' });
+  placeComments();
+  input.focus();
+}
+
+// A comment stands below its lines. If those are not loaded or have changed, it stands at the top of its file and quotes them.
+function placeComments() {
+  const diff = document.querySelector('.diff');
+  const [files, { activeElement }] = [[...document.querySelectorAll('.diff > .file')], document];
+  document.querySelectorAll('.commented').forEach(row => row.classList.remove('commented'));
+  for (const comment of diff ? comments.values() : []) {
+    const { saved, box } = comment;
+    const file = files.find(file => file.dataset.path === saved.path);
+    const find = ({ n, text }) => [...file?.querySelectorAll(`.code > [data-n="${n}"]`) ?? []]
+      .find(row => row.matches('del') === text.startsWith('-') && row.textContent.slice(1) === text.slice(1));
+    comment.rows = find(saved.rows.at(-1)) ? saved.rows.map(find).filter(Boolean) : [];
+    comment.rows.forEach(row => row.classList.add('commented'));
+    const above = comment.rows.at(-1) ?? file?.querySelector('summary');
+    if (above !== comment.above || !box.isConnected) above ? above.after(box) : diff.prepend(box);
+    comment.above = above;
+    diff.hidden = false;
+  }
+  if (activeElement.isConnected && activeElement !== document.activeElement) activeElement.focus({ preventScroll: true });
+  countComments();
+}
+
+function countComments() {
+  const written = writtenComments();
+  const counted = count => `${count} comment${count > 1 ? 's' : ''}`;
+  const status = document.querySelector('.reply .pending');
+  const words = written.length ? `${counted(written.length)} will be sent with your reply` : '';
+  if (status && status.textContent !== words) status.textContent = words;
+  for (const file of document.querySelectorAll('.diff > .file')) {
+    const count = written.filter(({ saved }) => saved.path === file.dataset.path).length;
+    file.querySelector('.about').dataset.comments = count ? counted(count) : '';
+  }
+}
+
+// Also follows what another tab has written or sent.
+function restoreComments() {
+  let keys = [];
+  try { keys = Object.keys(localStorage).filter(key => key.startsWith(draftKey('comment '))); } catch { return; }
+  for (const comment of writtenComments().filter(({ key, saved }) => recall(key)?.text !== saved.text)) {
+    comments.delete(comment.key);
+    comment.box.remove();
+  }
+  keys.filter(key => !comments.has(key) && recall(key)?.rows).forEach(key => addComment(key, recall(key)));
+  placeComments();
+}
+
+if (document.querySelector('[data-draft]')) {
+  document.querySelector('[data-draft]').value = recall(draftKey('reply')) ?? '';
+  restoreComments();
+  addEventListener('storage', restoreComments);
+}
+document.addEventListener('input', ({ target }) => {
+  if (target.dataset.draft) remember(draftKey('reply'), target.value || undefined);
+});
+
+// A mouse selects in the column of line numbers, so that the code can still be copied. A finger taps anywhere on a line.
+let pointer = null;
+document.addEventListener('pointerdown', event => {
+  const row = replyBox() && event.target.closest(ROW);
+  const isOnNumber = row && event.clientX - row.getBoundingClientRect().left < parseFloat(getComputedStyle(row).paddingLeft);
+  pointer = row && event.pointerType === 'touch' ? 'touch' : isOnNumber && event.button === 0 ? 'mouse' : null;
+  if (pointer === 'mouse') select(event.shiftKey ? anchor : row, row);
+});
+document.addEventListener('mousedown', event => { if (pointer === 'mouse') event.preventDefault(); });
+document.addEventListener('pointerover', ({ target }) => {
+  const row = pointer === 'mouse' && target.closest(ROW);
+  if (row && row.parentElement === anchor.parentElement) select(anchor, row);
+});
+document.addEventListener('pointerup', () => {
+  if (pointer !== 'mouse') return;
+  pointer = null;
+  commentOnSelection();
+});
+document.addEventListener('click', ({ target }) => {
+  const row = pointer === 'touch' && getSelection().isCollapsed && target.closest(ROW);
+  if (!row) return;
+  select([...comments.values()].every(isWritten) ? row : anchor, row);
+  commentOnSelection();
+});

@@ -1,0 +1,173 @@
+
+/* --- The diff: files load as they come into view, and get their colours afterwards ------------------------------- */
+
+const ROW = '.code > [data-n]';
+const rowKey = row => row.dataset.n ? row.tagName + row.dataset.n : row.outerHTML;
+const create = (tag, properties, ...children) => {
+  const element = Object.assign(document.createElement(tag), properties);
+  element.append(...children);
+  return element;
+};
+
+// The browser keeps drafts and viewed files. It may be full, or forbid that.
+function recall(key) {
+  try { return JSON.parse(localStorage.getItem(key)); } catch { return null; }
+}
+
+function remember(key, value) {
+  try {
+    if (value === undefined) localStorage.removeItem(key);
+    else localStorage.setItem(key, JSON.stringify(value));
+  } catch { say('This browser cannot keep your draft, so send it before you leave the page', true); }
+}
+
+async function fetchCode(url) {
+  const answer = await fetch(url, { signal: AbortSignal.timeout(90_000) });
+  // The file has changed, so the page is out of date.
+  if (answer.status === 404) refresh();
+  const code = new DOMParser().parseFromString(await answer.text(), 'text/html').querySelector('.code');
+  if (!code) throw new Error(answer.statusText);
+  return code;
+}
+
+const nearby = new Set();
+const watcher = new IntersectionObserver(entries => {
+  for (const { target, isIntersecting } of entries) nearby[isIntersecting ? 'add' : 'delete'](target);
+  loadNearby();
+}, { rootMargin: '600px 0px' });
+
+// For each file that has its lines, the URLs whose colours it still lacks.
+const uncoloured = new WeakMap();
+const busy = { lines: 0, colours: 0 };
+
+async function occupy(lane, work) {
+  busy[lane]++;
+  await work().finally(() => busy[lane]--);
+  loadNearby();
+}
+
+// The limits leave the browser enough connections for the rest of the page.
+function loadNearby() {
+  const distance = file => Math.max(0, file.getBoundingClientRect().top - innerHeight, -file.getBoundingClientRect().bottom);
+  const files = [...nearby].filter(file => file.isConnected && file.open && file.querySelector('.load'));
+  for (const file of files.sort((a, b) => distance(a) - distance(b))) {
+    if (!uncoloured.has(file) && busy.lines < 2) occupy('lines', () => loadLines(file));
+    else if (uncoloured.get(file)?.length && busy.colours < 1) occupy('colours', () => loadColours(file));
+  }
+}
+
+async function loadLines(file) {
+  const link = file.querySelector('.load');
+  uncoloured.set(file, []);
+  try {
+    const [code, old] = [await fetchCode(`${link.href}&plain=true`), file.querySelector('.code')];
+    if (old) reconcile(old, code, rowKey);
+    else link.after(code);
+    if (document.activeElement === link) code.focus({ preventScroll: true });
+    link.hidden = true;
+    uncoloured.get(file).push(link.href);
+    placeComments();
+  } catch {
+    Object.assign(link, { hidden: false, textContent: 'This file could not be loaded. Try again' }).style.minHeight = '';
+  }
+}
+
+// Only the contents of the rows change, so the cursor and the comments stay where they are.
+async function loadColours(file) {
+  const code = await fetchCode(uncoloured.get(file).shift()).catch(() => null);
+  const coloured = new Map([...code?.children ?? []].map(row => [rowKey(row), row]));
+  for (const row of file.querySelectorAll(ROW)) {
+    const parts = coloured.get(rowKey(row))?.childNodes;
+    if (parts && !getSelection().containsNode(row, true)) row.replaceChildren(...parts);
+  }
+}
+
+async function expand(link) {
+  const [gap, file] = [link.closest('.gap'), link.closest('.file')];
+  const code = await fetchCode(`${link.href}&plain=true`).catch(() => say('These lines could not be loaded', true));
+  if (!code || !gap.isConnected) return;
+  const [rows, hadFocus] = [[...code.children], gap.contains(document.activeElement)];
+  gap.replaceWith(...rows);
+  if (hadFocus) moveCursor(rows.find(row => row.matches('.gap'))?.querySelector('a') ?? rows[0], { preventScroll: true });
+  uncoloured.get(file).push(link.href);
+  placeComments();
+  loadNearby();
+}
+
+const MAX_VIEWED = 3000;
+
+function showViewed(file, isViewed) {
+  file.classList.toggle('viewed', isViewed);
+  file.querySelector('[data-viewed]').ariaPressed = isViewed;
+  if (isViewed) file.open = false;
+}
+
+// The mark belongs to this version of the file, so a file that changes again is open again.
+function toggleViewed(file) {
+  const [{ version }, isViewed] = [file.dataset, !file.matches('.viewed')];
+  const others = (recall('viewed') ?? []).filter(other => other !== version).slice(-MAX_VIEWED);
+  remember('viewed', isViewed ? [...others, version] : others);
+  showViewed(file, isViewed);
+  const next = isViewed && file.nextElementSibling?.matches('.file') ? file.nextElementSibling : file;
+  if (file.getBoundingClientRect().top < 0) file.scrollIntoView();
+  moveCursor(next.querySelector('summary'));
+}
+
+function prepareFiles() {
+  const viewed = new Set(recall('viewed'));
+  for (const file of document.querySelectorAll('.diff > .file:not(:has(> .foot))')) {
+    const button = create('button', { type: 'button', className: 'small' }, 'Viewed');
+    button.dataset.viewed = '';
+    file.append(create('div', { className: 'foot' }, button));
+    showViewed(file, viewed.has(file.dataset.version));
+    // A file takes about its room before it has loaded. Otherwise all of them would be in view at once.
+    const link = file.querySelector('.load');
+    if (link) link.style.minHeight = `${20 * Math.min(Number(link.dataset.lines) + 6, 1000)}px`;
+    watcher.observe(file);
+  }
+}
+
+// A file that has not changed keeps its loaded lines, and stays open or folded.
+function updateDiff(old, fresh) {
+  const { activeElement } = document;
+  reconcile(old, fresh, child => child.dataset.key ?? child.outerHTML);
+  old.hidden = fresh.hidden;
+  prepareFiles();
+  placeComments();
+  if (activeElement.isConnected && activeElement !== document.activeElement) activeElement.focus({ preventScroll: true });
+}
+
+async function toggleReviewed(button) {
+  const { review: task, commit } = button.dataset;
+  const isReviewed = button.ariaPressed !== 'true';
+  const body = new URLSearchParams({ task, commit: isReviewed ? commit : '' });
+  const answer = await fetch(`${root}/reviewed`, { method: 'POST', body, keepalive: true }).catch(() => null);
+  if (answer?.status !== 204) return say('The mark could not be saved. Reload the page and try again', true);
+  button.ariaPressed = isReviewed;
+  refresh();
+}
+
+// The clipboard API is missing on plain HTTP from another host.
+function copy(code) {
+  getSelection().selectAllChildren(code);
+  if (!document.execCommand('copy')) return say('The command is selected; copy it from there');
+  getSelection().removeAllRanges();
+  say('Copied');
+}
+
+document.addEventListener('toggle', loadNearby, true);
+document.addEventListener('click', event => {
+  const control = event.target.closest('a, button');
+  if (!control || event.ctrlKey || event.metaKey) return;
+  if (control.matches('.files a')) document.querySelector(control.hash).open = true;
+  else if (control.matches('[data-viewed]')) toggleViewed(control.closest('.file'));
+  else if (control.matches('[data-review]')) toggleReviewed(control);
+  else if (control.matches('[data-copy]')) copy(control.previousElementSibling);
+  else if (control.matches('.diff :is(.gap a, .load)')) {
+    event.preventDefault();
+    if (control.matches('.load')) occupy('lines', () => loadLines(control.closest('.file')));
+    else expand(control);
+  }
+});
+
+prepareFiles();

@@ -1,0 +1,171 @@
+//! The branch and the diff on the page of a task.
+
+use std::sync::Arc;
+
+use actix_web::web::{Data, Path};
+use actix_web::{HttpRequest, HttpResponse};
+use leasehold::client::{Changes, ResultState, TaskDetail};
+use leasehold::domain::secret::masked;
+use leasehold::domain::words::plural;
+use leasehold::domain::worktree::Worktree;
+use leasehold::internal::{last_turn, range_of};
+use maud::{Markup, html};
+
+use super::diff::{self, Listing, Shown, View};
+use super::round::merged_url;
+use super::{answer, copyable};
+use crate::server::answers::WholeTask;
+use crate::server::api::diffs::with_git;
+use crate::server::merges::GIT_TIMEOUT;
+use crate::server::problem::{Answer, Problem};
+use crate::server::{ROOT, Web};
+use crate::view::harmless::harmless;
+use crate::view::worktrees::{Stat, notes};
+
+/// The diff of a task's page, and what the reader must know about it.
+#[derive(Default)]
+pub(super) struct TaskChanges {
+    /// The worktree with the commit that the diff ends at.
+    pub tree: Option<Worktree>,
+    /// The size of the whole diff.
+    stat: Option<Stat>,
+    listing: Option<Arc<Listing>>,
+    /// How many files the last turn has changed, if earlier turns have changes too.
+    last_turn: Option<usize>,
+    /// Whether the listing has only those.
+    is_last_turn: bool,
+    notes: Vec<String>,
+}
+
+/// Asks git, and falls back to the copy in the store.
+pub(super) async fn read(web: &Web, detail: &TaskDetail, view: &View) -> Answer<TaskChanges> {
+    let Some(tree) = &detail.worktree else { return Ok(TaskChanges::default()) };
+    let changes =
+        async { from_git(web, detail, web.changes(&detail.task, Some(0)).await.ok()?, view).await };
+    if let Ok(Some(changes)) = tokio::time::timeout(2 * GIT_TIMEOUT, changes).await {
+        return Ok(changes);
+    }
+    let stored = web.queue.diff(&tree.task_id).await?;
+    let lack = format!("uncommitted work in {} on {} is not shown", tree.path, tree.host);
+    Ok(TaskChanges {
+        tree: Some(tree.clone()),
+        stat: stored.as_ref().map(|diff| diff.stat.into()),
+        listing: stored.map(Listing::stored),
+        notes: Vec::from_iter((!tree.is_committed).then_some(lack)),
+        ..TaskChanges::default()
+    })
+}
+
+async fn from_git(
+    web: &Web,
+    detail: &TaskDetail,
+    changes: Changes,
+    view: &View,
+) -> Option<TaskChanges> {
+    let (whole, checkout) = (range_of(&changes)?, &changes.worktree.repository);
+    let (queue, own) = (web.queue.clone(), changes.clone());
+    let turn = match with_git(async move { last_turn(&queue, &own).await }).await.ok()?.ok()? {
+        Some(range) => Listing::of(range, checkout).await.ok(),
+        None => None,
+    };
+    let last_turn = turn.as_ref().map(|turn| turn.count());
+    let turn = turn.filter(|turn| !view.all_turns && turn.count() > 0);
+    Some(TaskChanges {
+        stat: Some(changes.diff.stat.into()),
+        is_last_turn: turn.is_some(),
+        listing: Some(match turn {
+            Some(turn) => turn,
+            None => Listing::of(whole, checkout).await.ok()?,
+        }),
+        last_turn,
+        notes: notes(&changes, &detail.task),
+        tree: Some(changes.worktree),
+    })
+}
+
+fn diff_url(id: &str, is_last_turn: bool) -> String {
+    format!("/tasks/{id}/file{}", if is_last_turn { "" } else { "?all_turns=true" })
+}
+
+/// The lines of one file.
+pub(super) async fn file(web: Data<Web>, request: HttpRequest, id: Path<String>) -> HttpResponse {
+    let view = View::of(&request);
+    let list = async || {
+        let detail = web.queue.detail(&web.find(&id).await?.id).await?;
+        let missing = || Problem::new(404, "not_found", "the task has no diff");
+        read(&web, &detail, &view).await?.listing.ok_or_else(missing)
+    };
+    answer(&web, &request, async |_| {
+        diff::file::page(&request, &diff_url(&id, !view.all_turns), list).await
+    })
+    .await
+}
+
+/// The branch, its base, and how to merge it.
+pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, changes: &TaskChanges) -> Markup {
+    let Some(tree) = &whole.definition.worktree else { return html! {} };
+    let has_ended = detail.task.has_ended();
+    // No event announces the removal of a tree, so the script polls for it.
+    let is_settling = has_ended && tree.state == "active";
+    let stat = changes.stat.unwrap_or(tree.stat);
+    html! {
+        section.card.branch data-part="branch" data-settling[is_settling] {
+            h2 {
+                @match &tree.branch_in_words {
+                    Some(branch) => { "Branch " code { (harmless(branch)) } },
+                    None if tree.is_committed => "No changes",
+                    None if has_ended => "No branch",
+                    None => "No branch yet",
+                }
+                @if stat.files > 0 { (diff::size(stat)) a href="#output" { "Output ↓" } }
+            }
+            @if changes.is_last_turn { p.soft.caption { "Changed in the last turn:" } }
+            @if let Some(listing) = &changes.listing { (diff::file_list(listing)) }
+            dl {
+                @if let Some(result) = &whole.result {
+                    dt { "State" }
+                    dd {
+                        (harmless(&masked(&result.in_words())))
+                        @if let Some(repository) = tree.repository.as_ref().filter(|_| result.state == ResultState::Merged) { " · " a href=(merged_url(repository, &result.merged_branch)) { "review the merged branch" } }
+                        @if let Some(id) = result.merge_task.as_ref().filter(|id| **id != detail.task.id) { " · " a href={ "/tasks/" (id) } { "details" } }
+                    }
+                }
+                dt { "Base" } dd { (harmless(&tree.base_in_words(detail))) }
+                @if let Some(repository) = &tree.repository { dt { "Repository" } dd { code { (harmless(repository)) } } }
+                @if let Some(import) = tree.import_command(detail) { dt { "Import" } dd { code.copy { (import) } " in your repository" } }
+                @if let Some(merge) = tree.merge_command(whole.result.as_ref()) { dt { "Merge" } dd { (copyable(&merge)) } }
+                @if let Some(setup) = tree.setup_in_words() { dt { "Setup" } dd { code { (harmless(&setup)) } } }
+                @if let Some(path) = &tree.path { dt { "Worktree" } dd { code { (harmless(path)) } } }
+                @if let Some(kept) = tree.kept_in_words() {
+                    dt { "Kept" }
+                    dd { (harmless(&kept)) div.soft { "Remove it and the task with " code.copy { "leasehold clean --worktrees " (detail.summary.short_id) } } }
+                }
+            }
+        }
+    }
+}
+
+/// The diff, file by file. After a reply it starts with the changes of the last turn.
+pub(super) async fn files(detail: &TaskDetail, changes: &TaskChanges, view: &View) -> Markup {
+    let (id, is_last_turn) = (&detail.task.id, changes.is_last_turn);
+    let all = changes.stat.unwrap_or_default().files;
+    let tab = |name: &str, files: String, all_turns: bool| {
+        html! { a href=(view.with("all_turns", all_turns)) aria-current=[(all_turns != is_last_turn).then_some("true")] { (name) " " span.soft { (files) } } }
+    };
+    let tabs = html! {
+        @match changes.last_turn {
+            None => {},
+            Some(0) => span.soft { (if detail.task.has_ended() { "The last turn changed no files." } else { "The last turn has changed no files so far." }) },
+            Some(count) => nav.turns aria-label="Changes" { (tab("Last turn", plural(count, "file"), false)) (tab("All turns", plural(all, "file"), true)) },
+        }
+    };
+    let shown = Shown {
+        listing: changes.listing.as_ref(),
+        url: diff_url(id, is_last_turn),
+        notes: &changes.notes,
+        tabs,
+        download: Some(format!("{ROOT}/tasks/{id}/diff/raw")),
+        command: format!("leasehold diff {}", detail.summary.short_id),
+    };
+    shown.render(view).await
+}

@@ -1,0 +1,159 @@
+//! The page of a merged branch: its commits, its check, its whole diff, and the command that takes it.
+
+use std::sync::Arc;
+
+use actix_web::web::{Data, Query};
+use actix_web::{HttpRequest, HttpResponse};
+use leasehold::client::MergedBranch;
+use leasehold::internal::{MergedCommit, MergedReview, Reviewed, merged_branches, merged_review};
+use maud::{Markup, html};
+use serde::Deserialize;
+
+use super::diff::{self, Listing, Shown, View};
+use super::round::{MERGED_PATH, merged_url};
+use super::{Page, Reader, answer, copyable, mark, report, review, with_code};
+use crate::server::Web;
+use crate::server::api::diffs::with_git;
+use crate::server::problem::{Answer, Problem};
+use crate::view::harmless::harmless;
+use crate::view::merged_branch::{progress, reviewed_in_words};
+use crate::view::worktrees::Stat;
+
+pub(super) const FILE_PATH: &str = "/merged/file";
+
+/// Without either field, the page shows the first merged branch.
+#[derive(Debug, Default, Deserialize)]
+pub(super) struct Which {
+    repository: Option<String>,
+    branch: Option<String>,
+}
+
+fn diff_url(repository: &str, branch: &str) -> String {
+    merged_url(repository, branch).replacen(MERGED_PATH, FILE_PATH, 1)
+}
+
+/// Returns all merged branches, and the wanted one unless it has nothing to take.
+async fn read(
+    web: &Web,
+    which: &Which,
+) -> Answer<(Vec<MergedBranch>, Option<(MergedReview, Arc<Listing>)>)> {
+    let queue = web.queue.clone();
+    let all = with_git(async move { merged_branches(&queue).await }).await??;
+    let is = |wanted: &Option<String>, value: &String| wanted.as_ref().is_none_or(|it| it == value);
+    let branch = all
+        .iter()
+        .find(|it| is(&which.repository, &it.repository) && is(&which.branch, &it.branch));
+    let Some((queue, branch)) = branch.map(|it| (web.queue.clone(), it.clone())) else {
+        return Ok((all, None));
+    };
+    let review = with_git(async move { merged_review(&queue, branch).await }).await??;
+    let review = review.map_err(|why| Problem::new(409, "no_diff", why))?;
+    let listing = Listing::of(review.range.clone(), &review.branch.repository).await?;
+    Ok((all, Some((review, listing))))
+}
+
+/// The lines of one file.
+pub(super) async fn file(
+    web: Data<Web>,
+    request: HttpRequest,
+    which: Query<Which>,
+) -> HttpResponse {
+    let [repository, branch] =
+        [&which.repository, &which.branch].map(|it| it.as_deref().unwrap_or_default());
+    let taken = || Problem::new(404, "not_found", "the merged branch has nothing left to take");
+    let list = async || Ok(read(&web, &which).await?.1.ok_or_else(taken)?.1);
+    answer(&web, &request, async |_| {
+        diff::file::page(&request, &diff_url(repository, branch), list).await
+    })
+    .await
+}
+
+pub(super) async fn page(
+    web: Data<Web>,
+    request: HttpRequest,
+    which: Query<Which>,
+) -> HttpResponse {
+    answer(&web, &request, async |reader| {
+        let (all, found) = read(&web, &which).await?;
+        let branch = found.as_ref().map(|(review, _)| &review.branch);
+        let shown = Shown {
+            listing: found.as_ref().map(|(_, listing)| listing),
+            url: branch.map(|it| diff_url(&it.repository, &it.branch)).unwrap_or_default(),
+            notes: &[],
+            tabs: html! {},
+            download: None,
+            command: "leasehold diff --merged".into(),
+        };
+        let main = html! {
+            div.review data-part="merged" {
+                @match &found {
+                    Some((review, listing)) => (summary(review, listing, reader)),
+                    None => div {
+                        h1 { "Nothing to take" }
+                        p.soft { "This merged branch has no work that your own branch lacks. " a href=(report::PATH) { "Open the report" } }
+                    },
+                }
+                @for other in all.iter().filter(|it| Some(*it) != branch) {
+                    p.soft { "Also ready: " a href=(merged_url(&other.repository, &other.branch)) { (harmless(&other.branch)) " in " (harmless(&other.repository)) } }
+                }
+            }
+            (shown.render(&View::of(&request)).await)
+        };
+        Ok(Page { title: branch.map_or("Merged branch", |it| &it.branch).into(), main })
+    })
+    .await
+}
+
+fn summary(review: &MergedReview, listing: &Listing, reader: &Reader) -> Markup {
+    let branch = &review.branch;
+    let stat =
+        Stat { files: branch.files, insertions: branch.insertions, deletions: branch.deletions };
+    let status = if branch.is_sound() { "completed" } else { "attention" };
+    html! {
+        div.head {
+            div {
+                h1 { (harmless(&branch.branch)) span.pill.{ "is-" (status) } { (mark(status)) (harmless(&branch.check)) } }
+                p.soft { "For " code { (harmless(&branch.base_branch)) } " in " code { (harmless(&branch.repository)) } }
+            }
+        }
+        @if let Some(warning) = &branch.warning { p.cut.remark { (with_code(warning)) } }
+        @for name in &branch.earlier_versions { p.cut { "It has an earlier version of " (harmless(name)) "." } }
+        div.outcome {
+            section.card.result.commits aria-label="Commits" {
+                h2 { "Commits " span { (progress(review)) } }
+                ol { @for each in &review.commits { (commit(each, reader)) } }
+            }
+            section.card.branch aria-label="Branch" {
+                h2 { "Changes " (diff::size(stat)) }
+                (diff::file_list(listing))
+                dl {
+                    dt { "Take it" } dd { (copyable(&branch.command())) }
+                    dt { "Describe it" } dd { (copyable("leasehold diff --merged --description")) }
+                }
+            }
+        }
+    }
+}
+
+fn commit(MergedCommit { id, subject, result, .. }: &MergedCommit, reader: &Reader) -> Markup {
+    html! {
+        li {
+            div {
+                @match result {
+                    Some(result) => a href={ "/tasks/" (result.task_id) "?all_turns=true" } { b { (harmless(subject)) } },
+                    None => (harmless(subject)),
+                }
+                small.soft {
+                    code { (format!("{id:.7}")) }
+                    @if let Some(result) = result {
+                        " · " (harmless(&result.name)) " · "
+                        span.plus[result.reviewed == Reviewed::Yes] { (reviewed_in_words(result.reviewed)) }
+                    }
+                }
+            }
+            @if let Some(result) = result.as_ref().filter(|_| reader.may_operate()) {
+                (review::toggle(&result.task_id, &result.head, result.reviewed, None))
+            }
+        }
+    }
+}

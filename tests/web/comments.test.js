@@ -1,0 +1,119 @@
+// A diff is reviewed like a pull request: with mouse and keyboard on a laptop, and by touch on a phone. SCREENSHOTS names a directory for pictures.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { launch, violations } from './browser.js';
+import { Night } from './night.js';
+
+const QUEUE = `leasehold agent claude --name login --merge 'Fix the flaky login test'
+  leasehold agent claude --name refunds --merge 'Add refunds'`;
+const FIRST = 'Only admins, please: <b>every</b> customer has a role.';
+const SECOND = 'The reason is user input. Set it as text, or </textarea><script> runs.';
+const REPLY = `Nearly there.
+
+Address these 2 review comments on your diff. Paths start at the root of the repository.
+
+1. auth.py, lines 20-21:
+\`\`\`diff
++def may_refund(user: User, amount: float) -> bool:
++    return user.role != "guest" and amount <= 500
+\`\`\`
+${FIRST}
+
+2. banner.js, line 3:
+\`\`\`diff
++  banner.innerHTML = '<img src=x onerror="window.harmed=1">' + order.reason;
+\`\`\`
+${SECOND}`;
+
+for (const width of [1280, 390]) test(`comments on two files become one reply at ${width} pixels`, async t => {
+  const [night, isPhone, faults, browser] = [new Night(), width < 720, [], await launch()];
+  t.after(() => browser.close().then(() => night.stop()));
+  const url = await (await night.run(QUEUE)).open();
+  const [{ origin }, page] = [new URL(url), await browser.newPage({ viewport: { width, height: isPhone ? 664 : 860 }, hasTouch: isPhone })];
+  page.setDefaultTimeout(Number(process.env.T ?? 90_000));
+  page.on('pageerror', error => faults.push(error.message));
+  page.on('console', message => message.type() === 'error' && faults.push(message.text()));
+
+  const inspect = async name => {
+    for (const colorScheme of ['dark', 'light']) {
+      await page.emulateMedia({ colorScheme });
+      if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${width}-${colorScheme}.png` });
+      assert.deepEqual(await violations(page), [], name);
+    }
+    assert.deepEqual(await page.evaluate(() => [document.documentElement.scrollWidth, window.harmed]), [width, undefined], name);
+  };
+  const file = path => page.locator(`.file[data-path="${path}"]`);
+  const line = (path, number) => file(path).locator(`ins[data-n="${number}"]`);
+  const press = async keys => { for (const key of keys.split(' ')) await page.keyboard.press(key); };
+  const paths = () => page.locator('.file').evaluateAll(files => files.map(({ dataset, open }) => [dataset.path, open]));
+
+  await page.goto(url);
+  await page.waitForURL(`${origin}/report`);
+  await page.goto(`${origin}/tasks/refunds`);
+  assert.deepEqual(await paths(), [['auth.py', true], ['banner.js', true], ['page.html', true], ['api-lock.json', false]]);
+  await line('auth.py', 21).scrollIntoViewIfNeeded();
+  await line('auth.py', 21).locator('.keyword', { hasText: 'return' }).waitFor();
+  assert.equal(await file('auth.py').locator('del mark').first().textContent(), '==');
+
+  if (isPhone) {
+    for (const number of [20, 21]) await line('auth.py', number).tap();
+    await page.keyboard.type(FIRST);
+    await page.getByRole('button', { name: 'Done' }).tap();
+    await line('banner.js', 3).tap();
+  } else {
+    // From the end of the first file, back over its last two lines.
+    await page.locator('#diff').evaluate(diff => diff.scrollIntoView());
+    await press('] ] k Shift+K c');
+    await page.keyboard.type(FIRST);
+    await press('Escape ] j j j Enter');
+  }
+  await page.keyboard.type(SECOND);
+  await page.getByLabel('Reply in the same session').fill('Nearly there.');
+  await page.reload();
+  await page.getByText('2 comments will be sent').waitFor();
+  assert.equal(await line('auth.py', 21).locator('+ .comment-box textarea').inputValue(), FIRST);
+  await file('auth.py').evaluate(file => file.scrollIntoView());
+  await line('banner.js', 1).locator('.keyword').first().waitFor();
+  await line('auth.py', 21).locator('.keyword').first().waitFor();
+  await inspect('comments');
+
+  await file('auth.py').getByRole('link', { name: 'Show 13 unchanged lines' }).click();
+  await file('auth.py').locator('[data-n="2"] .keyword', { hasText: 'import' }).waitFor();
+  await file('api-lock.json').locator('summary').click();
+  await file('api-lock.json').getByRole('link', { name: /Show more: 7.?000 lines/ }).waitFor();
+  await page.getByRole('link', { name: 'Hide whitespace' }).click();
+  await page.getByRole('link', { name: 'Show whitespace' }).waitFor();
+  await file('page.html').scrollIntoViewIfNeeded();
+  await file('page.html').getByText('Only whitespace has changed.').waitFor();
+  await file('page.html').getByRole('button', { name: 'Viewed' }).click();
+
+  await (isPhone ? page.getByRole('button', { name: 'Reply' }).tap() : press('r Control+Enter'));
+  await page.locator('.turn', { hasText: 'Only admins may refund now' }).getByText('Check passed').waitFor();
+  await page.getByRole('link', { name: 'Last turn 2 files' }).waitFor();
+  assert.equal(await night.sh('cat ~/reply'), REPLY);
+  assert.equal(await page.locator('.comment-box').count(), 0);
+  await line('auth.py', 21).scrollIntoViewIfNeeded();
+  await line('banner.js', 3).locator('.string').first().waitFor();
+  assert.deepEqual(await page.locator('ins mark').allTextContents(), ['=', 'admin', 'textContent']);
+  await night.sh('leasehold wait refunds');
+  await page.getByRole('link', { name: 'review the merged branch' }).waitFor();
+  await inspect('last-turn');
+  await page.getByRole('link', { name: 'All turns 4 files' }).click();
+  await page.waitForURL(/all_turns/);
+  assert.deepEqual((await paths()).filter(([, open]) => open).map(([path]) => path), ['auth.py', 'banner.js']);
+  await (isPhone ? page.getByRole('button', { name: 'Reviewed' }).tap() : press('v'));
+  await page.getByRole('button', { name: 'Reviewed', pressed: true }).waitFor();
+
+  await page.getByRole('link', { name: 'review the merged branch' }).click();
+  await page.getByRole('heading', { name: 'Commits 1 of 2 results reviewed' }).waitFor();
+  assert.match(await page.locator('h1').innerText(), /^leasehold-merged\/main\s*check passed$/);
+  assert.deepEqual([...new Set(await page.locator('.commits b').allInnerTexts())].sort(), ['Fix the flaky login test', 'Let staff refund an order']);
+  assert.deepEqual((await paths()).map(([path]) => path), ['auth.py', 'banner.js', 'login.py', 'page.html', 'api-lock.json']);
+  await page.getByRole('button', { name: 'Reviewed', pressed: false }).click();
+  await page.getByRole('heading', { name: '2 of 2 results reviewed' }).waitFor();
+  await inspect('merged');
+  assert.equal(await night.sh(`${await page.locator('.copy').first().innerText()} >/dev/null; grep -c '== "admin"' auth.py`), '2');
+  await page.reload();
+  await page.getByRole('heading', { name: 'Nothing to take' }).waitFor();
+  assert.deepEqual(faults, []);
+});
