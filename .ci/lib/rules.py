@@ -11,6 +11,7 @@ from imports import cycles
 Files = dict[str, str]
 SHARED = r"(schedule_runs|dispatch_outbox)"
 UPGRADING = "docs/guides/upgrading.md"
+MAX_MANUAL_WORDS = 28_000
 STATUS_RULE = "Only change.rs writes a status"
 # Besides stored_text.rs, these read the messages of agents, git, databases, the system and serde.
 MESSAGE_READERS = "|".join(
@@ -110,6 +111,27 @@ def numbers(version: str) -> list[int]:
     return [int(part) for part in version.split(".")]
 
 
+def broken_fences(page: str) -> Iterator[tuple[int, str]]:
+    """Yields the lines where a code block has been wrapped like prose, or has lost a fence."""
+    opened = None
+    for number, line in enumerate(map(str.strip, page.splitlines()), start=1):
+        if "```" not in line:
+            continue
+        if line == "```":
+            # Every block names its language, so a bare fence can only close one.
+            if not opened:
+                yield number, "This fence closes no code block: restore the opening one, or name a language"
+            opened = None
+        elif re.fullmatch(r"```[\w,+-]+", line):
+            if opened:
+                yield opened, "This code block is not closed"
+            opened = number
+        else:
+            yield number, "A code fence stands on its own line"
+    if opened:
+        yield opened, "This code block is not closed"
+
+
 def violations(files: Files, history: str = "") -> Iterator[tuple[str, str]]:
     """Yields each broken rule with its place. `history` has the committed changes of the upgrade guide."""
     for name, text in files.items():
@@ -122,6 +144,11 @@ def violations(files: Files, history: str = "") -> Iterator[tuple[str, str]]:
             yield STATUS_RULE, name
         if not name.startswith("tests/") and re.search(r"/(root|home|Users|work|mnt)/[\w.-]", text):
             yield "No path of a particular machine", name
+        if name.endswith(".md"):
+            yield from ((rule, f"{name}:{number}") for number, rule in broken_fences(text))
+    manual = (text for name, text in files.items() if re.fullmatch(r"README\.md|docs/.*\.md", name))
+    if (words := sum(len(text.split()) for text in manual)) >= MAX_MANUAL_WORDS:
+        yield f"The manual has fewer than {MAX_MANUAL_WORDS} words, not {words}", "README.md and docs/"
     sqlite, postgres = (
         {name.split("/", 2)[2] for name in files if name.startswith(f"migrations/{engine}/")}
         for engine in ("sqlite", "postgres")

@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from rules import PATTERNS, UPGRADING, violations
+from rules import MAX_MANUAL_WORDS, PATTERNS, UPGRADING, violations
 
 OPS = "src/store/ops/leases.rs"
 BROKEN = [
@@ -37,6 +37,11 @@ BROKEN = [
     ("HTML", "src/server/assets/script.js", "row.innerHTML = name"),
     ("skip", "tests/cli/a.rs", 'eprintln!("SKIPPED: hidden by the harness")'),
     ("machine", "docs/a.md", os.path.join("/home", "user")),
+    ("closes no", "docs/a.md", "Text\nkey: value\n```\n```sh\nls\n```"),
+    ("not closed", "contrib/README.md", "```sh\nls\n\nText\n```sh\nls\n```"),
+    ("not closed", "README.md", "```sh\nls"),
+    ("own line", "docs/a.md", "Run this: ```sh ls ``` and wait."),
+    ("words", "docs/guides/a.md", "word " * MAX_MANUAL_WORDS),
     ("migrations", "migrations/sqlite/1_a/up.sql", ""),
     ("ARCHITECTURE", "ARCHITECTURE.md", "`gone.rs`"),
 ]
@@ -46,7 +51,7 @@ class RulesTest(unittest.TestCase):
     def test_each_rule_fires(self):
         fired = set()
         for word, name, text in BROKEN:
-            with self.subTest(text):
+            with self.subTest(text[:200]):
                 [(rule, _)] = violations({name: text})
                 self.assertIn(word, rule)
                 fired.add(rule)

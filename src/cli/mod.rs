@@ -8,6 +8,8 @@ mod commands;
 mod completion;
 mod config;
 mod control;
+#[cfg(test)]
+mod docs_tests;
 mod full_disk;
 mod input;
 mod link;

@@ -9,6 +9,11 @@ use std::process::{Command, Stdio};
 use leasehold::domain::status::Status;
 use regex_lite::Regex;
 use rustix::process::{Pid, Signal, kill_process_group};
+use serde_json::Value;
+use testkit::bench::on_sqlite;
+
+use crate::cli::desk::Desk;
+use crate::serve::client::Server;
 
 /// A command with the output that the page shows.
 struct Example {
@@ -143,6 +148,17 @@ fn pages_below(directory: &Path) -> Vec<PathBuf> {
     pages
 }
 
+/// README.md and the pages in `docs/`.
+fn manual() -> Vec<PathBuf> {
+    [pages_below(&in_repository("docs")), vec![in_repository("README.md")]].concat()
+}
+
+/// The code blocks of a page that are in this language.
+pub(super) fn blocks(page: &str, language: &str) -> Vec<String> {
+    let code = |block: &str| Some(block.strip_prefix(language)?.strip_prefix('\n')?.to_owned());
+    page.split("```").skip(1).step_by(2).filter_map(code).collect()
+}
+
 /// A page without its code blocks, where `#` starts a comment and not a heading.
 fn prose(page: &str) -> String {
     page.split("```").step_by(2).collect()
@@ -172,8 +188,7 @@ fn links(page: &Path) -> Vec<(PathBuf, Option<String>)> {
 
 #[test]
 fn examples_in_the_docs_print_what_the_docs_show() {
-    let mut pages = pages_below(&in_repository("docs"));
-    pages.push(in_repository("README.md"));
+    let pages = manual();
     let all: usize = pages.iter().map(|page| examples(&read(page)).len()).sum();
     assert!(all > 30, "only {all} examples were found");
     std::thread::scope(|scope| {
@@ -203,10 +218,63 @@ fn links_in_the_docs_lead_to_existing_files_and_headings() {
 }
 
 #[test]
-fn every_code_block_has_both_fences() {
-    for page in pages_below(&in_repository("docs")) {
-        let fences = read(&page).lines().filter(|line| line.trim().starts_with("```")).count();
-        assert_eq!(fences % 2, 0, "{}", page.display());
+fn toml_examples_in_the_docs_are_valid_settings() {
+    let desk = Desk::new();
+    // A `console` block continues its lines with `>`, and is run anyway.
+    let written = Regex::new(r"(?s)\.toml <<'END'\n([^>].*?)END\n").unwrap();
+    let mut count = 0;
+    for page in manual() {
+        let text = read(&page);
+        let written = written.captures_iter(&text).map(|found| found[1].to_owned());
+        for example in blocks(&text, "toml").into_iter().chain(written) {
+            count += 1;
+            fs::write(desk.file("example.toml"), &example).unwrap();
+            let of_user = desk.run("leasehold --config ~/example.toml config");
+            if of_user.code == Some(0) {
+                continue;
+            }
+            // This approves a project's file without trying its commands.
+            let of_project = desk.run("cp ~/example.toml .leasehold.toml; leasehold init --trust");
+            assert_eq!(of_project.code, Some(0), "{page:?}:\n{example}{of_user}{of_project}");
+        }
+    }
+    assert!(count > 3, "only {count} examples were found");
+}
+
+#[test]
+fn json_examples_in_the_docs_are_accepted() {
+    let mut bodies = Vec::new();
+    for page in manual() {
+        for example in blocks(&read(&page), "json") {
+            let body: Value =
+                serde_json::from_str(&example).unwrap_or_else(|error| panic!("{page:?}: {error}"));
+            // The others are what leasehold sends, or the settings of other programs.
+            if ["command", "agent", "action_kind"].iter().any(|key| body.get(key).is_some()) {
+                bodies.push((page.clone(), body));
+            }
+        }
+    }
+    assert!(!bodies.is_empty());
+    on_sqlite(|bench| {
+        let programs = bodies.iter().filter_map(|(_, body)| body["command"][0].as_str());
+        let allowed = programs.chain(["sh"]).flat_map(|program| ["--allow-command", program]);
+        let server = Server::start(bench, &Vec::from_iter(allowed.chain(["--no-worker"])));
+        for (page, body) in &bodies {
+            let route = if body.get("each").is_some() { "batches" } else { "tasks" };
+            let answer = server.ask("POST", &format!("/api/v1/{route}"), &body.to_string());
+            assert_eq!(answer.status, 201, "{page:?}: {answer:?}");
+        }
+    });
+}
+
+/// A workflow that parses may still be refused by the submit or by the worker, and only `console` blocks are run.
+#[test]
+fn workflow_examples_are_in_blocks_that_run() {
+    let is_workflow = |block: &String| block.contains("submit workflow");
+    let has = |page: &PathBuf, language| blocks(&read(page), language).iter().any(is_workflow);
+    assert!(manual().iter().any(|page| has(page, "console")), "no example was found");
+    for page in manual() {
+        assert!(!has(&page, "sh"), "{page:?}: put the workflow into a `console` block");
     }
 }
 
