@@ -13,6 +13,7 @@ use serde_json::Value;
 use testkit::places::{Engine, engines};
 use testkit::polling::until;
 
+use crate::cli::desk::Desk;
 use crate::cli::program::{Answer, Cli, keys};
 
 /// Runs `doctor`. Returns its exit code and findings, after a check that its text and its JSON agree.
@@ -82,6 +83,29 @@ fn a_fresh_setup_is_healthy() {
         says(&rows, "li", "warning", "install lionagi");
         assert!(!cli.place.dir.path().join(".local").exists(), "doctor created a directory");
     }
+}
+
+#[test]
+fn a_new_user_gets_no_warning() {
+    let desk = Desk::new();
+    // This machine may have agents or lionagi, and little free space.
+    let doctor = "PATH=$(dirname \"$(command -v leasehold)\") leasehold doctor";
+    desk.sh(doctor);
+    assert!(!desk.file(".local").exists(), "doctor created a directory");
+    for step in ["true", "leasehold init --check true", "leasehold add true", "leasehold start"] {
+        desk.sh(step);
+        let report = desk.sh(doctor);
+        let is_fine = |line: &str| line.starts_with("ok ") || line.starts_with("warning  disk");
+        // A worker inherits the systemd service of the tests, if they have one.
+        let is_inherited = |line: &str| {
+            step.ends_with("start") && line.contains("systemd unit") || line.contains("KillMode")
+        };
+        assert!(report.lines().all(|line| is_fine(line) || is_inherited(line)), "{step}: {report}");
+    }
+    desk.sh("leasehold wait --all; leasehold stop; rm ~/.local/state/leasehold/queue.db*");
+    let deleted = desk.run(doctor);
+    assert_eq!(deleted.code, Some(1), "{deleted:?}");
+    assert!(deleted.out.contains("there is no store"), "{deleted:?}");
 }
 
 #[test]

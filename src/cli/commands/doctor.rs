@@ -62,10 +62,10 @@ impl Doctor {
     }
 
     async fn findings(&self, store: &StoreOption, command: &Command) -> Vec<Finding> {
-        let (mut findings, mut places, mut store_id) = (Vec::new(), Vec::new(), None);
+        let (mut findings, mut places, mut queue) = (Vec::new(), Vec::new(), None);
         match store.address() {
-            Ok((url, _)) => {
-                store_id = check_store(&url, &mut findings).await;
+            Ok((url, is_default)) => {
+                queue = check_store(&url, is_default, &mut findings).await;
                 if let StoreUrl::Sqlite(file) = url {
                     places.push(file);
                 }
@@ -76,7 +76,9 @@ impl Doctor {
         match self.state.directory() {
             Ok(directory) => {
                 findings.push(finding("state-directory", state_directory(&directory)));
-                if let Some(id) = store_id {
+                if let Some(queue) = &queue
+                    && let Ok(id) = queue.store_id().await
+                {
                     let tasks = tasks(&directory, &id, &mut workers).unwrap_or_else(|error| {
                         let what = format!("cannot read {} ({error})", directory.display());
                         Err(warning(what, "run this as the user of the worker"))
@@ -90,14 +92,14 @@ impl Doctor {
             }
         }
         findings.push(finding("disk", disk(&places)));
-        let worker = workers.first().map_or_else(|| "self".to_owned(), ToString::to_string);
-        findings.push(finding("kernel", kernel(&worker)));
-        findings.push(finding("service", service(&worker).await));
-        let process = workers.first().and_then(|pid| Pid::from_raw(pid.cast_signed()));
+        let worker = workers.first().copied();
+        findings.push(finding("kernel", kernel(worker)));
+        findings.push(finding("service", service(worker).await));
+        let process = worker.and_then(|pid| Pid::from_raw(pid.cast_signed()));
         for (check, verdict) in unattended::checks(command, process) {
             findings.push(finding(check, verdict.map_err(|(what, todo)| warning(what, todo))));
         }
-        findings.push(finding("li", li()));
+        findings.push(finding("li", li(queue.as_ref()).await));
         findings
             .extend(AGENTS.iter().filter_map(|agent| Some(finding(agent.name, sandbox(agent)?))));
         findings

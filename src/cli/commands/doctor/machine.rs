@@ -6,8 +6,11 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, UNIX_EPOCH};
 
+use leasehold::Queue;
 use leasehold::agents::Agent;
+use leasehold::client::{TaskFilter, TaskGroup};
 use leasehold::clock::{Clock, SystemClock};
+use leasehold::domain::kinds::need_li;
 use leasehold::guardian::{AttemptDir, Facility};
 use leasehold::internal::Sort;
 use leasehold::launch::find_li;
@@ -23,21 +26,20 @@ use crate::cli::args::worker::launch_settings;
 /// Bytes of free disk below which work stops, and below which somebody should look.
 const TOO_LITTLE: u64 = 16 << 20;
 const LITTLE: u64 = 512 << 20;
+/// How many waiting tasks are searched for one that needs `li`.
+const MAX_TASKS: u32 = 1000;
 
 pub(super) fn state_directory(directory: &Path) -> Result<String, Trouble> {
     let (place, another) = (directory.display(), "name another one with --state-dir");
-    let usable = |path: &Path| {
-        path.is_dir() && access(path, Access::READ_OK | Access::WRITE_OK | Access::EXEC_OK).is_ok()
-    };
     let Ok(seen) = fs::metadata(directory) else {
-        return match usable(nearest(directory)) {
+        return match can_create(directory) {
             true => Ok(format!("{place}: the first worker creates it")),
             false => Err(problem(format!("{place} cannot be created by this user"), another)),
         };
     };
     let mode = seen.mode() & 0o7777;
     let (what, close) = (format!("{place} has mode {mode:04o}"), format!("chmod 700 {place}"));
-    if !usable(directory) {
+    if !is_usable(directory) {
         Err(problem(format!("{place} cannot be used by this user"), another))
     } else if mode & 0o022 != 0 {
         Err(problem(format!("{what}: others can write into it"), close))
@@ -46,6 +48,15 @@ pub(super) fn state_directory(directory: &Path) -> Result<String, Trouble> {
     } else {
         Ok(what)
     }
+}
+
+fn is_usable(path: &Path) -> bool {
+    path.is_dir() && access(path, Access::READ_OK | Access::WRITE_OK | Access::EXEC_OK).is_ok()
+}
+
+/// Whether this user can create a missing path, with the directories above it.
+pub(super) fn can_create(path: &Path) -> bool {
+    is_usable(nearest(path))
 }
 
 /// Looks for tasks without a worker, and adds the process ids of the workers that it finds.
@@ -111,14 +122,29 @@ pub(super) fn disk(places: &[PathBuf]) -> Result<String, Trouble> {
     }
 }
 
-pub(super) fn kernel(worker: &str) -> Result<String, Trouble> {
+pub(super) fn kernel(worker: Option<u32>) -> Result<String, Trouble> {
     let mut missing = Facility::missing();
     missing.sort_on(|facility| !facility.is_needed);
+    let process = worker.map_or_else(|| "self".to_owned(), |pid| pid.to_string());
     match missing.first() {
         Some(facility) => Err(without(facility)),
-        None if cgroup::delegated_to(worker).is_none() => Err(no_cgroup()),
-        None => Ok("has everything that guardians use".into()),
+        None if cgroup::delegated_to(&process).is_some() => {
+            Ok("has everything that guardians use".into())
+        }
+        // Only a service can be given cgroups, so for other workers there is nothing to fix.
+        None if unit_of(&cgroups_of(worker)).is_some() => Err(no_cgroup()),
+        None => {
+            Ok("has what guardians need; as a systemd service, a worker can also use cgroups"
+                .into())
+        }
     }
+}
+
+/// The text of `/proc/<pid>/cgroup`. It is empty without a worker, since the service of this shell says nothing about a later one.
+fn cgroups_of(worker: Option<u32>) -> String {
+    worker
+        .and_then(|pid| fs::read_to_string(format!("/proc/{pid}/cgroup")).ok())
+        .unwrap_or_default()
 }
 
 pub(super) fn without(facility: &Facility) -> Trouble {
@@ -133,15 +159,13 @@ pub(super) fn no_cgroup() -> Trouble {
     )
 }
 
-/// Whether guardians outlive the worker, or this process if there is no worker.
-pub(super) async fn service(worker: &str) -> Result<String, Trouble> {
+/// Whether guardians outlive the worker.
+pub(super) async fn service(worker: Option<u32>) -> Result<String, Trouble> {
     if ["/.dockerenv", "/run/.containerenv"].iter().any(|file| Path::new(file).exists()) {
-        return Err(warning(
-            "this is a container: its tasks die with it",
-            "set its stop timeout above --drain, and keep the state directory on a volume",
-        ));
+        // No setting would clear a warning here.
+        return Ok("a container, whose tasks end with it: its stop timeout should exceed --drain, and the state directory belongs on a volume".into());
     }
-    let groups = fs::read_to_string(format!("/proc/{worker}/cgroup")).unwrap_or_default();
+    let groups = cgroups_of(worker);
     let Some(unit) = unit_of(&groups) else { return Ok("no systemd service".into()) };
     let mut command = tokio::process::Command::new("systemctl");
     if groups.contains("/user@") {
@@ -176,14 +200,21 @@ pub(super) fn sandbox(agent: &Agent) -> Option<Result<String, Trouble>> {
     })
 }
 
-pub(super) fn li() -> Result<String, Trouble> {
-    let words = find_li(&launch_settings().li).map_err(|_| {
-        warning(
-            "li is not found, so lionagi's kinds cannot run",
+/// Warns of a missing `li` only if a waiting task needs it, since most users have no use for lionagi.
+pub(super) async fn li(queue: Option<&Queue>) -> Result<String, Trouble> {
+    if let Ok(words) = find_li(&launch_settings().li) {
+        return Ok(words.join(" "));
+    }
+    if let Some(queue) = queue
+        && let Ok(page) = queue.list(&TaskFilter::Group(TaskGroup::Waiting), None, MAX_TASKS).await
+        && page.tasks.iter().any(|task| need_li(&task.action_kind))
+    {
+        return Err(warning(
+            "li is not found, so the waiting tasks of lionagi's kinds cannot run",
             "install lionagi so that li is in PATH, or set VIRTUAL_ENV",
-        )
-    })?;
-    Ok(words.join(" "))
+        ));
+    }
+    Ok("not installed, and no task needs it".into())
 }
 
 #[cfg(test)]

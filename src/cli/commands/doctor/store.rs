@@ -10,12 +10,13 @@ use leasehold::domain::kill_deadline::LeaseTimes;
 use leasehold::domain::lease::is_live;
 use leasehold::domain::words::plural;
 use leasehold::relocation::lost_environments;
-use leasehold::store::StoreUrl;
-use leasehold::{Config, Queue};
+use leasehold::store::{StoreError, StoreUrl};
+use leasehold::{Config, Error, Queue};
 use rustix::fs::{Access, access};
 use tokio::time::timeout;
 
 use super::finding::{Finding, PATIENCE, Trouble, finding, problem, warning};
+use super::machine::can_create;
 use crate::cli::args::store::open_for_reading;
 
 /// The oldest PostgreSQL that is tested.
@@ -23,10 +24,19 @@ const OLDEST_SERVER: u32 = 150_000;
 /// Seconds after which events that cannot be read yet are worth a word.
 const HELD_BACK: f64 = 10.0;
 
-/// Adds the checks of the store, and returns its id if it could be read.
-pub(super) async fn check_store(url: &StoreUrl, findings: &mut Vec<Finding>) -> Option<String> {
-    let queue = match open(url).await {
-        Ok(queue) => queue,
+/// Adds the checks of the store, and returns it if it could be opened.
+pub(super) async fn check_store(
+    url: &StoreUrl,
+    is_default: bool,
+    findings: &mut Vec<Finding>,
+) -> Option<Queue> {
+    let queue = match open(url, is_default).await {
+        Ok(Some(queue)) => queue,
+        Ok(None) => {
+            findings
+                .push(finding("store", Ok(format!("{url}: the first task or worker creates it"))));
+            return None;
+        }
         Err(trouble) => {
             findings.push(finding("store", Err(trouble)));
             return None;
@@ -53,16 +63,28 @@ pub(super) async fn check_store(url: &StoreUrl, findings: &mut Vec<Finding>) -> 
         let what = format!("the saved environment of {lost} is missing");
         findings.push(finding("environment", Err(warning(what, "run `leasehold relocate`"))));
     }
-    queue.store_id().await.ok()
+    Some(queue)
 }
 
-async fn open(url: &StoreUrl) -> Result<Queue, Trouble> {
+/// Returns nothing if the default store is not there yet. A missing store that the user has named is more likely a wrong URL.
+async fn open(url: &StoreUrl, is_default: bool) -> Result<Option<Queue>, Trouble> {
     let place = url.clone();
     let opening = tokio::task::spawn_blocking(move || open_for_reading(&place));
     match timeout(PATIENCE, opening).await {
-        Ok(Ok(opened)) => Ok(opened?),
+        Ok(Ok(Err(Error::Store(StoreError::Missing { .. })))) if is_default && is_fresh(url) => {
+            Ok(None)
+        }
+        Ok(Ok(opened)) => Ok(Some(opened?)),
         _ => Err(problem(format!("{url} is not responding"), "check that the server is running")),
     }
+}
+
+/// Whether a missing store can be created, and has not merely been deleted. Workers leave a directory with its id beside it.
+fn is_fresh(url: &StoreUrl) -> bool {
+    let StoreUrl::Sqlite(file) = url else { return false };
+    let is_id = |name: &[u8]| name.len() == 32 && name.iter().all(u8::is_ascii_hexdigit);
+    let mut beside = file.parent().into_iter().flat_map(fs::read_dir).flatten().flatten();
+    can_create(file) && !beside.any(|entry| is_id(entry.file_name().as_encoded_bytes()))
 }
 
 async fn schema(url: &StoreUrl, queue: &Queue) -> Result<String, Trouble> {
