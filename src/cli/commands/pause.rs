@@ -2,11 +2,12 @@
 
 use std::process::ExitCode;
 
+use futures_util::future::LocalBoxFuture;
 use leasehold::client::{ChangeReport, Paused, Selection};
 use leasehold::domain::pause::{Pause as Stored, Scope, TaskPause};
 use leasehold::domain::words::plural;
 use leasehold::types::HostName;
-use leasehold::{Config, Queue};
+use leasehold::{Config, Error, Queue};
 use serde::Serialize;
 
 use crate::cli::args::allow::KindOption;
@@ -123,11 +124,8 @@ impl Pause {
         let queue = store.write_existing(Config::default())?;
         if !self.scope.which.tasks.is_empty() {
             let tasks = self.scope.selection(&queue).await;
-            let report = queue.pause_many(&tasks, operator(), self.reason.clone()).await;
-            return self
-                .scope
-                .print(&queue, "paused", selection::explained(&queue, report).await?)
-                .await;
+            let change = queue.pause_many(&tasks, operator(), self.reason.clone());
+            return self.scope.apply(&queue, "paused", Box::pin(change)).await;
         }
         let answer = match queue.pause(scope.clone(), operator(), self.reason.clone()).await? {
             Paused::Before(pause) => format!("already paused: {}", told(&pause)),
@@ -161,11 +159,9 @@ impl Resume {
         let scope = self.scope.read()?;
         let queue = store.write_existing(Config::default())?;
         if !self.scope.which.tasks.is_empty() {
-            let report = queue.resume_many(&self.scope.selection(&queue).await).await;
-            let code = self
-                .scope
-                .print(&queue, "resumed", selection::explained(&queue, report).await?)
-                .await?;
+            let tasks = self.scope.selection(&queue).await;
+            let code =
+                self.scope.apply(&queue, "resumed", Box::pin(queue.resume_many(&tasks))).await?;
             for pause in queue.pauses().await? {
                 failure::say(&format!("still paused: {}", pause.scope));
             }
@@ -190,16 +186,19 @@ impl Resume {
 }
 
 impl ScopeOptions {
-    /// Prints the report with the verb `done`, and returns the exit code.
-    async fn print(
+    /// Makes the change, prints its report with the verb `done`, and returns the exit code.
+    async fn apply(
         &self,
         queue: &Queue,
         done: &str,
-        report: ChangeReport,
+        change: LocalBoxFuture<'_, Result<ChangeReport, Error>>,
     ) -> Result<ExitCode, Failure> {
+        // The batches are read first, since a short one can end right after its resume.
+        let batches = self.submitter.batches(queue, &self.which.tasks).await;
+        let report = selection::explained(queue, change.await).await?;
         out::print(&format!("{} {done}\n", plural(report.changed.len(), "task")))?;
         let mut code = selection::report(done, &report.skipped, &report.left_out);
-        for batch in self.submitter.batches(queue, &self.which.tasks).await? {
+        for batch in batches? {
             if batch.has_ended() {
                 failure::say(&format!(
                     "not {done}: {}: already ended ({})",
