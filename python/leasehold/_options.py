@@ -124,6 +124,7 @@ class AgentFields(_Changeable, total=False):
     base: str | None
     base_task: Reference | None
     expires: Time | None
+    hold: bool | None
     after_task: Reference | Iterable[Reference] | None
     after_end: Reference | Iterable[Reference] | None
 

@@ -41,7 +41,7 @@ impl Draft {
         zone: &TimeZone,
     ) -> Result<(), NewTaskRefusal> {
         (changes.agent, changes.account, changes.expires) = (None, None, None);
-        (changes.worktree, changes.in_place) = (None, None);
+        (changes.worktree, changes.in_place, changes.hold) = (None, None, None);
         (changes.base, changes.base_task) = (None, None);
         let needs_tree = changes
             .setup

@@ -246,6 +246,14 @@ impl NewTask {
         self.priority(When::NEXT)
     }
 
+    /// Stores the task paused, so that it starts only after [`Queue::resume_many`](super::Queue::resume_many). In the template of
+    /// a batch, this pauses the batch.
+    #[must_use]
+    pub fn hold(mut self) -> NewTask {
+        self.settings.hold();
+        self
+    }
+
     /// Gives up after this many failures instead of the first one.
     #[must_use]
     pub fn max_failures(self, failures: u32) -> NewTask {

@@ -73,6 +73,7 @@ fn zone_here() -> String {
 fn check_task(task: &NewTask) -> Result<(), ScheduleRefusal> {
     let When { not_before, expires, .. } = task.settings.when;
     let is_single = !task.after.is_empty()
+        || task.settings.is_held()
         || task.settings.base_task().is_some()
         || not_before.or(expires).is_some()
         || task.app.idempotency_key.is_some()

@@ -11,8 +11,8 @@ use crate::clock::Clock;
 use crate::config::Config;
 use crate::domain::allow::AllowList;
 use crate::domain::capability::{
-    AGENTS, BATCHES, DEFAULT_TARGET, FORMATS, OURS, PERMITTED, SNAPSHOTS, WORKTREES, are_ours,
-    host_token, is_derived, studio_token,
+    AGENTS, BATCHES, DEFAULT_TARGET, FORMATS, OURS, PAUSED, PERMITTED, SNAPSHOTS, WORKTREES,
+    are_ours, host_token, is_derived, studio_token,
 };
 use crate::domain::erased::Sort;
 use crate::domain::json::Value;
@@ -76,10 +76,12 @@ impl Validator {
 
     /// Leaves the ids empty, so that a batch can generate them in bulk.
     pub(super) fn validate(&mut self, mut task: NewTask, at: f64) -> Result<Submit, Error> {
+        let is_held = task.settings.take_hold();
         normalize(&mut task)?;
         task.settings.mark_equal(|name| std::env::var(name).ok());
         derive_capabilities(&mut task, &self.rules);
-        let spec = self.authorize(&task)?;
+        let mut spec = self.authorize(&task)?;
+        spec.required_capabilities.extend(is_held.then(|| PAUSED.to_owned()));
         let NewTask { settings, stdin, after, .. } = task;
         Ok(Submit {
             spec,

@@ -323,7 +323,11 @@ impl Mcp {
     }
 
     async fn lack(&self, task: &Run) -> Told {
-        Ok(lack_in(&self.web.why(task).await?))
+        let mut text = lack_in(&self.web.why(task).await?);
+        if task.is_paused() {
+            text += &format!("\nIt is paused until your user runs `leasehold resume {}`.", task.id);
+        }
+        Ok(text)
     }
 
     async fn call(

@@ -20,6 +20,7 @@ mod events;
 mod examples;
 mod following;
 mod graphs;
+mod holding;
 mod keys;
 mod killing;
 mod looks;

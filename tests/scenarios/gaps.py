@@ -59,7 +59,7 @@ NOT_EDITABLE = {
         "account",
     ),
     *("library_ref", "library_content_hash", "key", "idempotency_key", "after_task", "after_end", "expires"),
-    *("worktree", "in_place", "base", "base_task"),
+    *("worktree", "in_place", "base", "base_task", "hold"),
 }
 # Editable fields that `leasehold edit` has no flag for.
 NO_EDIT_FLAG = {"args", "flags"}

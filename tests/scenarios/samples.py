@@ -94,6 +94,7 @@ def tasks(
             "library_ref": Sample("library/review", {"library_ref": "library/review"}),
             "library_content_hash": Sample("abc123", {"library_content_hash": "abc123"}),
         },
+        "a hold": {**command, "hold": Sample(True, {"hold": True})},
         "a target": {**command, "target": Sample("process", {"execution_target": "process"})},
         "a worktree": {
             **command,

@@ -151,6 +151,7 @@ class Server:
                 "args": json.loads(run["action_args"]),
                 "env": json.loads(extra.get("variables") or "{}"),
                 "needs": sorted(need for need in needs if need.split(":")[0] != "leasehold"),
+                "hold": "leasehold:paused" in needs,
                 "priority": "next" if abs(minutes) > 100 else minutes,
                 "after_task": [row["after_id"] for row in after if row["must_complete"]],
                 "after_end": [row["after_id"] for row in after if not row["must_complete"]],

@@ -63,6 +63,16 @@ class Batches(Scenario):
                 refused = self.rejected(submit_batch, via, command=["true"], each={"n": [1]}, append=True)
                 self.assertIn("needs the name", str(refused))
 
+    def test_a_held_batch_runs_after_its_resume(self) -> None:
+        for number, via in enumerate(self.remote()):
+            with self.subTest(via=via.name):
+                name = f"held{number}"
+                submit_batch(via, name=name, command=["echo", "{n}"], each={"n": [1, 2]}, hold=True)
+                batch = self.http.call("GET", f"/batches/{name}")
+                self.assertEqual((batch["is_paused"], batch["counts"]["waiting"]), (True, 2))
+                self.drivers["python"].queue.resume(name)
+                self.assertEqual(self.counts(name)["completed"], 2)
+
     def test_its_name_cancels_it(self) -> None:
         for number, via in enumerate(self.remote()):
             with self.subTest(via=via.name):

@@ -10,7 +10,7 @@ use crate::cli::output::failure;
 
 /// Our options that other programs rarely have, or whose loss the user would not notice.
 const OPTIONS: &str = "--each --max-parallel --halt-after --after-task --after-end --gpus --cpus --mem --stagger --priority --timeout --idle-timeout \
-    --max-failures --retry-command --expect-file --expect-json --notify --uses --needs --worktree --dry-run";
+    --max-failures --retry-command --expect-file --expect-json --notify --uses --needs --worktree --dry-run --hold";
 /// Programs that have such options too.
 const OWNERS: &str = "leasehold docker podman srun sbatch parallel";
 

@@ -1,4 +1,4 @@
-//! What a task waits for besides a worker: other tasks, and limits.
+//! What a task waits for besides a worker: a resume, other tasks, and limits.
 
 use leasehold::{NewTask, Queue};
 
@@ -7,6 +7,11 @@ use crate::cli::output::failure::Failure;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct OrderOptions {
+    /// Queue it paused, until `leasehold resume NAME`
+    ///
+    /// It keeps its place in the queue. Its retries and replies are not held. With --append, only the new rows are held.
+    #[arg(long, alias = "paused")]
+    hold: bool,
     /// Start when this task has completed. Can be repeated
     ///
     /// If that task fails, this one is cancelled. `leasehold retry` of the failed task retries both. In a batch,
@@ -33,8 +38,9 @@ pub(crate) struct UsesOption {
 }
 
 impl OrderOptions {
-    /// Adds the tasks that this one waits for.
+    /// Adds the hold, and the tasks that this one waits for.
     pub(crate) fn linked(&self, task: NewTask) -> NewTask {
+        let task = if self.hold { task.hold() } else { task };
         let task = self.after_task.iter().fold(task, |task, word| task.after_task(word));
         self.after_end.iter().fold(task, |task, word| task.after_end(word))
     }

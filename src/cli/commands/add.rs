@@ -248,7 +248,8 @@ impl QueueOptions {
         }
         if let Some(first) = first {
             say_base(&queue, &first).await;
-            say_why_batch_waits(&queue, &first).await;
+            let name = batch.template.settings.name.as_ref().unwrap_or(&id);
+            say_why_batch_waits(&queue, &first, name).await;
         }
         self.finish(queue, &id).await
     }

@@ -153,7 +153,7 @@ impl Submit {
             None => None,
         };
         let has_worktree = task.settings.worktree.is_some();
-        let has_host = task.settings.options().on_host.is_some();
+        let may_wait = task.settings.options().on_host.is_some() || task.settings.is_held();
         let id = queue.submit(task).await;
         queue.release(snapshot).await;
         let id = id?;
@@ -165,7 +165,7 @@ impl Submit {
         if has_worktree {
             say_base(&queue, &id).await;
         }
-        if has_host || std::io::stderr().is_terminal() {
+        if may_wait || std::io::stderr().is_terminal() {
             say_why_new_task_waits(&queue, &id).await;
         }
         // A key outlives its task.

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use leasehold::client::NewBatch;
 use leasehold::domain::batch::task_name;
+use leasehold::domain::describe::quoted;
 use leasehold::domain::gpus::VISIBLE_DEVICES;
 use leasehold::domain::limit::used;
 use leasehold::domain::settings::TaskSettings;
@@ -207,18 +208,18 @@ pub(crate) async fn warn_of_hosts(
 
 /// Tells people what keeps their task from starting, if something does.
 pub(crate) async fn say_why_it_waits(queue: &Queue, id: &str) {
-    say_obstacle(queue, id, false).await;
+    say_obstacle(queue, id, false, None).await;
 }
 
 /// The same for the first task of a new batch, whose sizes have their own warnings.
-pub(crate) async fn say_why_batch_waits(queue: &Queue, first: &str) {
-    say_obstacle(queue, first, true).await;
+pub(crate) async fn say_why_batch_waits(queue: &Queue, first: &str, name: &str) {
+    say_obstacle(queue, first, true, Some(name)).await;
 }
 
 /// The same for a new task, with warnings about its size.
 pub(crate) async fn say_why_new_task_waits(queue: &Queue, id: &str) {
     warn_of_size(queue, id).await;
-    say_obstacle(queue, id, true).await;
+    say_obstacle(queue, id, true, None).await;
 }
 
 /// Warns if no worker has the CPUs or the memory of a stored task, or if its memory is not enforced.
@@ -226,8 +227,14 @@ pub(crate) async fn warn_of_size(queue: &Queue, id: &str) {
     size_warnings(queue, id).await.iter().flatten().for_each(|warning| failure::warn(warning));
 }
 
-async fn say_obstacle(queue: &Queue, id: &str, is_new: bool) {
+async fn say_obstacle(queue: &Queue, id: &str, is_new: bool, batch: Option<&str>) {
     let queue = &abridged(queue);
+    let is_held = is_new && queue.task(id).await.is_ok_and(|task| task.is_paused());
+    if is_held {
+        let name = queue.names(&[id.to_owned()]).await.unwrap_or_default().remove(id);
+        let label = quoted(batch.or(name.as_deref()).unwrap_or(id));
+        failure::say(&format!("held until you run `leasehold resume {label}`"));
+    }
     let found = queue.why(id).await.unwrap_or_default();
     if let Some(finding) = found.iter().find(|finding| finding.check == HOST) {
         return failure::warn(&finding.what);
@@ -247,9 +254,9 @@ async fn say_obstacle(queue: &Queue, id: &str, is_new: bool) {
         };
         finding = limit;
     }
-    // The user asked for a start time, another task or a retry. Tasks of a dead worker are adopted soon.
+    // The user asked for a hold, a start time, another task or a retry. Tasks of a dead worker are adopted soon.
     let has_start_time = finding.short.at.is_some() && finding.check != "limit";
-    if has_start_time || [OWNER, TASK, STATUS].contains(&finding.check) {
+    if is_held || has_start_time || [OWNER, TASK, STATUS].contains(&finding.check) {
         return;
     }
     // If the task has started meanwhile, it may itself be the user of the full limit.

@@ -81,7 +81,7 @@ pub enum ScheduleRefusal {
     Never,
     /// The task has a time, a name, a key, or another task to wait for.
     #[error(
-        "the task of a schedule cannot have a start time, an expiry, a name, a key or dependencies: leave these out"
+        "the task of a schedule cannot have a start time, an expiry, a hold, a name, a key or dependencies: leave these out"
     )]
     Task,
     /// The name is taken.

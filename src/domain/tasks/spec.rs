@@ -147,6 +147,9 @@ pub struct Spec {
     /// Start before all tasks that are waiting now, however old they are.
     #[schemars(extend("writeOnly" = true))]
     pub next: Option<bool>,
+    /// Queue the task or the batch paused, so that it starts only after a resume. Retries and replies are not held.
+    #[schemars(extend("writeOnly" = true))]
+    pub hold: Option<bool>,
     /// Start when these tasks have completed: ids or names. In a batch they may have placeholders, as in train.{index}.
     pub after_task: Option<Words>,
     /// Start when these tasks have ended with any status.
@@ -261,6 +264,9 @@ impl Spec {
         set(&mut settings.when.not_before, &at("after", &self.after)?);
         set(&mut settings.when.expires, &at("expires", &self.expires)?);
         set(&mut settings.when.priority, &self.rank()?);
+        if self.hold == Some(true) {
+            settings.hold();
+        }
 
         let mut limits = settings.limits.unwrap_or_default();
         set(&mut limits.open_files, &self.nofile);

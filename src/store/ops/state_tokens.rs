@@ -7,13 +7,15 @@ use super::Operation;
 use super::tasks::load_locked;
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::status::Status;
+use crate::domain::transition::Principal;
 use crate::domain::{json, limit};
 use crate::store::columns::JsonText;
+use crate::store::encoding::fit_optional;
 use crate::store::engine::AnyConn;
 use crate::store::fragments::Kept;
 use crate::store::prelude::*;
 use crate::store::schema::schedule_runs;
-use crate::store::sets::{Bulk, Ids};
+use crate::store::sets::{Bulk, Ids, Shared};
 
 /// Adds or removes a capability of an unfinished task.
 #[derive(Debug, Clone)]
@@ -44,6 +46,24 @@ pub(super) fn set_token(
         needs.extend(is_set.then(|| token.to_owned()));
         was_set != is_set && !status.is_terminal()
     })
+}
+
+/// Records who has paused these tasks or batches. Only their token keeps the tasks from starting.
+pub(super) fn record_pauses(
+    conn: &mut AnyConn,
+    ids: &[&str],
+    by: &Principal,
+    at: f64,
+    reason: Option<&str>,
+) -> QueryResult<()> {
+    let reason = fit_optional(conn, reason)?;
+    let insert = Bulk {
+        sql: "INSERT INTO leasehold_task_pauses (since, source, actor, id, reason) SELECT $1, $2, $3, * FROM {rows}
+              WHERE TRUE ON CONFLICT DO NOTHING",
+        columns: [("id", "TEXT"), ("reason", "TEXT")],
+        shared: &[Shared::Time(Some(at)), Shared::Text(by.kind.as_str()), Shared::Text(&by.id)],
+    };
+    insert.run(conn, ids.iter().map(|id| [Some(*id), reason.as_deref()])).map(drop)
 }
 
 /// Makes tasks use a limit. It goes first, because the indexes store only the beginning of the capabilities.

@@ -8,12 +8,15 @@ pub(crate) use together::insert_together;
 use super::batches::{reopen, replace_tasks};
 use super::dependencies::{After, stranded_by, wait_for_retry};
 use super::holding::{Held, hold_back};
+use super::state_tokens::record_pauses;
 use super::tasks::locked_status;
 use super::{Operation, conversations, merges};
+use crate::domain::capability::PAUSED;
 use crate::domain::merge::{self, MergeRequest};
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::domain::task::TaskSpec;
+use crate::domain::transition::Principal;
 use crate::domain::{QueueTime, json, payload};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Upload, on};
@@ -82,8 +85,9 @@ impl Operation for SubmitTasks {
     const NAME: &'static str = "submit tasks";
 
     fn new_tasks(&self) -> &[Arc<Submit>] {
-        let is_plain =
-            |submit: &Arc<Submit>| submit.spec.idempotency_key.is_none() && !submit.waits();
+        let is_plain = |submit: &Arc<Submit>| {
+            submit.spec.idempotency_key.is_none() && !submit.is_stored_alone()
+        };
         if self.submits.iter().all(is_plain) { &self.submits } else { &[] }
     }
 
@@ -125,7 +129,7 @@ impl Operation for SubmitTasks {
             return Ok(output);
         }
         let (waiting, others): (Vec<_>, Vec<_>) =
-            new.into_iter().partition(|submit| submit.waits());
+            new.into_iter().partition(|submit| submit.is_stored_alone());
         insert_together(conn, &others)?;
         // A task of the batch may be stored already, under another id.
         let stored: HashMap<&str, &String> = results()
@@ -272,6 +276,7 @@ impl Submit {
         );
         let insert = diesel::insert_into(dsl::schedule_runs).values(task);
         on!(&mut *conn, c => c.upload(bytes, |c| insert.execute(c)))?;
+        self.record_hold(conn, &[&self.id])?;
         let after = match self.settings.reply_to() {
             Some(first) => {
                 let mut after = conversations::join(conn, first, &self.id, after)?;
@@ -317,6 +322,27 @@ impl Submit {
         !self.after.is_empty() || self.settings.reply_to().is_some() || self.start_time().is_some()
     }
 
+    fn is_paused(&self) -> bool {
+        self.spec.required_capabilities.iter().any(|token| token == PAUSED)
+    }
+
+    /// Whether it needs rows that [`insert_together`] does not write.
+    fn is_stored_alone(&self) -> bool {
+        self.waits() || self.is_paused()
+    }
+
+    /// If this task is queued paused, records that as a pause of these tasks or batches.
+    pub(super) fn record_hold(&self, conn: &mut AnyConn, ids: &[&str]) -> QueryResult<()> {
+        if !self.is_paused() {
+            return Ok(());
+        }
+        record_pauses(conn, ids, &Principal::operator(self.operator()), self.at, None)
+    }
+
+    fn operator(&self) -> &str {
+        self.settings.submitter.as_deref().unwrap_or("submit")
+    }
+
     /// The start time, if it is still ahead.
     pub(super) fn start_time(&self) -> Option<f64> {
         self.settings.when.not_before.filter(|start| *start > self.at)
@@ -346,13 +372,12 @@ impl Submit {
     }
 
     pub(super) fn held<'a>(&'a self, after: &'a [After]) -> Held<'a> {
-        let by = self.settings.submitter.as_deref().unwrap_or("submit");
         Held {
             id: &self.id,
             transition_id: &self.transition_id,
             after,
             start: self.start_time(),
-            by,
+            by: self.operator(),
         }
     }
 

@@ -5,19 +5,18 @@ use std::collections::HashSet;
 use super::Operation;
 use super::batches::{batch_members, batch_names, locked_batch};
 use super::overview::names_of;
-use super::state_tokens::set_token;
+use super::state_tokens::{record_pauses, set_token};
 use super::tasks::locked_statuses;
 use crate::domain::capability::PAUSED;
 use crate::domain::erased::Sort;
 use crate::domain::pause::TaskPause;
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, PrincipalType};
-use crate::store::encoding::fit_optional;
 use crate::store::engine::{AnyConn, Query, query, with_large_cache};
 use crate::store::fragments::Condition;
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_task_pauses::dsl;
-use crate::store::sets::{Bulk, Ids, Shared, TASKS_PER_TRANSACTION};
+use crate::store::sets::{Ids, TASKS_PER_TRANSACTION};
 
 /// Matches the pauses of unfinished tasks and batches.
 const IN_FORCE: &str = "coalesce(
@@ -62,14 +61,8 @@ impl Operation for PauseTasks {
         }
         let named = self.task_ids.iter().filter(|id| changed.contains(*id)).chain(&self.batch_ids);
         if let Some((by, at, reason)) = &self.pause {
-            let reason = fit_optional(conn, reason.as_deref())?;
-            let insert = Bulk {
-                sql: "INSERT INTO leasehold_task_pauses (since, source, actor, id, reason) SELECT $1, $2, $3, * FROM {rows}
-                      WHERE TRUE ON CONFLICT DO NOTHING",
-                columns: [("id", "TEXT"), ("reason", "TEXT")],
-                shared: &[Shared::Time(Some(*at)), Shared::Text(by.kind.as_str()), Shared::Text(&by.id)],
-            };
-            insert.run(conn, named.map(|id| [Some(id.as_str()), reason.as_deref()]))?;
+            let named = Vec::from_iter(named.map(String::as_str));
+            record_pauses(conn, &named, by, *at, reason.as_deref())?;
         } else {
             let ids = Ids::new(conn, ids.iter().chain(&self.batch_ids));
             diesel::delete(dsl::leasehold_task_pauses.filter(ids.have("id"))).execute(conn)?;

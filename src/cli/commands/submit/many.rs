@@ -91,6 +91,7 @@ impl FromOptions {
             queue: None,
             hosts: HashSet::new(),
             kinds: HashSet::new(),
+            has_held: false,
         };
         match atomic {
             true => many.store_together(lines, &rules).await,
@@ -160,6 +161,8 @@ struct Many<'a> {
     hosts: HashSet<String>,
     /// The kinds that were checked for a bill.
     kinds: HashSet<String>,
+    /// Whether the user has been told how to release held tasks.
+    has_held: bool,
 }
 
 /// Tasks from the input that are stored together.
@@ -221,6 +224,10 @@ impl Many<'_> {
             settings.options().on_host.is_some_and(|host| self.hosts.insert(host))
         };
         warn_of_hosts(queue, tasks.iter().map(|task| &task.settings).filter(is_new)).await;
+        if !self.has_held && tasks.iter().any(|task| task.settings.is_held()) {
+            failure::say("tasks with hold wait until you run `leasehold resume TASK`");
+            self.has_held = true;
+        }
         let placed = place_agents(queue, tasks)?;
         for task in tasks.iter().filter(|task| self.kinds.insert(task.app.action_kind.clone())) {
             warn_of_bill(queue, task).await;

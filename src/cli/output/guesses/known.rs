@@ -142,6 +142,7 @@ pub(super) const FLAGS: &[(&str, &str)] = &[
     ("--block --sync -W -w", "wait"),
     ("--job-name --title --tag -J -L -l", "name"),
     ("-i --immediate --urgent --first --now", "next"),
+    ("--stashed --held -H", "hold"),
     ("--nice --prio", "priority"),
     ("--gres --gpus-per-task --gpus-per-node -G", "gpus"),
     ("--cores --ncpus --num-cpus", "cpus"),
@@ -238,11 +239,8 @@ pub(super) const FLAG_ADVICE: &[(&str, &str, &str)] = &[
     ),
     (QUEUEING, "--detach --background --bg", "leave it out: tasks always run in the background"),
     (QUEUEING, "--cron --every --schedule", "use `leasehold schedule add`"),
-    (
-        QUEUEING,
-        "--stashed --hold --paused",
-        "queue it with --after 365d, and release it with `leasehold edit TASK --after 0s`",
-    ),
+    ("edit retry reply", "--hold --paused", "use `leasehold pause TASK` on a task that is waiting"),
+    ("schedule", "--hold --paused", "use `leasehold schedule pause NAME`"),
     ("worker serve", "-d --daemon --daemonize --detach", "use `leasehold start`"),
     (
         "start",

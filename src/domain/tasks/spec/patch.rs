@@ -31,6 +31,7 @@ impl Patch {
         "base_task",
         "execution_target",
         "expires",
+        "hold",
         "idempotency_key",
         "in_place",
         "key",
@@ -51,6 +52,7 @@ impl Patch {
         let fields = parse::object(text)?;
         let is_given = |name: &&&str| fields.get(**name).is_some_and(|value| !value.is_null());
         match Patch::FIXED.iter().find(is_given) {
+            Some(&"hold") => Err(invalid("hold", "changed", "pause or resume the task instead")),
             Some(field) => Err(invalid(field, "changed", "cancel the task and submit another one")),
             None => Spec::read(text, &fields).map(Patch),
         }

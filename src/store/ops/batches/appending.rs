@@ -83,6 +83,9 @@ impl AppendBatch {
         }
         rows.insert_tasks(conn)?;
         let ids = Vec::from_iter(rows.tasks.iter().map(|task| task.id.as_str()));
+        // Earlier rows that have not ended keep running, so then the pause is not that of the batch.
+        let whole = [self.id.as_str()];
+        rows.first.record_hold(conn, if old.ended_at.is_some() { &whole } else { &ids })?;
         reopen(conn, &self.id, &ids, self.at).map(|()| true)
     }
 }

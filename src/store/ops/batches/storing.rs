@@ -97,6 +97,7 @@ impl Operation for SubmitBatch {
         if let Some(name) = batch.limit_name.clone() {
             SetLimit { name, slots: batch.max_parallel, only_missing: false }.run(conn)?;
         }
+        self.first.record_hold(conn, &[&batch.id])?;
         with_large_cache(conn, |conn| self.insert_tasks(conn)).map(|()| Submitted::New)
     }
 }
