@@ -18,6 +18,7 @@ pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::resources::{OMP_THREADS, TASK_CPUS, memory_in_words};
 pub use crate::domain::sizes::{SIZE_FIELDS, parse_memory};
+pub use crate::domain::title::{BODIES, TITLE};
 pub use crate::domain::why::limits::of_limits;
 pub use crate::domain::why::resources::SIZE;
 pub use crate::environment::names::is_agents_variable;

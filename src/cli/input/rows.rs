@@ -5,6 +5,7 @@ use leasehold::domain::decode::{is_fence, json_advice, line_at};
 use leasehold::domain::json::{self, Value};
 use leasehold::domain::notation::excerpt;
 use leasehold::domain::words::plural;
+use leasehold::internal::{BODIES, TITLE};
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
@@ -129,9 +130,12 @@ fn line_of(part: &str, text: &str) -> usize {
     line_at(text.as_bytes(), part.as_ptr().addr() - text.as_ptr().addr())
 }
 
-/// Whether a text begins with a JSON object, or with an array of them.
+/// Whether a text begins with a JSON object or an array of them, or is an empty array.
 pub(crate) fn is_json(text: &str) -> bool {
     let text = text.trim_start();
+    if text.strip_prefix('[').is_some_and(|rest| rest.trim() == "]") {
+        return true;
+    }
     let text = text.strip_prefix('[').unwrap_or(text).trim_start();
     text.strip_prefix('{').is_some_and(|rest| rest.trim_start().starts_with(['"', '\'', '“']))
 }
@@ -183,6 +187,10 @@ fn of_objects(text: &str, wanted: &[String], counts_rows: bool) -> Result<Rows, 
         ),
         None => {}
     }
+    // Many issues have only a title, so that is no gap.
+    let is_issue = wanted.iter().any(|name| name == TITLE);
+    let mut needed = wanted.to_vec();
+    needed.retain(|name| !(is_issue && BODIES.contains(&name.as_str())));
     for (index, item) in items.iter().enumerate() {
         if item.get().len() > MAX_ROW_BYTES {
             return Err(at(item, TOO_LONG));
@@ -230,7 +238,7 @@ fn of_objects(text: &str, wanted: &[String], counts_rows: bool) -> Result<Rows, 
         if values.iter().any(|value| value.contains('\0')) {
             return Err(at(item, "a value has the character U+0000: remove it"));
         }
-        rows.push(values, wanted, || line_of(item));
+        rows.push(values, &needed, || line_of(item));
     }
     Ok(rows)
 }

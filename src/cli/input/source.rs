@@ -163,9 +163,12 @@ impl<'a> Source<'a> {
         };
         let mut rows = rows.map_err(refused)?;
         if rows.values.is_empty() && appends {
-            return Err(Failure::NothingToDo(format!(
-                "{shown} has no open rows, so nothing was added"
-            )));
+            return Err(Failure::NothingToDo(match text.trim().is_empty() && is_stdin(file) {
+                true => format!(
+                    "{shown} is empty, so nothing was added; check whether the command before the pipe has failed"
+                ),
+                false => format!("{shown} has no open rows, so nothing was added"),
+            }));
         }
         if rows.values.is_empty() {
             return Err(refused(match text.trim().is_empty() || rows.columns.is_empty() {

@@ -42,6 +42,9 @@ pub struct Appended {
     pub lookalikes: Vec<TaskRef>,
     /// The names of the new tasks whose rows are ticked off. The CLI skips such items in a list, but other clients may send them.
     ticked: Vec<String>,
+    /// The known rows that the input now has with other values, each with the value that identifies it.
+    edited: Vec<String>,
+    is_of_agents: bool,
     /// The variables in which the new rows differ from the earlier ones.
     other_variables: Vec<String>,
     moved: Option<Moved>,
@@ -107,11 +110,19 @@ impl Appended {
         ));
         let ticked = listed(&self.ticked)
             .map(|names| format!("queued although ticked: {names}; cancel what is done"));
+        let advice = match self.is_of_agents {
+            true => "`leasehold reply TASK` passes it on",
+            false => "`leasehold edit TASK` or `leasehold retry TASK` takes another command",
+        };
+        let edited = listed(&self.edited).map(|names| {
+            format!("edited in the input, and not queued again: {names}; the edit was ignored, but {advice}")
+        });
         let variables = listed(&self.other_variables).map(|names| format!(
             "the new rows have another --env {names} than the earlier ones, but are compared with them; for another experiment, use another name"
         ));
         let others = [
             (self.repeated > 0).then_some(repeated),
+            edited,
             alike,
             ticked,
             variables,
@@ -274,10 +285,14 @@ impl Queue {
         }
         let (mut appended, mut seen, mut places) =
             (Appended { id, name, moved, ..Appended::default() }, HashSet::new(), Vec::new());
+        let mut known_places = HashMap::new();
         for place in 0..given.count() {
             let key = key.of(&given.row(place));
             match (known.remove(&key), seen.insert(key)) {
-                (Some(row), _) => appended.known.push(row),
+                (Some(row), _) => {
+                    known_places.insert(row.task.id.clone(), place);
+                    appended.known.push(row);
+                }
                 (None, true) => places.push(place),
                 (None, false) => appended.repeated += 1,
             }
@@ -287,8 +302,14 @@ impl Queue {
             return Err(BatchRefusal::TooMany(total as u128).into());
         }
         appended.added = offset + 1..total + 1;
+        if let Some((earlier, by)) = earlier.zip(by).filter(|_| !known_places.is_empty()) {
+            appended.edited = self.edited_rows(batch, earlier, by, &known_places).await?;
+            appended.is_of_agents = batch.template.settings.agent.is_some();
+        }
         for (place, number) in places.iter().zip(appended.added.clone()) {
-            if given.row(*place).into_iter().any(has_ticked_box) {
+            // Issue forms often begin a body with a ticked box, so only the columns that identify a row count.
+            let mut values = given.columns().iter().zip(given.row(*place));
+            if values.any(|(name, value)| by.is_none_or(|by| by == name) && has_ticked_box(value)) {
                 appended.ticked.push(task_name(&appended.name, number));
             }
         }
@@ -350,15 +371,8 @@ impl Queue {
         earlier: &BatchRow,
         lacks: HashMap<Vec<String>, KnownRow>,
     ) -> Result<Vec<TaskRef>, Error> {
-        let (given, mut used) =
-            (&batch.parameters, NewBatch::missing_columns(&batch.template, &[]));
-        used.retain(|name| given.columns().contains(name));
-        let keys = RowKey::new(&used, given.columns(), true).zip(RowKey::new(
-            &used,
-            &columns_of(earlier),
-            true,
-        ));
-        let Some((new, old)) = keys.filter(|_| !used.is_empty()) else { return Ok(Vec::new()) };
+        let given = &batch.parameters;
+        let Some((new, old)) = batch.keys_of_used_columns(earlier) else { return Ok(Vec::new()) };
         let new: HashSet<_> =
             places.iter().map(|place| loosely(&new.of(&given.row(*place)))).collect();
         let lacks: HashSet<_> = lacks.into_values().map(|row| row.task.id).collect();
@@ -367,6 +381,26 @@ impl Queue {
             .filter(|(key, row)| lacks.contains(&row.task.id) && new.contains(&loosely(key)))
             .map(|(_, row)| row.task)
             .collect())
+    }
+
+    /// Names the rows whose values have changed in the input. `places` has the place of each known row there, by its task's id.
+    async fn edited_rows(
+        &self,
+        batch: &NewBatch,
+        earlier: &BatchRow,
+        by: &str,
+        places: &HashMap<String, usize>,
+    ) -> Result<Vec<String>, Error> {
+        let given = &batch.parameters;
+        let Some((new, old)) = batch.keys_of_used_columns(earlier) else { return Ok(Vec::new()) };
+        let key = batch.key_in(given.columns(), Some(by))?;
+        let edited = |(stored, KnownRow { task, .. }): (Vec<String>, _)| {
+            let row = given.row(*places.get(&task.id)?);
+            (new.of(&row) != stored).then(|| {
+                format!("{task} ({})", excerpt(&masked(&format!("{by}={}", key.of(&row).concat()))))
+            })
+        };
+        Ok(self.known_rows(earlier, &old).await?.into_iter().filter_map(edited).collect())
     }
 
     /// All rows of a batch in their order, each with its key.
@@ -424,6 +458,17 @@ impl NewBatch {
                 "rows cannot be compared by {wanted}, since the batch has the columns {columns}: compare by one of those (--append-by), or use another name"
             ))
         })
+    }
+
+    /// The keys of given and of earlier rows by the columns that the template uses. Others, such as a time of the last update,
+    /// do not change a task.
+    fn keys_of_used_columns(&self, earlier: &BatchRow) -> Option<(RowKey, RowKey)> {
+        let (given, mut used) =
+            (self.parameters.columns(), NewBatch::missing_columns(&self.template, &[]));
+        used.retain(|name| given.contains(name));
+        let keys =
+            RowKey::new(&used, given, true).zip(RowKey::new(&used, &columns_of(earlier), true));
+        keys.filter(|_| !used.is_empty())
     }
 
     fn has_template_of(&self, BatchRow { description, .. }: &BatchRow) -> bool {

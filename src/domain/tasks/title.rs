@@ -13,10 +13,16 @@ const MAX_BODY_CHARS: usize = 8000;
 pub(crate) const TRAILER: &str = "Leasehold-";
 pub(crate) const TASK_TRAILER: &str = "Leasehold-Task: ";
 
-/// The first line of a prompt or a command. The prompts of a batch may share theirs, so there it is the first with one of the
-/// row's `values`.
-pub(crate) fn title(kind: &str, args: &Map, values: &[String]) -> String {
+/// The column with the title of an issue.
+pub const TITLE: &str = "title";
+/// The columns with the text of an issue, as GitHub and GitLab name them.
+pub const BODIES: [&str; 2] = ["body", "description"];
+
+/// The first line of a prompt or a command. The prompts of a batch may share theirs, so there it is the first with the row's
+/// title, or else with one of its `values`.
+pub(crate) fn title(kind: &str, args: &Map, columns: &[String], values: &[String]) -> String {
     let prompt = prompt_name(args).and_then(|name| args.get(name)?.as_str());
+    let of_issue = prompt.and_then(|prompt| issue_line(prompt, columns, values));
     let text = prompt.map_or_else(|| describe(kind, args), str::to_owned);
     let is_text = |line: &&str| line.contains(char::is_alphanumeric);
     let values = values.iter().filter_map(|value| value.lines().find(is_text)).map(str::trim);
@@ -25,8 +31,26 @@ pub(crate) fn title(kind: &str, args: &Map, values: &[String]) -> String {
         // An item of a list is a title by itself.
         Some(if without_bullet(value) == value { line } else { value })
     });
-    let line = own.or_else(|| text.lines().find(is_text)).unwrap_or(kind);
+    let line = of_issue.or(own).or_else(|| text.lines().find(is_text)).unwrap_or(kind);
     subject(without_bullet(line.trim_start_matches(['#', ' '])))
+}
+
+/// The line of a prompt that has the row's title, without a body that begins on the same line.
+fn issue_line<'a>(prompt: &'a str, columns: &[String], values: &'a [String]) -> Option<&'a str> {
+    let first_line = |name: &str| {
+        let value = values.get(columns.iter().position(|column| column == name)?)?;
+        value.trim().lines().next().map(str::trim)
+    };
+    let title = first_line(TITLE)?;
+    let (line, start) = prompt.lines().find_map(|line| Some((line, line.find(title)?)))?;
+    // A long instruction would push the title out of the subject.
+    if start > MAX_SUBJECT_CHARS / 2 {
+        return Some(title);
+    }
+    let end = start + title.len();
+    let body = BODIES.into_iter().find_map(|name| line[end..].find(first_line(name)?));
+    let rest = &line[end..body.map_or(line.len(), |body| end + body)];
+    Some(&line[..end + rest.trim_end_matches([' ', ':', '-']).len()])
 }
 
 /// A line without the bullet, the number and the box of a Markdown item.
@@ -76,7 +100,23 @@ mod tests {
             ("Log in with TOKEN=abc", "", "Log in with TOKEN=***"),
         ] {
             let args = Map::from_iter([("prompt".to_owned(), Value::String(prompt.into()))]);
-            assert_eq!(title("claude", &args, &[value.into()]), expected);
+            assert_eq!(title("claude", &args, &["line".into()], &[value.into()]), expected);
+        }
+    }
+
+    #[test]
+    fn the_title_of_an_issue_wins_over_its_other_fields() {
+        let columns = ["body", "type", "number", "title"].map(String::from);
+        let values =
+            ["- [x] I searched\r\nIt hangs.", "issue", "12", "Login hangs"].map(String::from);
+        for (prompt, expected) in [
+            ("Fix #12: Login hangs\n\n- [x] I searched\r\nIt hangs.", "Fix #12: Login hangs"),
+            ("Fix #12 Login hangs: - [x] I searched\r\nIt hangs.", "Fix #12 Login hangs"),
+            ("Solve this issue.\nLogin hangs (#12)", "Login hangs (#12)"),
+            ("Solve the following issue, and add a test for it: Login hangs", "Login hangs"),
+        ] {
+            let args = Map::from_iter([("prompt".to_owned(), Value::String(prompt.into()))]);
+            assert_eq!(title("claude", &args, &columns, &values), expected);
         }
     }
 

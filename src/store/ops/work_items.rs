@@ -105,7 +105,7 @@ fn add_items(
     let ids = Vec::from_iter(
         task_ids.iter().flat_map(|id| turns.of(id)).cloned().collect::<HashSet<_>>(),
     );
-    let (facts, (members, _)) =
+    let (facts, (members, batches)) =
         (task_facts(ids.clone(), 0).run(conn)?, members_among(ids.clone()).run(conn)?);
     let mut tasks = tasks_with_ids(ids).run(conn)?;
     tasks.sort_with(|a, b| a.created_at.total_cmp(&b.created_at));
@@ -115,10 +115,13 @@ fn add_items(
         let row = members.iter().find(|member| *turns.work_id(&member.task_id) == id);
         let values: Option<Vec<String>> =
             row.and_then(|row| serde_json::from_str(&row.parameters.0).ok());
+        let columns: Option<Vec<String>> = row
+            .and_then(|row| serde_json::from_str(&batches.get(&row.batch_id)?.column_names.0).ok());
         let first = tasks.iter().find(|task| task.id == id).and_then(|task| {
             Some(title(
                 &task.action_kind,
                 task.action_args.value().as_object()?,
+                &columns.unwrap_or_default(),
                 &values.unwrap_or_default(),
             ))
         });
