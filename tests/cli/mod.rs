@@ -34,6 +34,7 @@ mod output;
 mod pausing;
 mod program;
 mod pruning;
+mod pull_requests;
 mod reading;
 mod reasons;
 mod references;
