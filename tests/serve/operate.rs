@@ -112,7 +112,8 @@ fn a_batch_has_a_page_and_is_retried_cancelled_and_removed_there() {
             let fields = [("batch", &*id), ("all", "1"), ("verb", verb), ("confirmed", confirmed)];
             post(&server, "/bulk", &fields).body
         };
-        assert_has(&whole("retry", ""), &["Retried 2 tasks"]);
+        assert_has(&whole("retry", ""), &["Retry 2 tasks?"]);
+        assert_has(&whole("retry", "1"), &["Retried 2 tasks"]);
         assert_has(&page(&server, "/report"), &[&url, "2 completed, 58 waiting"]);
         assert_has(&whole("cancel", ""), &["Cancel 58 tasks?"]);
         assert_eq!(count(bench, "queued"), 59);
@@ -157,8 +158,18 @@ fn a_bulk_action_touches_only_the_selection_and_explains_the_rest() {
             ],
         );
         assert_has(&bulk(&retry), &["Retried 0 tasks", "already retried"]);
+        let before = bench.statuses();
         assert_has(
             &bulk(&[("verb", "retry"), ("all", "1")]),
+            &["Retry 1 task?", "already completed"],
+        );
+        assert_has(
+            &bulk(&[("verb", "retry"), ("id", &ids[0])]),
+            &["Retry 1 task?", "finished work"],
+        );
+        assert_eq!(bench.statuses(), before);
+        assert_has(
+            &bulk(&[("verb", "retry"), ("all", "1"), ("confirmed", "1")]),
             &["Retried 0 tasks", "already completed"],
         );
 

@@ -215,7 +215,7 @@ fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &
                     input type="hidden" name="all" value="1";
                     @if batch.is_paused { (button("Resume", &format!("/batches/{}/resume", batch.id), None)) }
                     @else if counts.waiting > 0 { (button("Pause", &format!("/batches/{}/pause", batch.id), None)) }
-                    @if has_branches { (button_unless("Merge", &format!("/batches/{}/merge", batch.id), no_merge)) }
+                    @if has_branches { (button_unless("Merge", &format!("/batches/{}/merge", batch.id), Some("Merge all its branches?"), no_merge)) }
                     @if counts.failed > counts.questions || batch.is_halted { (Action::Retry.button("Retry failures")) }
                     @if batch.has_ended() { (Action::Remove.button("Remove the batch")) }
                     @else { (Action::Cancel.button("Cancel the rest")) }

@@ -7,15 +7,19 @@ use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{
     HistoryFate, LeftOut, LeftOutReason, MOST_COUNTED, RetryOptions, Selection,
 };
+use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::redrive::RedriveRefusal;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::{plural, short_id};
+use leasehold::store::Run;
+use leasehold::types::AgentOutcome;
 use leasehold::{Error, Queue};
 use maud::{Markup, html};
 use tokio::sync::Mutex;
 
 use super::batches::Tab;
+use super::costly::{retry_question, runs_agent};
 use super::lists::{Wanted, statuses_of, url};
 use super::post::{Fields, Reply, receive};
 use super::selecting::{Action, PATH};
@@ -24,7 +28,7 @@ use crate::server::access::Scope;
 use crate::server::problem::{Answer, Problem, without_advice};
 use crate::server::{Web, actor};
 use crate::view::harmless::harmless;
-use crate::view::tasks::command_of;
+use crate::view::tasks::{command_of, has_failed};
 
 /// How many tasks are named for one reason, and how many reasons are shown.
 const MAX_NAMED: usize = 10;
@@ -236,10 +240,10 @@ pub(super) async fn post(web: Data<Web>, request: HttpRequest, body: Payload) ->
             _ if chosen.ids.is_empty() && chosen.whole_batch.is_none() => {
                 Outcome { title: "No tasks selected".into(), ..Outcome::default() }
             }
-            Action::Retry => retry(queue, &chosen).await?,
-            _ if fields.get("confirmed").is_none() => {
+            _ if fields.get("confirmed").is_none() && !is_cheap(&web, &chosen, action).await? => {
                 return confirm(queue, &chosen, action, &fields).await;
             }
+            Action::Retry => retry(queue, &chosen).await?,
             Action::Cancel => cancel(queue, &chosen).await?,
             Action::Remove => remove(queue, &chosen).await?,
         };
@@ -255,6 +259,59 @@ pub(super) async fn post(web: Data<Web>, request: HttpRequest, body: Payload) ->
     .await
 }
 
+/// Whether this retries only ticked tasks whose own buttons would not ask either.
+async fn is_cheap(web: &Web, chosen: &Chosen, action: Action) -> Answer<bool> {
+    if action != Action::Retry || chosen.is_all {
+        return Ok(false);
+    }
+    let tasks = web.shown(&to_retry(&web.queue, chosen, &mut Outcome::default()).await?).await?;
+    Ok(tasks.iter().all(|task| retry_question(task).is_none()))
+}
+
+/// The tasks that [`retry`] would select. The library has no dry run, and may still refuse some of them.
+async fn to_retry(queue: &Queue, chosen: &Chosen, outcome: &mut Outcome) -> Answer<Vec<Run>> {
+    let mut tasks = queue.select(&chosen.selection().without_retried()).await?;
+    tasks.retain(|task| task.has_ended() && task.schedule_id.is_none());
+    if !chosen.is_all || !chosen.statuses.is_empty() {
+        return Ok(tasks);
+    }
+    let asks = |task: &Run| task.agent_outcome() == Some(AgentOutcome::Question);
+    if chosen.whole_batch.is_some() {
+        let codes = [ReasonCode::HALTED, ReasonCode::AFTER_FAILED];
+        let is_victim = |task: &Run| {
+            codes.iter().any(|code| task.status_reason_code.as_deref() == Some(code.as_str()))
+        };
+        tasks.retain(|task| (has_failed(task) || is_victim(task)) && !asks(task));
+        return Ok(tasks);
+    }
+    let names = queue.names(&chosen.ids).await?;
+    tasks.retain(|task| {
+        let reason = match task.state() {
+            Some(Status::Completed) => LeftOutReason::Ended(Status::Completed),
+            _ if asks(task) => LeftOutReason::AwaitsReply,
+            _ => return true,
+        };
+        outcome.leave_out(&task.id, || label(&task.id, names.get(&task.id)), &in_words(&reason));
+        false
+    });
+    Ok(tasks)
+}
+
+/// Says what a retry of these tasks costs.
+fn retry_note(tasks: &[Run]) -> String {
+    let completed = tasks.iter().filter(|task| task.state() == Some(Status::Completed)).count();
+    let agents =
+        tasks.iter().filter(|task| runs_agent(&task.action_kind, &command_of(task))).count();
+    let mut note = String::new();
+    if completed > 0 {
+        note += &format!("This runs the finished work of {} again. ", plural(completed, "task"));
+    }
+    if agents > 0 {
+        note += &format!("This pays for {}. ", plural(agents, "more agent run"));
+    }
+    note + "Tasks that were cancelled because of these will be queued again too."
+}
+
 /// Asks first. The form has the ids that were counted, so a task that joins the list meanwhile is safe.
 async fn confirm(queue: &Queue, chosen: &Chosen, action: Action, fields: &Fields) -> Answer<Reply> {
     let mut outcome = Outcome::default();
@@ -262,6 +319,10 @@ async fn confirm(queue: &Queue, chosen: &Chosen, action: Action, fields: &Fields
         let removable = queue.removable(&chosen.selection()).await?;
         outcome.leave_out_all(&removable.skipped);
         (removable.task_ids, "This cannot be undone. Their history and costs stay.".to_owned())
+    } else if action == Action::Retry {
+        let tasks = to_retry(queue, chosen, &mut outcome).await?;
+        let note = retry_note(&tasks);
+        (tasks.into_iter().map(|task| task.id).collect(), note)
     } else {
         let selection = chosen.selection();
         let selection = if chosen.statuses.is_empty() { selection.unfinished() } else { selection };
@@ -285,7 +346,11 @@ async fn confirm(queue: &Queue, chosen: &Chosen, action: Action, fields: &Fields
     let names = queue.names(&ids[..ids.len().min(MAX_NAMED)]).await?;
     let mut named = Named::default();
     ids.iter().for_each(|id| named.add(id, || label(id, names.get(id))));
-    let title = if action == Action::Remove { "will be removed" } else { "will be cancelled" };
+    let title = match action {
+        Action::Retry => "will be queued again",
+        Action::Cancel => "will be cancelled",
+        Action::Remove => "will be removed",
+    };
     outcome.done.extend((!ids.is_empty()).then_some((title, named)));
     outcome.seen.extend(ids.iter().cloned());
     outcome.explain_rest(queue, chosen, action).await?;

@@ -15,6 +15,7 @@ use leasehold::types::SubmitterFilter;
 use maud::{Markup, html};
 use serde::Deserialize;
 
+use super::costly::run_question;
 use super::post::Fields;
 use super::{Page, Reader, answer, batches, button, counted, mark, moment, row, selecting, words};
 use crate::server::Web;
@@ -394,6 +395,7 @@ pub(super) async fn schedules(web: Data<Web>, request: HttpRequest) -> HttpRespo
                 @for stored in schedules {
                     @let next = time_of_schedule(&stored, stored.next_at);
                     @let command = command_of_schedule(&stored);
+                    @let question = run_question(&stored);
                     @let schedule = Schedule::from(stored);
                     @let path = format!("/schedules/{}", schedule.name);
                     div.line {
@@ -416,7 +418,7 @@ pub(super) async fn schedules(web: Data<Web>, request: HttpRequest) -> HttpRespo
                         span {}
                         @if reader.may_operate() {
                             div.buttons {
-                                (button("Run now", &format!("{path}/run"), None))
+                                (button("Run now", &format!("{path}/run"), question))
                                 @if schedule.is_paused { (button("Resume", &format!("{path}/resume"), None)) }
                                 @else { (button("Pause", &format!("{path}/pause"), None)) }
                             }

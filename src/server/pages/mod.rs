@@ -4,6 +4,7 @@ mod batches;
 mod bulk;
 mod changes;
 mod conversation;
+mod costly;
 mod diff;
 mod gpus;
 mod graph;
@@ -412,7 +413,7 @@ fn row(
             }
             span.num { @if let Some(seconds) = task.usage.total_seconds { (length(seconds)) } }
             @if !reader.may_operate() { span {} }
-            @else if is_over { (button_unless("Retry", &format!("/tasks/{}/retry", task.id), no_retry)) }
+            @else if is_over { (button_unless("Retry", &format!("/tasks/{}/retry", task.id), costly::retry_question(task), no_retry)) }
             @else { (button("Cancel", &format!("/tasks/{}/cancel", task.id), Some("Really cancel?"))) }
         }
     }
@@ -424,9 +425,9 @@ fn button(name: &str, path: &str, ask: Option<&str>) -> Markup {
 }
 
 /// As [`button`], but disabled if the server would refuse it.
-fn button_unless(name: &str, path: &str, refusal: Option<&Problem>) -> Markup {
+fn button_unless(name: &str, path: &str, ask: Option<&str>, refusal: Option<&Problem>) -> Markup {
     let reason = refusal.map(tooltip);
-    html! { button type="button" data-post={ (ROOT) (path) } disabled[reason.is_some()] title=[reason] { (name) } }
+    html! { button type="button" data-post={ (ROOT) (path) } data-ask=[ask] disabled[reason.is_some()] title=[reason] { (name) } }
 }
 
 fn tooltip(problem: &Problem) -> String {

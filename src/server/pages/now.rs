@@ -89,7 +89,8 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
         let last = lines.get(&task.id).cloned().or_else(|| last_line(&slots, task));
         let change = worktrees.get(&task.id).and_then(|tree| left_by(task, tree));
         row(
-            &Task::of(task, labels.summary(task), None),
+            &Task::of(task, labels.summary(task), None)
+                .with_worktree(task, worktrees.get(&task.id)),
             last.as_deref(),
             change,
             no_retry.get(&task.id),

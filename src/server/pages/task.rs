@@ -14,6 +14,7 @@ use maud::{Markup, html};
 use serde::Deserialize;
 
 use super::conversation::conversation;
+use super::costly::retry_question;
 use super::diff::View;
 use super::review;
 use super::round::Round;
@@ -185,7 +186,7 @@ fn actions(task: &Task, waits: bool, no_retry: Option<&Problem>) -> Markup {
             @if waits { button type="button" data-open="edit" { "Edit" } }
             @if task.paused { (button("Resume", &format!("/tasks/{}/resume", task.id), None)) }
             @else if waits { (button("Pause", &format!("/tasks/{}/pause", task.id), None)) }
-            @if task.is_over() { (button_unless("Retry", &path("retry"), no_retry)) }
+            @if task.is_over() { (button_unless("Retry", &path("retry"), retry_question(task), no_retry)) }
             @else { (button("Cancel", &path("cancel"), Some("Really cancel?"))) }
         }
     }
