@@ -99,6 +99,7 @@ function replace(fresh) {
 let isBusy = false;
 let isAsked = false;
 let isLost = false;
+let newestEvent = document.body.dataset.after;
 async function refresh() {
   if (isBusy) { isAsked = true; return; }
   isBusy = true;
@@ -114,39 +115,47 @@ async function refresh() {
     if (answer.ok) {
       const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html');
       replace(fresh);
-      place = fresh.body.dataset.after;
+      newestEvent = fresh.body.dataset.after;
     }
     isLost = false;
   } catch {
-    // The server may be restarting. The next event or the next look comes anyway.
+    // The server may be restarting. The next poll tries again.
     isLost = true;
-    document.querySelectorAll('.health, [data-following]').forEach(part => { part.textContent = 'no connection'; });
+    document.querySelectorAll('.health, [data-live] [data-following]').forEach(part => { part.textContent = 'no connection'; });
   }
   setTimeout(() => { isBusy = false; if (isAsked) { isAsked = false; refresh(); } }, 500);
 }
 
-// A browser has few connections to one server, so hidden pages give theirs back.
-let events = null;
-let place = document.body.dataset.after;
-function listen() {
-  if (document.hidden) { events?.close(); events = null; return; }
-  if (events) return;
-  events = new EventSource(`${api}/events/live?after=${place || 'newest'}`);
-  events.addEventListener('task', refresh);
-  // Without a place, the stream lacks what has happened since the page was written.
-  events.addEventListener('open', () => { if (isLost || !place) refresh(); });
-  events.addEventListener('error', () => {
-    if (!document.hidden) refresh();
-    if (events?.readyState !== EventSource.CLOSED) return;
-    // The server has no room, or its events after this place were removed.
-    [events, place] = [null, 'newest'];
-    setTimeout(() => { listen(); refresh(); }, 5000);
-  });
+// A browser opens only six connections to a server, so no page may hold one. This calls `step` while the page is visible.
+// `step` returns the delay until its next call in milliseconds, or nothing to stop.
+async function poll(step) {
+  for (let delay = 0; delay !== undefined; delay = await step().catch(() => 3000)) {
+    await new Promise(resolve => setTimeout(resolve, delay));
+    while (document.hidden) await new Promise(resolve => document.addEventListener('visibilitychange', resolve, { once: true }));
+  }
+}
+
+// Without the timeout, a connection that died silently would stop the polling.
+const get = url => fetch(url, { cache: 'no-store', signal: AbortSignal.timeout(30_000) });
+
+async function checkEvents() {
+  const answer = await get(`${api}/events?after=newest&limit=1`).then(answer => answer.ok && answer.json()).catch(() => null);
+  if (!answer) {
+    // The page's own URL shows whether the server is down or the session has ended.
+    if (!document.hidden) await refresh();
+    return 3000;
+  }
+  const newest = answer.next ?? undefined;
+  if (isLost || newest !== newestEvent) {
+    newestEvent = newest;
+    await refresh();
+  }
+  return 1000;
 }
 
 if (document.querySelector('[data-part]')) {
-  listen();
-  document.addEventListener('visibilitychange', () => { listen(); if (!document.hidden) refresh(); });
+  poll(checkEvents);
+  document.addEventListener('visibilitychange', () => { if (!document.hidden) refresh(); });
   setInterval(() => { if (!document.hidden && document.querySelector('.mark.run, [data-settling]')) refresh(); }, 5000);
 }
 
@@ -174,41 +183,37 @@ function follow(log) {
       }
     }
     hasDroppedLines ||= pre.childElementCount > mostLines;
-    while (pre.childElementCount > mostLines) pre.firstElementChild.remove();
+    // Each count walks all lines, which would freeze a page that has much to catch up on.
+    for (let extra = pre.childElementCount - mostLines; extra > 0; extra--) pre.firstElementChild.remove();
   };
 
-  let place = log.dataset.place || '';
-  let source = null;
-  let isOver = false;
-  const end = words => { isOver = true; listen(); state.textContent = words; };
-  const listen = () => {
-    if (isOver || document.hidden) { source?.close(); source = null; return; }
-    if (source) return;
-    source = new EventSource(`${log.dataset.log}/live?transcript=true&after=${encodeURIComponent(place)}`);
-    source.addEventListener('log', event => {
-      const part = JSON.parse(event.data);
-      place = event.lastEventId || place;
-      const isAtEnd = pre.scrollTop + pre.clientHeight >= pre.scrollHeight - 30;
-      if (attempt && String(part.attempt) !== attempt) { line = null; add(`— attempt ${part.attempt} —\n`, false); }
-      attempt = String(part.attempt);
-      part.pieces.forEach(piece => add(piece.text, piece.output === 'stderr'));
-      const note = log.querySelector('.note');
-      // The note from before the first attempt is no longer true.
-      if (part.note || !log.dataset.place) note.textContent = part.note || '';
-      if (hasDroppedLines) note.textContent ||= 'only the end is shown';
-      if (isAtEnd) pre.scrollTop = pre.scrollHeight;
-    });
-    source.addEventListener('open', () => { state.textContent = 'following'; });
-    source.addEventListener('end', () => { end('ended'); refresh(); });
-    source.addEventListener('problem', () => end('unavailable'));
-    source.addEventListener('error', () => {
-      if (source?.readyState !== EventSource.CLOSED) return;
-      source = null;
-      setTimeout(listen, 5000);
-    });
+  const show = part => {
+    if (attempt && String(part.attempt) !== attempt) { line = null; add(`— attempt ${part.attempt} —\n`, false); }
+    attempt = String(part.attempt);
+    part.pieces.forEach(piece => add(piece.text, piece.output === 'stderr'));
+    const note = log.querySelector('.note');
+    // The note from before the first attempt is no longer true.
+    if (part.note || !log.dataset.place) note.textContent = part.note || '';
+    if (hasDroppedLines) note.textContent ||= 'only the end is shown';
   };
-  listen();
-  document.addEventListener('visibilitychange', listen);
+  const end = words => { delete log.dataset.live; state.textContent = words; };
+
+  let cursor = log.dataset.place || '';
+  poll(async () => {
+    const answer = await get(`${location.pathname}/output?after=${encodeURIComponent(cursor)}`);
+    // The task was removed, or its output cannot be read. Other failures may pass.
+    if ([404, 500].includes(answer.status)) return end('unavailable');
+    if (!answer.ok) throw new Error(answer.statusText);
+    const output = await answer.json();
+    cursor = output.next;
+    const isAtEnd = pre.scrollTop + pre.clientHeight >= pre.scrollHeight - 30;
+    output.parts.forEach(show);
+    if (isAtEnd && output.parts.length) pre.scrollTop = pre.scrollHeight;
+    if (output.has_ended) { refresh(); return end('ended'); }
+    state.textContent = 'following';
+    if (!output.is_caught_up) return 0;
+    return output.parts.length ? 300 : 1000;
+  });
 }
 
 function search(log) {

@@ -14,6 +14,7 @@ mod markdown;
 mod merged;
 mod new_task;
 mod now;
+mod output;
 mod pauses;
 mod plot;
 mod post;
@@ -121,6 +122,7 @@ pub(super) fn routes(config: &mut ServiceConfig) {
             "/assets/licenses.md",
             web::get().to(async || two_face::acknowledgement::listing().to_md()),
         )
+        .route("/tasks/{task}/output", web::get().to(output::poll))
         .route("/batches", web::get().to(batches::list))
         .route("/batches/{batch}", web::get().to(batches::page))
         .service(web::resource(new_task::PATH).get(new_task::page).post(new_task::post))
