@@ -109,7 +109,13 @@ fn a_batch_has_a_page_and_is_retried_cancelled_and_removed_there() {
         assert!(!now.contains("sweep.3"), "{now}");
 
         let whole = |verb, confirmed| {
-            let fields = [("batch", &*id), ("all", "1"), ("verb", verb), ("confirmed", confirmed)];
+            let fields = [
+                ("batch", &*id),
+                ("all", "1"),
+                ("verb", verb),
+                ("ask", "1"),
+                ("confirmed", confirmed),
+            ];
             post(&server, "/bulk", &fields).body
         };
         assert_has(&whole("retry", ""), &["Retry 2 tasks?"]);
@@ -160,16 +166,16 @@ fn a_bulk_action_touches_only_the_selection_and_explains_the_rest() {
         assert_has(&bulk(&retry), &["Retried 0 tasks", "already retried"]);
         let before = bench.statuses();
         assert_has(
-            &bulk(&[("verb", "retry"), ("all", "1")]),
+            &bulk(&[("verb", "retry"), ("all", "1"), ("ask", "1")]),
             &["Retry 1 task?", "already completed"],
         );
         assert_has(
-            &bulk(&[("verb", "retry"), ("id", &ids[0])]),
+            &bulk(&[("verb", "retry"), ("id", &ids[0]), ("ask", "1")]),
             &["Retry 1 task?", "finished work"],
         );
         assert_eq!(bench.statuses(), before);
         assert_has(
-            &bulk(&[("verb", "retry"), ("all", "1"), ("confirmed", "1")]),
+            &bulk(&[("verb", "retry"), ("all", "1")]),
             &["Retried 0 tasks", "already completed"],
         );
 

@@ -211,6 +211,7 @@ fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &
             }
             @if reader.may_operate() {
                 form.buttons method="post" action=(selecting::PATH) {
+                    input type="hidden" name="ask" value="1";
                     input type="hidden" name="batch" value=(batch.id);
                     input type="hidden" name="all" value="1";
                     @if batch.is_paused { (button("Resume", &format!("/batches/{}/resume", batch.id), None)) }

@@ -240,6 +240,8 @@ pub(super) async fn post(web: Data<Web>, request: HttpRequest, body: Payload) ->
             _ if chosen.ids.is_empty() && chosen.whole_batch.is_none() => {
                 Outcome { title: "No tasks selected".into(), ..Outcome::default() }
             }
+            // Only our pages send `ask`. A script that posts a retry expects it to happen.
+            Action::Retry if fields.get("ask").is_none() => retry(queue, &chosen).await?,
             _ if fields.get("confirmed").is_none() && !is_cheap(&web, &chosen, action).await? => {
                 return confirm(queue, &chosen, action, &fields).await;
             }

@@ -77,7 +77,9 @@ async fn choices(web: &Web, whole: &WholeTask, last: &Turn) -> Vec<Choice> {
     }
     let (mut choices, id, has_problem) = (Vec::new(), &last.task.id, last.task.problem().is_some());
     if let Some(Open | Conflicting | Discarded | Unknown) = state {
-        let ask = (has_problem || state == Some(Discarded)).then_some("Merge anyway?");
+        // An agent is paid to resolve a conflict.
+        let ask = (has_problem || state != Some(Open) && state != Some(Unknown))
+            .then_some("Merge anyway?");
         let refusal = web.decision_refusal(Decision::Merge, id).await;
         choices.push(Choice { name: "Merge", verb: "merge", ask, refusal });
     }

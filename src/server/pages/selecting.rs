@@ -60,6 +60,7 @@ pub(super) fn form(
     let is_cut = total >= MOST_COUNTED as usize && list.iter().all(|(name, _)| *name != "batch");
     html! {
         form method="post" action=(PATH) data-select autocomplete="off" {
+            input type="hidden" name="ask" value="1";
             @for (name, value) in list { input type="hidden" name=(name) value=(value); }
             @for task in shown { input type="hidden" name="shown" value=(task.id); }
             // Enter in a checkbox would press the first button.
