@@ -194,7 +194,8 @@ test('on a phone, a diff is read and a reply adds to its branch', async () => {
     assert.match(await file(name).locator('.about').innerText(), new RegExp(`^${label}`));
   }
   await file('long').locator('summary').click();
-  assert.match(await file('long').innerText(), /caf\ufffd\n\+0{999} … 501 more characters/);
+  await file('long').locator('ins').first().waitFor();
+  assert.match(await file('long').innerText(), /caf\ufffd\s+\+\s*0{999} … 501 more characters/);
   assert.match(await page.locator('.file', { hasText: 'txt.exe' }).innerText(), /^<img src=x.*<\/pre><script>/s);
   assert.doesNotMatch(await page.locator('.diff').innerText(), /[\u001b\u0007\u202e]/);
   assert.equal(await page.evaluate(() => window.harmed), undefined);
